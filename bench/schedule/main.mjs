@@ -120,7 +120,7 @@ function takenUp(what, lastRoundAtMs) {
   );
 }
 
-/** The loop of `cycle.ts`, answering every job with `up` as soon as the loop is free. */
+/** The loop of `decision-loop.ts`, answering every job with `up` as soon as the loop is free. */
 async function lateness() {
   const list = new Scheduler(noSecrets);
   const before = process.memoryUsage().rss;
@@ -181,5 +181,5 @@ function answer(list, id, atMs) {
   const vote = { region, agent: `${region}-1`, vote: 'up', slow: false };
   const event = { type: 'vote', at: atMs, round: round.id, ...vote };
   const { state } = step(scheduled.state, event);
-  list.adopt(id, { state, nextTickAt: scheduled.nextTickAt, heard: new Set() });
+  list.adopt(id, { state, nextTickAt: scheduled.nextTickAt, attempts: new Set() });
 }

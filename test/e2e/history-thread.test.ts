@@ -29,7 +29,7 @@ test('the bundled thread packs history, and loads the same baselines as the main
   });
   onTestFinished(() => thread.stop());
   const pass = {
-    held: Array.from({ length: SHARD_COUNT }, (_, shard) => shard),
+    owned: Array.from({ length: SHARD_COUNT }, (_, shard) => shard),
     retention: { rawDays: 14, minuteDays: 7 },
     nowMs: NOW,
     settledMs: NOW,

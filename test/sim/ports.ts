@@ -70,12 +70,12 @@ export function coordinatorPorts(world: World): CoordinatorPorts {
         network.send(store, from, 'loaded', () => reply(monitors));
       });
     },
-    dispatch(from, asks, isHeld) {
-      const recheckCanaries = isHeld && rules.asksCanariesAgain;
+    dispatch(from, asks, isBraking) {
+      const recheckCanaries = isBraking && rules.asksCanariesAgain;
       const sender = {
         network: NETWORK,
         coordinator: from.name,
-        held: from.shards,
+        owned: from.shards,
         recheckCanaries,
       };
       for (const job of asks.flatMap((ask) => buildJobs(ask, sender))) sendJob(world, from, job);

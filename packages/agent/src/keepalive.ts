@@ -6,7 +6,7 @@ import {
   AGENT_ABILITIES,
   formatTimestamp,
   parseTimestamp,
-  type Beat,
+  type Keepalive,
   type CheckType,
   type ServerMove,
   type UnrecordedVote,
@@ -27,7 +27,7 @@ export interface KeepaliveOptions {
   readonly intervalMs: number;
   readonly clock: NetworkClock;
   readonly ownClock: Pick<OwnClock, 'now' | 'stepMs' | 'compare'>;
-  readonly state: () => Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs' | 'shortages'>;
+  readonly state: () => Pick<Keepalive, 'queued' | 'spooledBatches' | 'loopDelayUs' | 'shortages'>;
   /** Check types that cannot run here. */
   readonly unsupported: readonly CheckType[];
   /** Names of the programs that checks of type `plugin` can run here. */
@@ -85,7 +85,7 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
     sendExtra({ missingChecks: [...monitors] });
   const sendVotes = (unrecorded: UnrecordedVote[]) => sendExtra({ unrecorded });
 
-  function sendExtra(extra: Pick<Beat, 'missingChecks' | 'unrecorded'>): void {
+  function sendExtra(extra: Pick<Keepalive, 'missingChecks' | 'unrecorded'>): void {
     const request = { ...compose(options, startedAt), ...extra };
     // If it is lost, the rounds ask other regions.
     requestBeat(options.bus, request, TIMEOUT_MS).catch(() => undefined);
@@ -96,7 +96,7 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
   return { first, requestChecks, sendVotes, stop: () => clearInterval(timer) };
 }
 
-function compose(options: KeepaliveOptions, startedAt: string): Beat {
+function compose(options: KeepaliveOptions, startedAt: string): Keepalive {
   const { network, agent, region } = options.config;
   const { claims } = options.credential;
   const { stepMs } = options.ownClock;

@@ -4,7 +4,12 @@
  */
 import { machineId } from '@trustmonitor/bus';
 import { createGuard, whyNoPing } from '@trustmonitor/probes';
-import { SELF_CHECK_HOST, type Beat, type CheckType, type Result } from '@trustmonitor/protocol';
+import {
+  SELF_CHECK_HOST,
+  type Keepalive,
+  type CheckType,
+  type Result,
+} from '@trustmonitor/protocol';
 import type { Tracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
 import { finishesWithin } from '@trustmonitor/timeouts';
@@ -74,7 +79,7 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
 
   const witness = await assembleWitness(deps);
   const { attest, report } = assembleReporting(deps, witness);
-  const load = (): Pick<Beat, 'queued' | 'spooledBatches' | 'loopDelayUs'> => ({
+  const load = (): Pick<Keepalive, 'queued' | 'spooledBatches' | 'loopDelayUs'> => ({
     queued: queue.waiting,
     spooledBatches: report.waiting,
     loopDelayUs: loopDelay.worstUs(),
@@ -211,13 +216,13 @@ function assembleReporting(
     log,
   });
   link.onBack(() => report.resend());
-  if (witness !== null) witness.witness.keeper = report;
+  if (witness !== null) witness.witness.reporter = report;
   const attest = new Attest({
     network,
     agent,
     signer: keys.voteSigner,
     now: ownClock.now,
-    keeper: spool,
+    spool,
     seen: () => witness?.seen.before(ownClock.now()) ?? null,
     inBacklog: (shard) => report.inBacklog(shard),
     isWindowFull: (shard) => report.isWindowFull(shard),

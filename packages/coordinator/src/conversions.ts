@@ -14,8 +14,8 @@ const TIMES = { everyMs: 5 * MINUTE_MS, retryMs: MINUTE_MS };
 const ON_TRIAL_MS = 5_000;
 const LONGEST_YIELD_MS = 500;
 
-export function conversionTasks(deps: Common & { readonly lagMs: () => number }): PlainJob[] {
-  const { database, log, lagMs, isOnTrial } = deps;
+export function conversionTasks(deps: Common, lagMs: () => number): PlainJob[] {
+  const { database, log, isOnTrial } = deps;
   /** The name is stored. */
   const once = (name: string, convert: (pace: Pace) => Promise<boolean>, firstInMs = 0) => {
     const failure = `cannot convert the ${name.replace('-', ' ')} of an earlier release; retrying`;

@@ -14,58 +14,111 @@ import { SourceWatch } from './alerting/sources/watch.ts';
 import { UnknownWarnings } from './alerting/self-monitoring/notices/unknown-warnings.ts';
 import { WarningReview } from './alerting/warnings/review.ts';
 import { TailSender } from './history/evidence/gap/tail-sender.ts';
-import { Releaser } from './history/evidence/held/releaser.ts';
+import { Releaser } from './history/evidence/pending/releaser.ts';
 import { Checkpointer } from './history/evidence/log/checkpointer.ts';
 import { MonthlyReporter } from './publishing/sla/reporter.ts';
 import { Registrar } from './history/evidence/rules/registrar.ts';
 import { Timestamper } from './history/evidence/timestamps/timestamper.ts';
 import { CalendarReader } from './alerting/on-call/calendar-reader.ts';
 import { ShiftAnnouncer } from './alerting/delivery/shift-announcer.ts';
+import { CohortSettler } from './core/loop/cohort-settler.ts';
+import { MaintenancePlanner } from './history/maintenance/planner.ts';
+import { PartitionManager } from './history/retention/partition-manager.ts';
+import { TimelineSummer } from './history/timeline/totals.ts';
 import type { Common } from './common.ts';
 
 export function historyTasks(
-  common: Common & { roster: AgentRoster },
+  common: Common,
   config: CoordinatorConfig,
+  { roster, lagMs }: { readonly roster: AgentRoster; readonly lagMs: () => number },
 ): LeaderTask[] {
+  const { database, keyRings, reportKey, secretBox, network, apiUrl } = common;
+  const { retention, isLogged, clock, settled, log } = common;
   return [
-    new TrafficRoller(common),
-    ...logTasks(common, config),
-    new Releaser(common),
-    new MonthlyReporter(common),
+    new PartitionManager({ database, retention, clock, settled, log }),
+    new TimelineSummer({ database, lagMs, clock, log }),
+    new CohortSettler({ database, clock, log }),
+    new TrafficRoller({ database, clock, log }),
+    ...logTasks(common, config, roster),
+    new Releaser({ database, keyRings, reportKey, isLogged, clock, log }),
+    new MonthlyReporter({
+      database,
+      keyRings,
+      reportKey,
+      secretBox,
+      network,
+      apiUrl,
+      retention,
+      isLogged,
+      clock,
+      settled,
+      log,
+    }),
+    new MaintenancePlanner({ database, keyRings, reportKey, network, isLogged, clock, log }),
   ];
 }
 
 function logTasks(
-  common: Common & { roster: AgentRoster },
+  { database, bus, transparency, keyRings, reportKey, secretBox, enrolment, clock, log }: Common,
   { witnessUrls, timestampUrls }: CoordinatorConfig,
+  roster: AgentRoster,
 ): LeaderTask[] {
-  const { transparency } = common;
   if (transparency === null) return [];
+  const tail = new TailSender({
+    database,
+    bus,
+    roster,
+    keyRings,
+    secretBox,
+    enrolment,
+    clock,
+    log,
+  });
   return [
-    new Checkpointer({ ...common, transparency, witnessUrls, tail: new TailSender(common) }),
-    new Registrar(common),
-    ...timestampUrls.map((url, i) => new Timestamper(url, common, i + 1)),
+    new Checkpointer({ database, bus, transparency, witnessUrls, tail, clock, log }),
+    new Registrar({ database, keyRings, reportKey, clock, log }),
+    ...timestampUrls.map((url, i) => new Timestamper(url, { database, clock, log }, i + 1)),
   ];
 }
 
 /** Leader tasks that send notifications other than those of incidents. */
 export function notifyingTasks(
-  deps: Common & NoticeWatchDeps,
+  { database, bus, keyRings, secretBox, expiries, me, apiUrl, clock, log }: Common,
   { subscriberNetworks, timestampUrls, rdapBootstrapUrl, channelsFile: path }: CoordinatorConfig,
+  {
+    direct,
+    onQueued,
+    clocks,
+    own,
+  }: Required<Pick<NoticeWatchDeps, 'direct' | 'onQueued' | 'clocks' | 'own'>>,
 ): LeaderTask[] {
-  const sending = { ...deps, subscriberNetworks, publicUrl: deps.apiUrl };
-  const senders = [new PageUpdates(sending), new DigestSender(sending)];
-  const channelsFile = path ? new ChannelsFile(path, deps.log) : null;
   return [
-    new NoticeWatch({ ...deps, timestampUrls, channelsFile }),
-    new SloWatch(deps),
-    new CalendarReader(deps),
-    new ShiftAnnouncer(deps),
-    new TrafficWatch(deps),
-    new SourceWatch(deps),
-    new WarningReview(deps),
-    new UnknownWarnings(deps),
-    new DomainWatch({ ...deps, rdapBootstrapUrl }),
-    ...senders,
+    new NoticeWatch({
+      database,
+      bus,
+      keyRings,
+      secretBox,
+      expiries,
+      clocks,
+      own,
+      direct,
+      onQueued,
+      timestampUrls,
+      channelsFile: path ? new ChannelsFile(path, log) : null,
+      name: me.name,
+      apiUrl,
+      clock,
+      log,
+    }),
+    new SloWatch({ database, apiUrl, clock, log }),
+    new CalendarReader({ database, clock, log }),
+    new ShiftAnnouncer({ database, apiUrl, clock, log }),
+    new TrafficWatch({ database, apiUrl, clock, log }),
+    new SourceWatch({ database, apiUrl, clock, log }),
+    new WarningReview({ database, apiUrl, clock, log }),
+    new UnknownWarnings({ database, apiUrl, clock, log }),
+    new DomainWatch({ database, rdapBootstrapUrl, apiUrl, clock, log }),
+    new PageUpdates({ database, secretBox, subscriberNetworks, publicUrl: apiUrl, clock, log }),
+    new DigestSender({ database, secretBox, publicUrl: apiUrl, clock, log }),
   ];
 }

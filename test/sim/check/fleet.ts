@@ -8,7 +8,7 @@
  */
 import type { ClosedRound, MonitorState } from '@trustmonitor/quorum';
 import type {
-  About,
+  MonitorEffect,
   IncidentEffect,
 } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { Holder } from '../model/lease-table.ts';
@@ -54,7 +54,12 @@ export class FleetCheck {
     else this.#flips.delete(owner);
   }
 
-  stepDecided({ effect }: About<IncidentEffect>, owner: string, nowMs: number, store: Store): void {
+  stepDecided(
+    { effect }: MonitorEffect<IncidentEffect>,
+    owner: string,
+    nowMs: number,
+    store: Store,
+  ): void {
     const flip = this.#flips.get(owner);
     if (effect.step !== 'open' || flip === undefined) return;
     if (nowMs - flip.seenMs > GAP_MS || nowMs - flip.sinceMs < NOTICED_AFTER_MS) return;

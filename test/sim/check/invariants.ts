@@ -4,7 +4,7 @@ import { parseTimestamp, type Receipt } from '@trustmonitor/protocol';
 import { replay, type CountedVote } from '@trustmonitor/quorum';
 import type { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
 import type {
-  About,
+  MonitorEffect,
   IncidentEffect,
 } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { Simulation } from '../kernel/simulation.ts';
@@ -129,7 +129,7 @@ export class Invariants {
     this.#regions.voteCounted(row);
   }
 
-  #checkStep(step: About<IncidentEffect>): void {
+  #checkStep(step: MonitorEffect<IncidentEffect>): void {
     const { scheduled, effect } = step;
     const { id, kind } = effect.incident;
     this.#changedMonitors.add(scheduled.definition.id);
@@ -143,7 +143,7 @@ export class Invariants {
   }
 
   /** As the offline verifier checks: stored, fresh votes must support the step. */
-  #checkEvidence({ scheduled, effect }: About<IncidentEffect>): void {
+  #checkEvidence({ scheduled, effect }: MonitorEffect<IncidentEffect>): void {
     const { incident, step, rounds, verdict } = effect;
     const { policy } = scheduled.definition;
     const members = rounds.at(-1)?.members ?? [];

@@ -12,7 +12,7 @@
  */
 import type { ClosedRound } from '@trustmonitor/quorum';
 import type {
-  About,
+  MonitorEffect,
   IncidentEffect,
 } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { ResultRow } from '../../../packages/coordinator/src/platform/store/rounds/index.ts';
@@ -48,7 +48,7 @@ export class TruthCheck {
   }
 
   stepDecided(
-    { effect }: About<IncidentEffect>,
+    { effect }: MonitorEffect<IncidentEffect>,
     resultsOf: (round: string) => readonly ResultRow[],
   ): void {
     const isResolve = effect.step === 'resolve';

@@ -1,6 +1,6 @@
 /**
  * A coordinator: the real watch list, decisions and clock, in an event-driven version of the loop
- * in `cycle.ts`. One turn runs at a time, and nothing is sent before its commit.
+ * in `decision-loop.ts`. One turn runs at a time, and nothing is sent before its commit.
  */
 import type { Member, Receipt } from '@trustmonitor/protocol';
 import { makeUuid7 } from '@trustmonitor/protocol';
@@ -12,7 +12,7 @@ import type { BrokerState } from '../../../packages/coordinator/src/platform/lea
 import { advanceMonitor } from '../../../packages/coordinator/src/core/rounds/advance-monitor.ts';
 import { countVotes } from '../../../packages/coordinator/src/core/votes/count-votes.ts';
 import { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
-import type { About, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
+import type { MonitorEffect, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { SecretBox } from '../../../packages/coordinator/src/platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../../packages/coordinator/src/platform/store/monitors.ts';
 import { Scheduler } from '../../../packages/coordinator/src/core/rounds/scheduler.ts';
@@ -59,8 +59,8 @@ export interface CoordinatorPorts {
     shards: readonly number[],
     reply: (monitors: readonly StoredMonitor[]) => void,
   ): void;
-  /** Jobs; `isHeld`: whether agents are to ask their canaries again. */
-  dispatch(from: Coordinator, asks: readonly About<Ask>[], isHeld: boolean): void;
+  /** Jobs; `isBraking`: whether agents are to ask their canaries again. */
+  dispatch(from: Coordinator, asks: readonly MonitorEffect<Ask>[], isBraking: boolean): void;
   reachesBroker(from: Coordinator): boolean;
   /** Stores agent keepalives and observations, and reads the state of regions. */
   lookAtRegions(
@@ -240,7 +240,7 @@ export class Coordinator extends Party {
     return Math.min(dueAt - this.#clock(), LONGEST_WAIT_MS);
   }
 
-  /** As in `cycle.ts`: a vote that came in time is never overtaken by its deadline. */
+  /** As in `decision-loop.ts`: a vote that came in time is never overtaken by its deadline. */
   #gather(): Turn {
     const arrivals = this.#backlog.take(MAX_BATCHES_PER_TURN, MAX_BYTES_PER_TURN);
     const atMs = this.#backlog.oldestAtMs ?? this.#clock();

@@ -4,7 +4,7 @@
  */
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
-import type { About, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
+import type { MonitorEffect, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import { settled } from '../../../packages/coordinator/src/fleet/quarantine/plan.ts';
 import {
   ASK_EVERY_MS,
@@ -29,7 +29,7 @@ const LOST_AFTER_MS = 30_000;
 export interface Evaluation {
   /** Null if there is nothing to write. */
   readonly judgement: RegionJudgement | null;
-  readonly asks: readonly About<Ask>[];
+  readonly asks: readonly MonitorEffect<Ask>[];
 }
 
 export class RegionKeeper {
@@ -130,7 +130,7 @@ export class RegionKeeper {
     }
   }
 
-  #ask(nowMs: number): readonly About<Ask>[] {
+  #ask(nowMs: number): readonly MonitorEffect<Ask>[] {
     if (nowMs < this.#askAtMs || this.#regions.size === 0) return [];
     this.#askAtMs = nowMs + ASK_EVERY_MS;
     const { regions } = this;

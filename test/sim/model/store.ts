@@ -2,7 +2,7 @@
 import type { ClosedRound, MonitorState, OpenIncident } from '@trustmonitor/quorum';
 import type { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
 import type {
-  About,
+  MonitorEffect,
   IncidentEffect,
 } from '../../../packages/coordinator/src/core/rounds/effects.ts';
 import type { ResultRow } from '../../../packages/coordinator/src/platform/store/rounds/index.ts';
@@ -46,7 +46,7 @@ export interface Committed {
   readonly writes: Writes;
   /** New rows only. */
   readonly inserted: readonly Inserted[];
-  readonly incidents: readonly About<IncidentEffect>[];
+  readonly incidents: readonly MonitorEffect<IncidentEffect>[];
 }
 
 export class Store extends Party {
@@ -131,7 +131,7 @@ export class Store extends Party {
     if (rounds.some(({ effect }) => this.rounds.has(effect.round.id))) return 'round_pkey';
     const opens = incidents.filter(({ effect }) => effect.step === 'open');
     if (opens.some(({ effect }) => this.incidents.has(effect.incident.id))) return 'incident_pkey';
-    const isTaken = ({ scheduled }: About<IncidentEffect>): boolean => {
+    const isTaken = ({ scheduled }: MonitorEffect<IncidentEffect>): boolean => {
       const monitor = scheduled.definition.id;
       const ends = incidents.some(
         (step) => step.effect.step === 'resolve' && step.scheduled.definition.id === monitor,
@@ -157,7 +157,7 @@ export class Store extends Party {
     return [{ row, replaces: before !== undefined }];
   }
 
-  #moveIncident({ scheduled, effect }: About<IncidentEffect>): void {
+  #moveIncident({ scheduled, effect }: MonitorEffect<IncidentEffect>): void {
     const { id, kind } = effect.incident;
     const monitor = scheduled.definition.id;
     const wasOpen = this.incidents.get(id)?.isOpen === true;

@@ -28,7 +28,7 @@ import { sealParcels, type JobResults, type Sealer } from './chain.ts';
 import { Gather, paceOf, type GatherLimits } from './gather.ts';
 
 export interface AttestOptions extends Omit<Sealer, 'onUnsealable'> {
-  readonly keeper: Pick<Spool, 'head' | 'keep'>;
+  readonly spool: Pick<Spool, 'head' | 'keep'>;
   /** Whether another batch of the shard would wait for receipts that are overdue. */
   readonly inBacklog: (shard: number) => boolean;
   /** Whether a batch of the shard that is sealed now could not be sent yet. */
@@ -135,12 +135,12 @@ export class Attest {
 
   /** False, with all state unchanged, if the batches could not be spooled. */
   async #sealOnce(now: number): Promise<boolean> {
-    const { keeper, onKept } = this.#options;
+    const { spool, onKept } = this.#options;
     const parcels = this.#gather.takeDue(now);
-    const batches = sealParcels(parcels, keeper.head, this.#sealer);
+    const batches = sealParcels(parcels, spool.head, this.#sealer);
     if (batches.length === 0) return true;
     try {
-      await keeper.keep(batches);
+      await spool.keep(batches);
     } catch (error) {
       this.#gather.putBack(parcels);
       this.#blocked = true;

@@ -14,7 +14,7 @@ import {
   formatTimestamp,
   isTrustMonitorError,
   parserOf,
-  type Beat,
+  type Keepalive,
 } from '@trustmonitor/protocol';
 import { clocksAgree } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
@@ -84,7 +84,7 @@ export class Credential {
   }
 
   /** As reported in keepalives. */
-  get claims(): Beat['credential'] {
+  get claims(): Keepalive['credential'] {
     if (this.#stored === null) return undefined;
     const { nkey, expiresAtMs } = this.#stored;
     return expiresAtMs === null ? undefined : { nkey, expiresAt: formatTimestamp(expiresAtMs) };

@@ -70,7 +70,7 @@ export function abstention(job: AdmittedJob, fitness: Fitness, reporter: Reporte
 export function findingsResult(
   job: AdmittedJob,
   findings: readonly Finding[],
-  { attempt, selfCheck }: Pick<Place, 'attempt' | 'selfCheck'>,
+  { attempt, selfCheck }: Pick<AttemptFields, 'attempt' | 'selfCheck'>,
   reporter: Reporter,
 ): Result | null {
   const seen = { ...emptyAttempt(null), findings: findings.slice(0, MAX_FINDINGS) };
@@ -78,10 +78,15 @@ export function findingsResult(
   return findings.length > 0 && result.v > 1 && resultParser.check(result) ? result : null;
 }
 
-type Place = Pick<Result, 'attempt' | 'final' | 'selfCheck'>;
+type AttemptFields = Pick<Result, 'attempt' | 'final' | 'selfCheck'>;
 
 /** In the newest format that both sides know. */
-function compose(job: AdmittedJob, attempt: Attempt, place: Place, reporter: Reporter): Result {
+function compose(
+  job: AdmittedJob,
+  attempt: Attempt,
+  place: AttemptFields,
+  reporter: Reporter,
+): Result {
   const { network, agent, region } = reporter;
   const { steps, findings, measurements } = attempt;
   const result: ResultV2 = {
@@ -118,7 +123,7 @@ function unfit(attempt: Attempt, own: Failure): Attempt {
   return { ...attempt, outcome: 'abstain', failure: { ...own, detail } };
 }
 
-function faulty(job: AdmittedJob, place: Place, reporter: Reporter): Result {
+function faulty(job: AdmittedJob, place: AttemptFields, reporter: Reporter): Result {
   const detail = 'the probe produced an invalid result';
   const failure: Failure = { class: 'internal_error', attribution: 'self', detail };
   return compose(job, emptyAttempt(failure), place, reporter);

@@ -59,7 +59,7 @@ interface SpoolFile {
   unsettled: number;
 }
 
-interface Place {
+interface SpoolLocation {
   readonly file: SpoolFile;
   readonly entry: SpoolEntry;
 }
@@ -78,7 +78,7 @@ export class Spool {
   readonly #maxBytes: number;
   readonly #refused: Aside;
   readonly #log: Logger;
-  readonly #places = new Map<number, Place>();
+  readonly #places = new Map<number, SpoolLocation>();
   #headFile: SpoolFile | null = null;
   #head: ChainHead | null = null;
   #bytes = 0;

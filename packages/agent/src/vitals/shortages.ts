@@ -1,5 +1,5 @@
 /** What this machine is running out of, for keepalives. */
-import type { Beat } from '@trustmonitor/protocol';
+import type { Keepalive } from '@trustmonitor/protocol';
 import { ShortageWatch } from '@trustmonitor/tracing';
 
 export function watchShortages(folder: string, spool: { readonly diskError: string | null }) {
@@ -7,7 +7,7 @@ export function watchShortages(folder: string, spool: { readonly diskError: stri
   watch.start();
   return {
     stop: () => watch.stop(),
-    state(): Pick<Beat, 'shortages'> {
+    state(): Pick<Keepalive, 'shortages'> {
       const shortages = [...watch.current];
       // A quota or a failing disk refuses writes although there is room.
       if (spool.diskError !== null && shortages.every(({ kind }) => kind !== 'disk')) {

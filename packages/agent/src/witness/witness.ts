@@ -62,14 +62,14 @@ export interface WitnessOptions {
 }
 
 /** Holds committed batches until their inclusion is proven. */
-export interface OwedKeeper {
+export interface BatchReporter {
   proven(batches: Iterable<string>): void;
   /** The log failed to prove that it includes these. */
   sendAgain(batches: Iterable<string>): void;
 }
 
 export class Witness {
-  keeper: OwedKeeper | null = null;
+  reporter: BatchReporter | null = null;
   readonly #options: WitnessOptions;
   readonly #limited: LimitedLog;
   readonly #owed: Map<string, Owed>;
@@ -122,7 +122,7 @@ export class Witness {
     this.#tree = tree;
     const owed = [...this.#owed.keys()];
     this.#owed.clear();
-    this.keeper?.sendAgain(owed);
+    this.reporter?.sendAgain(owed);
   }
 
   async #decide(request: WitnessRequest): Promise<WitnessReply> {
@@ -168,7 +168,7 @@ export class Witness {
     // Only now: the proofs hold for that tree alone.
     for (const batch of proved) this.#owed.delete(batch);
     this.#tree = tree;
-    this.keeper?.proven(proved);
+    this.reporter?.proven(proved);
   }
 
   #cosign(note: string): string {
@@ -183,7 +183,7 @@ export class Witness {
     if (missing.length > 0) this.#askedFor = new Set(missing);
     // The coordinator answers with the proofs. Sending a logged batch again would make it owed again.
     if (isFirstAsking) return { ...this.#reply(size, status, reason), missing: [...missing] };
-    this.keeper?.sendAgain(missing);
+    this.reporter?.sendAgain(missing);
     // Rate-limited, because anyone can send bad requests over HTTP.
     this.#limited(String(status), { status, reason, checkpoint: size }, NOT_COSIGNED, 'error');
     return { ...this.#reply(size, status, reason), missing: [...missing] };

@@ -36,7 +36,7 @@ beforeEach(async () => {
 afterEach(() => rm(folder, { recursive: true, force: true }));
 
 const attestTo = (
-  keeper: AttestOptions['keeper'],
+  spool: AttestOptions['spool'],
   inBacklog = false,
   isWindowFull = inBacklog,
 ): Attest =>
@@ -45,7 +45,7 @@ const attestTo = (
     network: 'test-net',
     agent: 'eu-1',
     signer,
-    keeper,
+    spool,
     seen: () => null,
     inBacklog: () => inBacklog,
     isWindowFull: () => isWindowFull,

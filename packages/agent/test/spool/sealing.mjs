@@ -80,7 +80,7 @@ const attest = new Attest({
   agent: 'eu-1',
   signer: loadOrCreateSigner(keyFile),
   now: Date.now,
-  keeper: spool,
+  spool,
   seen: () => null,
   inBacklog: () => false,
   isWindowFull: () => false,

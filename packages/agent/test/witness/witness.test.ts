@@ -190,7 +190,7 @@ describe('the witness refuses', () => {
 test('an overdue batch is sent again only if the coordinator was asked for its proof in vain', async () => {
   const it = await witness();
   const resent: string[] = [];
-  it.keeper = { proven: () => undefined, sendAgain: (digests) => void resent.push(...digests) };
+  it.reporter = { proven: () => undefined, sendAgain: (digests) => void resent.push(...digests) };
   const batch = digestOf(encodeUtf8('batch'));
   it.owe(batch, encodeHex(leafHash(encodeUtf8('our batch'))));
   now += 2 * MINUTE_MS;

@@ -23,12 +23,12 @@ export function command(context: Context): Command {
 }
 
 /** The words that may follow `path`, such as `demo break`. The top level has an empty path. */
-interface Place {
+interface Completion {
   readonly path: string;
   readonly words: readonly string[];
 }
 
-function placesOf(command: Command, path: string): Place[] {
+function placesOf(command: Command, path: string): Completion[] {
   const options = command.options.flatMap(({ long }) => (long === undefined ? [] : [long]));
   const children = command.commands.map((child) => child.name());
   const inside = command.commands.flatMap((child) =>
@@ -38,7 +38,7 @@ function placesOf(command: Command, path: string): Place[] {
 }
 
 /** Skips options, and completes file names if no word matches. */
-function bash(places: readonly Place[]): string {
+function bash(places: readonly Completion[]): string {
   return `_trustmonitor() {
   local path="" word i
   for ((i = 1; i < COMP_CWORD; i++)); do
@@ -58,11 +58,11 @@ complete -o default -F _trustmonitor trustmonitor tm`;
 }
 
 /** zsh can run bash's completion functions. */
-function zsh(places: readonly Place[]): string {
+function zsh(places: readonly Completion[]): string {
   return `autoload -U +X bashcompinit && bashcompinit\n${bash(places)}`;
 }
 
-function fish(places: readonly Place[]): string {
+function fish(places: readonly Completion[]): string {
   const lines = places.map(({ path, words }) => {
     const conditions = path.split(' ').map((name) => `__fish_seen_subcommand_from ${name}`);
     const when = path === '' ? '__fish_use_subcommand' : conditions.join('; and ');

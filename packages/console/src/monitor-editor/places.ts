@@ -18,7 +18,7 @@ interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
 }
 
-export interface Place {
+export interface FieldShape {
   readonly shape: 'text' | 'number' | 'switch' | 'choice' | 'list' | 'lines';
   readonly options: readonly string[];
   /** The default; undefined if there is none. */
@@ -30,7 +30,7 @@ export interface Place {
 const variants = (schema: Schema): readonly Schema[] => schema.anyOf?.flatMap(variants) ?? [schema];
 
 /** Null if monitors of this type have no such place. */
-export function placeOf(kind: CheckKind, pointer: string): Place | null {
+export function placeOf(kind: CheckKind, pointer: string): FieldShape | null {
   const [name = '', ...inside] = namesIn(pointer);
   const row = usesField(kind, name) ? FIELD_ROWS.find(([one]) => one === name)?.[1] : undefined;
   const top = (kind.input[name] ?? row?.schema) as Schema | undefined;
@@ -48,7 +48,7 @@ export function placeOf(kind: CheckKind, pointer: string): Place | null {
   };
 }
 
-function shapeOf({ type, enum: options }: Schema): Place['shape'] {
+function shapeOf({ type, enum: options }: Schema): FieldShape['shape'] {
   if (options !== undefined) return 'choice';
   if (type === 'array') return 'list';
   if (type === 'boolean') return 'switch';

@@ -24,16 +24,16 @@ import { Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 
 /** A row's index in the table, and its offset in pixels. */
-interface Place {
+interface RowPosition {
   readonly index: number;
   readonly top: number;
 }
 
-const styleOf = ({ top }: Place) => ({ transform: `translateY(${top}px)` });
+const styleOf = ({ top }: RowPosition) => ({ transform: `translateY(${top}px)` });
 
 interface GroupProps {
   readonly item: Extract<ListItem, { is: 'group' }>;
-  readonly at: Place;
+  readonly at: RowPosition;
   readonly onFold: () => void;
   /** The checkbox that selects its monitors. */
   readonly children: ReactNode;
@@ -59,7 +59,7 @@ export function GroupRow({ item: { name, isFolded, counts }, at, onFold, childre
 
 interface RowProps {
   readonly monitor: MonitorUptime;
-  readonly at: Place;
+  readonly at: RowPosition;
   readonly grid: Grid;
   readonly incident: IncidentResource | null;
   readonly silences: readonly SilenceResource[];

@@ -8,7 +8,7 @@ import {
   type Vote,
 } from '@trustmonitor/protocol';
 import { initialState, type ClosedRound } from '@trustmonitor/quorum';
-import type { About, IncidentEffect } from '../../src/core/rounds/effects.ts';
+import type { MonitorEffect, IncidentEffect } from '../../src/core/rounds/effects.ts';
 import { buildEngineConfig, type ScheduledMonitor } from '../../src/core/rounds/scheduler.ts';
 
 export const T0 = Date.UTC(2026, 0, 31, 12);
@@ -34,7 +34,7 @@ export function scheduledMonitor(
     secrets: {},
     nextTickAt: T0,
     state: initialState(1, buildEngineConfig(definition)),
-    heard: new Set(),
+    attempts: new Set(),
   };
 }
 
@@ -66,7 +66,7 @@ export function incidentStep(
   step: IncidentEffect['step'],
   round: ClosedRound,
   scheduled = scheduledMonitor('checkout'),
-): About<IncidentEffect> {
+): MonitorEffect<IncidentEffect> {
   return {
     scheduled,
     effect: {

@@ -102,7 +102,7 @@ type Agents = Pick<KeyRing, 'keys' | 'setAside'>;
 /** The ring without an agent: revoked, or set aside where only the root revokes. */
 function withoutAgent(previous: TrustedKeyRing, agent: string, logSize: number): Agents {
   const { keys, setAside = [] } = previous.ring;
-  const isGone = (key: RingKey): boolean => key.agent === agent && previous.isStanding(key);
+  const isGone = (key: RingKey): boolean => key.agent === agent && previous.isTrusted(key);
   if (previous.isWitnessed) {
     const gone = keys.filter(isGone).map(({ kid }) => ({ kid, logSize }));
     const all = [...setAside, ...gone];

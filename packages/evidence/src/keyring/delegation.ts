@@ -107,19 +107,19 @@ function isAgentOf(key: RingKey, { regions }: Delegation): boolean {
 function requireRoom(after: KeyRing, delegation: Delegation): void {
   const { regions, maxAgentsPerRegion } = delegation;
   for (const { region } of regions) {
-    const votes = standing(after, 'agent-vote').filter((key) => key.region === region);
+    const votes = trustedKeys(after, 'agent-vote').filter((key) => key.region === region);
     if (votes.length > maxAgentsPerRegion) {
       throw refused(`enrol more than ${maxAgentsPerRegion} agents in region ${region}`);
     }
   }
   for (const role of ['agent-vote', 'agent-witness'] as const) {
-    const names = standing(after, role).map(({ agent }) => agent);
+    const names = trustedKeys(after, role).map(({ agent }) => agent);
     const twice = names.find((name, i) => names.indexOf(name) !== i);
     if (twice !== undefined) throw refused(`give agent ${twice ?? '-'} a second ${role} key`);
   }
 }
 
-function standing({ keys, setAside = [] }: KeyRing, role: RingKey['role']): RingKey[] {
+function trustedKeys({ keys, setAside = [] }: KeyRing, role: RingKey['role']): RingKey[] {
   const aside = new Set(setAside.map(({ kid }) => kid));
   return keys.filter(
     (key) => key.role === role && key.revokedAtLogSize === null && !aside.has(key.kid),

@@ -101,14 +101,24 @@ export class TrustedKeyRing implements KeySource {
   }
 
   /** Excludes keys that are revoked or set aside. */
-  standingKeysOf(role: KeyRole): KeyRing['keys'] {
-    return this.keysOf(role).filter((key) => this.isStanding(key));
+  trustedKeysOf(role: KeyRole): KeyRing['keys'] {
+    return this.keysOf(role).filter((key) => this.isTrusted(key));
   }
 
   /** Whether the key is neither revoked nor set aside. */
-  isStanding({ kid, revokedAtLogSize }: Pick<RingKey, 'kid' | 'revokedAtLogSize'>): boolean {
+  isTrusted({ kid, revokedAtLogSize }: Pick<RingKey, 'kid' | 'revokedAtLogSize'>): boolean {
     this.#setAside ??= new Set((this.document.setAside ?? []).map((entry) => entry.kid));
     return revokedAtLogSize === null && !this.#setAside.has(kid);
+  }
+
+  /** @deprecated The released name of `trustedKeysOf`. */
+  standingKeysOf(role: KeyRole): KeyRing['keys'] {
+    return this.trustedKeysOf(role);
+  }
+
+  /** @deprecated The released name of `isTrusted`. */
+  isStanding(key: Pick<RingKey, 'kid' | 'revokedAtLogSize'>): boolean {
+    return this.isTrusted(key);
   }
 
   /** Whether an agent of this name has a vote key that was not revoked. */
@@ -124,7 +134,7 @@ export class TrustedKeyRing implements KeySource {
 
   /** Agents that may vote. */
   voters(): readonly Voter[] {
-    this.#voters ??= this.standingKeysOf('agent-vote').flatMap(({ agent, region, validFor }) =>
+    this.#voters ??= this.trustedKeysOf('agent-vote').flatMap(({ agent, region, validFor }) =>
       agent === null || region === null
         ? []
         : [{ agent, region, sinceMs: this.#votingSince(parseTimestamp(validFor.start)) }],
@@ -141,7 +151,7 @@ export class TrustedKeyRing implements KeySource {
   /** Regions that have a vote key, each with its voting group, by region name. */
   members(): Member[] {
     const groups = new Map<string, string>();
-    for (const { region, group } of this.standingKeysOf('agent-vote')) {
+    for (const { region, group } of this.trustedKeysOf('agent-vote')) {
       if (region !== null && group !== null) groups.set(region, group);
     }
     return [...groups]

@@ -53,7 +53,7 @@ export function strictRootFile(root: RootFile, newest: TrustedKeyRing, nowMs: nu
   if (anchor?.isWitnessed !== true) throw invalidKeyRing('the root has not vouched for the agents');
   if (root.before !== undefined || isStrict(newest, withoutPin(root))) return root;
   const keyrings = versionsOf(anchor.previous)
-    .filter((ring) => needsStandingWitness(ring, newest))
+    .filter((ring) => needsRemainingWitness(ring, newest))
     .map(({ digest }) => digest);
   return {
     ...root,
@@ -63,9 +63,9 @@ export function strictRootFile(root: RootFile, newest: TrustedKeyRing, nowMs: nu
 }
 
 /** Witnesses that have left may be in any hands, so a ring that they satisfy alone dates nothing. */
-function needsStandingWitness({ policy }: TrustedKeyRing, newest: TrustedKeyRing): boolean {
+function needsRemainingWitness({ policy }: TrustedKeyRing, newest: TrustedKeyRing): boolean {
   if (policy === null) return false;
-  const standing = new Set(newest.policy?.witnesses.map(({ key }) => keyIdOf(key.publicKey)));
-  const gone = policy.witnesses.filter(({ key }) => !standing.has(keyIdOf(key.publicKey)));
+  const remaining = new Set(newest.policy?.witnesses.map(({ key }) => keyIdOf(key.publicKey)));
+  const gone = policy.witnesses.filter(({ key }) => !remaining.has(keyIdOf(key.publicKey)));
   return !meetsQuorum(policy, new Set(gone.map(({ name }) => name)));
 }

@@ -78,9 +78,9 @@ export function ensureKeyFile(file: string, newPem = () => pemOf(generateSigner(
   }
 }
 
-type Place = (from: string, to: string) => void;
+type MoveFile = (from: string, to: string) => void;
 
-function writeThenPlace(file: string, pem: string, place: Place): void {
+function writeThenPlace(file: string, pem: string, place: MoveFile): void {
   const temporary = `${file}.${randomBytes(6).toString('hex')}.tmp`;
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });

@@ -3,7 +3,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { decodeBase64 } from '../encoding/base64.ts';
 import { equalBytes } from '../encoding/bytes.ts';
 import { decodeUtf8 } from '../encoding/text.ts';
-import type { Authorities } from '../verify/report.ts';
+import type { Authorities } from '../verify/checklist.ts';
 import type { Certificate, CertificateReader } from '../x509/certificate.ts';
 import { openToken } from './token.ts';
 

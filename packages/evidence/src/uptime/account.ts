@@ -10,7 +10,7 @@ import {
   type Verdict,
 } from '@trustmonitor/protocol';
 import { intersection, lengthOf, outsideOf, timeWithin, total, type Span } from './spans.ts';
-import type { Standing } from './standing.ts';
+import type { IncidentSpan } from './incident-spans.ts';
 import { measureTimeline, sortSpans } from './timeline.ts';
 
 export type { Span };
@@ -34,13 +34,13 @@ export interface IncidentTime {
 
 /** An incident's down and partial time by its records, within the period and outside `excluded`. */
 export function incidentTime(
-  standings: readonly Standing[],
+  incidentSpans: readonly IncidentSpan[],
   period: Span,
   excluded: readonly Span[] = [],
 ): IncidentTime {
-  const sum = (verdict: Standing['verdict']): number =>
+  const sum = (verdict: IncidentSpan['verdict']): number =>
     timeWithin(
-      standings.filter((standing) => standing.verdict === verdict),
+      incidentSpans.filter((incidentSpan) => incidentSpan.verdict === verdict),
       period,
       excluded,
     );
@@ -49,13 +49,13 @@ export function incidentTime(
 
 /** An incident's down and partial time by its rounds, within the period and outside `excluded`. */
 export function measuredIncident(
-  standings: readonly Standing[],
+  incidentSpans: readonly IncidentSpan[],
   period: Span,
   spans: readonly VerdictSpan[],
   excluded: readonly Span[] = [],
 ): IncidentTime {
   const timeline = sortSpans(spans);
-  const times = standings.map(
+  const times = incidentSpans.map(
     (one) => measureTimeline(timeline, excluded, intersection(one, period)).timeMs,
   );
   return {
@@ -70,7 +70,7 @@ export function measuredIncident(
  */
 export function accountTime(
   period: Span,
-  incidents: readonly (readonly Standing[])[],
+  incidents: readonly (readonly IncidentSpan[])[],
   spans: readonly VerdictSpan[],
   excluded: readonly Span[] = [],
 ): UptimeTime {

@@ -13,7 +13,7 @@ import {
   type RecordedRound,
   type Result,
 } from '@trustmonitor/protocol';
-import type { IncidentSteps } from './standing.ts';
+import type { IncidentSteps } from './incident-spans.ts';
 import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 
 /** A round waits for two primaries, for all regions and for borrowed places, each for the check's timeout. */

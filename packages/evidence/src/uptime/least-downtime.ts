@@ -12,7 +12,7 @@ import {
 import { ROUND_ID_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { UPTIME_POLICY, excludedMs, type VerdictSpan } from './account.ts';
 import { intersection, outsideOf, timeWithin, total, type Span } from './spans.ts';
-import { endOfOutageAt, standingsOf, type IncidentSteps } from './standing.ts';
+import { endOfOutageAt, incidentSpansOf, type IncidentSteps } from './incident-spans.ts';
 
 /** No monitor is checked more often. */
 const SHORTEST_INTERVAL_MS = 1_000;
@@ -25,9 +25,9 @@ export function provenDown(
   const intervals = history?.revisions.map(({ intervalMs }) => intervalMs) ?? [Infinity];
   const holdMs = UPTIME_POLICY.holdIntervals * Math.max(...intervals);
   const relief = steps.flatMap((step) => reliefIn(step, holdMs));
-  return standingsOf(steps)
+  return incidentSpansOf(steps)
     .filter(({ verdict }) => verdict === 'down')
-    .flatMap((standing) => outsideOf(standing, relief));
+    .flatMap((incidentSpan) => outsideOf(incidentSpan, relief));
 }
 
 /** A record lists only the first and the latest round of a run, so a round stands until the next one listed. */

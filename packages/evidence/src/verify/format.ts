@@ -10,7 +10,7 @@ import {
 } from '@trustmonitor/protocol';
 import { mediaTypeFor, statedIn } from '../bundle/media-type.ts';
 import { readEvidenceFile } from '../bundle/read.ts';
-import { CheckFailed, checked, type Checked } from './report.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
 
 const bundleParser = parserOf(Bundle, 'message.malformed');
 const reportParser = parserOf(ReportFile, 'message.malformed');

@@ -136,7 +136,7 @@ describe('an honest network whose root vouches for its agents', () => {
         .map(({ agent }) => agent)
         .toSorted(),
     ).toEqual(['push', ...AGENTS.map(({ agent }) => agent)].toSorted());
-    expect(ring.isStanding(ring.key(AGENTS[1]!.signer.kid)!)).toBe(false);
+    expect(ring.isTrusted(ring.key(AGENTS[1]!.signer.kid)!)).toBe(false);
     const voters = [AGENTS[0]!, successor, AGENTS[2]!];
     const { failed, detailOf } = verify(world, world.incident(voters, OPENED, RESOLVED));
     expect(failed).toBeUndefined();

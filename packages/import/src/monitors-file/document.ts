@@ -1,7 +1,7 @@
 /** A parsed YAML file with the source position of each value. */
 import { isMap, isScalar, isSeq, type Document, type LineCounter, type Node } from 'yaml';
 import type { Substituted } from './substituted.ts';
-import type { Fault, Place } from './fault.ts';
+import type { Fault, SourcePosition } from './fault.ts';
 import { fieldName, type Path } from './pointer.ts';
 
 export class SourceDocument {
@@ -26,7 +26,7 @@ export class SourceDocument {
   }
 
   /** The position of the value at `path`, or of its parent if it is missing. */
-  placeOf(path: Path): Place {
+  placeOf(path: Path): SourcePosition {
     return placeAt(this.file, this.#lines, this.#offsetOf(path, 'value'));
   }
 
@@ -56,12 +56,12 @@ export class SourceDocument {
   }
 }
 
-interface Step {
+interface PathNode {
   readonly keyOffset: number | undefined;
   readonly value: unknown;
 }
 
-function enter(node: unknown, name: string): Step | null {
+function enter(node: unknown, name: string): PathNode | null {
   if (isSeq(node)) {
     const item = node.items[Number(name)];
     return item === undefined ? null : { keyOffset: offsetOfNode(item), value: item };
@@ -79,7 +79,7 @@ export function offsetOfNode(node: unknown): number | undefined {
   return isEmpty ? undefined : range[0];
 }
 
-export function placeAt(file: string, lines: LineCounter, offset: number): Place {
+export function placeAt(file: string, lines: LineCounter, offset: number): SourcePosition {
   const { line, col } = lines.linePos(offset);
   return { file, line: Math.max(1, line), column: Math.max(1, col) };
 }

@@ -1,13 +1,13 @@
 /** Errors in a monitors file, with their source positions. */
 
-export interface Place {
+export interface SourcePosition {
   readonly file: string;
   /** 1-based. */
   readonly line: number;
   readonly column: number;
 }
 
-export interface Fault extends Place {
+export interface Fault extends SourcePosition {
   /** Such as `monitors[0].confirm.rounds`; empty for the whole file. */
   readonly field: string;
   /** One clause, without a full stop. */

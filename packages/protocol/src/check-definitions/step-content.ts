@@ -47,13 +47,13 @@ function fieldsOf(form: Readonly<Record<string, TextInput>>, secrets: SecretColl
   });
 }
 
-interface Place {
+interface SecretLocation {
   readonly pointer: string;
   readonly found: Record<string, SecretRef>;
   readonly secrets: SecretCollector;
 }
 
-function withoutSecrets(value: unknown, place: Place, name = ''): unknown {
+function withoutSecrets(value: unknown, place: SecretLocation, name = ''): unknown {
   const { pointer, found, secrets } = place;
   const marked = pointer === '' ? null : markedIn(value);
   if (marked !== null || (pointer !== '' && isPlainSecret(name, value, secrets))) {
@@ -62,7 +62,7 @@ function withoutSecrets(value: unknown, place: Place, name = ''): unknown {
     return null;
   }
   if (typeof value !== 'object' || value === null) return value;
-  const inside = (key: string): Place => ({
+  const inside = (key: string): SecretLocation => ({
     ...place,
     pointer: `${pointer}/${escapePointer(key)}`,
   });

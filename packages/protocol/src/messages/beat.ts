@@ -82,6 +82,8 @@ export const Beat = Strict({
   credential: Type.Optional(Strict({ nkey: Nkey, expiresAt: Timestamp })),
 });
 export type Beat = Static<typeof Beat>;
+/** The name in the manual and in new code. `Beat` is the released one. */
+export type Keepalive = Beat;
 
 export const BeatReply = Strict({
   v: Type.Literal(1),

@@ -39,7 +39,7 @@ interface Count extends Mutable<Omit<Client, 'steps'>>, Activity {
   missing?: number[];
 }
 
-interface Step {
+interface Bucket {
   readonly at: number;
   readonly all: Mutable<Load>;
   readonly clients: Map<string, Count>;
@@ -67,7 +67,7 @@ const IDLE: Activity = { servedAtMs: -Infinity, deniedAtMs: -Infinity, isForward
 export class RequestWindow {
   readonly forwarders = new Forwarders();
   /** Oldest first. */
-  #steps: Step[] = [];
+  #steps: Bucket[] = [];
 
   add(atMs: number, address: string | null, request: CountedRequest, route?: CountedRoute): void {
     const step = this.#step(Math.floor(atMs / TRAFFIC_STEP_MS) * TRAFFIC_STEP_MS);
@@ -140,19 +140,19 @@ export class RequestWindow {
   }
 
   /** Null if older than the window: a service's logs are not read in time order. */
-  #step(at: number): Step | null {
+  #step(at: number): Bucket | null {
     const known = this.#steps.findLast((step) => step.at === at);
     if (known !== undefined) return known;
     if (this.#steps.length === STEPS && this.#steps.every((step) => step.at > at)) return null;
     const all = { requests: 0, errors: 0 };
-    const step: Step = { at, all, clients: new Map(), paths: new Map() };
+    const step: Bucket = { at, all, clients: new Map(), paths: new Map() };
     this.#steps = [...this.#steps, step].toSorted((a, b) => a.at - b.at).slice(-STEPS);
     return step;
   }
 }
 
 /** Null for an invalid address, or if the step is full. */
-function countOf({ clients }: Step, address: string): Count | null {
+function countOf({ clients }: Bucket, address: string): Count | null {
   if (isIP(address) === 0) return null;
   const key = clientName(address);
   const known = clients.get(key);
@@ -187,7 +187,7 @@ function noteActivity(
   activity[key] = Math.max(activity[key], atMs - (durationUs ?? 0) / 1_000);
 }
 
-function countPath({ paths }: Step, path: string): void {
+function countPath({ paths }: Bucket, path: string): void {
   const known = paths.get(path);
   if (known !== undefined) paths.set(path, known + 1);
   else if (paths.size < MAX_PATHS) paths.set(detached(path), 1);

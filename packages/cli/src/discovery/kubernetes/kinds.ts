@@ -76,10 +76,10 @@ export function pathOf({ apiVersion, plural }: Kind, namespace: string | null): 
 export const nameOf = ({ metadata }: KubeObject): string =>
   `${metadata.namespace}/${metadata.name}`;
 
-type Place = Omit<Route, 'path'>;
+type Origin = Omit<Route, 'path'>;
 
 /** Every path on every host. With a `path` annotation, a host needs no path of its own. */
-function combine({ metadata }: KubeObject, places: readonly Place[], patterns: readonly string[]) {
+function combine({ metadata }: KubeObject, places: readonly Origin[], patterns: readonly string[]) {
   const found = { routes: [] as Route[], skipped: [] as string[] };
   const hasPath = metadata.annotations?.[`${PREFIX}path`] !== undefined;
   for (const place of places) {
@@ -171,7 +171,7 @@ const POD_PORTS: Readonly<Record<string, number>> = { HTTP: 8000, HTTPS: 8443 };
 function ofHttpRoute(route: KubeObject<HttpRouteSpec>, gateways: Gateways): Described {
   const { hostnames = [], rules = [{}] } = route.spec ?? {};
   const places = listenersOf(route, gateways).flatMap(({ protocol, port, hostname = '*' }) =>
-    hostsOn(hostname, hostnames).map((host): Place => {
+    hostsOn(hostname, hostnames).map((host): Origin => {
       const scheme = protocol === 'HTTP' ? 'http' : 'https';
       return { scheme, host, port: port === POD_PORTS[protocol] ? undefined : port };
     }),

@@ -55,7 +55,7 @@ export interface AnomalyDetectorDeps extends TaskRunner {
   readonly scheduler: Pick<Scheduler, 'get' | 'size'>;
   readonly keyRings: Pick<KeyRings, 'members'>;
   /** The shards this coordinator holds. Nothing is written for other shards. */
-  readonly ownership: { readonly held: Epochs };
+  readonly ownership: { readonly owned: Epochs };
   readonly me: Pick<Registration, 'id'>;
   readonly clock: Clock;
   /** How far the decision loop is behind. */
@@ -146,7 +146,7 @@ export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
     const { database, clock, ownership } = this.deps;
     const nowMs = clock();
     for (const { kind, scheduled, isChanged } of await selectOrphanedAnomalies(database)) {
-      if (!ownership.held.has(scheduled.shard)) continue;
+      if (!ownership.owned.has(scheduled.shard)) continue;
       this.#tracker.changes.add(
         ending(scheduled, kind, nowMs, isChanged ? 'changed' : 'unwatched'),
       );
@@ -241,7 +241,7 @@ export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
     return lockOwnedShards(
       tx,
       me.id,
-      new Map([...ownership.held].filter(([shard]) => shards.has(shard))),
+      new Map([...ownership.owned].filter(([shard]) => shards.has(shard))),
     );
   }
 

@@ -6,7 +6,7 @@ import { incidentFacts } from '../messages/facts.ts';
 import type { LinkSettings } from '../messages/links.ts';
 import { lookAround, type Around } from '../causes/around.ts';
 import { explain } from '../causes/explain.ts';
-import type { About, IncidentEffect } from '../../core/rounds/effects.ts';
+import type { MonitorEffect, IncidentEffect } from '../../core/rounds/effects.ts';
 import {
   selectLastGood,
   type Before,
@@ -17,7 +17,7 @@ import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident, type IncidentSummary } from '../../platform/store/incidents.ts';
 
-type Step = About<IncidentEffect>;
+type IncidentStep = MonitorEffect<IncidentEffect>;
 
 const ALERT_STEPS = { open: 'opened', update: 'updated', resolve: 'resolved' } as const;
 
@@ -30,7 +30,7 @@ export class IncidentAnnouncer implements Announcer {
     this.#links = links;
   }
 
-  async prepare(tx: Queryable, steps: readonly Step[]): Promise<Summarise> {
+  async prepare(tx: Queryable, steps: readonly IncidentStep[]): Promise<Summarise> {
     const opening = steps.flatMap(beforeOpening);
     const good = await selectLastGood(tx, opening);
     const around = opening.length === 0 ? null : await lookAround(tx, this.#clock());
@@ -46,7 +46,7 @@ export class IncidentAnnouncer implements Announcer {
     };
   }
 
-  async queueAlert(tx: Queryable, step: Step, summary: IncidentSummary): Promise<void> {
+  async queueAlert(tx: Queryable, step: IncidentStep, summary: IncidentSummary): Promise<void> {
     const { scheduled, effect } = step;
     const { id } = effect.incident;
     const opened = effect.step === 'open' ? null : await selectIncident(tx, id);
@@ -62,7 +62,7 @@ export class IncidentAnnouncer implements Announcer {
 }
 
 /** The last good results are needed only when an incident opens. */
-function beforeOpening({ scheduled, effect }: Step): Before[] {
+function beforeOpening({ scheduled, effect }: IncidentStep): Before[] {
   const [first] = effect.rounds;
   if (effect.step !== 'open' || first === undefined) return [];
   return [{ monitor: scheduled.definition.id, round: first.id }];
@@ -71,7 +71,7 @@ function beforeOpening({ scheduled, effect }: Step): Before[] {
 /** The summary with the likely cause. `good`: the regions' results from when the monitor was last up. */
 async function explainOpening(
   tx: Queryable,
-  step: Step,
+  step: IncidentStep,
   results: readonly StoredResult[],
   good: readonly Result[],
   around: Around,

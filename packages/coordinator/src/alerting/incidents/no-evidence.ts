@@ -1,6 +1,6 @@
 /** Says why an incident has no evidence. */
 import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
-import { CONFIRM_HINT, selectHeld } from '../../core/signing/record-chain-table.ts';
+import { CONFIRM_HINT, selectPending } from '../../core/signing/record-chain-table.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
@@ -18,7 +18,7 @@ export async function noEvidence(db: Queryable, id: Uuid7): Promise<TrustMonitor
       },
     );
   }
-  if ((await selectHeld(db, id)).length > 0) {
+  if ((await selectPending(db, id)).length > 0) {
     return new TrustMonitorError('not_found', `the evidence of incident ${id} is held back`, {
       hint: CONFIRM_HINT,
     });

@@ -11,7 +11,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { ClosedRound } from '@trustmonitor/quorum';
 import type { IncidentMessage } from './kinds/incident.ts';
-import type { About, IncidentEffect } from '../../core/rounds/effects.ts';
+import type { MonitorEffect, IncidentEffect } from '../../core/rounds/effects.ts';
 import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './incident-details.ts';
 import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
@@ -32,7 +32,7 @@ const TYPES = {
  * the monitor was last up.
  */
 export function summarise(
-  { scheduled, effect }: About<IncidentEffect>,
+  { scheduled, effect }: MonitorEffect<IncidentEffect>,
   results: readonly StoredResult[],
   good: readonly Result[] = [],
 ): IncidentSummary {
@@ -52,7 +52,10 @@ export function summarise(
 }
 
 /** Where each round asks one region, the others do not dissent: the last round counts with only those that voted. */
-function findDeciding({ scheduled, effect }: About<IncidentEffect>): ClosedRound | undefined {
+function findDeciding({
+  scheduled,
+  effect,
+}: MonitorEffect<IncidentEffect>): ClosedRound | undefined {
   const last = effect.rounds.at(-1);
   if (last === undefined || scheduled.state.config.spacingMs === undefined) return last;
   const voters = last.votes.flatMap(({ region, vote }) => (vote === 'abstain' ? [] : region));
@@ -61,7 +64,7 @@ function findDeciding({ scheduled, effect }: About<IncidentEffect>): ClosedRound
 
 /** `summary` describes this step's round, `opened` the round that opened the incident. */
 export function announcementOf(
-  { scheduled, effect }: About<IncidentEffect>,
+  { scheduled, effect }: MonitorEffect<IncidentEffect>,
   summary: IncidentSummary,
   opened: IncidentSummary,
   { apiUrl, traceUrlTemplate, dashboardUrlTemplate }: LinkSettings,

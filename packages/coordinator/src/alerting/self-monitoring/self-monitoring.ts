@@ -1,4 +1,5 @@
 /** Composes what a coordinator knows about its own state. */
+import type { UnrecordedVote } from '@trustmonitor/protocol';
 import { ShortageWatch } from '@trustmonitor/tracing';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
@@ -12,7 +13,7 @@ import { StateReporter } from './state-reporter.ts';
 import { UnrecordedOutages, type UnrecordedDeps } from './unrecorded/unrecorded-outages.ts';
 import { listFailingJobs } from '../../platform/runtime/background-job.ts';
 
-type Deps = Omit<SelfCheckDeps, 'shortages' | 'countFullDisks'> &
+export type SelfMonitoringDeps = Omit<SelfCheckDeps, 'shortages' | 'countFullDisks'> &
   Omit<UnrecordedDeps, 'whyUnrecorded' | 'onVotes'> & {
     readonly roster: AgentRoster;
     readonly keyRings: KeyRings;
@@ -20,14 +21,14 @@ type Deps = Omit<SelfCheckDeps, 'shortages' | 'countFullDisks'> &
 
 export class SelfMonitoring implements OwnState {
   readonly check: SelfCheck;
-  readonly #deps: Deps;
+  readonly #deps: SelfMonitoringDeps;
   readonly #shortages: ShortageWatch;
   readonly #times: SelfCheckTimes;
   readonly #startedAt = performance.now();
   readonly #startedAtMs: number;
   #unrecorded: UnrecordedOutages | null = null;
 
-  constructor(deps: Deps, times: SelfCheckTimes, watchedDisk: string | null = null) {
+  constructor(deps: SelfMonitoringDeps, times: SelfCheckTimes, watchedDisk: string | null = null) {
     this.#deps = deps;
     this.#times = times;
     this.#startedAtMs = deps.clock();
@@ -39,7 +40,7 @@ export class SelfMonitoring implements OwnState {
   /** Call once the loop runs. */
   start(closing: Closing): void {
     const whyUnrecorded = (): string | null => this.#whyUnrecorded();
-    const onVotes = (): void => this.check.noteSpareVotes();
+    const onVotes = (): void => this.check.noteFallbackVotes();
     const parts = { ...this.#deps, whyUnrecorded, onVotes };
     const unrecorded = new UnrecordedOutages(parts, this.#times.tickMs);
     this.#unrecorded = unrecorded;
@@ -53,6 +54,10 @@ export class SelfMonitoring implements OwnState {
       part.start();
       closing.add(() => part.stop());
     }
+  }
+
+  takeUnrecordedVotes(agent: string, votes: readonly UnrecordedVote[]): void {
+    this.#unrecorded?.takeVotes(agent, votes);
   }
 
   get channels(): readonly StoredChannel[] {
@@ -72,8 +77,8 @@ export class SelfMonitoring implements OwnState {
   }
 
   get isUnwritable(): boolean {
-    const { cycle, isFresh } = this.#deps.loop();
-    return cycle.databaseAway || !isFresh;
+    const { isDatabaseUnavailable, isFresh } = this.#deps.loop();
+    return isDatabaseUnavailable || !isFresh;
   }
 
   get isOutboxUnwritable(): boolean {
@@ -104,7 +109,7 @@ export class SelfMonitoring implements OwnState {
     ];
   }
 
-  /** Null while the self-check starts: its predecessor's signing trouble may well go on. */
+  /** Null while the self-check starts: its predecessor's signing problem may well go on. */
   #state(): CoordinatorState | null {
     const { failing, isOnlyUnsigned, isStarting } = this.check;
     const shortages = this.#shortages.current;

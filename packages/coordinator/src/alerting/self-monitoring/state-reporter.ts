@@ -1,5 +1,5 @@
 /**
- * Makes this coordinator's shortages and signing trouble known, although only the coordinator with the
+ * Makes this coordinator's shortages and signing problems known, although only the coordinator with the
  * duties sends notices. It stores them whenever they change. A full disk may prevent that write: then
  * this coordinator notifies the channels directly, as the one with the duties does.
  */

@@ -15,9 +15,9 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { selectTraffic, selectTrafficStages, type TrafficRow } from './traffic-table.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 
-type Step = Traffic['step'];
+type Resolution = Traffic['step'];
 
-const STEP_MS: Readonly<Record<Step, number>> = {
+const STEP_MS: Readonly<Record<Resolution, number>> = {
   '10s': TRAFFIC_STEP_MS,
   '1m': 60_000,
   '1h': 3_600_000,
@@ -135,9 +135,9 @@ function latencyOf(histogram: Observed, totalUs: number): LatencySummary | null 
   };
 }
 
-function stepOf(asked: NonNullable<TrafficQuery['step']>, spanMs: number): Step {
+function stepOf(asked: NonNullable<TrafficQuery['step']>, spanMs: number): Resolution {
   if (asked !== 'auto') return asked;
-  const steps = Object.keys(STEP_MS) as Step[];
+  const steps = Object.keys(STEP_MS) as Resolution[];
   return steps.find((step) => spanMs / STEP_MS[step] <= ENOUGH_BUCKETS) ?? '1d';
 }
 

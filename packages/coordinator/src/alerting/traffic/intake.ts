@@ -74,7 +74,7 @@ function open(agent: string, message: Uint8Array, ring: KeyRings['ring']): Traff
   if (key.agent !== agent) {
     throw new TrustMonitorError('message.malformed', `${agent} sent a report of ${report.agent}`);
   }
-  if (!ring.isStanding(key)) {
+  if (!ring.isTrusted(key)) {
     throw new TrustMonitorError('batch.invalid', `key ${key.kid} is revoked`);
   }
   for (const sum of report.sums) requireWhole(sum);

@@ -1,6 +1,6 @@
 /**
  * Judges the committed rounds of this coordinator's monitors, and writes the warnings that change. A
- * healthy round costs no query, and the keeper sleeps while there is nothing to read or write.
+ * healthy round costs no query, and the evaluator sleeps while there is nothing to read or write.
  */
 import type { Logger } from 'pino';
 import { HOUR_MS, type Monitor, type Result } from '@trustmonitor/protocol';
@@ -33,7 +33,7 @@ export interface WarningEvaluatorDeps {
   readonly roster: Pick<AgentRoster, 'addresses'>;
   readonly database: Database;
   /** Nothing is written for shards that this coordinator does not hold. */
-  readonly ownership: { readonly held: Epochs };
+  readonly ownership: { readonly owned: Epochs };
   readonly me: Pick<Registration, 'id'>;
   readonly links: Pick<LinkSettings, 'apiUrl'>;
   readonly log: Logger;
@@ -183,7 +183,7 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
   async #writeChanges(tx: Queryable, changes: readonly Change[]): Promise<void> {
     const { me, ownership, links } = this.deps;
     const shards = new Set(changes.map(({ followed }) => followed.shard));
-    const epochs = new Map([...ownership.held].filter(([shard]) => shards.has(shard)));
+    const epochs = new Map([...ownership.owned].filter(([shard]) => shards.has(shard)));
     const held = await lockOwnedShards(tx, me.id, epochs);
     const mine = changes.filter(({ followed }) => held.has(followed.shard));
     await upsertMemories(

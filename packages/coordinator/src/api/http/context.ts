@@ -10,7 +10,7 @@ import type { BorrowedPlaces } from '../../fleet/second-opinions/index.ts';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { ApiSettings } from './settings.ts';
-import type { Cycle } from '../../core/loop/cycle.ts';
+import type { DecisionLoop } from '../../core/loop/decision-loop.ts';
 import type { DrainPoller } from '../../fleet/drains/poller.ts';
 import type { Credentials } from '../../core/agents/credentials.ts';
 import type { GateStats } from '../../publishing/deploy-gate/stats.ts';
@@ -26,15 +26,6 @@ import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Database, Pool } from '../../platform/store/database.ts';
 import type { PageDirectory } from '../../publishing/status-pages/definitions/directory.ts';
 
-/** This coordinator's shard leases. */
-export interface Leases {
-  /** Whether they were renewed in time. */
-  readonly isFresh: boolean;
-  /** The number of shards held. */
-  readonly held: number;
-  readonly shardCount: number;
-}
-
 export interface ApiContext {
   readonly database: Database;
   /** For history, which may be ten seconds old: the read replica, if there is one. */
@@ -45,7 +36,7 @@ export interface ApiContext {
   readonly backgroundDatabase: Database;
   readonly countWaiting: Pool['countWaiting'];
   readonly bus: Bus;
-  readonly cycle: Cycle;
+  readonly loop: DecisionLoop;
   readonly roster: AgentRoster;
   readonly borrowed: BorrowedPlaces;
   readonly lastResort: Pick<LastResortAssigner, 'agents' | 'machines'>;
@@ -66,7 +57,6 @@ export interface ApiContext {
   readonly settings: ApiSettings;
   /** This coordinator. */
   readonly me: { readonly name: string };
-  readonly leases: Leases;
   /** Null in tests that run without it. */
   readonly selfCheck: Pick<SelfCheck, 'health'> | null;
   /** The baselines of monitors. */

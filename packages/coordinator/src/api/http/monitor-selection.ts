@@ -5,7 +5,7 @@ import {
   SORT_KEYS,
   type MonitorFilter,
   type Order,
-  type Place,
+  type ListCursor,
 } from '../../platform/store/monitor-lists.ts';
 import { readCursor, invalidCursor } from './pagination.ts';
 
@@ -82,7 +82,7 @@ export function orderOf(sort: string | undefined, cursor: string | undefined): O
   };
 }
 
-function placeOf(text: string): Place {
+function placeOf(text: string): ListCursor {
   if (!text.startsWith('[')) return { key: text, id: text };
   try {
     const [key, id] = JSON.parse(text) as readonly unknown[];
@@ -93,5 +93,5 @@ function placeOf(text: string): Place {
   throw invalidCursor();
 }
 
-export const cursorOf = ({ key, id }: Place): string =>
+export const cursorOf = ({ key, id }: ListCursor): string =>
   key === id ? id : JSON.stringify([key, id]);

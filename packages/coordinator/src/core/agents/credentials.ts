@@ -7,7 +7,7 @@ import {
   agentPermissions,
   formatTimestamp,
   parseTimestamp,
-  type Beat,
+  type Keepalive,
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Clock } from '../../platform/runtime/clock.ts';
@@ -60,7 +60,7 @@ export class Credentials {
   }
 
   /** A renewed credential, if one is due. It is issued in the background, for the next keepalive. */
-  forBeat({ agent, region, credential }: Beat): string | undefined {
+  forKeepalive({ agent, region, credential }: Keepalive): string | undefined {
     const { keyRings } = this.#deps;
     if (credential === undefined || !keyRings.ring.hasAgent(agent)) return undefined;
     if (!this.#isDue(parseTimestamp(credential.expiresAt))) {

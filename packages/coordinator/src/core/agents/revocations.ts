@@ -4,7 +4,7 @@
  */
 import type { BrokerConnection } from '@trustmonitor/bus';
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
-import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
+import { parseTimestamp, type Keepalive } from '@trustmonitor/protocol';
 import { CREDENTIAL_MS } from './credentials.ts';
 import { selectEnrolledNkeys } from './enrolment-table.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
@@ -36,7 +36,7 @@ export class Revocations {
   }
 
   /** `unknown`: never enrolled, or the key ring has just changed; a later keepalive gets the answer. */
-  checkStanding({ agent, credential }: Beat): 'enrolled' | 'revoked' | 'unknown' {
+  statusOf({ agent, credential }: Keepalive): 'enrolled' | 'revoked' | 'unknown' {
     const { ring } = this.#deps.keyRings;
     if (!ring.hasAgent(agent)) return this.#removedNow().agents.has(agent) ? 'revoked' : 'unknown';
     if (credential === undefined) return 'enrolled';

@@ -11,8 +11,9 @@ import {
   abilitiesFor,
   MOVE_ABILITY,
   WARN_ABILITY,
-  type Beat,
+  type BeatReply,
   type CheckDefinition,
+  type Keepalive,
   type Job,
   type ServerMove,
   type Shortage,
@@ -32,13 +33,28 @@ import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 
-interface RosterDeps extends TaskDeps {
+export interface RosterDeps extends TaskDeps {
   readonly bus: Bus;
   /** Agents measure their clock skew against this coordinator. */
   readonly me: { readonly id: string };
   readonly keyRings: Pick<KeyRings, 'ring'>;
-  readonly credentials: Pick<Credentials, 'forBeat'> | null;
+  readonly credentials: Pick<Credentials, 'forKeepalive'> | null;
   readonly drains: { readonly agents: ReadonlySet<string> };
+  /** Null unless the server has former names. */
+  readonly move: ServerMove | null;
+  /** Called with each keepalive of an enrolled agent, and the time when it came. */
+  readonly onKeepalive: (keepalive: Keepalive, nowMs: number) => void;
+  /** Called with each keepalive of an agent that was never in the key ring. */
+  readonly onStranger: (keepalive: Keepalive) => void;
+  /** Called when an enrolled agent lacks the definitions of these monitors. */
+  readonly onMissingChecks: (agent: string, monitors: readonly string[]) => void;
+  /** Called with an enrolled agent's votes on jobs that are `unrecorded`. */
+  readonly onUnrecordedVotes: (agent: string, votes: readonly UnrecordedVote[]) => void;
+  /** Returns an enrolled agent's new orders for the last-resort alert, if any. */
+  readonly lastResortOrders: (
+    agent: string,
+    report: LastResortReport,
+  ) => LastResortOrders | undefined;
 }
 
 export class AgentRoster extends BackgroundJob<RosterDeps> {
@@ -52,26 +68,12 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
   readonly #statuses: Map<string, AgentStatus>;
   readonly #unwritten = new Set<string>();
   /** Each agent's latest keepalive, which lists its capabilities. */
-  readonly #beats = new Map<string, Beat>();
+  readonly #keepalives = new Map<string, Keepalive>();
   /** Agents that lack a check type. Usually empty, which keeps `unable` cheap. */
   readonly #limited = new Set<string>();
   /** Agents whose disk is full, and which therefore drop their jobs. Usually empty too. */
   readonly #full = new Set<string>();
   readonly #revocations: Revocations;
-  /** Called when an enrolled agent lacks the definitions of these monitors. */
-  onMissingChecks: ((agent: string, monitors: readonly string[]) => void) | null = null;
-  /** Called with each keepalive of an enrolled agent, and the time when it came. */
-  onKeepalive: ((beat: Beat, nowMs: number) => void) | null = null;
-  /** Called with each keepalive of an agent that was never in the key ring. */
-  onStranger: ((beat: Beat) => void) | null = null;
-  /** Called with an enrolled agent's votes on jobs that are `unrecorded`. */
-  onUnrecordedVotes: ((agent: string, votes: readonly UnrecordedVote[]) => void) | null = null;
-  /** Returns an enrolled agent's new orders for the last-resort alert, if any. */
-  lastResortOrders:
-    | ((agent: string, report: LastResortReport) => LastResortOrders | undefined)
-    | null = null;
-  /** Set while the server has former names. */
-  move: ServerMove | null = null;
   #subscription: { unsubscribe(): void } | null = null;
 
   constructor(known: Map<string, AgentStatus>, deps: RosterDeps) {
@@ -81,60 +83,70 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
   }
 
   override start(): void {
-    const { bus, me, credentials, drains, keyRings, clock, log } = this.deps;
+    const { bus, log } = this.deps;
     this.#subscription = onBeat(
       bus,
-      (beat) => {
-        const now = clock();
-        const standing = this.#revocations.checkStanding(beat);
-        if (standing !== 'revoked') this.#note(beat, now);
-        if (standing === 'enrolled') this.onKeepalive?.(beat, now);
-        if (standing === 'enrolled' && beat.missingChecks !== undefined) {
-          this.onMissingChecks?.(beat.agent, beat.missingChecks);
-        }
-        if (standing === 'enrolled') this.onUnrecordedVotes?.(beat.agent, beat.unrecorded ?? []);
-        const credential = standing === 'enrolled' ? credentials?.forBeat(beat) : undefined;
-        const receivedAt = formatTimestamp(now);
-        // One that joined after a restored backup would take its region's jobs, and its votes are refused.
-        const isOutside = standing === 'revoked' || !keyRings.ring.hasAgent(beat.agent);
-        if (isOutside && standing === 'unknown') this.onStranger?.(beat);
-        const drained = isOutside || drains.agents.has(beat.agent);
-        const report = standing === 'enrolled' ? beat.lastResort : undefined;
-        const lastResort = report && this.lastResortOrders?.(beat.agent, report);
-        const reply = {
-          v: 1 as const,
-          receivedAt,
-          coordinator: me.id,
-          drained,
-          ...(lastResort && { lastResort }),
-          ...(this.move && beat.laterChecks?.includes(MOVE_ABILITY) && { move: this.move }),
-        };
-        return credential === undefined ? reply : { ...reply, credential };
-      },
+      (keepalive) => this.#answer(keepalive),
       (subject, error) => log.warn({ subject, err: error }, 'malformed keepalive'),
     );
     super.start();
   }
 
+  #answer(keepalive: Keepalive): BeatReply {
+    const { me, drains, keyRings, move, clock, onStranger } = this.deps;
+    const { agent, laterChecks = [] } = keepalive;
+    const nowMs = clock();
+    const status = this.#revocations.statusOf(keepalive);
+    if (status !== 'revoked') this.#note(keepalive, nowMs);
+    const isInRing = keyRings.ring.hasAgent(agent);
+    if (status === 'unknown' && !isInRing) onStranger(keepalive);
+    return {
+      v: 1,
+      receivedAt: formatTimestamp(nowMs),
+      coordinator: me.id,
+      // An agent that joined after a restored backup is not in the key ring, so its votes are refused.
+      // Unless it is drained, it takes its region's jobs all the same.
+      drained: status === 'revoked' || !isInRing || drains.agents.has(agent),
+      ...(status === 'enrolled' && this.#answerEnrolled(keepalive, nowMs)),
+      ...(move && laterChecks.includes(MOVE_ABILITY) && { move }),
+    };
+  }
+
+  #answerEnrolled(
+    keepalive: Keepalive,
+    nowMs: number,
+  ): Pick<BeatReply, 'credential' | 'lastResort'> {
+    const { credentials, onKeepalive, onMissingChecks, onUnrecordedVotes, lastResortOrders } =
+      this.deps;
+    const { agent, missingChecks, unrecorded = [], lastResort: report } = keepalive;
+    onKeepalive(keepalive, nowMs);
+    if (missingChecks !== undefined) onMissingChecks(agent, missingChecks);
+    onUnrecordedVotes(agent, unrecorded);
+    const credential = credentials?.forKeepalive(keepalive);
+    const lastResort = report && lastResortOrders(agent, report);
+    return { ...(lastResort && { lastResort }), ...(credential !== undefined && { credential }) };
+  }
+
   /** Ignores agents outside the key ring, which could exhaust memory, and invalid start times. */
-  #note(beat: Beat, nowMs: number): void {
-    const startedAtMs = parseTimestamp(beat.startedAt);
-    if (!this.deps.keyRings.ring.hasAgent(beat.agent) || Number.isNaN(startedAtMs)) return;
-    this.#statuses.set(beat.agent, {
-      agent: beat.agent,
-      region: beat.region,
-      version: beat.version,
+  #note(keepalive: Keepalive, nowMs: number): void {
+    const startedAtMs = parseTimestamp(keepalive.startedAt);
+    if (!this.deps.keyRings.ring.hasAgent(keepalive.agent) || Number.isNaN(startedAtMs)) return;
+    this.#statuses.set(keepalive.agent, {
+      agent: keepalive.agent,
+      region: keepalive.region,
+      version: keepalive.version,
       startedAtMs,
       lastSeenAtMs: nowMs,
-      skewMs: beat.skewMs,
-      spooledBatches: beat.spooledBatches,
+      skewMs: keepalive.skewMs,
+      spooledBatches: keepalive.spooledBatches,
     });
-    this.#beats.set(beat.agent, beat);
-    if (beat.unsupported === undefined) this.#limited.delete(beat.agent);
-    else this.#limited.add(beat.agent);
-    if (beat.shortages?.some(({ kind }) => kind === 'disk') === true) this.#full.add(beat.agent);
-    else this.#full.delete(beat.agent);
-    this.#unwritten.add(beat.agent);
+    this.#keepalives.set(keepalive.agent, keepalive);
+    if (keepalive.unsupported === undefined) this.#limited.delete(keepalive.agent);
+    else this.#limited.add(keepalive.agent);
+    if (keepalive.shortages?.some(({ kind }) => kind === 'disk') === true)
+      this.#full.add(keepalive.agent);
+    else this.#full.delete(keepalive.agent);
+    this.#unwritten.add(keepalive.agent);
   }
 
   override async stop(): Promise<void> {
@@ -149,7 +161,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
 
   /** The source addresses that agents report for their checks. */
   addresses(): string[] {
-    return [...this.#beats.values()].flatMap(({ addresses }) => addresses ?? []);
+    return [...this.#keepalives.values()].flatMap(({ addresses }) => addresses ?? []);
   }
 
   isAlive(agent: string): boolean {
@@ -160,7 +172,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
 
   /** Whether the agent is online and has confirmed that it is drained. */
   isIdle(agent: string): boolean {
-    return this.#beats.get(agent)?.drained === true && this.isAlive(agent);
+    return this.#keepalives.get(agent)?.drained === true && this.isAlive(agent);
   }
 
   /**
@@ -174,9 +186,9 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
       .voters()
       .filter((one) => one.region === region)
       .map(({ agent }) => agent);
-    const direct = agents.filter((agent) => this.#beats.get(agent)?.directJobs);
+    const direct = agents.filter((agent) => this.#keepalives.get(agent)?.directJobs);
     const ready = direct.filter((agent) => this.isAlive(agent) && !this.isIdle(agent));
-    const equipped = ready.filter((agent) => canRun(this.#beats.get(agent), definition));
+    const equipped = ready.filter((agent) => canRun(this.#keepalives.get(agent), definition));
     const withRoom = equipped.filter((agent) => !this.#full.has(agent));
     const able = withRoom.length > 0 ? withRoom : equipped;
     if (!isExposed && (able.length === 0 || able.length === ready.length)) return null;
@@ -194,45 +206,48 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
     const starts = [...this.#statuses.values()]
       .filter((status) => status.region === region && this.isAlive(status.agent))
       .map(({ agent, startedAtMs }) =>
-        this.#beats.get(agent)?.shortJobs ? startedAtMs : Infinity,
+        this.#keepalives.get(agent)?.shortJobs ? startedAtMs : Infinity,
       );
     return starts.length === 0 ? Infinity : Math.max(...starts);
   }
 
   /** Null until its first keepalive to this coordinator. */
   listShortages(agent: string): readonly Shortage[] | null {
-    const beat = this.#beats.get(agent);
-    return beat === undefined ? null : (beat.shortages ?? []);
+    const keepalive = this.#keepalives.get(agent);
+    return keepalive === undefined ? null : (keepalive.shortages ?? []);
   }
 
   /** Whether the region has online agents, and all of them can vote without storing anything. */
   takesUnrecordedJobs(region: string): boolean {
-    const beats = [...this.#beats.values()].filter(
-      (beat) => beat.region === region && this.isAlive(beat.agent) && !this.isIdle(beat.agent),
+    const keepalives = [...this.#keepalives.values()].filter(
+      (keepalive) =>
+        keepalive.region === region &&
+        this.isAlive(keepalive.agent) &&
+        !this.isIdle(keepalive.agent),
     );
-    return beats.length > 0 && beats.every(({ unrecorded }) => unrecorded !== undefined);
+    return keepalives.length > 0 && keepalives.every(({ unrecorded }) => unrecorded !== undefined);
   }
 
   /** Null until its first keepalive to this coordinator. */
   announces(agent: string, ability: string): boolean | null {
-    const beat = this.#beats.get(agent);
-    return beat === undefined ? null : (beat.laterChecks ?? []).includes(ability);
+    const keepalive = this.#keepalives.get(agent);
+    return keepalive === undefined ? null : (keepalive.laterChecks ?? []).includes(ability);
   }
 
   /** Why the agents of these regions have no browser: each reason once. */
   whyNoBrowser(regions: readonly string[]): string[] {
-    const beats = [...this.#beats.values()].filter(
+    const keepalives = [...this.#keepalives.values()].filter(
       ({ agent, region }) => regions.includes(region) && this.isAlive(agent),
     );
-    return [...new Set(beats.flatMap(({ noBrowser }) => noBrowser ?? []))];
+    return [...new Set(keepalives.flatMap(({ noBrowser }) => noBrowser ?? []))];
   }
 
   readBrowserProblem(agent: string): string | null {
-    return this.#beats.get(agent)?.noBrowser ?? null;
+    return this.#keepalives.get(agent)?.noBrowser ?? null;
   }
 
   listPlugins(agent: string): readonly string[] {
-    const announced = this.#beats.get(agent)?.plugins ?? [];
+    const announced = this.#keepalives.get(agent)?.plugins ?? [];
     return announced.filter(
       (name) => !BUILT_IN_PLUGINS.has(name) && name !== CONTAINER_SOCKET_PLUGIN,
     );
@@ -248,7 +263,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
     if (preferredAbility === undefined) return this.#lacking(required);
     const older = this.#lacking([...required, preferredAbility]);
     if (older.size === 0) return NONE;
-    const hasNewer = matchRegions(monitor.regions, [...this.#beats.values()]).some(
+    const hasNewer = matchRegions(monitor.regions, [...this.#keepalives.values()]).some(
       ({ agent, region }) => !older.has(region) && this.isAlive(agent) && !this.isIdle(agent),
     );
     return hasNewer ? older : this.#lacking(required);
@@ -260,16 +275,16 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
   }
 
   listAddresses(agent: string): readonly string[] {
-    return this.#beats.get(agent)?.addresses ?? [];
+    return this.#keepalives.get(agent)?.addresses ?? [];
   }
 
   #lacking(abilities: readonly string[]): ReadonlySet<string> {
     if (abilities.length === 0) return NONE;
     const regions = new Set<string>();
     for (const [agent, { region }] of this.#statuses) {
-      const announced = this.#beats.get(agent)?.laterChecks ?? [];
-      const knows = abilities.every((ability) => announced.includes(ability));
-      if (!knows && this.isAlive(agent) && !this.isIdle(agent)) regions.add(region);
+      const announced = this.#keepalives.get(agent)?.laterChecks ?? [];
+      const hasAll = abilities.every((ability) => announced.includes(ability));
+      if (!hasAll && this.isAlive(agent) && !this.isIdle(agent)) regions.add(region);
     }
     return regions;
   }
@@ -280,7 +295,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
     const [able, unable] = [new Set<string>(), new Set<string>()];
     for (const [agent, { region }] of this.#statuses) {
       if (!this.isAlive(agent)) continue;
-      (canRun(this.#beats.get(agent), check) ? able : unable).add(region);
+      (canRun(this.#keepalives.get(agent), check) ? able : unable).add(region);
     }
     for (const region of able) unable.delete(region);
     return unable;
@@ -324,8 +339,8 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
 const needsProgram = (check: CheckDefinition): boolean => checkKindOf(check).program !== undefined;
 
 /** Until its first keepalive, an agent is assumed to support every check. */
-function canRun(beat: Beat | undefined, check: CheckDefinition): boolean {
-  if (beat === undefined) return true;
-  if (beat.unsupported?.includes(check.type) === true) return false;
-  return checkKindOf(check).program?.isAmong(beat, check) ?? true;
+function canRun(keepalive: Keepalive | undefined, check: CheckDefinition): boolean {
+  if (keepalive === undefined) return true;
+  if (keepalive.unsupported?.includes(check.type) === true) return false;
+  return checkKindOf(check).program?.isAmong(keepalive, check) ?? true;
 }

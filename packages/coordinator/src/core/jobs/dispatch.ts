@@ -7,11 +7,11 @@ import {
   type Job,
   type ShortJob,
 } from '@trustmonitor/protocol';
-import { LONGEST_HOLD_MS, type MonitorState } from '@trustmonitor/quorum';
+import { confirmedStateOf, LONGEST_HOLD_MS, type MonitorState } from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
 import type { AgentRoster } from '../agents/roster.ts';
 import type { ResultRow } from '../../platform/store/rounds/index.ts';
-import type { About, Ask } from '../rounds/effects.ts';
+import type { MonitorEffect, Ask } from '../rounds/effects.ts';
 import type { ScheduledMonitor } from '../rounds/scheduler.ts';
 
 /** On whose behalf jobs are sent. */
@@ -28,7 +28,7 @@ export interface DispatchContext extends Sender {
   /** Whether agents must test their own connection (their canaries) again before reporting a failure. */
   readonly recheckCanaries?: boolean;
   /** Shards whose results reach the sender. */
-  readonly held?: readonly number[];
+  readonly owned?: readonly number[];
   /** Whether the region's agents should have the definition. Absent if jobs cannot be resent. */
   readonly knowsCheck?: (region: string, scheduled: ScheduledMonitor) => boolean;
   /** This turn's results. Absent for jobs whose failures are not investigated. */
@@ -37,7 +37,7 @@ export interface DispatchContext extends Sender {
 
 /**
  * The shard that a job's result is sent to. An agent builds one batch per shard, and each batch is
- * signed, logged and stored, so non-urgent results share the lowest held shard. That shard is
+ * signed, logged and stored, so non-urgent results share the lowest owned shard. That shard is
  * handed over last; if it is, the round asks again. First rounds and rounds after an undecided one
  * also share it, because imports and overloads produce thousands of them at once.
  */
@@ -47,10 +47,10 @@ export function chooseResultShard(
     shard,
     state,
   }: { readonly shard: number; readonly state: Pick<MonitorState, 'pastRounds' | 'unknown'> },
-  held: readonly number[] = [],
+  owned: readonly number[] = [],
 ): number {
   const isShared = phase === 'primary' || state.pastRounds.length === 0 || state.unknown !== null;
-  return isShared ? Math.min(shard, ...held) : shard;
+  return isShared ? Math.min(shard, ...owned) : shard;
 }
 
 /**
@@ -64,12 +64,12 @@ export function holdMs(intervalMs: number, expiresInMs: number, atMs = 0): numbe
 }
 
 export function buildJobs(
-  { scheduled, effect }: About<Ask>,
+  { scheduled, effect }: MonitorEffect<Ask>,
   context: Omit<DispatchContext, 'bus' | 'log' | 'roster'> &
     Partial<Pick<DispatchContext, 'roster'>>,
 ): Job[] {
-  const { network, coordinator, recheckCanaries = false, held, results } = context;
-  const isFirst = results !== undefined && isWell(scheduled.state) && effect.early !== 'ahead';
+  const { network, coordinator, recheckCanaries = false, owned, results } = context;
+  const isFirst = results !== undefined && isHealthy(scheduled.state) && effect.early !== 'ahead';
   // A late primary may be unable to connect, and says so only after the others have answered.
   const tracePath =
     isFirst &&
@@ -83,7 +83,7 @@ export function buildJobs(
     round: effect.round,
     monitor: scheduled.definition.id,
     region,
-    shard: chooseResultShard(effect, scheduled, held),
+    shard: chooseResultShard(effect, scheduled, owned),
     phase: effect.phase,
     issuedAt,
     coordinator,
@@ -103,8 +103,8 @@ export function buildJobs(
 }
 
 /** True until a round fails. Only the first failing round is investigated. */
-function isWell({ standing, streak, incident }: MonitorState): boolean {
-  return incident === null && streak === null && (standing ?? 'up') === 'up';
+function isHealthy(state: MonitorState): boolean {
+  return state.incident === null && state.streak === null && confirmedStateOf(state) === 'up';
 }
 
 /** Whether the result is a failure to connect in this round. */
@@ -116,7 +116,7 @@ function isUnreached({ result }: Pick<ResultRow, 'result'>, { round }: Ask): boo
 }
 
 /** Sends jobs at most once. A lost job is an abstention, and the engine asks again. */
-export function dispatch(asks: readonly About<Ask>[], context: DispatchContext): void {
+export function dispatch(asks: readonly MonitorEffect<Ask>[], context: DispatchContext): void {
   const { bus, roster, log, knowsCheck } = context;
   const short = new Map<string, ShortJob[]>();
   for (const ask of asks) {
@@ -127,7 +127,7 @@ export function dispatch(asks: readonly About<Ask>[], context: DispatchContext):
         const jobs = short.get(region) ?? [];
         jobs.push({ ...job, check: job.check.digest });
         short.set(region, jobs);
-      } else sendWhole(job, agent, context);
+      } else sendFull(job, agent, context);
     }
   }
   for (const [region, jobs] of short) {
@@ -140,8 +140,8 @@ export function dispatch(asks: readonly About<Ask>[], context: DispatchContext):
 }
 
 /** The first job of a healthy monitor's round. Confirmation never waits for a definition. */
-function isRoutine({ scheduled: { state } }: About<Ask>): boolean {
-  return state.round === null && state.verdict === 'up' && isWell(state);
+function isRoutine({ scheduled: { state } }: MonitorEffect<Ask>): boolean {
+  return state.round === null && state.verdict === 'up' && isHealthy(state);
 }
 
 /** Sends the full job to an agent that got a short one, if the round still awaits its region. */
@@ -161,10 +161,10 @@ export function dispatchAgain(
     at: round.askedAt,
     expiresInMs: config.jobMs,
   };
-  for (const job of buildJobs({ scheduled, effect }, context)) sendWhole(job, agent, context);
+  for (const job of buildJobs({ scheduled, effect }, context)) sendFull(job, agent, context);
 }
 
-function sendWhole(job: Job, agent: string | null, { bus, log }: DispatchContext): void {
+function sendFull(job: Job, agent: string | null, { bus, log }: DispatchContext): void {
   try {
     sendJob(bus, job, agent);
   } catch (error) {

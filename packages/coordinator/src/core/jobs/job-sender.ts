@@ -4,18 +4,15 @@ import type { KeyRings } from '../keys/keyrings.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Decisions } from '../rounds/decisions.ts';
-import type { About, Ask } from '../rounds/effects.ts';
+import type { MonitorEffect, Ask } from '../rounds/effects.ts';
 import { dispatch, dispatchAgain, type DispatchContext, type Sender } from './dispatch.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
 
 export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log'> {
   readonly sender: Sender;
-  readonly roster: Pick<
-    AgentRoster,
-    'chooseAgent' | 'takesWarn' | 'keepsChecksSince' | 'onMissingChecks'
-  >;
+  readonly roster: Pick<AgentRoster, 'chooseAgent' | 'takesWarn' | 'keepsChecksSince'>;
   readonly scheduler: Pick<Scheduler, 'get'>;
-  readonly ownership: { readonly held: Epochs };
+  readonly ownership: { readonly owned: Epochs };
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
   readonly brake: { readonly sinceMs: number | null };
   readonly clock: Clock;
@@ -26,10 +23,9 @@ export class JobSender {
 
   constructor(deps: JobSenderDeps) {
     this.#deps = deps;
-    deps.roster.onMissingChecks = (agent, monitors) => this.#sendAgain(agent, monitors);
   }
 
-  send(asks: readonly About<Ask>[], { results, brakeSinceMs }: Decisions): void {
+  send(asks: readonly MonitorEffect<Ask>[], { results, brakeSinceMs }: Decisions): void {
     if (asks.length === 0) return;
     const { roster, keyRings, clock } = this.#deps;
     const { members } = keyRings;
@@ -45,7 +41,8 @@ export class JobSender {
     });
   }
 
-  #sendAgain(agent: string, monitors: readonly string[]): void {
+  /** Sends the full jobs of these monitors to an agent that lacks their definitions. */
+  resend(agent: string, monitors: readonly string[]): void {
     const { scheduler, keyRings, brake } = this.#deps;
     // Jobs carry secrets, so take the region from the key ring and not from the agent.
     const voter = keyRings.ring.voters().find((one) => one.agent === agent);
@@ -59,13 +56,13 @@ export class JobSender {
 
   #context(brakeSinceMs: number | null): DispatchContext {
     const { sender, bus, roster, ownership, log } = this.#deps;
-    const held = [...ownership.held.keys()];
+    const owned = [...ownership.owned.keys()];
     return {
       ...sender,
       bus,
       roster,
       log,
-      held,
+      owned,
       results: [],
       recheckCanaries: brakeSinceMs !== null,
     };

@@ -158,7 +158,7 @@ function ownRegions<T extends { readonly region: string }>(
   ring: TrustedKeyRing,
   all: readonly T[],
 ): T[] {
-  const functions = ring.standingKeysOf('agent-vote').filter(isFunction);
+  const functions = ring.trustedKeysOf('agent-vote').filter(isFunction);
   return all.filter(({ region }) => !functions.some((key) => key.region === region));
 }
 

@@ -58,7 +58,7 @@ export class ReportKey {
     return this.isDateDoubtful() ? null : this.#newest();
   }
 
-  /** For incidents, which cannot wait: their records are held while the date is in doubt. */
+  /** For incidents, which cannot wait: their records are pending while the date is in doubt. */
   get forRecords(): { signer: Signer | null; isDateDoubtful: boolean } {
     return { signer: this.#newest(), isDateDoubtful: this.isDateDoubtful() };
   }
@@ -81,7 +81,7 @@ export class ReportKey {
 
   /** Throws `key.invalid` if the ring has none of the loaded keys: their records would not verify. */
   requireNamedBy(ring: TrustedKeyRing): void {
-    if (ring.standingKeysOf('coordinator-report').some((key) => this.#has(key))) return;
+    if (ring.trustedKeysOf('coordinator-report').some((key) => this.#has(key))) return;
     throw new TrustMonitorError('key.invalid', `the key in ${this.#file} is not in the key ring`, {
       where: this.#file,
       hint: 'Copy the coordinator-report key that the key ring names there, or sign a new version of the ring that names this one.',
@@ -108,7 +108,7 @@ export class ReportKey {
   #valid(): RingKey[] {
     const at = formatTimestamp(this.#clock());
     return this.#keyRings.ring
-      .standingKeysOf('coordinator-report')
+      .trustedKeysOf('coordinator-report')
       .filter((key) => wasValid(key, at))
       .toSorted((a, b) => a.validFor.start.localeCompare(b.validFor.start));
   }

@@ -1,4 +1,4 @@
-/** A FIFO queue of batches waiting for the cycle, bounded by count and bytes. */
+/** A FIFO queue of batches waiting for the loop, bounded by count and bytes. */
 /** The fields of a batch that the queue needs; `message` is its raw bytes. */
 export interface Waiting {
   readonly agent: string;

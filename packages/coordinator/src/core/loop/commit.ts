@@ -137,8 +137,8 @@ function commitInSteps(
 
 /** Fences off a coordinator whose shards another has taken. */
 async function requireLeases(tx: Queryable, epochs: Epochs, owner: string): Promise<void> {
-  const held = await lockOwnedShards(tx, owner, epochs);
-  const shards = [...epochs.keys()].filter((shard) => !held.has(shard));
+  const owned = await lockOwnedShards(tx, owner, epochs);
+  const shards = [...epochs.keys()].filter((shard) => !owned.has(shard));
   if (shards.length > 0) throw new StaleDecision({ shards });
 }
 

@@ -83,7 +83,7 @@ async function storeByMonitor(
     const store = (mayCount: boolean) => storePart(turn, batch, { monitor, mayCount }, deps);
     isStored = ((await store(true)) || (await store(false))) && isStored;
   }
-  if (deps.ownership.holds(batch)) deps.receipts.answerParts(batch.opened, isStored);
+  if (deps.ownership.owns(batch)) deps.receipts.answerParts(batch.opened, isStored);
 }
 
 async function storePart(

@@ -1,8 +1,7 @@
 /** Whether this coordinator is making progress, not merely running. */
 import type { Bus } from '@trustmonitor/bus';
 import { within } from '@trustmonitor/timeouts';
-import type { Cycle } from './cycle.ts';
-import type { DecisionLoop } from './loop-view.ts';
+import type { DecisionLoop } from './decision-loop.ts';
 import type { Database } from '../../platform/store/database.ts';
 
 /** Beyond this lag the loop is stuck or far behind. */
@@ -10,21 +9,18 @@ const MAX_LAG_MS = 30_000;
 const DATABASE_LIMIT_MS = 5_000;
 
 export interface DecidingDeps {
-  readonly loop: Pick<DecisionLoop, 'isFresh' | 'held'> & {
-    readonly cycle: Pick<Cycle, 'databaseAway' | 'lagMs'>;
-  };
+  readonly loop: Pick<DecisionLoop, 'isFresh' | 'ownedShards' | 'isDatabaseUnavailable' | 'lagMs'>;
   readonly bus: Pick<Bus, 'connected'>;
   readonly database: Pick<Database, 'query'>;
 }
 
 /** The first reason why the coordinator is not deciding, or null if it is. */
 export async function whyIdle({ loop, bus, database }: DecidingDeps): Promise<string | null> {
-  const { cycle } = loop;
   if (!loop.isFresh) return 'its leases may have expired';
   if (!bus.connected) return 'the broker is unavailable';
-  if (loop.held === 0) return 'other coordinators have all monitors';
-  if (cycle.databaseAway) return 'decisions cannot be written';
-  if (cycle.lagMs > MAX_LAG_MS) return `rounds are ${Math.round(cycle.lagMs / 1_000)} s overdue`;
+  if (loop.ownedShards.length === 0) return 'other coordinators have all monitors';
+  if (loop.isDatabaseUnavailable) return 'decisions cannot be written';
+  if (loop.lagMs > MAX_LAG_MS) return `rounds are ${Math.round(loop.lagMs / 1_000)} s overdue`;
   return databaseAnswers(database);
 }
 

@@ -1,9 +1,9 @@
 /** What the decision loop needs of the features that plug into it. */
-import type { About, Ask } from '../rounds/effects.ts';
+import type { MonitorEffect, Ask } from '../rounds/effects.ts';
 
 /** Votes on heartbeat monitors in place of an agent. */
 export interface HeartbeatVoter {
-  ask(asks: readonly About<Ask>[]): void;
+  ask(asks: readonly MonitorEffect<Ask>[]): void;
 }
 
 /** Delays incidents during a fleet-wide change. */

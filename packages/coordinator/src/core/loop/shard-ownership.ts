@@ -2,9 +2,9 @@
  * The decision loop's view of this coordinator's shards. Each has these states:
  *
  *     away    -- taken in the database ---------------> loading
- *     loading -- monitors read, results subscribed ---> held
- *     held    -- to be released, or taken by another -> away   (between two turns)
- *     held    -- a commit finds it taken by another --> away   (in the middle of a turn: shed)
+ *     loading -- monitors read, results subscribed ---> owned
+ *     owned   -- to be released, or taken by another -> away   (between two turns)
+ *     owned   -- a commit finds it taken by another --> away   (in the middle of a turn: shed)
  *
  * Monitors are loaded only after the shard is taken, when the previous owner can no longer write.
  * Results for other shards get no receipt, so agents resend them to the owner.
@@ -13,7 +13,7 @@
  * overwrite them.
  */
 import { DUTY_SHARD, TrustMonitorError } from '@trustmonitor/protocol';
-import type { CycleStats } from './cycle-stats.ts';
+import type { LoopStats } from './loop-stats.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import { selectMonitors, selectShardMonitors } from '../../platform/store/monitors.ts';
 import { trySchedule, type Scheduler } from '../rounds/scheduler.ts';
@@ -24,11 +24,13 @@ const RETRY_MS = 500;
 
 export interface ShardOwnershipDeps extends TaskDeps {
   readonly scheduler: Scheduler;
-  /** Run while the leader's shard, `DUTY_SHARD`, is held. */
+  /** Run while the leader's shard, `DUTY_SHARD`, is owned. */
   readonly leaderTasks: Pick<LeaderTasks, 'start' | 'stop'>;
   /** Subscribes to the results of a shard. */
   readonly subscribe: (shard: number) => { unsubscribe(): void };
-  readonly stats: CycleStats;
+  /** Called when a change is queued. */
+  readonly onChange: () => void;
+  readonly stats: LoopStats;
 }
 
 interface Handover {
@@ -52,10 +54,8 @@ export class StaleDecision extends TrustMonitorError {
 }
 
 export class ShardOwnership {
-  /** Called when a change is queued. */
-  onNews: () => void = () => undefined;
   readonly #deps: ShardOwnershipDeps;
-  readonly #held = new Map<number, number>();
+  readonly #owned = new Map<number, number>();
   readonly #subscriptions = new Map<number, { unsubscribe(): void }>();
   readonly #changed = new Set<string>();
   readonly #hastened = new Set<string>();
@@ -65,15 +65,15 @@ export class ShardOwnership {
     this.#deps = deps;
   }
 
-  get held(): Epochs {
-    return this.#held;
+  get owned(): Epochs {
+    return this.#owned;
   }
 
-  holds({ shard }: { readonly shard: number }): boolean {
-    return this.#held.has(shard);
+  owns({ shard }: { readonly shard: number }): boolean {
+    return this.#owned.has(shard);
   }
 
-  get hasNews(): boolean {
+  get hasChanges(): boolean {
     return this.#handovers.length + this.#changed.size + this.#hastened.size > 0;
   }
 
@@ -93,13 +93,13 @@ export class ShardOwnership {
   /** Monitors were written, changed or deleted: their newest revision is read before the next turn. */
   monitorsChanged(ids: Iterable<string>): void {
     for (const id of ids) this.#changed.add(id);
-    this.onNews();
+    this.#deps.onChange();
   }
 
   /** Brings a monitor's next round forward. */
   hasten(id: string): void {
     this.#hastened.add(id);
-    this.onNews();
+    this.#deps.onChange();
   }
 
   /** Drops lost shards and monitors immediately, during a turn. */
@@ -113,7 +113,7 @@ export class ShardOwnership {
 
   /** Applies queued changes between turns. Database failures are retried. */
   async settle(): Promise<void> {
-    if (!this.hasNews) return;
+    if (!this.hasChanges) return;
     try {
       await this.#settleHandover();
       await this.#reloadChanged();
@@ -136,7 +136,7 @@ export class ShardOwnership {
   #handOver(shard: number, epoch: number | null): Promise<void> {
     return new Promise((resolve) => {
       this.#handovers.push({ shard, epoch, done: resolve });
-      this.onNews();
+      this.#deps.onChange();
     });
   }
 
@@ -160,14 +160,14 @@ export class ShardOwnership {
     for (const { definition } of stored) scheduler.forget(definition.id);
     for (const monitor of stored)
       stats.missedRounds += trySchedule(scheduler, monitor, clock(), log);
-    this.#held.set(shard, epoch);
+    this.#owned.set(shard, epoch);
     this.#subscriptions.get(shard)?.unsubscribe();
     this.#subscriptions.set(shard, subscribe(shard));
     log.info({ shard, epoch, monitors: stored.length }, 'shard taken');
   }
 
   async #forget(shard: number): Promise<void> {
-    this.#held.delete(shard);
+    this.#owned.delete(shard);
     this.#subscriptions.get(shard)?.unsubscribe();
     this.#subscriptions.delete(shard);
     this.#deps.scheduler.forgetShard(shard);
@@ -185,7 +185,7 @@ export class ShardOwnership {
       for (const id of ids) this.#changed.add(id);
       throw error;
     });
-    const ours = stored.filter(({ shard }) => this.#held.has(shard));
+    const ours = stored.filter(({ shard }) => this.#owned.has(shard));
     const there = new Set(ours.map(({ definition }) => definition.id));
     for (const id of ids) if (!there.has(id)) scheduler.forget(id);
     for (const monitor of ours) stats.missedRounds += trySchedule(scheduler, monitor, clock(), log);

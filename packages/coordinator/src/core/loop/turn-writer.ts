@@ -13,26 +13,26 @@ import type { ReportKey } from '../keys/report-key.ts';
 import type { Decisions } from '../rounds/decisions.ts';
 import type { RingReference } from '../signing/sign-record.ts';
 import { commitTurn, type CommitDeps } from './commit.ts';
-import type { CycleStats } from './cycle-stats.ts';
+import type { LoopStats } from './loop-stats.ts';
 import { StaleDecision, type ShardOwnership } from './shard-ownership.ts';
 
 const RETRY_MS = 500;
-/** Epochs start at 1, so a shard that is not held is reported as lost. */
-const NEVER_HELD = -1;
+/** Epochs start at 1, so a shard that is not owned is reported as lost. */
+const NOT_OWNED = -1;
 
 export interface TurnWriterDeps {
   /** What stays the same from turn to turn. */
   readonly commit: Omit<CommitDeps, 'ring' | 'signer' | 'isDateDoubtful'>;
   readonly reportKey: Pick<ReportKey, 'forRecords'>;
-  readonly ownership: Pick<ShardOwnership, 'held' | 'shed'>;
-  readonly stats: CycleStats;
+  readonly ownership: Pick<ShardOwnership, 'owned' | 'shed'>;
+  readonly stats: LoopStats;
   readonly log: Logger;
 }
 
 export class TurnWriter {
   readonly #deps: TurnWriterDeps;
   #turns = 0;
-  #isAway = false;
+  #isUnavailable = false;
   #stopping = false;
 
   constructor(deps: TurnWriterDeps) {
@@ -40,8 +40,8 @@ export class TurnWriter {
   }
 
   /** True while decisions cannot be written. */
-  get isAway(): boolean {
-    return this.#isAway;
+  get isUnavailable(): boolean {
+    return this.#isUnavailable;
   }
 
   /** Stops retrying: a pending commit fails with `postgres.unavailable`. */
@@ -72,8 +72,8 @@ export class TurnWriter {
   }
 
   async #commitOrWait(turn: number, decisions: Decisions, deps: CommitDeps): Promise<void> {
-    const { held } = this.#deps.ownership;
-    const epochs = new Map([...decisions.shards].map((one) => [one, held.get(one) ?? NEVER_HELD]));
+    const { owned } = this.#deps.ownership;
+    const epochs = new Map([...decisions.shards].map((one) => [one, owned.get(one) ?? NOT_OWNED]));
     for (;;) {
       try {
         await commitTurn({ turn, decisions, epochs }, deps);
@@ -89,11 +89,11 @@ export class TurnWriter {
     }
   }
 
-  #noteDatabase(isAway: boolean, error?: unknown): void {
-    if (this.#isAway === isAway) return;
-    this.#isAway = isAway;
+  #noteDatabase(isUnavailable: boolean, error?: unknown): void {
+    if (this.#isUnavailable === isUnavailable) return;
+    this.#isUnavailable = isUnavailable;
     const { log } = this.#deps;
-    if (isAway) log.error({ err: error }, 'database is unavailable; decisions are paused');
+    if (isUnavailable) log.error({ err: error }, 'database is unavailable; decisions are paused');
     else log.info('database is back');
   }
 }

@@ -15,7 +15,7 @@ import type { Clock } from '../../platform/runtime/clock.ts';
 import type { JobSender } from '../jobs/job-sender.ts';
 import type { KeyRingSnapshot } from '../keys/keyrings.ts';
 import { Decisions } from '../rounds/decisions.ts';
-import type { About, Ask } from '../rounds/effects.ts';
+import type { MonitorEffect, Ask } from '../rounds/effects.ts';
 import { advanceMonitor } from '../rounds/advance-monitor.ts';
 import { newRoundId } from '../rounds/round-id.ts';
 import type { Exclusions, SecondOpinionSource } from '../rounds/round-members.ts';
@@ -29,7 +29,7 @@ import {
   type ReceivedBatch,
   type VerifiedBatch,
 } from '../votes/verify-batch.ts';
-import { countTurn, type CycleStats } from './cycle-stats.ts';
+import { countTurn, type LoopStats } from './loop-stats.ts';
 import type { Brake, HeartbeatVoter } from './plug-ins.ts';
 import type { ShardOwnership } from './shard-ownership.ts';
 import type { TurnWriter } from './turn-writer.ts';
@@ -48,7 +48,7 @@ export interface Turn {
 export interface TurnDeps {
   readonly scheduler: Scheduler;
   readonly throttle: UndecidedThrottle;
-  readonly ownership: Pick<ShardOwnership, 'holds'>;
+  readonly ownership: Pick<ShardOwnership, 'owns'>;
   readonly writer: TurnWriter;
   readonly jobs: Pick<JobSender, 'send'>;
   readonly receipts: ReceiptSender;
@@ -59,7 +59,7 @@ export interface TurnDeps {
   readonly secondOpinions: SecondOpinionSource;
   /** Shows a turn's decisions to the features that follow them, once they are in force. */
   readonly onDecided: (decisions: Decisions) => void;
-  readonly stats: CycleStats;
+  readonly stats: LoopStats;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -67,7 +67,7 @@ export interface TurnDeps {
 export async function runTurn(turn: Turn, deps: TurnDeps): Promise<void> {
   const batches = turn.received.map((batch) => verifyBatch(batch, turn.keys.ring));
   await decideAndAct(turn, batches, deps);
-  deps.receipts.answer(batches.filter((batch) => deps.ownership.holds(batch)));
+  deps.receipts.answer(batches.filter((batch) => deps.ownership.owns(batch)));
 }
 
 export async function decideAndAct(
@@ -90,7 +90,7 @@ function decide(turn: Turn, batches: readonly CheckedBatch[], deps: TurnDeps): D
   const { scheduler, ownership, brake, exclusions, secondOpinions } = deps;
   const rules = { scheduler, exclusions, secondOpinions, enrolled: turn.keys.members, newRoundId };
   const isOurs = (batch: CheckedBatch): batch is VerifiedBatch =>
-    batch.accepted && ownership.holds(batch);
+    batch.accepted && ownership.owns(batch);
 
   const decisions = new Decisions(brake.sinceMs);
   for (const batch of batches.filter(isOurs)) countVotes(decisions, batch, rules, turn.part);
@@ -106,7 +106,8 @@ function adoptStates(decisions: Decisions, { due }: Turn, deps: TurnDeps): void 
 
 /** Agents get theirs over NATS. A heartbeat cannot be probed, so the coordinator votes on it. */
 function sendJobs(decisions: Decisions, { jobs, heartbeats }: TurnDeps): void {
-  const isForAgents = ({ scheduled }: About<Ask>): boolean => isProbed(scheduled.definition.check);
+  const isForAgents = ({ scheduled }: MonitorEffect<Ask>): boolean =>
+    isProbed(scheduled.definition.check);
   jobs.send(decisions.asks.filter(isForAgents), decisions);
   heartbeats?.ask(decisions.asks.filter((ask) => !isForAgents(ask)));
 }

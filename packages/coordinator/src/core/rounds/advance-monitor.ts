@@ -70,11 +70,11 @@ function scheduleNextTick(
   { scheduler }: RoundDeps,
 ): void {
   const { id, intervalMs } = scheduled.definition;
-  const { state, nextTickAt: tickAt, heard } = decisions.read(scheduled);
+  const { state, nextTickAt: tickAt, attempts } = decisions.read(scheduled);
   decisions.ticks.push(tickAt);
   decisions.counts.missedRounds += missedTicks(intervalMs, tickAt, nowMs);
   const nextTickAt = nextTick(id, intervalMs, nowMs, scheduler.slotMs);
-  decisions.write(scheduled, { state, nextTickAt, heard });
+  decisions.write(scheduled, { state, nextTickAt, attempts });
 }
 
 /** The engine answers with an `ask`, which becomes jobs. While a round is still open, it skips this one. */

@@ -10,12 +10,12 @@
  *     otherwise, if any vote is down   -> partial
  *     otherwise                        -> up, or degraded if most are slow
  *     a round would change an incident -> borrowed places, if any are set up, give a second opinion first,
- *                                         and can hold the change back
+ *                                         and can veto the change
  *     enough rounds in a row agree     -> an incident opens, is updated or is resolved
  *
  * A voting group is a set of regions with one vote, which counts for neither side if they disagree. By default, a
  * quorum is a majority of all groups, so silence never counts as down; `partial` opens no incident; and a change takes
- * two rounds that span 5 seconds, or more if the monitor flaps. The last confirmed state is the monitor's `standing`.
+ * two rounds that span 5 seconds, or more if the monitor flaps.
  * The rules are in the engine's `decide-round.ts` and `confirm-change.ts`.
  *
  * Nothing outside this object changes until `loop/commit.ts` has written it.
@@ -26,7 +26,7 @@ import type { Loggable } from '../../platform/store/log.ts';
 import type { BatchRow } from '../../platform/store/stored-batch.ts';
 import type { ResultRow } from '../../platform/store/rounds/index.ts';
 import type {
-  About,
+  MonitorEffect,
   Ask,
   Borrow,
   ClosedRoundEffect,
@@ -36,7 +36,7 @@ import type {
   VoteEffect,
 } from './effects.ts';
 import { classifyRefusal, withLastRoundOnly } from './past-rounds.ts';
-import { NONE_HEARD, type MonitorProgress, type ScheduledMonitor } from './scheduler.ts';
+import { NO_ATTEMPTS, type MonitorProgress, type ScheduledMonitor } from './scheduler.ts';
 
 /** Votes that did not count, and rounds that did not open. */
 export interface DecisionCounts {
@@ -55,13 +55,13 @@ export class Decisions {
   /** The shards of those monitors, and of the batches. */
   readonly shards = new Set<number>();
 
-  readonly asks: About<Ask>[] = [];
-  readonly borrows: About<Borrow>[] = [];
-  readonly votes: About<VoteEffect>[] = [];
-  readonly rounds: About<ClosedRoundEffect>[] = [];
-  readonly verdicts: About<VerdictEffect>[] = [];
-  readonly incidents: About<IncidentEffect>[] = [];
-  readonly monitoring: About<MonitoringEffect>[] = [];
+  readonly asks: MonitorEffect<Ask>[] = [];
+  readonly borrows: MonitorEffect<Borrow>[] = [];
+  readonly votes: MonitorEffect<VoteEffect>[] = [];
+  readonly rounds: MonitorEffect<ClosedRoundEffect>[] = [];
+  readonly verdicts: MonitorEffect<VerdictEffect>[] = [];
+  readonly incidents: MonitorEffect<IncidentEffect>[] = [];
+  readonly monitoring: MonitorEffect<MonitoringEffect>[] = [];
 
   readonly batches: BatchRow[] = [];
   /** The same batches, as log entries. */
@@ -96,15 +96,15 @@ export class Decisions {
 
   /** Runs one event through the quorum engine, and keeps the new state and the effects. */
   apply(scheduled: ScheduledMonitor, event: EngineEvent): readonly Effect[] {
-    const { state: before, nextTickAt, heard } = this.read(scheduled);
-    // The brake has agents test their own connection again, which says nothing about a heartbeat.
-    const heldSince = isProbed(scheduled.definition.check) ? this.brakeSinceMs : null;
-    const { state, effects } = step(before, event, heldSince);
+    const { state: before, nextTickAt, attempts } = this.read(scheduled);
+    // The brake makes agents test their own connection again. No agent checks a heartbeat, so it is not braked.
+    const brakedSince = isProbed(scheduled.definition.check) ? this.brakeSinceMs : null;
+    const { state, effects } = step(before, event, brakedSince);
     const isSameRound = state.round !== null && roundOf(before, state.round.id) !== undefined;
     this.write(scheduled, {
       state: withLastRoundOnly(state),
       nextTickAt,
-      heard: isSameRound ? heard : NONE_HEARD,
+      attempts: isSameRound ? attempts : NO_ATTEMPTS,
     });
     for (const effect of effects) this.#collect(scheduled, effect);
     return effects;

@@ -14,7 +14,7 @@ export type MonitoringEffect = Extract<
 >;
 
 /** An effect with a snapshot of its monitor at decision time. */
-export interface About<E> {
+export interface MonitorEffect<E> {
   readonly scheduled: ScheduledMonitor;
   readonly effect: E;
 }

@@ -13,6 +13,7 @@ import {
   type Secrets,
 } from '@trustmonitor/protocol';
 import {
+  hasConfirmedState,
   initialState,
   nextWake,
   step,
@@ -46,7 +47,7 @@ const SHORTEST_LOOK_MS = 1_000;
 const MOST_EARLY = 200;
 const MOST_EARLY_SHARE = 0.01;
 
-export const NONE_HEARD: ReadonlySet<string> = new Set();
+export const NO_ATTEMPTS: ReadonlySet<string> = new Set();
 const NO_SECRETS: Secrets = {};
 
 export interface ScheduledMonitor {
@@ -60,13 +61,13 @@ export interface ScheduledMonitor {
   readonly nextTickAt: number;
   readonly state: MonitorState;
   /** Attempts that were received in the open round and those asked ahead of it. */
-  readonly heard: ReadonlySet<string>;
+  readonly attempts: ReadonlySet<string>;
   /** The second opinion on the open round, until a turn takes it. */
   readonly opinion?: Extract<EngineEvent, { type: 'opinion' }>;
 }
 
 /** What a turn changes of a monitor. */
-export type MonitorProgress = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'heard'>;
+export type MonitorProgress = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'attempts'>;
 
 export function buildEngineConfig(monitor: Monitor): EngineConfig {
   const { spacingMs } = checkKindOf(monitor.check);
@@ -106,7 +107,7 @@ export class Scheduler {
     return this.#monitors.size;
   }
 
-  /** Counts of agent-checked monitors with a settled verdict, and of those that may be failing. */
+  /** Counts of agent-checked monitors with a confirmed state, and of those that may be failing. */
   get census(): { readonly settled: number; readonly failing: number } {
     return this.#census;
   }
@@ -158,7 +159,7 @@ export class Scheduler {
     const secrets = this.#secretBox.openAll(definition.id, stored.sealedSecrets);
     const config = buildEngineConfig(definition);
     const known = before?.state ?? resume(stored, config);
-    const place = findNextTick(stored, known, nowMs, this.slotMs);
+    const resumption = findNextTick(stored, known, nowMs, this.slotMs);
     const isSameHost = before && haveSameHost(before.definition.check, definition.check);
     const state =
       known.revision === revision
@@ -170,12 +171,12 @@ export class Scheduler {
       checkDigest,
       shard,
       secrets: Object.keys(secrets).length === 0 ? NO_SECRETS : secrets,
-      nextTickAt: place.nextTickAt,
+      nextTickAt: resumption.nextTickAt,
       state: { ...state, config: this.#shared.of(config) },
-      heard: NONE_HEARD,
+      attempts: NO_ATTEMPTS,
     });
-    if (place.isUrgent) this.#hurry(definition.id, definition.intervalMs, nowMs);
-    return place.missed;
+    if (resumption.isUrgent) this.#hurry(definition.id, definition.intervalMs, nowMs);
+    return resumption.missed;
   }
 
   /** Queues the monitor behind other urgent ones, but no later than its next tick. */
@@ -198,12 +199,12 @@ export class Scheduler {
   }
 
   /** Adopts what a turn decided; called only after it is committed. */
-  adopt(id: string, { state, nextTickAt, heard }: MonitorProgress): void {
+  adopt(id: string, { state, nextTickAt, attempts }: MonitorProgress): void {
     const scheduled = this.#monitors.get(id);
     if (scheduled === undefined) return;
     // A hot path: listing the fields is faster than spreading them.
     const { definition, revision, checkDigest, shard, secrets, opinion } = scheduled;
-    const next = { definition, revision, checkDigest, shard, secrets, nextTickAt, state, heard };
+    const next = { definition, revision, checkDigest, shard, secrets, nextTickAt, state, attempts };
     const isAwaited = opinion !== undefined && opinion.round === state.round?.id;
     this.#set(id, isAwaited ? { ...next, opinion } : next);
   }
@@ -221,7 +222,7 @@ export class Scheduler {
     const { intervalMs } = scheduled.definition;
     const state = { ...suspend(scheduled.state), wantsRoundAt: null };
     const nextTickAt = nextTick(id, intervalMs, nowMs, this.slotMs);
-    this.adopt(id, { state, nextTickAt, heard: NONE_HEARD });
+    this.adopt(id, { state, nextTickAt, attempts: NO_ATTEMPTS });
   }
 
   /** Makes the next round due now, or as soon as the one that is open has closed. */
@@ -242,7 +243,7 @@ export class Scheduler {
   #count({ definition, state }: ScheduledMonitor, sign: 1 | -1): void {
     if (hasAskedEarly(state)) this.#early += sign;
     this.#roundsPerDay += sign * Math.round(DAY_MS / definition.intervalMs);
-    if (!isProbed(definition.check) || state.standing === null) return;
+    if (!isProbed(definition.check) || !hasConfirmedState(state)) return;
     this.#census.settled += sign;
     if (state.streak !== null || state.incident !== null) this.#census.failing += sign;
   }
@@ -303,13 +304,13 @@ export function isSteady({
  * unreadable secrets does not block the others, and resumes once its secrets are saved again.
  */
 export function trySchedule(
-  list: Scheduler,
+  scheduler: Scheduler,
   stored: StoredMonitor,
   nowMs: number,
   log: Logger,
 ): number {
   try {
-    return list.watch(stored, nowMs);
+    return scheduler.watch(stored, nowMs);
   } catch (error) {
     log.error({ err: error, monitor: stored.definition.id }, 'cannot schedule a monitor');
     return 0;

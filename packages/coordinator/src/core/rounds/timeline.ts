@@ -9,7 +9,7 @@
  */
 import { UPTIME_POLICY } from '@trustmonitor/evidence';
 import { uuid7Time, type Monitor } from '@trustmonitor/protocol';
-import { isHeldBack, type ClosedRound } from '@trustmonitor/quorum';
+import { isVetoed, type ClosedRound } from '@trustmonitor/quorum';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   endOpenSpan,
@@ -117,7 +117,7 @@ function listRecovery(rounds: readonly ClosedRound[], monitor: Monitor): Change[
 }
 
 const isRefuted = (round: ClosedRound): boolean =>
-  isHeldBack(round) && round.second?.own === 'down' && round.second.outvotesFunctions !== true;
+  isVetoed(round) && round.second?.own === 'down' && round.second.outvotesFunctions !== true;
 
 function listRefuted(streak: readonly ClosedRound[], { verdict: state }: ClosedRound): Change[] {
   return streak.flatMap(({ id, verdict }) =>

@@ -31,7 +31,7 @@ export class UndecidedThrottle {
   readonly #scheduler: Pick<Scheduler, 'get' | 'size' | 'reschedule'>;
   readonly #open = new Set<string>();
   readonly #waiting = new Set<string>();
-  #places = Infinity;
+  #slots = Infinity;
 
   constructor(scheduler: Pick<Scheduler, 'get' | 'size' | 'reschedule'>) {
     this.#scheduler = scheduler;
@@ -47,7 +47,7 @@ export class UndecidedThrottle {
     let room = Math.min(MOST_PER_TURN, this.#room());
     return due.filter((id) => {
       const state = this.#scheduler.get(id)?.state;
-      if (state === undefined || !isUnjudged(state) || state.round !== null) return true;
+      if (state === undefined || !isUndecided(state) || state.round !== null) return true;
       if (room > 0) this.#waiting.delete(id);
       else this.#waiting.add(id);
       room -= 1;
@@ -58,14 +58,14 @@ export class UndecidedThrottle {
   /** Updates the open rounds and the limit after a turn. */
   note({ states, results }: Turn): void {
     for (const id of states.keys()) {
-      if (this.#hasPlace(id)) this.#open.add(id);
+      if (this.#hasSlot(id)) this.#open.add(id);
       else this.#open.delete(id);
     }
     for (const { result } of results) {
       if (!result.final) continue;
       const isOverloaded = result.failure?.class === 'agent_overloaded';
-      const places = Math.min(this.#places, this.#most);
-      this.#places = isOverloaded ? Math.max(FEWEST, places * DECREASE) : places + INCREASE;
+      const slots = Math.min(this.#slots, this.#most);
+      this.#slots = isOverloaded ? Math.max(FEWEST, slots * DECREASE) : slots + INCREASE;
     }
   }
 
@@ -88,19 +88,19 @@ export class UndecidedThrottle {
   }
 
   #room(): number {
-    const limit = Math.floor(Math.min(this.#places, this.#most));
+    const limit = Math.floor(Math.min(this.#slots, this.#most));
     if (this.#open.size < limit) return limit - this.#open.size;
     // Some rounds may have been abandoned, or their monitors changed or moved.
-    for (const id of this.#open) if (!this.#hasPlace(id)) this.#open.delete(id);
+    for (const id of this.#open) if (!this.#hasSlot(id)) this.#open.delete(id);
     return limit - this.#open.size;
   }
 
-  #hasPlace(id: string): boolean {
+  #hasSlot(id: string): boolean {
     const state = this.#scheduler.get(id)?.state;
-    return state !== undefined && isUnjudged(state) && state.round !== null;
+    return state !== undefined && isUndecided(state) && state.round !== null;
   }
 }
 
-function isUnjudged({ unknown, verdict }: MonitorState): boolean {
+function isUndecided({ unknown, verdict }: MonitorState): boolean {
   return unknown !== null || verdict === null;
 }

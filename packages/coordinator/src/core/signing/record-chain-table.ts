@@ -1,6 +1,6 @@
 /**
- * An incident's chain of records. After a jump of the date, new records are held: stored apart, and kept out of the log
- * until the date is confirmed. Callers hold the incident's lock.
+ * An incident's chain of records. After a jump of the date, new records are pending: stored apart, and kept out of the log
+ * until the date is confirmed. Their table is `held_record`. Callers hold the incident's lock.
  */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
@@ -11,34 +11,34 @@ export const CONFIRM_HINT =
   "The server's date has jumped. If it is right, restart the server with TM_CONFIRM_DATE set to today's date in UTC.";
 
 export interface Chain {
-  /** The newest record, held or not. */
+  /** The newest record, pending or not. */
   readonly last: StoredRecord | null;
-  readonly isHeld: boolean;
+  readonly isPending: boolean;
 }
 
-export const selectHeld = (db: Queryable, incident: Uuid7): Promise<StoredRecord[]> =>
+export const selectPending = (db: Queryable, incident: Uuid7): Promise<StoredRecord[]> =>
   selectRecords(db, incident, 'held_record');
 
 export async function selectChain(db: Queryable, incident: Uuid7): Promise<Chain> {
-  const held = (await selectHeld(db, incident)).at(-1);
-  const last = held ?? (await selectRecords(db, incident)).at(-1) ?? null;
-  return { last, isHeld: held !== undefined };
+  const pending = (await selectPending(db, incident)).at(-1);
+  const last = pending ?? (await selectRecords(db, incident)).at(-1) ?? null;
+  return { last, isPending: pending !== undefined };
 }
 
-/** Returns the record if it is to be logged now. One that follows a held record is held too. */
+/** Returns the record if it is to be logged now. One that follows a pending record is pending too. */
 export async function extendChain(
   tx: Queryable,
   chain: Chain,
   record: StoredRecord,
   isDateDoubtful: boolean,
 ): Promise<StoredRecord | null> {
-  const isHeld = isDateDoubtful || chain.isHeld;
-  await insertRecord(tx, record, isHeld ? 'held_record' : 'record');
-  return isHeld ? null : record;
+  const isPending = isDateDoubtful || chain.isPending;
+  await insertRecord(tx, record, isPending ? 'held_record' : 'record');
+  return isPending ? null : record;
 }
 
-/** Incidents with a held record from after `afterMs`, oldest first. */
-export async function selectHeldIncidents(db: Queryable, afterMs: number): Promise<Uuid7[]> {
+/** Incidents with a pending record from after `afterMs`, oldest first. */
+export async function selectPendingIncidents(db: Queryable, afterMs: number): Promise<Uuid7[]> {
   const { rows } = await db.query<{ incident: Uuid7 }>(
     'select distinct incident from held_record where recorded_at > $1 order by incident',
     [new Date(afterMs)],
@@ -46,7 +46,7 @@ export async function selectHeldIncidents(db: Queryable, afterMs: number): Promi
   return rows.map(({ incident }) => incident);
 }
 
-export async function hasHeldBefore(
+export async function hasPendingBefore(
   db: Queryable,
   monitor: string,
   toMs: number,
@@ -59,11 +59,11 @@ export async function hasHeldBefore(
   return rows.length > 0;
 }
 
-export async function deleteHeld(tx: Queryable, incident: Uuid7): Promise<void> {
+export async function deletePending(tx: Queryable, incident: Uuid7): Promise<void> {
   await tx.query('delete from held_record where incident = $1', [incident]);
 }
 
-/** That the held records of an incident were discarded. The audit log is its only store. */
+/** That the pending records of an incident were discarded. The audit log is its only store. */
 export interface Discard {
   readonly monitor: string;
   readonly reason: string;

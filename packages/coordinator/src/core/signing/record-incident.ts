@@ -12,29 +12,32 @@ import {
 import type { Loggable } from '../../platform/store/log.ts';
 import { selectBatches } from '../../platform/store/batches.ts';
 import { selectResults, type StoredResult } from '../../platform/store/rounds/index.ts';
-import type { About, IncidentEffect } from '../rounds/effects.ts';
+import type { MonitorEffect, IncidentEffect } from '../rounds/effects.ts';
 import { extendChain, selectChain } from './record-chain-table.ts';
 import { buildSignedRecord, type RecordInput, type RingReference } from './sign-record.ts';
 
-type Step = About<IncidentEffect>;
+type IncidentStep = MonitorEffect<IncidentEffect>;
 type SignedVotes = Pick<RecordInput, 'results' | 'batches'>;
 
 /** Puts incidents into words. It works in the commit's transaction, so that no alert can be lost. */
 export interface Announcer {
   /** Loads what all steps of a commit have in common. */
-  prepare(tx: Queryable, steps: readonly Step[]): Promise<Summarise>;
-  queueAlert(tx: Queryable, step: Step, summary: IncidentSummary): Promise<void>;
+  prepare(tx: Queryable, steps: readonly IncidentStep[]): Promise<Summarise>;
+  queueAlert(tx: Queryable, step: IncidentStep, summary: IncidentSummary): Promise<void>;
 }
 
 /** `results`: the counted results of the step's rounds. */
-export type Summarise = (step: Step, results: readonly StoredResult[]) => Promise<IncidentSummary>;
+export type Summarise = (
+  step: IncidentStep,
+  results: readonly StoredResult[],
+) => Promise<IncidentSummary>;
 
 export interface RecordingDeps {
   /** The report key. Null while there is no valid one: alerts are still sent, but nothing is signed. */
   readonly signer: Signer | null;
   /** The ring that the votes were verified against. */
   readonly ring: RingReference;
-  /** After a jump of the date, records are held back from the log until it is confirmed. */
+  /** After a jump of the date, records are pending: they stay out of the log until it is confirmed. */
   readonly isDateDoubtful: boolean;
   readonly network: string;
   readonly announcer: Announcer;
@@ -44,7 +47,7 @@ export interface RecordingDeps {
 /** Returns the records that are ready for the transparency log. */
 export async function recordIncidents(
   tx: Queryable,
-  steps: readonly Step[],
+  steps: readonly IncidentStep[],
   deps: RecordingDeps,
 ): Promise<Loggable[]> {
   const records: Loggable[] = [];
@@ -61,7 +64,7 @@ export async function recordIncidents(
 }
 
 /** From the database and not from memory, so that a record names only votes that can be handed out with it. */
-async function loadSignedVotes(tx: Queryable, { effect }: Step): Promise<SignedVotes> {
+async function loadSignedVotes(tx: Queryable, { effect }: IncidentStep): Promise<SignedVotes> {
   const rounds = effect.rounds.map(({ id }) => id);
   const results = (await selectResults(tx, rounds)).filter(({ counted }) => counted);
   const digests = results.map(({ batch }) => batch);
@@ -70,7 +73,7 @@ async function loadSignedVotes(tx: Queryable, { effect }: Step): Promise<SignedV
 
 async function storeIncident(
   tx: Queryable,
-  { scheduled, effect }: Step,
+  { scheduled, effect }: IncidentStep,
   summary: IncidentSummary,
 ): Promise<void> {
   const { id, kind, openedAt: openedAtMs } = effect.incident;
@@ -99,12 +102,12 @@ async function storeIncident(
 }
 
 /**
- * Signs the step with Ed25519, as the next link of its incident's chain. Null if the record is held, there is no key,
+ * Signs the step with Ed25519, as the next link of its incident's chain. Null if the record is pending, there is no key,
  * or the incident's opening could not be signed. The step is notified all the same.
  */
 async function signStep(
   tx: Queryable,
-  step: Step,
+  step: IncidentStep,
   votes: SignedVotes,
   { signer, ring, isDateDoubtful, network, clock }: RecordingDeps,
 ): Promise<Loggable | null> {

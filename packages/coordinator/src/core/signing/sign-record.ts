@@ -14,7 +14,7 @@ import {
   type RecordedVote,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { About, IncidentEffect } from '../rounds/effects.ts';
+import type { MonitorEffect, IncidentEffect } from '../rounds/effects.ts';
 import type { StoredRecord } from '../../platform/store/records.ts';
 import type { BatchRow } from '../../platform/store/stored-batch.ts';
 import type { StoredResult } from '../../platform/store/rounds/index.ts';
@@ -26,7 +26,7 @@ export interface RingReference {
 }
 
 export interface RecordInput {
-  readonly step: About<IncidentEffect>;
+  readonly step: MonitorEffect<IncidentEffect>;
   /** Counted results of the step's rounds. */
   readonly results: readonly StoredResult[];
   /** The batches of those results, by digest. */

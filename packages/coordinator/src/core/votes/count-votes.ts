@@ -95,10 +95,10 @@ function noteAttempt(
   scheduled: ScheduledMonitor,
   { round, agent, attempt }: Result,
 ): boolean {
-  const { state, nextTickAt, heard } = decisions.read(scheduled);
+  const { state, nextTickAt, attempts } = decisions.read(scheduled);
   if (roundOf(state, round) === undefined) return true;
   const name = `${round}/${agent}/${attempt}`;
-  if (heard.has(name)) return false;
-  decisions.write(scheduled, { state, nextTickAt, heard: new Set(heard).add(name) });
+  if (attempts.has(name)) return false;
+  decisions.write(scheduled, { state, nextTickAt, attempts: new Set(attempts).add(name) });
   return true;
 }

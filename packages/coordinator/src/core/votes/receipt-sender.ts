@@ -13,7 +13,7 @@ export interface ReceiptSenderDeps {
   readonly heartbeats: { receive(receipt: Receipt): void } | null;
   readonly stats: { refusedBatches: number };
   /** Called with observations of rejected batches. */
-  readonly onSeen: (seen: readonly Observation[]) => void;
+  readonly onObserved: (seen: readonly Observation[]) => void;
   readonly log: Logger;
 }
 
@@ -38,12 +38,12 @@ export class ReceiptSender {
   /** Returns no receipt if the agent should resend the batch. */
   #buildReceipt(batch: CheckedBatch): Receipt | [] {
     if (batch.accepted) return committed(batch.opened);
-    const { stats, log, onSeen } = this.#deps;
+    const { stats, log, onObserved } = this.#deps;
     const { received, error } = batch;
     stats.refusedBatches += 1;
     log.warn({ agent: received.agent, code: error.code, err: error }, 'batch refused');
     if (!isPermanent(error)) return [];
-    onSeen([observeRejection(received, error)]);
+    onObserved([observeRejection(received, error)]);
     return refusedUnopened(received.agent, received.message, error) ?? [];
   }
 

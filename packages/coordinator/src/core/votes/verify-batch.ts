@@ -44,12 +44,12 @@ export type CheckedBatch = VerifiedBatch | RejectedBatch;
  */
 export function verifyBatch(
   received: ReceivedBatch,
-  keys: KeySource & Pick<TrustedKeyRing, 'isStanding'>,
+  keys: KeySource & Pick<TrustedKeyRing, 'isTrusted'>,
 ): CheckedBatch {
   try {
     const opened = openBatch(received.message, keys, nodeVerifier);
     requireSender(opened, received.agent);
-    requireStanding(opened, keys);
+    requireTrusted(opened, keys);
     const { shard, arrivedAtMs } = received;
     return { accepted: true, received, shard, arrivedAtMs, opened };
   } catch (cause) {
@@ -61,8 +61,8 @@ export function verifyBatch(
 }
 
 /** Rejects batches signed with a revoked key. */
-function requireStanding({ key }: OpenedBatch, keys: Pick<TrustedKeyRing, 'isStanding'>): void {
-  if (keys.isStanding(key)) return;
+function requireTrusted({ key }: OpenedBatch, keys: Pick<TrustedKeyRing, 'isTrusted'>): void {
+  if (keys.isTrusted(key)) return;
   throw new TrustMonitorError('batch.invalid', `key ${key.kid} is revoked`);
 }
 

@@ -2,7 +2,7 @@
 import { isProbed } from '@trustmonitor/protocol';
 import { wouldOpen, type MonitorState } from '@trustmonitor/quorum';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import type { About, ClosedRoundEffect } from '../../core/rounds/effects.ts';
+import type { MonitorEffect, ClosedRoundEffect } from '../../core/rounds/effects.ts';
 import type { Scheduler } from '../../core/rounds/scheduler.ts';
 import { countFlip, isFleetWide, nextHold, type Flip } from './flip.ts';
 
@@ -35,10 +35,10 @@ export class FleetBrake {
   }
 
   /** Receives committed rounds. Counting visits every monitor, so it runs only if a hold could start. */
-  observe(rounds: readonly About<ClosedRoundEffect>[]): void {
+  observe(rounds: readonly MonitorEffect<ClosedRoundEffect>[]): void {
     if (this.#hold !== null) return;
     const { scheduler } = this.#deps;
-    const mayOpen = ({ scheduled }: About<ClosedRoundEffect>): boolean => {
+    const mayOpen = ({ scheduled }: MonitorEffect<ClosedRoundEffect>): boolean => {
       const state = scheduler.get(scheduled.definition.id)?.state;
       return state !== undefined && wouldOpen(state);
     };

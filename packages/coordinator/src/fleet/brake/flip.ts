@@ -12,7 +12,7 @@
  * Everything is derived from the monitors' states, so it survives restarts and handovers. Each
  * coordinator counts its own monitors.
  */
-import { wouldOpen, type MonitorState } from '@trustmonitor/quorum';
+import { hasConfirmedState, wouldOpen, type MonitorState } from '@trustmonitor/quorum';
 
 const WINDOW_MS = 60_000;
 /** The share of settled monitors to exceed. */
@@ -29,14 +29,14 @@ export interface Flip {
   readonly settled: number;
 }
 
-/** `isHeld`: whether pending incidents count regardless of their age. */
-export function countFlip(states: Iterable<MonitorState>, nowMs: number, isHeld: boolean): Flip {
+/** `isBraking`: whether pending incidents count regardless of their age. */
+export function countFlip(states: Iterable<MonitorState>, nowMs: number, isBraking: boolean): Flip {
   const flip = { flipped: 0, waiting: 0, settled: 0 };
   const since = nowMs - WINDOW_MS;
   for (const state of states) {
-    if (state.standing === null) continue;
+    if (!hasConfirmedState(state)) continue;
     flip.settled += 1;
-    const isWaiting = wouldOpen(state) && (isHeld || (state.streak?.firstAt ?? 0) >= since);
+    const isWaiting = wouldOpen(state) && (isBraking || (state.streak?.firstAt ?? 0) >= since);
     if (isWaiting) flip.waiting += 1;
     if (isWaiting || (state.incident?.openedAt ?? -Infinity) >= since) flip.flipped += 1;
   }

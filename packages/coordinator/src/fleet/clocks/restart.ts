@@ -30,7 +30,7 @@ export async function runAcrossSteps<T>(
   let busy: Promise<unknown> | null = null;
   const stopping = new AbortController();
 
-  /** A request that comes meanwhile is dropped: the keeper repeats it. */
+  /** A request that comes meanwhile is dropped: the skew detector repeats it. */
   function exclusively<R>(work: () => Promise<R>): Promise<R> {
     const done = work().finally(() => (busy = null));
     busy = done;

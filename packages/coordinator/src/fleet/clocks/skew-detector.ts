@@ -1,6 +1,6 @@
 /** Compares all clocks of the network, moves its time when `judge.ts` says so, and stores it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseTimestamp, type Beat } from '@trustmonitor/protocol';
+import { parseTimestamp, type Keepalive } from '@trustmonitor/protocol';
 import { clocksAgree } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
@@ -35,7 +35,7 @@ export interface WrongClock {
   readonly isSilenced?: boolean;
 }
 
-interface KeeperDeps extends Pick<Run, 'time' | 'restart'> {
+interface ClockSkewDetectorDeps extends Pick<Run, 'time' | 'restart'> {
   readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'ring' | 'voters'>;
   readonly me: { readonly name: string };
@@ -45,7 +45,7 @@ interface KeeperDeps extends Pick<Run, 'time' | 'restart'> {
 }
 
 export class ClockSkewDetector {
-  readonly #deps: KeeperDeps;
+  readonly #deps: ClockSkewDetectorDeps;
   /** `heardAt` is by the monotonic clock. */
   readonly #readings = new Map<string, Reading & { readonly heardAt: number }>();
   readonly #jobs: readonly PlainJob[];
@@ -53,7 +53,7 @@ export class ClockSkewDetector {
   #proposed: { readonly byMs: number; readonly since: number } | null = null;
   #judgedAt = 0;
 
-  constructor(deps: KeeperDeps) {
+  constructor(deps: ClockSkewDetectorDeps) {
     this.#deps = deps;
     this.#jobs = [
       backgroundJob(deps.log, JUDGING, () => this.#judge()),
@@ -84,7 +84,7 @@ export class ClockSkewDetector {
   }
 
   /** Takes the keepalive of an enrolled agent. */
-  observe({ agent, sentAt, stepMs = 0 }: Beat, nowMs: number): void {
+  observe({ agent, sentAt, stepMs = 0 }: Keepalive, nowMs: number): void {
     const wallMs = parseTimestamp(sentAt) - nowMs;
     if (Number.isNaN(wallMs)) return;
     this.#readings.set(agent, { wallMs, steadyMs: wallMs - stepMs, heardAt: performance.now() });

@@ -4,7 +4,7 @@
  * still derive the policy from the key ring, so a coordinator cannot drop one this way.
  */
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
-import { RINGS_ABILITY, type Beat } from '@trustmonitor/protocol';
+import { RINGS_ABILITY, type Keepalive } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
@@ -15,7 +15,8 @@ const RETRY_MS = 30_000;
 const PATIENCE_MS = 120_000;
 const MAX_STRANGERS = 1_000;
 
-const keepsRings = ({ laterChecks = [] }: Beat): boolean => laterChecks.includes(RINGS_ABILITY);
+const keepsRings = ({ laterChecks = [] }: Keepalive): boolean =>
+  laterChecks.includes(RINGS_ABILITY);
 
 interface Deps {
   readonly keyRings: Pick<KeyRings, 'ring'>;
@@ -42,9 +43,9 @@ export class NewWitnesses {
   }
 
   /** It may have joined after a restored backup, and be the only one that knows. */
-  noteStranger(beat: Beat): void {
-    const { agent } = beat;
-    if (!keepsRings(beat) || performance.now() < (this.#strangers.get(agent) ?? 0)) return;
+  noteStranger(keepalive: Keepalive): void {
+    const { agent } = keepalive;
+    if (!keepsRings(keepalive) || performance.now() < (this.#strangers.get(agent) ?? 0)) return;
     if (this.#strangers.size >= MAX_STRANGERS) this.#strangers.clear();
     this.#strangers.set(agent, performance.now() + RETRY_MS);
     this.#deps.recoverRings(agent).catch((error: unknown) => {
@@ -57,7 +58,7 @@ export class NewWitnesses {
     if (this.#ring !== keyRings.ring) {
       this.#ring = keyRings.ring;
       this.#waiting = new Map(this.#ring.voters().map((voter) => [voter.agent, 0]));
-      for (const key of this.#ring.standingKeysOf('agent-witness'))
+      for (const key of this.#ring.trustedKeysOf('agent-witness'))
         this.#waiting.delete(key.agent ?? '');
     }
     const waiting = this.#waiting;
@@ -87,7 +88,7 @@ export class NewWitnesses {
   async #recoverFromAll(agent: string): Promise<boolean> {
     const { roster, recoverRings } = this.#deps;
     const witnesses = this.#ringAtStart
-      .standingKeysOf('agent-witness')
+      .trustedKeysOf('agent-witness')
       .flatMap((key) => key.agent ?? []);
     const answers = await Promise.all(
       [agent, ...witnesses].map(async (one) => {

@@ -8,7 +8,7 @@ export function openPushKey(ring: TrustedKeyRing, file: string | null): Signer |
   if (file === null) return null;
   const signer = loadSigner(file);
   const isNamed = ring
-    .standingKeysOf('agent-vote')
+    .trustedKeysOf('agent-vote')
     .some(
       ({ kid, agent, region, group }) =>
         kid === signer.kid &&

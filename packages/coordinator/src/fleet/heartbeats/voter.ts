@@ -4,7 +4,7 @@
  * previous one is stored or refused.
  *
  *     idle    -- asked ----------------------------> judging (reads reports, seals a batch)
- *     judging -- offered to the cycle -------------> waiting for the receipt
+ *     judging -- offered to the loop --------------> waiting for the receipt
  *     judging -- turned away, or an error ---------> idle; the vote is missing, as an agent's is
  *     waiting -- committed: it is the chain's head --> idle
  *     waiting -- refused: the head stays ------------> idle
@@ -29,7 +29,7 @@ import {
   type ResultV1,
   type SeenCheckpoint,
 } from '@trustmonitor/protocol';
-import type { About, Ask } from '../../core/rounds/effects.ts';
+import type { MonitorEffect, Ask } from '../../core/rounds/effects.ts';
 import type { ReceivedBatch } from '../../core/votes/verify-batch.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { selectHeartbeats, type StoredHeartbeat } from './heartbeats-table.ts';
@@ -60,7 +60,7 @@ interface Head {
 export class PushVoter {
   readonly #deps: PushVoterDeps;
   #head: Head = { seq: 0, digest: null };
-  #asked: About<Ask>[] = [];
+  #asked: MonitorEffect<Ask>[] = [];
   #waiting: ((receipt: Receipt | null) => void) | null = null;
   #running: Promise<void> | null = null;
   #stopping = true;
@@ -86,7 +86,7 @@ export class PushVoter {
     await this.#running;
   }
 
-  ask(asks: readonly About<Ask>[]): void {
+  ask(asks: readonly MonitorEffect<Ask>[]): void {
     if (this.#stopping) return;
     this.#asked.push(...asks);
     if (this.#asked.length > 0) this.#running ??= this.#run();
@@ -108,11 +108,11 @@ export class PushVoter {
     this.#running = null;
   }
 
-  #isInTime({ effect }: About<Ask>): boolean {
+  #isInTime({ effect }: MonitorEffect<Ask>): boolean {
     return this.#deps.clock() <= effect.at + effect.expiresInMs;
   }
 
-  async #answer(asks: readonly About<Ask>[]): Promise<void> {
+  async #answer(asks: readonly MonitorEffect<Ask>[]): Promise<void> {
     const { database, listening, clock, offer } = this.#deps;
     const monitors = asks.map(({ scheduled }) => scheduled.definition.id);
     if (monitors.length === 0) return;
@@ -155,7 +155,7 @@ export class PushVoter {
   }
 
   #resultOf(
-    { scheduled, effect }: About<Ask>,
+    { scheduled, effect }: MonitorEffect<Ask>,
     heartbeats: ReadonlyMap<string, StoredHeartbeat>,
     windows: ReadonlyMap<string, readonly Span[]>,
     heardUntilMs: number,

@@ -57,7 +57,7 @@ export interface QuarantineDeps extends TaskDeps {
   readonly isFresh: () => boolean;
   readonly newRoundId: (atMs: number) => Uuid7;
   /** Receives probation results, through which an agent regains trust. */
-  readonly onSeen: (seen: readonly Observation[]) => void;
+  readonly onObserved: (seen: readonly Observation[]) => void;
 }
 
 interface Polled {
@@ -135,7 +135,7 @@ export class QuarantineManager {
   #take(answers: readonly ProbationAnswer[]): void {
     const atMs = this.#deps.clock();
     this.#answers.push(...answers);
-    this.#deps.onSeen(
+    this.#deps.onObserved(
       answers.flatMap(({ agent, monitor, stance }): Observation[] =>
         agent === null ? [] : [{ type: 'vote', agent, monitor, atMs, stance }],
       ),

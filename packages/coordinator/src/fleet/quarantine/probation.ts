@@ -11,7 +11,7 @@ import {
   type Member,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { About, Ask } from '../../core/rounds/effects.ts';
+import type { MonitorEffect, Ask } from '../../core/rounds/effects.ts';
 import { listMembers, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';
 import type { ResultRow } from '../../platform/store/rounds/index.ts';
 
@@ -60,7 +60,7 @@ export class Probation {
     members: readonly Member[],
     nowMs: number,
     newRoundId: (atMs: number) => Uuid7,
-  ): About<Ask>[] {
+  ): MonitorEffect<Ask>[] {
     if (regions.size === 0) return [];
     const sure = [...scheduler.all()].filter((scheduled) => stableVerdictOf(scheduled) !== null);
     return [...regions].flatMap((region) =>

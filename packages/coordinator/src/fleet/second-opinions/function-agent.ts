@@ -8,7 +8,7 @@ import { buildJobs, type Sender } from '../../core/jobs/dispatch.ts';
 import { verifyBatch, type ReceivedBatch } from '../../core/votes/verify-batch.ts';
 import {
   OVER_BUDGET,
-  Place,
+  BorrowedPlace,
   Unreachable,
   jsonOf,
   type Answer,
@@ -36,7 +36,7 @@ export interface FunctionKey extends Member {
   readonly kid: string;
 }
 
-export class FunctionAgent extends Place<FunctionDeps> {
+export class FunctionAgent extends BorrowedPlace<FunctionDeps> {
   readonly key: FunctionKey;
   readonly url: string;
 
@@ -48,7 +48,7 @@ export class FunctionAgent extends Place<FunctionDeps> {
 
   async ask(question: Question): Promise<Answer> {
     const { scheduled, round, isFirstLook } = question;
-    const { clock, keyRings, offer } = this.parts;
+    const { clock, keyRings, offer } = this.deps;
     if (!this.budget.take(1, isFirstLook)) throw new Error(OVER_BUDGET);
     const answered = await this.#call(question).catch((error: unknown) => {
       if (error instanceof Unreachable) this.budget.giveBack(1);
@@ -79,13 +79,13 @@ export class FunctionAgent extends Place<FunctionDeps> {
     const identity = jsonOf(answered);
     if (answered.status !== 200 || !Value.Check(Identity, identity)) throw this.#refusal(answered);
     if (identity.kid !== this.key.kid) throw this.problem('another function answers there');
-    if (identity.jobKid !== this.parts.jobKey().kid) {
+    if (identity.jobKid !== this.deps.jobKey().kid) {
       throw this.problem('it takes the jobs of another coordinator');
     }
   }
 
   #call({ scheduled, round, own, signal }: Question): Promise<Answered> {
-    const { clock, sender, jobKey } = this.parts;
+    const { clock, sender, jobKey } = this.deps;
     const expiresInMs = scheduled.definition.check.timeoutMs;
     const regions = [this.key.region];
     const effect = {

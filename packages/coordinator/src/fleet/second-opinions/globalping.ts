@@ -13,7 +13,7 @@ import { Value } from 'typebox/value';
 import { COORDINATOR_VERSION } from '../../platform/runtime/version.ts';
 import {
   OVER_BUDGET,
-  Place,
+  BorrowedPlace,
   jsonOf,
   type Answer,
   type Answered,
@@ -38,7 +38,7 @@ interface GlobalpingDeps extends PlaceDeps {
   readonly guard: () => Promise<Guard>;
 }
 
-export class Globalping extends Place<GlobalpingDeps> {
+export class Globalping extends BorrowedPlace<GlobalpingDeps> {
   constructor(deps: GlobalpingDeps) {
     super({ kind: 'relay', name: GLOBALPING }, TESTS_PER_HOUR, deps);
   }
@@ -46,7 +46,7 @@ export class Globalping extends Place<GlobalpingDeps> {
   async ask({ scheduled, own, isFirstLook, signal }: Question): Promise<Answer> {
     const { RELAYED_PROBES, askGlobalping } = await import('@trustmonitor/probes/borrowed');
     const attempts = await askGlobalping(scheduled.definition.check, own, {
-      guard: await this.parts.guard(),
+      guard: await this.deps.guard(),
       lenient: scheduled.definition.lenient,
       measure: async (request) => {
         // A redirect that is not followed wastes the tests before it.
@@ -104,7 +104,7 @@ export class Globalping extends Place<GlobalpingDeps> {
   }
 
   #call(path: string, request: { method?: string; body?: string; signal: AbortSignal }) {
-    const { globalpingUrl: url, globalpingToken: token } = this.parts.settings;
+    const { globalpingUrl: url, globalpingToken: token } = this.deps.settings;
     const headers = {
       'user-agent': `TrustMonitor/${COORDINATOR_VERSION}`,
       ...(request.body !== undefined && { 'content-type': 'application/json' }),

@@ -42,16 +42,16 @@ export interface Answered {
   readonly body: Buffer;
 }
 
-export abstract class Place<Deps extends PlaceDeps = PlaceDeps> {
+export abstract class BorrowedPlace<Deps extends PlaceDeps = PlaceDeps> {
   readonly id: PlaceId;
-  protected readonly parts: Deps;
+  protected readonly deps: Deps;
   protected readonly budget: Budget;
   #last: { readonly atMs: number; readonly problem: string | null } | null = null;
   #reaching: Promise<boolean> | null = null;
 
   constructor(id: PlaceId, perHour: number, deps: Deps) {
     this.id = id;
-    this.parts = deps;
+    this.deps = deps;
     this.budget = new Budget(perHour, deps.clock);
   }
 
@@ -91,7 +91,7 @@ export abstract class Place<Deps extends PlaceDeps = PlaceDeps> {
       });
     }
     this.#note(null);
-    this.parts.onReached(this.id);
+    this.deps.onReached(this.id);
     return { status: reply.status, header: (name) => reply.header(name), body };
   }
 
@@ -101,7 +101,7 @@ export abstract class Place<Deps extends PlaceDeps = PlaceDeps> {
   }
 
   #note<T extends string | null>(problem: T): T {
-    this.#last = { atMs: this.parts.clock(), problem };
+    this.#last = { atMs: this.deps.clock(), problem };
     return problem;
   }
 }

@@ -19,7 +19,7 @@ import {
 } from './borrowed-table.ts';
 import { FunctionAgent, type FunctionKey, type FunctionDeps } from './function-agent.ts';
 import { Globalping } from './globalping.ts';
-import type { Place } from './place.ts';
+import type { BorrowedPlace } from './place.ts';
 import type { BorrowedSettings } from './settings.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 
@@ -82,13 +82,13 @@ export class BorrowedPlaces {
     return this.#functions.filter(({ key }) => ring.hasAgent(key.agent));
   }
 
-  get all(): Place[] {
+  get all(): BorrowedPlace[] {
     return [...(this.isRelaying ? [this.globalping] : []), ...this.functions];
   }
 
   /** The functions of the key ring, connected or not. */
   get enrolled(): FunctionKey[] {
-    const keys = this.#deps.keyRings.ring.standingKeysOf('agent-vote').filter(isFunction);
+    const keys = this.#deps.keyRings.ring.trustedKeysOf('agent-vote').filter(isFunction);
     return keys.flatMap(({ agent, region, group, kid }) =>
       agent === null || region === null || group === null ? [] : [{ agent, region, group, kid }],
     );
@@ -115,7 +115,7 @@ export class BorrowedPlaces {
     return { members: keys.map(({ region, group }) => ({ region, group })), relays, waitMs };
   }
 
-  wasReached({ id }: Place): boolean {
+  wasReached({ id }: BorrowedPlace): boolean {
     return this.#storedOf(id)?.wasReached === true;
   }
 

@@ -6,11 +6,11 @@ import { GLOBALPING, cleanText, ownViewOf, type Monitor, type Uuid7 } from '@tru
 import type { Borrowed, Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Decisions } from '../../core/rounds/decisions.ts';
-import type { About, Borrow } from '../../core/rounds/effects.ts';
+import type { MonitorEffect, Borrow } from '../../core/rounds/effects.ts';
 import { selectLastGood, selectResults } from '../../platform/store/rounds/index.ts';
 import { exposureOf, suspectIn, type Exposure } from './exposure.ts';
 import { isLinkCut } from './own-link.ts';
-import { reasonOf, type Answer, type Place, type Question } from './place.ts';
+import { reasonOf, type Answer, type BorrowedPlace, type Question } from './place.ts';
 import type { BorrowedPlaces } from './places.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 
@@ -57,7 +57,7 @@ export class SecondOpinions {
     }
   }
 
-  async #gather(borrow: About<Borrow>): Promise<Opinion> {
+  async #gather(borrow: MonitorEffect<Borrow>): Promise<Opinion> {
     const { scheduled, effect } = borrow;
     const { places, database, clock } = this.#deps;
     const { round, expiresInMs } = effect;
@@ -101,7 +101,7 @@ export class SecondOpinions {
     return { relayed, why: why || 'no borrowed place is switched on', isOwnLink };
   }
 
-  async #ownSide({ scheduled: { definition }, effect }: About<Borrow>) {
+  async #ownSide({ scheduled: { definition }, effect }: MonitorEffect<Borrow>) {
     const { database, places } = this.#deps;
     const { round } = effect;
     const stored = await selectResults(database, [round]);
@@ -115,7 +115,7 @@ export class SecondOpinions {
     };
   }
 
-  #placesOf({ members, relays }: Borrow): Place[] {
+  #placesOf({ members, relays }: Borrow): BorrowedPlace[] {
     const { places } = this.#deps;
     return [
       ...places.functions.filter(({ key }) => members.some(({ region }) => region === key.region)),
@@ -124,7 +124,7 @@ export class SecondOpinions {
   }
 }
 
-async function ask(place: Place, question: Question, exposure: Exposure): Promise<Answer> {
+async function ask(place: BorrowedPlace, question: Question, exposure: Exposure): Promise<Answer> {
   const { kind, name } = place.id;
   const failed = (why: string): Answer => ({ relayed: [], why });
   const refusal = kind === 'relay' ? whyNotInPublic(question.scheduled.definition, exposure) : null;

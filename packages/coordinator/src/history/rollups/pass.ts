@@ -17,7 +17,7 @@ export interface Sweep {
 }
 
 interface Pass {
-  readonly held: readonly number[];
+  readonly owned: readonly number[];
   readonly retention: Pick<Retention, 'rawDays' | 'minuteDays'>;
   readonly nowMs: number;
   readonly settledMs: number;
@@ -28,8 +28,8 @@ interface Pass {
 
 export const ROLL_PASS: Task<Pass, { readonly sweep: Sweep; readonly hasMore: boolean }> = {
   name: 'roll-pass',
-  async run(database, { held, retention, nowMs, settledMs, sweep, isLarge }, mayGoOn) {
-    const shards = await selectShare(database, held);
+  async run(database, { owned, retention, nowMs, settledMs, sweep, isLarge }, mayGoOn) {
+    const shards = await selectShare(database, owned);
     await rollUpMinutes(database, retention, nowMs, mayGoOn, shards);
     // Each of the following takes at least one step, which a shutdown would wait for.
     if (!(await mayGoOn())) return { sweep, hasMore: false };

@@ -19,7 +19,7 @@ interface RollerDeps extends Clocks, TaskRunner {
   readonly retention: Retention;
   /** How far the decision loop is behind. */
   readonly lagMs: () => number;
-  readonly heldShards: () => readonly number[];
+  readonly ownedShards: () => readonly number[];
   /** The release before may not read what a pass writes, so the work stays queued meanwhile. */
   readonly isOnTrial: () => boolean;
 }
@@ -39,12 +39,12 @@ export class Roller extends BackgroundJob<RollerDeps> {
 
   /** One pass. Returns whether its slice was too short. */
   async roll(): Promise<boolean> {
-    const { clock, settled, retention, heldShards, isOnTrial, thread } = this.deps;
+    const { clock, settled, retention, ownedShards, isOnTrial, thread } = this.deps;
     try {
-      const held = heldShards();
-      if (held.length === 0 || isOnTrial()) return false;
+      const owned = ownedShards();
+      if (owned.length === 0 || isOnTrial()) return false;
       const pass = {
-        held,
+        owned,
         retention,
         nowMs: clock(),
         settledMs: settled(),

@@ -19,12 +19,12 @@ export async function lockMonitors(tx: Queryable, monitors: readonly string[]): 
 }
 
 /** The holder of the duties also takes the shards that nobody else works on. */
-export async function selectShare(db: Queryable, held: readonly number[]): Promise<number[]> {
+export async function selectShare(db: Queryable, owned: readonly number[]): Promise<number[]> {
   const { rows } = await db.query<{ id: number }>(
     `select id from shard s
       where id = any ($1::smallint[]) or $2 = any ($1) and not exists (
         select from coordinator c where c.id = s.owner and c.expires_at > clock_timestamp())`,
-    [held, DUTY_SHARD],
+    [owned, DUTY_SHARD],
   );
   return rows.map(({ id }) => id);
 }

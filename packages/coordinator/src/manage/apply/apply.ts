@@ -34,7 +34,7 @@ export async function applyPlan(deps: ApplyDeps, plan: Plan, by: Applier): Promi
     return { ...applied, ...running };
   });
   const written = result.changes.filter(({ action }) => action !== 'unchanged');
-  deps.cycle.monitorsChanged(written.map(({ id }) => id));
+  deps.loop.monitorsChanged(written.map(({ id }) => id));
   if (plan.body.statusPages !== undefined) await deps.directory.refresh();
   return result;
 }

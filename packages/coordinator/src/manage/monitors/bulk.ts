@@ -133,7 +133,7 @@ export async function changeMonitors(
     await confirm(tx);
     return made;
   });
-  deps.cycle.monitorsChanged(changes.map(({ id }) => id));
+  deps.loop.monitorsChanged(changes.map(({ id }) => id));
   return changes;
 }
 

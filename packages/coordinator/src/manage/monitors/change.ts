@@ -17,7 +17,7 @@ import { requireCallees } from '../../alerting/on-call/own-alerts.ts';
 
 export interface MonitorChangeDeps extends SignedChangeDeps {
   readonly secretBox: SecretBox;
-  readonly cycle: { monitorsChanged(ids: readonly string[]): void };
+  readonly loop: { monitorsChanged(ids: readonly string[]): void };
 }
 
 export interface Editor {
@@ -66,7 +66,7 @@ export async function replaceMonitor(
     precondition(await selectMonitor(tx, id));
     await writeMonitor(tx, prepared, deps.secretBox, { actor, closings, reach });
   });
-  deps.cycle.monitorsChanged([id]);
+  deps.loop.monitorsChanged([id]);
 }
 
 /** `edit` makes the new revision from the locked one. Throws `not_found`. */
@@ -83,7 +83,7 @@ export async function editMonitor(
     await requireReferences(tx, prepared, reach);
     await writeMonitor(tx, prepared, deps.secretBox, { actor, closings, reach });
   });
-  deps.cycle.monitorsChanged([id]);
+  deps.loop.monitorsChanged([id]);
 }
 
 /** Also closes its open incident. Throws `not_found`. */
@@ -101,7 +101,7 @@ export async function deleteMonitor(
     precondition(stored);
     await removeMonitors(tx, [stored], change);
   });
-  deps.cycle.monitorsChanged([id]);
+  deps.loop.monitorsChanged([id]);
 }
 
 /** Checks that the monitor's channels and dependencies exist, and are within reach. */

@@ -43,7 +43,7 @@ export async function useToken(db: Queryable, hash: string): Promise<UsedToken |
  * What the caller behind an earlier act may do now; null if nothing. A person from the identity
  * provider keeps their standing between sessions, when their token has expired.
  */
-export async function selectStanding(db: Queryable, id: Uuid7): Promise<StoredToken | null> {
+export async function selectCurrentToken(db: Queryable, id: Uuid7): Promise<StoredToken | null> {
   const { rows } = await db.query<TokenRow>(
     `select ${TOKEN_COLUMNS} from token
       where uid = $1 and revoked_at is null
@@ -56,7 +56,7 @@ export async function selectStanding(db: Queryable, id: Uuid7): Promise<StoredTo
 
 /** For everything: an admin of a team is none. */
 export async function isAdmin(db: Queryable, id: Uuid7): Promise<boolean> {
-  return covers((await selectStanding(db, id))?.scopes ?? [], 'admin');
+  return covers((await selectCurrentToken(db, id))?.scopes ?? [], 'admin');
 }
 
 async function touchToken(db: Queryable, id: Uuid7): Promise<void> {

@@ -23,13 +23,13 @@ export interface LeaderTask {
 }
 
 export class LeaderTasks {
-  readonly #duties: readonly LeaderTask[];
+  readonly #tasks: readonly LeaderTask[];
   readonly #log: Logger;
   #started: LeaderTask[] = [];
   #last: Promise<void> = Promise.resolve();
 
   constructor(leaderTasks: readonly LeaderTask[], log: Logger) {
-    this.#duties = leaderTasks;
+    this.#tasks = leaderTasks;
     this.#log = log;
   }
 
@@ -38,9 +38,9 @@ export class LeaderTasks {
     return this.#next(async () => {
       if (this.#started.length > 0) return;
       try {
-        for (const duty of this.#duties) {
-          await duty.start();
-          this.#started.push(duty);
+        for (const task of this.#tasks) {
+          await task.start();
+          this.#started.push(task);
         }
       } catch (error) {
         await this.#stopAll();
@@ -54,11 +54,11 @@ export class LeaderTasks {
   }
 
   async #stopAll(): Promise<void> {
-    for (const duty of this.#started.splice(0).toReversed()) {
+    for (const task of this.#started.splice(0).toReversed()) {
       try {
-        await duty.stop();
+        await task.stop();
       } catch (error) {
-        this.#log.error({ err: error }, 'a duty failed to stop');
+        this.#log.error({ err: error }, 'a task failed to stop');
       }
     }
   }

@@ -56,7 +56,7 @@ const LIVE = 0.5;
 /** A renewal waits for the disk once this fraction of a lease has passed since the last that did. */
 const FLUSH_AFTER = 0.25;
 
-export interface KeeperDeps {
+export interface LeaseManagerDeps {
   /** Its own connection: a renewal must not wait for decisions. */
   readonly database: Database;
   readonly me: Registration;
@@ -73,7 +73,7 @@ export interface KeeperDeps {
 }
 
 export class LeaseManager {
-  readonly #deps: KeeperDeps;
+  readonly #deps: LeaseManagerDeps;
   readonly #times: LeaseTimes;
   readonly #job: PlainJob;
   /** The shards given to the tenant, with their epochs. */
@@ -83,7 +83,7 @@ export class LeaseManager {
   #shardCount = SHARD_COUNT;
   #isBesideOlder = true;
 
-  constructor(deps: KeeperDeps) {
+  constructor(deps: LeaseManagerDeps) {
     this.#deps = deps;
     this.#times = deps.times ?? TIMES;
     const { stepMs: everyMs } = this.#times;

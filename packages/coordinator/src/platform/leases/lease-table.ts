@@ -3,7 +3,7 @@ import { plainArray } from '../store/arrays.ts';
 import type { Queryable } from '../store/database.ts';
 import { callFunction, type Arguments } from '../store/functions.ts';
 
-/** Shards with the epoch that they are held under. */
+/** Shards with the epoch that they are owned under. */
 export type Epochs = ReadonlyMap<number, number>;
 
 interface EpochRow {
@@ -55,19 +55,19 @@ export async function releaseShards(
   );
 }
 
-/** Returns the shards still held under these epochs, and locks them until the transaction ends. */
+/** Returns the shards still owned under these epochs, and locks them until the transaction ends. */
 export async function lockOwnedShards(
   tx: Queryable,
   owner: string,
   epochs: Epochs,
 ): Promise<Set<number>> {
   if (epochs.size === 0) return new Set();
-  const held = await callFunction<{ result: number }>(
+  const owned = await callFunction<{ result: number }>(
     tx,
     'lock_owned_shards',
     leaseArguments(owner, epochs),
   );
-  return new Set(held.map(({ result }) => result));
+  return new Set(owned.map(({ result }) => result));
 }
 
 export const leaseArguments = (owner: string, epochs: Epochs): Arguments => ({

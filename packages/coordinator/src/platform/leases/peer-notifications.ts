@@ -29,7 +29,7 @@ const RECONNECT_MS = 1_000;
 export interface PeerNotificationDeps {
   readonly database: Database;
   readonly databaseUrl: string;
-  readonly held: () => Epochs;
+  readonly owned: () => Epochs;
   /** The loaded revision of a monitor, if any. */
   readonly revisionOf: (monitor: string) => number | undefined;
   readonly on: Readonly<Record<Channel, (payload: string) => void>>;
@@ -86,10 +86,10 @@ export class PeerNotifications {
 
   /** Finds monitors whose loaded revision is outdated. */
   async #poll(): Promise<void> {
-    const { database, held, revisionOf, on } = this.#deps;
+    const { database, owned, revisionOf, on } = this.#deps;
     try {
       const sinceMs = (this.#polledAtMs ?? Date.now()) - REACH_BACK_MS;
-      const found = await selectChangedMonitors(database, [...held().keys()], sinceMs);
+      const found = await selectChangedMonitors(database, [...owned().keys()], sinceMs);
       const outdated = found.changed
         .filter(
           ({ id, revision, isDeleted }) => revisionOf(id) !== (isDeleted ? undefined : revision),

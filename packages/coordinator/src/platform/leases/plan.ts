@@ -3,12 +3,12 @@
  *
  * A shard, as every coordinator sees it by the database's clock:
  *
- *     free  -- taken: owner set, epoch + 1 ----------------> held
- *     held  -- renewed by its owner -----------------------> held, expires later
- *     held  -- released: owner cleared, expires now -------> free
- *     held  -- not renewed until it expires ---------------> free
+ *     free  -- taken: owner set, epoch + 1 ----------------> owned
+ *     owned -- renewed by its owner -----------------------> owned, expires later
+ *     owned -- released: owner cleared, expires now -------> free
+ *     owned -- not renewed until it expires ---------------> free
  *
- * A held shard is never taken. Taking or splitting raises the epoch, which fences an owner that was
+ * An owned shard is never taken. Taking or splitting raises the epoch, which fences an owner that was
  * paused.
  *
  * Shares are fair if they differ by at most one. The coordinators that hold the most keep the
@@ -23,7 +23,7 @@
  * While at least one coordinator is connected, the broker state (`broker-link.ts`) decides:
  *
  *     there    -- its share, as above
- *     doubtful -- keeps what it holds, and takes nothing
+ *     doubtful -- keeps what it counts, and takes nothing
  *     away     -- takes nothing and releases all, as one that shuts down does
  *
  * While none is connected, shards stay with their owners, and free ones are taken as above. So a
@@ -54,7 +54,7 @@ export interface LeaseView {
   readonly nowMs: number;
 }
 
-/** All other held shards are renewed. */
+/** All other owned shards are renewed. */
 export interface LeasePlan {
   readonly take: readonly number[];
   readonly release: readonly number[];
@@ -63,7 +63,7 @@ export interface LeasePlan {
 /** After two and a half steps, any coordinator may take a free shard. */
 const LEFT_FREE_MS = 5_000;
 
-/** A coordinator that is not among the live ones takes nothing and releases all it holds. */
+/** A coordinator that is not among the live ones takes nothing and releases all it counts. */
 export function planLeases(view: LeaseView): LeasePlan {
   const { leases, live, me, nowMs } = view;
   const isFree = (lease: LeaseRow): boolean => lease.owner === null || lease.expiresAtMs <= nowMs;
@@ -98,7 +98,7 @@ export function untilExpiry({ leases, me, nowMs }: LeaseView): number {
 }
 
 interface Share {
-  readonly held: number;
+  readonly owned: number;
   readonly fair: number;
 }
 
@@ -108,17 +108,17 @@ function sharesOf(
   among: readonly LiveCoordinator[],
   isFree: (lease: LeaseRow) => boolean,
 ): Map<string, Share> {
-  const held = new Map(among.map(({ id }) => [id, 0]));
+  const owned = new Map(among.map(({ id }) => [id, 0]));
   for (const lease of leases) {
-    const count = lease.owner === null || isFree(lease) ? undefined : held.get(lease.owner);
-    if (lease.owner !== null && count !== undefined) held.set(lease.owner, count + 1);
+    const count = lease.owner === null || isFree(lease) ? undefined : owned.get(lease.owner);
+    if (lease.owner !== null && count !== undefined) owned.set(lease.owner, count + 1);
   }
-  const smaller = Math.floor(leases.length / held.size);
-  const larger = leases.length % held.size;
+  const smaller = Math.floor(leases.length / owned.size);
+  const larger = leases.length % owned.size;
   return new Map(
-    [...held]
+    [...owned]
       .toSorted(([a, holdsA], [b, holdsB]) => holdsB - holdsA || compare(a, b))
-      .map(([owner, count], i) => [owner, { held: count, fair: smaller + (i < larger ? 1 : 0) }]),
+      .map(([owner, count], i) => [owner, { owned: count, fair: smaller + (i < larger ? 1 : 0) }]),
   );
 }
 
@@ -128,14 +128,14 @@ function takerOf(
   free: readonly LeaseRow[],
   shares: ReadonlyMap<string, Share>,
 ): string | undefined {
-  const holds = new Map([...shares].map(([owner, { held }]) => [owner, held]));
+  const counts = new Map([...shares].map(([owner, { owned }]) => [owner, owned]));
   for (const lease of free) {
-    const [taker] = [...holds]
+    const [taker] = [...counts]
       .filter(([owner, count]) => count < (shares.get(owner)?.fair ?? 0))
       .toSorted(([a, holdsA], [b, holdsB]) => holdsA - holdsB || compare(a, b))
       .map(([owner]) => owner);
     if (taker === undefined || lease.shard === shard) return taker;
-    holds.set(taker, (holds.get(taker) ?? 0) + 1);
+    counts.set(taker, (counts.get(taker) ?? 0) + 1);
   }
   return undefined;
 }

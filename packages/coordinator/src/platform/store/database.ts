@@ -84,7 +84,7 @@ const IDLE_IN_TRANSACTION_MS = 10_000;
 /** Connects and checks the server's version. Throws `postgres.unavailable` or `postgres.too_old`. */
 export async function openDatabase(options: DatabaseOptions): Promise<Pool> {
   const limits = {
-    // A hung statement would block every decision. The cycle retries after a timeout.
+    // A hung statement would block every decision. The loop retries after a timeout.
     statementTimeoutMs: options.statementTimeoutMs ?? STATEMENT_TIMEOUT_MS,
     idleInTransactionMs: options.idleInTransactionMs ?? IDLE_IN_TRANSACTION_MS,
   };

@@ -42,10 +42,10 @@ export interface Order {
   readonly by: keyof typeof KEYS;
   readonly isDescending: boolean;
   /** The last monitor of the previous page; null for the first page. */
-  readonly after: Place | null;
+  readonly after: ListCursor | null;
 }
 
-export interface Place {
+export interface ListCursor {
   readonly key: string;
   readonly id: string;
 }
@@ -93,10 +93,10 @@ export async function selectMonitorPlaces(
   filter: MonitorFilter,
   { by, isDescending, after }: Order,
   limit: number,
-): Promise<Place[]> {
+): Promise<ListCursor[]> {
   const key = `(${KEYS[by]}) collate "C"`;
   const [direction, sign] = isDescending ? ['desc', '<'] : ['asc', '>'];
-  const { rows } = await db.query<Place>(
+  const { rows } = await db.query<ListCursor>(
     `select ${key} as key, m.id ${FROM}
        and ($10::text is null or (${key}, m.id collate "C") ${sign} ($10, $11))
      order by ${key} ${direction}, m.id collate "C" ${direction} limit $12`,

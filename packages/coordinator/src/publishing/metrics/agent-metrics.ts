@@ -66,7 +66,7 @@ export function agentFamilies(deps: FleetDeps): Family[] {
 /** Excludes the coordinator's own vote key, and counts an agent with several keys once. */
 function enrolledOf({ keyRings, roster }: FleetDeps): Enrolled[] {
   const agents = new Map<string, Enrolled>();
-  for (const key of keyRings.ring.standingKeysOf('agent-vote')) {
+  for (const key of keyRings.ring.trustedKeysOf('agent-vote')) {
     const { agent, region } = key;
     if (agent === null || region === null || isPush(key)) continue;
     const isAlive = roster.isAlive(agent);

@@ -1,9 +1,9 @@
 /** Metrics of this coordinator's decision loop. */
 import { LATENESS_BOUNDS_MS, type Lateness } from '../../core/loop/lateness.ts';
-import type { CycleStats } from '../../core/loop/cycle-stats.ts';
+import type { LoopStats } from '../../core/loop/loop-stats.ts';
 import { byLabel, counter, gauge, histogram, type Family, type Sample } from './exposition.ts';
 
-export function loopFamilies(stats: CycleStats): Family[] {
+export function loopFamilies(stats: LoopStats): Family[] {
   return [
     counter('trustmonitor_rounds_total', 'Rounds closed.', byLabel('verdict', stats.rounds)),
     counter('trustmonitor_votes_total', 'Votes counted.', byLabel('outcome', stats.votes)),

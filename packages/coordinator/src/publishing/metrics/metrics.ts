@@ -2,7 +2,7 @@
 import { parseTimestamp, uuid7Time } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import { coalesce } from '../../platform/runtime/coalesce.ts';
-import type { CycleStats } from '../../core/loop/cycle-stats.ts';
+import type { LoopStats } from '../../core/loop/loop-stats.ts';
 import type { Ending } from '../../alerting/self-monitoring/expiry/expiries.ts';
 import type { GateStats } from '../deploy-gate/stats.ts';
 import { selectGauges, type StoredGauges } from './gauges-table.ts';
@@ -24,7 +24,7 @@ import { Reach, listOwn } from '../../platform/teams/index.ts';
 import { listFailingJobs, listJobs } from '../../platform/runtime/background-job.ts';
 
 export interface MetricsDeps extends FleetDeps, GaugesDeps {
-  readonly stats: CycleStats;
+  readonly stats: LoopStats;
   readonly monitors: Pick<Scheduler, 'all'>;
   readonly newest: NewestResults;
   /** Anomaly baselines. */
@@ -32,7 +32,7 @@ export interface MetricsDeps extends FleetDeps, GaugesDeps {
   /** Whether incidents are held back. */
   readonly brake: { readonly sinceMs: number | null };
   /** This coordinator's shards. */
-  readonly leases: { readonly isFresh: boolean; readonly held: number };
+  readonly leases: { readonly isFresh: boolean; readonly ownedShards: readonly number[] };
   readonly remoteWrite: { families(): Family[] };
   readonly gateStats: GateStats;
   /** Certificates and keys that expire. */
@@ -141,7 +141,11 @@ export class Metrics {
       'Background jobs of this coordinator that have failed in every run for a minute.',
       listFailingJobs(log).length,
     );
-    yield gauge('trustmonitor_shards_held', 'Shards held by this coordinator.', leases.held);
+    yield gauge(
+      'trustmonitor_shards_held',
+      'Shards held by this coordinator.',
+      leases.ownedShards.length,
+    );
     yield gauge(
       'trustmonitor_leases_fresh',
       'Whether the leases of these shards are known to hold; nothing is decided while not.',

@@ -13,7 +13,7 @@ import {
   measuredIncident,
   provenDown,
   signUptime,
-  standingsOf,
+  incidentSpansOf,
   withProvenDown,
   type IncidentSteps,
   type SlaTerms,
@@ -32,7 +32,7 @@ import {
   type UptimeStatement,
 } from '@trustmonitor/protocol';
 import { predicateOf } from '../../history/evidence/evidence.ts';
-import { CONFIRM_HINT, hasHeldBefore } from '../../core/signing/record-chain-table.ts';
+import { CONFIRM_HINT, hasPendingBefore } from '../../core/signing/record-chain-table.ts';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
 import { readStableTimeline } from '../../history/timeline/timelines.ts';
 import { firstKeptMs } from '../../history/retention/drop-expired.ts';
@@ -143,7 +143,7 @@ async function readListed(
 /** The instants within the period at which `accounted` divides the timeline. */
 function listCuts(period: Span, listed: Listed, { history }: PeriodHistory): number[] {
   return listed.incidents
-    .flatMap(({ steps }): Span[] => [...standingsOf(steps), ...provenDown(steps, history)])
+    .flatMap(({ steps }): Span[] => [...incidentSpansOf(steps), ...provenDown(steps, history)])
     .concat(excludedIn(listed))
     .flatMap(({ fromMs, toMs }) => [fromMs, toMs])
     .filter((atMs) => atMs > period.fromMs && atMs < period.toMs);
@@ -159,7 +159,7 @@ async function writeReport(
 ): Promise<StoredReport | null> {
   const { monitor, period, actor } = request;
   await lockLogTree(tx);
-  if (await hasHeldBefore(tx, monitor, period.toMs)) {
+  if (await hasPendingBefore(tx, monitor, period.toMs)) {
     // A period is signed only once, and would lack these incidents permanently.
     throw new TrustMonitorError('evidence.pending', `incidents of ${monitor} are held back`, {
       hint: CONFIRM_HINT,
@@ -213,12 +213,12 @@ interface ReportedIncident {
 
 function accounted(period: Span, measured: Measured) {
   const { incidents, maintenance, history, terms, spans: timeline } = measured;
-  const standings = incidents.map(({ steps }) => standingsOf(steps));
+  const incidentSpans = incidents.map(({ steps }) => incidentSpansOf(steps));
   const excluded = excludedIn({ maintenance });
   const proven = incidents.flatMap(({ steps }) => provenDown(steps, history));
   // The timeline has this downtime, unless a record came after it was read. Verifiers refuse a report with less.
   const spans = withProvenDown(timeline, proven, period);
-  const time = accountTime(period, standings, spans, excluded);
+  const time = accountTime(period, incidentSpans, spans, excluded);
   const [from, to] = [formatTimestamp(period.fromMs), formatTimestamp(period.toMs)];
   const report = { from, to, figure: figureOf(time), maintenance, history };
   return {
@@ -230,7 +230,7 @@ function accounted(period: Span, measured: Measured) {
       incident: steps[0].incident,
       openedAt: steps[0].openedAt,
       resolvedAt: (steps.at(-1) ?? steps[0]).resolvedAt,
-      ...measuredIncident(standingsOf(steps), period, spans, excluded),
+      ...measuredIncident(incidentSpansOf(steps), period, spans, excluded),
       records: [...records],
     })),
   };

@@ -85,7 +85,7 @@ async function followed(id: string, anomalies: unknown = 'alert') {
   return { id, scheduled, ...coordinatorOf(scheduled) };
 }
 
-/** A fresh tracker and keeper, as in a newly started coordinator. */
+/** A fresh tracker and detector, as in a newly started coordinator. */
 function coordinatorOf(scheduled: ScheduledMonitor, id = OWNER) {
   const list = new Map([[scheduled.definition.id, scheduled]]);
   const tracker = new AnomalyTracker(list);
@@ -94,13 +94,13 @@ function coordinatorOf(scheduled: ScheduledMonitor, id = OWNER) {
     database,
     keyRings: { members: THREE },
     me: { id },
-    ownership: { held: new Map([[SHARD, EPOCH]]) },
+    ownership: { owned: new Map([[SHARD, EPOCH]]) },
     clock: () => nowMs,
     lagMs: () => 0,
     links: { apiUrl: 'https://tm.example' },
     log: network.log(),
   };
-  return { list, tracker, keeper: new AnomalyDetector(parts, tracker) };
+  return { list, tracker, detector: new AnomalyDetector(parts, tracker) };
 }
 
 let nowMs = NOW;
@@ -161,10 +161,10 @@ async function slowed(id: string, anomalies?: object) {
   const known = await followed(id, anomalies);
   await quietHalfHour(database, id);
   round(known.scheduled, known.tracker, 100_000);
-  await known.keeper.run();
+  await known.detector.run();
   for (let i = 0; i < 4; i += 1) round(known.scheduled, known.tracker, 820_000);
   expect(known.tracker.latencyOf(id)?.isAnomalous).toBe(true);
-  await known.keeper.run();
+  await known.detector.run();
   return known;
 }
 
@@ -196,12 +196,12 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
   // After a takeover the anomaly continues without a second notification, then ends.
   const next = coordinatorOf(scheduled);
   round(scheduled, next.tracker, 820_000);
-  await next.keeper.run();
+  await next.detector.run();
   for (let i = 0; i < 4; i += 1) round(scheduled, next.tracker, 820_000);
   expect(next.tracker.latencyOf(id)?.isAnomalous).toBe(true);
-  await next.keeper.run();
+  await next.detector.run();
   for (let i = 0; i < 8; i += 1) round(scheduled, next.tracker, 100_000);
-  await next.keeper.run();
+  await next.detector.run();
   expect((await show(id)).openAnomalies).toEqual([]);
   expect(await notified(id, 2)).toMatchObject([
     { type: 'monitor.anomalous', summary: 'slow is slower than usual, seen from ap, eu, us' },
@@ -215,7 +215,7 @@ test('a latency anomaly is shown and notified, survives a restart, and resolves'
 });
 
 test('a nightly slowdown is not an anomaly, and restored baselines are accurate', async () => {
-  const { id, scheduled, tracker, keeper } = await followed('calm', { z: 4 });
+  const { id, scheduled, tracker, detector } = await followed('calm', { z: 4 });
   expect(anomalyPolicyOf(scheduled.definition)).toMatchObject({ mode: 'show', z: 4, times: 5 });
   await quietHalfHour(database, id);
   const nightly = [...Array<number>(30).fill(100_000), ...Array<number>(15).fill(800_000)];
@@ -223,7 +223,7 @@ test('a nightly slowdown is not an anomaly, and restored baselines are accurate'
     await rolledUp(database, 'hour', id, NOW - 30 * MINUTE - day * 24 * HOUR, nightly);
   }
   round(scheduled, tracker, 100_000);
-  await keeper.run();
+  await detector.run();
   const known = [...(tracker.latencyOf(id)?.regions.values() ?? [])];
   expect(known.map(({ baseline }) => baseline.hourly.length)).toEqual([1, 1, 1]);
   for (const { baseline } of known) {
@@ -233,25 +233,25 @@ test('a nightly slowdown is not an anomaly, and restored baselines are accurate'
   for (let i = 0; i < 6; i += 1) round(scheduled, tracker, 820_000);
   expect(tracker.latencyOf(id)?.isAnomalous).toBe(false);
   // Another coordinator reads the same rows. The API uses the current hour, which has none.
-  const elsewhere = await coordinatorOf(scheduled).keeper.usualOf(scheduled.definition);
+  const elsewhere = await coordinatorOf(scheduled).detector.usualOf(scheduled.definition);
   expect([...elsewhere.regions.keys()].toSorted()).toEqual(REGIONS);
   const shown = await network.api.get<BaselineResource>(`/v1/monitors/${id}/baseline`);
   expect(shown).toMatchObject({ monitor: id, anomalies: [], regions: [] });
 });
 
 test('a shape anomaly notifies if enabled, and survives a restart', async () => {
-  const { id, scheduled, tracker, keeper } = await followed('form', { shape: 'alert' });
+  const { id, scheduled, tracker, detector } = await followed('form', { shape: 'alert' });
   round(scheduled, tracker, 100_000);
-  await keeper.run();
+  await detector.run();
   for (let i = 0; i < 130; i += 1) round(scheduled, tracker, 100_000);
   nowMs = NOW + 3_700_000;
-  await keeper.run();
+  await detector.run();
   // After a takeover the usual shape is loaded from the database.
   const next = coordinatorOf(scheduled);
   round(scheduled, next.tracker, 100_000, LOGIN);
-  await next.keeper.run();
+  await next.detector.run();
   for (let i = 0; i < 4; i += 1) round(scheduled, next.tracker, 100_000, LOGIN);
-  await next.keeper.run();
+  await next.detector.run();
   // The API's coordinator does not track this monitor, so it reads the database.
   const { form } = await network.api.get<BaselineResource>(`/v1/monitors/${id}/baseline`);
   expect(form).toContainEqual({
@@ -275,12 +275,12 @@ test('a shape anomaly notifies if enabled, and survives a restart', async () => 
   ]);
   const last = coordinatorOf(scheduled);
   round(scheduled, last.tracker, 100_000);
-  await last.keeper.run();
+  await last.detector.run();
   // After a takeover, every region must report before the anomaly can end.
   for (let i = 0; i < 5; i += 1) round(scheduled, last.tracker, 100_000);
   expect(last.tracker.shapeOf(id)?.isAnomalous).toBe(true);
   round(scheduled, last.tracker, 100_000);
-  await last.keeper.run();
+  await last.detector.run();
   expect((await notified(id, 2))[1]).toEqual({
     type: 'monitor.normal',
     summary: 'form answers as usual again',
@@ -289,12 +289,12 @@ test('a shape anomaly notifies if enabled, and survives a restart', async () => 
 });
 
 test('an accepted shape is stored, so a takeover does not notify again', async () => {
-  const { id, scheduled, tracker, keeper } = await followed('moved', { shape: 'alert' });
+  const { id, scheduled, tracker, detector } = await followed('moved', { shape: 'alert' });
   const see = async (by: ReturnType<typeof coordinatorOf>, count: number, response = {}) => {
     for (let i = 0; i < count; i += 1) round(scheduled, by.tracker, 100_000, response);
-    await by.keeper.run();
+    await by.detector.run();
   };
-  const first = { list: new Map(), tracker, keeper };
+  const first = { list: new Map(), tracker, detector };
   await see(first, 1);
   nowMs = NOW + 3_700_000;
   await see(first, 130);
@@ -320,7 +320,7 @@ const setTo = (path: string, value: string) => (id: string) =>
   );
 
 test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled again', async () => {
-  const { id, scheduled, list, tracker, keeper } = await slowed('half', {
+  const { id, scheduled, list, tracker, detector } = await slowed('half', {
     mode: 'alert',
     shape: 'show',
   });
@@ -331,13 +331,13 @@ test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled 
     list.set(id, { ...scheduled, definition: { ...scheduled.definition, anomalies } });
     await setTo('{anomalies}', JSON.stringify(anomalies))(id);
     nowMs += 6_000;
-    await keeper.run();
+    await detector.run();
   };
   await turn({ mode: 'off' });
   expect([tracker.latencyOf(id), tracker.shapeOf(id)?.isAnomalous]).toEqual([null, false]);
   expect(await notified(id, 2)).toMatchObject([{}, { type: 'monitor.normal' }]);
   expect((await show(id)).openAnomalies).toEqual([]);
-  const { regions } = await keeper.usualOf(list.get(id)!.definition);
+  const { regions } = await detector.usualOf(list.get(id)!.definition);
   expect(regions.size).toBe(0);
 
   await turn({ mode: 'alert', shape: 'off' });
@@ -345,7 +345,7 @@ test('disabling a kind ends its anomaly and keeps shapes, and it can be enabled 
   expect(tracker.formsOf(scheduled)).toEqual(forms);
   // Still slower than the stored baseline, so a new anomaly starts.
   for (let i = 0; i < 4; i += 1) round(list.get(id)!, tracker, 820_000);
-  await keeper.run();
+  await detector.run();
   expect(tracker.latencyOf(id)?.isAnomalous).toBe(true);
   expect((await show(id)).openAnomalies).toMatchObject([{ kind: 'latency' }]);
   await turn({ mode: 'off', shape: 'off' });
@@ -363,8 +363,8 @@ test('anomalies of unwatched monitors end even after a takeover', async () => {
     const { scheduled } = await slowed(id);
     expect(await notified(id, 1)).toMatchObject([{ type: 'monitor.anomalous' }]);
     await way(id);
-    // This keeper has never tracked the monitor.
-    await coordinatorOf(scheduled).keeper.run();
+    // This detector has never tracked the monitor.
+    await coordinatorOf(scheduled).detector.run();
     const over = `The anomaly of ${id} ended because the monitor is no longer watched`;
     expect((await notified(id, 2))[1]).toEqual({ type: 'monitor.normal', summary: over });
   }
@@ -372,18 +372,18 @@ test('anomalies of unwatched monitors end even after a takeover', async () => {
 });
 
 test('a changed check ends its anomaly, and nothing is written for shards that are not held', async () => {
-  const { id, scheduled, tracker, keeper } = await followed('changed');
+  const { id, scheduled, tracker, detector } = await followed('changed');
   const stored = [id, 'latency', 'other', new Date(NOW), 'slow', 9, '{"eu": null}'];
   const insert = 'insert into monitor_anomaly values ($1, $2, $3, $4, $5, $6, $7)';
   await database.query(insert, stored);
   round(scheduled, tracker, 100_000);
-  await keeper.run();
+  await detector.run();
   expect((await show(id)).openAnomalies).toEqual([]);
 
   await database.query(insert, stored.with(2, scheduled.checkDigest));
   const lost = coordinatorOf(scheduled, 'not-the-owner');
   lost.tracker.changes.add(ending(scheduled, 'latency', NOW, 'usual'));
-  await lost.keeper.run();
+  await lost.detector.run();
   expect(lost.tracker.changes.take()).toEqual([]);
   expect((await show(id)).openAnomalies).toHaveLength(1);
 });

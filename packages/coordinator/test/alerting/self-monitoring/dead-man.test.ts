@@ -87,14 +87,15 @@ describe('a coordinator does not decide', () => {
   const parts = (changes: {
     loop?: Partial<DecidingDeps['loop']>;
     connected?: boolean;
-    databaseAway?: boolean;
+    isDatabaseUnavailable?: boolean;
     lagMs?: number;
     fails?: boolean;
   }): DecidingDeps => ({
     loop: {
       isFresh: true,
-      held: 4,
-      cycle: { databaseAway: changes.databaseAway ?? false, lagMs: changes.lagMs ?? 1_000 },
+      ownedShards: [0, 1, 2, 3],
+      isDatabaseUnavailable: changes.isDatabaseUnavailable ?? false,
+      lagMs: changes.lagMs ?? 1_000,
       ...changes.loop,
     },
     bus: { connected: changes.connected ?? true },
@@ -106,9 +107,9 @@ describe('a coordinator does not decide', () => {
 
   test.each([
     ['when its leases may be lost', { loop: { isFresh: false } }, /leases/],
-    ['when others have all monitors', { loop: { held: 0 } }, /other coordinators/],
+    ['when others have all monitors', { loop: { ownedShards: [] } }, /other coordinators/],
     ['without the broker', { connected: false }, /broker/],
-    ['while its decisions wait', { databaseAway: true }, /cannot be written/],
+    ['while its decisions wait', { isDatabaseUnavailable: true }, /cannot be written/],
     ['when its loop is stuck', { lagMs: 31_000 }, /31 s overdue/],
     ['without the database', { fails: true }, /database is unavailable/],
   ])('%s', async (_when, changes, why) => {

@@ -37,7 +37,6 @@ const asked: Job[] = [];
 const log = pino({ level: 'silent' });
 const voters = MEMBERS.map(({ region }) => ({ agent: region, region }));
 const roster: UnrecordedDeps['roster'] = {
-  onUnrecordedVotes: null,
   takesUnrecordedJobs: () => true,
   unable: () => new Set(),
   unaware: () => new Set(),
@@ -45,7 +44,7 @@ const roster: UnrecordedDeps['roster'] = {
     asked.push(job);
     const { monitor, round, region } = job;
     const vote = { monitor, round, vote: 'down', reason: 'refused' } as const;
-    setImmediate(() => roster.onUnrecordedVotes?.(region, [vote]));
+    setImmediate(() => outages.takeVotes(region, [vote]));
     return null;
   },
 };

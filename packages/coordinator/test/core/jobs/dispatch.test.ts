@@ -7,13 +7,13 @@ test.each([
   ['primary', [], 5],
   ['verify', [5, 3, 9], 5],
 ] as const)(
-  'the result of a %s job in shard 5, with %j held, goes to shard %i',
-  (phase, held, shard) => {
+  'the result of a %s job in shard 5, with %j owned, goes to shard %i',
+  (phase, owned, shard) => {
     expect(
       chooseResultShard(
         { phase },
         { shard: 5, state: { pastRounds: ['earlier'], unknown: null } },
-        held,
+        owned,
       ),
     ).toBe(shard);
   },

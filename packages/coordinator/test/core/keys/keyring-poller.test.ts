@@ -12,8 +12,8 @@ test('a poll that never returns does not stop the next ones', async () => {
   };
   const reportKey = { refresh: () => undefined, state: () => ({ kid: 'key' }) };
   const log = pino({ level: 'silent' });
-  const keeper = new KeyRingPoller({ keyRings, reportKey, log } as unknown as Deps);
-  keeper.start();
-  onTestFinished(() => keeper.stop());
+  const poller = new KeyRingPoller({ keyRings, reportKey, log } as unknown as Deps);
+  poller.start();
+  onTestFinished(() => poller.stop());
   await expect.poll(() => polls).toBeGreaterThan(1);
 });

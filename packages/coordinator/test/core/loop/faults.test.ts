@@ -200,7 +200,7 @@ test('a database outage is reported, and pauses decisions and receipts until it 
 
 test('connections that a firewall silently drops time out and are reopened', async () => {
   await upOnce('forgotten');
-  // The cycle, the leases and the coordinator list each time out independently.
+  // The loop, the leases and the coordinator list each time out independently.
   proxy.forget();
   network.voteAll('forgotten', 'down');
   await expectOneIncident('forgotten');

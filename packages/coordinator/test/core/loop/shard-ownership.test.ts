@@ -9,6 +9,7 @@ test.each(['changes again', 'fails to load'])(
     const parts = {
       database: { query },
       scheduler: { forget: vi.fn() },
+      onChange: () => undefined,
       log: pino({ level: 'silent' }),
     };
     const ownership = new ShardOwnership(parts as unknown as ShardOwnershipDeps);
@@ -19,9 +20,9 @@ test.each(['changes again', 'fails to load'])(
     });
     ownership.monitorsChanged(['shop']);
     await ownership.settle();
-    expect(ownership.hasNews).toBe(true);
+    expect(ownership.hasChanges).toBe(true);
     await ownership.settle();
     expect(query).toHaveBeenCalledTimes(2);
-    expect(ownership.hasNews).toBe(false);
+    expect(ownership.hasChanges).toBe(false);
   },
 );

@@ -15,8 +15,8 @@ test.each([
   for (const one of all) {
     scheduler.watch({ ...one, sealedSecrets: {}, state: null, lastRoundAt: null } as never, T0);
   }
-  for (const { definition, state, heard } of all) {
-    scheduler.adopt(definition.id, { state: { ...state, verdict }, nextTickAt: T0 + 1, heard });
+  for (const { definition, state, attempts } of all) {
+    scheduler.adopt(definition.id, { state: { ...state, verdict }, nextTickAt: T0 + 1, attempts });
   }
   expect(scheduler.nextDueAt).toBe(T0 + afterMs);
 });

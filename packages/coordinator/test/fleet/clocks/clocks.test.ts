@@ -94,7 +94,7 @@ test('credentials last an hour by the broker’s clock, and are replaced when it
   const nkey = publicNkey(createNkeySeed());
   const renewed = (expiresAtMs: number): number | null => {
     const credential = { nkey, expiresAt: new Date(expiresAtMs).toISOString() };
-    const text = credentials.forBeat({ agent: 'a', region: 'r', credential } as never);
+    const text = credentials.forKeepalive({ agent: 'a', region: 'r', credential } as never);
     return text === undefined ? null : readCredential(text).expiresAtMs;
   };
   broker.offsetMs = YEARS;

@@ -11,7 +11,7 @@ afterEach(() => void vi.useRealTimers());
 function started() {
   const ring = {
     voters: () => [{ agent: 'old' }, { agent: 'new' }],
-    standingKeysOf: () => [{ agent: 'old' }],
+    trustedKeysOf: () => [{ agent: 'old' }],
     hasAgent: () => true,
   };
   const state = { keepsRings: null as boolean | null, answers: true };

@@ -25,9 +25,9 @@ const insertRoundAt = (atMs: number) =>
 
 async function startAt(nowMs: number): Promise<void> {
   const [clock, log] = [() => nowMs, pino({ level: 'silent' })];
-  const keeper = new PartitionManager({ database, clock, settled: clock, log, retention });
-  await keeper.start();
-  await keeper.stop();
+  const manager = new PartitionManager({ database, clock, settled: clock, log, retention });
+  await manager.start();
+  await manager.stop();
 }
 
 test('the last hours before a long downtime are rolled up before they are dropped', async () => {

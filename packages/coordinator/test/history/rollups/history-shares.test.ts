@@ -54,7 +54,7 @@ async function coordinator(
     log: pino({}, { write: (line: string) => void warnings.push(line) }),
     retention,
     lagMs: () => 0,
-    heldShards: () => shards,
+    ownedShards: () => shards,
     isOnTrial,
     ...(thread && { thread }),
   });
@@ -127,7 +127,7 @@ function threadOf(countMonitors: () => number, databaseUrl = named(url, 'thread'
 
 const listWriters = async () => (await writes('round_block')).map(({ writer }) => writer);
 const PASS = {
-  held: ALL,
+  owned: ALL,
   retention,
   nowMs: NOW,
   settledMs: NOW,

@@ -12,7 +12,7 @@ const HOUR_MS = 3_600_000;
 
 test('a dead coordinator’s shards are taken when their leases expire, before the next renewal', async () => {
   const taken = new Set<number>();
-  const keeper = new LeaseManager({
+  const manager = new LeaseManager({
     database,
     me: { id: 'survivor', name: 'survivor' },
     brokerLink: new BrokerLink(true, 0),
@@ -25,8 +25,8 @@ test('a dead coordinator’s shards are taken when their leases expire, before t
     times: { ttlMs: 5 * HOUR_MS, stepMs: HOUR_MS },
   });
   await database.query("update shard set owner = 'dead', expires_at = now() + interval '1 second'");
-  await keeper.start();
-  onTestFinished(() => keeper.stop());
+  await manager.start();
+  onTestFinished(() => manager.stop());
   await expect.poll(() => taken.size).toBe(SHARD_COUNT);
 });
 
@@ -43,7 +43,7 @@ test('only renewals that wait for the disk keep the leases fresh', async () => {
       if (text.includes('renewed')) waits.push(rows[0]?.synchronous_commit);
       return result;
     });
-  const keeper = new LeaseManager({
+  const manager = new LeaseManager({
     database: { ...database, query },
     me: { id: 'alone', name: 'alone' },
     brokerLink: new BrokerLink(true, 0),
@@ -52,18 +52,18 @@ test('only renewals that wait for the disk keep the leases fresh', async () => {
     log: pino({ level: 'silent' }),
     times: { ttlMs: 5 * HOUR_MS, stepMs: HOUR_MS },
   });
-  await keeper.start();
+  await manager.start();
   for (const step of [1, 2, 3]) {
     nowMs = step * HOUR_MS;
-    keeper.wake();
+    manager.wake();
     await expect.poll(() => waits.length).toBe(step + 1);
   }
-  await keeper.stop();
+  await manager.stop();
   expect(waits).toEqual(['on', 'off', 'on', 'off']);
   nowMs = 6.4 * HOUR_MS;
-  expect(keeper.isFresh).toBe(true);
+  expect(manager.isFresh).toBe(true);
   nowMs = 6.6 * HOUR_MS;
-  expect(keeper.isFresh).toBe(false);
+  expect(manager.isFresh).toBe(false);
 });
 
 /**
@@ -73,7 +73,7 @@ test('only renewals that wait for the disk keep the leases fresh', async () => {
 test('a coordinator that dies just after a renewal is replaced within 10 s of counted time', async () => {
   const start = async (id: string) => {
     const taken = new Set<number>();
-    const keeper = new LeaseManager({
+    const manager = new LeaseManager({
       database,
       me: { id, name: id },
       brokerLink: new BrokerLink(true, 0),
@@ -84,8 +84,8 @@ test('a coordinator that dies just after a renewal is replaced within 10 s of co
       onFresh: () => undefined,
       log: pino({ level: 'silent' }),
     });
-    await keeper.start();
-    return { keeper, taken };
+    await manager.start();
+    return { manager, taken };
   };
   const age = (ms: number) =>
     database.query(
@@ -104,9 +104,9 @@ test('a coordinator that dies just after a renewal is replaced within 10 s of co
   await age(countedMs);
   await new Promise<void>((resolve, reject) => {
     wait.mockImplementation(async (ms) => {
-      const { keeper, taken } = await successor;
+      const { manager, taken } = await successor;
       if (taken.size === SHARD_COUNT) {
-        resolve(keeper.stop());
+        resolve(manager.stop());
         return;
       }
       countedMs += ms;

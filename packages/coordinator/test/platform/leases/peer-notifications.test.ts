@@ -19,7 +19,7 @@ test('without a notification, a poll finds the monitors that are not loaded as t
   const peers = new PeerNotifications({
     database,
     databaseUrl: url,
-    held: () => new Map(Array.from({ length: SHARD_COUNT }, (_, shard) => [shard, 1])),
+    owned: () => new Map(Array.from({ length: SHARD_COUNT }, (_, shard) => [shard, 1])),
     revisionOf: (id) => loaded.get(id),
     on: { monitor: (id) => void found.add(id), lease: ignore, alert: ignore, hasten: ignore },
     log: pino({ level: 'silent' }),

@@ -10,7 +10,7 @@ import { measureVitals } from './vitals.ts';
 import { Windows } from './windows.ts';
 import { Overdue, Unmet, within } from './within.ts';
 
-export interface Place {
+export interface BrowserSetup {
   readonly executable: string;
   readonly proxyPort: number;
 }
@@ -45,7 +45,7 @@ const THRIFT = [
 
 export async function visit(
   job: BrowserJob,
-  { executable, proxyPort }: Place,
+  { executable, proxyPort }: BrowserSetup,
   send: (report: BrowserReport) => Promise<void>,
 ): Promise<void> {
   const current = new Visit(job);

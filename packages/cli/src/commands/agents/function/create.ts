@@ -122,7 +122,7 @@ async function openFolder(folder: string): Promise<string> {
 function isEnrolled(ring: TrustedKeyRing, { kid }: RootKey, name: string): boolean {
   const { keys, delegation } = ring.document;
   const known = keys.find((key) => key.kid === kid);
-  if (known?.agent === name && ring.isStanding(known)) return true;
+  if (known?.agent === name && ring.isTrusted(known)) return true;
   const isTaken =
     keys.some(({ agent, region }) => agent === name || region === name) ||
     delegation?.regions.some(({ region }) => region === name) === true;

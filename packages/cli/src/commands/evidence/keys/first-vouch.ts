@@ -56,9 +56,7 @@ export async function vouchOnceJoined(
 }
 
 const isVouched = (ring: TrustedKeyRing, region: string): boolean =>
-  ring
-    .standingKeysOf('agent-vote')
-    .some((key) => key.region === region && ring.vouchesFor(key.kid));
+  ring.trustedKeysOf('agent-vote').some((key) => key.region === region && ring.vouchesFor(key.kid));
 
 /**
  * Waits for all regions unless `isLate`: one or two witnesses alone could not be replaced. Throws `config.invalid`
@@ -71,19 +69,19 @@ export function isReady(
   isLate: boolean,
 ): boolean {
   const open = new Set(regions.filter((region) => !isVouched(ring, region)));
-  const joined = ring.standingKeysOf('agent-vote').filter(({ kid }) => !ring.vouchesFor(kid));
+  const joined = ring.trustedKeysOf('agent-vote').filter(({ kid }) => !ring.vouchesFor(kid));
   for (const { agent, region } of joined) {
     if (!open.delete(region ?? ''))
       throw leftToYou(`${agent ?? '-'} joined ${region ?? '-'} unexpectedly`);
   }
   const strangers = ring
-    .standingKeysOf('agent-witness')
+    .trustedKeysOf('agent-witness')
     .filter(
       ({ kid, agent }) => !ring.vouchesFor(kid) && !joined.some((key) => key.agent === agent),
     );
   if (strangers.length > 0) throw leftToYou('a witness joined that is no voter');
   // An agent's witness key follows its first keepalive.
-  const witnesses = new Set(ring.standingKeysOf('agent-witness').map(({ agent }) => agent));
+  const witnesses = new Set(ring.trustedKeysOf('agent-witness').map(({ agent }) => agent));
   const isAlive = (name: string | null) =>
     witnesses.has(name) && agents.some(({ agent, state }) => agent === name && state === 'alive');
   return (

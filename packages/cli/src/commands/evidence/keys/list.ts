@@ -51,7 +51,7 @@ function stateOf(key: RingKey, ring: TrustedKeyRing, nowMs: number) {
   if (revokedAtLogSize !== null) {
     return { text: `revoked from log entry ${revokedAtLogSize}`, colour: 'red' as const };
   }
-  if (!ring.isStanding(key)) return { text: 'set aside', colour: 'red' as const };
+  if (!ring.isTrusted(key)) return { text: 'set aside', colour: 'red' as const };
   if (!ring.vouchesFor(key.kid)) return { text: 'good, enrolled', colour: 'yellow' as const };
   if (end === null) return { text: 'good', colour: 'green' as const };
   const hasEnded = Date.parse(end) <= nowMs;

@@ -6,7 +6,7 @@ import {
   historyOf,
   NOT_PROVEN,
   sourceOfAsOf,
-  standingsOf,
+  incidentSpansOf,
   TAKEN_ON_TRUST,
   uptimeInWords,
   type AsOf,
@@ -151,7 +151,7 @@ function factsOf({ subject, predicate }: IncidentStatement, counted = predicate)
 function durationFacts(bounded: VerificationReport['bounded']): Fact[] {
   const last = bounded?.steps.at(-1);
   if (bounded === undefined || last === undefined || last.resolvedAt === null) return [];
-  const standings = standingsOf(bounded.steps);
+  const standings = incidentSpansOf(bounded.steps);
   const spans = (['down', 'partial'] as const).flatMap((state) => {
     const own = standings.filter(({ verdict }) => verdict === state);
     const ms = own.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);

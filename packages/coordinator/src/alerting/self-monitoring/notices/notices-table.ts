@@ -46,8 +46,8 @@ async function selectUnknownNotice(db: Queryable): Promise<FiringNotice[]> {
   );
   const size = rows[0]?.unknown ?? 0;
   const atMs = rows[0]?.at.getTime() ?? 0;
-  return unknownNotices(size).map((trouble) => ({
-    ...trouble,
+  return unknownNotices(size).map((problem) => ({
+    ...problem,
     sinceMs: atMs,
     isNotified: true,
     lastNotified: { size, atMs },

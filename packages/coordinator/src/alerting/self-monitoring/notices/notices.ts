@@ -69,24 +69,24 @@ export interface Evaluation extends NoticeState {
   readonly ended: readonly FiringNotice[];
 }
 
-/** `troubles` lists causes before their consequences. */
+/** `problems` lists causes before their consequences. */
 export function evaluate(
-  troubles: readonly Notice[],
+  problems: readonly Notice[],
   before: NoticeState,
   nowMs: number,
 ): Evaluation {
-  const pending = troubles.map(({ topic, subject }) => {
+  const pending = problems.map(({ topic, subject }) => {
     const earlier = before.pending.find((one) => isSame(one, { topic, subject }));
     return { topic, subject, sinceMs: Math.min(nowMs, earlier?.sinceMs ?? nowMs) };
   });
-  const confirmed = troubles.flatMap((trouble, i): FiringNotice[] => {
-    const stored = before.failing.find((one) => isSame(one, trouble));
-    if (stored !== undefined) return [{ ...stored, ...trouble }];
-    if (trouble.isConfirmed === true) return [{ ...trouble, sinceMs: nowMs, isNotified: false }];
+  const confirmed = problems.flatMap((problem, i): FiringNotice[] => {
+    const stored = before.failing.find((one) => isSame(one, problem));
+    if (stored !== undefined) return [{ ...stored, ...problem }];
+    if (problem.isConfirmed === true) return [{ ...problem, sinceMs: nowMs, isNotified: false }];
     const sinceMs = pending[i]?.sinceMs ?? nowMs;
-    return nowMs - sinceMs < HOLD_MS ? [] : [{ ...trouble, sinceMs, isNotified: false }];
+    return nowMs - sinceMs < HOLD_MS ? [] : [{ ...problem, sinceMs, isNotified: false }];
   });
-  const ended = before.failing.filter((one) => !troubles.some((other) => isSame(one, other)));
+  const ended = before.failing.filter((one) => !problems.some((other) => isSame(one, other)));
   // A problem that has just ended still inhibits: its consequences get one check to clear.
   const inhibitors = [...confirmed, ...ended];
   const notify = confirmed.filter((one) => isDue(one) && !isInhibited(one, inhibitors));

@@ -141,8 +141,8 @@ export async function selectUnknownMonitors(db: Queryable): Promise<UnknownMonit
             known."intervalMs", known."lastRoundAtMs", known."isTurnedAway",
             -- Each round that is turned away begins a new episode.
             least(known."sinceMs", ${epochMs('u.seen_at')}) as "sinceMs",
-            -- An edit forgets the standing, and retention the timeline.
-            u.announced is null and (known.is_standing or exists (
+            -- An edit forgets the confirmed state, and retention the timeline.
+            u.announced is null and (known.is_confirmed or exists (
               select from timeline t
                where t.monitor = u.monitor and t.state in ('up', 'degraded', 'partial', 'down'))) as "hadVerdict"
        from unknown_monitor u
@@ -150,7 +150,7 @@ export async function selectUnknownMonitors(db: Queryable): Promise<UnknownMonit
                     (s.state -> 'unknown' ->> 'since')::float8 as "sinceMs",
                     ${epochMs('s.last_round_at')} as "lastRoundAtMs",
                     s.state -> 'unknown' ->> 'turnedAway' is not distinct from 'true' as "isTurnedAway",
-                    s.state ->> 'standing' is not null as is_standing
+                    s.state ->> 'standing' is not null as is_confirmed
                ${UNKNOWN} and ${LACKS_VERDICT}) as known on known.monitor = u.monitor
       order by u.monitor`,
   );

@@ -168,15 +168,15 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     ]);
     this.#hadUnknown = isAnyUnknown;
     if (isAnyUnknown || isAnyListed) await refreshUnknown(database, nowMs);
-    const troubles = await this.#troubles(stored, nowMs, isRoutine);
-    const unknown = await this.#planUnknown(database, troubles, stored, nowMs);
-    const all = [...troubles, ...(await findLastingOutages(database, stored)), ...unknown.notices];
+    const problems = await this.#findProblems(stored, nowMs, isRoutine);
+    const unknown = await this.#planUnknown(database, problems, stored, nowMs);
+    const all = [...problems, ...(await findLastingOutages(database, stored)), ...unknown.notices];
     const preview = evaluate(all, { pending: this.#pending, failing: stored }, nowMs);
     this.#pending = preview.pending;
     const messages =
       hasChanges(preview, stored) ||
       [unknown.named, unknown.quietly, unknown.together].flat().length > 0
-        ? await database.transaction((tx) => this.#commit(tx, troubles, nowMs))
+        ? await database.transaction((tx) => this.#commit(tx, problems, nowMs))
         : [];
     this.#direct.reset();
     if (messages.length > 0) onQueued();
@@ -185,35 +185,35 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     }
   }
 
-  async #troubles(
+  async #findProblems(
     stored: readonly FiringNotice[],
     nowMs: number,
     isRoutine: boolean,
   ): Promise<Notice[]> {
     const isStale = nowMs < this.#staleUntilMs;
-    const troubles = (await findNotices({ ...this.deps, isStale }, stored, nowMs)).map((one) =>
+    const problems = (await findNotices({ ...this.deps, isStale }, stored, nowMs)).map((one) =>
       isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
     );
     const isQuiet = isRoutine && stored.length + this.#pending.length === 0;
-    if (isQuiet && Math.abs(nowMs - this.#slowAtMs) < SLOW_EVERY_MS) return troubles;
+    if (isQuiet && Math.abs(nowMs - this.#slowAtMs) < SLOW_EVERY_MS) return problems;
     const slow = await findSlowNotices(this.deps, stored, nowMs);
     const gaps = await this.#gaps.findNotices(stored, nowMs);
     this.#slowAtMs = nowMs;
-    return [...troubles, ...slow, ...gaps];
+    return [...problems, ...slow, ...gaps];
   }
 
   async #planUnknown(
     db: Queryable,
-    troubles: readonly Notice[],
+    problems: readonly Notice[],
     stored: readonly FiringNotice[],
     nowMs: number,
   ): Promise<Announcements> {
     const all = this.#hadUnknown ? await selectUnknownMonitors(db) : [];
     const ours = all.filter(({ cause, announced }) => cause === OUR_FAULT && announced === null);
     const known = [...stored, ...this.#pending];
-    const blindSince = troubles
+    const blindSince = problems
       .filter(({ blinds }) => blinds)
-      .map((trouble) => known.find((one) => isSame(one, trouble))?.sinceMs ?? nowMs);
+      .map((problem) => known.find((one) => isSame(one, problem))?.sinceMs ?? nowMs);
     return planAnnouncements(all, {
       nowMs,
       isHalf: ours.length > 1 && !(await hasMoreWatched(db, 2 * ours.length)),
@@ -225,12 +225,12 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
   }
 
   /** Evaluates again under the lock, then stores the state with its notifications. */
-  async #commit(tx: Queryable, troubles: readonly Notice[], nowMs: number) {
+  async #commit(tx: Queryable, problems: readonly Notice[], nowMs: number) {
     const { apiUrl, keyRings } = this.deps;
     const before = { pending: this.#pending, failing: await lockNotices(tx) };
-    const unknown = await this.#planUnknown(tx, troubles, before.failing, nowMs);
+    const unknown = await this.#planUnknown(tx, problems, before.failing, nowMs);
     const all = [
-      ...troubles,
+      ...problems,
       ...(await findLastingOutages(tx, before.failing)),
       ...unknown.notices,
     ];

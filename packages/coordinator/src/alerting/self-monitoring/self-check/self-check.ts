@@ -140,7 +140,7 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
   }
 
   /** Agents have voted in rounds that are not recorded. */
-  noteSpareVotes(): void {
+  noteFallbackVotes(): void {
     this.#hasSpareVotes = true;
   }
 

@@ -15,7 +15,7 @@ import { listSome } from '../../../platform/runtime/text.ts';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
-import type { DecisionLoop } from '../../../core/loop/loop-view.ts';
+import type { DecisionLoop } from '../../../core/loop/decision-loop.ts';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
 import { countOverdue } from '../notices/notices-table.ts';
@@ -109,8 +109,8 @@ export class Stages {
   }
 
   #knownCause(): Failure | null {
-    const { cycle, isFresh } = this.#deps.loop();
-    if (cycle.databaseAway || !isFresh) {
+    const { isDatabaseUnavailable, isFresh } = this.#deps.loop();
+    if (isDatabaseUnavailable || !isFresh) {
       return { stage: 'database', detail: 'the database cannot be written' };
     }
     const detail = 'the broker cannot be reached';
@@ -118,7 +118,7 @@ export class Stages {
   }
 
   async #schedule(): Promise<Failure | null> {
-    const isInTime = await finishesWithin(this.#limitMs, this.#deps.loop().cycle.queueUp());
+    const isInTime = await finishesWithin(this.#limitMs, this.#deps.loop().queueUp());
     return isInTime ? null : { stage: 'schedule', detail: 'the schedule starts no checks in time' };
   }
 
@@ -136,7 +136,7 @@ export class Stages {
         if (outage.take(result) && outage.isConfirmed) resolve();
       };
     });
-    const sender = { network, coordinator: me.id, shard: loop().cycle.firstShard };
+    const sender = { network, coordinator: me.id, shard: loop().firstShard };
     for (const job of outage.jobs(sender, clock())) sendJob(bus, job, roster.chooseAgent(job));
     const isConfirmed = await finishesWithin(this.#limitMs, confirmed);
     this.#onResult = null;

@@ -5,17 +5,23 @@
  */
 import { sendJob, type Bus } from '@trustmonitor/bus';
 import { isProbed, type Monitor, type UnrecordedVote } from '@trustmonitor/protocol';
-import { step, suspend, type EngineEvent, type MonitorState } from '@trustmonitor/quorum';
+import {
+  confirmedStateOf,
+  step,
+  suspend,
+  type EngineEvent,
+  type MonitorState,
+} from '@trustmonitor/quorum';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
-import type { DecisionLoop } from '../../../core/loop/loop-view.ts';
+import type { DecisionLoop } from '../../../core/loop/decision-loop.ts';
 import { buildJobs } from '../../../core/jobs/dispatch.ts';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
 import { listMembers, type ScheduledMonitor } from '../../../core/rounds/scheduler.ts';
 
 const MAX_ROUNDS_PER_TICK = 500;
 
-export interface SpareRoundDeps {
+export interface FallbackRoundDeps {
   readonly bus: Bus;
   readonly network: string;
   readonly me: { readonly id: string };
@@ -25,12 +31,12 @@ export interface SpareRoundDeps {
   readonly loop: () => Pick<DecisionLoop, 'monitors' | 'quarantine'>;
 }
 
-export interface SpareOutage {
+export interface FallbackOutage {
   readonly monitor: Monitor;
   readonly reason: string;
 }
 
-interface Spare {
+interface FallbackMonitor {
   scheduled: ScheduledMonitor;
   state: MonitorState;
   nextAtMs: number;
@@ -38,18 +44,18 @@ interface Spare {
 }
 
 export class FallbackRounds {
-  readonly #deps: SpareRoundDeps;
-  readonly #spares = new Map<string, Spare>();
+  readonly #deps: FallbackRoundDeps;
+  readonly #monitors = new Map<string, FallbackMonitor>();
   #stopped: ReadonlySet<string> = new Set();
 
-  constructor(deps: SpareRoundDeps) {
+  constructor(deps: FallbackRoundDeps) {
     this.#deps = deps;
     this.follow();
   }
 
   /** Of the monitors that it checks or could check, by id. */
   get revisions(): Map<string, number> {
-    const own = [...this.#spares.values()].map(({ scheduled }) => scheduled);
+    const own = [...this.#monitors.values()].map(({ scheduled }) => scheduled);
     const all = [...own, ...this.#deps.loop().monitors.all()];
     return new Map(all.map(({ definition, revision }) => [definition.id, revision]));
   }
@@ -68,24 +74,24 @@ export class FallbackRounds {
       wanted.add(id);
       this.#takeUp(scheduled);
     }
-    for (const [id, { state }] of this.#spares) {
-      if (stopped.has(id) || (!wanted.has(id) && state.standing !== 'down'))
-        this.#spares.delete(id);
+    for (const [id, { state }] of this.#monitors) {
+      if (stopped.has(id) || (!wanted.has(id) && confirmedStateOf(state) !== 'down'))
+        this.#monitors.delete(id);
     }
   }
 
   #takeUp(scheduled: ScheduledMonitor): void {
     const { definition, revision, state, nextTickAt: nextAtMs } = scheduled;
-    const spare = this.#spares.get(definition.id);
-    if (spare === undefined) {
-      if (state.standing === 'down') return;
-      this.#spares.set(definition.id, { scheduled, state: suspend(state), nextAtMs, reason: '' });
-    } else if (spare.scheduled.revision < revision) {
-      spare.scheduled = scheduled;
-      spare.nextAtMs = 0;
-      this.#apply(spare, {
+    const fallback = this.#monitors.get(definition.id);
+    if (fallback === undefined) {
+      if (confirmedStateOf(state) === 'down') return;
+      this.#monitors.set(definition.id, { scheduled, state: suspend(state), nextAtMs, reason: '' });
+    } else if (fallback.scheduled.revision < revision) {
+      fallback.scheduled = scheduled;
+      fallback.nextAtMs = 0;
+      this.#apply(fallback, {
         type: 'revised',
-        at: spare.state.clock,
+        at: fallback.state.clock,
         revision,
         config: state.config,
       });
@@ -93,21 +99,22 @@ export class FallbackRounds {
   }
 
   /** The monitors that a quorum has confirmed as down. */
-  get outages(): SpareOutage[] {
-    return [...this.#spares.values()]
-      .filter(({ state }) => state.standing === 'down')
+  get outages(): FallbackOutage[] {
+    return [...this.#monitors.values()]
+      .filter(({ state }) => confirmedStateOf(state) === 'down')
       .map(({ scheduled, reason }) => ({ monitor: scheduled.definition, reason }));
   }
 
   tick(nowMs: number): void {
     let room = MAX_ROUNDS_PER_TICK;
-    for (const spare of this.#spares.values()) {
-      if (spare.state.round !== null) this.#apply(spare, { type: 'time', at: nowMs });
-      const { round, wantsRoundAt, unknown } = spare.state;
+    for (const fallback of this.#monitors.values()) {
+      if (fallback.state.round !== null) this.#apply(fallback, { type: 'time', at: nowMs });
+      const { round, wantsRoundAt, unknown } = fallback.state;
       const wantedAtMs = unknown === null ? (wantsRoundAt ?? Infinity) : Infinity;
-      if (round !== null || Math.min(spare.nextAtMs, wantedAtMs) > nowMs || room-- <= 0) continue;
-      spare.nextAtMs = nowMs + spare.scheduled.definition.intervalMs;
-      this.#open(spare, nowMs);
+      if (round !== null || Math.min(fallback.nextAtMs, wantedAtMs) > nowMs || room-- <= 0)
+        continue;
+      fallback.nextAtMs = nowMs + fallback.scheduled.definition.intervalMs;
+      this.#open(fallback, nowMs);
     }
   }
 
@@ -115,16 +122,17 @@ export class FallbackRounds {
     // The key ring says where an agent votes.
     const region = this.#deps.keyRings.ring.voters().find((one) => one.agent === agent)?.region;
     for (const { monitor, round, vote, reason } of votes) {
-      const spare = this.#spares.get(monitor);
-      if (region === undefined || spare === undefined || spare.state.round?.id !== round) continue;
-      if (vote === 'down') spare.reason = reason;
-      this.#apply(spare, { type: 'vote', at, round, agent, region, vote, slow: false });
+      const fallback = this.#monitors.get(monitor);
+      if (region === undefined || fallback === undefined || fallback.state.round?.id !== round)
+        continue;
+      if (vote === 'down') fallback.reason = reason;
+      this.#apply(fallback, { type: 'vote', at, round, agent, region, vote, slow: false });
     }
   }
 
-  #open(spare: Spare, nowMs: number): void {
+  #open(fallback: FallbackMonitor, nowMs: number): void {
     const { keyRings, roster, drains, loop } = this.#deps;
-    const { definition } = spare.scheduled;
+    const { definition } = fallback.scheduled;
     const { check } = definition;
     const unable = new Set([...roster.unable(check), ...roster.unaware(definition)]);
     const members = listMembers(definition, keyRings.members).filter((m) => !unable.has(m.region));
@@ -132,19 +140,19 @@ export class FallbackRounds {
       .map(({ region }) => region)
       .filter((region) => drains.regions.has(region) || !roster.takesUnrecordedJobs(region));
     if (out.length === members.length) return;
-    const at = Math.max(nowMs, spare.state.clock);
+    const at = Math.max(nowMs, fallback.state.clock);
     const quarantined = [...loop().quarantine.regions];
     const round = newRoundId(at);
-    this.#apply(spare, { type: 'round.due', at, round, members, quarantined, drained: out });
+    this.#apply(fallback, { type: 'round.due', at, round, members, quarantined, drained: out });
   }
 
-  #apply(spare: Spare, event: EngineEvent): void {
+  #apply(fallback: FallbackMonitor, event: EngineEvent): void {
     const { bus, roster, network, me } = this.#deps;
-    const { state, effects } = step(spare.state, event);
-    spare.state = state;
+    const { state, effects } = step(fallback.state, event);
+    fallback.state = state;
     for (const effect of effects) {
       if (effect.type !== 'ask') continue;
-      const about = { scheduled: { ...spare.scheduled, state }, effect };
+      const about = { scheduled: { ...fallback.scheduled, state }, effect };
       for (const job of buildJobs(about, { network, coordinator: me.id, recheckCanaries: true })) {
         sendJob(bus, { ...job, unrecorded: true }, roster.chooseAgent(job));
       }

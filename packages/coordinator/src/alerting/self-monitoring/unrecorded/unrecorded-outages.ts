@@ -1,16 +1,16 @@
 /**
  * Notifies outages while they cannot be recorded, on every coordinator for its own monitors.
  *
- *     ready    -- nothing is recorded for a tick -----> checking   spare rounds, routed in memory
+ *     ready    -- nothing is recorded for a tick -----> checking   fallback rounds, routed in memory
  *     checking -- it is recorded again ---------------> ready      `DirectNotices` keeps open alerts
  *
  * A database on a full disk often still answers, so channels, routing, silences, maintenance and pauses
  * are followed every tick in both states. Otherwise those last read apply, and rotations hand over as planned.
  */
 import { randomUUID } from 'node:crypto';
+import type { UnrecordedVote } from '@trustmonitor/protocol';
 import { listSome } from '../../../platform/runtime/text.ts';
 import { readRouting, type ReadRouting } from '../../routing/config.ts';
-import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { StoredChannel } from '../../../platform/store/channels.ts';
 import type { DirectDeps } from '../notices/database-away.ts';
 import {
@@ -19,8 +19,8 @@ import {
   type NoticeMessage,
 } from '../../messages/kinds/notice.ts';
 import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
-import { FallbackRounds, type SpareRoundDeps } from './fallback-rounds.ts';
-import { FallbackRouter, type SpareMessage } from './fallback-router.ts';
+import { FallbackRounds, type FallbackRoundDeps } from './fallback-rounds.ts';
+import { FallbackRouter, type FallbackMessage } from './fallback-router.ts';
 import { DirectSender } from '../../delivery/direct-sender.ts';
 import { selectStoppedMonitors } from './stopped-monitors-table.ts';
 import { withhold } from '../../messages/withheld.ts';
@@ -36,11 +36,10 @@ const MAX_DESCRIBED = 5;
 /** About an hour. */
 const MAX_ATTEMPTS = 85;
 
-export interface UnrecordedDeps extends SpareRoundDeps, DirectDeps, TaskDeps {
-  readonly roster: SpareRoundDeps['roster'] & Pick<AgentRoster, 'onUnrecordedVotes'>;
+export interface UnrecordedDeps extends FallbackRoundDeps, DirectDeps, TaskDeps {
   /** Why an outage could not be recorded now, or null. */
   readonly whyUnrecorded: () => string | null;
-  /** Called when agents vote in spare rounds. */
+  /** Called when agents vote in fallback rounds. */
   readonly onVotes: () => void;
 }
 
@@ -51,7 +50,7 @@ export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
   channels: readonly StoredChannel[] = [];
   #routing: ReadRouting | null = null;
   #awaySince: number | null = null;
-  #spare: { readonly rounds: FallbackRounds; readonly router: FallbackRouter } | null = null;
+  #fallback: { readonly rounds: FallbackRounds; readonly router: FallbackRouter } | null = null;
   #groupedAt = -Infinity;
   #memberships: Memberships = new Map();
   #isReading = false;
@@ -65,11 +64,13 @@ export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
       everyMs: tickMs,
     };
     this.#sender = new DirectSender(deps, MAX_ATTEMPTS);
-    deps.roster.onUnrecordedVotes = (agent, votes) => {
-      if (this.#spare === null || votes.length === 0) return;
-      this.#spare.rounds.take(agent, votes, deps.clock());
-      deps.onVotes();
-    };
+  }
+
+  /** Agents send these in their keepalives. */
+  takeVotes(agent: string, votes: readonly UnrecordedVote[]): void {
+    if (this.#fallback === null || votes.length === 0) return;
+    this.#fallback.rounds.take(agent, votes, this.deps.clock());
+    this.deps.onVotes();
   }
 
   override stop(): Promise<void> {
@@ -92,7 +93,7 @@ export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
     const why = whyUnrecorded();
     if (why === null) {
       this.#awaySince = null;
-      this.#spare = null;
+      this.#fallback = null;
       // The outbox knows again which channels fail.
       this.#sender.failing.clear();
       direct.keepsOutages = false;
@@ -103,8 +104,8 @@ export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
     this.#awaySince ??= now;
     if (now - this.#awaySince < this.plan.everyMs) return;
     direct.keepsOutages = true;
-    this.#spare ??= { rounds: new FallbackRounds(this.deps), router: new FallbackRouter() };
-    const { rounds, router } = this.#spare;
+    this.#fallback ??= { rounds: new FallbackRounds(this.deps), router: new FallbackRouter() };
+    const { rounds, router } = this.#fallback;
     rounds.tick(clock());
     // Outages that begin within a tick share a message.
     if (now - this.#groupedAt < this.plan.everyMs) return;
@@ -132,7 +133,7 @@ export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
       this.#routing = await readRouting(database, mark.atMs);
       this.#sender.channels = this.#routing.channels;
       this.#read = mark;
-      const rounds = this.#spare?.rounds;
+      const rounds = this.#fallback?.rounds;
       rounds?.follow(await selectStoppedMonitors(database, rounds.revisions));
     } catch (err) {
       log.debug({ err }, 'cannot read what unrecorded outages are routed by');
@@ -148,7 +149,7 @@ export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
     return !(await hasRoutingChanged(database, this.#read, clock()));
   }
 
-  #describe({ isOver, notices }: SpareMessage, why: string): NoticeMessage[] {
+  #describe({ isOver, notices }: FallbackMessage, why: string): NoticeMessage[] {
     const { clock, apiUrl } = this.deps;
     if (isOver) return recoveredMessages(notices, clock(), apiUrl);
     return failingMessages(notices, clock(), apiUrl).map((message) => {
@@ -160,7 +161,7 @@ export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
     });
   }
 
-  #send(due: SpareMessage, why: string): void {
+  #send(due: FallbackMessage, why: string): void {
     const { direct, log, apiUrl } = this.deps;
     const [whole] = this.#describe(due, why);
     if (whole === undefined) return;

@@ -1,5 +1,5 @@
 /** The monitor stays `partial` without an incident: too few regions fail for a quorum, or only some addresses do. Or a second opinion blames the own link. */
-import { isHeldBack } from '@trustmonitor/quorum';
+import { confirmedStateOf, isVetoed } from '@trustmonitor/quorum';
 import type { WarningDetails, SeenRound } from '../kind.ts';
 import { lastingAcrossRestarts } from '../lasting.ts';
 import { describeFailures, failedVotes } from './failures.ts';
@@ -11,9 +11,9 @@ export const REGION = lastingAcrossRestarts({
     if (round.verdict === 'up' || round.verdict === 'degraded') return [];
     // An incident says more, but does not show that the region has recovered.
     if (state.incident !== null) return open.length === 0 ? [] : undefined;
-    if (isHeldBack(round)) return [ownLink(seen)];
-    // The standing is `partial` only while the same group fails in every round.
-    if (round.verdict !== 'partial' || state.standing !== 'partial') return undefined;
+    if (isVetoed(round)) return [ownLink(seen)];
+    // The confirmed state is `partial` only while the same group fails in every round.
+    if (round.verdict !== 'partial' || confirmedStateOf(state) !== 'partial') return undefined;
     return problemsOf(seen);
   },
 });

@@ -1,5 +1,5 @@
 /** A region sees a failure, and too few others can answer to decide. It may be an outage, so it is routed as one. */
-import { isHeldBack } from '@trustmonitor/quorum';
+import { isVetoed } from '@trustmonitor/quorum';
 import type { WarningDetails, SeenRound } from '../kind.ts';
 import { warningKind } from '../kind.ts';
 import { judgeLasting, type Suspects } from '../lasting.ts';
@@ -19,7 +19,7 @@ export const UNCONFIRMED = warningKind<Suspects>({
 
 function look(seen: SeenRound): WarningDetails[] | undefined {
   const { state, round } = seen;
-  if (state.incident !== null || isHeldBack(round)) return [];
+  if (state.incident !== null || isVetoed(round)) return [];
   // Regions are back and are confirming it.
   if (round.verdict === 'down') return undefined;
   if (round.verdict !== 'unknown') return [];

@@ -77,7 +77,7 @@ function regionOf(region: string, { keyRings }: ApiContext): Drainable {
 }
 
 function agentOf(agent: string, { keyRings }: ApiContext): Drainable {
-  const keys = keyRings.ring.standingKeysOf('agent-vote').filter((key) => !isPush(key));
+  const keys = keyRings.ring.trustedKeysOf('agent-vote').filter((key) => !isPush(key));
   const region = found(keys.find((key) => key.agent === agent)?.region, `agent ${agent}`);
   return { kind: 'agent', name: agent, region };
 }

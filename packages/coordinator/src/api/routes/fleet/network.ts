@@ -99,7 +99,7 @@ async function selectFleetState(db: Queryable): Promise<FleetState> {
 export function agentsOf({ keyRings, roster }: ApiContext, fleet: FleetState): AgentResource[] {
   // The coordinator's vote key and those of functions would always look offline.
   const keys = keyRings.ring
-    .standingKeysOf('agent-vote')
+    .trustedKeysOf('agent-vote')
     .filter((key) => !isPush(key) && !isFunction(key));
   // An agent may have more than one key.
   const newest = new Map(keys.map((key) => [key.agent, key]));

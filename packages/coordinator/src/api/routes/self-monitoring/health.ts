@@ -60,18 +60,18 @@ type Check = HealthResource['checks'][number];
 /** A slower database counts as unavailable. */
 const DATABASE_LIMIT_MS = 2_000;
 
-async function databaseCheck({ database, cycle }: ApiContext): Promise<Check> {
+async function databaseCheck({ database, loop }: ApiContext): Promise<Check> {
   const answer = database.query('select 1').then(() => null, errorText);
   const late = () => `no answer in ${DATABASE_LIMIT_MS} ms`;
   const error = await within(DATABASE_LIMIT_MS, answer, late);
-  const away = error ?? (cycle.databaseAway ? 'decisions cannot be written' : null);
+  const away = error ?? (loop.isDatabaseUnavailable ? 'decisions cannot be written' : null);
   return { name: 'database', ok: away === null, detail: away ?? 'reachable' };
 }
 
 /** A coordinator without shards is still ready: it is a standby. */
-function leaseCheck({ leases: { isFresh, held, shardCount } }: ApiContext): Check {
+function leaseCheck({ loop: { isFresh, ownedShards, shardCount } }: ApiContext): Check {
   const detail = isFresh
-    ? `decides about ${held} of ${shardCount} shards`
+    ? `decides about ${ownedShards.length} of ${shardCount} shards`
     : 'its leases could not be renewed; it decides about nothing';
   return { name: 'lease', ok: isFresh, detail };
 }

@@ -42,7 +42,7 @@ export function systemRoutes(app: Router, context: ApiContext): void {
 }
 
 async function systemOf(context: ApiContext, startedAt: string): Promise<SystemResource> {
-  const { bus, cycle, keyRings, clock } = context;
+  const { bus, loop, keyRings, clock } = context;
   const { version, ring } = keyRings.ring;
   const [health, rttMs, stored] = await Promise.all([
     healthOf(context),
@@ -58,7 +58,7 @@ async function systemOf(context: ApiContext, startedAt: string): Promise<SystemR
       version: COORDINATOR_VERSION,
       node: process.versions.node,
       startedAt,
-      lagMs: Math.round(cycle.lagMs),
+      lagMs: Math.round(loop.lagMs),
     },
     health,
     lastResort: {

@@ -43,10 +43,10 @@ const shortId = ({ kid }: { readonly kid: string }): string => kid.slice(0, 16);
 
 export function sealMembers(box: SecretBox, ring: TrustedKeyRing): string {
   const agents = ring
-    .standingKeysOf('agent-vote')
+    .trustedKeysOf('agent-vote')
     .map((key) => ({ agent: key.agent, region: key.region, key: shortId(key) }))
     .filter(({ agent, region }) => agent !== null && region !== null);
-  const revoked = ring.document.keys.filter((key) => !ring.isStanding(key)).map(shortId);
+  const revoked = ring.document.keys.filter((key) => !ring.isTrusted(key)).map(shortId);
   const members = { agents: agents.slice(-MAX_AGENTS), revoked: revoked.slice(-MAX_REVOKED) };
   return box.seal(OWNER, NAME, JSON.stringify(members));
 }
@@ -68,11 +68,11 @@ export async function recallMembers(
   const { keyRings, secretBox } = deps;
   const recalled = sealed.flatMap((one) => openMembers(secretBox, one));
   const revoked = new Set(recalled.flatMap((members) => members.revoked));
-  const wronglyStanding = ({ document }: TrustedKeyRing) =>
+  const wronglyTrusted = ({ document }: TrustedKeyRing) =>
     document.keys.filter(
-      (key) => revoked.has(shortId(key)) && keyRings.current.ring.isStanding(key),
+      (key) => revoked.has(shortId(key)) && keyRings.current.ring.isTrusted(key),
     );
-  for (const { role, agent } of wronglyStanding(keyRings.current.ring)) {
+  for (const { role, agent } of wronglyTrusted(keyRings.current.ring)) {
     if (role === 'agent-vote' && agent !== null) await revokeAgain(agent, deps);
   }
   const { ring } = keyRings.current;
@@ -84,7 +84,7 @@ export async function recallMembers(
     unknownAgents: [
       ...new Map(unknown.map(({ agent, region }) => [agent, { agent, region }])).values(),
     ],
-    revokedKeys: wronglyStanding(ring).map(({ kid }) => kid),
+    revokedKeys: wronglyTrusted(ring).map(({ kid }) => kid),
   };
 }
 

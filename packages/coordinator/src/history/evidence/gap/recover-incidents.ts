@@ -36,11 +36,12 @@ export interface GivenBack {
   readonly witnessedUntilMs: number;
 }
 
-interface Step extends Pick<GivenBack, 'witnessedUntilMs'> {
+interface RecoveredStep extends Pick<GivenBack, 'witnessedUntilMs'> {
   readonly statement: IncidentStatement;
 }
 
-const recordedAtMs = ({ statement }: Step) => parseTimestamp(statement.predicate.recordedAt);
+const recordedAtMs = ({ statement }: RecoveredStep) =>
+  parseTimestamp(statement.predicate.recordedAt);
 
 /** Repeating it changes nothing. */
 export async function recoverIncidents(database: Database, records: readonly GivenBack[]) {
@@ -64,7 +65,11 @@ export async function recoverIncidents(database: Database, records: readonly Giv
 }
 
 /** Returns the corrections of its timeline, unless it was recovered before. */
-async function recoverIncident(tx: Queryable, definition: Monitor, steps: readonly Step[]) {
+async function recoverIncident(
+  tx: Queryable,
+  definition: Monitor,
+  steps: readonly RecoveredStep[],
+) {
   const [first, last] = [steps[0], steps.at(-1)];
   if (first === undefined || last === undefined) return [];
   const {

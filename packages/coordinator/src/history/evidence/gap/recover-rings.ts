@@ -73,11 +73,11 @@ function successor(
 function keepsOwnKeys(own: TrustedKeyRing, next: TrustedKeyRing, now: string): boolean {
   const isUsable = ({ kid, agent }: RingKey): boolean => {
     const key = next.key(kid);
-    return key !== undefined && next.isStanding(key) && (agent === null || wasValid(key, now));
+    return key !== undefined && next.isTrusted(key) && (agent === null || wasValid(key, now));
   };
   return own.document.keys
     .filter(({ role, agent }) => role === 'coordinator-report' || agent === PUSH.agent)
-    .filter((key) => own.isStanding(key) && key.validFor.end === null)
+    .filter((key) => own.isTrusted(key) && key.validFor.end === null)
     .every(isUsable);
 }
 
@@ -96,8 +96,8 @@ async function adopt(tx: Queryable, found: readonly Recovered[], deps: FailedCom
   }
   // The restored server may have given them credentials.
   const gone = before
-    .standingKeysOf('agent-vote')
-    .filter((key) => !ring.isStanding(ring.key(key.kid) ?? key))
+    .trustedKeysOf('agent-vote')
+    .filter((key) => !ring.isTrusted(ring.key(key.kid) ?? key))
     .flatMap(({ agent }) => nkeys.get(agent ?? '') ?? []);
   const current = [...(await selectEnrolledNkeys(tx))].filter(([agent]) => ring.hasAgent(agent));
   const revoked = gone.filter((nkey) => !current.some(([, used]) => used === nkey));

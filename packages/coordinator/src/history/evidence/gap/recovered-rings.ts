@@ -30,8 +30,8 @@ export async function describeRecovered(
     // Revocations name places in the lost tree. Those of witnesses stay, for the proofs from that tree.
     revocations: rings.flatMap(({ ring, previous, index }) =>
       ring.document.keys
-        .filter((key) => key.role !== 'agent-witness' && !ring.isStanding(key))
-        .filter((key) => previous.isStanding(previous.key(key.kid) ?? key))
+        .filter((key) => key.role !== 'agent-witness' && !ring.isTrusted(key))
+        .filter((key) => previous.isTrusted(previous.key(key.kid) ?? key))
         .map(({ kid }) => ({ kid, logSize: index })),
     ),
     lostKeys: ROTATED.filter((role) => {

@@ -40,7 +40,7 @@ export async function sealRing(
 ): Promise<SealedRing> {
   const { version, digest, previous } = ring;
   const joined: RingCopy['joined'] = [];
-  for (const { agent, kid } of ring.standingKeysOf('agent-vote')) {
+  for (const { agent, kid } of ring.trustedKeysOf('agent-vote')) {
     if (agent === null || previous?.key(kid) !== undefined) continue;
     const nkey = await selectEnrolledNkey(db, agent);
     if (nkey === null) continue;

@@ -9,7 +9,7 @@ import {
 import { found } from '../../../platform/runtime/input-errors.ts';
 import {
   selectApiTokens,
-  selectStanding,
+  selectCurrentToken,
   type ListedToken,
   type StoredToken,
 } from '../../../platform/accounts/tokens-table.ts';
@@ -66,7 +66,7 @@ export async function requireManaged(db: Queryable, named: string, asker: Asker)
 
 /** Whether the holder of this token is still an admin wherever the account has a role. */
 export async function stillManages(db: Queryable, id: Uuid7, account: Account): Promise<boolean> {
-  const token = await selectStanding(db, id);
+  const token = await selectCurrentToken(db, id);
   const reach = token === null ? null : reachOf(token, 'admin');
   return reach !== null && account.roles.every((grant) => isWithin(grant, reach));
 }

@@ -2,7 +2,7 @@
 import { traceIdOf, type Vote } from '@trustmonitor/protocol';
 import { jobSpanId, roundSpanId, spanIdOf, type Span, type SpanEvent } from '@trustmonitor/tracing';
 import type { Decisions } from '../../../core/rounds/decisions.ts';
-import type { About, ClosedRoundEffect } from '../../../core/rounds/effects.ts';
+import type { MonitorEffect, ClosedRoundEffect } from '../../../core/rounds/effects.ts';
 
 /** The per-region state of an open round. */
 export interface RoundTrace {
@@ -14,7 +14,7 @@ export interface RoundTrace {
 }
 
 export function spansOfRound(
-  { scheduled, effect: { round } }: About<ClosedRoundEffect>,
+  { scheduled, effect: { round } }: MonitorEffect<ClosedRoundEffect>,
   trace: RoundTrace,
   decisions: Decisions,
   committedAtMs: number,

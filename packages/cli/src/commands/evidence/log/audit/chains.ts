@@ -4,10 +4,10 @@ import type { IncidentPredicate, UptimePredicate } from '@trustmonitor/protocol'
 import { plural } from '../../../../platform/output/words.ts';
 import type { Findings } from './report.ts';
 
-type Step = IncidentPredicate['step'];
+type RecordStep = IncidentPredicate['step'];
 
 /** The steps allowed in each state. */
-const AFTER: Readonly<Record<'nothing' | 'open' | 'resolved', readonly Step[]>> = {
+const AFTER: Readonly<Record<'nothing' | 'open' | 'resolved', readonly RecordStep[]>> = {
   nothing: ['open'],
   open: ['update', 'resolve', 'amend'],
   resolved: ['amend'],

@@ -99,7 +99,7 @@ async function take(
   { params: { monitor }, query, body, method, headers }: PingRequest,
   ofPath: PingKind,
   exitCode: number | null,
-  { database, clock, cycle, settings }: ApiContext,
+  { database, clock, loop, settings }: ApiContext,
 ): Promise<Static<typeof Recorded>> {
   if (isPreview(method, headers)) {
     throw new TrustMonitorError('auth.forbidden', 'a link preview is not recorded as a ping', {
@@ -117,7 +117,7 @@ async function take(
   const ping = { monitor, kind, atMs: clock(), rid, message, exitCode, output };
   const stored = await recordPing(database, ping, method);
   if (stored === null) throw unknownAddress();
-  if (stored.changes) cycle.hasten(monitor);
+  if (stored.changes) loop.hasten(monitor);
   if (kind === 'ok') await reportUnclearPing(database, { ...ping, unclear }, settings.publicUrl);
   return { recorded: kind, ...(unclear !== null && { warning: explainUnclear(unclear) }) };
 }

@@ -1,0 +1,212 @@
+/**
+ * The decision loop: waits until batches arrive or monitors are due, and runs them as one turn (`turn.ts`).
+ *
+ * Turns never overlap, so a burst is committed as a group and the database sets the pace. While it
+ * is unavailable, no round opens or closes and no receipt is sent. Batches queue here up to a
+ * limit, and beyond that in the agents' spools.
+ *
+ * `loop-wiring.ts`, beside `core/`, connects it to NATS and to the other features.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { Wakeup } from '../../platform/runtime/wakeup.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { JobSender } from '../jobs/job-sender.ts';
+import type { KeyRings, KeyRingSnapshot } from '../keys/keyrings.ts';
+import type { Exclusions } from '../rounds/round-members.ts';
+import type { Scheduler } from '../rounds/scheduler.ts';
+import type { ReceivedBatch } from '../votes/verify-batch.ts';
+import { Backlog } from './backlog.ts';
+import type { LoopStats } from './loop-stats.ts';
+import { runTurnSafely, type FailedCommitDeps } from './failed-commit.ts';
+import type { Brake } from './plug-ins.ts';
+import type { ShardOwnership } from './shard-ownership.ts';
+import type { Turn, TurnDeps } from './turn.ts';
+
+const MAX_BATCHES_PER_TURN = 400;
+const MAX_BYTES_PER_TURN = 4 * 1024 * 1024;
+/**
+ * Open no more rounds than one turn can take the results of, even if every region responds. When
+ * turns slow down, rounds then open late instead of timing out and escalating to all regions.
+ */
+const MAX_DUE_PER_TURN = 500;
+/** Due rounds wait 1 ms per 1,000 monitors, so that many share a turn and a message. */
+const LONGEST_GRACE_MS = 50;
+/** In a small network, a batch waits this long for those of other regions: a commit costs more than its results. */
+const GATHER_MS = 15;
+const RETRY_MS = 500;
+/** The timer is never set for longer, so that a missed wake-up costs a second at most. */
+const LONGEST_WAIT_MS = 1_000;
+
+export interface DecisionLoopDeps extends TurnDeps {
+  /** The owned shards. Changes are applied between turns. */
+  readonly ownership: ShardOwnership;
+  /** The loop pauses while they are not known to be valid. */
+  readonly leases: { readonly isFresh: boolean; readonly shardCount: number };
+  readonly jobs: Pick<JobSender, 'send' | 'resend'>;
+  /** Which keys may vote, and where their regions are. */
+  readonly keyRings: Pick<KeyRings, 'current' | 'refresh'>;
+  readonly database: Queryable;
+  /** Called when an early round is requested for a monitor that is not scheduled here. */
+  readonly onForeign: (monitor: string) => void;
+}
+
+export class DecisionLoop {
+  readonly stats: LoopStats;
+  /** The monitors of the owned shards. */
+  readonly monitors: Pick<Scheduler, 'all' | 'size'>;
+  readonly quarantine: Pick<Exclusions, 'regions'>;
+  readonly brake: Brake;
+  readonly #deps: DecisionLoopDeps & FailedCommitDeps;
+  readonly #backlog = new Backlog<ReceivedBatch>();
+  readonly #wakeup = new Wakeup();
+  /** When the turn in progress began; null between turns. */
+  #turnSince: number | null = null;
+  #queued: { readonly atMs: number; readonly resolve: () => void } | null = null;
+  #stopping = false;
+  #running: Promise<void> = Promise.resolve();
+
+  constructor(deps: DecisionLoopDeps) {
+    this.#deps = { ...deps, reloadKeys: () => this.#reloadKeys() };
+    this.stats = deps.stats;
+    this.monitors = deps.scheduler;
+    this.quarantine = deps.exclusions;
+    this.brake = deps.brake;
+  }
+
+  /** Whether the leases are known to be valid. */
+  get isFresh(): boolean {
+    return this.#deps.leases.isFresh;
+  }
+
+  /** Of the whole network. */
+  get shardCount(): number {
+    return this.#deps.leases.shardCount;
+  }
+
+  get ownedShards(): readonly number[] {
+    return [...this.#deps.ownership.owned.keys()];
+  }
+
+  /** True while decisions cannot be written. */
+  get isDatabaseUnavailable(): boolean {
+    return this.#deps.writer.isUnavailable;
+  }
+
+  /** Age of the current turn or delay of the most overdue monitor, whichever is greater. */
+  get lagMs(): number {
+    const { clock, scheduler } = this.#deps;
+    const now = clock();
+    return now - Math.min(now, this.#turnSince ?? now, scheduler.nextDueAt ?? now);
+  }
+
+  /** The shard that is handed over last. Results sent there reach this coordinator. */
+  get firstShard(): number {
+    return Math.min(...this.ownedShards);
+  }
+
+  start(): void {
+    this.#running = this.#run();
+  }
+
+  /** Stops after the current turn. Open rounds are abandoned. */
+  async stop(): Promise<void> {
+    this.#stopping = true;
+    this.#deps.writer.stop();
+    this.#wakeup.wake();
+    await this.#running;
+  }
+
+  wake(): void {
+    this.#wakeup.wake();
+  }
+
+  /**
+   * Queues a batch, or drops it if the backlog is full or its shard is not owned. A dropped batch
+   * gets no receipt, so the agent resends it.
+   */
+  offer(batch: ReceivedBatch): boolean {
+    if (this.#stopping || !this.#deps.ownership.owns(batch) || !this.#backlog.add(batch)) {
+      this.stats.droppedBatches += 1;
+      return false;
+    }
+    this.#wakeup.wake();
+    return true;
+  }
+
+  /** Resolves when a round that is due now would have opened. Replaces an earlier call. */
+  queueUp(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#queued = { atMs: this.#deps.clock(), resolve };
+      this.#wakeup.wake();
+    });
+  }
+
+  /** Requests the monitor's next round immediately. */
+  hasten(id: string): void {
+    if (this.#deps.scheduler.get(id) === undefined) this.#deps.onForeign(id);
+    else this.#deps.ownership.hasten(id);
+  }
+
+  /** For an agent that got short jobs of monitors whose definitions it lacks. */
+  resendJobs(agent: string, monitors: readonly string[]): void {
+    this.#deps.jobs.resend(agent, monitors);
+  }
+
+  /** Reports created, changed or deleted monitors. Their coordinators are notified too. */
+  monitorsChanged(ids: Iterable<string>): void {
+    this.#deps.ownership.monitorsChanged(ids);
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#stopping) {
+      await this.#wakeup.wait(this.#waitMs());
+      if (this.#backlog.size === 1 && this.#deps.scheduler.slotMs > 0) await sleep(GATHER_MS);
+      await this.#deps.ownership.settle();
+      if (!this.isFresh) continue;
+      this.#turnSince = this.#deps.clock();
+      await runTurnSafely(this.#gather(), this.#deps);
+      this.#turnSince = null;
+      const nextDueAt = this.#deps.scheduler.nextDueAt ?? Infinity;
+      if (this.#queued !== null && nextDueAt >= this.#queued.atMs) this.#queued.resolve();
+    }
+  }
+
+  #waitMs(): number {
+    const { ownership, scheduler, clock } = this.#deps;
+    if (ownership.hasChanges) return 0;
+    if (!this.isFresh) return LONGEST_WAIT_MS;
+    if (this.#backlog.size > 0) return 0;
+    const dueAt = scheduler.nextDueAt;
+    if (dueAt === null) return LONGEST_WAIT_MS;
+    const graceMs = Math.min(LONGEST_GRACE_MS, Math.floor(scheduler.size / 1_000));
+    return Math.min(dueAt + graceMs - clock(), LONGEST_WAIT_MS);
+  }
+
+  /**
+   * Collects the next turn's input. If batches remain queued, the turn's time is the arrival of the
+   * oldest of them, so a vote that arrived in time is never overtaken by its deadline.
+   */
+  #gather(): Turn {
+    const { clock, scheduler, throttle, keyRings } = this.#deps;
+    const received = this.#backlog.take(MAX_BATCHES_PER_TURN, MAX_BYTES_PER_TURN);
+    const atMs = this.#backlog.oldestAtMs ?? clock();
+    throttle.release();
+    const due = throttle.admit(scheduler.takeDue(atMs, MAX_DUE_PER_TURN));
+    this.stats.waitingUnknown = throttle.waiting;
+    return { keys: keyRings.current, received, due, atMs };
+  }
+
+  async #reloadKeys(): Promise<KeyRingSnapshot> {
+    const { keyRings, database } = this.#deps;
+    for (;;) {
+      try {
+        await keyRings.refresh(database);
+        return keyRings.current;
+      } catch (error) {
+        if (this.#stopping || !isTrustMonitorError(error, 'postgres.unavailable')) throw error;
+        await sleep(RETRY_MS);
+      }
+    }
+  }
+}

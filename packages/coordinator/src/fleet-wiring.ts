@@ -1,0 +1,100 @@
+/** Composes what the coordinator knows of its agents, and the voters that are no agents. */
+import { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
+import type { Common } from './common.ts';
+import type { CoordinatorConfig } from './config.ts';
+import { AgentRoster, type RosterDeps } from './core/agents/roster.ts';
+import { ClockSkewDetector, type Run } from './fleet/clocks/index.ts';
+import { DrainPoller } from './fleet/drains/poller.ts';
+import { NewWitnesses } from './fleet/enrolment/new-witnesses.ts';
+import { PingAvailability } from './fleet/heartbeats/ping-availability.ts';
+import { PushVoter, type PushVoterDeps } from './fleet/heartbeats/voter.ts';
+import { BorrowedPlaces } from './fleet/second-opinions/index.ts';
+import { launch } from './foundations.ts';
+import { recoverRings } from './history/evidence/gap/recover-rings.ts';
+import type { Closing } from './platform/runtime/closing.ts';
+import { selectAgentStatuses } from './platform/store/agents.ts';
+
+export interface Fleet {
+  readonly drains: DrainPoller;
+  readonly roster: AgentRoster;
+  readonly clocks: ClockSkewDetector;
+  readonly lastResort: LastResortAssigner;
+}
+
+/** The roster is not started, because what its callbacks call may not exist yet. */
+export async function openFleet(
+  { database, bus, me, keyRings, credentials, enrolment, secretBox, apiUrl, clock, log }: Common,
+  { formerHosts = [], natsAdvertise: natsUrl }: CoordinatorConfig,
+  { time, restart, closing }: Run,
+  { onMissingChecks, onUnrecordedVotes }: Pick<RosterDeps, 'onMissingChecks' | 'onUnrecordedVotes'>,
+): Promise<Fleet> {
+  const drains = await launch(new DrainPoller({ database, clock, log }), closing);
+  await drains.look();
+  const clocks = new ClockSkewDetector({ database, keyRings, me, credentials, time, restart, log });
+  const roster = new AgentRoster(await selectAgentStatuses(database), {
+    database,
+    bus,
+    me,
+    keyRings,
+    credentials,
+    drains,
+    move: formerHosts.length === 0 ? null : { from: [...formerHosts], natsUrl, apiUrl },
+    onKeepalive: (keepalive, nowMs) => {
+      clocks.observe(keepalive, nowMs);
+      witnesses.noteConnected(keepalive.agent);
+    },
+    onStranger: (keepalive) => witnesses.noteStranger(keepalive),
+    onMissingChecks,
+    onUnrecordedVotes,
+    lastResortOrders: (agent, report) => lastResort.answer(agent, report),
+    clock,
+    log,
+  });
+  const witnesses: NewWitnesses = new NewWitnesses({
+    keyRings,
+    enrolment,
+    roster,
+    recoverRings: (agent) =>
+      recoverRings(agent, { database, bus, keyRings, secretBox, clock, log }),
+    log,
+  });
+  const lastResort: LastResortAssigner = new LastResortAssigner({
+    database,
+    secretBox,
+    roster,
+    apiUrl,
+    clock,
+    log,
+  });
+  await launch(clocks, closing);
+  await launch(lastResort, closing);
+  return { drains, roster, clocks, lastResort };
+}
+
+/** Votes that do not come over the broker: the coordinator's own on heartbeats, and borrowed ones. */
+export async function openVoters(
+  { pool, keyRings, pushSigner: signer, secretBox, network, me, clock, log }: Common,
+  { borrowed: settings }: CoordinatorConfig,
+  closing: Closing,
+  offer: PushVoterDeps['offer'],
+): Promise<{ push: PushVoter | null; borrowed: BorrowedPlaces }> {
+  const database = pool.inLane('deciding');
+  let push: PushVoter | null = null;
+  if (signer !== null) {
+    // Every coordinator accepts pings, so each records its own availability.
+    const listening = await launch(new PingAvailability({ database, clock, log }), closing);
+    push = new PushVoter({ database, listening, signer, network, offer, clock, log });
+  }
+  const sender = { network, coordinator: me.id };
+  const borrowed = new BorrowedPlaces({
+    database,
+    keyRings,
+    secretBox,
+    settings,
+    sender,
+    offer,
+    clock,
+    log,
+  });
+  return { push, borrowed: await launch(borrowed, closing) };
+}

@@ -1,0 +1,290 @@
+/** Composes the decision loop: shard leases, the schedule, and the features that plug into it. */
+import { onBatch } from '@trustmonitor/bus';
+import { isPush } from '@trustmonitor/protocol';
+import type { Logger } from 'pino';
+import { AnomalyDetector } from './alerting/anomalies/detector.ts';
+import { SecondOpinions, type BorrowedPlaces } from './fleet/second-opinions/index.ts';
+import { FleetBrake } from './fleet/brake/brake.ts';
+import { BrakeEvaluator } from './fleet/brake/evaluator.ts';
+import type { Closing } from './platform/runtime/closing.ts';
+import { Cohorts } from './core/loop/cohorts.ts';
+import { emptyStats, type LoopStats } from './core/loop/loop-stats.ts';
+import { DecisionLoop } from './core/loop/decision-loop.ts';
+import type { Common } from './common.ts';
+import type { CoordinatorConfig } from './config.ts';
+import type { LeaderTasks } from './platform/leases/leader-tasks.ts';
+import { LeaseManager, type LeaseTimes } from './platform/leases/lease-manager.ts';
+import { PeerNotifications } from './platform/leases/peer-notifications.ts';
+import { shardSplitter } from './platform/leases/splitter.ts';
+import { ShardOwnership } from './core/loop/shard-ownership.ts';
+import { linksOf } from './alerting/messages/links.ts';
+import { QuarantineManager, type QuarantineDeps } from './fleet/quarantine/manager.ts';
+import { IncidentAnnouncer } from './alerting/incidents/announcer.ts';
+import { JobSender, type JobSenderDeps } from './core/jobs/job-sender.ts';
+import { newRoundId } from './core/rounds/round-id.ts';
+import type { TaskThread } from './platform/offload/task.ts';
+import type { Queryable } from './platform/store/database.ts';
+import { notify } from './platform/store/notifications.ts';
+import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
+import { Scheduler } from './core/rounds/scheduler.ts';
+import type { Decisions } from './core/rounds/decisions.ts';
+import { UndecidedThrottle } from './core/rounds/undecided-throttle.ts';
+import { TurnWriter } from './core/loop/turn-writer.ts';
+import { listObservations, type Observation } from './core/votes/agent-conduct.ts';
+import { ReceiptSender } from './core/votes/receipt-sender.ts';
+import type { PushVoter } from './fleet/heartbeats/voter.ts';
+
+interface LoopDeps {
+  /** Regions drained by operators. */
+  readonly drains: QuarantineDeps['drains'];
+  /** The agents' reported capabilities. */
+  readonly roster: QuarantineDeps['roster'] &
+    JobSenderDeps['roster'] &
+    WarningEvaluatorDeps['roster'];
+  readonly push: PushVoter | null;
+  readonly borrowed: BorrowedPlaces;
+  readonly leaderTasks: LeaderTasks;
+  /** Where a large network loads its baselines. */
+  readonly thread: TaskThread;
+  readonly leaseTimes: LeaseTimes | undefined;
+  /** Called when there is an alert to be routed. */
+  readonly onAlert: () => void;
+  /** Called after each commit. */
+  readonly onCommitted: (written: Decisions) => void;
+  /** Called with all applied decisions, whether or not they needed a write. */
+  readonly onDecided: (decisions: Decisions) => void;
+  /** Called with observations of agents from each turn and each rejected batch. */
+  readonly onObserved: (observations: readonly Observation[]) => void;
+}
+
+export interface WiredLoop {
+  readonly loop: DecisionLoop;
+  readonly anomalies: AnomalyDetector;
+  /** Resolves once the first shards are loaded, or none is available. Closing stops the loop first, then releases the shards. */
+  readonly startLoop: (closing: Closing) => Promise<void>;
+}
+
+export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDeps): WiredLoop {
+  const { database, me, clock, log } = common;
+  const share = createShare(common, deps, () => loop);
+  const features = createFeatures(common, config, deps, share, () => loop);
+  const loop: DecisionLoop = createLoop(common, config, deps, share, features);
+  const peers = listenToPeers(common, config, share, deps.onAlert);
+  const { scheduler, ownership, leases } = share;
+  const { quarantine, brake, anomalies, warnings } = features;
+
+  async function startLoop(closing: Closing): Promise<void> {
+    closing.add(() => leases.stop());
+    closing.add(() => deps.leaderTasks.stop());
+    closing.add(() => ownership.close());
+    // A round fixes its members when it opens, so the excluded regions are loaded before the first.
+    await quarantine.start();
+    closing.add(() => quarantine.stop());
+    begin(new BrakeEvaluator({ database, brake, me, clock, log }), closing);
+    begin(anomalies, closing);
+    begin(warnings, closing);
+    begin(loop, closing);
+    await peers.start();
+    closing.add(() => peers.stop());
+    await leases.start();
+    begin(shardSplitter(database, config.shards, log), closing);
+    log.info({ shards: ownership.owned.size, monitors: scheduler.size }, 'monitors loaded');
+  }
+  return { loop, anomalies, startLoop };
+}
+
+/** This coordinator's share of the monitors. */
+interface Share {
+  readonly scheduler: Scheduler;
+  readonly ownership: ShardOwnership;
+  readonly leases: LeaseManager;
+  readonly stats: LoopStats;
+}
+
+function createShare(
+  { pool, leaseDatabase, bus, brokerLink, keyRings, secretBox, me, clock, log }: Common,
+  { leaderTasks, leaseTimes }: LoopDeps,
+  loop: () => DecisionLoop,
+): Share {
+  const wake = (): void => loop().wake();
+  const countRegions = (): number =>
+    keyRings.members.reduce((count, member) => count + Number(!isPush(member)), 0);
+  const stats = emptyStats();
+  const scheduler = new Scheduler(secretBox, countRegions);
+  const ownership = new ShardOwnership({
+    database: pool.inLane('deciding'),
+    scheduler,
+    leaderTasks,
+    subscribe: (shard) =>
+      onBatch(bus, shard, (agent, message) =>
+        loop().offer({ agent, shard, message, arrivedAtMs: clock() }),
+      ),
+    onChange: wake,
+    stats,
+    clock,
+    log,
+  });
+  const leases = new LeaseManager({
+    database: leaseDatabase,
+    me,
+    brokerLink,
+    tenant: ownership,
+    onFresh: wake,
+    times: leaseTimes,
+    log,
+  });
+  return { scheduler, ownership, leases, stats };
+}
+
+type Features = ReturnType<typeof createFeatures>;
+
+const MANY_WAITING = 500;
+
+/** What plugs into the loop, or follows it. */
+function createFeatures(
+  { database, pool, bus, keyRings, network, me, clock, log }: Common,
+  config: CoordinatorConfig,
+  { drains, roster, borrowed, thread, onObserved }: LoopDeps,
+  { scheduler, ownership, leases, stats }: Share,
+  loop: () => DecisionLoop,
+) {
+  const links = linksOf(config);
+  const sender = { network, coordinator: me.id };
+  const isFresh = (): boolean => leases.isFresh;
+  // Baselines give way to a lagging loop. After a large apply it is made to look so, because first verdicts matter more.
+  const lagMs = (): number => (stats.waitingUnknown > MANY_WAITING ? Infinity : loop().lagMs);
+  return {
+    quarantine: new QuarantineManager({
+      database,
+      bus,
+      sender,
+      keyRings,
+      scheduler,
+      drains,
+      roster,
+      isFresh,
+      newRoundId,
+      onObserved,
+      clock,
+      log,
+    }),
+    brake: new FleetBrake({ scheduler, clock, log }),
+    secondOpinions: new SecondOpinions({
+      database: pool.inLane('deciding'),
+      places: borrowed,
+      onOpinion: (monitor, round, opinion) => {
+        scheduler.offerOpinion(monitor, { type: 'opinion', at: clock(), round, ...opinion });
+        loop().wake();
+      },
+      clock,
+      log,
+    }),
+    anomalies: new AnomalyDetector({
+      database,
+      thread,
+      scheduler,
+      ownership,
+      keyRings,
+      me,
+      lagMs,
+      links,
+      clock,
+      log,
+    }),
+    warnings: new WarningEvaluator({ database, scheduler, ownership, roster, me, links, log }),
+  };
+}
+
+function createLoop(
+  { pool, bus, keyRings, reportKey, network, me, isLogged, isOnTrial, clock, log }: Common,
+  config: CoordinatorConfig,
+  deps: LoopDeps,
+  { scheduler, ownership, leases, stats }: Share,
+  features: Features,
+): DecisionLoop {
+  const database = pool.inLane('deciding');
+  const { push: heartbeats, roster, onObserved } = deps;
+  const { quarantine, brake, secondOpinions } = features;
+  const sender = { network, coordinator: me.id };
+  const commit = {
+    database,
+    owner: me.id,
+    network,
+    announcer: new IncidentAnnouncer(clock, linksOf(config)),
+    cohorts: new Cohorts(() => scheduler.size),
+    isLogged,
+    isOnTrial,
+    isBesideOlder: () => leases.isBesideOlder,
+    clock,
+  };
+  return new DecisionLoop({
+    scheduler,
+    throttle: new UndecidedThrottle(scheduler),
+    ownership,
+    leases,
+    keyRings,
+    database,
+    writer: new TurnWriter({ commit, reportKey, ownership, stats, log }),
+    jobs: new JobSender({ bus, sender, roster, scheduler, ownership, keyRings, brake, clock, log }),
+    receipts: new ReceiptSender({ bus, heartbeats, stats, onObserved, log }),
+    heartbeats,
+    exclusions: quarantine,
+    brake,
+    secondOpinions,
+    onDecided: (decisions) => showDecisions(decisions, features, deps),
+    onForeign: (monitor) => hastenElsewhere(database, monitor, log),
+    stats,
+    clock,
+    log,
+  });
+}
+
+function showDecisions(decisions: Decisions, features: Features, deps: LoopDeps): void {
+  deps.onObserved(listObservations(decisions));
+  deps.onDecided(decisions);
+  features.quarantine.observe(decisions.results);
+  features.brake.observe(decisions.rounds);
+  features.secondOpinions.observe(decisions);
+  if (!decisions.mustBeWritten) return;
+  features.anomalies.observe(decisions);
+  features.warnings.observe(decisions);
+  deps.onCommitted(decisions);
+}
+
+/** Asks the coordinator that owns the monitor's shard for an immediate round. */
+function hastenElsewhere(database: Queryable, monitor: string, log: Logger): void {
+  notify(database, 'hasten', monitor).catch((error: unknown) =>
+    log.debug(
+      { err: error, monitor },
+      'cannot request an early check; the next one runs on schedule',
+    ),
+  );
+}
+
+function listenToPeers(
+  { pool, me, log }: Common,
+  { databaseUrl }: CoordinatorConfig,
+  { scheduler, ownership, leases }: Share,
+  onAlert: () => void,
+): PeerNotifications {
+  return new PeerNotifications({
+    database: pool.inLane('deciding'),
+    databaseUrl,
+    log,
+    owned: () => ownership.owned,
+    revisionOf: (monitor) => scheduler.get(monitor)?.revision,
+    on: {
+      lease: (by) => {
+        if (by !== me.id) leases.wake();
+      },
+      alert: onAlert,
+      monitor: (id) => ownership.monitorsChanged([id]),
+      hasten: (id) => ownership.hasten(id),
+    },
+  });
+}
+
+function begin(part: { start(): void; stop(): Promise<void> }, closing: Closing): void {
+  part.start();
+  closing.add(() => part.stop());
+}
