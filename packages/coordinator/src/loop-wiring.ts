@@ -47,6 +47,10 @@ interface LoopDeps {
   /** Where a large network loads its baselines. */
   readonly thread: TaskThread;
   readonly leaseTimes: LeaseTimes | undefined;
+  readonly listeners: LoopListeners;
+}
+
+export interface LoopListeners {
   /** Called when there is an alert to be routed. */
   readonly onAlert: () => void;
   /** Called after each commit. */
@@ -69,7 +73,7 @@ export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDe
   const share = createShare(common, deps, () => loop);
   const features = createFeatures(common, config, deps, share, () => loop);
   const loop: DecisionLoop = createLoop(common, config, deps, share, features);
-  const peers = listenToPeers(common, config, share, deps.onAlert);
+  const peers = listenToPeers(common, config, share, deps.listeners.onAlert);
   const { scheduler, ownership, leases } = share;
   const { quarantine, brake, anomalies, warnings } = features;
 
@@ -144,7 +148,7 @@ const MANY_WAITING = 500;
 function createFeatures(
   { database, pool, bus, keyRings, network, me, clock, log }: Common,
   config: CoordinatorConfig,
-  { drains, roster, borrowed, thread, onObserved }: LoopDeps,
+  { drains, roster, borrowed, thread, listeners: { onObserved } }: LoopDeps,
   { scheduler, ownership, leases, stats }: Share,
   loop: () => DecisionLoop,
 ) {
@@ -198,12 +202,12 @@ function createFeatures(
 function createLoop(
   { pool, bus, keyRings, reportKey, network, me, isLogged, isOnTrial, clock, log }: Common,
   config: CoordinatorConfig,
-  deps: LoopDeps,
+  { push: heartbeats, roster, listeners }: LoopDeps,
   { scheduler, ownership, leases, stats }: Share,
   features: Features,
 ): DecisionLoop {
   const database = pool.inLane('deciding');
-  const { push: heartbeats, roster, onObserved } = deps;
+  const { onObserved } = listeners;
   const { quarantine, brake, secondOpinions } = features;
   const sender = { network, coordinator: me.id };
   const commit = {
@@ -231,7 +235,7 @@ function createLoop(
     exclusions: quarantine,
     brake,
     secondOpinions,
-    onDecided: (decisions) => showDecisions(decisions, features, deps),
+    onDecided: (decisions) => showDecisions(decisions, features, listeners),
     onForeign: (monitor) => hastenElsewhere(database, monitor, log),
     stats,
     clock,
@@ -239,16 +243,16 @@ function createLoop(
   });
 }
 
-function showDecisions(decisions: Decisions, features: Features, deps: LoopDeps): void {
-  deps.onObserved(listObservations(decisions));
-  deps.onDecided(decisions);
+function showDecisions(decisions: Decisions, features: Features, listeners: LoopListeners): void {
+  listeners.onObserved(listObservations(decisions));
+  listeners.onDecided(decisions);
   features.quarantine.observe(decisions.results);
   features.brake.observe(decisions.rounds);
   features.secondOpinions.observe(decisions);
   if (!decisions.mustBeWritten) return;
   features.anomalies.observe(decisions);
   features.warnings.observe(decisions);
-  deps.onCommitted(decisions);
+  listeners.onCommitted(decisions);
 }
 
 /** Asks the coordinator that owns the monitor's shard for an immediate round. */

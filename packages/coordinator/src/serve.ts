@@ -1,10 +1,8 @@
 /** Opens a running coordinator to the outside: its metrics and its API. */
-import type { AgentRoster } from './core/agents/roster.ts';
 import { createApi } from './api/app.ts';
 import type { BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
-import type { DrainPoller } from './fleet/drains/poller.ts';
 import type { AnomalyDetector } from './alerting/anomalies/detector.ts';
 import type { DecisionLoop } from './core/loop/decision-loop.ts';
 import { GateStats } from './publishing/deploy-gate/stats.ts';
@@ -12,24 +10,20 @@ import { listen } from './api/listen.ts';
 import { Metrics } from './publishing/metrics/metrics.ts';
 import type { NewestResults } from './publishing/metrics/newest-results.ts';
 import type { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.ts';
-import type { OutboxSender } from './alerting/delivery/outbox-sender.ts';
-import type { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
-import type { SelfMonitoring } from './alerting/self-monitoring/self-monitoring.ts';
 import { openReader } from './platform/store/read-replica.ts';
 import { listenTls } from './api/http/listen-tls.ts';
+import type { Alerting } from './alerting-wiring.ts';
+import type { Fleet } from './fleet-wiring.ts';
 import type { Common } from './common.ts';
 
 interface Running {
   readonly loop: DecisionLoop;
   readonly anomalies: AnomalyDetector;
-  readonly roster: AgentRoster;
-  readonly drains: DrainPoller;
+  readonly fleet: Fleet;
+  readonly alerting: Alerting;
   readonly borrowed: BorrowedPlaces;
-  readonly lastResort: LastResortAssigner;
-  readonly outbox: OutboxSender;
   readonly newest: NewestResults;
   readonly remoteWrite: ReturnType<typeof openRemoteWrite>;
-  readonly selfCheck: SelfMonitoring['check'] | null;
 }
 
 /** Returns the URL of the plain port. */
@@ -41,7 +35,8 @@ export async function serve(
 ): Promise<string> {
   const { database, pool, bus, me, keyRings, reportKey, secretBox, transparency } = common;
   const { pings, enrolment, credentials, expiries, clock, settled, log } = common;
-  const { loop, anomalies, roster, drains, borrowed, lastResort, remoteWrite, selfCheck } = running;
+  const { loop, anomalies, borrowed, remoteWrite } = running;
+  const { roster, drains, lastResort } = running.fleet;
   const gateStats = new GateStats();
   const metrics = createMetrics(common, config, running, gateStats);
   remoteWrite.start(() => metrics.probes(), closing);
@@ -73,7 +68,7 @@ export async function serve(
     drains,
     borrowed,
     lastResort,
-    selfCheck,
+    selfCheck: running.alerting.own?.check ?? null,
     metrics,
     gateStats,
     settings: config,
@@ -94,9 +89,10 @@ export async function serve(
 function createMetrics(
   { database, keyRings, expiries, isLogged, clock, log }: Common,
   config: CoordinatorConfig,
-  { loop, anomalies, roster, drains, outbox, newest, remoteWrite }: Running,
+  { loop, anomalies, fleet, alerting, newest, remoteWrite }: Running,
   gateStats: GateStats,
 ): Metrics {
+  const { roster, drains } = fleet;
   const { stats, monitors, quarantine, brake } = loop;
   return new Metrics({
     database,
@@ -111,7 +107,7 @@ function createMetrics(
     anomalies,
     roster,
     drains,
-    outbox,
+    outbox: alerting.outbox,
     newest,
     remoteWrite,
     gateStats,

@@ -89,7 +89,7 @@ function noteTurnedAway(draft: Draft, round: ClosedRound): void {
   setVerdict(draft, 'unknown', round);
 }
 
-/** A job has not sent its first ping. The monitoring works, so the monitor stays new and does not become `unknown`. */
+/** A heartbeat monitor has had no ping yet. The monitoring works, so the monitor stays new and does not become `unknown`. */
 function noteWaiting(draft: Draft, round: ClosedRound): void {
   noteDecided(draft, round);
   const confirmed = draft.state.incident?.kind ?? null;
@@ -141,9 +141,9 @@ function countTowardsChange(draft: Draft, round: ClosedRound): void {
   const threshold = policyRounds + extraRounds(state.grey) + (isBraked ? 1 : 0);
   const agreeing = agreeingRounds(streak, from);
   // The brake suspects the agents' own connections, and only jobs sent since then made them test those.
-  const isFresh =
+  const isAskedSinceBrake =
     !isBraked || Math.min(round.openedAt, round.askedAt ?? Infinity) > draft.brakedSince;
-  if (isFresh && isConfirmed(agreeing, threshold, policy.confirmAfterMs)) {
+  if (isAskedSinceBrake && isConfirmed(agreeing, threshold, policy.confirmAfterMs)) {
     confirm(draft, streak.towards, agreeing, policyRounds);
   } else {
     // The grey score may just have filled, and `degraded` needs no confirmation.

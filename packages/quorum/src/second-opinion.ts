@@ -1,7 +1,7 @@
 /**
  * Borrowed places: functions and relays that are asked only to verify a failure or a recovery.
  *
- *     decided   -- the own regions would change the state ------> borrowing   ask the borrowed places
+ *     decided   -- the own regions would change the state -----> borrowing   ask the borrowed places
  *     borrowing -- they agree ---------------------------------> closed      `confirmed`
  *     borrowing -- none of them votes, or the deadline --------> closed      `unconfirmed`; the own verdict stands
  *     borrowing -- they disagree ------------------------------> closed      `overruled`; nothing changes
@@ -11,7 +11,7 @@
  * A function signs its vote, so it becomes a member of the round, and is asked in every round that a record may list.
  * A relay signs nothing. It is asked only in the round that decides, and its votes can veto a change but never
  * cause one: every incident follows from signed votes alone, as verifiers demand.
- * So that this gives no function a veto, functions that the other groups outvote are left out of the next look.
+ * A function that always disagrees would then block every change, so one that is outvoted is left out of the next look.
  */
 import type { Member, Verdict } from '@trustmonitor/protocol';
 import { change, type Draft } from './draft.ts';
@@ -47,7 +47,7 @@ export function planFor(
   const { streak, clock, config } = draft.state;
   if (!isChange(draft.state, round.verdict)) return round;
   // One failing group would open an incident, so the failure of several must not be vetoed.
-  if (round.verdict === 'down' && config.policy.partialOpens && !isAlone(round)) return round;
+  if (round.verdict === 'down' && config.policy.partialOpens && !hasOneGroup(round)) return round;
   const overruled = overruledLike(draft.state, round);
   if (overruled !== undefined) {
     if (round.verdict !== 'down' && clock - overruled.since >= LONGEST_RECOVERY_VETO_MS) {
@@ -118,10 +118,10 @@ function withoutVotes(state: MonitorState, own: ClosedRound, opinion: Opinion): 
   const overruled = overruledLike(state, own);
   const { relayed, why, isOwnLink = false } = opinion;
   const reported = { own: sideOf(own), relayed, why };
-  // What showed that the link works during this failure need not setVerdict it again in each confirming round.
+  // What showed that the link works during this failure need not show it again in each confirming round.
   const hasWorked = state.streak?.rounds.some(({ second }) => second !== undefined) === true;
   // Several groups have several links.
-  if (isOwnLink && !hasWorked && isAlone(own) && own.verdict === 'down') {
+  if (isOwnLink && !hasWorked && hasOneGroup(own) && own.verdict === 'down') {
     return vetoed(state, own, { ...reported, outcome: 'own_link' });
   }
   if (
@@ -145,7 +145,7 @@ export function applyVeto(draft: Draft, round: ClosedRound, second: SecondOpinio
   const { overruled: before, clock } = draft.state;
   const isNew = before?.second !== second;
   const since = before?.second.own === second.own ? before.since : clock;
-  // Looking at the link costs no allowance, and an outage that the quorum has seen must not wait.
+  // Testing our own link uses no borrowed place's quota, and an outage that the quorum has seen must not wait. So neither pauses.
   const pauseMs =
     second.outcome === 'own_link' || second.outvotesFunctions === true
       ? 0
@@ -180,7 +180,7 @@ function vetoed(
   return { ...round, verdict, second };
 }
 
-const isAlone = ({ members }: ClosedRound): boolean =>
+const hasOneGroup = ({ members }: ClosedRound): boolean =>
   new Set(members.map(({ group }) => group)).size === 1;
 
 const sideOf = ({ verdict }: ClosedRound): 'up' | 'down' => (verdict === 'down' ? 'down' : 'up');

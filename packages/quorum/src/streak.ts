@@ -19,7 +19,7 @@
  * rounds support. Towards `partial`, one group must also fail in every round. Failures that move
  * between groups are handled by `grey-failure.ts`.
  */
-import type { DecisionPolicy, Verdict } from '@trustmonitor/protocol';
+import type { DecisionPolicy } from '@trustmonitor/protocol';
 import { stateOf } from './confirmed-state.ts';
 import { failingGroups } from './decide-round.ts';
 import type { ClosedRound, ConfirmedState, Streak } from './types.ts';
@@ -32,7 +32,7 @@ const SEVERITY = { up: 0, partial: 1, down: 2 } as const satisfies Record<Confir
  */
 const MAX_ROUNDS = 64;
 
-/** Appends a round that differs from the confirmed state `from`. `transient` counts the rounds that no longer count. */
+/** Appends a round that differs from the confirmed state `from`. `transient` is the number of rounds that drop out. */
 export function extendStreak(
   streak: Streak | null,
   round: ClosedRound,

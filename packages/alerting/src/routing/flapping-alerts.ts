@@ -48,7 +48,11 @@ export class FlappingAlerts {
     const { id } = facts.monitor;
     if (!isChange(event, known) || !this.#turn.isWatched(id)) return;
     const before = this.#turn.monitors.get(id) ?? CALM;
-    const after = noteChange(before, { news: event.id, isTurn: isTurn(event, known) }, atMs);
+    const after = noteChange(
+      before,
+      { news: event.id, isTurn: opensOrResolves(event, known) },
+      atMs,
+    );
     this.#turn.monitors.set(id, after);
     if (before.flappingSinceMs === null && after.flappingSinceMs !== null) {
       this.#begin(flappingFacts(facts, id), event.id);
@@ -152,16 +156,15 @@ export class FlappingAlerts {
   }
 }
 
-/** Whether the event opens or resolves an incident. */
-function isTurn({ step }: AlertChange, known: AlertState | undefined): boolean {
+function opensOrResolves({ step }: AlertChange, known: AlertState | undefined): boolean {
   if (step === 'resolved') return known?.over === null;
   return step !== 'acknowledged' && (known === undefined || known.over !== null);
 }
 
-/** A turn, or a change of verdict. */
+/** The event opens or resolves an incident, or changes its verdict. */
 function isChange(event: AlertChange, known: AlertState | undefined): boolean {
   return (
-    isTurn(event, known) ||
+    opensOrResolves(event, known) ||
     (event.step === 'updated' && event.facts.verdict !== known?.facts.verdict)
   );
 }

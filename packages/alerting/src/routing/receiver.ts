@@ -7,7 +7,7 @@
 import type { AlertState, Receiver, Suppression } from './types.ts';
 
 export interface NotificationLog {
-  /** What its last notification said about the alert. `pending`: it has had none. */
+  /** What its last notification said about the alert. `pending`: it has had none, although the alert may be firing. */
   readonly status: 'pending' | 'firing' | 'resolved';
   /** The latest event that opened or updated the alert, of those that it was notified of. */
   readonly eventId: number | null;

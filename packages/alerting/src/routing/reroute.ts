@@ -40,12 +40,12 @@ export function mergeReceivers(
   atMs: number,
 ): Receiver[] {
   const before = receiversOf(alert);
-  const now = findReceivers(facts, config);
+  const routed = findReceivers(facts, config);
   const isNamed = ({ channel }: Receiver): boolean =>
-    now.some((receiver) => receiver.channel === channel);
-  const newSinceMs = Math.min(atMs, ...firstNotifiedTimes(before, now));
+    routed.some((receiver) => receiver.channel === channel);
+  const newSinceMs = Math.min(atMs, ...firstNotifiedTimes(before, routed));
   const renamed = new Set<Receiver>();
-  const merged = now.map((receiver): Receiver => {
+  const merged = routed.map((receiver): Receiver => {
     const known =
       before.find(({ channel }) => channel === receiver.channel) ??
       before.find((one) => isSameDestination(one, receiver) && !isNamed(one) && !renamed.has(one));
@@ -56,7 +56,7 @@ export function mergeReceivers(
       return { ...next, namedAtMs: namedAt(alert, receiver, newSinceMs, atMs) };
     if (known.channel !== receiver.channel) renamed.add(known);
     const { namedAtMs } = known;
-    const againAtMs = findPendingPage(alert, known, atMs);
+    const againAtMs = findPageToKeep(alert, known, atMs);
     const named = namedAtMs === undefined ? {} : { namedAtMs };
     return { ...withLog(next, { ...logOf(known), suppression: null }), againAtMs, ...named };
   });
@@ -79,7 +79,7 @@ export function mergeReceivers(
 }
 
 /** A page that new settings do not replace: one that is due, or that an earlier release planned. */
-function findPendingPage(alert: AlertState, receiver: Receiver, atMs: number): number | undefined {
+function findPageToKeep(alert: AlertState, receiver: Receiver, atMs: number): number | undefined {
   const { againAtMs } = receiver;
   if (againAtMs === undefined || againAtMs <= atMs) return againAtMs;
   return listPageTimes(alert, receiver, atMs).includes(againAtMs) ? undefined : againAtMs;
@@ -115,11 +115,11 @@ function withoutSettings(receiver: Receiver, facts: AlertFacts, config: RoutingC
  * When the immediate channels were notified under the current rule. The escalation delay counts from
  * then, even if the alert was less severe and had no escalation in between.
  */
-function firstNotifiedTimes(before: readonly Receiver[], now: readonly Receiver[]): number[] {
+function firstNotifiedTimes(before: readonly Receiver[], routed: readonly Receiver[]): number[] {
   return before.flatMap((receiver) => {
     const { channel, group, namedAtMs = 0 } = receiver;
     const { firstNotifiedAtMs } = logOf(receiver);
-    const isNamed = now.some(
+    const isNamed = routed.some(
       (one) => one.afterMs === 0 && one.channel === channel && one.group === group,
     );
     return isNamed && firstNotifiedAtMs !== null ? [Math.max(firstNotifiedAtMs, namedAtMs)] : [];
@@ -139,9 +139,9 @@ export function rerouted(
   const before = withUrgency(alert.over === null ? alert : reopened(alert), facts, atMs);
   const next = withReceivers(before, mergeReceivers(before, facts, config, atMs));
   const { acknowledged } = alert;
-  const known = acknowledged?.severity ?? alert.facts.severity;
+  const acknowledgedSeverity = acknowledged?.severity ?? alert.facts.severity;
   // A warning has an update only when it gets worse, so each one ends its acknowledgement.
-  const isWorseNow = facts.kind === 'warning' || isWorse(facts.severity, known);
+  const isWorseNow = facts.kind === 'warning' || isWorse(facts.severity, acknowledgedSeverity);
   return acknowledged === null || !isWorseNow ? next : unacknowledge(next, atMs);
 }
 

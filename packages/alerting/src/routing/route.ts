@@ -173,7 +173,8 @@ class Turn {
     const receivers = findReceivers(facts, config);
     const alert = this.#newAlert(facts, receivers, id);
     if (step !== 'resolved') return alert;
-    // Only an earlier release leaves an alert unrecorded. It notified the first step, so that gets the recovery.
+    // A recovery without a stored alert comes from an earlier release, which kept no state. It notified the first
+    // step, so those receivers get the recovery.
     const notified = receivers
       .filter(({ afterMs }) => afterMs === 0)
       .map((receiver) => withLog(receiver, { status: 'firing', eventId: id }));

@@ -95,6 +95,7 @@ export interface AlertChange {
 /** The current time, and the events since the last step, in order. */
 export interface Moment {
   readonly atMs: number;
+  /** Oldest first. Elsewhere, `news` is one event's id. */
   readonly news: readonly AlertChange[];
 }
 

@@ -147,7 +147,10 @@ function requireLoggedBefore(
   }
 }
 
-/** The ring could be logged once more behind a forgery, but witnesses would date that entry later. */
+/**
+ * A forger could log the ring again after forged statements, so that they seem older than it. Witnesses would date that
+ * second entry later, so a late entry is refused.
+ */
 function requireFirstEntry({ ring }: TrustedKeyRing, seenS: number | null, root: RootFile): void {
   const sinceMs = parseTimestamp(root.before?.time ?? ring.issuedAt);
   if (seenS === null || seenS * 1_000 <= sinceMs + MAX_UNSEEN_MS) return;

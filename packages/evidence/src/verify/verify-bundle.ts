@@ -2,7 +2,7 @@
  * The offline verifier: one file and one pinned root in, a list of named checks out.
  *
  * `verifyBundle` and `verifyIncident` list the checks in order. Each takes only data that earlier checks have
- * verified, and the first failure stops the run. The folders follow the checks' names: `time.bracket` is in `time/bracket.ts`.
+ * verified, and the first failure stops the run. Most folders follow the checks' names: `time.bracket` is in `time/bracket.ts`.
  */
 import type { RootFile } from '@trustmonitor/protocol';
 import { findingsIn } from './result/findings.ts';

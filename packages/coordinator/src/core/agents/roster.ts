@@ -171,7 +171,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
   }
 
   /** Whether the agent is online and has confirmed that it is drained. */
-  isIdle(agent: string): boolean {
+  hasConfirmedDrain(agent: string): boolean {
     return this.#keepalives.get(agent)?.drained === true && this.isAlive(agent);
   }
 
@@ -187,7 +187,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
       .filter((one) => one.region === region)
       .map(({ agent }) => agent);
     const direct = agents.filter((agent) => this.#keepalives.get(agent)?.directJobs);
-    const ready = direct.filter((agent) => this.isAlive(agent) && !this.isIdle(agent));
+    const ready = direct.filter((agent) => this.isAlive(agent) && !this.hasConfirmedDrain(agent));
     const equipped = ready.filter((agent) => canRun(this.#keepalives.get(agent), definition));
     const withRoom = equipped.filter((agent) => !this.#full.has(agent));
     const able = withRoom.length > 0 ? withRoom : equipped;
@@ -223,7 +223,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
       (keepalive) =>
         keepalive.region === region &&
         this.isAlive(keepalive.agent) &&
-        !this.isIdle(keepalive.agent),
+        !this.hasConfirmedDrain(keepalive.agent),
     );
     return keepalives.length > 0 && keepalives.every(({ unrecorded }) => unrecorded !== undefined);
   }
@@ -264,7 +264,8 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
     const older = this.#lacking([...required, preferredAbility]);
     if (older.size === 0) return NONE;
     const hasNewer = matchRegions(monitor.regions, [...this.#keepalives.values()]).some(
-      ({ agent, region }) => !older.has(region) && this.isAlive(agent) && !this.isIdle(agent),
+      ({ agent, region }) =>
+        !older.has(region) && this.isAlive(agent) && !this.hasConfirmedDrain(agent),
     );
     return hasNewer ? older : this.#lacking(required);
   }
@@ -284,7 +285,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
     for (const [agent, { region }] of this.#statuses) {
       const announced = this.#keepalives.get(agent)?.laterChecks ?? [];
       const hasAll = abilities.every((ability) => announced.includes(ability));
-      if (!hasAll && this.isAlive(agent) && !this.isIdle(agent)) regions.add(region);
+      if (!hasAll && this.isAlive(agent) && !this.hasConfirmedDrain(agent)) regions.add(region);
     }
     return regions;
   }

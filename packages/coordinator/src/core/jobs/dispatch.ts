@@ -38,8 +38,8 @@ export interface DispatchContext extends Sender {
 /**
  * The shard that a job's result is sent to. An agent builds one batch per shard, and each batch is
  * signed, logged and stored, so non-urgent results share the lowest owned shard. That shard is
- * handed over last; if it is, the round asks again. First rounds and rounds after an undecided one
- * also share it, because imports and overloads produce thousands of them at once.
+ * handed over last. If it does move, the result is lost and the round asks again. First rounds and rounds after
+ * an undecided one also share it, because imports and overloads produce thousands of them at once.
  */
 export function chooseResultShard(
   { phase }: Pick<Ask, 'phase'>,

@@ -50,7 +50,7 @@ export interface CommitDeps extends RecordingDeps {
   readonly owner: string;
   /** Whether the key ring names a log. */
   readonly isLogged: boolean;
-  /** While it is true, the release before may return, and it may not know the journal (`store/upgrade.ts`). */
+  /** While true, the upgrade may be rolled back to a release that cannot read the journal (`store/upgrade.ts`). */
   readonly isOnTrial?: () => boolean;
   /** Whether a coordinator of 0.6.0 runs beside this one. */
   readonly isBesideOlder?: () => boolean;

@@ -3,9 +3,9 @@
  * uses every region, several times the probes of a steady one. Without a limit, overloaded agents
  * would get more jobs the fewer they complete, and never recover.
  *
- * A round holds a slot until it closes, so the rate follows the results: quick decisions free slots
+ * A round holds a permit until it closes, so the rate follows the results: quick decisions free permits
  * quickly, and timeouts delay the others. As in congestion control, each `agent_overloaded` result
- * lowers the limit and every other result raises it. Monitors without a slot wait in FIFO order,
+ * lowers the limit and every other result raises it. Monitors without a permit wait in FIFO order,
  * and the ticks they skip count as missed.
  */
 import type { Result } from '@trustmonitor/protocol';
@@ -18,7 +18,7 @@ const MOST_SHARE = 0.02;
 /** A larger burst of jobs stalls the agents' event loops, and they abstain. */
 const MOST_PER_TURN = 100;
 const FEWEST = 5;
-/** Factor applied per overloaded result. If half are overloaded, about ten slots remain. */
+/** Factor applied per overloaded result. If half are overloaded, about ten permits remain. */
 const DECREASE = 0.9;
 const INCREASE = 1;
 
@@ -31,13 +31,13 @@ export class UndecidedThrottle {
   readonly #scheduler: Pick<Scheduler, 'get' | 'size' | 'reschedule'>;
   readonly #open = new Set<string>();
   readonly #waiting = new Set<string>();
-  #slots = Infinity;
+  #permits = Infinity;
 
   constructor(scheduler: Pick<Scheduler, 'get' | 'size' | 'reschedule'>) {
     this.#scheduler = scheduler;
   }
 
-  /** Number of due monitors waiting for a slot. */
+  /** Number of due monitors waiting for a permit. */
   get waiting(): number {
     return this.#waiting.size;
   }
@@ -58,18 +58,18 @@ export class UndecidedThrottle {
   /** Updates the open rounds and the limit after a turn. */
   note({ states, results }: Turn): void {
     for (const id of states.keys()) {
-      if (this.#hasSlot(id)) this.#open.add(id);
+      if (this.#hasPermit(id)) this.#open.add(id);
       else this.#open.delete(id);
     }
     for (const { result } of results) {
       if (!result.final) continue;
       const isOverloaded = result.failure?.class === 'agent_overloaded';
-      const slots = Math.min(this.#slots, this.#most);
-      this.#slots = isOverloaded ? Math.max(FEWEST, slots * DECREASE) : slots + INCREASE;
+      const permits = Math.min(this.#permits, this.#most);
+      this.#permits = isOverloaded ? Math.max(FEWEST, permits * DECREASE) : permits + INCREASE;
     }
   }
 
-  /** Reschedules as many waiting monitors as there are free slots. */
+  /** Reschedules as many waiting monitors as there are free permits. */
   release(): void {
     if (this.#waiting.size === 0) return;
     const room = Math.min(MOST_PER_TURN, this.#room());
@@ -88,14 +88,14 @@ export class UndecidedThrottle {
   }
 
   #room(): number {
-    const limit = Math.floor(Math.min(this.#slots, this.#most));
+    const limit = Math.floor(Math.min(this.#permits, this.#most));
     if (this.#open.size < limit) return limit - this.#open.size;
     // Some rounds may have been abandoned, or their monitors changed or moved.
-    for (const id of this.#open) if (!this.#hasSlot(id)) this.#open.delete(id);
+    for (const id of this.#open) if (!this.#hasPermit(id)) this.#open.delete(id);
     return limit - this.#open.size;
   }
 
-  #hasSlot(id: string): boolean {
+  #hasPermit(id: string): boolean {
     const state = this.#scheduler.get(id)?.state;
     return state !== undefined && isUndecided(state) && state.round !== null;
   }

@@ -58,7 +58,7 @@ export class LeaderTasks {
       try {
         await task.stop();
       } catch (error) {
-        this.#log.error({ err: error }, 'a task failed to stop');
+        this.#log.error({ err: error }, 'a duty failed to stop');
       }
     }
   }

@@ -23,7 +23,7 @@
  * While at least one coordinator is connected, the broker state (`broker-link.ts`) decides:
  *
  *     there    -- its share, as above
- *     doubtful -- keeps what it counts, and takes nothing
+ *     doubtful -- keeps what it owns, and takes nothing
  *     away     -- takes nothing and releases all, as one that shuts down does
  *
  * While none is connected, shards stay with their owners, and free ones are taken as above. So a
@@ -63,7 +63,7 @@ export interface LeasePlan {
 /** After two and a half steps, any coordinator may take a free shard. */
 const LEFT_FREE_MS = 5_000;
 
-/** A coordinator that is not among the live ones takes nothing and releases all it counts. */
+/** A coordinator that is not among the live ones takes nothing and releases all it owns. */
 export function planLeases(view: LeaseView): LeasePlan {
   const { leases, live, me, nowMs } = view;
   const isFree = (lease: LeaseRow): boolean => lease.owner === null || lease.expiresAtMs <= nowMs;

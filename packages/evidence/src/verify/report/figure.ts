@@ -26,8 +26,9 @@ import {
 import { CheckFailed, checked, type Checked } from '../checklist.ts';
 
 /**
- * `incidents` are verified and in the report's order; `excluded` is announced maintenance. Returns the least
- * downtime that the report does not count: it is of an older release, or goes by times that were moved.
+ * `incidents` are verified and in the report's order; `excluded` is announced maintenance. Returns the proven
+ * downtime that the figure omits, in milliseconds. It can be above 0 if an older release made the report, or if the clocks
+ * of agents and witnesses contradict an incident's times.
  */
 export function checkFigure(
   predicate: UptimePredicate,

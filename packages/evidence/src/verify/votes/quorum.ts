@@ -60,7 +60,7 @@ export function checkMembers(
 ): Checked<null> {
   const groups = new Set<string>();
   for (const record of records) {
-    // It decides nothing, and repeats members under a key ring that may have moved them.
+    // An amendment decides nothing. It copies the earlier members, whose groups a newer key ring may have changed.
     if (record.predicate.step === 'amend') continue;
     // Includes revoked keys, which a separate check handles.
     const groupOf = new Map(

@@ -127,7 +127,7 @@ function showAgent(
       spooledBatches: status?.spooledBatches ?? null,
       ...showTrust(trust.get(agent)?.score ?? unknownScore(0)),
       quarantined: (quarantine.get(region)?.sinceMs ?? null) !== null,
-      drain: showAgentDrain(drains.agent.get(agent), roster.isIdle(agent)),
+      drain: showAgentDrain(drains.agent.get(agent), roster.hasConfirmedDrain(agent)),
       regionDrained: drains.region.has(region),
       plugins: [...roster.listPlugins(agent)],
       ...(noBrowser !== null && { noBrowser }),
