@@ -22,6 +22,9 @@ const OVER_TITLE =
   /(?<!\b(?:not|partially|partly|being|be) )\b(?:resolved|completed|post-?mortem|operating normally)\b/i;
 const OVER_TEXT =
   /(?<!\b(?:once|until|when|after|if|soon as)\b[^.]{0,80})\b(?:ha(?:s|ve)(?: now)? been|is now|was|we have|we've) (?:fully )?resolved\b/i;
+/** Only at the start of the text. Later, "is resolved" is often a hope: "We are checking that the issue is resolved". */
+const OVER_OPENING =
+  /^(?:resolved(?=\s?(?:[:.!–—-]|$))|(?:the|this) (?:issue|incident|problem|outage) is (?:fully )?resolved(?=[.!]|$))/i;
 const OPEN = /^(?:investigating|identified)$/i;
 const MAINTENANCE = /\bmaintenance\b/i;
 const PLANNED =
@@ -117,7 +120,7 @@ function parseEntry(entry: Entry): (Impact & { readonly untilMs: number })[] {
   const isOver =
     OVER_TITLE.test(title) ||
     [labels[0], labels.at(-1), ...categories].some((label) => OVER.test(label ?? '')) ||
-    (labels.length === 0 && OVER_TEXT.test(text));
+    (labels.length === 0 && (OVER_OPENING.test(text) || OVER_TEXT.test(text)));
   const isPlanned = isPlannedMaintenance(title, text, labels);
   const impact = {
     title: title || text,

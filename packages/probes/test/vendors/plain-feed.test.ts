@@ -54,6 +54,11 @@ test.each([
   ],
   ['a status in CDATA', 'up', [item('Errors', '<![CDATA[<b>Status: Resolved</b><br/>]]>')]],
   ['an end in prose', 'up', [item('Errors', 'The problem has been resolved.')]],
+  ['a text of one word', 'up', [item('Errors', 'Resolved')]],
+  ['a label in plain text', 'up', [item('Errors', 'Resolved - all is well again')]],
+  ['an end in the first sentence', 'up', [item('Errors', 'The issue is resolved.')]],
+  ['an end for some', 'degraded', [item('Errors', 'The issue is resolved in Europe only.')]],
+  ['a hope in prose', 'degraded', [item('Errors', 'We are checking that the issue is resolved.')]],
   ['a promise in prose', 'degraded', [item('Errors', 'More once it has been resolved.')]],
   [
     'an entry for each update',
