@@ -28,7 +28,7 @@ const DEFAULTS = { retries: 0, confirm: { rounds: 1, after: 0 }, recover: { roun
 /** Both configurations in any order, with files of targets. Throws `input.malformed`. */
 export function importBlackbox(sources: readonly SourceText[]): Imported {
   const notes: Note[] = [
-    { where: 'alerting rules', what: 'are not read: their `for` is `confirm` here' },
+    { where: 'alerting rules', what: 'are not read: to wait as their `for` does, set `confirm`' },
     {
       where: 'names with IPv4 and IPv6 addresses',
       what: 'are checked over either; blackbox_exporter uses only the preferred family',
