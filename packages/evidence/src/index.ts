@@ -59,7 +59,7 @@ export {
   isOfUnknownSize,
   mayExplain,
 } from './keyring/continuity.ts';
-export { isBeforeGap, judgeCrossing, type CrossingWitness } from './verify/log/accept-gap.ts';
+export { isBeforeGap, judgeCrossing, type CrossingWitness } from './verify/accept-gap.ts';
 export { ringSignersOf } from './keyring/signers.ts';
 export { wasValid } from './keyring/validity.ts';
 export { verifyKeyRings, verifyNextKeyRing } from './keyring/verify.ts';
@@ -140,20 +140,20 @@ export {
   headlineFacts,
   uptimeInWords,
 } from './uptime/words.ts';
-export { isRuleOf, provesRevision } from './verify/report/history.ts';
+export { isRuleOf, provesRevision } from './verify/report-history.ts';
 export { parseRule, signRule, termsOf } from './rule/statement.ts';
 export { markerPayload, saltDigestOf } from './rule/marker.ts';
 export { buildReportFile } from './bundle/report-file.ts';
 export { parseGateStatement, signGate } from './gate/statement.ts';
 
 export { isLocalGroup } from './record/machine.ts';
-export { networkBasis } from './verify/result/grade-basis.ts';
-export { computeGrade, type Grade } from './verify/result/grade.ts';
+export { networkBasis } from './verify/grade-basis.ts';
+export { computeGrade, type Grade } from './verify/grade.ts';
 export { verifyBundle } from './verify/verify-bundle.ts';
 export { verifyReport, verifyReportWithPauses } from './verify/verify-report.ts';
-export { witnessedByMs } from './verify/report/maintenance.ts';
+export { witnessedByMs } from './verify/report-maintenance.ts';
 export { verifyDecision, type VerifiedDecision } from './verify/verify-decision.ts';
-export { openRule } from './verify/record/rule.ts';
+export { openRule } from './verify/record-rule.ts';
 export { isReportFile } from './verify/format.ts';
 export {
   CHECKS,
@@ -256,7 +256,7 @@ export {
   type KnownTree,
 } from './log/witness.ts';
 export { compareCheckpoints, type Beginning, type Comparison } from './log/compare.ts';
-export { asOfFile, sourceOfAsOf } from './verify/result/as-of.ts';
+export { asOfFile, sourceOfAsOf } from './verify/as-of.ts';
 export { regionsOutside } from './rule/regions.ts';
 export { logsRules } from './rule/logged.ts';
 export { intersection, outsideOf, overlap } from './uptime/spans.ts';

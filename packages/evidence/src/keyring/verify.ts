@@ -3,7 +3,7 @@
  * pinned roots, each later version by a threshold of the version before and of its own, and each
  * names the digest of the one before. A version that only enrols or revokes agents may instead be
  * signed by the enrolment key that the version before names (delegation.ts). There is no other way
- * for a key to be trusted. Cosignatures are checked in `verify/keyring/chain-and-witnesses.ts`.
+ * for a key to be trusted. Cosignatures are checked in `verify/keyring-chain-and-witnesses.ts`.
  */
 import {
   KeyRing,

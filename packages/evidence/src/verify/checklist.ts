@@ -6,8 +6,8 @@ import {
 } from '@trustmonitor/protocol';
 import type { SignatureVerifier } from '../ed25519/types.ts';
 import type { BoundedIncident } from '../uptime/bounds.ts';
-import type { Grade } from './result/grade.ts';
-import type { ReportedFinding } from './result/findings.ts';
+import type { Grade } from './grade.ts';
+import type { ReportedFinding } from './findings.ts';
 
 /** Every check, in the order in which they are made; `docs/evidence.md` lists the same. */
 export const CHECKS = {

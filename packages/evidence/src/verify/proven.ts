@@ -1,7 +1,7 @@
 import type { IncidentEvidence } from '@trustmonitor/protocol';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
-import type { VerifiedRecords } from './record/signature.ts';
-import type { ProvenVote } from './votes/proofs.ts';
+import type { VerifiedRecords } from './record-signature.ts';
+import type { ProvenVote } from './votes-proofs.ts';
 
 /** The verified input of the log checks. */
 export interface Proven {

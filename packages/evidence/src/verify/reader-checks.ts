@@ -16,11 +16,11 @@ import { ringSignersOf } from '../keyring/signers.ts';
 import { anchorOf, isStrict, needsRules } from '../keyring/strict.ts';
 import { parseTlogProof } from '../log/proof.ts';
 import { MAX_CLOCK_SKEW_MS, MAX_UNSEEN_MS } from '../record/clock-skew-limit.ts';
-import { existedBySeconds } from './time/bracket.ts';
-import { checkLogSignature, isIncluded, readCheckpoint } from './log/inclusion.ts';
-import { witnessedByMs } from './report/maintenance.ts';
-import { countOf } from './record/signature.ts';
-import { relayedInWords } from './votes/relayed.ts';
+import { existedBySeconds } from './time-bracket.ts';
+import { checkLogSignature, isIncluded, readCheckpoint } from './log-inclusion.ts';
+import { witnessedByMs } from './report-maintenance.ts';
+import { countOf } from './record-signature.ts';
+import { relayedInWords } from './votes-relayed.ts';
 import {
   CheckFailed,
   checked,
@@ -28,7 +28,7 @@ import {
   type Checklist,
   type VerifyOptions,
 } from './checklist.ts';
-import { checkWitnessPolicy } from './log/witness-policy.ts';
+import { checkWitnessPolicy } from './witness-policy.ts';
 
 export interface VerifiedFile {
   readonly file: Bundle | ReportFile;

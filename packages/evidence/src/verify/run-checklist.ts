@@ -1,6 +1,6 @@
 /** Runs checks until the first failure, and builds the report. */
 import { digestOf } from '../digest.ts';
-import { computeGrade, type Basis, type Grade } from './result/grade.ts';
+import { computeGrade, type Basis, type Grade } from './grade.ts';
 import { NotABundle } from './format.ts';
 import {
   Checklist,

@@ -2,16 +2,16 @@
  * The offline verifier: one file and one pinned root in, a list of named checks out.
  *
  * `verifyBundle` and `verifyIncident` list the checks in order. Each takes only data that earlier checks have
- * verified, and the first failure stops the run. Most folders follow the checks' names: `time.bracket` is in `time/bracket.ts`.
+ * verified, and the first failure stops the run. Most files are named after their checks: `time.bracket` is in `time-bracket.ts`.
  */
 import type { RootFile } from '@trustmonitor/protocol';
-import { findingsIn } from './result/findings.ts';
+import { findingsIn } from './findings.ts';
 import { checkFormat } from './format.ts';
 import { verifyIncident } from './verify-incident.ts';
-import { asOfFile } from './result/as-of.ts';
+import { asOfFile } from './as-of.ts';
 import { runChecklist } from './run-checklist.ts';
 import { runReaderChecks } from './reader-checks.ts';
-import { runKeyRingChecks } from './keyring/chain-and-witnesses.ts';
+import { runKeyRingChecks } from './keyring-chain-and-witnesses.ts';
 import type { VerificationReport, VerifyOptions } from './checklist.ts';
 
 /** Never throws, whatever the input. `statement` is set only if all checks pass. */

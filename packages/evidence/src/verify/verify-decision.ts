@@ -4,7 +4,7 @@ import type { SignatureVerifier } from '../ed25519/types.ts';
 import { parseGateStatement } from '../gate/statement.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import type { TrustedKey } from '../keyring/types.ts';
-import { verifyStatement } from './record/signature.ts';
+import { verifyStatement } from './record-signature.ts';
 import { CheckFailed } from './checklist.ts';
 
 export interface VerifiedDecision {

@@ -1,33 +1,33 @@
 /** Verifies one incident, of a bundle or a report, against verified key rings. */
 import type { IncidentEvidence } from '@trustmonitor/protocol';
-import { incidentBasis, stampsFound } from './result/grade-basis.ts';
-import type { Basis } from './result/grade.ts';
+import { incidentBasis, stampsFound } from './grade-basis.ts';
+import type { Basis } from './grade.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { boundIncident, type BoundedIncident, type VotedStep } from '../uptime/bounds.ts';
-import { checkBounds } from './time/bounds.ts';
-import { checkChain } from './record/chain.ts';
-import { checkVoteFreshness } from './votes/freshness.ts';
+import { checkBounds } from './time-bounds.ts';
+import { checkChain } from './record-chain.ts';
+import { checkVoteFreshness } from './votes-freshness.ts';
 import type { Proven } from './proven.ts';
 import {
   checkRecordSignatures,
   checkRingExpiry,
   type VerifiedRecord,
   type VerifiedRecords,
-} from './record/signature.ts';
+} from './record-signature.ts';
 import type { Checklist, VerifyContext } from './checklist.ts';
-import { checkRules } from './record/rule.ts';
-import { checkSubject, requireSubject, type Subjects } from './record/subject.ts';
-import { checkMembers, checkVerdicts, checkVotesDistinct } from './votes/quorum.ts';
-import { checkTimes } from './record/times.ts';
-import { checkTimestamps } from './time/authority.ts';
+import { checkRules } from './record-rule.ts';
+import { checkSubject, requireSubject, type Subjects } from './record-subject.ts';
+import { checkMembers, checkVerdicts, checkVotesDistinct } from './votes-quorum.ts';
+import { checkTimes } from './record-times.ts';
+import { checkTimestamps } from './time-authority.ts';
 import {
   checkVoteBinding,
   checkVoteInclusion,
   checkVotesComplete,
   checkVoteSignatures,
-} from './votes/proofs.ts';
-import { checkVouched } from './votes/vouched.ts';
-import { runWithLog, runWithoutLog } from './log/log-checks.ts';
+} from './votes-proofs.ts';
+import { checkVouched } from './votes-vouched.ts';
+import { runWithLog, runWithoutLog } from './log-checks.ts';
 
 export interface VerifiedIncident {
   readonly records: VerifiedRecords;

@@ -3,23 +3,23 @@
  * then the figure, computed again from those incidents and the maintenance that was announced.
  */
 import type { ReportFile, RootFile } from '@trustmonitor/protocol';
-import { reportBasis, stampsFound } from './result/grade-basis.ts';
-import type { Basis } from './result/grade.ts';
+import { reportBasis, stampsFound } from './grade-basis.ts';
+import type { Basis } from './grade.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import type { BoundedIncident } from '../uptime/bounds.ts';
 import type { IncidentSteps } from '../uptime/incident-spans.ts';
 import { parseUptimeStatement } from '../uptime/statement.ts';
-import { checkExistedBy } from './time/bracket.ts';
-import { asOfFile } from './result/as-of.ts';
+import { checkExistedBy } from './time-bracket.ts';
+import { asOfFile } from './as-of.ts';
 import { runChecklist } from './run-checklist.ts';
-import { checkFigure } from './report/figure.ts';
+import { checkFigure } from './report-figure.ts';
 import { checkReportFormat } from './format.ts';
-import { checkHistory } from './report/history.ts';
+import { checkHistory } from './report-history.ts';
 import { verifyIncident, type VerifiedIncident } from './verify-incident.ts';
-import { checkLogInclusion, checkLogSignature, checkRevocation } from './log/inclusion.ts';
-import { checkMaintenance, describeExcused } from './report/maintenance.ts';
+import { checkLogInclusion, checkLogSignature, checkRevocation } from './log-inclusion.ts';
+import { checkMaintenance, describeExcused } from './report-maintenance.ts';
 import { runReaderChecks } from './reader-checks.ts';
-import { checkRingExpiry, countOf, verifyStatement } from './record/signature.ts';
+import { checkRingExpiry, countOf, verifyStatement } from './record-signature.ts';
 import {
   CheckFailed,
   Checklist,
@@ -31,9 +31,9 @@ import {
   type VerifyContext,
   type VerifyOptions,
 } from './checklist.ts';
-import { runKeyRingChecks } from './keyring/chain-and-witnesses.ts';
-import { checkTimestamps } from './time/authority.ts';
-import { checkWitnessPolicy } from './log/witness-policy.ts';
+import { runKeyRingChecks } from './keyring-chain-and-witnesses.ts';
+import { checkTimestamps } from './time-authority.ts';
+import { checkWitnessPolicy } from './witness-policy.ts';
 
 /**
  * Verifies a report offline against a pinned root file. Never throws. `statement` is set only if all checks pass;

@@ -1,6 +1,6 @@
 /** Agents' diagnostic findings. They may explain an outage, but never affect a verdict. */
 import { MACHINE_FINDING, type Bundle, type Finding } from '@trustmonitor/protocol';
-import { parseResult } from '../../batch/result.ts';
+import { parseResult } from '../batch/result.ts';
 
 export interface ReportedFinding extends Finding {
   readonly region: string;

@@ -1,24 +1,24 @@
 /** Bounds claimed times by the witnesses' clocks, without a time-stamping authority. */
 import { parseTimestamp } from '@trustmonitor/protocol';
-import { digestOf } from '../../digest.ts';
-import { encodeHex } from '../../encoding/hex.ts';
-import { encodeUtf8 } from '../../encoding/text.ts';
-import { mayBeLost } from '../../keyring/continuity.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { meetsQuorum, type WitnessPolicy } from '../../log/policy.ts';
-import { MAX_CLOCK_SKEW_MS } from '../../record/clock-skew-limit.ts';
-import { readCheckpoint, requireSignedByLog, type NotedCheckpoint } from '../log/inclusion.ts';
-import { CheckFailed, checked, nothingChecked, type Checked } from '../checklist.ts';
-import { countOf } from '../record/signature.ts';
-import type { ProvenVote } from '../votes/proofs.ts';
+import { digestOf } from '../digest.ts';
+import { encodeHex } from '../encoding/hex.ts';
+import { encodeUtf8 } from '../encoding/text.ts';
+import { mayBeLost } from '../keyring/continuity.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { meetsQuorum, type WitnessPolicy } from '../log/policy.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
+import { readCheckpoint, requireSignedByLog, type NotedCheckpoint } from './log-inclusion.ts';
+import { CheckFailed, checked, nothingChecked, type Checked } from './checklist.ts';
+import { countOf } from './record-signature.ts';
+import type { ProvenVote } from './votes-proofs.ts';
 import {
   ascending,
   cosignedBy,
   requireQuorum,
   type Witnessed,
   type WitnessedUnder,
-} from '../log/witness-policy.ts';
-import type { Proven } from '../proven.ts';
+} from './witness-policy.ts';
+import type { Proven } from './proven.ts';
 
 interface BracketInput extends Proven, WitnessedUnder {
   readonly witnessed: Witnessed;

@@ -1,10 +1,10 @@
 /** Verifies that a rule or maintenance statement is signed, logged and witnessed. */
 import type { IncidentPredicate, LoggedEnvelope } from '@trustmonitor/protocol';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { checkExistedBy, existedBySeconds } from '../time/bracket.ts';
-import { checkLogInclusion, checkLogSignature, checkRevocation } from './inclusion.ts';
-import { checkRingExpiry, verifyStatement } from '../record/signature.ts';
-import { CheckFailed, type VerifyContext } from '../checklist.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { checkExistedBy, existedBySeconds } from './time-bracket.ts';
+import { checkLogInclusion, checkLogSignature, checkRevocation } from './log-inclusion.ts';
+import { checkRingExpiry, verifyStatement } from './record-signature.ts';
+import { CheckFailed, type VerifyContext } from './checklist.ts';
 import { checkWitnessPolicy } from './witness-policy.ts';
 
 export interface Logged<S> {

@@ -1,10 +1,10 @@
 /** The log and witness checks of an incident. */
 import type { IncidentEvidence } from '@trustmonitor/protocol';
-import type { WitnessPolicy } from '../../log/policy.ts';
-import { checkTimeBracket, existedBySeconds } from '../time/bracket.ts';
-import { checkLogInclusion, checkLogSignature } from './inclusion.ts';
-import { checkOpened } from '../time/opened.ts';
-import { checkPlacedRevocation, checkPlaces } from './places.ts';
+import type { WitnessPolicy } from '../log/policy.ts';
+import { checkTimeBracket, existedBySeconds } from './time-bracket.ts';
+import { checkLogInclusion, checkLogSignature } from './log-inclusion.ts';
+import { checkOpened } from './time-opened.ts';
+import { checkPlacedRevocation, checkPlaces } from './log-places.ts';
 import {
   CheckFailed,
   checked,
@@ -12,10 +12,10 @@ import {
   type Checked,
   type Checklist,
   type VerifyContext,
-} from '../checklist.ts';
-import type { Proven } from '../proven.ts';
-import type { VerifiedRecords } from '../record/signature.ts';
-import type { ProvenVote } from '../votes/proofs.ts';
+} from './checklist.ts';
+import type { Proven } from './proven.ts';
+import type { VerifiedRecords } from './record-signature.ts';
+import type { ProvenVote } from './votes-proofs.ts';
 import { checkWitnessPolicy } from './witness-policy.ts';
 
 /** Returns when witnesses had seen the newest record, in milliseconds; null if none gave a time. */

@@ -1,7 +1,7 @@
 /** Checks that the records form one complete, ordered chain. */
 import type { IncidentPredicate } from '@trustmonitor/protocol';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import { countOf, type VerifiedRecord, type VerifiedRecords } from './signature.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import { countOf, type VerifiedRecord, type VerifiedRecords } from './record-signature.ts';
 
 type RecordStep = IncidentPredicate['step'];
 

@@ -1,17 +1,17 @@
 /** A clock outside of the network: RFC 3161 time-stamps by authorities that the reader has pinned. */
 import { formatDuration, parseTimestamp, type LogTimestamp } from '@trustmonitor/protocol';
-import { decodeBase64 } from '../../encoding/base64.ts';
-import { encodeUtf8 } from '../../encoding/text.ts';
-import { parseCheckpoint } from '../../log/checkpoint.ts';
-import { MAX_CLOCK_SKEW_MS } from '../../record/clock-skew-limit.ts';
-import { isIncluded, type SignedStatement } from '../log/inclusion.ts';
+import { decodeBase64 } from '../encoding/base64.ts';
+import { encodeUtf8 } from '../encoding/text.ts';
+import { parseCheckpoint } from '../log/checkpoint.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
+import { isIncluded, type SignedStatement } from './log-inclusion.ts';
 import {
   CheckFailed,
   checked,
   nothingChecked,
   type Checked,
   type VerifyOptions,
-} from '../checklist.ts';
+} from './checklist.ts';
 
 /** The hourly time-stamp may be the first that an authority answers. */
 export const DEFAULT_DELAY_MS = 2 * 3_600_000;

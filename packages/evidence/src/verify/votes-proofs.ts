@@ -7,21 +7,21 @@ import {
   type RecordedVote,
   type Result,
 } from '@trustmonitor/protocol';
-import { parseResult, requireResultOfKey } from '../../batch/result.ts';
-import { verifyBatch, type VerifiedBatch } from '../../batch/signature.ts';
-import { voteName, votesInOrder } from '../../bundle/order.ts';
-import type { Sha256 } from '../../digest.ts';
-import type { SignatureVerifier } from '../../ed25519/types.ts';
-import { decodeHex, encodeHex } from '../../encoding/hex.ts';
-import { encodeUtf8 } from '../../encoding/text.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { leafHash } from '../../merkle/hash.ts';
-import { headFromInclusion } from '../../merkle/verify.ts';
-import { isCutShort } from '../../record/whole-time.ts';
-import { newerFormat } from '../format.ts';
-import { requireSubject, type Subjects } from '../record/subject.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import { countOf, type VerifiedRecord, type VerifiedRecords } from '../record/signature.ts';
+import { parseResult, requireResultOfKey } from '../batch/result.ts';
+import { verifyBatch, type VerifiedBatch } from '../batch/signature.ts';
+import { voteName, votesInOrder } from '../bundle/order.ts';
+import type { Sha256 } from '../digest.ts';
+import type { SignatureVerifier } from '../ed25519/types.ts';
+import { decodeHex, encodeHex } from '../encoding/hex.ts';
+import { encodeUtf8 } from '../encoding/text.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { leafHash } from '../merkle/hash.ts';
+import { headFromInclusion } from '../merkle/verify.ts';
+import { isCutShort } from '../record/whole-time.ts';
+import { newerFormat } from './format.ts';
+import { requireSubject, type Subjects } from './record-subject.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import { countOf, type VerifiedRecord, type VerifiedRecords } from './record-signature.ts';
 
 /** A recorded vote with its unverified proof. */
 export interface ClaimedVote {

@@ -10,26 +10,26 @@ import {
   type UptimeMaintenance,
   type UptimePredicate,
 } from '@trustmonitor/protocol';
-import { canonicalText } from '../../canonical.ts';
-import type { SignatureVerifier } from '../../ed25519/types.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { heldSpan, occurrenceDigest, parseMaintenance } from '../../maintenance/statement.ts';
-import { MAX_CLOCK_SKEW_MS } from '../../record/clock-skew-limit.ts';
-import { excludedIn, periodIn, provenDown, type Exclusion } from '../../uptime/least-downtime.ts';
-import { timeWithin } from '../../uptime/spans.ts';
-import { endOfOutageAt, type IncidentSteps } from '../../uptime/incident-spans.ts';
-import { existedBySeconds } from '../time/bracket.ts';
-import { readCheckpoint } from '../log/inclusion.ts';
-import { openLogged, type Logged } from '../log/logged-statement.ts';
-import { countOf } from '../record/signature.ts';
+import { canonicalText } from '../canonical.ts';
+import type { SignatureVerifier } from '../ed25519/types.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { heldSpan, occurrenceDigest, parseMaintenance } from '../maintenance/statement.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
+import { excludedIn, periodIn, provenDown, type Exclusion } from '../uptime/least-downtime.ts';
+import { timeWithin } from '../uptime/spans.ts';
+import { endOfOutageAt, type IncidentSteps } from '../uptime/incident-spans.ts';
+import { existedBySeconds } from './time-bracket.ts';
+import { readCheckpoint } from './log-inclusion.ts';
+import { openLogged, type Logged } from './logged-statement.ts';
+import { countOf } from './record-signature.ts';
 import {
   CheckFailed,
   checked,
   nothingChecked,
   type Checked,
   type VerifyContext,
-} from '../checklist.ts';
-import { ascending, cosignedBy } from '../log/witness-policy.ts';
+} from './checklist.ts';
+import { ascending, cosignedBy } from './witness-policy.ts';
 
 /** Returns the excluded spans, in the report's order. */
 export function checkMaintenance(

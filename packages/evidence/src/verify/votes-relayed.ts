@@ -3,8 +3,8 @@
  * the agents' votes and never among them: the verdict must follow without them.
  */
 import type { IncidentPredicate } from '@trustmonitor/protocol';
-import { contentsOf } from '../../bundle/contents.ts';
-import { CheckFailed } from '../checklist.ts';
+import { contentsOf } from '../bundle/contents.ts';
+import { CheckFailed } from './checklist.ts';
 
 export function requireRelayedApart({ relayed = [], rounds, members }: IncidentPredicate): void {
   const seen = new Set<string>();

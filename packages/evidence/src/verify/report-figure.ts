@@ -6,24 +6,24 @@ import {
   type UptimePredicate,
   type UptimeTime,
 } from '@trustmonitor/protocol';
-import { canonicalText } from '../../canonical.ts';
-import type { BoundedIncident } from '../../uptime/bounds.ts';
+import { canonicalText } from '../canonical.ts';
+import type { BoundedIncident } from '../uptime/bounds.ts';
 import {
   excludedMs,
   figureOf,
   incidentTime,
   type IncidentTime,
   type Span,
-} from '../../uptime/account.ts';
-import { creditFor } from '../../uptime/credit.ts';
-import { boundedDownMs, shortfallOf, type Exclusion } from '../../uptime/least-downtime.ts';
+} from '../uptime/account.ts';
+import { creditFor } from '../uptime/credit.ts';
+import { boundedDownMs, shortfallOf, type Exclusion } from '../uptime/least-downtime.ts';
 import {
   openedMs,
   resolvedMs,
   incidentSpansOf,
   type IncidentSteps,
-} from '../../uptime/incident-spans.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
+} from '../uptime/incident-spans.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
 
 /**
  * `incidents` are verified and in the report's order; `excluded` is announced maintenance. Returns the proven

@@ -1,18 +1,18 @@
 /** The log: the record is a leaf of a tree whose head the log signed. */
 import type { Envelope } from '@trustmonitor/protocol';
-import type { SignatureVerifier } from '../../ed25519/types.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { parseCheckpoint, requireLogSignature, type Checkpoint } from '../../log/checkpoint.ts';
-import { logLeafOf } from '../../log/leaf.ts';
-import { parseNote, type SignedNote } from '../../log/note.ts';
-import type { TrustedKey } from '../../keyring/types.ts';
-import type { WitnessPolicy } from '../../log/policy.ts';
-import { parseTlogProof } from '../../log/proof.ts';
-import { leafHash } from '../../merkle/hash.ts';
-import { verifyInclusion } from '../../merkle/verify.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import { decodeHex } from '../../encoding/hex.ts';
-import type { Sha256 } from '../../digest.ts';
+import type { SignatureVerifier } from '../ed25519/types.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { parseCheckpoint, requireLogSignature, type Checkpoint } from '../log/checkpoint.ts';
+import { logLeafOf } from '../log/leaf.ts';
+import { parseNote, type SignedNote } from '../log/note.ts';
+import type { TrustedKey } from '../keyring/types.ts';
+import type { WitnessPolicy } from '../log/policy.ts';
+import { parseTlogProof } from '../log/proof.ts';
+import { leafHash } from '../merkle/hash.ts';
+import { verifyInclusion } from '../merkle/verify.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import { decodeHex } from '../encoding/hex.ts';
+import type { Sha256 } from '../digest.ts';
 
 export interface NotedCheckpoint extends Checkpoint {
   readonly note: SignedNote;

@@ -3,10 +3,10 @@
  * cannot decide a verdict alone.
  */
 import { isPush, type Verdict } from '@trustmonitor/protocol';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import { countOf, type VerifiedRecords } from '../record/signature.ts';
-import type { ProvenVote } from './proofs.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import { countOf, type VerifiedRecords } from './record-signature.ts';
+import type { ProvenVote } from './votes-proofs.ts';
 
 export function checkVouched(
   records: VerifiedRecords,

@@ -1,12 +1,12 @@
 /** Names the times that rest on the coordinator's word alone. */
-import { describeDoubt, type BoundedIncident } from '../../uptime/bounds.ts';
+import { describeDoubt, type BoundedIncident } from '../uptime/bounds.ts';
 import {
   CheckFailed,
   checked,
   nothingChecked,
   type Checked,
   type VerifyOptions,
-} from '../checklist.ts';
+} from './checklist.ts';
 
 /** A round that outlasts its check's timeouts did not follow the rule, whatever the cause. */
 export function checkBounds(

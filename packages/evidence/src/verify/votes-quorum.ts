@@ -8,14 +8,14 @@ import {
   type IncidentPredicate,
 } from '@trustmonitor/protocol';
 import { replay, type CountedVote, type ReplayClaim } from '@trustmonitor/quorum';
-import { canonicalText } from '../../canonical.ts';
-import { isSlow } from '../../record/slow.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import { countOf, type VerifiedRecord, type VerifiedRecords } from '../record/signature.ts';
-import { requireRelayedApart } from './relayed.ts';
-import { requireSubject, type Subjects } from '../record/subject.ts';
-import type { ProvenVote } from './proofs.ts';
-import { takesCoordinatorsVote } from '../../record/type-rules.ts';
+import { canonicalText } from '../canonical.ts';
+import { isSlow } from '../record/slow.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import { countOf, type VerifiedRecord, type VerifiedRecords } from './record-signature.ts';
+import { requireRelayedApart } from './votes-relayed.ts';
+import { requireSubject, type Subjects } from './record-subject.ts';
+import type { ProvenVote } from './votes-proofs.ts';
+import { takesCoordinatorsVote } from '../record/type-rules.ts';
 
 /** The confirmed state of an open incident; null while none is open. */
 type IncidentState = ReplayClaim['standing'];

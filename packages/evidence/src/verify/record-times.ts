@@ -1,8 +1,8 @@
 /** Checks that the records' timestamps are consistent. */
 import { parseTimestamp, uuid7Time } from '@trustmonitor/protocol';
-import { ROUND_ID_SKEW_MS } from '../../record/clock-skew-limit.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import type { VerifiedRecord, VerifiedRecords } from './signature.ts';
+import { ROUND_ID_SKEW_MS } from '../record/clock-skew-limit.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import type { VerifiedRecord, VerifiedRecords } from './record-signature.ts';
 
 export function checkTimes(records: VerifiedRecords): Checked<null> {
   let latest = Number.NEGATIVE_INFINITY;

@@ -1,8 +1,8 @@
 /** Checks agents' signed timestamps against the recorded rounds, and against each other. */
 import { isPush, parseTimestamp } from '@trustmonitor/protocol';
-import { MAX_CLOCK_SKEW_MS, isFresh } from '../../record/clock-skew-limit.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import type { ProvenVote } from './proofs.ts';
+import { MAX_CLOCK_SKEW_MS, isFresh } from '../record/clock-skew-limit.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import type { ProvenVote } from './votes-proofs.ts';
 
 export function checkVoteFreshness(votes: readonly ProvenVote[]): Checked<null> {
   for (const vote of votes) requireFresh(vote);

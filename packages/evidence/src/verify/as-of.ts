@@ -1,11 +1,11 @@
 /** The time up to which a file reflects the log. */
 import { formatTimestamp, parseTimestamp, type IncidentPredicate } from '@trustmonitor/protocol';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { parseTlogProof } from '../../log/proof.ts';
-import { MAX_CLOCK_SKEW_MS } from '../../record/clock-skew-limit.ts';
-import { readCheckpoint } from '../log/inclusion.ts';
-import { witnessedByMs } from '../report/maintenance.ts';
-import type { AsOf, VerifyOptions } from '../checklist.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { parseTlogProof } from '../log/proof.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
+import { readCheckpoint } from './log-inclusion.ts';
+import { witnessedByMs } from './report-maintenance.ts';
+import type { AsOf, VerifyOptions } from './checklist.ts';
 
 /**
  * The checkpoint over the newest statement, and when witnesses saw it. Anybody can prove an old record under

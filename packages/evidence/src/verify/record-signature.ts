@@ -7,15 +7,15 @@ import {
   type IncidentPredicate,
   type IncidentStatement,
 } from '@trustmonitor/protocol';
-import { verifySoleSignature } from '../../dsse.ts';
-import type { SignatureVerifier } from '../../ed25519/types.ts';
-import { RING_GRACE_MS, coveredUntilMs, lateRenewalInWords } from '../../keyring/continuity.ts';
-import { requireRole } from '../../keyring/role.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { wasValid } from '../../keyring/validity.ts';
-import type { TrustedKey } from '../../keyring/types.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import { parseStatement } from '../../record/statement.ts';
+import { verifySoleSignature } from '../dsse.ts';
+import type { SignatureVerifier } from '../ed25519/types.ts';
+import { RING_GRACE_MS, coveredUntilMs, lateRenewalInWords } from '../keyring/continuity.ts';
+import { requireRole } from '../keyring/role.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { wasValid } from '../keyring/validity.ts';
+import type { TrustedKey } from '../keyring/types.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import { parseStatement } from '../record/statement.ts';
 
 export interface VerifiedRecord {
   readonly statement: IncidentStatement;

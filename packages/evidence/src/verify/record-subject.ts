@@ -1,8 +1,8 @@
 /** Matches the records' subjects to the check definitions in the file. */
 import { subjectNameOf, type CheckDefinition } from '@trustmonitor/protocol';
-import { checkDigest } from '../../digest.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import { countOf, type VerifiedRecord, type VerifiedRecords } from './signature.ts';
+import { checkDigest } from '../digest.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import { countOf, type VerifiedRecord, type VerifiedRecords } from './record-signature.ts';
 
 /** The check that a record is about. */
 export interface Subject {

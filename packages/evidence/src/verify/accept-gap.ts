@@ -25,25 +25,25 @@ import {
   type RootFile,
   type SealedRecord,
 } from '@trustmonitor/protocol';
-import { payloadOf } from '../../dsse.ts';
-import type { SignatureVerifier } from '../../ed25519/types.ts';
-import { decodeBase64 } from '../../encoding/base64.ts';
-import { equalBytes } from '../../encoding/bytes.ts';
-import { encodeHex } from '../../encoding/hex.ts';
-import { decodeUtf8 } from '../../encoding/text.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { rootFileOf } from '../../keyring/sign.ts';
-import { ringSignersOf } from '../../keyring/signers.ts';
-import { verifyKeyRings } from '../../keyring/verify.ts';
-import { verifyConsistency } from '../../merkle/verify.ts';
-import { MAX_CLOCK_SKEW_MS } from '../../record/clock-skew-limit.ts';
-import { isIncluded, readCheckpoint, type NotedCheckpoint } from './inclusion.ts';
+import { payloadOf } from '../dsse.ts';
+import type { SignatureVerifier } from '../ed25519/types.ts';
+import { decodeBase64 } from '../encoding/base64.ts';
+import { equalBytes } from '../encoding/bytes.ts';
+import { encodeHex } from '../encoding/hex.ts';
+import { decodeUtf8 } from '../encoding/text.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { rootFileOf } from '../keyring/sign.ts';
+import { ringSignersOf } from '../keyring/signers.ts';
+import { verifyKeyRings } from '../keyring/verify.ts';
+import { verifyConsistency } from '../merkle/verify.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
+import { isIncluded, readCheckpoint, type NotedCheckpoint } from './log-inclusion.ts';
 import { cosignedBy } from './witness-policy.ts';
-import { requireLogSignature } from '../../log/checkpoint.ts';
-import { cosignatureTime } from '../../log/cosignature.ts';
-import { meetsQuorum } from '../../log/policy.ts';
-import type { NoteKey } from '../../log/vkey.ts';
-import type { KnownTree } from '../../log/witness.ts';
+import { requireLogSignature } from '../log/checkpoint.ts';
+import { cosignatureTime } from '../log/cosignature.ts';
+import { meetsQuorum } from '../log/policy.ts';
+import type { NoteKey } from '../log/vkey.ts';
+import type { KnownTree } from '../log/witness.ts';
 
 const ringParser = parserOf(KeyRing, 'message.malformed');
 

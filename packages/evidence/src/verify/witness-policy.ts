@@ -1,12 +1,12 @@
 /** Checks cosignatures against the witness policy. */
-import type { SignatureVerifier } from '../../ed25519/types.ts';
-import { keyIdOf } from '../../ed25519/public-key.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { cosignatureTime } from '../../log/cosignature.ts';
-import { meetsQuorum, type WitnessPolicy } from '../../log/policy.ts';
-import type { LoggedRecord, NotedCheckpoint } from './inclusion.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import { countOf } from '../record/signature.ts';
+import type { SignatureVerifier } from '../ed25519/types.ts';
+import { keyIdOf } from '../ed25519/public-key.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { cosignatureTime } from '../log/cosignature.ts';
+import { meetsQuorum, type WitnessPolicy } from '../log/policy.ts';
+import type { LoggedRecord, NotedCheckpoint } from './log-inclusion.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import { countOf } from './record-signature.ts';
 
 export interface Witnessed {
   /** Seconds since the epoch, in ascending order. */

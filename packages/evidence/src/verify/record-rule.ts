@@ -1,21 +1,21 @@
 /** Checks that an incident's rule was logged before its votes were known. */
 import { parseTimestamp, type LoggedEnvelope, type RuleStatement } from '@trustmonitor/protocol';
-import type { SignatureVerifier } from '../../ed25519/types.ts';
-import { invalidSignature } from '../../errors.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { MAX_CLOCK_SKEW_MS } from '../../record/clock-skew-limit.ts';
-import { regionsMissed, regionsOutside } from '../../rule/regions.ts';
-import { parseRule, termsOf } from '../../rule/statement.ts';
-import { openLogged, type Logged } from '../log/logged-statement.ts';
-import type { Proven } from '../proven.ts';
-import type { VerifiedRecord } from './signature.ts';
+import type { SignatureVerifier } from '../ed25519/types.ts';
+import { invalidSignature } from '../errors.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
+import { regionsMissed, regionsOutside } from '../rule/regions.ts';
+import { parseRule, termsOf } from '../rule/statement.ts';
+import { openLogged, type Logged } from './logged-statement.ts';
+import type { Proven } from './proven.ts';
+import type { VerifiedRecord } from './record-signature.ts';
 import {
   CheckFailed,
   checked,
   nothingChecked,
   type Checked,
   type VerifyContext,
-} from '../checklist.ts';
+} from './checklist.ts';
 
 export function checkRules(
   { bundle, records, newest }: Proven,

@@ -3,12 +3,12 @@
  * version with invented agents and witnesses, but it counts only once the previous witnesses have seen it in the log.
  */
 import type { Envelope, KeyRing, KeyRingEvidence, RootFile } from '@trustmonitor/protocol';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { ringSignersOf } from '../../keyring/signers.ts';
-import { parseTlogProof } from '../../log/proof.ts';
-import { existedBySeconds } from '../time/bracket.ts';
-import { checkLogSignature, readCheckpoint, isIncluded } from '../log/inclusion.ts';
-import { countOf } from '../record/signature.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { ringSignersOf } from '../keyring/signers.ts';
+import { parseTlogProof } from '../log/proof.ts';
+import { existedBySeconds } from './time-bracket.ts';
+import { checkLogSignature, readCheckpoint, isIncluded } from './log-inclusion.ts';
+import { countOf } from './record-signature.ts';
 import {
   CheckFailed,
   checked,
@@ -17,9 +17,9 @@ import {
   type Succession,
   type VerifyOptions,
   type Checklist,
-} from '../checklist.ts';
-import { ascending, cosignedBy, requireQuorum } from '../log/witness-policy.ts';
-import { verifyKeyRings } from '../../keyring/verify.ts';
+} from './checklist.ts';
+import { ascending, cosignedBy, requireQuorum } from './witness-policy.ts';
+import { verifyKeyRings } from '../keyring/verify.ts';
 
 /** Runs the key ring checks, which bundles and reports share. */
 export function runKeyRingChecks(

@@ -1,11 +1,11 @@
 /** Checks the log positions of earlier records, and of batches by revoked keys. */
-import { placesNeeded, type Placed } from '../../bundle/places.ts';
-import type { SignatureVerifier } from '../../ed25519/types.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { isIncluded, type LoggedRecord } from './inclusion.ts';
-import { countOf, type VerifiedRecords } from '../record/signature.ts';
-import { CheckFailed, checked, type Checked } from '../checklist.ts';
-import type { Proven } from '../proven.ts';
+import { placesNeeded, type Placed } from '../bundle/places.ts';
+import type { SignatureVerifier } from '../ed25519/types.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { isIncluded, type LoggedRecord } from './log-inclusion.ts';
+import { countOf, type VerifiedRecords } from './record-signature.ts';
+import { CheckFailed, checked, type Checked } from './checklist.ts';
+import type { Proven } from './proven.ts';
 
 /** Log indexes by payload digest. */
 export type Places = ReadonlyMap<string, number>;

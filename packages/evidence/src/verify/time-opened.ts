@@ -3,21 +3,21 @@
  * times. Applies only to witnessed key rings; otherwise the coordinator picks its own witnesses.
  */
 import { parseTimestamp } from '@trustmonitor/protocol';
-import { witnessableFromMs } from '../../keyring/continuity.ts';
-import { existedBySeconds } from './bracket.ts';
-import { checkLogInclusion, checkLogSignature } from '../log/inclusion.ts';
-import type { Places } from '../log/places.ts';
-import type { Proven } from '../proven.ts';
-import type { VerifiedRecord } from '../record/signature.ts';
+import { witnessableFromMs } from '../keyring/continuity.ts';
+import { existedBySeconds } from './time-bracket.ts';
+import { checkLogInclusion, checkLogSignature } from './log-inclusion.ts';
+import type { Places } from './log-places.ts';
+import type { Proven } from './proven.ts';
+import type { VerifiedRecord } from './record-signature.ts';
 import {
   CheckFailed,
   checked,
   nothingChecked,
   type Checked,
   type VerifyContext,
-} from '../checklist.ts';
-import { MAX_UNSEEN_MS } from '../../record/clock-skew-limit.ts';
-import { checkWitnessPolicy } from '../log/witness-policy.ts';
+} from './checklist.ts';
+import { MAX_UNSEEN_MS } from '../record/clock-skew-limit.ts';
+import { checkWitnessPolicy } from './witness-policy.ts';
 
 export function checkOpened(
   { bundle, records, newest }: Proven,

@@ -1,17 +1,17 @@
 /** The verified facts that a grade follows from. */
 import { isPush, parseTimestamp, type RingKey } from '@trustmonitor/protocol';
-import { keyIdOf } from '../../ed25519/public-key.ts';
-import { continuityNotes } from '../../keyring/continuity.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { parseTlogProof } from '../../log/proof.ts';
-import type { PolicyWitness } from '../../log/policy.ts';
-import { describeDoubt, type Doubt } from '../../uptime/bounds.ts';
-import { isLocalGroup, machineIn } from '../../record/machine.ts';
-import { readCheckpoint } from '../log/inclusion.ts';
-import type { Proven } from '../proven.ts';
-import { printable, type VerifyOptions } from '../checklist.ts';
-import { DEFAULT_DELAY_MS } from '../time/authority.ts';
-import { cosignedBy } from '../log/witness-policy.ts';
+import { keyIdOf } from '../ed25519/public-key.ts';
+import { continuityNotes } from '../keyring/continuity.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { parseTlogProof } from '../log/proof.ts';
+import type { PolicyWitness } from '../log/policy.ts';
+import { describeDoubt, type Doubt } from '../uptime/bounds.ts';
+import { isLocalGroup, machineIn } from '../record/machine.ts';
+import { readCheckpoint } from './log-inclusion.ts';
+import type { Proven } from './proven.ts';
+import { printable, type VerifyOptions } from './checklist.ts';
+import { DEFAULT_DELAY_MS } from './time-authority.ts';
+import { cosignedBy } from './witness-policy.ts';
 import { ON_SERVER, type Basis, type Weakness } from './grade.ts';
 
 type Stamps = Pick<Basis, 'authorities' | 'hasUnreadStamps'>;

@@ -7,20 +7,20 @@ import {
   type UptimeRevision,
   type UptimeStatement,
 } from '@trustmonitor/protocol';
-import { canonicalText } from '../../canonical.ts';
-import type { TrustedKeyRing } from '../../keyring/ring.ts';
-import { MAX_CLOCK_SKEW_MS } from '../../record/clock-skew-limit.ts';
-import { parseRule } from '../../rule/statement.ts';
-import type { IncidentSteps } from '../../uptime/incident-spans.ts';
-import { openLogged, type Logged } from '../log/logged-statement.ts';
-import { countOf } from '../record/signature.ts';
+import { canonicalText } from '../canonical.ts';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
+import { parseRule } from '../rule/statement.ts';
+import type { IncidentSteps } from '../uptime/incident-spans.ts';
+import { openLogged, type Logged } from './logged-statement.ts';
+import { countOf } from './record-signature.ts';
 import {
   CheckFailed,
   checked,
   nothingChecked,
   type Checked,
   type VerifyContext,
-} from '../checklist.ts';
+} from './checklist.ts';
 
 export function checkHistory(
   { subject, predicate }: UptimeStatement,
