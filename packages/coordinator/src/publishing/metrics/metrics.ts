@@ -141,16 +141,7 @@ export class Metrics {
       'Background jobs of this coordinator that have failed in every run for a minute.',
       listFailingJobs(log).length,
     );
-    yield gauge(
-      'trustmonitor_shards_held',
-      'Shards held by this coordinator.',
-      leases.ownedShards.length,
-    );
-    yield gauge(
-      'trustmonitor_leases_fresh',
-      'Whether the leases of these shards are known to hold; nothing is decided while not.',
-      Number(leases.isFresh),
-    );
+    yield* leaseFamilies(leases);
     yield gauge(
       'trustmonitor_fleet_held',
       'Whether incidents wait for one more round, because much of the fleet changed at once.',
@@ -221,4 +212,17 @@ export class Metrics {
 
 function byId(a: ScheduledMonitor, b: ScheduledMonitor): number {
   return a.definition.id < b.definition.id ? -1 : 1;
+}
+
+function* leaseFamilies(leases: MetricsDeps['leases']): Iterable<Family> {
+  yield gauge(
+    'trustmonitor_shards_held',
+    'Shards held by this coordinator.',
+    leases.ownedShards.length,
+  );
+  yield gauge(
+    'trustmonitor_leases_fresh',
+    'Whether the leases of these shards are known to hold; nothing is decided while not.',
+    Number(leases.isFresh),
+  );
 }
