@@ -1,5 +1,5 @@
 /** Turns a commit's decisions into live events. */
-import { formatTimestamp, type LiveEvent, type Uuid7 } from '@trustmonitor/protocol';
+import { formatTimestamp, type LiveEvent, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../rounds/decisions.ts';
 
 const TYPES = {
@@ -36,11 +36,15 @@ export function listLiveEvents(decisions: Decisions, journalled: ReadonlySet<Uui
   ];
 }
 
-/** Latencies of counted results by round and agent. Skips 0, which means no probe ran. */
-function indexLatencies(results: Decisions['results']): Map<string, number> {
+/** Null if no probe ran, which a result reports as 0. */
+export const voteLatencyUs = ({ phases }: Result): number | null =>
+  phases.totalUs > 0 ? phases.totalUs : null;
+
+/** Latencies of counted results by round and agent. */
+function indexLatencies(results: Decisions['results']): Map<string, number | null> {
   return new Map(
-    results.flatMap(({ result: { round, agent, phases }, counted }): [string, number][] =>
-      counted && phases.totalUs > 0 ? [[`${round}/${agent}`, phases.totalUs]] : [],
-    ),
+    results
+      .filter(({ counted }) => counted)
+      .map(({ result }) => [`${result.round}/${result.agent}`, voteLatencyUs(result)]),
   );
 }

@@ -4,6 +4,9 @@
  *
  * So the times in `monitor_state` may be out of date: read them through `currentState` or `LAST_ROUNDS`. A sign of life
  * lists its rounds, so a monitor without one is never counted as measured, whatever happens to its coordinator.
+ *
+ * When an upgrade is rolled back, a trigger settles all cohorts in the first lease renewal of 0.6.0. That takes about half a
+ * second for 20,000 monitors, and the renewal times out after four. A much larger network needs `select settle_all_cohorts()` first.
  */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';

@@ -1,5 +1,6 @@
 /** A commit stores no events for the votes of steady rounds. They are made from the journal when somebody listens. */
 import { formatTimestamp, type LiveEvent, type Result, type Uuid7 } from '@trustmonitor/protocol';
+import { voteLatencyUs } from '../../core/loop/live-events.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredEvents } from '../../platform/store/events.ts';
 import { readJournalRows, type WholeRound } from '../../platform/store/rounds/index.ts';
@@ -26,9 +27,9 @@ export async function withJournalledVotes(
 function listVotes({ round: { id, monitor, closedAtMs }, results }: WholeRound): LiveEvent[] {
   const at = formatTimestamp(closedAtMs);
   return results.map(({ leaf }) => {
-    const { region, agent, outcome: vote, phases } = JSON.parse(leaf) as Result;
-    // 0 means that no probe ran.
-    const latencyUs = phases.totalUs > 0 ? phases.totalUs : null;
+    const result = JSON.parse(leaf) as Result;
+    const { region, agent, outcome: vote } = result;
+    const latencyUs = voteLatencyUs(result);
     return { type: 'vote.cast', at, monitor, round: id, region, agent, vote, latencyUs };
   });
 }

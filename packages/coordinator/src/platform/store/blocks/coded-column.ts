@@ -25,6 +25,7 @@ const FEWEST_BASE64_BYTES = 16;
 const ESCAPE = 16;
 /** About what a value in `far` takes. */
 const FAR_BITS = 48;
+/** `1 << k` is exact only below 31. */
 const LARGEST_K = 24;
 
 /** As `String` writes them, and small enough for exact differences. `+` is a shorthand for times. */
