@@ -257,26 +257,28 @@ export class Run {
     return null;
   }
 
-  /** Time that the target lost to stalls of this process and has not been given back. */
-  private lostMs(): number {
+  /** Time that the target lost to stalls of this process before `at`, unless it has had its full time by then. */
+  private lostMs(at: number): number {
     // Handshakes and lookups take several round trips, so any stall may delay them.
     const isOneRoundTrip = this.stage === 'connect' || this.stage === 'exchange';
-    const until = isOneRoundTrip ? this.handedOverAt : performance.now();
-    return Math.round(stalledMs(this.startedAt, until)) - this.extendedMs;
+    const until = isOneRoundTrip ? Math.min(this.handedOverAt, at) : at;
+    const lostMs = Math.round(stalledMs(this.startedAt, until)) - this.extendedMs;
+    return this.deadlineAt + lostMs > at ? lostMs : 0;
   }
 
   private startTimer(): void {
     // Timers run before sockets, so let a busy process first read what arrived in time.
-    const onTimeout = (): unknown => setImmediate(() => this.reachDeadline());
+    const onTimeout = (): unknown =>
+      setImmediate((at) => this.reachDeadline(at), performance.now());
     const endsAt = this.program === undefined ? this.deadlineAt : this.context.deadlineAt;
     // Timers may fire a millisecond early, and the target must get its full time.
     this.timer = setTimeout(onTimeout, Math.max(0, Math.ceil(endsAt - performance.now()) + 1));
   }
 
   /** Extends the deadline by the time lost to stalls, if the job's deadline allows. */
-  private reachDeadline(): void {
+  private reachDeadline(at: number): void {
     if (this.endedAt !== null || this.stopped !== null) return;
-    const lostMs = this.lostMs();
+    const lostMs = this.lostMs(at);
     const canExtend = this.deadlineAt + lostMs <= this.context.deadlineAt;
     if (this.program === undefined && lostMs > 0 && canExtend) {
       this.extendedMs += lostMs;

@@ -1,9 +1,10 @@
 /** This process stalls during a probe: the target still gets its full timeout. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { startRawTarget } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
 import { stalledMs, watchStalls } from '../src/stalls.ts';
-import { type Monitored, type Options, probeAt, wordFor } from './support/probing.ts';
+import { type Monitored, type Options, probeAt, using, wordFor } from './support/probing.ts';
 
 const ANSWER_MS = 1_000;
 const TIMEOUT_MS = 2_000;
@@ -43,6 +44,22 @@ test('the agent abstains if the deadline cannot be extended', async () => {
   const attempt = await probeWithStall({}, { leftMs: TIMEOUT_MS + 100 });
   expect([attempt.outcome, wordFor(attempt)]).toEqual(['abstain', 'job_late']);
   expect(attempt.failure?.detail).toMatch(/^no answer, but this agent stalled for \d+ ms/);
+});
+
+test('stalls that never end do not prolong an attempt that has had its full time', async () => {
+  const target = await using(
+    startRawTarget((socket) => {
+      socket.write('HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n');
+      const timer = setInterval(() => {
+        socket.write('1\r\nx\r\n');
+        stall(150);
+      }, 1);
+      socket.once('close', () => clearInterval(timer));
+    }),
+  );
+  const endless = { url: `http://127.0.0.1:${target.port}/`, assertions: ['body contains "y"'] };
+  const attempt = await probeAt(endless, { withinMs: 200, leftMs: 60_000 });
+  expect([attempt.outcome, wordFor(attempt)]).toEqual(['down', 'read_timeout']);
 });
 
 test('a stall that lasts to the end of the only attempt is recorded', () => {
