@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { Grade } from '@trustmonitor/evidence';
+import { testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect } from 'vitest';
@@ -30,6 +31,8 @@ export async function startOneMachine({ host, settings, wrapper = [] }: Options)
     PATH: process.env['PATH'] ?? '',
     TM_DATA_DIR: at('data'),
     TM_CACHE_DIR: resolve(import.meta.dirname, '../../../.cache'),
+    // In its own namespace, `up` could not fetch it.
+    TM_NATS_SERVER: await testNatsBinary(),
     TM_HTTP_ADDR: address,
     TM_RDAP_BOOTSTRAP_URL: 'off',
     TM_ALLOW_TARGETS: '127.0.0.1,198.19.0.0/16',
