@@ -11,7 +11,6 @@ import { selectCutOff, isAnyConnected } from '../../../platform/leases/coordinat
 import { selectRefused } from '../../../platform/store/checkpoints.ts';
 import { selectDrains } from '../../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../../fleet/quarantine/quarantine-table.ts';
-import { countOverdue } from './notices-table.ts';
 import { selectHeldFleets, type HeldFleet } from '../../../fleet/brake/brake-table.ts';
 import { findLostRegions, mayHaveLostRegions } from '../../../fleet/quarantine/lost-regions.ts';
 import { quarantinedIn, type RegionRecord } from '../../../fleet/quarantine/plan.ts';
@@ -86,7 +85,6 @@ export async function findNotices(
   const lost = mayHaveLost
     ? await findLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs)
     : [];
-  const overdue = await countOverdue(database, nowMs);
   // Drained regions raise no new notices. An open one stays open, since ending it would announce a recovery.
   const isNews = ({ topic, subject }: Notice): boolean =>
     !ABOUT_REGIONS.includes(topic) ||
@@ -103,7 +101,6 @@ export async function findNotices(
     ...heldFleet(held, known, nowMs),
     ...endingSoon(deps.expiries?.known ?? [], nowMs - (deps.clocks?.unconfirmedMs ?? 0)),
     ...refusedLog(refused),
-    ...(overdue === 0 ? [] : [overdueRounds(overdue)]),
   ];
 }
 
@@ -273,10 +270,4 @@ function failingSigners(
   const where = all.length === 1 ? '' : ` on ${listSome(failing.map((one) => one.name))}`;
   const detail = `The self-check fails${where}, so incidents get no evidence: ${reason}`;
   return [{ topic: 'selfcheck.failing', subject: 'signing', detail, blinds: false }];
-}
-
-function overdueRounds(overdue: number): Notice {
-  const what = overdue === 1 ? '1 monitor was' : `${overdue} monitors were`;
-  const detail = `${what} not checked for two intervals`;
-  return { topic: 'rounds.overdue', subject: '', detail, blinds: false };
 }

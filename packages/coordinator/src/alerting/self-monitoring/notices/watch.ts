@@ -44,6 +44,7 @@ import {
   selectUnknownMonitors,
 } from './unknown-table.ts';
 import { findLastingOutages } from './unrecorded-table.ts';
+import { OverdueRounds } from './overdue-rounds.ts';
 import { PagingGaps } from './paging-gaps.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 
@@ -76,6 +77,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
   } as const;
   readonly #direct: DatabaseAwayNotice;
   readonly #gaps: PagingGaps;
+  readonly #overdue: OverdueRounds;
   #pending: readonly Pending[] = [];
   #nextCheckAt = 0;
   #slowAtMs = -Infinity;
@@ -88,6 +90,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     super(deps);
     this.#direct = new DatabaseAwayNotice(deps);
     this.#gaps = new PagingGaps(deps.database, deps.log);
+    this.#overdue = new OverdueRounds(deps.database);
   }
 
   /** Forgets pending problems: another coordinator may have had the duty in between. */
@@ -194,6 +197,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     const problems = (await findNotices({ ...this.deps, isStale }, stored, nowMs)).map((one) =>
       isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
     );
+    problems.push(...(await this.#overdue.findNotices(nowMs)));
     const isQuiet = isRoutine && stored.length + this.#pending.length === 0;
     if (isQuiet && Math.abs(nowMs - this.#slowAtMs) < SLOW_EVERY_MS) return problems;
     const slow = await findSlowNotices(this.deps, stored, nowMs);
