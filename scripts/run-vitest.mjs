@@ -1,5 +1,7 @@
 // Runs vitest in this process, with its usual output and the summary of test-summary.mjs.
-import { ROOT } from './steps.mjs';
+import { join, resolve } from 'node:path';
+import { ROOT, StepFailed } from './steps.mjs';
+import { listTestFiles } from './test-files.mjs';
 import { TestSummary } from './test-summary.mjs';
 
 /** More failures than this have a common cause, and repeating them would only take the hour. */
@@ -19,6 +21,7 @@ export async function runVitest(args, { observers = [], selection, onFailure, li
   // Imported lazily, because `npm ci` may only just have installed it.
   const { parseCLI, startVitest } = await import('vitest/node');
   const { filter, options } = parseCLI(['vitest', 'run', ...args]);
+  requireMatches(filter);
   // `--reporter` would replace all reporters, and the totals would count no test.
   const { reporter = 'default', ...others } = options;
   const run = async (files, overrides) => {
@@ -41,6 +44,20 @@ export async function runVitest(args, { observers = [], selection, onFailure, li
   return tests;
 }
 
+/** Vitest ignores a name that matches nothing, as long as another one does. It takes a part of a path, and a line after it. */
+function requireMatches(names) {
+  const paths = listTestFiles().map((file) => join(ROOT, file).toLowerCase());
+  const unknown = names.filter((name) => {
+    const part = name.replace(/:\d+$/, '');
+    const forms = [join(part), resolve(ROOT, part)].map((one) => one.toLowerCase());
+    return !paths.some((path) => forms.some((form) => path.includes(form)));
+  });
+  if (unknown.length === 0) return;
+  throw new StepFailed(
+    `No test file matches ${unknown.join(', ')}. Write a file's path, or a part of it.`,
+  );
+}
+
 /** Prints the files that were left out, the slowest ones, the reasons for skipped tests, the flaky and the failed files, and then the totals. Returns the exit code. */
 export function conclude(tests, simulated = { passed: 0, failed: 0 }) {
   const failed = simulated.failed + tests.failed;
@@ -59,6 +76,7 @@ export function conclude(tests, simulated = { passed: 0, failed: 0 }) {
   }
   for (const file of tests.failedFiles.filter((one) => !tests.flaky.has(one)))
     process.stdout.write(`\nFAILED ${file}\n  ${tests.explainFailure(file)}`);
+  for (const why of tests.otherFailures) process.stdout.write(`\nFAILED the run\n  ${why}`);
   process.stdout.write(`\n${simulated.passed + tests.passed} passed, ${failed} failed${skipped}\n`);
   return failed === 0 ? 0 : 1;
 }

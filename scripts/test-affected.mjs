@@ -1,5 +1,6 @@
 // `npm run test:affected`: the tests of the packages that a change affects, without scenarios and end-to-end tests.
 //   -- REVISION   compares with that instead of `main`; options go to vitest
+//   -- --list     only names the files
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
@@ -25,13 +26,19 @@ await runMain(async () => {
     (file) =>
       file.startsWith('packages/') && EVERYDAY.hasFile(readSource(file)) && isAffected(file),
   );
-  const summary = `${files.length} test files; packages: ${packages.join(', ') || 'none'}`;
-  process.stdout.write(`The changes since ${base} affect ${summary}\n`);
+  const where = packages.length === 0 ? '' : `, with all of ${packages.join(', ')}`;
+  process.stdout.write(
+    `Test files that the changes since ${base} affect: ${files.length}${where}\n`,
+  );
+  if (given.includes('--list')) {
+    process.stdout.write(files.map((file) => `  ${file}\n`).join(''));
+    return 0;
+  }
   if (files.length === 0) return 0;
   await bootstrap();
   const options = ['--passWithNoTests', ...given.filter((one) => one.startsWith('-'))];
   const args = [...options, ...selectTests(EVERYDAY, files)];
-  return conclude(await runVitest(args, { selection: EVERYDAY }));
+  return conclude(await runVitest(args, { selection: EVERYDAY, onFailure: 'forgive' }));
 });
 
 /** The packages that changed outside their tests, and all that depend on them. */

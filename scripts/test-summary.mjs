@@ -1,4 +1,6 @@
 // Summarises vitest's runs: the totals, the slowest files, flaky files, and why tests were skipped.
+import { relative } from 'node:path';
+import { ROOT } from './steps.mjs';
 
 const SLOWEST = 10;
 
@@ -18,10 +20,10 @@ export class TestSummary {
   /** @type {string[]} Files that did not run, for lack of time. */
   leftOut = [];
   isInterrupted = false;
+  /** @type {string[]} Why a run failed, where that belongs to no file. */
+  otherFailures = [];
   /** @type {Map<string, FileResult>} */
   #files = new Map();
-  /** Failures that belong to no file. */
-  #otherFailures = 0;
   #isSelected;
   #mayBeEmpty;
 
@@ -46,14 +48,16 @@ export class TestSummary {
     this.isInterrupted = reason === 'interrupted';
     const lacksTests = this.passed === 0 && !this.#mayBeEmpty;
     const isUnexplained = this.failed === 0 && (reason !== 'passed' || lacksTests);
-    if (errors.length > 0 || this.isInterrupted || isUnexplained) this.#otherFailures += 1;
+    if (errors.length > 0) this.otherFailures.push(describeUnhandled(errors[0]));
+    else if (this.isInterrupted) this.otherFailures.push('it was interrupted');
+    else if (isUnexplained) this.otherFailures.push('no test ran; any reason is further up');
   }
 
   /** Includes the results of a run of other files. */
   add(other) {
     for (const [file, result] of other.#files) this.#files.set(file, result);
     for (const [file, error] of other.flaky) this.flaky.set(file, error);
-    this.#otherFailures += other.#otherFailures;
+    this.otherFailures.push(...other.otherFailures);
     this.isInterrupted ||= other.isInterrupted;
   }
 
@@ -76,7 +80,7 @@ export class TestSummary {
   }
 
   get failed() {
-    return this.#sum(({ failed }) => failed) + this.#otherFailures;
+    return this.#sum(({ failed }) => failed) + this.otherFailures.length;
   }
 
   get skipped() {
@@ -130,12 +134,21 @@ export class TestSummary {
 }
 
 /** One line, because CI may keep only the end of the output. */
+const inOneLine = (error) =>
+  String(error?.message ?? error)
+    .replaceAll(/\s+/g, ' ')
+    .slice(0, 300);
+
+function describeUnhandled(error) {
+  const file = error?.VITEST_TEST_PATH;
+  return `an unhandled error${file ? ` while ${relative(ROOT, file)} ran` : ''}: ${inOneLine(error)}`;
+}
+
 function describeFailure(test, module) {
   const suites = [module, ...module.children.allSuites()];
   const [error] = test?.result().errors ?? suites.flatMap((suite) => suite.errors());
   if (error === undefined) return '';
-  const message = String(error.message).replaceAll(/\s+/g, ' ').slice(0, 300);
-  return `${test?.name ?? 'outside its tests'}: ${message}`;
+  return `${test?.name ?? 'outside its tests'}: ${inOneLine(error)}`;
 }
 
 /** A test gives its reason to `skip` or by the tag `long`, or its file does with testkit's `because`. */
