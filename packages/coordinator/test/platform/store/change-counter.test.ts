@@ -5,7 +5,7 @@ import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import type { Database, Queryable } from '../../../src/platform/store/database.ts';
 import { hasRows, polled } from '../../../src/platform/store/has-rows.ts';
 import { testStore } from '../../support/database.ts';
-import { testNetwork } from '../../support/network.ts';
+import { THREE, testNetwork } from '../../support/network.ts';
 
 const store = await testStore();
 const network = await testNetwork();
@@ -118,8 +118,11 @@ test('an idle coordinator reads the version, and not the tables that it stands f
   onTestFinished(() => query.mockRestore());
   const isRenewal = (text: string) => text.includes('insert into coordinator ');
   const isShared = (text: string) => text.includes(' as a0');
+  const startedAt = new Date().toISOString();
   // Jobs that are due by time come in between, so one quiet stretch is enough.
-  await until('three renewals of the leases with little else between them', () => {
+  await until('three renewals of the leases with little else between them', async () => {
+    // Without keepalives, the regions are soon lost, which is written down every few seconds.
+    await Promise.all(THREE.map(({ agent }) => network.agent(agent).beat({ startedAt })));
     const texts = query.mock.calls.map(([text]) => (typeof text === 'string' ? text : ''));
     const [from, , to] = texts.flatMap((text, i) => (isRenewal(text) ? i : [])).slice(-3);
     if (to === undefined) return false;
