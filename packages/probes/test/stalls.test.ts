@@ -40,6 +40,15 @@ test('a target that answers in time is up, and no slower than it was', async () 
   expect(attempt).toMatchObject({ outcome: 'up', timeoutMs: TIMEOUT_MS });
 });
 
+test('an answer that arrives during a stall just after the timeout is still read', async () => {
+  const probing = probeAt({ url }, { withinMs: TIMEOUT_MS, leftMs: 60_000 });
+  // After the short stall, the second timer fires together with the probe's. Its stall comes after sockets were read.
+  setTimeout(stall, TIMEOUT_MS - 200, 300);
+  setTimeout(() => setImmediate(stall, 2 * STALL_MS), TIMEOUT_MS - 100);
+  stall(STALL_MS);
+  expect((await probing).outcome).toBe('up');
+});
+
 test('the agent abstains if the deadline cannot be extended', async () => {
   const attempt = await probeWithStall({}, { leftMs: TIMEOUT_MS + 100 });
   expect([attempt.outcome, wordFor(attempt)]).toEqual(['abstain', 'job_late']);
