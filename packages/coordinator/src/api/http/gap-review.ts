@@ -6,7 +6,6 @@
  *
  * A plan may not write, so it is reviewed by laying its file over the stored settings instead.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import {
   GAPS_HEADER,
   REFUSE_GAPS,
@@ -21,6 +20,7 @@ import { selectRoutedMonitors } from '../../alerting/coverage/coverage-table.ts'
 import { gatherGaps } from '../../alerting/coverage/gaps.ts';
 import { reviewChange, type Side } from '../../alerting/coverage/review.ts';
 import { readSettings } from '../../alerting/coverage/settings.ts';
+import { AsyncScope } from '../../platform/runtime/async-scope.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { Reach, reachOf } from '../../platform/teams/index.ts';
 import type { ApiContext } from './context.ts';
@@ -58,11 +58,10 @@ interface Review {
   readonly check: ((tx: Queryable, before: Side, after: Side) => Promise<void>) | null;
   before?: Side;
   after?: Side;
-  isOver?: true;
 }
 
 export class GapReview {
-  readonly #current = new AsyncLocalStorage<Review>();
+  readonly #scope = new AsyncScope<Review>();
   readonly #deps: Pick<ApiContext, 'database' | 'clock' | 'log'>;
   /** For the routes, in place of the plain one. */
   readonly database: Database;
@@ -84,11 +83,7 @@ export class GapReview {
         const check: Review['check'] = (...sides) => this.#refuseGaps(request, ...sides);
         const review: Review = { changes, check: refusesGaps(request) ? check : null };
         reviews.set(request, review);
-        try {
-          return await this.#current.run(review, () => handler.call(app, request, reply));
-        } finally {
-          review.isOver = true;
-        }
+        return this.#scope.run(review, () => handler.call(app, request, reply));
       };
       route.onSend = [
         async (request, reply, payload) => {
@@ -103,8 +98,8 @@ export class GapReview {
 
   async #transaction<T>(work: (tx: Queryable) => Promise<T>): Promise<T> {
     const { database } = this.#deps;
-    const review = this.#current.getStore();
-    if (review === undefined || review.isOver) return database.transaction(work);
+    const review = this.#scope.current;
+    if (review === undefined) return database.transaction(work);
     const { value, ...sides } = await database.transaction(async (tx) => {
       const before = review.before ?? (await readSide(tx, review.changes));
       const result = await work(tx);

@@ -1,8 +1,8 @@
 /** The connection pool, transactions, and the translation of driver errors. */
 import { RacingSocket } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { AsyncLocalStorage } from 'node:async_hooks';
 import pg from 'pg';
+import { AsyncScope } from '../runtime/async-scope.ts';
 import {
   beginWith,
   driverUrl,
@@ -47,8 +47,8 @@ export interface Pool extends Database {
   readonly countWaiting: (lane: Lane) => number;
 }
 
-/** The transaction that the running code was called from. A timer that it set can outlive it. */
-const caller = new AsyncLocalStorage<{ readonly pool: pg.Pool; isOpen: boolean }>();
+/** The pool of the transaction that the running code was called from. */
+const caller = new AsyncScope<pg.Pool>();
 
 const OLDEST_VERSION = 150_000;
 
@@ -133,8 +133,7 @@ function shareOut(pool: pg.Pool, begin: string): Pool {
   const [query, few, lanes] = [onDriver(pool), new FewConnections(), new Lanes()];
   const inLane = (lane: Lane | null): Database => {
     const withConnection = <T>(work: () => Promise<T>): Promise<T> => {
-      const within = caller.getStore();
-      if (within?.pool === pool && within.isOpen) return Promise.reject(secondConnection());
+      if (caller.current === pool) return Promise.reject(secondConnection());
       return lane === null ? few.use(work) : lanes.use(lane, () => few.use(work));
     };
     return {
@@ -177,18 +176,16 @@ async function inTransaction<T>(
 ): Promise<T> {
   const client = await pool.connect().catch(rethrow);
   const query = onDriver(client);
-  const transaction = { pool, isOpen: true };
   let broken: Error | undefined;
   try {
     await query(begin);
-    const value = await caller.run(transaction, work, { query });
+    const value = await caller.run(pool, () => work({ query }));
     await query('commit');
     return value;
   } catch (error) {
     broken = await rollBack(client, error);
     throw error;
   } finally {
-    transaction.isOpen = false;
     // A client whose rollback failed is in an unknown state and must not return to the pool.
     client.release(broken);
   }
