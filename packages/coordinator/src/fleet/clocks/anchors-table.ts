@@ -1,7 +1,7 @@
 /** The stored time of each coordinator. */
 import type { ClockAnchor } from '@trustmonitor/timeouts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { UNFLUSHED } from '../../platform/store/unflushed.ts';
+import { callFunction } from '../../platform/store/functions.ts';
 
 export interface StoredAnchor extends ClockAnchor {
   readonly stepMs: number;
@@ -35,19 +35,16 @@ export async function upsertAnchor(
   coordinator: string,
   { boot, uptimeMs, atMs, stepMs, unconfirmedMs, heldMs }: StoredAnchor,
 ): Promise<{ databaseMs: number; steps: Record<string, number> }> {
-  const { rows } = await db.query<{ databaseMs: number; steps: Record<string, number> | null }>(
-    `insert into clock_anchor (coordinator, boot, uptime_ms, at_ms, step_ms, unconfirmed_ms, held_ms)
-     values ($1, $2, $3, $4, $5, $6, $7)
-     on conflict (coordinator) do update
-       set number = excluded.number, boot = excluded.boot, uptime_ms = excluded.uptime_ms,
-           at_ms = excluded.at_ms, step_ms = excluded.step_ms,
-           unconfirmed_ms = excluded.unconfirmed_ms, held_ms = excluded.held_ms
-     returning ${UNFLUSHED}, date_part('epoch', clock_timestamp()) * 1000 as "databaseMs",
-               (select json_object_agg(other.coordinator, other.step_ms) from clock_anchor other
-                 where other.coordinator <> $1 and other.coordinator = any (array(
-                   select name from coordinator where expires_at > clock_timestamp()))) as steps`,
-    [coordinator, boot, uptimeMs, atMs, stepMs, unconfirmedMs, heldMs],
-  );
+  type Row = { databaseMs: number; steps: Record<string, number> | null };
+  const rows = await callFunction<Row>(db, 'store_clock_anchor', {
+    coordinator_name: coordinator,
+    new_boot: boot,
+    new_uptime_ms: uptimeMs,
+    new_at_ms: atMs,
+    new_step_ms: stepMs,
+    new_unconfirmed_ms: unconfirmedMs,
+    new_held_ms: heldMs,
+  });
   return { databaseMs: rows[0]?.databaseMs ?? Number.NaN, steps: rows[0]?.steps ?? {} };
 }
 

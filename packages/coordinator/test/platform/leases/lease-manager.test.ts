@@ -40,7 +40,7 @@ test('only renewals that wait for the disk keep the leases fresh', async () => {
       await tx.query('set local synchronous_commit = on');
       const result = await tx.query<never>(text, values);
       const { rows } = await tx.query<{ synchronous_commit: string }>('show synchronous_commit');
-      if (text.includes('renewed')) waits.push(rows[0]?.synchronous_commit);
+      if (text.includes('renew_leases')) waits.push(rows[0]?.synchronous_commit);
       return result;
     });
   const manager = new LeaseManager({
