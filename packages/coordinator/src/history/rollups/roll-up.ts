@@ -61,6 +61,10 @@ const COARSE_AT_ONCE = 250;
 
 type RollupRetention = Pick<Retention, 'rawDays' | 'minuteDays'>;
 
+/** Earlier minutes can be rolled up. */
+export const firstOpenMinute = (nowMs: number): Date =>
+  new Date(Math.floor((nowMs - MINUTE_SETTLES_MS) / MINUTE_MS) * MINUTE_MS);
+
 /** Updates all rollups to `nowMs`, unless retention is running. Returns how many buckets were written. */
 export async function rollUp(
   database: Database,
@@ -85,8 +89,7 @@ export async function rollUpMinutes(
   const keptSinceMs = Math.floor(nowMs / DAY_MS - Math.min(rawDays, minuteDays) + 1) * DAY_MS;
   // Retention may be behind the clock, as after a week switched off.
   const since = new Date(Math.min(keptSinceMs, await selectWholeSince(database)));
-  const before = new Date(Math.floor((nowMs - MINUTE_SETTLES_MS) / MINUTE_MS) * MINUTE_MS);
-  const range = { since, before, until: new Date(nowMs + DAY_MS) };
+  const range = { since, before: firstOpenMinute(nowMs), until: new Date(nowMs + DAY_MS) };
   let written = 0;
   for (;;) {
     const { notes, minutes } = await selectDirtyMinutes(database, range, NOTES_AT_ONCE, shards);
@@ -119,7 +122,7 @@ async function rollMinutes(tx: Queryable, minutes: readonly MonitorBucket[]): Pr
   const roundsOf = grouped(rounds, ({ round }) => bucketKeyOf(round, MINUTE_MS));
   const sums = await mapInSlices(minutes, (minute) => {
     const own = roundsOf.get(bucketKey(minute));
-    return own === undefined ? [] : { ...minute, ...sumMinute(own) };
+    return own === undefined ? [] : { monitor: minute.monitor, at: minute.at, ...sumMinute(own) };
   });
   await storeMinutes(tx, sums.flat());
   return minutes.length;

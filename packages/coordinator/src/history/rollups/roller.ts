@@ -8,9 +8,13 @@ import type { Retention } from '../../platform/retention-periods.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import type { Clocks } from '../../platform/runtime/clock.ts';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
+import { hasDirtyMinutes } from '../../platform/store/rollups/index.ts';
 import { ROLL_PASS, type Sweep } from './pass.ts';
+import { firstOpenMinute } from './roll-up.ts';
 
 const EVERY_MS = 20_000;
+/** Hours and days are not urgent. Without a minute to roll up, only every third run looks for them. */
+const REST_MS = 2.5 * EVERY_MS;
 const BETWEEN_SLICES_MS = 500;
 const LONGEST_YIELD_MS = 500;
 
@@ -32,14 +36,21 @@ export class Roller extends BackgroundJob<RollerDeps> {
     firstInMs: EVERY_MS,
   };
   #sweep: Sweep = { hour: 0, after: null };
+  /** When the last pass began, if it left nothing to do. */
+  #doneAtMs = -Infinity;
 
   async run(): Promise<number> {
+    const nowMs = this.deps.clock();
+    const mayRest = Math.abs(nowMs - this.#doneAtMs) < REST_MS;
+    if (mayRest && !(await hasDirtyMinutes(this.deps.database, firstOpenMinute(nowMs))))
+      return EVERY_MS;
     return (await this.roll()) ? BETWEEN_SLICES_MS : EVERY_MS;
   }
 
   /** One pass. Returns whether its slice was too short. */
   async roll(): Promise<boolean> {
     const { clock, settled, retention, ownedShards, isOnTrial, thread } = this.deps;
+    this.#doneAtMs = -Infinity;
     try {
       const owned = ownedShards();
       if (owned.length === 0 || isOnTrial()) return false;
@@ -53,6 +64,7 @@ export class Roller extends BackgroundJob<RollerDeps> {
       };
       const { sweep, hasMore } = await runTask(this.deps, ROLL_PASS, pass, () => this.#yield());
       this.#sweep = sweep;
+      if (!hasMore) this.#doneAtMs = pass.nowMs;
       return hasMore;
     } catch (error) {
       this.fail(error);

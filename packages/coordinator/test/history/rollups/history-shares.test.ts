@@ -175,3 +175,26 @@ test('an error in the thread reaches its job', async () => {
     await coordinator('main', ALL)
   )();
 });
+
+test('a roller that is done rests until a minute is noted, or for a minute at most', async () => {
+  let [nowMs, passes] = [NOW, 0];
+  const roller = new Roller({
+    database,
+    clock: () => nowMs,
+    settled: () => nowMs,
+    log: pino({ level: 'silent' }),
+    retention,
+    lagMs: () => 0,
+    ownedShards: () => ALL,
+    isOnTrial: () => (passes += 1) < 0,
+  });
+  const passesAfter = async (ms: number) => {
+    [nowMs, passes] = [nowMs + ms, 0];
+    await roller.run();
+    return passes;
+  };
+  while (await roller.roll());
+  expect([await passesAfter(40_000), await passesAfter(20_000)]).toEqual([0, 1]);
+  await writePastHour(database, ['noted-later'], T0);
+  expect(await passesAfter(20_000)).toBe(1);
+});

@@ -1,6 +1,7 @@
 /** The way to rollups. Only this folder knows their stored forms, and `npm run check` holds that. */
 export {
   deleteNotes,
+  hasDirtyMinutes,
   isRolledUp,
   selectDirtyMinutes,
   selectDueBuckets,

@@ -2,6 +2,7 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { plainArray, textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
+import { hasRows } from '../has-rows.ts';
 import { bucketKey, phaseMs, type MonitorBucket } from '../rounds/index.ts';
 import { isOwn, type Shards } from '../shards.ts';
 import type { CoarseLevel } from './rollup-rows.ts';
@@ -65,6 +66,9 @@ export async function deleteNotes(
     [notes, since],
   );
 }
+
+export const hasDirtyMinutes = (db: Queryable, before: Date): Promise<boolean> =>
+  hasRows(db, 'select from rollup_dirty where minute < $1', [before]);
 
 export async function isRolledUp(db: Queryable, minute: Date): Promise<boolean> {
   const { rows } = await db.query('select from rollup_dirty where minute = $1 limit 1', [minute]);
