@@ -32,9 +32,10 @@ export async function selectOthers(db: Queryable, sinceMs: number): Promise<Othe
                              order by id desc limit $2) as newest
              union
              select * from (select * from incident where resolved_at is null
-                             order by id desc limit $2) as open) as i
-       join monitor m on m.id = i.monitor
-       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+                             order by id desc limit $2) as open) as i,
+       -- With a join, the planner reads all monitors.
+       lateral (select definition from monitor m join monitor_revision on monitor = m.id
+                 where m.id = i.monitor and monitor_revision.revision = m.revision offset 0) as r
       order by i.id desc`,
     [new Date(sinceMs), MAX_ROWS],
   );

@@ -62,12 +62,13 @@ export const currentState = (monitor: string): string => `(
        order by number desc limit 1) as latest on latest.round > stored.steady_round
    where stored.monitor = ${monitor} offset 0)`;
 
-/** SQL: the `last_round_at` of all monitors at once, with their `state` as it was last written. */
+/** SQL: the `last_round_at` of all monitors at once, with their `state` as it was last written, and their cohort's `hold_ms`. */
 export const LAST_ROUNDS = `(
-  select stored.monitor, stored.state, greatest(stored.last_round_at, ${timeAt('latest.at_ms')}) as last_round_at
+  select stored.monitor, stored.state, latest.hold_ms,
+         greatest(stored.last_round_at, ${timeAt('latest.at_ms')}) as last_round_at
     from monitor_state stored
-    left join (select cohort, slot, max(at_ms) as at_ms
-                 from (select cohort, unnest(slots) as slot, unnest(closed_ms) as at_ms from sign_of_life) as one
+    left join (select cohort, slot, max(at_ms) as at_ms, max(hold_ms) as hold_ms
+                 from (select cohort, hold_ms, unnest(slots) as slot, unnest(closed_ms) as at_ms from sign_of_life) as one
                 group by 1, 2) as latest
       on latest.cohort = stored.cohort and latest.slot = stored.cohort_slot
          and stored.steady_round = stored.cohort_round)`;

@@ -62,9 +62,9 @@ class Fleet {
     return this.ids.flatMap((id) => [id, `${id}-twin`]);
   }
 
-  async edit(): Promise<this> {
+  async edit(interval = '30s'): Promise<this> {
     for (const id of this.#all) {
-      const settings = { interval: '30s', timeout: '10s', mode: 'rotate', labels: { id } };
+      const settings = { interval, timeout: '10s', mode: 'rotate', labels: { id } };
       const revision = (this.#scheduled.get(id)?.revision ?? 0) + 1;
       const next = { ...scheduledMonitor(id, settings), revision };
       await insertRevisions(database, [{ ...next, sealedSecrets: {} }]);
@@ -233,6 +233,12 @@ test('steady rounds append one row for their commit, and update no monitor', asy
   expect(gated?.decidedMsAgo).toBeLessThanOrEqual(Date.now() - fleet.nowMs + 1_000);
   expect(await countOverdue(database, fleet.nowMs + 90_000)).toBe(0);
   expect(await countOverdue(database, fleet.nowMs + 90_001)).toBe(6);
+});
+
+test('a member whose interval was shortened is overdue by the new one', async () => {
+  const fleet = await (await new Fleet().warmUp()).edit('15s');
+  expect(await countOverdue(database, fleet.nowMs + 60_000)).toBe(0);
+  expect(await countOverdue(database, fleet.nowMs + 60_001)).toBe(2);
 });
 
 test('after a crash the last verdict stands for two intervals, before and after the takeover', async () => {

@@ -134,12 +134,14 @@ export async function pruneNotices(db: Queryable, days: number): Promise<void> {
 export async function countOverdue(db: Queryable, nowMs: number): Promise<number> {
   const { rows } = await db.query<{ count: number }>(
     `with quiet as materialized (
-       -- Definitions are large: those of monitors that just had a round are not read.
+       -- Definitions are large: those of monitors that just had a round are not read. A verdict is held
+       -- for no more intervals than make a monitor overdue.
        select m.id, m.revision, s.last_round_at,
               to_timestamp((s.state ->> 'pausedUntil')::float8 / 1000) as paused_until
          from monitor m left join ${LAST_ROUNDS} as s on s.monitor = m.id
         where m.deleted_at is null and coalesce(s.last_round_at, '-infinity')
-              < $1::timestamptz - make_interval(secs => $3::float8 / 1000))
+              < $1::timestamptz - make_interval(secs => ($3::float8 + coalesce(
+                  case when (s.state -> 'revision')::int = m.revision then s.hold_ms end, 0)) / 1000))
      select count(*)::int as count
        from quiet q, lateral (select definition, created_at from monitor_revision
                                where monitor = q.id and revision = q.revision limit 1) as r
