@@ -152,7 +152,7 @@ export {
 } from './routing/types.ts';
 export { MAX_CONFIRMATION_MS } from './routing/explained.ts';
 export type { BurnCauses } from './routing/types.ts';
-export { formOf, type Form } from './shape/form.ts';
+export { FACETS, formOf, type Form } from './shape/form.ts';
 export type { Facets } from './shape/facets.ts';
 export {
   UNKNOWN_SHAPE,

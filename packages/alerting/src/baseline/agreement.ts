@@ -87,9 +87,9 @@ export function remembered<R extends { readonly lastRound: number }>(
   round: number,
 ): Map<string, R> {
   const recent = new Map<string, R>();
-  regions.forEach((region, name) => {
+  for (const [name, region] of regions) {
     if (round - region.lastRound < FORGOTTEN_AFTER) recent.set(name, region);
-  });
+  }
   return recent;
 }
 
@@ -130,9 +130,8 @@ function beginning<S extends Agreement>(
   const run = extended(before, atMs, isHit, rules);
   const outlierShare = before.outlierShare + (Number(isHit) - before.outlierShare) / SHARE_ROUNDS;
   const state = { ...before, outlierShare, run };
-  if (run === null || isBroken(run, regionsInRound)) {
-    return { state: { ...state, run: null }, change: null };
-  }
+  if (run === null) return { state, change: null };
+  if (isBroken(run, regionsInRound)) return { state: { ...state, run: null }, change: null };
   const isLong = run.hits >= run.needed + run.misses && atMs - run.sinceMs >= HELD_MS;
   if (!isLong || regionsInRound.agreeing(run.sinceRound, 'outlier') < regionsInRound.needed) {
     return { state, change: null };

@@ -26,9 +26,9 @@ const LEAST_SPREAD = 0.1;
 /** Null of nothing. */
 export function estimateOf(logs: readonly number[]): Estimate | null {
   if (logs.length === 0) return null;
-  const sorted = logs.toSorted((a, b) => a - b);
+  const sorted = ascending(logs);
   const center = medianOf(sorted);
-  const distances = sorted.map((log) => Math.abs(log - center)).sort((a, b) => a - b);
+  const distances = ascending(sorted.map((log) => Math.abs(log - center)));
   const byMedian = medianOf(distances) * MAD_TO_SIGMA;
   const byDecile = (quantileOf(sorted, 0.9) - center) / DECILE_9_SIGMAS;
   return {
@@ -37,6 +37,17 @@ export function estimateOf(logs: readonly number[]): Estimate | null {
     meanUs: Math.round(logs.reduce((sum, log) => sum + Math.exp(log), 0) / logs.length),
     samples: logs.length,
   };
+}
+
+/** By insertion: for a window's thirty values, that is several times as fast as `sort` with a callback. */
+function ascending(values: readonly number[]): number[] {
+  const sorted: number[] = [];
+  for (const value of values) {
+    let at = sorted.length;
+    for (; at > 0 && (sorted[at - 1] ?? 0) > value; at -= 1) sorted[at] = sorted[at - 1] ?? 0;
+    sorted[at] = value;
+  }
+  return sorted;
 }
 
 /** `sorted` is ascending and not empty. */

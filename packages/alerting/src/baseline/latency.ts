@@ -57,7 +57,9 @@ export function observeRound(
     const { baseline, reading } = observeLatency(known, minute, latencyUs, rules);
     regions.set(region, { baseline, reading, lastRound: rounds });
   }
-  return agree({ ...before, regions, rounds }, [...regions.values()].map(voterOf), atMs, rules);
+  const { isAnomalous, run, outlierShare } = before;
+  const observed = { isAnomalous, run, rounds, outlierShare, regions };
+  return agree(observed, [...regions.values()].map(voterOf), atMs, rules);
 }
 
 function voterOf({ baseline, reading, lastRound }: KnownRegion): Voter {

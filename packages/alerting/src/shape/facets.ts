@@ -64,13 +64,13 @@ export interface ReadForm {
 
 /** Learns the values of unsteady facets, and finds odd values of steady ones. */
 export function readForm(before: Facets, form: Form, atMs: number): ReadForm {
-  let facets = before;
+  let changed: Partial<Record<Facet, KnownFacet>> | undefined;
   const odd: { [facet in Facet]?: FacetValue } = {};
   let isJudged = false;
   for (const facet of FACETS) {
     const value = form[facet];
     if (value === undefined) continue;
-    const known = facets[facet];
+    const known = before[facet];
     const isJudge = known !== undefined && isSteady(facet, known, atMs);
     if (isJudge) isJudged = true;
     if (isJudge && !knows(facet, known, value)) {
@@ -78,9 +78,9 @@ export function readForm(before: Facets, form: Form, atMs: number): ReadForm {
       continue;
     }
     const now = observed(facet, known, value, atMs);
-    if (now !== known) facets = { ...facets, [facet]: now };
+    if (now !== known) (changed ??= { ...before })[facet] = now;
   }
-  return { facets, odd, isJudged };
+  return { facets: changed ?? before, odd, isJudged };
 }
 
 /** Adds these values to the baseline. */
@@ -127,8 +127,9 @@ function isAsUsual({ times, sinceMs = Infinity }: StrangeValue, atMs: number): b
 
 /** Whether it has been stable long enough that another value is anomalous. */
 export function isSteady(facet: Facet, known: KnownFacet, atMs: number): boolean {
-  const longEnough = leastMs(facet) * PATIENCE ** changesAt(known, atMs);
-  return known.answers >= MIN_ANSWERS && atMs - known.sinceMs >= longEnough;
+  if (known.answers < MIN_ANSWERS) return false;
+  const patience = known.changes === 0 ? 1 : PATIENCE ** changesAt(known, atMs);
+  return atMs - known.sinceMs >= leastMs(facet) * patience;
 }
 
 const leastMs = (facet: Facet): number => (facet === 'body' ? STEADY_BODY_MS : STEADY_MS);
@@ -154,7 +155,14 @@ function observed(
   // Slowly growing sizes are tracked, and do not count as a change.
   const isNeighbour = !known.values.includes(value);
   if (answers === known.answers && !isNeighbour) return known;
-  return { ...known, answers, values: isNeighbour ? withValue(known, value) : known.values };
+  const values = isNeighbour ? withValue(known, value) : known.values;
+  return {
+    values,
+    strange: known.strange,
+    sinceMs: known.sinceMs,
+    answers,
+    changes: known.changes,
+  };
 }
 
 function learnt(

@@ -109,7 +109,9 @@ export function observeForms(
     const level = isOdd ? 'outlier' : isJudged ? 'usual' : null;
     regions.set(region, { isJudged, level, odd, lastRound: rounds });
   }
-  const observed = { ...before, facets, suspect, regions, rounds };
+  const { isAnomalous, run, outlierShare, beganMs } = before;
+  // A hot path: listing the fields is faster than spreading them.
+  const observed = { isAnomalous, run, rounds, outlierShare, facets, regions, suspect, beganMs };
   const { state, change } = agree(observed, [...regions.values()].map(voterOf), atMs, rules);
   if (change === 'began') return { state: { ...state, beganMs: atMs }, change };
   if (change === 'ended') {
@@ -121,7 +123,7 @@ export function observeForms(
 
 /** No run is in progress, so odd values are not an anomaly. */
 function settled(state: ShapeState, atMs: number): ShapeState {
-  if (state.run !== null || state.suspect === USUAL) return state;
+  if (state.run !== null || Object.keys(state.suspect).length === 0) return state;
   return { ...state, facets: noteStrange(state.facets, state.suspect, atMs), suspect: USUAL };
 }
 

@@ -4,9 +4,12 @@
 const MAX_WHOLE = 2 ** 52;
 const FLOAT = 0;
 const MORE = 0x80;
+/** Most numbers are flags and lengths within these bits. */
+const SMALL = 0x3f;
 
 export class Bytes {
-  #buffer = Buffer.alloc(4_096);
+  #buffer = new Uint8Array(4_096);
+  #view = new DataView(this.#buffer.buffer);
   #at = 0;
 
   /** Rewinds, either to write or to read `stored`. */
@@ -25,21 +28,27 @@ export class Bytes {
 
   putNumber(value: number): this {
     this.#reserve(9);
+    if ((value & SMALL) === value) this.#buffer[this.#at++] = value + 1;
+    else this.#putLarge(value);
+    return this;
+  }
+
+  #putLarge(value: number): void {
     if (!Number.isInteger(value) || value < 0 || value >= MAX_WHOLE) {
       this.#buffer[this.#at] = FLOAT;
-      this.#at = this.#buffer.writeDoubleLE(value, this.#at + 1);
-      return this;
+      this.#view.setFloat64(this.#at + 1, value, true);
+      this.#at += 9;
+      return;
     }
     let rest = value + 1;
     for (; rest >= MORE; rest = Math.floor(rest / MORE)) this.#buffer[this.#at++] = rest | MORE;
     this.#buffer[this.#at++] = rest;
-    return this;
   }
 
   number(): number {
     if (this.#buffer[this.#at] === FLOAT) {
       this.#at += 9;
-      return this.#buffer.readDoubleLE(this.#at - 8);
+      return this.#view.getFloat64(this.#at - 8, true);
     }
     for (let value = -1, scale = 1; ; scale *= MORE) {
       const byte = this.#buffer[this.#at++] ?? 0;
@@ -93,6 +102,10 @@ export class Bytes {
 
   #reserve(bytes: number): void {
     const needed = this.#at + bytes;
-    if (needed > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * needed);
+    if (needed <= this.#buffer.length) return;
+    const larger = new Uint8Array(2 * needed);
+    larger.set(this.#buffer);
+    this.#buffer = larger;
+    this.#view = new DataView(larger.buffer);
   }
 }

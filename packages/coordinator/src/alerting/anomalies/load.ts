@@ -77,7 +77,9 @@ export async function loadLatencies(
   );
   return new Map(
     await mapInSlices(learners, ({ definition, open }): [string, LatencyState] => {
-      const stored = rowsOf(definition.id).flatMap(latencyOf);
+      const stored = rowsOf(definition.id)
+        .map(latencyOf)
+        .filter((one) => one !== null);
       const rules = anomalyPolicyOf(definition);
       return [definition.id, restoredLatency(stored, rules, open && openOf(open))];
     }),
@@ -129,11 +131,11 @@ function pastOf({ mode, intervalMs }: Learner['definition'], regions: number): n
 const SPREADING = 0.618_033_988_75;
 
 /** One sample per minute, as in a live baseline. Each minute uses a different quantile. */
-function latencyOf(row: RegionRow): StoredLatency[] {
+function latencyOf(row: RegionRow): StoredLatency | null {
   const { atMs } = row;
   const share = ((atMs / MINUTE_MS) * SPREADING) % 1;
   const latencyUs = quantile(row, Math.max(share, Number.EPSILON));
-  return latencyUs === null ? [] : [{ atMs, region: row.region, latencyUs }];
+  return latencyUs === null ? null : { atMs, region: row.region, latencyUs };
 }
 
 function openOf({ beganAtMs, regions }: StoredAnomaly): OpenAnomaly {

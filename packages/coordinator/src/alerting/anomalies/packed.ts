@@ -2,7 +2,14 @@
  * A monitor's baselines, kept as bytes outside the heap. As objects they take ten times the memory, and each
  * round leaves old ones to the garbage collector. MessagePack takes twice the bytes and the time.
  */
-import type { Estimate, Facets, Form, LatencyState, ShapeState } from '@trustmonitor/alerting';
+import {
+  FACETS,
+  type Estimate,
+  type Facets,
+  type Form,
+  type LatencyState,
+  type ShapeState,
+} from '@trustmonitor/alerting';
 import { Bytes } from './bytes.ts';
 
 export interface Baselines {
@@ -47,7 +54,7 @@ type Reading = NonNullable<Region['reading']>;
 type Run = LatencyState['run'];
 type Facet = NonNullable<Facets[keyof Facets]>;
 
-/** Regions, facets, levels and rules are few, so each is written as its position here. */
+/** Regions, levels and rules are few, so each is written as its position here. */
 const names: (string | null)[] = [];
 
 function putName(bytes: Bytes, name: string | null): Bytes {
@@ -162,9 +169,7 @@ const readEstimate = (bytes: Bytes): Estimate => ({
 
 function putShape(bytes: Bytes, state: ShapeState): void {
   putAgreement(bytes, state);
-  bytes.putList(Object.entries(state.facets), (to, [name, facet]) =>
-    putFacet(putName(to, name), facet),
-  );
+  for (const name of FACETS) bytes.putOptional(state.facets[name] ?? null, putFacet);
   putRegions(bytes, state.regions, (to, { isJudged, level, odd, lastRound }) => {
     putForm(putName(to.putFlag(isJudged), level), odd);
     to.putNumber(lastRound);
@@ -178,9 +183,7 @@ const readShape = (bytes: Bytes): ShapeState => ({
   run: readRare<Run>(bytes, null),
   rounds: bytes.number(),
   outlierShare: bytes.number(),
-  facets: Object.fromEntries(
-    bytes.list((from) => [readName(from) as string, readFacet(from)] as const),
-  ),
+  facets: readFacets(bytes),
   regions: readRegions(bytes, (from) => ({
     isJudged: from.flag(),
     level: readName(from) as Reading['level'] | null,
@@ -190,6 +193,12 @@ const readShape = (bytes: Bytes): ShapeState => ({
   suspect: readRare(bytes, {}),
   beganMs: readRare<number | null>(bytes, null),
 });
+
+function readFacets(bytes: Bytes): Facets {
+  const facets: Partial<Record<keyof Facets, Facet>> = {};
+  for (const name of FACETS) if (bytes.flag()) facets[name] = readFacet(bytes);
+  return facets;
+}
 
 function putFacet(bytes: Bytes, { values, strange, sinceMs, answers, changes }: Facet): void {
   bytes.putList(values, (to, value) =>
