@@ -21,13 +21,13 @@ interface Seen {
 }
 
 export function sumMinute(rounds: readonly WholeRound[]): MinuteSums {
-  const seen = rounds.flatMap((whole) =>
-    listFinalResults(whole).map(({ result, counted }) => ({
-      result,
-      isSlow:
-        counted && whole.round.votes.some(({ agent, slow }) => slow && agent === result.agent),
-    })),
-  );
+  const seen: Seen[] = [];
+  for (const whole of rounds) {
+    for (const { result, counted } of listFinalResults(whole)) {
+      const isSlow = whole.round.votes.some(({ agent, slow }) => slow && agent === result.agent);
+      seen.push({ result, isSlow: counted && isSlow });
+    }
+  }
   return {
     verdicts: byVerdict((verdict) => count(rounds, ({ round }) => round.verdict === verdict)),
     regions: [...grouped(seen, ({ result }) => result.region)].map(([region, own]) =>
@@ -104,6 +104,7 @@ function addByName<T>(
   all: readonly (Readonly<Record<string, T>> | null | undefined)[],
   add: (a: T, b: T) => T,
 ) {
+  if (!all.some(Boolean)) return null;
   const entries = all.flatMap((one) => (one ? Object.entries(one) : []));
   if (entries.length === 0) return null;
   const byName = [...grouped(entries, ([name]) => name)];

@@ -15,6 +15,8 @@ import type { Pace, Task, TaskThread } from './task.ts';
 /** From `src` and from `dist` alike. */
 const SCRIPT = '../../../dist/history-thread.js';
 const MANY_MONITORS = 5_000;
+/** Room for a step's rounds, which would otherwise grow old and cause frequent full collections. */
+const HEAP = { maxYoungGenerationSizeMb: 96 };
 
 export interface HistoryThreadDeps {
   readonly settings: ThreadSettings;
@@ -78,7 +80,11 @@ export class HistoryThread implements TaskThread {
 
   #start(): Worker {
     const { settings, script = new URL(SCRIPT, import.meta.url) } = this.#deps;
-    const worker: Worker = new Worker(script, { workerData: settings, execArgv: [] })
+    const worker: Worker = new Worker(script, {
+      workerData: settings,
+      execArgv: [],
+      resourceLimits: HEAP,
+    })
       .on('message', (message: FromThread) => this.#receive(message))
       .on('error', (error) => this.#lose(worker, error))
       .on('exit', (code) => {

@@ -13,9 +13,9 @@ const BEFORE_LEAF = '\u0001';
 const AFTER_ENTRY = '\u0002';
 /** More than most entries have, so that a row is decompressed in one piece. */
 const ENTRY_BYTES = 2_048;
-/** A commit waits for it. */
+/** A commit waits for it. Quality 4 takes four times as long to save an eighth. */
 const BROTLI = {
-  params: { [constants.BROTLI_PARAM_QUALITY]: 4, [constants.BROTLI_PARAM_LGWIN]: 16 },
+  params: { [constants.BROTLI_PARAM_QUALITY]: 1, [constants.BROTLI_PARAM_LGWIN]: 16 },
 };
 
 type Arrival = [batch: string, index: number, counted: boolean, receivedAtMs: number];
@@ -38,12 +38,14 @@ function encodeEntry({ round, results }: WholeRound): string {
 export function decodeEntries(entries: Buffer, isWanted: readonly boolean[]): WholeRound[] {
   if (!isWanted.includes(true)) return [];
   const bytes = brotliDecompressSync(entries, { chunkSize: isWanted.length * ENTRY_BYTES });
+  const rounds: WholeRound[] = [];
   let end = -1;
-  return isWanted.flatMap((wanted) => {
+  for (const wanted of isWanted) {
     const start = end + 1;
     end = bytes.indexOf(AFTER_ENTRY.charCodeAt(0), start);
-    return wanted ? decodeEntry(bytes.toString('utf8', start, end)) : [];
-  });
+    if (wanted) rounds.push(decodeEntry(bytes.toString('utf8', start, end)));
+  }
+  return rounds;
 }
 
 function decodeEntry(entry: string): WholeRound {

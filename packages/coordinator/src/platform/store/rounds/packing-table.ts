@@ -113,8 +113,8 @@ export async function takeRows(
   rounds: readonly WholeRound[],
 ): Promise<UnpackedResult[]> {
   const { rows } = await tx.query<UnpackedResult>(
-    `with rounds as (delete from round where id = any ($1::uuid[]) and id between $2 and $3)
-     delete from result where round = any ($1::uuid[]) and round between $2 and $3
+    `with rounds as (delete from round where id = any ((select $1::uuid[])::uuid[]) and id between $2 and $3)
+     delete from result where round = any ((select $1::uuid[])::uuid[]) and round between $2 and $3
      returning ${RESULT_COLUMNS}`,
     idsAndBounds(rounds),
   );

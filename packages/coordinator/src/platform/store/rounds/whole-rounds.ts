@@ -108,7 +108,10 @@ export async function selectLooseRounds(
 export const RESULT_COLUMNS = `round, leaf, encode(batch, 'hex') as batch, batch_index as index, counted,
   ${epochMs('received_at')} as "receivedAtMs"`;
 
-/** Parameters for `round = any ($1) and round between $2 and $3`, whose bounds prune partitions. */
+/**
+ * Parameters for `round = any ((select $1::uuid[])::uuid[]) and round between $2 and $3`. The bounds prune partitions. Without
+ * the subquery, the planner would weigh every id, which takes longer than to look them up.
+ */
 export function idsAndBounds(rounds: readonly WholeRound[]): unknown[] {
   const ids = rounds.map(({ round }) => round.id).toSorted();
   return [plainArray(ids), ids[0], ids.at(-1)];
@@ -118,7 +121,8 @@ export function idsAndBounds(rounds: readonly WholeRound[]): unknown[] {
 async function withResultRows(db: Queryable, rounds: readonly WholeRound[]): Promise<WholeRound[]> {
   if (rounds.length === 0) return [];
   const { rows } = await db.query<UnpackedResult>(
-    `select ${RESULT_COLUMNS} from result where round = any ($1::uuid[]) and round between $2 and $3`,
+    `select ${RESULT_COLUMNS} from result
+      where round = any ((select $1::uuid[])::uuid[]) and round between $2 and $3`,
     idsAndBounds(rounds),
   );
   return mergeRounds(rounds, rows);
@@ -129,11 +133,17 @@ export function mergeRounds(
   copies: readonly WholeRound[],
   rows: readonly UnpackedResult[],
 ): WholeRound[] {
-  const all = [...copies.flatMap(({ results }) => results), ...rows];
-  const resultsOf = grouped(all, ({ round }) => round);
-  return [...new Map(copies.map(({ round }) => [round.id, round])).values()]
-    .toSorted((a, b) => (a.id < b.id ? -1 : 1))
-    .map((round) => ({ round, results: chooseResults(resultsOf.get(round.id) ?? []) }));
+  const byId = new Map<string, WholeRound>();
+  for (const { round, results } of copies) {
+    byId.set(round.id, { round, results: byId.get(round.id)?.results.concat(results) ?? results });
+  }
+  const rowsOf = grouped(rows, ({ round }) => round);
+  return [...byId.values()]
+    .toSorted((a, b) => (a.round.id < b.round.id ? -1 : 1))
+    .map(({ round, results }) => ({
+      round,
+      results: chooseResults([...results, ...(rowsOf.get(round.id) ?? [])]),
+    }));
 }
 
 /** What each agent finally said about the round's monitor, in time or not. */
