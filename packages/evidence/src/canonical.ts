@@ -115,7 +115,8 @@ function keyOrder(value: unknown, depthLeft: number): 'sorted' | 'unsorted' | 'd
   let order: 'sorted' | 'unsorted' = 'sorted';
   let previous: string | null = null;
   const inArray = Array.isArray(value);
-  for (const key of Object.keys(value)) {
+  // Parsed JSON inherits no keys, and V8 reads a field of this loop without a lookup.
+  for (const key in value) {
     if (!inArray && previous !== null && previous >= key) order = 'unsorted';
     previous = key;
     const inner = keyOrder((value as Record<string, unknown>)[key], depthLeft - 1);

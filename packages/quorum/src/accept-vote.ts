@@ -1,16 +1,17 @@
 /** Admits a vote to its round, or refuses it with a reason. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import { change, emit, type Draft } from './draft.ts';
+import { change, copyRound, emit, type Draft } from './draft.ts';
 import { roundOf } from './overlap-timeouts.ts';
 import type { RefusalReason } from './events.ts';
 import type { CountedVote, OpenRound } from './types.ts';
 
 export function countVote(draft: Draft, id: Uuid7, vote: CountedVote): boolean {
   const { round: open, clock: at, pastRounds } = draft.state;
-  const seen = { round: id, agent: vote.agent, region: vote.region, vote: vote.vote, at };
+  const { agent, region, vote: cast } = vote;
   const round = roundOf(draft.state, id);
-  const reason = refusal(round, vote.region, pastRounds.includes(id));
+  const reason = refusal(round, region, pastRounds.includes(id));
   if (open === null || round === undefined || reason !== null) {
+    const seen = { round: id, agent, region, vote: cast, at };
     emit(draft, { type: 'vote.refused', ...seen, reason: reason ?? 'foreign' });
     return false;
   }
@@ -19,7 +20,7 @@ export function countVote(draft: Draft, id: Uuid7, vote: CountedVote): boolean {
   const counted = withVote(round, vote, at);
   const ahead = open.ahead?.map((next) => (next === round ? counted : next)) ?? [];
   change(draft, { round: round === open ? counted : { ...open, ahead } });
-  emit(draft, { type: 'vote.counted', ...seen });
+  emit(draft, { type: 'vote.counted', round: id, agent, region, vote: cast, at });
   return true;
 }
 
@@ -28,7 +29,7 @@ function withVote(round: OpenRound, vote: CountedVote, at: number): OpenRound {
   if (vote.vote !== 'up' || round.answeredInMs !== undefined) return { ...round, votes };
   const isFirstAsked = vote.region === round.asked[0];
   const askedAt = isFirstAsked ? Math.min(round.openedAt, round.askedAt) : round.askedAt;
-  return { ...round, votes, answeredInMs: at - askedAt };
+  return Object.assign(copyRound(round), { votes, answeredInMs: at - askedAt });
 }
 
 function refusal(

@@ -70,10 +70,13 @@ export function mayBeDown(
 
 /** The most of these groups that fail at one step, or still may. */
 function mostAtOneStep(groups: readonly GroupTally[]): number {
-  const failed = new Set([undefined, ...groups.flatMap(({ steps }) => steps)]);
   const countAt = (step: number | undefined): number =>
     groups.filter(({ steps }) => steps.every((one) => one === step)).length;
-  return Math.max(...[...failed].map(countAt));
+  let most = countAt(undefined);
+  for (const { steps } of groups) {
+    if (steps[0] !== undefined) most = Math.max(most, countAt(steps[0]));
+  }
+  return most;
 }
 
 function isDown({ downs, ups }: GroupTally): boolean {
@@ -119,13 +122,12 @@ function tally(
   votes: readonly CountedVote[],
   mayVote: (member: Member) => boolean = () => false,
 ): Map<string, GroupTally> {
-  const voteOf = new Map(votes.map((vote) => [vote.region, vote]));
   const groups = new Map<string, GroupTally>();
   for (const member of members) {
     const { region, group } = member;
     const sum = groups.get(group) ?? { ups: 0, downs: 0, steps: [], slow: 0, partly: 0, open: 0 };
     groups.set(group, sum);
-    const cast = voteOf.get(region);
+    const cast = votes.findLast((vote) => vote.region === region);
     if (cast === undefined) sum.open += mayVote(member) ? 1 : 0;
     else if (cast.vote === 'down') {
       sum.downs += 1;

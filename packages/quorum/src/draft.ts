@@ -1,6 +1,6 @@
 /** The working state of one `step` call. The states in it are never mutated. */
 import type { Effect } from './events.ts';
-import type { MonitorState } from './types.ts';
+import type { MonitorState, OpenRound } from './types.ts';
 
 export interface Draft {
   state: MonitorState;
@@ -39,6 +39,9 @@ function copyOf(state: MonitorState): Required<MonitorState> {
     lan: state.lan,
   };
 }
+
+/** A copy that starts with a spread gets a new layout in V8 whenever a field is added, which takes ten times as long. */
+export const copyRound = (round: OpenRound): OpenRound => Object.assign({}, round);
 
 export function emit(draft: Draft, effect: Effect): void {
   draft.effects.push(effect);

@@ -57,5 +57,5 @@ export function addHealthy(grey: Grey, round: ClosedRound): Grey {
 
 function weigh({ score, on }: Grey, weight: number): Grey {
   const next = Math.min(Math.max(score + weight, 0), THRESHOLD);
-  return { score: next, on: next >= THRESHOLD || (on && next > 0) };
+  return next === 0 ? NO_GREY : { score: next, on: on || next >= THRESHOLD };
 }

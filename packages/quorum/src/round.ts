@@ -27,7 +27,7 @@
  * region, not to all, so that overloaded agents do not get even more jobs.
  */
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
-import { change, emit, type Draft } from './draft.ts';
+import { change, copyRound, emit, type Draft } from './draft.ts';
 import type { EngineEvent } from './events.ts';
 import { leaves, membersInside } from './outside-regions.ts';
 import { hasAskedAll, spareIdAt } from './overlap-timeouts.ts';
@@ -169,12 +169,20 @@ function ask(draft: Draft, round: OpenRound, phase: Phase, regions?: readonly st
   const { clock: at, config } = draft.state;
   const isLeft = (region: string): boolean =>
     !round.asked.includes(region) && !round.unasked.includes(region);
-  const rest = round.members.map(({ region }) => region).filter(isLeft);
-  const asking = regions ?? rest;
+  const asking = regions ?? round.members.map(({ region }) => region).filter(isLeft);
   const asked = [...round.asked, ...asking];
-  change(draft, { round: { ...round, phase, asked, ...timesOf(draft.state, phase) } });
-  const job = { round: round.id, phase, regions: asking, at, expiresInMs: config.jobMs };
-  emit(draft, { type: 'ask', ...job, ...(round.hedged !== undefined && { early: 'hedge' }) });
+  change(draft, {
+    round: Object.assign(copyRound(round), { phase, asked }, timesOf(draft.state, phase)),
+  });
+  emit(draft, {
+    type: 'ask',
+    round: round.id,
+    phase,
+    regions: asking,
+    at,
+    expiresInMs: config.jobMs,
+    ...(round.hedged !== undefined && { early: 'hedge' }),
+  });
 }
 
 /** The times of a phase that starts now. */

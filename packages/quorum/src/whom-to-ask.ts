@@ -7,7 +7,10 @@ import type { MonitorState } from './types.ts';
 export type RoundDue = Extract<EngineEvent, { type: 'round.due' }>;
 
 /** Sorts and deduplicates by region: one listed under two groups would vote twice. */
-export function inOrder(members: readonly Member[]): Member[] {
+export function inOrder(members: readonly Member[]): readonly Member[] {
+  const ascends = ({ region }: Member, i: number): boolean =>
+    i === 0 || (members[i - 1]?.region ?? region) < region;
+  if (members.every(ascends)) return members;
   return members
     .filter(({ region }, i) => members.findIndex((other) => other.region === region) === i)
     .toSorted((a, b) => (a.region < b.region ? -1 : 1));
@@ -33,9 +36,11 @@ export function nextPrimary(
   unasked: readonly string[],
   rotation: number,
 ): Member | undefined {
-  const first = rotation % members.length;
-  const inTurn = [...members.slice(first), ...members.slice(0, first)];
-  return inTurn.find(({ region }) => !unasked.includes(region));
+  for (let i = 0; i < members.length; i += 1) {
+    const member = members[(rotation + i) % members.length];
+    if (member !== undefined && !unasked.includes(member.region)) return member;
+  }
+  return undefined;
 }
 
 /** One region's vote is enough only while the monitor is fully healthy. */

@@ -18,7 +18,19 @@ export function makeUuid7(epochMs: number, random: Uint8Array): Uuid7 {
   ].join('-');
 }
 
+const TIME_CHARS = 13;
+const DASH_AT = 8;
+/** By character code. */
+const HEX_DIGITS = Array.from({ length: 128 }, (_, code) =>
+  Number.parseInt(String.fromCharCode(code), 16),
+);
+
 /** The creation time that a UUIDv7 carries, in milliseconds since the epoch. */
 export function uuid7Time(id: Uuid7): number {
-  return Number.parseInt(id.slice(0, 8) + id.slice(9, 13), 16);
+  // It runs a dozen times for each round, and `parseInt` would need three new strings.
+  let ms = 0;
+  for (let at = 0; at < TIME_CHARS; at += 1) {
+    if (at !== DASH_AT) ms = ms * 16 + (HEX_DIGITS[id.charCodeAt(at)] ?? Number.NaN);
+  }
+  return ms;
 }

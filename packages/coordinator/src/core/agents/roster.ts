@@ -1,7 +1,9 @@
 /** Tracks agents by their keepalives: in memory for decisions and the API, and in the database. */
 import { onBeat, type Bus } from '@trustmonitor/bus';
 import {
+  AGENT_ABILITIES,
   BUILT_IN_PLUGINS,
+  CHECK_KINDS,
   CONTAINER_SOCKET_PLUGIN,
   checkKindOf,
   formatTimestamp,
@@ -69,10 +71,12 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
   readonly #unwritten = new Set<string>();
   /** Each agent's latest keepalive, which lists its capabilities. */
   readonly #keepalives = new Map<string, Keepalive>();
-  /** Agents that lack a check type. Usually empty, which keeps `unable` cheap. */
-  readonly #limited = new Set<string>();
+  /** The check types that any agent has lacked. For all others, `unable` is cheap. */
+  readonly #unsupported = new Set<string>();
   /** Agents whose disk is full, and which therefore drop their jobs. Usually empty too. */
   readonly #full = new Set<string>();
+  /** Agents that have announced every ability. Usually all, which keeps `unaware` cheap. */
+  readonly #upToDate = new Set<string>();
   readonly #revocations: Revocations;
   #subscription: { unsubscribe(): void } | null = null;
 
@@ -141,8 +145,12 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
       spooledBatches: keepalive.spooledBatches,
     });
     this.#keepalives.set(keepalive.agent, keepalive);
-    if (keepalive.unsupported === undefined) this.#limited.delete(keepalive.agent);
-    else this.#limited.add(keepalive.agent);
+    if (AGENT_ABILITIES.every((ability) => keepalive.laterChecks?.includes(ability) === true))
+      this.#upToDate.add(keepalive.agent);
+    else this.#upToDate.delete(keepalive.agent);
+    for (const { type } of CHECK_KINDS) {
+      if (keepalive.unsupported?.includes(type) === true) this.#unsupported.add(type);
+    }
     if (keepalive.shortages?.some(({ kind }) => kind === 'disk') === true)
       this.#full.add(keepalive.agent);
     else this.#full.delete(keepalive.agent);
@@ -258,6 +266,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
    * broker may give it any of the region's jobs.
    */
   unaware(monitor: Monitor): ReadonlySet<string> {
+    if (!this.#hasOlderAgent()) return NONE;
     const required = abilitiesFor(monitor.check, monitor);
     const { preferredAbility } = checkKindOf(monitor.check);
     if (preferredAbility === undefined) return this.#lacking(required);
@@ -279,6 +288,13 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
     return this.#keepalives.get(agent)?.addresses ?? [];
   }
 
+  #hasOlderAgent(): boolean {
+    for (const agent of this.#statuses.keys()) {
+      if (!this.#upToDate.has(agent) && this.isAlive(agent)) return true;
+    }
+    return false;
+  }
+
   #lacking(abilities: readonly string[]): ReadonlySet<string> {
     if (abilities.length === 0) return NONE;
     const regions = new Set<string>();
@@ -292,7 +308,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
 
   /** Regions in which no online agent can run this check. */
   unable(check: CheckDefinition): ReadonlySet<string> {
-    if (!needsProgram(check) && this.#limited.size === 0) return NONE;
+    if (!needsProgram(check) && !this.#unsupported.has(check.type)) return NONE;
     const [able, unable] = [new Set<string>(), new Set<string>()];
     for (const [agent, { region }] of this.#statuses) {
       if (!this.isAlive(agent)) continue;

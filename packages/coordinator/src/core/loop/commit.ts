@@ -180,14 +180,15 @@ function listRows(decisions: Decisions, deps: CommitDeps): Rows {
   const nowMs = deps.clock();
   const steady = findSteadyRounds(decisions);
   if (deps.isOnTrial?.() === true) steady.clear();
-  const rounds = listRoundRows(decisions);
-  const journalled = rounds.flatMap((round) => {
+  const journalled: WholeRound[] = [];
+  const others: StoredRound[] = [];
+  for (const round of listRoundRows(decisions)) {
     const results = steady.get(round.id)?.map(({ leaf, batch, index, counted }) => {
       return { round: round.id, leaf, batch, index, counted, receivedAtMs: Math.floor(nowMs) };
     });
-    return results === undefined ? [] : { round, results };
-  });
-  const others = rounds.filter(({ id }) => !steady.has(id));
+    if (results === undefined) others.push(round);
+    else journalled.push({ round, results });
+  }
   const refersToJournal = deps.isBesideOlder?.() !== true;
   const states = listStateRows(decisions, new Set(others.map(({ monitor }) => monitor)));
   return {
@@ -245,25 +246,20 @@ function listRoundRows({ rounds }: Decisions): StoredRound[] {
 }
 
 /** State is persisted only when a round closes; an open round is not worth storing. */
-function listStateRows(
-  { rounds, states }: Decisions,
-  eventful: ReadonlySet<string>,
-): DecidedState[] {
-  const lastRound = new Map(
-    rounds.map(({ scheduled, effect }) => [
-      scheduled.definition.id,
-      {
-        definition: scheduled.definition,
-        shard: scheduled.shard,
-        lastRound: effect.round.id,
-        isSteady: !eventful.has(scheduled.definition.id),
-        lastRoundAtMs: effect.round.closedAt,
-        standsUntilMs: expireAt(uuid7Time(effect.round.id), scheduled.definition),
-      },
-    ]),
-  );
-  return [...lastRound].flatMap(([monitor, last]) => {
-    const progress = states.get(monitor);
-    return progress === undefined ? [] : [{ monitor, state: progress.state, ...last }];
-  });
+function listStateRows(decisions: Decisions, eventful: ReadonlySet<string>): DecidedState[] {
+  const byMonitor = new Map<string, DecidedState>();
+  for (const { scheduled, effect } of decisions.rounds) {
+    const { definition, shard } = scheduled;
+    byMonitor.set(definition.id, {
+      monitor: definition.id,
+      state: decisions.read(scheduled).state,
+      definition,
+      shard,
+      lastRound: effect.round.id,
+      isSteady: !eventful.has(definition.id),
+      lastRoundAtMs: effect.round.closedAt,
+      standsUntilMs: expireAt(uuid7Time(effect.round.id), definition),
+    });
+  }
+  return [...byMonitor.values()];
 }

@@ -85,10 +85,18 @@ function openRound(
   { enrolled, exclusions, secondOpinions, newRoundId }: RoundDeps,
 ): void {
   const { definition } = scheduled;
-  const regions = chooseRegions(definition, enrolled, exclusions);
+  const { members, quarantined, drained } = chooseRegions(definition, enrolled, exclusions);
   // The engine's time may be ahead of a clock that was set back; the id must match it.
   const at = Math.max(nowMs, decisions.read(scheduled).state.clock);
   const round = newRoundId(at);
   const borrowed = secondOpinions?.borrowedFor(definition);
-  decisions.apply(scheduled, { type: 'round.due', at, round, borrowed, ...regions });
+  decisions.apply(scheduled, {
+    type: 'round.due',
+    at,
+    round,
+    borrowed,
+    members,
+    quarantined,
+    drained,
+  });
 }

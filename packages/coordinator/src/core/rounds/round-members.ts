@@ -1,5 +1,11 @@
 /** Who takes part in a round: the enrolled regions that can run the check, and outside places that give a second opinion. */
-import type { CheckDefinition, Member, Monitor, Uuid7 } from '@trustmonitor/protocol';
+import {
+  isProbed,
+  type CheckDefinition,
+  type Member,
+  type Monitor,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import type { Borrowed } from '@trustmonitor/quorum';
 import { listMembers } from './scheduler.ts';
 
@@ -27,19 +33,31 @@ export function chooseRegions(
   monitor: Monitor,
   enrolled: readonly Member[],
   exclusions: Exclusions,
-): { members: Member[]; quarantined: string[]; drained: string[] } {
+): { members: readonly Member[]; quarantined: string[]; drained: string[] } {
   const unaware = exclusions.unaware?.(monitor) ?? [];
-  const unable = new Set([...(exclusions.unable?.(monitor.check) ?? []), ...unaware]);
+  const unable = [...(exclusions.unable?.(monitor.check) ?? []), ...unaware];
   return {
-    members: ableAmong(listMembers(monitor, enrolled), unable),
+    members: ableAmong(recallMembers(monitor, enrolled), unable),
     quarantined: [...exclusions.regions],
     drained: [...exclusions.drained, ...unaware],
   };
 }
 
+/** By a monitor's list of regions, which most monitors share (`shared-values.ts`). */
+const matched = new WeakMap<object, Record<'enrolled' | 'members', readonly Member[]>>();
+
+function recallMembers(monitor: Monitor, enrolled: readonly Member[]): readonly Member[] {
+  if (!isProbed(monitor.check)) return listMembers(monitor, enrolled);
+  const known = matched.get(monitor.regions);
+  if (known?.enrolled === enrolled) return known.members;
+  const members = listMembers(monitor, enrolled);
+  matched.set(monitor.regions, { enrolled, members });
+  return members;
+}
+
 /** If no region can run the check, all are asked so that they report why. */
-function ableAmong(members: Member[], unable: ReadonlySet<string>): Member[] {
-  if (unable.size === 0) return members;
-  const able = members.filter(({ region }) => !unable.has(region));
+function ableAmong(members: readonly Member[], unable: readonly string[]): readonly Member[] {
+  if (unable.length === 0) return members;
+  const able = members.filter(({ region }) => !unable.includes(region));
   return able.length > 0 ? able : members;
 }

@@ -51,7 +51,9 @@ export class TimerHeap {
   }
 
   #swap(a: Entry, b: Entry): void {
-    [a.index, b.index] = [b.index, a.index];
+    const { index } = a;
+    a.index = b.index;
+    b.index = index;
     this.#heap[a.index] = a;
     this.#heap[b.index] = b;
   }
@@ -60,7 +62,8 @@ export class TimerHeap {
   #sift(entry: Entry): void {
     for (;;) {
       const parent = entry.index === 0 ? undefined : this.#heap[(entry.index - 1) >> 1];
-      const [left, right] = [this.#heap[2 * entry.index + 1], this.#heap[2 * entry.index + 2]];
+      const left = this.#heap[2 * entry.index + 1];
+      const right = this.#heap[2 * entry.index + 2];
       const child = left && right && right.at < left.at ? right : left;
       if (parent && parent.at > entry.at) this.#swap(entry, parent);
       else if (child && child.at < entry.at) this.#swap(entry, child);

@@ -81,8 +81,13 @@ function countVote(
   if (isCutShort(result, check) || isCutShortInV1(result, check)) return refuse('late');
   if (!isTimely(result, opened.batch.sealedAt, arrivedAtMs, state)) return refuse('skewed');
 
-  const vote = { at: arrivedAtMs, round: result.round, ...readVote(result, check) };
-  const effects = decisions.apply(scheduled, { type: 'vote', ...vote });
+  const vote = readVote(result, check);
+  const effects = decisions.apply(scheduled, {
+    type: 'vote',
+    at: arrivedAtMs,
+    round: result.round,
+    ...vote,
+  });
   return effects.some((effect) => effect.type === 'vote.counted');
 }
 
