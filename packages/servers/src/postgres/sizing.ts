@@ -6,7 +6,7 @@ import { layoutOf } from './layout.ts';
 
 const MB = 1024 * 1024;
 /** Buffers fill up whatever their size, but only the newest pages are needed, and the system caches the rest. */
-const BUFFERS = { shareOfData: 1 / 128, leastMb: 32, mostMb: 1_024, mostOfMemory: 1 / 8 };
+const BUFFERS = { shareOfData: 1 / 128, leastMb: 16, mostMb: 1_024, mostOfMemory: 1 / 8 };
 /** As initdb writes it. */
 const NOT_CHOSEN = /^shared_buffers = 128MB\b/m;
 

@@ -7,7 +7,7 @@ import { buffersMb, sizedSettings } from '../../src/postgres/sizing.ts';
 const GB = 1024 ** 3;
 
 test.each([
-  [0, 8, 32],
+  [0, 8, 16],
   [16, 8, 128],
   [500, 2, 256],
   [500, 64, 1_024],
@@ -19,7 +19,7 @@ test('the settings follow the data, except those that the operator has chosen', 
   const folder = await mkdtemp(join(tmpdir(), 'tm-sizing-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   const at = (name: string): string => join(folder, 'data', name);
-  expect(await sizedSettings(folder)).toMatchObject({ shared_buffers: '32MB' });
+  expect(await sizedSettings(folder)).toMatchObject({ shared_buffers: '16MB' });
 
   await mkdir(at('base/5'), { recursive: true });
   await writeFile(at('base/5/1'), '');
