@@ -14,7 +14,7 @@ const MAX_RESULTS = 200;
 /** Every down vote ends its findings with its machine, which is none. */
 const HAS_FINDINGS = /"findings":\[\{"code":"(?!machine")/;
 
-/** The first round of the run of failures that ends with `last`. */
+/** The first round of the run of failures that ends with `last`. A round in which no region saw a failure begins none. */
 export async function selectFirstFailed(
   db: Queryable,
   monitor: string,
@@ -25,7 +25,10 @@ export async function selectFirstFailed(
   const earlier = await selectRoundPage(db, monitor, page, ROUNDS_BACK - 1);
   const rounds = own === null ? earlier : [own, ...earlier];
   const well = rounds.findIndex(({ verdict }) => verdict === 'up' || verdict === 'degraded');
-  return (well === -1 ? rounds : rounds.slice(0, well)).at(-1)?.id ?? last;
+  const first = (well === -1 ? rounds : rounds.slice(0, well)).findLast(
+    ({ verdict, votes }) => verdict !== 'unknown' || votes.some(({ vote }) => vote === 'down'),
+  );
+  return first?.id ?? last;
 }
 
 /** A monitor's results with findings from round `first` on, oldest first. */

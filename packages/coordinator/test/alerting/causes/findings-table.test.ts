@@ -1,0 +1,25 @@
+import type { Verdict, Vote } from '@trustmonitor/protocol';
+import { expect, test } from 'vitest';
+import { selectFirstFailed } from '../../../src/alerting/causes/findings-table.ts';
+import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
+import { testStore } from '../../support/database.ts';
+import { newId, roundRow } from '../../support/rows.ts';
+
+const { database } = await testStore();
+
+// Each round is its verdict and its one vote.
+test.each([
+  ['after-abstentions', 'up:up unknown:abstain unknown:up down:down down:down', 3],
+  ['never-up', 'unknown:abstain partial:down down:down', 1],
+  ['interrupted', 'up:up down:down unknown:abstain down:down', 1],
+  ['seen-by-too-few', 'up:up unknown:abstain unknown:down down:down', 2],
+])('an outage begins when a region first sees it: %s', async (monitor, story, first) => {
+  const rounds = story.split(' ').map((round, i) => {
+    const [verdict, vote] = round.split(':') as [Verdict, Vote];
+    const openedAtMs = Date.now() - 60_000 + i * 1_000;
+    const votes = [{ region: 'eu', agent: 'eu-1', vote, slow: false }];
+    return roundRow({ id: newId(openedAtMs), monitor, openedAtMs, verdict, votes });
+  });
+  await insertRounds(database, rounds);
+  expect(await selectFirstFailed(database, monitor, rounds.at(-1)!.id)).toBe(rounds[first]!.id);
+});
