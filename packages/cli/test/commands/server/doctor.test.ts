@@ -369,7 +369,7 @@ test('a background job that keeps failing is named with its error and its coordi
   expect(jobFindings({ stored: { ...STORED, failingJobs: [{ ...job, name: 'roll' }] } })).toEqual([
     fail(
       'background job',
-      `cannot roll up history, since ${NOW}: no`,
+      `roll: cannot roll up history, since ${NOW}: no`,
       expect.stringContaining('b:7070') as string,
     ),
   ]);

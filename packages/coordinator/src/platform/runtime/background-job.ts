@@ -45,6 +45,8 @@ interface Outcomes {
   failed: Failure | null;
   /** Since when every run has failed. */
   failingSinceMs: number | null;
+  /** When the next run begins at the latest, or when the current one began. */
+  dueAtMs: number | null;
 }
 
 /** By the logger, which every job has and no other coordinator shares, so that no job must be listed or wired. */
@@ -54,7 +56,12 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
   protected abstract readonly plan: JobPlan;
   protected readonly deps: Deps;
   readonly #wakeup = new Wakeup();
-  readonly #outcomes: Outcomes = { succeededAtMs: null, failed: null, failingSinceMs: null };
+  readonly #outcomes: Outcomes = {
+    succeededAtMs: null,
+    failed: null,
+    failingSinceMs: null,
+    dueAtMs: null,
+  };
   readonly #overlapping = new Set<Promise<unknown>>();
   #stop = new AbortController();
   #repeating: Promise<void> = Promise.resolve();
@@ -114,8 +121,10 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
 
   async #repeat(firstInMs: number): Promise<void> {
     for (let waitMs = firstInMs; waitMs !== DONE;) {
+      this.#outcomes.dueAtMs = Date.now() + waitMs;
       await this.#wakeup.wait(waitMs);
       if (this.isStopping) return;
+      this.#outcomes.dueAtMs = Date.now();
       const run = this.#attempt();
       if (this.plan.mayOverlap === true) {
         this.#overlapping.add(run);
@@ -123,6 +132,7 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
         waitMs = this.plan.everyMs;
       } else waitMs = await run;
     }
+    this.#outcomes.dueAtMs = null;
   }
 
   /** Returns the wait until the next run. Never rejects. */
@@ -157,10 +167,11 @@ export function backgroundJob(log: Logger, plan: JobPlan, run: () => RunResult):
 /** The jobs that this coordinator runs, by name. */
 export function listJobs(log: Logger): JobStatus[] {
   return [...(started.get(log) ?? [])]
-    .map(([name, { succeededAtMs, failed }]) => ({
+    .map(([name, { succeededAtMs, failed, dueAtMs }]) => ({
       name,
       lastSuccessAt: succeededAtMs === null ? null : formatTimestamp(succeededAtMs),
       lastError: failed && { at: formatTimestamp(failed.atMs), message: failed.error },
+      dueAt: dueAtMs === null ? null : formatTimestamp(dueAtMs),
     }))
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }

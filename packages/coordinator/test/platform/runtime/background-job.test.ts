@@ -64,7 +64,7 @@ test('a job is listed after a minute of failures, until it succeeds or stops', a
   sweeper.error = null;
   expect(await listedAfter(61)).toEqual([]);
   const lastError = { at: '2030-01-01T00:01:00.000Z', message: 'no broom' };
-  expect(listJobs(log)).toEqual([
+  expect(listJobs(log)).toMatchObject([
     { name: 'sweep', lastSuccessAt: '2030-01-01T00:01:01.000Z', lastError },
   ]);
   sweeper.error = new Error('again');
@@ -80,8 +80,9 @@ const NEVER_MS = 3_600_000;
 function startHeld(plan: Partial<JobPlan>) {
   const runs: ((outcome?: number | Error) => void)[] = [];
   const whole = { name: 'held', failure: 'failed', everyMs: NEVER_MS, ...plan };
+  const log = pino({ level: 'silent' });
   const job = backgroundJob(
-    pino({ level: 'silent' }),
+    log,
     whole,
     () =>
       new Promise<number | undefined>((resolve, reject) => {
@@ -93,8 +94,24 @@ function startHeld(plan: Partial<JobPlan>) {
     for (const end of runs) end();
     return job.stop();
   });
-  return { job, runs, run: (number: number) => until(`run ${number}`, () => runs[number - 1]) };
+  return {
+    job,
+    log,
+    runs,
+    run: (number: number) => until(`run ${number}`, () => runs[number - 1]),
+  };
 }
+
+test('a job shows whether it waits, is in a run, or is finished', async () => {
+  const { job, log, run } = startHeld({ firstInMs: NEVER_MS });
+  const dueInMs = () => Date.parse(listJobs(log)[0]!.dueAt!) - Date.now();
+  expect(dueInMs()).toBeGreaterThan(NEVER_MS / 2);
+  job.wake();
+  const end = await run(1);
+  expect(dueInMs()).toBeLessThanOrEqual(0);
+  end(DONE);
+  await expect.poll(() => listJobs(log)[0]?.dueAt).toBeNull();
+});
 
 /** Enough for a job that is woken to begin its run. */
 async function passTurns(): Promise<void> {

@@ -4,10 +4,10 @@ import { fail, type Finding } from './finding.ts';
 
 /** Older coordinators do not report this. Without the database every job fails, which has its own finding. */
 export function jobFindings({ stored }: Pick<SystemResource, 'stored'>): Finding[] {
-  return (stored?.failingJobs ?? []).map(({ coordinator, failure, error, since }) =>
+  return (stored?.failingJobs ?? []).map(({ name, coordinator, failure, error, since }) =>
     fail(
       'background job',
-      `${failure}, since ${since}: ${error}`,
+      `${name}: ${failure}, since ${since}: ${error}`,
       `fix the cause, and the job continues by itself; the log of the coordinator ${coordinator} has the details`,
     ),
   );

@@ -87,7 +87,7 @@ function databaseFinding({ health, stored }: SystemResource): Finding {
     return fail(
       'database',
       check?.detail ?? 'it does not answer',
-      'start PostgreSQL, or fix DATABASE_URL; nothing is decided or lost meanwhile',
+      'start PostgreSQL, free space on its disk, or fix DATABASE_URL; meanwhile outages are notified, but checks are not stored',
     );
   }
   const { version, bytes, skewMs } = stored.database;
