@@ -1,8 +1,8 @@
 // Whether memory stays flat: hours of a stack, on a quickened clock.
 import { execFileSync } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { inScratch, startTarget, startUp } from './stack.mjs';
+import { inScratch, readPids, startTarget, startUp } from './stack.mjs';
 import { round, STACKS } from './system.mjs';
 import { measureUsage, sum } from './usage.mjs';
 
@@ -41,7 +41,7 @@ export function measureHours({ program, monitors: [monitors], stacks: [stack], h
         probes: (await target.counts()).ours - before.ours,
       };
     }
-    const after = JSON.parse(await readFile(join(data, 'stack.json'), 'utf8')).pids;
+    const after = await readPids(data);
     if (Object.values(after).some((pid) => !Object.values(pids).includes(pid))) {
       throw new Error('a process was restarted, so its memory says nothing: lower --quicken');
     }

@@ -1,12 +1,13 @@
 // `npm run bench:footprint`: what the whole system costs. Linux only; see docs/benchmarks/footprint.md.
 //
-//     [--rows system,agent,commands,year,hours] [--monitors 100,1000] [--stacks one-agent,demo]
-//     [--warm-up 90] [--window 120] [--hours 6] [--quicken 20] [--program FOLDER]
+//     [--rows system,agent,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
+//     [--warm-up 90] [--window 120] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
 import { parseArgs } from 'node:util';
 import { buildProgram, PROGRAM } from '../../scripts/build-program.mjs';
 import { measureCommands } from './commands.mjs';
 import { measureHours } from './hours.mjs';
 import { measureIdleAgent } from './idle-agent.mjs';
+import { measureMonth } from './month.mjs';
 import { measureSystem, round, STACKS } from './system.mjs';
 
 /** Each returns rows of the summary: `what`, `ours`, and perhaps `reference` and `wanted`. */
@@ -24,17 +25,24 @@ const ROWS = {
   commands: measureCommands,
   year: async () => (await import('../storage/year.mjs')).measureYear(),
   hours: measureHours,
+  month: measureMonth,
 };
 
 const { values } = parseArgs({
   options: {
-    rows: { type: 'string', default: Object.keys(ROWS).join() },
+    rows: {
+      type: 'string',
+      default: Object.keys(ROWS)
+        .filter((name) => name !== 'month')
+        .join(),
+    },
     monitors: { type: 'string', default: '100,1000' },
     stacks: { type: 'string', default: Object.keys(STACKS).join() },
     'warm-up': { type: 'string', default: '90' },
     window: { type: 'string', default: '120' },
     hours: { type: 'string', default: '6' },
     quicken: { type: 'string', default: '20' },
+    rounds: { type: 'string', default: '8640000' },
     program: { type: 'string' },
   },
 });
@@ -63,6 +71,7 @@ const options = {
   windowMs: numbersIn('window')[0] * 1_000,
   hours: numbersIn('hours')[0],
   rate: numbersIn('quicken')[0],
+  rounds: numbersIn('rounds')[0],
   program: values.program ?? PROGRAM,
 };
 if (values.program === undefined) await buildProgram();

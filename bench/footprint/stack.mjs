@@ -38,10 +38,13 @@ export async function startTarget(atEnd) {
   };
 }
 
+export const readPids = async (data) =>
+  JSON.parse(await readFile(join(data, 'stack.json'), 'utf8')).pids;
+
 /** Resolves after the first verdict, with the process ids by name. Writes `monitors.json` in `folder`. */
-export async function startUp({ program, folder, flags, urls, canaryPort, env }, atEnd) {
+export async function startUp({ program, folder, flags, urls, settings, canaryPort, env }, atEnd) {
   const [data, file] = [join(folder, 'stack'), join(folder, 'monitors.json')];
-  const monitors = urls.map((url, i) => ({ id: `site-${i}`, url }));
+  const monitors = urls.map((url, i) => ({ id: `site-${i}`, url, ...settings }));
   await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors }));
   const address = `127.0.0.1:${await freePort()}`;
   const args = ['up', ...flags, '--monitors', file, '--data', data, '--http-addr', address];
@@ -57,9 +60,9 @@ export async function startUp({ program, folder, flags, urls, canaryPort, env },
     if ((child.exitCode ?? child.signalCode) !== null) throw new Error(`up failed:\n${output}`);
     await pause(200);
   }
-  const { pids } = JSON.parse(await readFile(join(data, 'stack.json'), 'utf8'));
+  const pids = await readPids(data);
   // Parts that share a process are listed once, under all their names.
   const namesOf = (pid) => Object.keys(pids).filter((name) => pids[name] === pid);
   const processes = Object.values(pids).map((pid) => [namesOf(pid).join(', '), pid]);
-  return { data, pids: Object.fromEntries(processes) };
+  return { data, address, pids: Object.fromEntries(processes) };
 }

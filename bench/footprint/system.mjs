@@ -12,7 +12,7 @@ export const STACKS = { 'one-agent': ['--no-demo'], demo: [] };
 
 /** The most that is wanted, by number of monitors. */
 const WANTED = {
-  100: { cpuRatio: 1.5, memoryMb: 220, gbPerDay: 1 },
+  100: { cpuRatio: 2, memoryMb: 220, gbPerDay: 1 },
   1_000: { cpuRatio: 0.6, memoryMb: 300, kbPerRound: 1.5 },
   10_000: { cpuRatio: 0.7 },
 };

@@ -57,9 +57,14 @@ const print = (line: string): boolean => process.stdout.write(`${line}\n`);
 test('load', async () => {
   const past = AGED ? new Past(sql, REGIONS, INTERVAL_MS) : null;
   await past?.addLatencies(ids);
+  const usedAtStart = await usage();
   const started = performance.now();
   await watchAll();
   print(`${MONITORS} monitors up after ${seconds(performance.now() - started)} s`);
+  const spent = [...(await usage()).cpu].map(
+    ([name, cpuS]) => `${name} ${Math.round(cpuS - (usedAtStart.cpu.get(name) ?? 0))} s`,
+  );
+  print(`CPU until then: ${spent.join(', ')}`);
   await past?.addHour(ids.slice(-Math.ceil((MONITORS * MINUTES) / 60)));
   // Until agents have had every definition, and the first rounds are rolled up.
   await pause(Math.max(SETTLE_MS, started + REGIONS.length * INTERVAL_MS - performance.now()));
