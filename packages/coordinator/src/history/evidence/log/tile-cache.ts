@@ -8,8 +8,8 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectTiles, tileKey } from '../../../platform/store/log.ts';
 
-/** About 40 kB each with all heads: 10 MB. */
-const MAX_TILES = 256;
+/** Each takes 40 kB or more, and checkpoints alone fill the cache in time. A proof needs one for each level. */
+const MAX_TILES = 32;
 
 /** One cache per `Queryable`: tiles read in a transaction may be rolled back. */
 const caches = new WeakMap<Queryable, Map<string, Tile>>();
