@@ -116,7 +116,7 @@ test('an idle coordinator reads the version, and not the tables that it stands f
   await network.start();
   const query = vi.spyOn(pg.Client.prototype, 'query');
   onTestFinished(() => query.mockRestore());
-  const isRenewal = (text: string) => text.includes('insert into coordinator ');
+  const isRenewal = (text: string) => text.includes('renew_leases(');
   const isShared = (text: string) => text.includes(' as a0');
   const startedAt = new Date().toISOString();
   // Jobs that are due by time come in between, so one quiet stretch is enough.
