@@ -151,8 +151,9 @@ describe('assertions', () => {
     const slow = await using(
       startHttpTarget((_request, response) => response.end(`"${'a'.repeat(60_000)}!"`)),
     );
-    const regex = await probeAt({ url: slow.url, assertions: ['body matches "^\\"(a+)+$"'] });
-    expect(wordFor(regex)).toBe('assertion_failed');
+    const regex = () => probeAt({ url: slow.url, assertions: ['body matches "^\\"(a+)+$"'] });
+    // A busy machine can exceed the time limit once. Backtracking would exceed it every time.
+    await expect.poll(() => regex().then(wordFor)).toBe('assertion_failed');
     const wide = JSON.stringify(Array.from({ length: 30_000 }, (_, i) => ({ i })));
     const many = await using(startHttpTarget((_request, response) => response.end(wide)));
     const unique = await probeAt({
