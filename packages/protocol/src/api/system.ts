@@ -43,7 +43,7 @@ const JobStatus = Strict({
   name: Type.String(),
   lastSuccessAt: Nullable(Timestamp),
   lastError: Nullable(Strict({ at: Timestamp, message: Type.String() })),
-  /** In the past while a run is under way. Null once the job is finished for good. */
+  /** In the past while a run is under way. Null if the job will not run again. */
   dueAt: Nullable(Timestamp),
 });
 export type JobStatus = Static<typeof JobStatus>;
