@@ -8,17 +8,16 @@ import { CHANNELS, type Channel } from '../store/notifications.ts';
 const TIMEOUT_MS = 5_000;
 
 export interface Listener {
+  /** False once the connection is lost. */
+  readonly isOpen: boolean;
   close(): Promise<void>;
 }
 
-export interface ListenerHandlers {
-  readonly onNotice: (channel: Channel, payload: string) => void;
-  /** Called once when the connection is lost. */
-  readonly onLost: () => void;
-}
-
 /** Throws `postgres.unavailable`. */
-export async function openListener(url: string, handlers: ListenerHandlers): Promise<Listener> {
+export async function openListener(
+  url: string,
+  onNotice: (channel: Channel, payload: string) => void,
+): Promise<Listener> {
   const client = new pg.Client({
     connectionString: driverUrl(url),
     stream: () => new RacingSocket(),
@@ -34,23 +33,24 @@ export async function openListener(url: string, handlers: ListenerHandlers): Pro
     if (isClosed) return;
     isClosed = true;
     client.end().catch(() => undefined);
-    handlers.onLost();
   };
   client.on('error', lose);
   client.on('end', lose);
   client.on('notification', ({ channel, payload }) => {
     const found = NAMES.find((name) => CHANNELS[name] === channel);
-    if (found !== undefined) handlers.onNotice(found, payload ?? '');
+    if (found !== undefined) onNotice(found, payload ?? '');
   });
   try {
     await client.connect();
     for (const name of NAMES) await client.query(`listen ${CHANNELS[name]}`);
   } catch (error) {
-    isClosed = true;
-    client.end().catch(() => undefined);
+    lose();
     throw asFault(error);
   }
   return {
+    get isOpen() {
+      return !isClosed;
+    },
     async close() {
       isClosed = true;
       await client.end();

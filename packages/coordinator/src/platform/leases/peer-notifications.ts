@@ -15,7 +15,8 @@ import { selectChangedMonitors, selectPausedIds } from '../store/monitors.ts';
 import type { Channel } from '../store/notifications.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 
-const PLAN = {
+const LISTEN = { name: 'listen-for-database-notifications', everyMs: 1_000, firstInMs: 1_000 };
+const POLL = {
   name: 'read-changed-monitors',
   level: 'debug',
   everyMs: 5_000,
@@ -24,7 +25,6 @@ const PLAN = {
 } as const;
 /** Longer than a transaction that writes monitors takes. */
 const REACH_BACK_MS = 60_000;
-const RECONNECT_MS = 1_000;
 
 export interface PeerNotificationDeps {
   readonly database: Database;
@@ -38,50 +38,37 @@ export interface PeerNotificationDeps {
 
 export class PeerNotifications {
   readonly #deps: PeerNotificationDeps;
-  readonly #job: PlainJob;
+  readonly #listening: PlainJob;
+  readonly #polling: PlainJob;
   #listener: Listener | null = null;
   #polledAtMs: number | null = null;
-  #retry: NodeJS.Timeout | null = null;
-  #connecting: Promise<void> = Promise.resolve();
 
   constructor(deps: PeerNotificationDeps) {
     this.#deps = deps;
-    this.#job = backgroundJob(deps.log, PLAN, () => this.#poll());
+    this.#listening = backgroundJob(deps.log, LISTEN, () => this.#listen());
+    this.#polling = backgroundJob(deps.log, POLL, () => this.#poll());
   }
 
   async start(): Promise<void> {
-    await this.#connect();
+    await this.#listen();
     await this.#poll();
-    this.#job.start();
+    this.#listening.start();
+    this.#polling.start();
   }
 
   async stop(): Promise<void> {
-    const stopped = this.#job.stop();
-    if (this.#retry !== null) clearTimeout(this.#retry);
-    await this.#connecting;
-    await stopped;
+    await Promise.all([this.#listening.stop(), this.#polling.stop()]);
     await this.#listener?.close();
   }
 
-  async #connect(): Promise<void> {
-    const { databaseUrl, on, log } = this.#deps;
+  async #listen(): Promise<void> {
+    if (this.#listener?.isOpen === true) return;
+    const { databaseUrl, on } = this.#deps;
     try {
-      this.#listener = await openListener(databaseUrl, {
-        onNotice: (channel, payload) => on[channel](payload),
-        onLost: () => this.#reconnect(),
-      });
+      this.#listener = await openListener(databaseUrl, (channel, payload) => on[channel](payload));
     } catch (error) {
-      log.warn({ err: error }, 'cannot listen for database notifications');
-      this.#reconnect();
+      this.#listening.fail(error);
     }
-  }
-
-  #reconnect(): void {
-    this.#listener = null;
-    if (this.#job.isStopping) return;
-    this.#retry = setTimeout(() => {
-      this.#connecting = this.#connect();
-    }, RECONNECT_MS);
   }
 
   /** Finds monitors whose loaded revision is outdated. */
@@ -102,7 +89,7 @@ export class PeerNotifications {
         if (revisionOf(id) !== undefined || !paused.has(id)) on.monitor(id);
       }
     } catch (error) {
-      this.#job.fail(error);
+      this.#polling.fail(error);
     }
   }
 }

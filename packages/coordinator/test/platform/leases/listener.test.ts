@@ -1,5 +1,10 @@
+import { startFaultProxy } from '@trustmonitor/testkit/faults';
+import { until } from '@trustmonitor/testkit/until';
+import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
 import { openListener } from '../../../src/platform/leases/listener.ts';
+import { PeerNotifications } from '../../../src/platform/leases/peer-notifications.ts';
+import { notify } from '../../../src/platform/store/notifications.ts';
 import { testStore } from '../../support/database.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
 
@@ -9,8 +14,34 @@ test('a connection that falls silent while it subscribes is given up', async () 
   const proxy = await startPostgresProxy(store.url);
   onTestFinished(() => proxy.close());
   proxy.forgetAt('listen ');
-  const handlers = { onNotice: () => undefined, onLost: () => undefined };
-  await expect(openListener(proxy.url, handlers)).rejects.toMatchObject({
+  await expect(openListener(proxy.url, () => undefined)).rejects.toMatchObject({
     code: 'postgres.unavailable',
   });
+});
+
+test('behind a proxy that closes new connections, attempts do not multiply', async () => {
+  const { hostname: host, port } = new URL(store.url);
+  const proxy = await startFaultProxy({ host, port: Number(port) });
+  onTestFinished(() => proxy.close());
+  const failures: string[] = [];
+  const heard: string[] = [];
+  const hear = (payload: string) => void heard.push(payload);
+  const peers = new PeerNotifications({
+    database: store.database,
+    databaseUrl: proxy.through(store.url),
+    owned: () => new Map(),
+    revisionOf: () => undefined,
+    on: { monitor: hear, hasten: hear, lease: hear, alert: hear },
+    log: pino({ level: 'warn' }, { write: (line) => failures.push(line) }),
+  });
+  await peers.start();
+  onTestFinished(() => peers.stop());
+  proxy.down();
+  await until('three failed attempts', () => failures.length >= 3);
+  proxy.up();
+  await until('a notification', async () => {
+    await notify(store.database, 'lease', 'back');
+    return heard.includes('back');
+  });
+  expect(proxy.open).toBe(1);
 });
