@@ -5,6 +5,7 @@ import type { Logger } from 'pino';
 import { NetworkTime, runAcrossSteps, type Run } from './fleet/clocks/index.ts';
 import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
+import { answerKeepalives } from './core/agents/keepalives.ts';
 import type { ReceivedBatch } from './core/votes/verify-batch.ts';
 import { openAlerting, openDeadMan, type Alerting } from './alerting-wiring.ts';
 import { openFleet, openVoters } from './fleet-wiring.ts';
@@ -79,10 +80,7 @@ async function start(
   const offer = (batch: ReceivedBatch): boolean => loop.offer(batch);
 
   // Which agents are online or drained, and who else votes.
-  const fleet = await openFleet(common, config, run, {
-    onMissingChecks: (agent, monitors) => loop.resendJobs(agent, monitors),
-    onUnrecordedVotes: (agent, votes) => own?.takeUnrecordedVotes(agent, votes),
-  });
+  const fleet = await openFleet(common, config, run);
   const { drains, roster, clocks } = fleet;
   const { push, borrowed } = await openVoters(common, config, closing, offer);
 
@@ -119,7 +117,13 @@ async function start(
     leaseTimes,
     listeners: await openListeners(common, config, closing, alerting, newest),
   });
-  await launch(roster, closing);
+  closing.add(
+    answerKeepalives({
+      ...fleet.keepalives,
+      onMissingChecks: (agent, monitors) => loop.resendJobs(agent, monitors),
+      onUnrecordedVotes: (agent, votes) => own?.takeUnrecordedVotes(agent, votes),
+    }),
+  );
   await startLoop(closing);
   const ownedShards = (): readonly number[] => loop.ownedShards;
   await launch(

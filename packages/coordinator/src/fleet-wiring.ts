@@ -2,7 +2,10 @@
 import { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
 import type { Common } from './common.ts';
 import type { CoordinatorConfig } from './config.ts';
-import { AgentRoster, type RosterDeps } from './core/agents/roster.ts';
+import type { KeepaliveDeps } from './core/agents/keepalives.ts';
+import { Revocations } from './core/agents/revocations.ts';
+import { AgentRoster } from './core/agents/roster.ts';
+import { StatusWriter } from './core/agents/status-writer.ts';
 import { ClockSkewDetector, type Run } from './fleet/clocks/index.ts';
 import { DrainPoller } from './fleet/drains/poller.ts';
 import { NewWitnesses } from './fleet/enrolment/new-witnesses.ts';
@@ -19,22 +22,38 @@ export interface Fleet {
   readonly roster: AgentRoster;
   readonly clocks: ClockSkewDetector;
   readonly lastResort: LastResortAssigner;
+  /** For `answerKeepalives`, which must wait until the loop exists. */
+  readonly keepalives: Omit<KeepaliveDeps, 'onMissingChecks' | 'onUnrecordedVotes'>;
 }
 
-/** The roster is not started, because what its callbacks call may not exist yet. */
 export async function openFleet(
   { database, bus, me, keyRings, credentials, enrolment, secretBox, apiUrl, clock, log }: Common,
   { formerHosts = [], natsAdvertise: natsUrl }: CoordinatorConfig,
   { time, restart, closing }: Run,
-  { onMissingChecks, onUnrecordedVotes }: Pick<RosterDeps, 'onMissingChecks' | 'onUnrecordedVotes'>,
 ): Promise<Fleet> {
   const drains = await launch(new DrainPoller({ database, clock, log }), closing);
   await drains.look();
   const clocks = new ClockSkewDetector({ database, keyRings, me, credentials, time, restart, log });
-  const roster = new AgentRoster(await selectAgentStatuses(database), {
-    database,
+  const revocations = new Revocations({ database, keyRings, clock, log });
+  const writer = await launch(new StatusWriter({ database, log }), closing);
+  const known = await selectAgentStatuses(database);
+  const roster = new AgentRoster(known, { keyRings, revocations, writer, clock });
+  const witnesses = new NewWitnesses({
+    keyRings,
+    enrolment,
+    roster,
+    recoverRings: (agent) =>
+      recoverRings(agent, { database, bus, keyRings, secretBox, clock, log }),
+    log,
+  });
+  const lastResort = new LastResortAssigner({ database, secretBox, roster, apiUrl, clock, log });
+  await launch(clocks, closing);
+  await launch(lastResort, closing);
+  const keepalives: Fleet['keepalives'] = {
     bus,
     me,
+    roster,
+    revocations,
     keyRings,
     credentials,
     drains,
@@ -44,31 +63,11 @@ export async function openFleet(
       witnesses.noteConnected(keepalive.agent);
     },
     onStranger: (keepalive) => witnesses.noteStranger(keepalive),
-    onMissingChecks,
-    onUnrecordedVotes,
     lastResortOrders: (agent, report) => lastResort.answer(agent, report),
     clock,
     log,
-  });
-  const witnesses: NewWitnesses = new NewWitnesses({
-    keyRings,
-    enrolment,
-    roster,
-    recoverRings: (agent) =>
-      recoverRings(agent, { database, bus, keyRings, secretBox, clock, log }),
-    log,
-  });
-  const lastResort: LastResortAssigner = new LastResortAssigner({
-    database,
-    secretBox,
-    roster,
-    apiUrl,
-    clock,
-    log,
-  });
-  await launch(clocks, closing);
-  await launch(lastResort, closing);
-  return { drains, roster, clocks, lastResort };
+  };
+  return { drains, roster, clocks, lastResort, keepalives };
 }
 
 /** Votes that do not come over the broker: the coordinator's own on heartbeats, and borrowed ones. */

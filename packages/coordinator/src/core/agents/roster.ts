@@ -1,74 +1,40 @@
-/** Tracks agents by their keepalives: in memory for decisions and the API, and in the database. */
-import { onBeat, type Bus } from '@trustmonitor/bus';
+/** Which agents are online and what they can do, according to their keepalives. */
 import {
+  abilitiesFor,
   AGENT_ABILITIES,
   BUILT_IN_PLUGINS,
   CHECK_KINDS,
-  CONTAINER_SOCKET_PLUGIN,
   checkKindOf,
-  formatTimestamp,
-  isTrustMonitorError,
+  CONTAINER_SOCKET_PLUGIN,
+  fnv1a,
   matchRegions,
   parseTimestamp,
-  abilitiesFor,
-  MOVE_ABILITY,
   WARN_ABILITY,
-  type BeatReply,
   type CheckDefinition,
-  type Keepalive,
   type Job,
-  type ServerMove,
-  type Shortage,
-  type UnrecordedVote,
-  type LastResortOrders,
-  type LastResortReport,
-  fnv1a,
+  type Keepalive,
   type Monitor,
+  type Shortage,
 } from '@trustmonitor/protocol';
-import type { Credentials } from './credentials.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { AgentStatus } from '../../platform/store/agents.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
-import { LOST_AFTER_MS, WRITE_EVERY_MS } from './lost.ts';
-import { Revocations } from './revocations.ts';
-import { upsertAgentStatuses, type AgentStatus } from '../../platform/store/agents.ts';
-import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
-import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { LOST_AFTER_MS } from './lost.ts';
+import type { Revocations } from './revocations.ts';
+import type { StatusWriter } from './status-writer.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 
-export interface RosterDeps extends TaskDeps {
-  readonly bus: Bus;
-  /** Agents measure their clock skew against this coordinator. */
-  readonly me: { readonly id: string };
+interface RosterDeps {
   readonly keyRings: Pick<KeyRings, 'ring'>;
-  readonly credentials: Pick<Credentials, 'forKeepalive'> | null;
-  readonly drains: { readonly agents: ReadonlySet<string> };
-  /** Null unless the server has former names. */
-  readonly move: ServerMove | null;
-  /** Called with each keepalive of an enrolled agent, and the time when it came. */
-  readonly onKeepalive: (keepalive: Keepalive, nowMs: number) => void;
-  /** Called with each keepalive of an agent that was never in the key ring. */
-  readonly onStranger: (keepalive: Keepalive) => void;
-  /** Called when an enrolled agent lacks the definitions of these monitors. */
-  readonly onMissingChecks: (agent: string, monitors: readonly string[]) => void;
-  /** Called with an enrolled agent's votes on jobs that are `unrecorded`. */
-  readonly onUnrecordedVotes: (agent: string, votes: readonly UnrecordedVote[]) => void;
-  /** Returns an enrolled agent's new orders for the last-resort alert, if any. */
-  readonly lastResortOrders: (
-    agent: string,
-    report: LastResortReport,
-  ) => LastResortOrders | undefined;
+  readonly revocations: Pick<Revocations, 'isExposed'>;
+  readonly writer: Pick<StatusWriter, 'add'>;
+  readonly clock: Clock;
 }
 
-export class AgentRoster extends BackgroundJob<RosterDeps> {
-  protected readonly plan = {
-    name: 'store-agent-statuses',
-    failure: 'agent statuses are not written yet',
-    everyMs: WRITE_EVERY_MS,
-    firstInMs: WRITE_EVERY_MS,
-    mayOverlap: true,
-  };
+export class AgentRoster {
+  readonly #deps: RosterDeps;
   readonly #statuses: Map<string, AgentStatus>;
-  readonly #unwritten = new Set<string>();
   /** Each agent's latest keepalive, which lists its capabilities. */
   readonly #keepalives = new Map<string, Keepalive>();
   /** The check types that any agent has lacked. For all others, `unable` is cheap. */
@@ -77,65 +43,17 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
   readonly #full = new Set<string>();
   /** Agents that have announced every ability. Usually all, which keeps `unaware` cheap. */
   readonly #upToDate = new Set<string>();
-  readonly #revocations: Revocations;
-  #subscription: { unsubscribe(): void } | null = null;
 
   constructor(known: Map<string, AgentStatus>, deps: RosterDeps) {
-    super(deps);
+    this.#deps = deps;
     this.#statuses = known;
-    this.#revocations = new Revocations(deps);
-  }
-
-  override start(): void {
-    const { bus, log } = this.deps;
-    this.#subscription = onBeat(
-      bus,
-      (keepalive) => this.#answer(keepalive),
-      (subject, error) => log.warn({ subject, err: error }, 'malformed keepalive'),
-    );
-    super.start();
-  }
-
-  #answer(keepalive: Keepalive): BeatReply {
-    const { me, drains, keyRings, move, clock, onStranger } = this.deps;
-    const { agent, laterChecks = [] } = keepalive;
-    const nowMs = clock();
-    const status = this.#revocations.statusOf(keepalive);
-    if (status !== 'revoked') this.#note(keepalive, nowMs);
-    const isInRing = keyRings.ring.hasAgent(agent);
-    if (status === 'unknown' && !isInRing) onStranger(keepalive);
-    return {
-      v: 1,
-      receivedAt: formatTimestamp(nowMs),
-      coordinator: me.id,
-      // An agent that joined after a restored backup is not in the key ring, so its votes are refused.
-      // Unless it is drained, it takes its region's jobs all the same.
-      drained: status === 'revoked' || !isInRing || drains.agents.has(agent),
-      ...(status === 'enrolled' && this.#answerEnrolled(keepalive, nowMs)),
-      ...(move && laterChecks.includes(MOVE_ABILITY) && { move }),
-    };
-  }
-
-  #answerEnrolled(
-    keepalive: Keepalive,
-    nowMs: number,
-  ): Pick<BeatReply, 'credential' | 'lastResort'> {
-    const { credentials, onKeepalive, onMissingChecks, onUnrecordedVotes, lastResortOrders } =
-      this.deps;
-    const { agent, missingChecks, unrecorded = [], lastResort: report } = keepalive;
-    onKeepalive(keepalive, nowMs);
-    if (missingChecks !== undefined) onMissingChecks(agent, missingChecks);
-    onUnrecordedVotes(agent, unrecorded);
-    const credential = credentials?.forKeepalive(keepalive);
-    const lastResort = report && lastResortOrders(agent, report);
-    return { ...(lastResort && { lastResort }), ...(credential !== undefined && { credential }) };
   }
 
   /** Ignores agents outside the key ring, which could exhaust memory, and invalid start times. */
-  #note(keepalive: Keepalive, nowMs: number): void {
+  note(keepalive: Keepalive, nowMs: number): void {
     const startedAtMs = parseTimestamp(keepalive.startedAt);
-    if (!this.deps.keyRings.ring.hasAgent(keepalive.agent) || Number.isNaN(startedAtMs)) return;
-    this.#statuses.set(keepalive.agent, {
+    if (!this.#deps.keyRings.ring.hasAgent(keepalive.agent) || Number.isNaN(startedAtMs)) return;
+    const status = {
       agent: keepalive.agent,
       region: keepalive.region,
       version: keepalive.version,
@@ -143,7 +61,9 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
       lastSeenAtMs: nowMs,
       skewMs: keepalive.skewMs,
       spooledBatches: keepalive.spooledBatches,
-    });
+    };
+    this.#statuses.set(keepalive.agent, status);
+    this.#deps.writer.add(status);
     this.#keepalives.set(keepalive.agent, keepalive);
     if (AGENT_ABILITIES.every((ability) => keepalive.laterChecks?.includes(ability) === true))
       this.#upToDate.add(keepalive.agent);
@@ -154,13 +74,6 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
     if (keepalive.shortages?.some(({ kind }) => kind === 'disk') === true)
       this.#full.add(keepalive.agent);
     else this.#full.delete(keepalive.agent);
-    this.#unwritten.add(keepalive.agent);
-  }
-
-  override async stop(): Promise<void> {
-    this.#subscription?.unsubscribe();
-    await super.stop();
-    await this.run();
   }
 
   status(agent: string): AgentStatus | undefined {
@@ -175,7 +88,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
   isAlive(agent: string): boolean {
     const status = this.#statuses.get(agent);
     // A status that was loaded at the start may be from a clock that was ahead.
-    return Math.abs(this.deps.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
+    return Math.abs(this.#deps.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
   }
 
   /** Whether the agent is online and has confirmed that it is drained. */
@@ -188,9 +101,9 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
    * can run it and store its result; null lets the broker choose. Agents of release 0.1.0 are reachable only through the region.
    */
   chooseAgent({ region, round, issuedAt, check: { definition } }: Job): string | null {
-    const isExposed = this.#revocations.isExposed(region);
+    const isExposed = this.#deps.revocations.isExposed(region);
     if (!isExposed && !needsProgram(definition) && this.#full.size === 0) return null;
-    const agents = this.deps.keyRings.ring
+    const agents = this.#deps.keyRings.ring
       .voters()
       .filter((one) => one.region === region)
       .map(({ agent }) => agent);
@@ -210,7 +123,7 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
    * jobs.
    */
   keepsChecksSince(region: string): number {
-    if (this.#revocations.isExposed(region)) return Infinity;
+    if (this.#deps.revocations.isExposed(region)) return Infinity;
     const starts = [...this.#statuses.values()]
       .filter((status) => status.region === region && this.isAlive(status.agent))
       .map(({ agent, startedAtMs }) =>
@@ -316,39 +229,6 @@ export class AgentRoster extends BackgroundJob<RosterDeps> {
     }
     for (const region of able) unable.delete(region);
     return unable;
-  }
-
-  /** Stores the statuses that have changed. Never rejects. */
-  async run(): Promise<void> {
-    const agents = [...this.#unwritten];
-    this.#unwritten.clear();
-    const rows = agents.flatMap((agent) => this.#statuses.get(agent) ?? []);
-    try {
-      await upsertAgentStatuses(this.deps.database, rows);
-    } catch (error) {
-      await this.#writeApart(rows, error);
-    }
-  }
-
-  /** Retries row by row, so that one invalid status (a NUL in the version) does not block the rest. */
-  async #writeApart(rows: readonly AgentStatus[], error: unknown): Promise<void> {
-    if (isTrustMonitorError(error, 'postgres.unavailable')) {
-      for (const { agent } of rows) this.#unwritten.add(agent);
-      this.fail(error);
-      return;
-    }
-    if (rows.length === 1) {
-      this.deps.log.warn(
-        { err: error, agent: rows[0]?.agent },
-        'an agent status cannot be written',
-      );
-      return;
-    }
-    for (const row of rows) {
-      await upsertAgentStatuses(this.deps.database, [row]).catch((cause: unknown) =>
-        this.#writeApart([row], cause),
-      );
-    }
   }
 }
 
