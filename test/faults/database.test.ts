@@ -4,9 +4,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import pg from 'pg';
+import type { Uptime } from '@trustmonitor/protocol';
 import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
@@ -98,6 +99,47 @@ test(
   },
   limitFor(STALL, 3_000),
 );
+
+test('an outage that begins and ends without the database counts as downtime', async () => {
+  const { receiver } = world;
+  const heard = (text: RegExp) =>
+    until(
+      `${text}`,
+      () => receiver.notifications.some(({ summary }) => text.test(summary)),
+      120_000,
+    );
+  await watch(world, 'unrecorded', { interval: '3s', timeout: '3s' });
+  // The routing of such outages is read every five seconds.
+  await until(
+    'four rounds',
+    async () => (await sql.count('any_round', "monitor = 'unrecorded'")) >= 4,
+  );
+  way.down();
+  onTestFinished(() => way.up());
+  // Rounds that were open by now may still be stored.
+  for (let i = 0; i < 2; i += 1) await truth.nextRequest('unrecorded');
+  const failedAt = Date.now();
+  truth.set('unrecorded', DOWN);
+  await heard(/^unrecorded is down.*Not yet recorded/);
+  const pagedAt = Date.now();
+  await truth.nextRequest('unrecorded');
+  truth.set('unrecorded', UP);
+  const leastMs = Date.now() - pagedAt;
+  await heard(/No longer reported as down: unrecorded/);
+  const mostMs = Date.now() - failedAt;
+  way.up();
+  const downMs = await until(
+    'its downtime',
+    async () => {
+      const { body } = await api.call<Uptime>('GET', '/v1/monitors/unrecorded/uptime?window=1h');
+      return body.quorum?.timeMs.down;
+    },
+    60_000,
+  );
+  expect(downMs).toBeGreaterThan(leastMs);
+  expect(downMs).toBeLessThan(mostMs);
+  expect((await api.incidents('unrecorded')).data).toEqual([]);
+}, 400_000);
 
 const PAUSES = { full: 300, fast: 6, unit: 'pauses' };
 const LONGEST_MS = isLongRun ? 10_000 : 2_000;

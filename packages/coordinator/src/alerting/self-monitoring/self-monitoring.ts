@@ -10,11 +10,12 @@ import type { Machine } from './notices/shortage-notices.ts';
 import type { OwnState } from './notices/urgent-notices.ts';
 import { SelfCheck, type SelfCheckDeps, type SelfCheckTimes } from './self-check/self-check.ts';
 import { StateReporter } from './state-reporter.ts';
+import { DowntimeWriter } from './unrecorded/downtime.ts';
 import { UnrecordedOutages, type UnrecordedDeps } from './unrecorded/unrecorded-outages.ts';
 import { listFailingJobs } from '../../platform/runtime/background-job.ts';
 
 export type SelfMonitoringDeps = Omit<SelfCheckDeps, 'shortages' | 'countFullDisks'> &
-  Omit<UnrecordedDeps, 'whyUnrecorded' | 'onVotes'> & {
+  Omit<UnrecordedDeps, 'whyUnrecorded' | 'onVotes' | 'downtime'> & {
     readonly roster: AgentRoster;
     readonly keyRings: KeyRings;
   };
@@ -41,7 +42,8 @@ export class SelfMonitoring implements OwnState {
   start(closing: Closing): void {
     const whyUnrecorded = (): string | null => this.#whyUnrecorded();
     const onVotes = (): void => this.check.noteFallbackVotes();
-    const parts = { ...this.#deps, whyUnrecorded, onVotes };
+    const downtime = new DowntimeWriter(this.#deps);
+    const parts = { ...this.#deps, whyUnrecorded, onVotes, downtime };
     const unrecorded = new UnrecordedOutages(parts, this.#times.tickMs);
     this.#unrecorded = unrecorded;
     const reporting = {
@@ -50,7 +52,7 @@ export class SelfMonitoring implements OwnState {
       channels: () => this.channels,
     };
     const reporter = new StateReporter({ ...this.#deps, ...reporting }, this.#times.tickMs);
-    for (const part of [this.#shortages, this.check, unrecorded, reporter]) {
+    for (const part of [this.#shortages, this.check, downtime, unrecorded, reporter]) {
       part.start();
       closing.add(() => part.stop());
     }

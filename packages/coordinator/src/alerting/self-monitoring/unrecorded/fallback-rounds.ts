@@ -4,11 +4,12 @@
  * their disk, and would wait for a receipt that only a commit allows. Nothing here is evidence.
  */
 import { sendJob, type Bus } from '@trustmonitor/bus';
-import { isProbed, type Monitor, type UnrecordedVote } from '@trustmonitor/protocol';
+import { isProbed, uuid7Time, type Monitor, type UnrecordedVote } from '@trustmonitor/protocol';
 import {
   confirmedStateOf,
   step,
   suspend,
+  type ClosedRound,
   type EngineEvent,
   type MonitorState,
 } from '@trustmonitor/quorum';
@@ -18,6 +19,8 @@ import type { DecisionLoop } from '../../../core/loop/decision-loop.ts';
 import { buildJobs } from '../../../core/jobs/dispatch.ts';
 import { newRoundId } from '../../../core/rounds/round-id.ts';
 import { listMembers, type ScheduledMonitor } from '../../../core/rounds/scheduler.ts';
+import { expireAt } from '../../../core/rounds/timeline.ts';
+import type { Downtime } from './downtime.ts';
 
 const MAX_ROUNDS_PER_TICK = 500;
 
@@ -41,9 +44,13 @@ interface FallbackMonitor {
   state: MonitorState;
   nextAtMs: number;
   reason: string;
+  /** Its latest rounds, if they were down. */
+  failing?: { readonly monitor: string; readonly fromMs: number; toMs: number };
 }
 
 export class FallbackRounds {
+  /** Of all confirmed outages, also those that have ended. */
+  readonly downtimes = new Set<Downtime>();
   readonly #deps: FallbackRoundDeps;
   readonly #monitors = new Map<string, FallbackMonitor>();
   #stopped: ReadonlySet<string> = new Set();
@@ -146,11 +153,26 @@ export class FallbackRounds {
     this.#apply(fallback, { type: 'round.due', at, round, members, quarantined, drained: out });
   }
 
+  #trackDowntime(fallback: FallbackMonitor, { id, verdict }: ClosedRound): void {
+    if (verdict === 'unknown') return;
+    const { definition } = fallback.scheduled;
+    const atMs = uuid7Time(id);
+    if (verdict === 'down') {
+      fallback.failing ??= { monitor: definition.id, fromMs: atMs, toMs: atMs };
+      fallback.failing.toMs = expireAt(atMs, definition);
+      if (confirmedStateOf(fallback.state) === 'down') this.downtimes.add(fallback.failing);
+    } else if (fallback.failing !== undefined) {
+      fallback.failing.toMs = Math.min(fallback.failing.toMs, atMs);
+      delete fallback.failing;
+    }
+  }
+
   #apply(fallback: FallbackMonitor, event: EngineEvent): void {
     const { bus, roster, network, me } = this.#deps;
     const { state, effects } = step(fallback.state, event);
     fallback.state = state;
     for (const effect of effects) {
+      if (effect.type === 'round.closed') this.#trackDowntime(fallback, effect.round);
       if (effect.type !== 'ask') continue;
       const about = { scheduled: { ...fallback.scheduled, state }, effect };
       for (const job of buildJobs(about, { network, coordinator: me.id, recheckCanaries: true })) {

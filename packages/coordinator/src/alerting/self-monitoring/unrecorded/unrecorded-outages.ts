@@ -2,7 +2,7 @@
  * Notifies outages while they cannot be recorded, on every coordinator for its own monitors.
  *
  *     ready    -- nothing is recorded for a tick -----> checking   fallback rounds, routed in memory
- *     checking -- it is recorded again ---------------> ready      `DirectNotices` keeps open alerts
+ *     checking -- it is recorded again ---------------> ready      `DirectNotices` keeps open alerts, and the downtime is stored
  *
  * A database on a full disk often still answers, so channels, routing, silences, maintenance and pauses
  * are followed every tick in both states. Otherwise those last read apply, and rotations hand over as planned.
@@ -19,6 +19,7 @@ import {
   type NoticeMessage,
 } from '../../messages/kinds/notice.ts';
 import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
+import type { DowntimeWriter } from './downtime.ts';
 import { FallbackRounds, type FallbackRoundDeps } from './fallback-rounds.ts';
 import { FallbackRouter, type FallbackMessage } from './fallback-router.ts';
 import { DirectSender } from '../../delivery/direct-sender.ts';
@@ -41,6 +42,7 @@ export interface UnrecordedDeps extends FallbackRoundDeps, DirectDeps, TaskDeps 
   readonly whyUnrecorded: () => string | null;
   /** Called when agents vote in fallback rounds. */
   readonly onVotes: () => void;
+  readonly downtime: Pick<DowntimeWriter, 'add'>;
 }
 
 export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
@@ -89,10 +91,11 @@ export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
   }
 
   #step(): void {
-    const { whyUnrecorded, direct, clock } = this.deps;
+    const { whyUnrecorded, direct, downtime, clock } = this.deps;
     const why = whyUnrecorded();
     if (why === null) {
       this.#awaySince = null;
+      if (this.#fallback !== null) downtime.add(this.#fallback.rounds.downtimes);
       this.#fallback = null;
       // The outbox knows again which channels fail.
       this.#sender.failing.clear();
