@@ -13,10 +13,8 @@ import { initialState, step } from '../../packages/quorum/dist/index.js';
 import { advanceMonitor } from '../../packages/coordinator/dist/core/rounds/advance-monitor.js';
 import { Decisions } from '../../packages/coordinator/dist/core/rounds/decisions.js';
 import { nextTick } from '../../packages/coordinator/dist/core/rounds/schedule.js';
-import {
-  buildEngineConfig,
-  Scheduler,
-} from '../../packages/coordinator/dist/core/rounds/scheduler.js';
+import { buildEngineConfig } from '../../packages/coordinator/dist/core/rounds/engine-config.js';
+import { Scheduler } from '../../packages/coordinator/dist/core/rounds/scheduler.js';
 
 const { values: options } = parseArgs({
   options: {

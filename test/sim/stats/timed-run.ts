@@ -12,7 +12,7 @@ import {
   type MonitorState,
 } from '@trustmonitor/quorum';
 import { holdMs } from '../../../packages/coordinator/src/core/jobs/dispatch.ts';
-import { buildEngineConfig } from '../../../packages/coordinator/src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../../packages/coordinator/src/core/rounds/engine-config.ts';
 import { groups } from './engine-run.ts';
 
 /** From the coordinator to an agent and back. */

@@ -9,7 +9,8 @@ import {
 } from '@trustmonitor/protocol';
 import { initialState, type ClosedRound } from '@trustmonitor/quorum';
 import type { MonitorEffect, IncidentEffect } from '../../src/core/rounds/effects.ts';
-import { buildEngineConfig, type ScheduledMonitor } from '../../src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../src/core/rounds/engine-config.ts';
+import type { ScheduledMonitor } from '../../src/core/rounds/scheduler.ts';
 
 export const T0 = Date.UTC(2026, 0, 31, 12);
 

@@ -159,13 +159,18 @@ export class DecisionLoop {
   }
 
   async #run(): Promise<void> {
+    let wasPaused = false;
     while (!this.#stopping) {
       await this.#wakeup.wait(this.#waitMs());
       if (this.#backlog.size === 1 && this.#deps.scheduler.slotMs > 0) await sleep(GATHER_MS);
       await this.#deps.ownership.settle();
+      wasPaused ||= !this.isFresh;
       if (!this.isFresh) continue;
       this.#turnSince = this.#deps.clock();
+      if (wasPaused) this.#deps.scheduler.spreadOverdue(this.#turnSince);
+      const { commitRetries } = this.stats;
       await runTurnSafely(this.#gather(), this.#deps);
+      wasPaused = this.stats.commitRetries > commitRetries;
       this.#turnSince = null;
       const nextDueAt = this.#deps.scheduler.nextDueAt ?? Infinity;
       if (this.#queued !== null && nextDueAt >= this.#queued.atMs) this.#queued.resolve();

@@ -14,6 +14,7 @@ const PER_SECOND = { inAll: 40, inRegion: 12 };
 const GATHERED = { steps: 6, stepMs: 100 };
 const SHORTEST_GATHERED_INTERVAL_MS = 15_000;
 const STEADY_STEP_MS = 50;
+const CATCH_UP = { stepMs: 10, longestMs: 5_000 };
 
 /** Every slot that a coordinator may use, longest first. With 0, ticks are spread evenly. */
 export const SLOTS_MS = [LONGEST_SLOT_MS, SHORTER_SLOT_MS, 0];
@@ -51,6 +52,11 @@ export function nextTick(monitor: string, intervalMs: number, afterMs: number, s
  */
 export function steadyStartAt(tickAt: number, slotMs: number): number {
   return slotMs > 0 ? tickAt : Math.ceil(tickAt / STEADY_STEP_MS) * STEADY_STEP_MS;
+}
+
+/** How long one of `count` overdue rounds waits. All at once would overload the agents, which then abstain. */
+export function catchUpDelayMs(place: number, count: number): number {
+  return Math.floor(place * Math.min(CATCH_UP.stepMs, CATCH_UP.longestMs / count));
 }
 
 /** Ticks that passed without a round between `dueMs` and `nowMs`, not counting the one at `dueMs`. */

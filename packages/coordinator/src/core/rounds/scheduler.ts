@@ -1,13 +1,10 @@
 /** This coordinator's monitors and their engine states, in memory. */
 import {
-  takesExtraChecks,
-  checkKindOf,
   DAY_MS,
   fnv1a,
   isProbed,
   isPush,
   matchRegions,
-  warningLimitMs,
   type Member,
   type Monitor,
   type Secrets,
@@ -23,25 +20,23 @@ import {
   type MonitorState,
 } from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
+import { buildEngineConfig } from './engine-config.ts';
 import { haveSameHost } from './private-targets.ts';
-import { nextTick, resumeSchedule, slotMsAt, steadyStartAt, type Resumption } from './schedule.ts';
+import {
+  catchUpDelayMs,
+  nextTick,
+  resumeSchedule,
+  slotMsAt,
+  steadyStartAt,
+  type Resumption,
+} from './schedule.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
 import { SharedValues } from './shared-values.ts';
 import { TimerHeap } from './timer-heap.ts';
 
-/** How long a finished job may take to come back: linger, network, verification. */
-const SETTLE_MS = 1_000;
-
 /** Rate limit for off-schedule rounds, however many monitors are taken over. */
 const URGENT_PER_SECOND = 500;
-
-/** Long enough for regions 100 ms further away to get their votes into the record. */
-const LINGER_MS = 400;
-
-/** Extra checks in an interval after a brief failure, to find out whether many requests fail. */
-const LOOKS_PER_INTERVAL = 6;
-const SHORTEST_LOOK_MS = 1_000;
 
 /** How many rounds may have asked early at a time. Overloaded agents are late too, and must not get triple the jobs. */
 const MOST_EARLY = 200;
@@ -68,22 +63,6 @@ export interface ScheduledMonitor {
 
 /** What a turn changes of a monitor. */
 export type MonitorProgress = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'attempts'>;
-
-export function buildEngineConfig(monitor: Monitor): EngineConfig {
-  const { spacingMs } = checkKindOf(monitor.check);
-  const looks = takesExtraChecks(monitor.check) && warningLimitMs(monitor, 'intermittent') !== null;
-  const lookMs = Math.max(SHORTEST_LOOK_MS, Math.floor(monitor.intervalMs / LOOKS_PER_INTERVAL));
-  return {
-    policy: monitor.policy,
-    mode: monitor.mode,
-    jobMs: monitor.check.timeoutMs,
-    settleMs: SETTLE_MS,
-    lingerMs: LINGER_MS,
-    overlaps: takesExtraChecks(monitor.check),
-    ...(spacingMs !== undefined && { spacingMs }),
-    ...(looks && { lookMs }),
-  };
-}
 
 export class Scheduler {
   readonly #secretBox: SecretBox;
@@ -184,6 +163,19 @@ export class Scheduler {
     this.#urgentAt = Math.max(this.#urgentAt, nowMs);
     this.#due.set(id, Math.min(this.#urgentAt, nextTick(id, intervalMs, nowMs)));
     this.#urgentAt += 1_000 / URGENT_PER_SECOND;
+  }
+
+  /** After the loop has stood still. Only monitors that are up wait, and none beyond its next tick. */
+  spreadOverdue(nowMs: number): void {
+    const ids = this.#due.takeDue(nowMs, Infinity);
+    this.reschedule(ids);
+    const idle = ids
+      .flatMap((id) => this.#monitors.get(id) ?? [])
+      .filter(({ state }) => state.round === null && isSteady(state));
+    for (const [place, { definition }] of idle.entries()) {
+      const tickAt = nextTick(definition.id, definition.intervalMs, nowMs, this.slotMs);
+      this.#due.set(definition.id, Math.min(tickAt, nowMs + catchUpDelayMs(place, idle.length)));
+    }
   }
 
   forget(id: string): void {

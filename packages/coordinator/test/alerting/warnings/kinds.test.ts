@@ -10,7 +10,7 @@ import { initialState } from '@trustmonitor/quorum';
 import { emptyObservation } from '../../../../probes/src/observation.ts';
 import { describe, expect, test } from 'vitest';
 import { newRoundId } from '../../../src/core/rounds/round-id.ts';
-import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../../src/core/rounds/engine-config.ts';
 import { judgeRound, type Known } from '../../../src/alerting/warnings/judge.ts';
 import { WARNING_KINDS } from '../../../src/alerting/warnings/kinds/index.ts';
 import { resultBy } from '../../support/hand-agent.ts';

@@ -1,7 +1,7 @@
 /** The warning for a region that alone fails, over rounds of the real engine. */
 import { initialState, step } from '@trustmonitor/quorum';
 import { expect, test } from 'vitest';
-import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../../src/core/rounds/engine-config.ts';
 import { judgeRound, type Known } from '../../../src/alerting/warnings/judge.ts';
 import { REGION } from '../../../src/alerting/warnings/kinds/region.ts';
 import { resultOf } from '../../support/rows.ts';

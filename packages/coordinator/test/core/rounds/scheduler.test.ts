@@ -20,3 +20,35 @@ test.each([
   }
   expect(scheduler.nextDueAt).toBe(T0 + afterMs);
 });
+
+/** All are overdue at T0, and all but `m0` are up. */
+function resumed(size: number, interval: string): Scheduler {
+  const scheduler = new Scheduler(new SecretBox(Buffer.alloc(32)));
+  const { definition, state, attempts, ...rest } = scheduledMonitor('m', {
+    interval,
+    timeout: '1s',
+  });
+  for (let i = size - 1; i >= 0; i -= 1) {
+    const stored = { ...rest, definition: { ...definition, id: `m${i}` }, sealedSecrets: {} };
+    scheduler.watch({ ...stored, state: null, lastRoundAt: null } as never, T0);
+    const verdict = i === 0 ? 'down' : 'up';
+    scheduler.adopt(`m${i}`, { state: { ...state, verdict }, nextTickAt: T0 - 100 - i, attempts });
+  }
+  scheduler.spreadOverdue(T0);
+  return scheduler;
+}
+
+test.each([
+  [300, '1h', 3_000],
+  [2_000, '1h', 5_000],
+  [300, '1s', 1_000],
+])('after a pause, %i overdue monitors at %s are spread over %i ms', (size, interval, spanMs) => {
+  const scheduler = resumed(size, interval);
+  const first = scheduler.takeDue(T0, Infinity);
+  expect(first, 'one that is down does not wait').toContain('m0');
+  const tenths = Array.from({ length: 10 }, (_, i) =>
+    scheduler.takeDue(T0 + ((i + 1) * spanMs) / 10, Infinity),
+  );
+  expect([first, ...tenths].flat()).toHaveLength(size);
+  for (const due of [first, ...tenths]) expect(due.length).toBeLessThan(size / 5);
+});

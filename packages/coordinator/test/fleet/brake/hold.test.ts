@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { initialState, type MonitorState } from '@trustmonitor/quorum';
 import { countFlip, nextHold } from '../../../src/fleet/brake/flip.ts';
-import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../../src/core/rounds/engine-config.ts';
 import { T0, monitorOf, roundOf } from '../../support/scheduled.ts';
 
 const config = buildEngineConfig(monitorOf('shop'));

@@ -2,7 +2,7 @@
 import { HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { initialState } from '@trustmonitor/quorum';
 import { expect, test } from 'vitest';
-import { buildEngineConfig } from '../../../src/core/rounds/scheduler.ts';
+import { buildEngineConfig } from '../../../src/core/rounds/engine-config.ts';
 import {
   appendToJournal,
   selectLastGood,
