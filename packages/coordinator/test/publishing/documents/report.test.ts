@@ -224,6 +224,16 @@ test('without a target, one bad service does not hide those that had no downtime
   );
 });
 
+test('a report with downtime outside incidents does not deny an outage', async () => {
+  const outages = [{ at: '2026-04-10T10:00:00Z', minutes: 0.5 }];
+  await script.addMonitor('unlisted', { name: 'Cart' }, WATCHED, outages);
+  const alone = await script.report(['unlisted'], choose(1, APRIL));
+  expect(alone.result.sentence).toMatch(/^Cart was available 99\.99\d* % of the time\.$/);
+  expect(alone.figures[1]).toMatchObject({ label: 'Downtime', value: '30 s', note: '' });
+  const both = await script.report(['unlisted', IDS[0]!], choose(2, APRIL));
+  expect(both.figures[1]).toMatchObject({ label: 'Downtime', value: '30 s', note: 'Cart' });
+});
+
 test('the page and the email say what the model does, and users’ text stays text', async () => {
   const report = REPORTS['twenty-bad'];
   const mail = renderMail(writeLetter(report, Buffer.from(''), script.root), 'a@example.com');

@@ -97,7 +97,7 @@ export interface ReportedFile extends SignedFile {
 export const BAR_STATES = {
   up: { label: 'Available', colour: '#4cb782' },
   down: { label: 'Outage', colour: '#c4262e' },
-  disrupted: { label: 'Brief or partial failure', colour: '#f0b232' },
+  disrupted: { label: 'Partial or other failure', colour: '#f0b232' },
   maintenance: { label: 'Planned maintenance', colour: '#7ba7ee' },
   patchy: { label: 'Partly measured', colour: '#bfe5d1' },
   unmeasured: { label: 'Not measured', colour: '#dfe3e9' },

@@ -71,14 +71,14 @@ export function listOutages(
       lasted: showLongest(parts.map(({ lastedMs }) => lastedMs)),
     };
   });
-  const brief = services.filter((service) => findBriefMs(service) > 0);
-  if (brief.length === 0) return rows;
-  const cause = 'Brief failures that were not confirmed as outages.';
-  const lasted = showLongest(brief.map(findBriefMs));
+  const others = services.filter((service) => findUnlistedMs(service) > 0);
+  if (others.length === 0) return rows;
+  const cause = 'Failures that were brief, or whose details could not be recorded.';
+  const lasted = showLongest(others.map(findUnlistedMs));
   const remark = 'Their total counts as downtime.';
   return [
     ...rows,
-    { when: 'Other times', services: nameServices(brief, services), cause, remark, lasted },
+    { when: 'Other times', services: nameServices(others, services), cause, remark, lasted },
   ];
 }
 
@@ -93,7 +93,7 @@ function showLongest(lengthsMs: readonly number[]): string {
 }
 
 /** The downtime that belongs to no outage. Beside an outage, less than a second of it is only rounding. */
-function findBriefMs({ signed, outages }: Service): number {
+function findUnlistedMs({ signed, outages }: Service): number {
   const listedMs = outages.reduce((sum, one) => sum + (one.isPartial ? 0 : one.lastedMs), 0);
   const restMs = signed.predicate.figure.downMs - listedMs;
   return listedMs > 0 && restMs < 1_000 ? 0 : restMs;

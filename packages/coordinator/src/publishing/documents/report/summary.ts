@@ -55,7 +55,7 @@ export function stateResult(
   const tone = isPerfect || met.length > 0 ? 'good' : 'plain';
   const time = isWhole ? 'the time' : 'the time measured';
   const link = met.length === 0 ? 'with' : 'despite';
-  const events = count === 0 ? 'without an outage' : `${link} ${countOf(count, 'outage')}`;
+  const events = describeEvents(count, isPerfect, link);
   const flawless = services.filter((one) => figureOf(one).availabilityPpm === PPM).length;
   if (met.length === 0 && !isPerfect && flawless > 0) {
     const share = `${capitalise(spell(flawless))} of ${spell(services.length)} services`;
@@ -67,13 +67,19 @@ export function stateResult(
     const measured = services.filter((one) => figureOf(one).availabilityPpm !== null);
     const were = measured.length === 1 ? 'was' : 'were';
     return {
-      sentence: `${nameAll(measured, services, 'measured')} ${were} available ${share} of ${time}, ${events}.`,
+      sentence: `${nameAll(measured, services, 'measured')} ${were} available ${share} of ${time}${events}.`,
       tone,
     };
   }
   const who = nameAll(met, services, 'with a target and a figure');
   const when = isWhole ? '' : ' in the time measured';
-  return { sentence: `${who} met ${nameTargets(met)}${when}, ${events}.`, tone };
+  return { sentence: `${who} met ${nameTargets(met)}${when}${events}.`, tone };
+}
+
+/** Downtime without an incident may be an outage all the same: none can be recorded while the database is away. */
+function describeEvents(count: number, isPerfect: boolean, link: string): string {
+  if (count > 0) return `, ${link} ${countOf(count, 'outage')}`;
+  return isPerfect ? ', without an outage' : '';
 }
 
 function nameAll(some: readonly Service[], all: readonly Service[], which: string): string {
@@ -118,6 +124,7 @@ export function listFigures(
   const windows = services.flatMap(({ signed }) => excludedIn(signed.predicate));
   const plannedMs = excludedMs(periodIn(first.signed.predicate), windows);
   const { countedMs, downMs } = figureOf(lowest);
+  const hasOnlyOtherDowntime = down.length === 0 && downMs > 0;
   const plain = (label: string, value: string, note: string): Figure => ({
     label,
     value,
@@ -131,11 +138,11 @@ export function listFigures(
       note: [...whose, ...target].join('; '),
       tone: toneOf(lowest),
     },
-    others.length === 0
+    others.length === 0 || hasOnlyOtherDowntime
       ? plain(
           'Downtime',
           countedMs === 0 ? '–' : showLength(downMs),
-          countOf(down.length, 'outage'),
+          hasOnlyOtherDowntime ? whose.join('') : countOf(down.length, 'outage'),
         )
       : plain(
           'Outages',
