@@ -8,7 +8,7 @@ export function jobFindings({ stored }: Pick<SystemResource, 'stored'>): Finding
     fail(
       'background job',
       `${name}: ${failure}, since ${since}: ${error}`,
-      `fix the cause, and the job continues by itself; the log of the coordinator ${coordinator} has the details`,
+      `fix the cause, and this clears at the job's next run; the log of the coordinator ${coordinator} has the details`,
     ),
   );
 }
