@@ -6,6 +6,7 @@
  * Runs outside the decision loop. Nothing waits for it, and a restart loses at most a better
  * explanation.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../core/rounds/decisions.ts';
@@ -14,6 +15,7 @@ import { selectIncident, updateExplanation } from '../../platform/store/incident
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { lookAround } from './around.ts';
 import { explain } from './explain.ts';
+import { selectLaterRounds } from './findings-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
@@ -24,6 +26,8 @@ const NEIGHBOURS_MS = [15_000, 75_000];
 const LONGEST_WAIT_MS = 60_000;
 /** In a total outage, incidents beyond this keep their first explanation. */
 const MAX_INCIDENTS = 500;
+/** After each explanation, as a multiple of its duration. In a wide outage, the incidents that have yet to open come first. */
+const REST = { factor: 9, longestMs: 1_000 };
 
 interface Due {
   readonly incident: Uuid7;
@@ -64,12 +68,14 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps> {
     const { clock } = this.deps;
     for (const [monitor, { incident, times }] of this.#due) {
       const [next = 0, ...later] = times;
-      if (next > clock()) continue;
+      if (next > clock() || this.isStopping) continue;
       if (later.length === 0) this.#due.delete(monitor);
       else this.#due.set(monitor, { incident, times: later });
+      const startedAt = performance.now();
       await this.#explain(incident).catch((error: unknown) =>
         this.fail(error, this.plan.failure, { err: error, incident }),
       );
+      await sleep(Math.min(REST.longestMs, REST.factor * (performance.now() - startedAt)));
     }
     const next = Math.min(...[...this.#due.values()].map(({ times: [atMs = 0] }) => atMs));
     return Math.max(1, Math.min(LONGEST_WAIT_MS, next - clock()));
@@ -90,6 +96,7 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps> {
       monitor: definition,
       good: good.get(definition.id) ?? [],
       votes: votes.map(({ result }) => result),
+      later: await selectLaterRounds(database, definition.id, id),
     };
     const around = await lookAround(database, explanation?.failedAtMs ?? incident.openedAtMs);
     const newer = await explain(database, opened, around);

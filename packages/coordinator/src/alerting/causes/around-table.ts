@@ -23,16 +23,15 @@ const MAX_ROWS = 200;
 /** Incidents that are open or were opened since `sinceMs`, newest first. */
 export async function selectOthers(db: Queryable, sinceMs: number): Promise<OtherIncident[]> {
   const { rows } = await db.query<Row>(
-    `select i.monitor as id, i.summary ->> 'monitorName' as name,
+    `select i.monitor as id, s."monitorName" as name,
             r.definition ->> 'group' as "group", coalesce(r.definition -> 'labels', '{}') as labels,
-            i.summary -> 'explanation' -> 'addresses' as addresses,
-            i.summary -> 'explanation' ->> 'failedAtMs' as failed_at_ms,
-            i.opened_at, i.summary ->> 'reason' as reason
-       from (select * from (select * from incident where id >= uuid7_floor($1)
-                             order by id desc limit $2) as newest
+            s.explanation -> 'addresses' as addresses, s.explanation ->> 'failedAtMs' as failed_at_ms, i.opened_at, s.reason
+       from ((select id from incident where id >= uuid7_floor($1) order by id desc limit $2)
              union
-             select * from (select * from incident where resolved_at is null
-                             order by id desc limit $2) as open) as i,
+             (select id from incident where resolved_at is null order by id desc limit $2)) as wanted,
+       lateral (select * from incident where id = wanted.id offset 0) as i,
+       -- Each operator on a summary would decompress it again.
+       jsonb_to_record(i.summary) as s ("monitorName" text, reason text, explanation jsonb),
        -- With a join, the planner reads all monitors.
        lateral (select definition from monitor m join monitor_revision on monitor = m.id
                  where m.id = i.monitor and monitor_revision.revision = m.revision offset 0) as r

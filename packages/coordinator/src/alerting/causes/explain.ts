@@ -26,7 +26,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import type { Explanation } from '../../platform/store/incidents.ts';
 import { usersFindings } from '../traffic/users.ts';
 import { neighboursOf, plannedFor, type Around } from './around.ts';
-import { selectFirstFailed, selectWithFindings } from './findings-table.ts';
+import { selectFailedRounds, selectWithFindings } from './findings-table.ts';
 
 /** Deployments this recent are listed; the cause rules decide whether one is to blame. */
 const DEPLOYED_WITHIN_MS = 30 * 60_000;
@@ -44,18 +44,20 @@ export interface Opened {
   readonly votes: readonly Result[];
   /** What regions saw when the monitor was last up. */
   readonly good: readonly Result[];
+  /** The rounds since it opened. */
+  readonly later?: readonly Uuid7[];
 }
 
 /** Uses stored data only, so it can run in the opening transaction or later. */
 export async function explain(db: Queryable, opened: Opened, around: Around): Promise<Explanation> {
-  const { id, monitor, votes, regions } = opened;
-  const first = await selectFirstFailed(db, monitor.id, id);
-  const failedAtMs = uuid7Time(first);
+  const { id, monitor, votes, regions, good, later = [] } = opened;
+  const failed = await selectFailedRounds(db, monitor.id, id, good);
+  const failedAtMs = uuid7Time(failed[0] ?? id);
   const addresses = listAddresses(votes);
   const scene: Scene = {
     failedAtMs,
     witnesses: regions.map((region) => witnessOf(region, opened)),
-    findings: findingsIn(await selectWithFindings(db, monitor.id, first)),
+    findings: findingsIn(await selectWithFindings(db, monitor.id, [...failed, ...later])),
     neighbours: neighboursOf(monitor, addresses, around),
     deployments: await deploymentsBefore(db, monitor, failedAtMs),
     maintenance: plannedFor(monitor, failedAtMs, around),

@@ -16,6 +16,8 @@ export interface Chain {
   readonly isPending: boolean;
 }
 
+export const NEW_CHAIN: Chain = { last: null, isPending: false };
+
 export const selectPending = (db: Queryable, incident: Uuid7): Promise<StoredRecord[]> =>
   selectRecords(db, incident, 'held_record');
 

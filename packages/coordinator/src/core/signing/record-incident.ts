@@ -1,6 +1,7 @@
 /** Turns each confirmed step of an incident (open, update, resolve) into its row, its signed record and its alert. */
 import type { Signer } from '@trustmonitor/evidence';
 import type { Clock } from '../../platform/runtime/clock.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   insertIncident,
@@ -13,7 +14,7 @@ import type { Loggable } from '../../platform/store/log.ts';
 import { selectBatches } from '../../platform/store/batches.ts';
 import { selectResults, type StoredResult } from '../../platform/store/rounds/index.ts';
 import type { MonitorEffect, IncidentEffect } from '../rounds/effects.ts';
-import { extendChain, selectChain } from './record-chain-table.ts';
+import { extendChain, NEW_CHAIN, selectChain } from './record-chain-table.ts';
 import { buildSignedRecord, type RecordInput, type RingReference } from './sign-record.ts';
 
 type IncidentStep = MonitorEffect<IncidentEffect>;
@@ -50,10 +51,12 @@ export async function recordIncidents(
   steps: readonly IncidentStep[],
   deps: RecordingDeps,
 ): Promise<Loggable[]> {
+  if (steps.length === 0) return [];
   const records: Loggable[] = [];
   const summarise = await deps.announcer.prepare(tx, steps);
+  const votesOf = await loadSignedVotes(tx, steps);
   for (const step of steps) {
-    const votes = await loadSignedVotes(tx, step);
+    const votes = votesOf(step);
     const summary = await summarise(step, votes.results);
     await storeIncident(tx, step, summary);
     const record = await signStep(tx, step, votes, deps);
@@ -64,11 +67,18 @@ export async function recordIncidents(
 }
 
 /** From the database and not from memory, so that a record names only votes that can be handed out with it. */
-async function loadSignedVotes(tx: Queryable, { effect }: IncidentStep): Promise<SignedVotes> {
-  const rounds = effect.rounds.map(({ id }) => id);
+async function loadSignedVotes(
+  tx: Queryable,
+  steps: readonly IncidentStep[],
+): Promise<(step: IncidentStep) => SignedVotes> {
+  const rounds = steps.flatMap(({ effect }) => effect.rounds.map(({ id }) => id));
   const results = (await selectResults(tx, rounds)).filter(({ counted }) => counted);
-  const digests = results.map(({ batch }) => batch);
-  return { results, batches: await selectBatches(tx, digests) };
+  const batches = await selectBatches(tx, [...new Set(results.map(({ batch }) => batch))]);
+  const byRound = grouped(results, ({ result }) => result.round);
+  return ({ effect }) => ({
+    results: effect.rounds.flatMap(({ id }) => byRound.get(id) ?? []),
+    batches,
+  });
 }
 
 async function storeIncident(
@@ -111,9 +121,10 @@ async function signStep(
   votes: SignedVotes,
   { signer, ring, isDateDoubtful, network, clock }: RecordingDeps,
 ): Promise<Loggable | null> {
-  const chain = await selectChain(tx, step.effect.incident.id);
+  const isOpening = step.effect.step === 'open';
+  const chain = isOpening ? NEW_CHAIN : await selectChain(tx, step.effect.incident.id);
   const previous = chain.last;
-  if (signer === null || (previous === null && step.effect.step !== 'open')) return null;
+  if (signer === null || (previous === null && !isOpening)) return null;
   // Never earlier than the event, even if the clock was set back between processes.
   const recordedAtMs = Math.max(clock(), step.effect.at, previous?.recordedAtMs ?? 0);
   const record = buildSignedRecord(

@@ -1,6 +1,6 @@
 import type { Verdict, Vote } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { selectFirstFailed } from '../../../src/alerting/causes/findings-table.ts';
+import { selectFailedRounds } from '../../../src/alerting/causes/findings-table.ts';
 import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
 import { testStore } from '../../support/database.ts';
 import { newId, roundRow } from '../../support/rows.ts';
@@ -21,5 +21,10 @@ test.each([
     return roundRow({ id: newId(openedAtMs), monitor, openedAtMs, verdict, votes });
   });
   await insertRounds(database, rounds);
-  expect(await selectFirstFailed(database, monitor, rounds.at(-1)!.id)).toBe(rounds[first]!.id);
+  const ids = rounds.map(({ id }) => id);
+  const good = rounds.flatMap(({ id, verdict }) => (verdict === 'up' ? { round: id } : []));
+  for (const known of [good, []])
+    expect(await selectFailedRounds(database, monitor, ids.at(-1)!, known)).toEqual(
+      ids.slice(first),
+    );
 });

@@ -60,3 +60,25 @@ test('a count from a clock that was ahead is not relied on', async () => {
   await create('after-the-step', 1_000, T0);
   expect(await firstNoticeAt(rounds)).toBe(33);
 });
+
+test('the last rounds are read once for all monitors, even if the planner prefers loops', async () => {
+  for (const id of ['one', 'two', 'three']) await create(id, 30_000, T0);
+  const plan = await database.transaction(async (tx) => {
+    await tx.query('set local enable_hashjoin = off; set local enable_mergejoin = off');
+    await tx.query('set local enable_material = off');
+    const lines: string[] = [];
+    const explaining: Queryable = {
+      async query(text, values) {
+        const { rows } = await tx.query<{ 'QUERY PLAN': string }>(
+          `explain analyze ${text}`,
+          values,
+        );
+        lines.push(...rows.map((row) => row['QUERY PLAN']));
+        return { rows: [], rowCount: 0 };
+      },
+    };
+    await new OverdueRounds(explaining).findNotices(T0);
+    return lines;
+  });
+  expect(plan.find((line) => line.includes('on monitor_state'))).toContain('loops=1)');
+});

@@ -8,7 +8,8 @@ import { createTestDatabase } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
-  selectFirstFailed,
+  selectFailedRounds,
+  selectLaterRounds,
   selectWithFindings,
 } from '../../../src/alerting/causes/findings-table.ts';
 import { bundleOf } from '../../../src/history/evidence/evidence.ts';
@@ -135,8 +136,12 @@ async function answers(): Promise<object> {
     between: await selectRounds(database, 'cart', { fromMs: span.fromMs, beforeMs: UNTIL }),
     spans: await selectVerdictSpans(database, 'checkout', span),
     within: await selectRoundsWithin(database, 'checkout', span),
-    failed: await selectFirstFailed(database, 'checkout', rounds[111]!.id),
-    findings: await selectWithFindings(database, 'checkout', rounds[5]!.id),
+    failed: (await selectFailedRounds(database, 'checkout', rounds[111]!.id, []))[0],
+    findings: await selectWithFindings(
+      database,
+      'checkout',
+      await selectLaterRounds(database, 'checkout', rounds[4]!.id),
+    ),
     latency: await selectLatencyDelta(database, MONITORS, 2 * DAY),
     good: await selectLastGood(database, [{ monitor: 'cart', round: rounds.at(-200)!.id }]),
   };

@@ -62,3 +62,25 @@ test('returns each region’s newest counted up result from the last good rounds
     ['shop', 'eu 32'],
   ]);
 });
+
+test('reads only the results of those rounds, also while the table has no statistics', async () => {
+  await history('busy', [{ region: 'eu' }]);
+  const read = await database.transaction(async (tx) => {
+    await tx.query(
+      `insert into result
+       select copy.* from result r, generate_series(1, 3000) as n,
+              jsonb_populate_record(r, jsonb_build_object('round', left(r.round::text, 24) || lpad(n::text, 12, '0'))) as copy
+        where r.monitor = 'busy'`,
+    );
+    const count = async (): Promise<number> => {
+      const { rows } = await tx.query<{ count: number }>(
+        "select sum(seq_tup_read + idx_tup_fetch)::int as count from pg_stat_xact_user_tables where relname like 'result%'",
+      );
+      return rows[0]!.count;
+    };
+    const before = await count();
+    expect((await selectLastGood(tx, [{ monitor: 'busy', round: newId() }])).size).toBe(1);
+    return (await count()) - before;
+  });
+  expect(read).toBeLessThan(100);
+});

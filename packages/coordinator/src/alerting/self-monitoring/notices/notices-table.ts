@@ -138,7 +138,8 @@ export async function countOverdue(db: Queryable, nowMs: number): Promise<number
        -- for no more intervals than make a monitor overdue.
        select m.id, m.revision, s.last_round_at,
               to_timestamp((s.state ->> 'pausedUntil')::float8 / 1000) as paused_until
-         from monitor m left join ${LAST_ROUNDS} as s on s.monitor = m.id
+         -- A full join cannot be a nested loop, which takes seconds while an import has no statistics yet.
+         from monitor m full join ${LAST_ROUNDS} as s on s.monitor = m.id
         where m.deleted_at is null and coalesce(s.last_round_at, '-infinity')
               < $1::timestamptz - make_interval(secs => ($3::float8 + coalesce(
                   case when (s.state -> 'revision')::int = m.revision then s.hold_ms end, 0)) / 1000))

@@ -59,10 +59,12 @@ export async function selectLastGood(
   return found;
 }
 
+/** `offset 0` enforces index lookups. In a table without statistics, a join would read all results for each monitor. */
 async function searchRows(db: Queryable, searches: ReadonlyMap<string, Search>): Promise<void> {
   const { rows } = await db.query<{ monitor: string; ids: Uuid7[]; leaves: string[] }>(
     `select b.monitor, to_json(known.ids) as ids, to_json(array(
-              select distinct on (r.region) r.leaf from unnest(known.ids) as id join result r on r.round = id
+              select distinct on (r.region) r.leaf
+                from unnest(known.ids) as id, lateral (select * from result where round = id offset 0) as r
                where r.counted and r.outcome = 'up'
                order by r.region, r.round desc, r.agent desc, r.attempt desc)) as leaves
        from unnest($1::text[], $2::uuid[]) as b (monitor, round),
