@@ -19,6 +19,9 @@ beforeEach(async () => {
   before = await footprint(world);
 });
 
+/** A poll of thousands of monitors competes with the system under test. Times are read from the database. */
+const POLL_MS = 1_000;
+
 /** Creates monitors with healthy targets in bulk, and waits until all are up. */
 async function watchMany(ids: readonly string[], settings: Record<string, unknown>): Promise<void> {
   for (const id of ids) truth.set(id, UP);
@@ -36,6 +39,7 @@ async function watchMany(ids: readonly string[], settings: Record<string, unknow
         ? true
         : null,
     180_000,
+    POLL_MS,
   );
 }
 
@@ -160,6 +164,7 @@ test(
       'an incident of each',
       async () => ((await detections(diedAt)).length === dead.length ? true : null),
       300_000,
+      POLL_MS,
     );
     const sorted = await detections(diedAt);
     const bar = barOf(FLEET_INTERVAL_S);

@@ -48,9 +48,10 @@ export async function expectInvariants(
   const healedAt = performance.now();
   await becomesSteady(world, steadyLimitMs);
   const seconds = ((performance.now() - healedAt) / 1_000).toFixed(1);
+  // First, because the targets share this thread: while it decodes a large journal, they really time out.
+  const rounds = await expectTruth(world);
   await expectStoredOnce(world);
   await expectOneIncident(world);
-  const rounds = await expectTruth(world);
   const sent = await expectNotified(world);
   await expectHeard(world);
   await expectFenced(world);
