@@ -252,8 +252,10 @@ async function expectBounded(world: World, before: Footprint): Promise<void> {
     const then = before.get(name);
     if (then === undefined) continue;
     expect(now.rssMb - then.rssMb, `MB that ${name} grew`).toBeLessThan(mostMb);
-    expect(now.open - then.open, `descriptors that ${name} keeps`).toBeLessThan(
-      DESCRIPTORS_AT_MOST,
-    );
+    // Checks that are under way have sockets too, which close. Leaked ones do not.
+    const countKept = async () => ((await footprint(world)).get(name) ?? now).open - then.open;
+    await expect
+      .poll(countKept, { message: `descriptors that ${name} keeps`, timeout: STEADY_LIMIT_MS })
+      .toBeLessThan(DESCRIPTORS_AT_MOST);
   }
 }
