@@ -48,10 +48,9 @@ export async function expectInvariants(
   const healedAt = performance.now();
   await becomesSteady(world, steadyLimitMs);
   const seconds = ((performance.now() - healedAt) / 1_000).toFixed(1);
-  // First, because the targets share this thread: while it decodes a large journal, they really time out.
-  const rounds = await expectTruth(world);
   await expectStoredOnce(world);
   await expectOneIncident(world);
+  const rounds = await expectTruth(world);
   const sent = await expectNotified(world);
   await expectHeard(world);
   await expectFenced(world);
@@ -252,10 +251,8 @@ async function expectBounded(world: World, before: Footprint): Promise<void> {
     const then = before.get(name);
     if (then === undefined) continue;
     expect(now.rssMb - then.rssMb, `MB that ${name} grew`).toBeLessThan(mostMb);
-    // Checks that are under way have sockets too, which close. Leaked ones do not.
-    const countKept = async () => ((await footprint(world)).get(name) ?? now).open - then.open;
-    await expect
-      .poll(countKept, { message: `descriptors that ${name} keeps`, timeout: STEADY_LIMIT_MS })
-      .toBeLessThan(DESCRIPTORS_AT_MOST);
+    expect(now.open - then.open, `descriptors that ${name} keeps`).toBeLessThan(
+      DESCRIPTORS_AT_MOST,
+    );
   }
 }
