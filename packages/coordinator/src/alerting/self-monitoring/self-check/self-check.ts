@@ -87,8 +87,7 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
 
   get health(): { readonly ok: boolean; readonly detail: string } {
     const { failing } = this;
-    const outages = this.#hasSpareVotes ? 'outages get no incident' : 'outages go unnoticed';
-    const effect = this.isOnlyUnsigned ? 'incidents get no evidence' : outages;
+    const effect = this.isOnlyUnsigned ? 'incidents get no evidence' : 'outages go unnoticed';
     if (failing !== null) return { ok: false, detail: `${effect}: ${failing}` };
     if (this.#passedAt === null) return { ok: true, detail: 'starting' };
     const seconds = Math.round((performance.now() - this.#passedAt) / 1_000);
