@@ -2,8 +2,8 @@
  * One server that is the target of all of a test's monitors, each at a separate path. It records
  * the ground truth: each target's state over time, on this machine's clock.
  */
-import type { ServerResponse } from 'node:http';
-import { startHttpTarget } from '@trustmonitor/testkit/targets';
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
 
 /** What a monitor's target does. */
 export interface Condition {
@@ -30,26 +30,24 @@ const TOLERANCE_MS = 1_500;
 
 export class Truth {
   readonly url: string;
-  readonly close: () => Promise<void>;
+  readonly #server: Worker;
   readonly #conditions = new Map<string, Condition>();
   readonly #changes = new Map<string, Change[]>();
-  readonly #onRequest = new Map<string, (region: string) => void>();
-  readonly #hanging = new Set<ServerResponse>();
+  readonly #onRequest = new Map<string, () => void>();
 
-  private constructor(url: string, close: () => Promise<void>) {
-    this.url = url;
-    this.close = close;
+  private constructor(server: Worker, port: number) {
+    this.url = `http://127.0.0.1:${port}`;
+    this.#server = server.on('message', (id: string) => this.#onRequest.get(id)?.());
   }
 
   static async start(): Promise<Truth> {
-    const target = await startHttpTarget();
-    const truth = new Truth(target.url, () => target.close());
-    target.handler = (request, response) => {
-      const region = /\(region ([a-z0-9-]+)\)/.exec(request.headers['user-agent'] ?? '')?.[1];
-      const { pathname } = new URL(request.url ?? '/', target.url);
-      truth.#answer(pathname.slice(1), region ?? '', response);
-    };
-    return truth;
+    const server = new Worker(new URL('truth-server.mjs', import.meta.url), { execArgv: [] });
+    const [port] = (await once(server, 'message')) as [number];
+    return new Truth(server, port);
+  }
+
+  async close(): Promise<void> {
+    await this.#server.terminate();
   }
 
   urlOf(id: string): string {
@@ -65,12 +63,12 @@ export class Truth {
     this.#conditions.set(id, condition);
     const changes = this.#changes.get(id) ?? [];
     this.#changes.set(id, [...changes, { atMs: Date.now(), isDown: isDown(condition) }]);
-    for (const response of this.#hanging) response.writeHead(200).end();
-    this.#hanging.clear();
+    this.#server.postMessage({ type: 'set', id, condition }, []);
   }
 
   forget(id: string): void {
     this.#conditions.delete(id);
+    this.#server.postMessage({ type: 'forget', id }, []);
   }
 
   isDown(id: string): boolean {
@@ -79,13 +77,8 @@ export class Truth {
 
   /** Resolves on the target's next request, optionally from a given region. */
   nextRequest(id: string, from?: string): Promise<void> {
-    return new Promise((resolve) =>
-      this.#onRequest.set(id, (region) => {
-        if (from !== undefined && from !== region) return;
-        this.#onRequest.delete(id);
-        resolve();
-      }),
-    );
+    this.#server.postMessage({ type: 'await', id, region: from ?? null }, []);
+    return new Promise((resolve) => this.#onRequest.set(id, resolve));
   }
 
   /** Every time in which a target was down for all regions. */
@@ -107,19 +100,6 @@ export class Truth {
       const overlaps = atMs <= toMs + TOLERANCE_MS && until >= fromMs - TOLERANCE_MS;
       return overlaps && down === (what === 'down');
     });
-  }
-
-  #answer(id: string, region: string, response: ServerResponse): void {
-    this.#onRequest.get(id)?.(region);
-    const { is, regions, share = 1, afterMs = 0 } = this.#conditions.get(id) ?? UP;
-    const isHit = (regions?.includes(region) ?? true) && (share === 1 || Math.random() < share);
-    if (isHit && is === 'hanging') this.#hanging.add(response);
-    else {
-      const answer = () =>
-        response.writeHead(isHit && is === 'failing' ? 503 : 200).end('the truth');
-      if (afterMs === 0) answer();
-      else setTimeout(answer, afterMs);
-    }
   }
 }
 
