@@ -1,5 +1,11 @@
 /** A bounded queue in front of a bounded number of workers. */
 
+/**
+ * Probes that start together also connect and finish together. Hundreds would stall the event loop, so that all of
+ * them abstain and their rounds ask every region, which makes the next burst larger.
+ */
+const STARTS_PER_TURN = 4;
+
 export interface WorkQueue<T> {
   /** False if the queue is full or closed. */
   offer(task: T): boolean;
@@ -7,7 +13,7 @@ export interface WorkQueue<T> {
   readonly running: number;
   /** Refuses new tasks and drops those that have not started. */
   close(): void;
-  /** Resolves when nothing runs. */
+  /** Resolves when nothing runs or waits. */
   idle(): Promise<void>;
 }
 
@@ -21,25 +27,39 @@ export function createQueue<T>(
   const idleListeners: (() => void)[] = [];
   let running = 0;
   let closed = false;
+  /** In this turn of the event loop. */
+  let started = 0;
+
+  function startWaiting(): void {
+    const room = Math.min(limits.concurrency - running, STARTS_PER_TURN - started);
+    for (const task of waiting.splice(0, room)) start(task);
+    if (isIdle()) for (const notify of idleListeners.splice(0)) notify();
+  }
+
+  function beginTurn(): void {
+    started = 0;
+    startWaiting();
+  }
+
+  const isIdle = (): boolean => running + waiting.length === 0;
 
   function start(task: T): void {
+    if (started === 0) setImmediate(beginTurn);
+    started += 1;
     running += 1;
     work(task)
       .catch((error: unknown) => onFault(task, error))
       .finally(() => {
         running -= 1;
-        const next = waiting.shift();
-        if (next !== undefined) start(next);
-        else if (running === 0) for (const notify of idleListeners.splice(0)) notify();
+        startWaiting();
       });
   }
 
   return {
     offer(task) {
-      if (closed) return false;
-      if (running < limits.concurrency) start(task);
-      else if (waiting.length < limits.capacity) waiting.push(task);
-      else return false;
+      if (closed || running + waiting.length >= limits.concurrency + limits.capacity) return false;
+      waiting.push(task);
+      startWaiting();
       return true;
     },
     get waiting() {
@@ -53,6 +73,6 @@ export function createQueue<T>(
       waiting.length = 0;
     },
     idle: () =>
-      running === 0 ? Promise.resolve() : new Promise((resolve) => idleListeners.push(resolve)),
+      isIdle() ? Promise.resolve() : new Promise((resolve) => idleListeners.push(resolve)),
   };
 }
