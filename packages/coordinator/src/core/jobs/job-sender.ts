@@ -20,12 +20,15 @@ export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log'> {
 
 export class JobSender {
   readonly #deps: JobSenderDeps;
+  /** Of the latest turn, which the scheduler lacks until its commit. */
+  #decided: Decisions['states'] = new Map();
 
   constructor(deps: JobSenderDeps) {
     this.#deps = deps;
   }
 
-  send(asks: readonly MonitorEffect<Ask>[], { results, brakeSinceMs }: Decisions): void {
+  send(asks: readonly MonitorEffect<Ask>[], { states, results, brakeSinceMs }: Decisions): void {
+    this.#decided = states;
     if (asks.length === 0) return;
     const { roster, keyRings, clock } = this.#deps;
     const { members } = keyRings;
@@ -50,7 +53,10 @@ export class JobSender {
     const context = this.#context(brake.sinceMs);
     for (const id of new Set(monitors)) {
       const scheduled = scheduler.get(id);
-      if (scheduled !== undefined) dispatchAgain(scheduled, voter, context);
+      if (scheduled === undefined) continue;
+      const { state } = this.#decided.get(id) ?? scheduled;
+      if (state.revision === scheduled.revision)
+        dispatchAgain({ ...scheduled, state }, voter, context);
     }
   }
 

@@ -6,8 +6,8 @@
  * recovery, the same commit stores the incident, signs its record, logs it and queues its alert: see
  * `commit.ts`, and from there `signing/record-incident.ts`.
  *
- * Nothing that rests on a vote leaves the process before the commit. A turn that only opens rounds writes nothing, so
- * a crash loses no more than open rounds.
+ * Only jobs leave the process before the commit: their deadlines are running, and a needless one costs just a probe.
+ * A turn that only opens rounds writes nothing, so a crash loses no more than open rounds.
  */
 import { isProbed } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -75,12 +75,13 @@ export async function decideAndAct(
   batches: readonly CheckedBatch[],
   deps: TurnDeps,
 ): Promise<void> {
-  const decisions = await deps.writer.decideAndCommit(
-    () => decide(turn, batches, deps),
-    turn.keys.ring,
-  );
+  const decisions = await deps.writer.decideAndCommit(() => {
+    const decided = decide(turn, batches, deps);
+    deps.jobs.send(decided.asks.filter(isForAgents), decided);
+    return decided;
+  }, turn.keys.ring);
   adoptStates(decisions, turn, deps);
-  sendJobs(decisions, deps);
+  deps.heartbeats?.ask(decisions.asks.filter((ask) => !isForAgents(ask)));
   countTurn(deps.stats, decisions, deps.clock());
   deps.onDecided(decisions);
 }
@@ -104,10 +105,6 @@ function adoptStates(decisions: Decisions, { due }: Turn, deps: TurnDeps): void 
   deps.throttle.note(decisions);
 }
 
-/** Agents get theirs over NATS. A heartbeat cannot be probed, so the coordinator votes on it. */
-function sendJobs(decisions: Decisions, { jobs, heartbeats }: TurnDeps): void {
-  const isForAgents = ({ scheduled }: MonitorEffect<Ask>): boolean =>
-    isProbed(scheduled.definition.check);
-  jobs.send(decisions.asks.filter(isForAgents), decisions);
-  heartbeats?.ask(decisions.asks.filter((ask) => !isForAgents(ask)));
-}
+/** A heartbeat cannot be probed, so the coordinator votes on it. */
+const isForAgents = ({ scheduled }: MonitorEffect<Ask>): boolean =>
+  isProbed(scheduled.definition.check);
