@@ -76,3 +76,14 @@ test('what another coordinator has recorded meanwhile stays, however many rounds
   );
   expect(await runAndRead()).toBe('0 up, 10 down, 20 partial, 30 up');
 });
+
+test('a stop logs the downtime that is not stored', async () => {
+  const lines: unknown[] = [];
+  const log = pino({}, { write: (line) => lines.push(JSON.parse(line)) });
+  const writer = new DowntimeWriter({ database, log });
+  writer.add([{ monitor: 'lost', fromMs: 0, toMs: 90_000 }]);
+  await writer.stop();
+  expect(lines).toMatchObject([
+    { monitor: 'lost', from: '1970-01-01T00:00:00.000Z', toAtLatest: '1970-01-01T00:01:30.000Z' },
+  ]);
+});

@@ -3,7 +3,7 @@
  * stored verdict would stand, and time that was paged as down would count as up. They wait in memory until then.
  */
 import type { Span } from '@trustmonitor/evidence';
-import { HOUR_MS, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
+import { formatTimestamp, HOUR_MS, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
@@ -23,6 +23,22 @@ export class DowntimeWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'l
   add(all: Iterable<Downtime>): void {
     for (const downtime of all) this.#waiting.add(downtime);
     this.wake();
+  }
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.abandon(this.#waiting);
+  }
+
+  /** For a coordinator that stops first. Its log is then the only trace. */
+  abandon(all: Iterable<Downtime>): void {
+    for (const { monitor, fromMs, toMs } of all) {
+      const span = { from: formatTimestamp(fromMs), toAtLatest: formatTimestamp(toMs) };
+      this.deps.log.warn(
+        { monitor, ...span },
+        'stopping before this downtime is stored; reports will lack it',
+      );
+    }
   }
 
   async run(): Promise<number> {

@@ -42,7 +42,7 @@ export interface UnrecordedDeps extends FallbackRoundDeps, DirectDeps, TaskDeps 
   readonly whyUnrecorded: () => string | null;
   /** Called when agents vote in fallback rounds. */
   readonly onVotes: () => void;
-  readonly downtime: Pick<DowntimeWriter, 'add'>;
+  readonly downtime: Pick<DowntimeWriter, 'add' | 'abandon'>;
 }
 
 export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
@@ -77,6 +77,7 @@ export class UnrecordedOutages extends BackgroundJob<UnrecordedDeps> {
 
   override stop(): Promise<void> {
     this.#sender.clear();
+    this.deps.downtime.abandon(this.#fallback?.rounds.downtimes ?? []);
     return super.stop();
   }
 
