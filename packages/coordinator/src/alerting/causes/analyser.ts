@@ -99,7 +99,8 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps> {
       later: await selectLaterRounds(database, definition.id, id),
     };
     const around = await lookAround(database, explanation?.failedAtMs ?? incident.openedAtMs);
-    const newer = await explain(database, opened, around);
-    if (!isDeepStrictEqual(newer, explanation)) await updateExplanation(database, id, newer);
+    const newer = (await explain(database, [opened], around)).get(id);
+    if (newer !== undefined && !isDeepStrictEqual(newer, explanation))
+      await updateExplanation(database, id, newer);
   }
 }

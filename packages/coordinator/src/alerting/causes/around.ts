@@ -50,8 +50,11 @@ export function neighboursOf(
     const shared = sharedWith(monitor, addresses, other);
     if (shared === null) return [];
     const isKnown = readers.every((team) => teams.includes(team));
-    const told = isKnown ? { name, reason: other.reason } : { name: UNNAMED, reason: 'it is down' };
-    return [{ ...told, ...shared, failedAtMs: other.failedAtMs }];
+    const { shares, place } = shared;
+    const reason = isKnown ? other.reason : 'it is down';
+    return [
+      { name: isKnown ? name : UNNAMED, reason, shares, place, failedAtMs: other.failedAtMs },
+    ];
   });
 }
 
@@ -66,9 +69,18 @@ function sharedWith(
   if (isNeeded) return { shares: 'dependency', place: null };
   const address = addresses.find((one) => other.addresses.includes(one));
   if (address !== undefined) return { shares: 'address', place: address };
-  const networks = new Set(other.addresses.map(networkOf));
-  const network = addresses.map(networkOf).find((one) => one !== null && networks.has(one));
-  return network === undefined || network === null ? null : { shares: 'network', place: network };
+  const network = networksOf(addresses).find((one) => networksOf(other.addresses).includes(one));
+  return network === undefined ? null : { shares: 'network', place: network };
+}
+
+/** Parsing an address is slow, and a wide outage compares each with hundreds. */
+const parsedNetworks = new WeakMap<readonly string[], readonly string[]>();
+
+function networksOf(addresses: readonly string[]): readonly string[] {
+  const networks =
+    parsedNetworks.get(addresses) ?? addresses.flatMap((one) => networkOf(one) ?? []);
+  parsedNetworks.set(addresses, networks);
+  return networks;
 }
 
 /** The smallest routable prefix: a /24, or a /48 for IPv6. Null for an invalid address. */

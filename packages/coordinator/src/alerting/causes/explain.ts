@@ -48,16 +48,40 @@ export interface Opened {
   readonly later?: readonly Uuid7[];
 }
 
-/** Uses stored data only, so it can run in the opening transaction or later. */
-export async function explain(db: Queryable, opened: Opened, around: Around): Promise<Explanation> {
-  const { id, monitor, votes, regions, good, later = [] } = opened;
-  const failed = await selectFailedRounds(db, monitor.id, id, good);
-  const failedAtMs = uuid7Time(failed[0] ?? id);
+/** By incident, for at most one of each monitor. Uses stored data only, so it can run in the opening transaction or later. */
+export async function explain(
+  db: Queryable,
+  incidents: readonly Opened[],
+  around: Around,
+): Promise<Map<Uuid7, Explanation>> {
+  const rounds = await selectFailedRounds(
+    db,
+    incidents.map(({ id, monitor, good }) => ({ monitor: monitor.id, last: id, good })),
+  );
+  for (const { monitor, later = [] } of incidents) rounds.get(monitor.id)?.push(...later);
+  const results = await selectWithFindings(db, rounds);
+  const explanations = new Map<Uuid7, Explanation>();
+  for (const opened of incidents) {
+    const { id, monitor } = opened;
+    const failedAtMs = uuid7Time(rounds.get(monitor.id)?.[0] ?? id);
+    const findings = findingsIn(results.get(monitor.id) ?? []);
+    explanations.set(id, await explainOne(db, opened, { failedAtMs, findings }, around));
+  }
+  return explanations;
+}
+
+async function explainOne(
+  db: Queryable,
+  opened: Opened,
+  found: Pick<Scene, 'failedAtMs' | 'findings'>,
+  around: Around,
+): Promise<Explanation> {
+  const { monitor, votes, regions } = opened;
+  const { failedAtMs } = found;
   const addresses = listAddresses(votes);
   const scene: Scene = {
-    failedAtMs,
+    ...found,
     witnesses: regions.map((region) => witnessOf(region, opened)),
-    findings: findingsIn(await selectWithFindings(db, monitor.id, [...failed, ...later])),
     neighbours: neighboursOf(monitor, addresses, around),
     deployments: await deploymentsBefore(db, monitor, failedAtMs),
     maintenance: plannedFor(monitor, failedAtMs, around),

@@ -1,7 +1,13 @@
 /** The regions' diagnostic findings, and the start of a failure. */
 import { DAY_MS, uuid7Time, type Result, type Uuid7 } from '@trustmonitor/protocol';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectResults, selectRoundPage, selectRounds } from '../../platform/store/rounds/index.ts';
+import {
+  selectResults,
+  selectRoundPages,
+  selectRounds,
+  type StoredRound,
+} from '../../platform/store/rounds/index.ts';
 
 /** Confirmation takes a few rounds, or more if regions disagree for long. */
 const ROUNDS_BACK = 32;
@@ -9,23 +15,29 @@ const MAX_RESULTS = 200;
 /** Every down vote ends its findings with its machine, which is none. */
 const HAS_FINDINGS = /"findings":\[\{"code":"(?!machine")/;
 
+interface Failure {
+  readonly monitor: string;
+  readonly last: Uuid7;
+  readonly good: readonly Pick<Result, 'round'>[];
+}
+
 /**
- * The run of failures that ends with `last`, oldest first. A round in which no region saw a failure begins none.
+ * Each monitor's run of failures that ends with `last`, oldest first. A round in which no region saw a failure begins none.
  * A commit waits for this, so it reads nothing before the newest of the `good` results.
  */
 export async function selectFailedRounds(
   db: Queryable,
-  monitor: string,
-  last: Uuid7,
-  good: readonly Pick<Result, 'round'>[],
-): Promise<Uuid7[]> {
-  const from = new Date(Math.max(0, ...good.map(({ round }) => uuid7Time(round) + 1)));
-  const earlier = await selectRoundPage(
-    db,
-    monitor,
-    { from, to: null, before: last },
-    ROUNDS_BACK - 1,
-  );
+  failures: readonly Failure[],
+): Promise<Map<string, Uuid7[]>> {
+  const filters = failures.map(({ monitor, last, good }) => {
+    const from = new Date(Math.max(0, ...good.map(({ round }) => uuid7Time(round) + 1)));
+    return [monitor, { from, to: null, before: last }] as const;
+  });
+  const pages = await selectRoundPages(db, new Map(filters), ROUNDS_BACK - 1);
+  return new Map(failures.map(({ monitor, last }) => [monitor, listRun(last, pages.get(monitor))]));
+}
+
+function listRun(last: Uuid7, earlier: readonly StoredRound[] = []): Uuid7[] {
   const well = earlier.findIndex(({ verdict }) => verdict === 'up' || verdict === 'degraded');
   const first = (well === -1 ? earlier : earlier.slice(0, well)).findLastIndex(
     ({ verdict, votes }) => verdict !== 'unknown' || votes.some(({ vote }) => vote === 'down'),
@@ -44,15 +56,19 @@ export async function selectLaterRounds(
   return rounds.flatMap(({ id }) => (id > round ? id : []));
 }
 
-/** A monitor's results with findings in the first of these rounds, oldest first. */
+/** Each monitor's results with findings in the first of its rounds, oldest first. */
 export async function selectWithFindings(
   db: Queryable,
-  monitor: string,
-  rounds: readonly Uuid7[],
-): Promise<Result[]> {
-  return (await selectResults(db, rounds.slice(0, ROUNDS_BACK)))
-    .flatMap(({ leaf, result }) =>
-      result.monitor === monitor && HAS_FINDINGS.test(leaf) ? result : [],
-    )
-    .slice(0, MAX_RESULTS);
+  rounds: ReadonlyMap<string, readonly Uuid7[]>,
+): Promise<Map<string, Result[]>> {
+  const monitorOf = new Map(
+    [...rounds].flatMap(([monitor, ids]) =>
+      ids.slice(0, ROUNDS_BACK).map((id) => [id, monitor] as const),
+    ),
+  );
+  const results = (await selectResults(db, [...monitorOf.keys()])).flatMap(({ leaf, result }) =>
+    result.monitor === monitorOf.get(result.round) && HAS_FINDINGS.test(leaf) ? result : [],
+  );
+  const byMonitor = [...grouped(results, ({ monitor }) => monitor)];
+  return new Map(byMonitor.map(([monitor, own]) => [monitor, own.slice(0, MAX_RESULTS)]));
 }

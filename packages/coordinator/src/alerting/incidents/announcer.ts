@@ -1,23 +1,15 @@
 /** Explains the incidents that the decision loop commits, and queues their alerts. */
-import type { Result } from '@trustmonitor/protocol';
 import { insertAlertEvents } from '../messages/alerts-table.ts';
 import { announcementOf, summarise } from '../messages/announce.ts';
 import { incidentFacts } from '../messages/facts.ts';
 import type { LinkSettings } from '../messages/links.ts';
-import { lookAround, type Around } from '../causes/around.ts';
-import { explain } from '../causes/explain.ts';
-import type { MonitorEffect, IncidentEffect } from '../../core/rounds/effects.ts';
-import {
-  selectLastGood,
-  type Before,
-  type StoredResult,
-} from '../../platform/store/rounds/index.ts';
-import type { Announcer, Summarise } from '../../core/signing/record-incident.ts';
+import { lookAround } from '../causes/around.ts';
+import { explain, type Opened } from '../causes/explain.ts';
+import { selectLastGood, type Before } from '../../platform/store/rounds/index.ts';
+import type { Announcer, ProvenStep, SummarisedStep } from '../../core/signing/record-incident.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectIncident, type IncidentSummary } from '../../platform/store/incidents.ts';
-
-type IncidentStep = MonitorEffect<IncidentEffect>;
+import { selectIncidents } from '../../platform/store/incidents.ts';
 
 const ALERT_STEPS = { open: 'opened', update: 'updated', resolve: 'resolved' } as const;
 
@@ -30,55 +22,49 @@ export class IncidentAnnouncer implements Announcer {
     this.#links = links;
   }
 
-  async prepare(tx: Queryable, steps: readonly IncidentStep[]): Promise<Summarise> {
-    const opening = steps.flatMap(beforeOpening);
-    const good = await selectLastGood(tx, opening);
-    const around = opening.length === 0 ? null : await lookAround(tx, this.#clock());
-    return async (step, results) => {
-      if (step.effect.step !== 'open' || around === null) return summarise(step, results);
-      return explainOpening(
-        tx,
-        step,
-        results,
-        good.get(step.scheduled.definition.id) ?? [],
-        around,
-      );
-    };
+  /** An opening also gets its likely cause. */
+  async summarise(tx: Queryable, steps: readonly ProvenStep[]): Promise<SummarisedStep[]> {
+    const lastGood = await selectLastGood(tx, steps.flatMap(beforeOpening));
+    const opened: Opened[] = [];
+    const summarised = steps.map(({ step, results }) => {
+      if (step.effect.step !== 'open') return { ...step, summary: summarise(step, results) };
+      const [{ id }, monitor] = [step.effect.incident, step.scheduled.definition];
+      const good = lastGood.get(monitor.id) ?? [];
+      const summary = summarise(step, results, good);
+      const votes = results.flatMap(({ result }) => (result.round === id ? [result] : []));
+      opened.push({ id, monitor, regions: summary.regions, votes, good });
+      return { ...step, summary };
+    });
+    if (opened.length === 0) return summarised;
+    const explanations = await explain(tx, opened, await lookAround(tx, this.#clock()));
+    return summarised.map((step) => {
+      const explanation = explanations.get(step.effect.incident.id);
+      return { ...step, summary: { ...step.summary, ...(explanation && { explanation }) } };
+    });
   }
 
-  async queueAlert(tx: Queryable, step: IncidentStep, summary: IncidentSummary): Promise<void> {
-    const { scheduled, effect } = step;
-    const { id } = effect.incident;
-    const opened = effect.step === 'open' ? null : await selectIncident(tx, id);
-    const { regionsDown } = summary;
-    await insertAlertEvents(tx, [
-      {
+  async queueAlerts(tx: Queryable, steps: readonly SummarisedStep[]): Promise<void> {
+    const older = steps.flatMap(({ effect }) => (effect.step === 'open' ? [] : effect.incident.id));
+    const stored = new Map(
+      (await selectIncidents(tx, older)).map(({ id, summary }) => [id, summary]),
+    );
+    const events = steps.map((step) => {
+      const { scheduled, effect, summary } = step;
+      const { id } = effect.incident;
+      const { regionsDown } = summary;
+      return {
         step: ALERT_STEPS[effect.step],
         facts: incidentFacts(scheduled.definition, { id, verdict: effect.verdict, regionsDown }),
-        message: announcementOf(step, summary, opened?.summary ?? summary, this.#links),
-      },
-    ]);
+        message: announcementOf(step, summary, stored.get(id) ?? summary, this.#links),
+      };
+    });
+    await insertAlertEvents(tx, events);
   }
 }
 
 /** The last good results are needed only when an incident opens. */
-function beforeOpening({ scheduled, effect }: IncidentStep): Before[] {
+function beforeOpening({ step: { scheduled, effect } }: ProvenStep): Before[] {
   const [first] = effect.rounds;
   if (effect.step !== 'open' || first === undefined) return [];
   return [{ monitor: scheduled.definition.id, round: first.id }];
-}
-
-/** The summary with the likely cause. `good`: the regions' results from when the monitor was last up. */
-async function explainOpening(
-  tx: Queryable,
-  step: IncidentStep,
-  results: readonly StoredResult[],
-  good: readonly Result[],
-  around: Around,
-): Promise<IncidentSummary> {
-  const summary = summarise(step, results, good);
-  const { id } = step.effect.incident;
-  const votes = results.flatMap(({ result }) => (result.round === id ? [result] : []));
-  const opened = { id, monitor: step.scheduled.definition, regions: summary.regions, votes, good };
-  return { ...summary, explanation: await explain(tx, opened, around) };
 }

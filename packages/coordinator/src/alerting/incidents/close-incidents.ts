@@ -27,7 +27,7 @@ import { deleteState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { interruptTimelines, pauseTimelines } from '../../platform/store/timeline.ts';
 import { signAmendment } from '../../core/signing/close-without-recovery.ts';
-import { extendChain, selectChain } from '../../core/signing/record-chain-table.ts';
+import { extendChains, selectChains } from '../../core/signing/record-chain-table.ts';
 import type { RingReference } from '../../core/signing/sign-record.ts';
 import { logSigned } from '../../core/signing/documents.ts';
 
@@ -141,7 +141,8 @@ export class Closings {
   /** Returns the resolved incident, with its record if there is one to log. */
   async #close({ incident, why }: Locked) {
     const tx = this.#tx;
-    const chain = await selectChain(tx, incident.id);
+    const chainOf = await selectChains(tx, [incident.id]);
+    const chain = chainOf(incident.id);
     const reason = reasonOf(why);
     const record = signAmendment(chain.last, reason, this.#deps);
     const resolvedAtMs = record?.recordedAtMs ?? Math.max(this.#deps.clock(), incident.openedAtMs);
@@ -151,7 +152,7 @@ export class Closings {
     await resolveIncident(tx, incident.id, incident.verdict, resolvedAtMs);
     await deleteState(tx, incident.monitor);
     const { isDateDoubtful = false } = this.#deps;
-    const toLog = record && (await extendChain(tx, chain, record, isDateDoubtful));
+    const [toLog = null] = await extendChains(tx, [{ chain, record }], isDateDoubtful);
     await this.#announce(closed, why);
     await insertAudit(tx, {
       actor: this.#actor,

@@ -5,7 +5,7 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { SYSTEM, insertAudit } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { insertRecord, selectRecords, type StoredRecord } from '../../platform/store/records.ts';
+import { insertRecords, selectRecords, type StoredRecord } from '../../platform/store/records.ts';
 
 export const CONFIRM_HINT =
   "The server's date has jumped. If it is right, restart the server with TM_CONFIRM_DATE set to today's date in UTC.";
@@ -16,27 +16,46 @@ export interface Chain {
   readonly isPending: boolean;
 }
 
-export const NEW_CHAIN: Chain = { last: null, isPending: false };
+const NEW_CHAIN: Chain = { last: null, isPending: false };
 
 export const selectPending = (db: Queryable, incident: Uuid7): Promise<StoredRecord[]> =>
   selectRecords(db, incident, 'held_record');
 
-export async function selectChain(db: Queryable, incident: Uuid7): Promise<Chain> {
-  const pending = (await selectPending(db, incident)).at(-1);
-  const last = pending ?? (await selectRecords(db, incident)).at(-1) ?? null;
-  return { last, isPending: pending !== undefined };
+/** Any other incident gets a new chain. */
+export async function selectChains(
+  db: Queryable,
+  incidents: readonly Uuid7[],
+): Promise<(incident: Uuid7) => Chain> {
+  if (incidents.length === 0) return () => NEW_CHAIN;
+  const chains = new Map<Uuid7, Chain>();
+  for (const table of ['record', 'held_record'] as const) {
+    for (const last of await selectRecords(db, incidents, table)) {
+      chains.set(last.incident, { last, isPending: table === 'held_record' });
+    }
+  }
+  return (incident) => chains.get(incident) ?? NEW_CHAIN;
 }
 
-/** Returns the record if it is to be logged now. One that follows a pending record is pending too. */
-export async function extendChain(
+export interface Link {
+  readonly chain: Chain;
+  /** Null if none could be signed. */
+  readonly record: StoredRecord | null;
+}
+
+/** Returns the records that are to be logged now. One that follows a pending record is pending too. */
+export async function extendChains(
   tx: Queryable,
-  chain: Chain,
-  record: StoredRecord,
+  links: readonly Link[],
   isDateDoubtful: boolean,
-): Promise<StoredRecord | null> {
-  const isPending = isDateDoubtful || chain.isPending;
-  await insertRecord(tx, record, isPending ? 'held_record' : 'record');
-  return isPending ? null : record;
+): Promise<StoredRecord[]> {
+  const pending: StoredRecord[] = [];
+  const ready: StoredRecord[] = [];
+  for (const { chain, record } of links) {
+    if (record !== null) (isDateDoubtful || chain.isPending ? pending : ready).push(record);
+  }
+  await insertRecords(tx, pending, 'held_record');
+  await insertRecords(tx, ready);
+  return ready;
 }
 
 /** Incidents with a pending record from after `afterMs`, oldest first. */

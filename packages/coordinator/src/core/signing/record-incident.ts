@@ -4,7 +4,7 @@ import type { Clock } from '../../platform/runtime/clock.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
-  insertIncident,
+  insertIncidents,
   resolveIncident,
   updateIncident,
   updateReason,
@@ -12,26 +12,25 @@ import {
 } from '../../platform/store/incidents.ts';
 import type { Loggable } from '../../platform/store/log.ts';
 import { selectBatches } from '../../platform/store/batches.ts';
-import { selectResults, type StoredResult } from '../../platform/store/rounds/index.ts';
+import { selectResults } from '../../platform/store/rounds/index.ts';
 import type { MonitorEffect, IncidentEffect } from '../rounds/effects.ts';
-import { extendChain, NEW_CHAIN, selectChain } from './record-chain-table.ts';
+import { extendChains, selectChains, type Link } from './record-chain-table.ts';
 import { buildSignedRecord, type RecordInput, type RingReference } from './sign-record.ts';
 
 type IncidentStep = MonitorEffect<IncidentEffect>;
-type SignedVotes = Pick<RecordInput, 'results' | 'batches'>;
+
+/** With the counted results of its rounds, and their batches. */
+export type ProvenStep = Pick<RecordInput, 'step' | 'results' | 'batches'>;
+
+export interface SummarisedStep extends IncidentStep {
+  readonly summary: IncidentSummary;
+}
 
 /** Puts incidents into words. It works in the commit's transaction, so that no alert can be lost. */
 export interface Announcer {
-  /** Loads what all steps of a commit have in common. */
-  prepare(tx: Queryable, steps: readonly IncidentStep[]): Promise<Summarise>;
-  queueAlert(tx: Queryable, step: IncidentStep, summary: IncidentSummary): Promise<void>;
+  summarise(tx: Queryable, steps: readonly ProvenStep[]): Promise<SummarisedStep[]>;
+  queueAlerts(tx: Queryable, steps: readonly SummarisedStep[]): Promise<void>;
 }
-
-/** `results`: the counted results of the step's rounds. */
-export type Summarise = (
-  step: IncidentStep,
-  results: readonly StoredResult[],
-) => Promise<IncidentSummary>;
 
 export interface RecordingDeps {
   /** The report key. Null while there is no valid one: alerts are still sent, but nothing is signed. */
@@ -45,93 +44,94 @@ export interface RecordingDeps {
   readonly clock: Clock;
 }
 
-/** Returns the records that are ready for the transparency log. */
+/** Returns the records that are ready for the transparency log. Steps share their statements, as all checks wait for them. */
 export async function recordIncidents(
   tx: Queryable,
   steps: readonly IncidentStep[],
   deps: RecordingDeps,
 ): Promise<Loggable[]> {
-  if (steps.length === 0) return [];
   const records: Loggable[] = [];
-  const summarise = await deps.announcer.prepare(tx, steps);
-  const votesOf = await loadSignedVotes(tx, steps);
-  for (const step of steps) {
-    const votes = votesOf(step);
-    const summary = await summarise(step, votes.results);
-    await storeIncident(tx, step, summary);
-    const record = await signStep(tx, step, votes, deps);
-    await deps.announcer.queueAlert(tx, step, summary);
-    if (record !== null) records.push(record);
+  for (const wave of splitIntoWaves(steps)) {
+    const proven = await loadSignedVotes(tx, wave);
+    const summarised = await deps.announcer.summarise(tx, proven);
+    await storeIncidents(tx, summarised);
+    records.push(...(await signSteps(tx, proven, deps)));
+    await deps.announcer.queueAlerts(tx, summarised);
   }
   return records;
+}
+
+/** A monitor's second step builds on its first, so a wave has at most one of each monitor. */
+function splitIntoWaves(steps: readonly IncidentStep[]): IncidentStep[][] {
+  const waves: IncidentStep[][] = [];
+  for (const own of grouped(steps, ({ scheduled }) => scheduled.definition.id).values()) {
+    for (const [i, step] of own.entries()) (waves[i] ??= []).push(step);
+  }
+  return waves;
 }
 
 /** From the database and not from memory, so that a record names only votes that can be handed out with it. */
 async function loadSignedVotes(
   tx: Queryable,
   steps: readonly IncidentStep[],
-): Promise<(step: IncidentStep) => SignedVotes> {
+): Promise<ProvenStep[]> {
   const rounds = steps.flatMap(({ effect }) => effect.rounds.map(({ id }) => id));
   const results = (await selectResults(tx, rounds)).filter(({ counted }) => counted);
   const batches = await selectBatches(tx, [...new Set(results.map(({ batch }) => batch))]);
   const byRound = grouped(results, ({ result }) => result.round);
-  return ({ effect }) => ({
-    results: effect.rounds.flatMap(({ id }) => byRound.get(id) ?? []),
+  return steps.map((step) => ({
+    step,
+    results: step.effect.rounds.flatMap(({ id }) => byRound.get(id) ?? []),
     batches,
-  });
+  }));
 }
 
-async function storeIncident(
-  tx: Queryable,
-  { scheduled, effect }: IncidentStep,
-  summary: IncidentSummary,
-): Promise<void> {
-  const { id, kind, openedAt: openedAtMs } = effect.incident;
-  const { verdict } = effect;
-  const monitor = scheduled.definition.id;
-  switch (effect.step) {
-    case 'open':
-      await insertIncident(tx, {
-        id,
-        monitor,
-        kind,
-        verdict,
-        summary,
-        openedAtMs,
-        resolvedAtMs: null,
-      });
-      return;
-    case 'update':
-      await updateIncident(tx, id, kind, verdict);
-      await updateReason(tx, id, summary, { keepsCause: effect.isNewReason !== true });
-      return;
-    case 'resolve':
-      await resolveIncident(tx, id, verdict, effect.at);
-      return;
+async function storeIncidents(tx: Queryable, steps: readonly SummarisedStep[]): Promise<void> {
+  const opened = [];
+  for (const { scheduled, effect, summary } of steps) {
+    const { id, kind, openedAt: openedAtMs } = effect.incident;
+    const { verdict } = effect;
+    switch (effect.step) {
+      case 'open':
+        opened.push({ id, monitor: scheduled.definition.id, kind, verdict, summary, openedAtMs });
+        break;
+      case 'update':
+        await updateIncident(tx, id, kind, verdict);
+        await updateReason(tx, id, summary, { keepsCause: effect.isNewReason !== true });
+        break;
+      case 'resolve':
+        await resolveIncident(tx, id, verdict, effect.at);
+        break;
+    }
   }
+  await insertIncidents(tx, opened);
 }
 
 /**
- * Signs the step with Ed25519, as the next link of its incident's chain. Null if the record is pending, there is no key,
- * or the incident's opening could not be signed. The step is notified all the same.
+ * Signs each step with Ed25519, as the next link of its incident's chain. A step is left out if its record is pending,
+ * there is no key, or the incident's opening could not be signed. It is notified all the same.
  */
-async function signStep(
+async function signSteps(
   tx: Queryable,
-  step: IncidentStep,
-  votes: SignedVotes,
+  steps: readonly ProvenStep[],
   { signer, ring, isDateDoubtful, network, clock }: RecordingDeps,
-): Promise<Loggable | null> {
-  const isOpening = step.effect.step === 'open';
-  const chain = isOpening ? NEW_CHAIN : await selectChain(tx, step.effect.incident.id);
-  const previous = chain.last;
-  if (signer === null || (previous === null && !isOpening)) return null;
-  // Never earlier than the event, even if the clock was set back between processes.
-  const recordedAtMs = Math.max(clock(), step.effect.at, previous?.recordedAtMs ?? 0);
-  const record = buildSignedRecord(
-    { step, ...votes, previous, ring, network, recordedAtMs },
-    signer,
+): Promise<Loggable[]> {
+  if (signer === null) return [];
+  const chainOf = await selectChains(
+    tx,
+    steps.flatMap(({ step: { effect } }) => (effect.step === 'open' ? [] : effect.incident.id)),
   );
-  if ((await extendChain(tx, chain, record, isDateDoubtful)) === null) return null;
-  const { digest, envelope } = record;
-  return { kind: 'record', digest, envelope, publicKeys: [signer.publicKey] };
+  const links = steps.map((proven): Link => {
+    const { effect } = proven.step;
+    const chain = chainOf(effect.incident.id);
+    const previous = chain.last;
+    if (previous === null && effect.step !== 'open') return { chain, record: null };
+    // Never earlier than the event, even if the clock was set back between processes.
+    const recordedAtMs = Math.max(clock(), effect.at, previous?.recordedAtMs ?? 0);
+    const input = { ...proven, previous, ring, network, recordedAtMs };
+    return { chain, record: buildSignedRecord(input, signer) };
+  });
+  const ready = await extendChains(tx, links, isDateDoubtful);
+  const publicKeys = [signer.publicKey];
+  return ready.map(({ digest, envelope }) => ({ kind: 'record', digest, envelope, publicKeys }));
 }

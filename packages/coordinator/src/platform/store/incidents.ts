@@ -5,6 +5,7 @@ import type {
   Uuid7,
   Verdict,
 } from '@trustmonitor/protocol';
+import { plainArray, textArray, timeArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
 
 export interface Dissent {
@@ -59,17 +60,21 @@ export interface StoredIncident {
   readonly resolvedAtMs: number | null;
 }
 
-export async function insertIncident(tx: Queryable, incident: StoredIncident): Promise<void> {
+export async function insertIncidents(
+  tx: Queryable,
+  incidents: readonly Omit<StoredIncident, 'resolvedAtMs'>[],
+): Promise<void> {
+  if (incidents.length === 0) return;
   await tx.query(
     `insert into incident (id, monitor, kind, verdict, summary, opened_at)
-     values ($1, $2, $3, $4, $5, $6)`,
+     select * from unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::text[]::jsonb[], $6::timestamptz[])`,
     [
-      incident.id,
-      incident.monitor,
-      incident.kind,
-      incident.verdict,
-      incident.summary,
-      new Date(incident.openedAtMs),
+      plainArray(incidents.map(({ id }) => id)),
+      textArray(incidents.map(({ monitor }) => monitor)),
+      textArray(incidents.map(({ kind }) => kind)),
+      textArray(incidents.map(({ verdict }) => verdict)),
+      textArray(incidents.map(({ summary }) => JSON.stringify(summary))),
+      timeArray(incidents.map(({ openedAtMs }) => openedAtMs)),
     ],
   );
 }
@@ -155,8 +160,19 @@ function toStored(row: Row): StoredIncident {
 }
 
 export async function selectIncident(db: Queryable, id: Uuid7): Promise<StoredIncident | null> {
-  const { rows } = await db.query<Row>(`select ${COLUMNS} from incident where id = $1`, [id]);
-  return rows[0] === undefined ? null : toStored(rows[0]);
+  return (await selectIncidents(db, [id]))[0] ?? null;
+}
+
+export async function selectIncidents(
+  db: Queryable,
+  ids: readonly Uuid7[],
+): Promise<StoredIncident[]> {
+  if (ids.length === 0) return [];
+  const { rows } = await db.query<Row>(
+    `select ${COLUMNS} from incident where id = any($1::uuid[])`,
+    [ids],
+  );
+  return rows.map(toStored);
 }
 
 /** The lock is held until the transaction ends. */

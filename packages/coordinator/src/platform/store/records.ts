@@ -1,5 +1,6 @@
 /** The chain of signed records of each incident. */
 import type { Envelope, Uuid7 } from '@trustmonitor/protocol';
+import { plainArray, textArray, timeArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
 
 export interface StoredRecord {
@@ -15,29 +16,32 @@ export interface StoredRecord {
 
 type RecordTable = 'record' | 'held_record';
 
-export async function insertRecord(
+export async function insertRecords(
   tx: Queryable,
-  record: StoredRecord,
+  records: readonly StoredRecord[],
   table: RecordTable = 'record',
 ): Promise<void> {
+  if (records.length === 0) return;
   await tx.query(
     `insert into ${table} (digest, incident, step_number, step, envelope, recorded_at)
-     values (decode($1, 'hex'), $2, $3, $4, $5, $6)`,
+     select decode(digest, 'hex'), incident, step_number, step, envelope::jsonb, recorded_at
+       from unnest($1::text[], $2::uuid[], $3::int[], $4::text[], $5::text[], $6::timestamptz[])
+         as given (digest, incident, step_number, step, envelope, recorded_at)`,
     [
-      record.digest,
-      record.incident,
-      record.stepNumber,
-      record.step,
-      record.envelope,
-      new Date(record.recordedAtMs),
+      textArray(records.map(({ digest }) => digest)),
+      plainArray(records.map(({ incident }) => incident)),
+      plainArray(records.map(({ stepNumber }) => stepNumber)),
+      textArray(records.map(({ step }) => step)),
+      textArray(records.map(({ envelope }) => JSON.stringify(envelope))),
+      timeArray(records.map(({ recordedAtMs }) => recordedAtMs)),
     ],
   );
 }
 
-/** All records of an incident, oldest first. */
+/** All records of one incident or several, each incident's oldest first. */
 export async function selectRecords(
   db: Queryable,
-  incident: Uuid7,
+  incidents: Uuid7 | readonly Uuid7[],
   table: RecordTable = 'record',
 ): Promise<StoredRecord[]> {
   const { rows } = await db.query<{
@@ -49,8 +53,8 @@ export async function selectRecords(
     recorded_at: Date;
   }>(
     `select encode(digest, 'hex') as digest, incident, step_number, step, envelope, recorded_at
-       from ${table} where incident = $1 order by step_number`,
-    [incident],
+       from ${table} where incident = any($1::uuid[]) order by step_number`,
+    [[incidents].flat()],
   );
   return rows.map((row) => ({
     digest: row.digest,

@@ -8,12 +8,14 @@ import { newId, roundRow } from '../../support/rows.ts';
 const { database } = await testStore();
 
 // Each round is its verdict and its one vote.
-test.each([
+const STORIES = [
   ['after-abstentions', 'up:up unknown:abstain unknown:up down:down down:down', 3],
   ['never-up', 'unknown:abstain partial:down down:down', 1],
   ['interrupted', 'up:up down:down unknown:abstain down:down', 1],
   ['seen-by-too-few', 'up:up unknown:abstain unknown:down down:down', 2],
-])('an outage begins when a region first sees it: %s', async (monitor, story, first) => {
+] as const;
+
+async function store([monitor, story, first]: (typeof STORIES)[number]) {
   const rounds = story.split(' ').map((round, i) => {
     const [verdict, vote] = round.split(':') as [Verdict, Vote];
     const openedAtMs = Date.now() - 60_000 + i * 1_000;
@@ -23,8 +25,13 @@ test.each([
   await insertRounds(database, rounds);
   const ids = rounds.map(({ id }) => id);
   const good = rounds.flatMap(({ id, verdict }) => (verdict === 'up' ? { round: id } : []));
-  for (const known of [good, []])
-    expect(await selectFailedRounds(database, monitor, ids.at(-1)!, known)).toEqual(
-      ids.slice(first),
-    );
+  return { monitor, last: ids.at(-1)!, good, failed: ids.slice(first) };
+}
+
+test('each outage begins when a region first sees it', async () => {
+  const failures = await Promise.all(STORIES.map(store));
+  const wanted = new Map(failures.map(({ monitor, failed }) => [monitor, failed]));
+  expect(await selectFailedRounds(database, failures)).toEqual(wanted);
+  const withoutGood = failures.map((one) => ({ ...one, good: [] }));
+  expect(await selectFailedRounds(database, withoutGood)).toEqual(wanted);
 });

@@ -14,7 +14,7 @@ import {
   renewClaim,
   selectOutboxDue,
 } from '../../../src/alerting/channels/outbox-table.ts';
-import { insertIncident } from '../../../src/platform/store/incidents.ts';
+import { insertIncidents } from '../../../src/platform/store/incidents.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { incidentMessage, GROUP, INCIDENT, PAYLOADS } from '../../support/messages.ts';
 import { incidentRow, insertMonitor } from '../../support/rows.ts';
@@ -27,9 +27,9 @@ afterAll(() => sql.close());
 
 await insertMonitor(database, 'checkout');
 const [one, two] = [incidentRow({ id: INCIDENT }), incidentRow({ resolvedAtMs: 1 })];
-await insertIncident(database, one);
+await insertIncidents(database, [one]);
 await sql.rows('update incident set resolved_at = now() where id = $1', [one.id]);
-await insertIncident(database, two);
+await insertIncidents(database, [two]);
 
 beforeEach(async () => {
   await sql.rows('delete from outbox');

@@ -16,7 +16,7 @@ import { Closings } from '../../../src/alerting/incidents/close-incidents.ts';
 import { removeMonitors, writeMonitor } from '../../../src/manage/monitors/monitors.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
-import { insertIncident, resolveIncident } from '../../../src/platform/store/incidents.ts';
+import { insertIncidents, resolveIncident } from '../../../src/platform/store/incidents.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
 import { incidentRow, insertMaintenance, newId } from '../../support/rows.ts';
 import { Sql, testStore } from '../../support/database.ts';
@@ -193,7 +193,7 @@ class World {
     model.turns += 1;
     const row = incidentRow({ id: newId(this.atMs), monitor: this.#id(i), openedAtMs: this.atMs });
     this.#incidents.set(i, row.id);
-    await insertIncident(database, row);
+    await insertIncidents(database, [row]);
     await this.#emit(i, row.id, 'opened');
   }
 

@@ -13,7 +13,7 @@ import {
 } from '../../../src/alerting/messages/alerts-table.ts';
 import { selectAcks } from '../../../src/platform/store/incident-notes-table.ts';
 import type { Database } from '../../../src/platform/store/database.ts';
-import { insertIncident } from '../../../src/platform/store/incidents.ts';
+import { insertIncidents } from '../../../src/platform/store/incidents.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { incidentMessage } from '../../support/messages.ts';
@@ -54,7 +54,7 @@ beforeEach(async () => {
 /** A stored incident, resolved so that a monitor can have many. */
 async function incident(): Promise<Uuid7> {
   const row = incidentRow();
-  await insertIncident(database, row);
+  await insertIncidents(database, [row]);
   await sql.rows('update incident set resolved_at = now() where id = $1', [row.id]);
   return row.id;
 }

@@ -136,12 +136,15 @@ async function answers(): Promise<object> {
     between: await selectRounds(database, 'cart', { fromMs: span.fromMs, beforeMs: UNTIL }),
     spans: await selectVerdictSpans(database, 'checkout', span),
     within: await selectRoundsWithin(database, 'checkout', span),
-    failed: (await selectFailedRounds(database, 'checkout', rounds[111]!.id, []))[0],
-    findings: await selectWithFindings(
-      database,
-      'checkout',
-      await selectLaterRounds(database, 'checkout', rounds[4]!.id),
-    ),
+    failed: (
+      await selectFailedRounds(database, [{ monitor: 'checkout', last: rounds[111]!.id, good: [] }])
+    ).get('checkout')![0],
+    findings: (
+      await selectWithFindings(
+        database,
+        new Map([['checkout', await selectLaterRounds(database, 'checkout', rounds[4]!.id)]]),
+      )
+    ).get('checkout'),
     latency: await selectLatencyDelta(database, MONITORS, 2 * DAY),
     good: await selectLastGood(database, [{ monitor: 'cart', round: rounds.at(-200)!.id }]),
   };

@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Closings } from '../../../src/alerting/incidents/close-incidents.ts';
 import { commitTurn } from '../../../src/core/loop/commit.ts';
+import type { Announcer } from '../../../src/core/signing/record-incident.ts';
 import { Decisions } from '../../../src/core/rounds/decisions.ts';
 import { buildEngineConfig } from '../../../src/core/rounds/engine-config.ts';
 import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
@@ -32,9 +33,10 @@ const UNSIGNED = {
   isLogged: false,
   isDateDoubtful: false,
 };
-const announcer = {
-  prepare: () => Promise.resolve(() => Promise.resolve(incidentRow().summary)),
-  queueAlert: () => Promise.resolve(),
+const announcer: Announcer = {
+  summarise: (_tx, steps) =>
+    Promise.resolve(steps.map(({ step }) => ({ ...step, summary: incidentRow().summary }))),
+  queueAlerts: () => Promise.resolve(),
 };
 
 /** What the three regions vote. Borrowed places see `refuted` as up. */

@@ -3,12 +3,12 @@ import { buildInclusionFor, decodeHex, encodeUtf8, leafHash } from '@trustmonito
 import { headFromInclusion, encodeHex } from '@trustmonitor/evidence';
 import { describe, expect, test, afterAll } from 'vitest';
 import {
-  insertIncident,
+  insertIncidents,
   resolveIncident,
   selectIncident,
   updateIncident,
 } from '../../../src/platform/store/incidents.ts';
-import { insertRecord } from '../../../src/platform/store/records.ts';
+import { insertRecords } from '../../../src/platform/store/records.ts';
 import { insertRevisions, selectRevision } from '../../../src/platform/store/revisions.ts';
 import { insertBatches, selectBatches } from '../../../src/platform/store/batches.ts';
 import {
@@ -152,7 +152,7 @@ describe('incidents', () => {
   test('at most one is open per monitor, even with concurrent writers', async () => {
     await insertMonitor(database, 'one-open');
     const open = (db: typeof database) =>
-      insertIncident(db, incidentRow({ monitor: 'one-open' })).then(
+      insertIncidents(db, [incidentRow({ monitor: 'one-open' })]).then(
         () => 'opened',
         (error: unknown) => (error as { code: string }).code,
       );
@@ -163,7 +163,7 @@ describe('incidents', () => {
   test('keep their worst kind, and do not change once resolved', async () => {
     await insertMonitor(database, 'kinds');
     const incident = incidentRow({ monitor: 'kinds', kind: 'partial', verdict: 'partial' });
-    await insertIncident(database, incident);
+    await insertIncidents(database, [incident]);
     await updateIncident(database, incident.id, 'down', 'down');
     await updateIncident(database, incident.id, 'partial', 'partial');
     expect(await selectIncident(database, incident.id)).toMatchObject({
@@ -178,13 +178,13 @@ describe('incidents', () => {
       resolvedAtMs: 5_000,
     });
     // A resolved incident does not block the next.
-    await insertIncident(database, incidentRow({ monitor: 'kinds' }));
+    await insertIncidents(database, [incidentRow({ monitor: 'kinds' })]);
   });
 
   test('reject a duplicate step', async () => {
     await insertMonitor(database, 'steps');
     const incident = incidentRow({ monitor: 'steps' });
-    await insertIncident(database, incident);
+    await insertIncidents(database, [incident]);
     const record = (stepNumber: number, byte: string) => ({
       digest: byte.repeat(32),
       incident: incident.id,
@@ -193,8 +193,10 @@ describe('incidents', () => {
       envelope: { payloadType: 'x', payload: '', signatures: [] },
       recordedAtMs: 1,
     });
-    await insertRecord(database, record(1, 'ab'));
-    await expect(insertRecord(database, record(1, 'cd'))).rejects.toMatchObject({ code: '23505' });
+    await insertRecords(database, [record(1, 'ab')]);
+    await expect(insertRecords(database, [record(1, 'cd')])).rejects.toMatchObject({
+      code: '23505',
+    });
   });
 });
 

@@ -20,7 +20,11 @@ import { HOUR_MS, type RootFile, type Uuid7 } from '@trustmonitor/protocol';
 import { requireNewestRing, type KeyRings } from '../../../core/keys/keyrings.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { lockIncident, type StoredIncident } from '../../../platform/store/incidents.ts';
-import { insertRecord, selectRecords, type StoredRecord } from '../../../platform/store/records.ts';
+import {
+  insertRecords,
+  selectRecords,
+  type StoredRecord,
+} from '../../../platform/store/records.ts';
 import { signAmendment } from '../../../core/signing/close-without-recovery.ts';
 import { predicateOf } from '../evidence.ts';
 import { appendToLog } from '../../../core/signing/log.ts';
@@ -28,7 +32,7 @@ import type { ReportKey } from '../../../core/keys/report-key.ts';
 import { signing } from '../../../core/signing/documents.ts';
 import {
   deletePending,
-  extendChain,
+  extendChains,
   insertDiscard,
   selectPending,
   selectPendingIncidents,
@@ -67,7 +71,7 @@ export class Releaser extends BackgroundJob<ReleaserDeps> {
     const [reason] = pending.flatMap((record) => obstacleOf(record, ring, root, nowMs) ?? []);
     if (reason !== undefined) return this.#discard(tx, incident, pending, reason, ring);
     await deletePending(tx, id);
-    for (const record of pending) await insertRecord(tx, record);
+    await insertRecords(tx, pending);
     await this.#log(tx, pending, ring);
   }
 
@@ -89,8 +93,8 @@ export class Releaser extends BackgroundJob<ReleaserDeps> {
     const why = `it ended earlier, but the records of its end were discarded: ${reason}`;
     const closing = signAmendment(last, why, { clock, ring, signer });
     const chain = { last, isPending: false };
-    const toLog = closing && (await extendChain(tx, chain, closing, isDateDoubtful));
-    if (toLog !== null) await this.#log(tx, [toLog], ring);
+    const toLog = await extendChains(tx, [{ chain, record: closing }], isDateDoubtful);
+    if (toLog.length > 0) await this.#log(tx, toLog, ring);
   }
 
   async #log(tx: Queryable, records: readonly StoredRecord[], ring: TrustedKeyRing): Promise<void> {

@@ -53,6 +53,20 @@ export interface TimeRange {
 
 const BLOCKS_AT_ONCE = 4;
 
+/** Those of these monitors that have packed hours since their time. */
+export async function findPackedSince(
+  db: Queryable,
+  sinceMs: ReadonlyMap<string, number>,
+): Promise<Set<string>> {
+  if (sinceMs.size === 0) return new Set();
+  const { rows } = await db.query<{ monitor: string }>(
+    `select monitor from unnest($1::text[], $2::timestamptz[]) as d (monitor, hour)
+      where (select true from round_block where monitor = d.monitor and hour >= d.hour order by hour desc limit 1)`,
+    [[...sinceMs.keys()], [...sinceMs.values()].map(hourOf)],
+  );
+  return new Set(rows.map(({ monitor }) => monitor));
+}
+
 /** A monitor's packed hours that overlap the range, newest first. */
 export async function* packedHours(
   db: Queryable,

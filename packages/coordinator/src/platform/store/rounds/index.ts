@@ -14,7 +14,7 @@ export { insertDueHours, packDueHours, PACKING_CURSORS, selectDueHours } from '.
 export { insertResults, selectRecentLeaves, selectResults, selectWarnings } from './results.ts';
 export type { ResultRow, StoredResult, StoredWarnings } from './results.ts';
 export { insertRounds, selectFirstRoundMs, selectLastRounds, selectRound } from './rounds.ts';
-export { selectRoundPage, selectRounds } from './rounds.ts';
+export { selectRoundPage, selectRoundPages, selectRounds } from './rounds.ts';
 export type { StoredRound, WholeRound } from './stored-round.ts';
 export { trimJournal } from './trim-journal.ts';
 export { bucketKey, bucketKeyOf, listFinalResults, type MonitorBucket } from './whole-rounds.ts';

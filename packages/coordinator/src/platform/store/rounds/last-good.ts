@@ -6,7 +6,7 @@ import {
   type Uuid7,
   type Verdict,
 } from '@trustmonitor/protocol';
-import { packedHours, unpackBlock } from './blocks-table.ts';
+import { findPackedSince, packedHours, unpackBlock } from './blocks-table.ts';
 import type { Queryable } from '../database.ts';
 import { readJournal } from './journal-table.ts';
 import type { WholeRound } from './stored-round.ts';
@@ -45,9 +45,13 @@ export async function selectLastGood(
   );
   await searchRows(db, searches);
   const unfinished = await searchJournal(db, searches);
+  const sinceMs = [...searches.values()]
+    .filter(({ monitor, passed }) => unfinished.has(monitor) && passed.size < ROUNDS_BACK)
+    .map(({ monitor, round }) => [monitor, uuid7Time(round) - TWO_DAYS_MS] as const);
+  const packed = await findPackedSince(db, new Map(sinceMs));
   const found = new Map<string, readonly Result[]>();
   for (const [monitor, search] of searches) {
-    if (unfinished.has(monitor) && search.passed.size < ROUNDS_BACK) await searchBlocks(db, search);
+    if (packed.has(monitor)) await searchBlocks(db, search);
     const oldest = [...search.passed].toSorted().at(-ROUNDS_BACK) ?? '';
     const results = [...search.newest.values()].filter(({ round }) => round >= oldest);
     if (results.length > 0)

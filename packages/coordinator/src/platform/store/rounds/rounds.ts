@@ -1,10 +1,11 @@
 /** Closed rounds. A round that was open when a coordinator stopped is not stored: it decided nothing. */
 import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
+import { grouped } from '../../runtime/grouped.ts';
 import { plainArray, textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
 import { epochMs } from '../sql-time.ts';
 import { unpackRounds } from './block.ts';
-import { packedHours, selectPacked, type TimeRange } from './blocks-table.ts';
+import { findPackedSince, packedHours, selectPacked, type TimeRange } from './blocks-table.ts';
 import { readJournal, selectJournalled, selectJournalledById } from './journal-table.ts';
 import type { StoredRound } from './stored-round.ts';
 
@@ -61,59 +62,107 @@ export interface RoundFilter {
   readonly before: Uuid7 | null;
 }
 
-/**
- * One page of a monitor's rounds, newest first. Ids begin with the time that the round was opened:
- * all three bounds are ranges of one index.
- */
+/** One page of a monitor's rounds, newest first. */
 export async function selectRoundPage(
   db: Queryable,
   monitor: string,
   filter: RoundFilter,
   limit: number,
 ): Promise<StoredRound[]> {
-  const { from, to, before } = filter;
-  const { rows } = await db.query<StoredRound>(
-    `select ${ROUND_COLUMNS} from round
-      where monitor = $1
-        and id >= coalesce(uuid7_floor($2), '00000000-0000-0000-0000-000000000000')
-        and id < coalesce(least(uuid7_floor($3), $4::uuid),
-                          'ffffffff-ffff-ffff-ffff-ffffffffffff')
-      order by id desc limit $5`,
-    [monitor, from, to, before, limit],
-  );
-  return withPacked(db, monitor, { filter, limit }, rows);
+  return (await selectRoundPages(db, new Map([[monitor, filter]]), limit)).get(monitor) ?? [];
 }
 
-/** Adds the rounds in the journal and in blocks, as far back as the page reaches. */
-async function withPacked(
+/** A page for each monitor. Ids begin with the time that the round was opened: all three bounds are ranges of one index. */
+export async function selectRoundPages(
   db: Queryable,
-  monitor: string,
-  { filter, limit }: { readonly filter: RoundFilter; readonly limit: number },
-  inRows: readonly StoredRound[],
-): Promise<StoredRound[]> {
-  const { from, to, before } = filter;
-  const [fromMs, toMs] = [from?.getTime() ?? 0, to?.getTime() ?? Infinity];
-  const beforeMs = Math.min(toMs, before === null ? Infinity : uuid7Time(before) + 1);
-  const isWanted = ({ id }: StoredRound): boolean =>
-    uuid7Time(id) >= fromMs && uuid7Time(id) < toMs && (before === null || id < before);
-  let page = [...inRows];
-  const add = (rounds: readonly StoredRound[]): void => {
-    page = newestFirst([...page, ...rounds.filter(isWanted)]).slice(0, limit);
-  };
-  const reachMs = (): number => {
-    const last = page[limit - 1];
-    return last === undefined ? fromMs : uuid7Time(last.id);
-  };
-  const journal = readJournal(db, new Set([monitor]), { fromMs: reachMs(), beforeMs });
-  for await (const { endMs, rounds } of journal) {
-    if (endMs <= reachMs()) break;
-    add(rounds.map(({ round }) => round));
+  filters: ReadonlyMap<string, RoundFilter>,
+  limit: number,
+): Promise<Map<string, StoredRound[]>> {
+  const bounds = (['from', 'to', 'before'] as const).map((name) =>
+    [...filters.values()].map((filter) => filter[name]),
+  );
+  const { rows } = await db.query<StoredRound>(
+    `select page.*
+       from unnest($1::text[], $2::timestamptz[], $3::timestamptz[], $4::uuid[]) as f (monitor, since, until, before),
+       lateral (select ${ROUND_COLUMNS} from round
+                 where monitor = f.monitor
+                   and id >= coalesce(uuid7_floor(f.since), '00000000-0000-0000-0000-000000000000')
+                   and id < coalesce(least(uuid7_floor(f.until), f.before), 'ffffffff-ffff-ffff-ffff-ffffffffffff')
+                 order by id desc limit $5) as page`,
+    [[...filters.keys()], ...bounds, limit],
+  );
+  const pages = new Map(
+    [...filters].map(([monitor, filter]) => [monitor, new Page(filter, limit)]),
+  );
+  addToPages(pages, rows);
+  await addJournalled(db, pages);
+  await addPacked(db, pages);
+  return new Map([...pages].map(([monitor, { rounds }]) => [monitor, rounds]));
+}
+
+/** The newest rounds found so far. Its range is where others could still be that belong on it. */
+class Page implements TimeRange {
+  rounds: StoredRound[] = [];
+  fromMs: number;
+  readonly beforeMs: number;
+  readonly #before: Uuid7 | null;
+  readonly #limit: number;
+
+  constructor({ from, to, before }: RoundFilter, limit: number) {
+    this.fromMs = from?.getTime() ?? 0;
+    this.beforeMs = Math.min(
+      to?.getTime() ?? Infinity,
+      before === null ? Infinity : uuid7Time(before) + 1,
+    );
+    this.#before = before;
+    this.#limit = limit;
   }
-  for await (const { endMs, block } of packedHours(db, monitor, { fromMs: reachMs(), beforeMs })) {
-    if (endMs <= reachMs()) break;
-    add(await unpackRounds(monitor, block.rounds));
+
+  add(rounds: readonly StoredRound[]): void {
+    const isWanted = ({ id }: StoredRound): boolean =>
+      uuid7Time(id) >= this.fromMs &&
+      uuid7Time(id) < this.beforeMs &&
+      (this.#before === null || id < this.#before);
+    this.rounds = newestFirst([...this.rounds, ...rounds.filter(isWanted)]).slice(0, this.#limit);
+    const last = this.rounds[this.#limit - 1];
+    if (last !== undefined) this.fromMs = uuid7Time(last.id);
   }
-  return page;
+}
+
+type Pages = ReadonlyMap<string, Page>;
+
+function addToPages(pages: Pages, rounds: readonly StoredRound[]): void {
+  for (const [id, own] of grouped(rounds, ({ monitor }) => monitor)) pages.get(id)?.add(own);
+}
+
+async function addJournalled(db: Queryable, pages: Pages): Promise<void> {
+  const unfinished = new Set(pages.keys());
+  const range = {
+    fromMs: Math.min(...[...pages.values()].map(({ fromMs }) => fromMs)),
+    beforeMs: Math.max(...[...pages.values()].map(({ beforeMs }) => beforeMs)),
+  };
+  for await (const { endMs, rounds } of readJournal(db, unfinished, range)) {
+    for (const [monitor, { fromMs }] of pages) if (endMs <= fromMs) unfinished.delete(monitor);
+    if (unfinished.size === 0) break;
+    addToPages(
+      pages,
+      rounds.map(({ round }) => round),
+    );
+  }
+}
+
+async function addPacked(db: Queryable, pages: Pages): Promise<void> {
+  const packed = await findPackedSince(
+    db,
+    new Map([...pages].map(([monitor, { fromMs }]) => [monitor, fromMs])),
+  );
+  for (const [monitor, page] of pages) {
+    if (!packed.has(monitor)) continue;
+    for await (const { endMs, block } of packedHours(db, monitor, page)) {
+      if (endMs <= page.fromMs) break;
+      page.add(await unpackRounds(monitor, block.rounds));
+    }
+  }
 }
 
 /** Each once: a round stays in the journal for a while after it is packed. */
