@@ -7,6 +7,7 @@ import { startFaultProxy, type FaultProxy } from '@trustmonitor/testkit/faults';
 import { createTestDatabase, testNats } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, onTestFailed } from 'vitest';
+import { selectRounds } from '../../../packages/coordinator/src/platform/store/rounds/index.ts';
 import { showLogsOnFailure, type Replica } from '../../support/network.ts';
 import { COMPILED_COORDINATOR } from '../../support/program.ts';
 import { promisedMs } from './scale.ts';
@@ -133,14 +134,14 @@ export async function startPair() {
     const since = Date.now();
     await until(
       `${monitor} to be decided about again`,
-      async () =>
-        (await sql.count(
-          'any_round',
-          "monitor = $1 and verdict <> 'unknown' and opened_at > to_timestamp($2::float8 / 1000)",
-          [monitor, since],
-        )) > 0
-          ? true
-          : null,
+      async () => {
+        // Not `any_round`: decoding the whole journal would slow the coordinators' proxies, which share this thread.
+        const range = { fromMs: since, beforeMs: Date.now() };
+        const rounds = await sql.inSnapshot((tx) => selectRounds(tx, monitor, range));
+        return rounds.some(
+          ({ verdict, openedAtMs }) => verdict !== 'unknown' && openedAtMs > since,
+        );
+      },
       limitMs,
     );
     return performance.now() - began;

@@ -1,4 +1,5 @@
 /** Lets tests ask SQL about all recent rounds: `any_round` and `any_result` are the rows and what the journal holds. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Result } from '@trustmonitor/protocol';
 import type { Queryable } from '../../src/platform/store/database.ts';
 import { readJournal } from '../../src/platform/store/rounds/journal-table.ts';
@@ -41,6 +42,8 @@ export async function createJournalRows(tx: Queryable, text: string): Promise<vo
       );
     for await (const { rounds } of readJournal(tx, null, { fromMs: 0, beforeMs: Infinity })) {
       if (rows.push(...rounds.flatMap(rowsOf)) >= ROWS_AT_ONCE) await flush();
+      // A test's proxies and mocks share this thread, and accept one connection in each turn of the event loop.
+      await nextTurn();
     }
     await flush();
     // A result that was sent again is also a row, which does not count.
