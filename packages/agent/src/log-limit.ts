@@ -1,7 +1,7 @@
 /** Keeps a fault that repeats thousands of times a second from filling the log. */
 import type { Logger } from 'pino';
 
-type Level = 'warn' | 'error';
+type Level = 'debug' | 'warn' | 'error';
 const INTERVAL_MS = 10_000;
 
 /** Logs each kind at most once per interval, with the number of suppressed lines. */

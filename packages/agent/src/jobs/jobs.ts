@@ -34,13 +34,17 @@ const ALREADY_VERIFIED: Pick<KnownChecks, 'matches'> = { matches: () => true };
 /** Takes jobs until stopped, except while drained. */
 export function takeJobs(intake: JobIntake): { stop(): void } {
   const { bus, network, region, clock, queue } = intake;
-  const warn = limitLog(intake.log);
+  const limited = limitLog(intake.log);
   const seen = createSeenRounds();
   const known = createKnownChecks();
 
   function handle(job: Job, checks: typeof ALREADY_VERIFIED): void {
     if (job.unrecorded !== true && !intake.canReport()) {
-      warn('no_room', { round: job.round, monitor: job.monitor }, 'job dropped: the spool is full');
+      limited(
+        'no_room',
+        { round: job.round, monitor: job.monitor },
+        'job dropped: the spool is full',
+      );
       return;
     }
     const now = performance.now();
@@ -48,7 +52,9 @@ export function takeJobs(intake: JobIntake): { stop(): void } {
     const admission = admit(job, { network, region, seen, checks, now, coordinatorNow });
     if (!admission.admitted) {
       const { refusal } = admission;
-      warn(refusal, { refusal, round: job.round, monitor: job.monitor }, 'job refused');
+      // At half time a round asks its silent regions again, so every target that hangs causes repeats.
+      const level = refusal === 'repeated' ? 'debug' : 'warn';
+      limited(refusal, { refusal, round: job.round, monitor: job.monitor }, 'job refused', level);
     } else if (!queue.offer(admission.job)) {
       intake.abstain(admission.job);
     }
@@ -65,7 +71,7 @@ export function takeJobs(intake: JobIntake): { stop(): void } {
   }
 
   const refuse: OnMalformed = (subject, error) =>
-    warn('malformed', { subject, code: error.code, reason: error.message }, 'job refused');
+    limited('malformed', { subject, code: error.code, reason: error.message }, 'job refused');
   const handleFull = (job: Job): void => handle(job, known);
   const open = () => [
     onJob(bus, region, handleFull, refuse, handleShort),

@@ -224,7 +224,7 @@ describe('refused, without a probe or a result:', () => {
     await handled();
     expect(network.coordinator.resultsOf(job.round)).toHaveLength(1);
     expect(target.requests).toBe(before + 2);
-    expect(lines.map(({ refusal }) => refusal)).toContain('repeated');
+    expect(lines.find(({ refusal }) => refusal === 'repeated')).toMatchObject({ level: 20 });
   });
 
   test.each([
