@@ -10,7 +10,7 @@ const { api, sql, agents } = network;
 test('the other regions are asked while the vote that saw a failure is still being stored', async () => {
   network.showLogsOnFailure();
   network.voteAll('shop', 'up');
-  await api.create('shop', { mode: 'rotate' });
+  await api.create('shop', { mode: 'rotate', interval: '10s', timeout: '10s' });
   await api.verdict('shop', 'up');
   await sql.rows(`
     create table gate ();
@@ -19,7 +19,8 @@ test('the other regions are asked while the vote that saw a failure is still bei
       when (new.monitor = 'shop' and new.outcome = 'down') execute function pass_gate()`);
   const release = await sql.lock('gate');
   try {
-    network.voteAll('shop', 'down');
+    // The others stay silent, so that the round stays open.
+    network.behave('shop', ({ phase }) => (phase === 'primary' ? 'down' : null));
     await until(
       'the commit to wait',
       async () => (await sql.count('pg_locks', "relation = 'gate'::regclass and not granted")) > 0,
@@ -35,5 +36,5 @@ test('the other regions are asked while the vote that saw a failure is still bei
   } finally {
     await release();
   }
-  await api.incidentOf('shop', 'open');
+  await until('the vote to be stored', () => sql.count('result', "outcome = 'down' and counted"));
 });
