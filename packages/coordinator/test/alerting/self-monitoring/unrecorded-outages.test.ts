@@ -6,6 +6,7 @@ import { afterAll, expect, test } from 'vitest';
 import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { DirectNotices } from '../../../src/alerting/self-monitoring/notices/direct-notices.ts';
+import { DowntimeWriter } from '../../../src/alerting/self-monitoring/unrecorded/downtime.ts';
 import {
   UnrecordedOutages,
   type UnrecordedDeps,
@@ -71,6 +72,7 @@ const parts = {
   apiUrl: 'https://tm.example',
   whyUnrecorded: () => 'a disk is full',
   onVotes: () => undefined,
+  downtime: new DowntimeWriter({ database, log }),
 };
 const outages = new UnrecordedOutages(parts as unknown as UnrecordedDeps, 50);
 outages.start();

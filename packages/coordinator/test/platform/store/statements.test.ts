@@ -16,7 +16,7 @@ const GIVEN: Readonly<Record<string, Given>> = {
   'platform/store/rollups/rollups-table.ts replaceRows': LEVEL,
   'fleet/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
   'platform/store/incidents.ts selectIncidentPage': { isOldestFirst: '[true, false]' },
-  'platform/store/records.ts insertRecord': RECORDS,
+  'platform/store/records.ts insertRecords': RECORDS,
   'platform/store/records.ts selectRecords': RECORDS,
   'platform/store/monitor-lists.ts selectMonitorPlaces': {
     by: 'Object.keys(KEYS)',
