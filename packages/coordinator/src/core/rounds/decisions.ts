@@ -18,7 +18,7 @@
  * two rounds that span 5 seconds, or more if the monitor flaps.
  * The rules are in the engine's `decide-round.ts` and `confirm-change.ts`.
  *
- * Nothing outside this object changes until `loop/commit.ts` has written it.
+ * Its jobs are sent at once. Nothing else outside this object changes until `loop/commit.ts` has written it.
  */
 import { isProbed } from '@trustmonitor/protocol';
 import { roundOf, step, type Effect, type EngineEvent } from '@trustmonitor/quorum';
