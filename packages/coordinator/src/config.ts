@@ -39,11 +39,14 @@ import {
 import type { Retention } from './platform/retention-periods.ts';
 import { SETTINGS, type DefaultedName } from './platform/settings-and-defaults.ts';
 import { invalid } from './platform/runtime/setting-problem.ts';
+import { listHosts } from './platform/store/database-url.ts';
 import { MONITOR_PLACEHOLDER, TRACE_ID_PLACEHOLDER } from './alerting/messages/links.ts';
 import type { ApiSettings, DemoSettings } from './api/http/settings.ts';
 
 export interface CoordinatorConfig extends ApiSettings, TrustSettings {
   readonly databaseUrl: string;
+  /** Where that came from, to be read again when a login fails. */
+  readonly databaseUrlFile?: string | null;
   /** A standby for the API's reads of history; null: none. */
   readonly replicaUrl: string | null;
   /** NKey seed for the broker; null for one without authentication. */
@@ -109,8 +112,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
   const ownUrl = (): string =>
     publicUrl(given(env, 'TM_PUBLIC_URL') ?? `http://${inUrl(http()[0])}:${http()[1]}`);
   return readAll({
-    databaseUrl: () => databaseUrl(env),
-    replicaUrl: () => replicaUrl(env),
+    ...databaseReaders(env),
     natsUrl: () => required(env, 'TM_NATS_URL'),
     natsSeed: () => optionalFile(env, 'TM_NATS_SEED_FILE'),
     natsAccountSeed: () => optionalFile(env, 'TM_NATS_ACCOUNT_SEED_FILE'),
@@ -183,10 +185,19 @@ function publicUrl(text: string): string {
   );
 }
 
+const databaseReaders = (env: Environment) => ({
+  databaseUrl: () => databaseUrl(env),
+  databaseUrlFile: () =>
+    given(env, 'DATABASE_URL') === undefined ? (given(env, 'DATABASE_URL_FILE') ?? null) : null,
+  replicaUrl: () => replicaUrl(env),
+});
+
 /** It contains a password, so it may also come from a file. */
 function databaseUrl(env: Environment): string {
   const file = optionalFile(env, 'DATABASE_URL_FILE');
-  return given(env, 'DATABASE_URL') ?? file ?? required(env, 'DATABASE_URL');
+  const url = given(env, 'DATABASE_URL') ?? file ?? required(env, 'DATABASE_URL');
+  listHosts(url, url === file ? 'DATABASE_URL_FILE' : 'DATABASE_URL');
+  return url;
 }
 
 /** The key ceremony writes them next to the account's seed. */
@@ -266,6 +277,7 @@ function remoteWrite(env: Environment): RemoteWriteSettings | null {
 
 function replicaUrl(env: Environment): string | null {
   const url = given(env, 'TM_DATABASE_REPLICA_URL') ?? null;
+  if (url !== null) listHosts(url, 'TM_DATABASE_REPLICA_URL');
   if (url === null || /^postgres(?:ql)?:\/\//.test(url)) return url;
   throw invalid('TM_DATABASE_REPLICA_URL', 'is not a URL such as postgres://user@host/database');
 }

@@ -161,12 +161,16 @@ async function openListeners(
 }
 
 function openThread(
-  { databaseUrl: url }: CoordinatorConfig,
+  { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
   { time, closing }: Run,
   statementTimeoutMs: number | undefined,
   countMonitors: () => number,
 ): HistoryThread {
-  const thread = new HistoryThread({ settings: { url, statementTimeoutMs }, time, countMonitors });
+  const thread = new HistoryThread({
+    settings: { url, urlFile, statementTimeoutMs },
+    time,
+    countMonitors,
+  });
   closing.add(() => thread.stop());
   return thread;
 }

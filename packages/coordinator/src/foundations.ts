@@ -155,13 +155,13 @@ export async function openFoundations(
 }
 
 async function openPool(
-  { databaseUrl: url }: CoordinatorConfig,
+  { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
   time: NetworkTime,
   log: Logger,
   statementTimeoutMs: number | undefined,
 ): Promise<Foundations['pool']> {
   const onIdleError = (err: Error): void => log.warn({ err }, 'database connection lost');
-  const pool = await openDatabase({ url, statementTimeoutMs, onIdleError });
+  const pool = await openDatabase({ url, urlFile, statementTimeoutMs, onIdleError });
   return {
     inLane: (lane: Lane) => onNetworkTime(pool.inLane(lane), time),
     countWaiting: pool.countWaiting,
@@ -183,13 +183,13 @@ async function guardBroker(
 
 /** Uses a separate connection with a separate timeout. Then sets the clock by what is stored. */
 async function migrateDatabase(
-  { databaseUrl: url, confirmedDate }: CoordinatorConfig,
+  { databaseUrl: url, databaseUrlFile: urlFile, confirmedDate }: CoordinatorConfig,
   time: NetworkTime,
   log: Logger,
   isOnTrial: () => boolean,
 ): Promise<void> {
   const statementTimeoutMs = MIGRATION_TIMEOUT_MS;
-  const database = await openDatabase({ url, poolSize: 1, statementTimeoutMs });
+  const database = await openDatabase({ url, urlFile, poolSize: 1, statementTimeoutMs });
   try {
     await waitForOlderCoordinators(database, log);
     const applied = await migrate(database);
@@ -242,8 +242,11 @@ async function ownCredential({
   });
 }
 
-function openLeaseDatabase({ databaseUrl: url }: CoordinatorConfig): Promise<Database> {
-  return openDatabase({ url, poolSize: 1, statementTimeoutMs: LEASE_TIMEOUT_MS });
+function openLeaseDatabase({
+  databaseUrl: url,
+  databaseUrlFile: urlFile,
+}: CoordinatorConfig): Promise<Database> {
+  return openDatabase({ url, urlFile, poolSize: 1, statementTimeoutMs: LEASE_TIMEOUT_MS });
 }
 
 /** Named by its address, which is unique while this process lives. */

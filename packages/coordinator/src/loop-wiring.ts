@@ -267,13 +267,14 @@ function hastenElsewhere(database: Queryable, monitor: string, log: Logger): voi
 
 function listenToPeers(
   { pool, me, log }: Common,
-  { databaseUrl }: CoordinatorConfig,
+  { databaseUrl, databaseUrlFile }: CoordinatorConfig,
   { scheduler, ownership, leases }: Share,
   onAlert: () => void,
 ): PeerNotifications {
   return new PeerNotifications({
     database: pool.inLane('deciding'),
     databaseUrl,
+    databaseUrlFile,
     log,
     owned: () => ownership.owned,
     revisionOf: (monitor) => scheduler.get(monitor)?.revision,

@@ -87,7 +87,7 @@ const STORAGE = {
     unset: 'required',
     what: 'The address of [PostgreSQL](own-servers.md#postgresql).',
   },
-  DATABASE_URL_FILE: { what: 'A file that holds it instead.' },
+  DATABASE_URL_FILE: { what: 'A file that holds it instead. It is read again when a login fails.' },
   TM_DATABASE_REPLICA_URL: { what: 'A [read replica](storage.md#read-replica).' },
   TM_SHARDS: {
     fallback: `${SHARD_COUNT}`,

@@ -1,8 +1,7 @@
 /** One connection without time limits, on which COPY can stream. */
 import { RacingSocket } from '@trustmonitor/outbound';
 import pg from 'pg';
-import { driverUrl } from '../store/connection.ts';
-import { asFault } from '../store/faults.ts';
+import { Connector } from '../store/connector.ts';
 
 /** Local to the transaction, so that they work behind a pooler. */
 export const UNLIMITED = `set local statement_timeout = 0;
@@ -14,20 +13,14 @@ export async function withSession<T>(
   url: string,
   work: (client: pg.Client) => Promise<T>,
 ): Promise<T> {
-  const client = new pg.Client({
-    connectionString: driverUrl(url, {}),
+  const client = await new Connector({ url }, {}).openClient({
     stream: () => new RacingSocket(),
     connectionTimeoutMillis: 10_000,
     keepAlive: true,
     keepAliveInitialDelayMillis: 10_000,
     application_name: 'trustmonitor-backup',
   });
-  // The next statement reports a broken connection.
-  client.on('error', () => undefined);
   try {
-    await client.connect().catch((error: unknown) => {
-      throw asFault(error);
-    });
     return await work(client);
   } finally {
     await client.end();

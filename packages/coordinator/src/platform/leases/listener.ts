@@ -1,7 +1,6 @@
 /** Receives what `notify` sends, on a dedicated connection. */
 import { RacingSocket } from '@trustmonitor/outbound';
-import pg from 'pg';
-import { driverUrl } from '../store/connection.ts';
+import { Connector, type DatabaseAddress } from '../store/connector.ts';
 import { asFault } from '../store/faults.ts';
 import { CHANNELS, type Channel } from '../store/notifications.ts';
 
@@ -15,11 +14,10 @@ export interface Listener {
 
 /** Throws `postgres.unavailable`. */
 export async function openListener(
-  url: string,
+  address: DatabaseAddress,
   onNotice: (channel: Channel, payload: string) => void,
 ): Promise<Listener> {
-  const client = new pg.Client({
-    connectionString: driverUrl(url),
+  const client = await new Connector(address).openClient({
     stream: () => new RacingSocket(),
     connectionTimeoutMillis: TIMEOUT_MS,
     query_timeout: TIMEOUT_MS,
@@ -41,7 +39,6 @@ export async function openListener(
     if (found !== undefined) onNotice(found, payload ?? '');
   });
   try {
-    await client.connect();
     for (const name of NAMES) await client.query(`listen ${CHANNELS[name]}`);
   } catch (error) {
     lose();

@@ -29,6 +29,7 @@ const REACH_BACK_MS = 60_000;
 export interface PeerNotificationDeps {
   readonly database: Database;
   readonly databaseUrl: string;
+  readonly databaseUrlFile?: string | null | undefined;
   readonly owned: () => Epochs;
   /** The loaded revision of a monitor, if any. */
   readonly revisionOf: (monitor: string) => number | undefined;
@@ -63,9 +64,11 @@ export class PeerNotifications {
 
   async #listen(): Promise<void> {
     if (this.#listener?.isOpen === true) return;
-    const { databaseUrl, on } = this.#deps;
+    const { databaseUrl: url, databaseUrlFile: urlFile, on } = this.#deps;
     try {
-      this.#listener = await openListener(databaseUrl, (channel, payload) => on[channel](payload));
+      this.#listener = await openListener({ url, urlFile }, (channel, payload) =>
+        on[channel](payload),
+      );
     } catch (error) {
       this.#listening.fail(error);
     }

@@ -1,5 +1,5 @@
 /** Connection settings for PostgreSQL: direct, with a provider's TLS, or behind a pooler. */
-import type pg from 'pg';
+import pg from 'pg';
 
 export interface SessionLimits {
   readonly statementTimeoutMs: number;
@@ -39,11 +39,11 @@ export function beginWith(limits: SessionLimits): string {
   ].join('; ');
 }
 
-/** PgBouncer and RDS Proxy refuse a session that sends startup parameters. */
+/** SQLSTATE: protocol violation (PgBouncer), and feature not supported (RDS Proxy). */
+const REFUSALS = new Set(['08P01', '0A000']);
+
+/** Whether a new session may have failed because a proxy refuses its startup parameters. */
 export function refusesParameters(error: unknown): boolean {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
-  return (
-    cause instanceof Error &&
-    /unsupported startup parameter|startup options|command-line options/i.test(cause.message)
-  );
+  return cause instanceof pg.DatabaseError && REFUSALS.has(cause.code ?? '');
 }

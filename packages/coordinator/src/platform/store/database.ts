@@ -5,11 +5,11 @@ import pg from 'pg';
 import { AsyncScope } from '../runtime/async-scope.ts';
 import {
   beginWith,
-  driverUrl,
   refusesParameters,
   startupParameters,
   type SessionLimits,
 } from './connection.ts';
+import { Connector, type DatabaseAddress } from './connector.ts';
 import { asFault, isReadOnly, isUnanswered } from './faults.ts';
 import { FEW, FewConnections } from './few-connections.ts';
 import { Lanes, POOL_SIZE, type Lane } from './lanes.ts';
@@ -64,8 +64,7 @@ const KEEP_ALIVE_MS = 10_000;
 /** Connections beyond the few of a quiet pool are closed after this time. */
 const IDLE_MS = 15_000;
 
-export interface DatabaseOptions {
-  readonly url: string;
+export interface DatabaseOptions extends DatabaseAddress {
   readonly poolSize?: number;
   /** The server's statement timeout. The client gives up 25% later. */
   readonly statementTimeoutMs?: number | undefined;
@@ -102,8 +101,15 @@ async function connect(
   parameters: pg.PoolConfig,
   begin: string,
 ): Promise<Pool> {
+  const connector = new Connector(options);
   const pool = new pg.Pool({
-    connectionString: driverUrl(options.url),
+    // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, whatever its types say.
+    onConnect: (client) => {
+      // The pool leaves a checked-out client without an error listener, and its connection can break
+      // before the borrower runs. That would crash the process; instead the next statement fails.
+      client.on('error', ignore);
+      return connector.requireKind(client);
+    },
     stream: () => new RacingSocket(),
     min: FEW,
     max: options.poolSize ?? POOL_SIZE,
@@ -116,21 +122,26 @@ async function connect(
     ...parameters,
   });
   pool.on('error', options.onIdleError ?? ignore);
-  // The pool leaves a checked-out client without an error listener, and its connection can break
-  // before the borrower runs. That would crash the process; instead the next statement fails.
-  pool.on('connect', (client) => client.on('error', ignore));
-  const query = onDriver(pool);
+  const checkOut: CheckOut = () =>
+    connector.connect((destination) => {
+      // The pool reads its options for each new connection.
+      Object.assign(pool.options, destination);
+      return pool.connect();
+    });
   try {
-    await checkVersion({ query });
+    await checkVersion({ query: onPool(checkOut) });
   } catch (error) {
     await pool.end();
     throw error;
   }
-  return shareOut(pool, begin);
+  return shareOut(pool, checkOut, begin);
 }
 
-function shareOut(pool: pg.Pool, begin: string): Pool {
-  const [query, few, lanes] = [onDriver(pool), new FewConnections(), new Lanes()];
+/** Borrows a connection. Its errors are already translated. */
+type CheckOut = () => Promise<pg.PoolClient>;
+
+function shareOut(pool: pg.Pool, checkOut: CheckOut, begin: string): Pool {
+  const [query, few, lanes] = [onPool(checkOut), new FewConnections(), new Lanes()];
   const inLane = (lane: Lane | null): Database => {
     const withConnection = <T>(work: () => Promise<T>): Promise<T> => {
       if (caller.current === pool) return Promise.reject(secondConnection());
@@ -138,7 +149,8 @@ function shareOut(pool: pg.Pool, begin: string): Pool {
     };
     return {
       query: (text, values) => withConnection(() => query(text, values)),
-      transaction: (work) => withConnection(() => inTransaction(pool, begin, work)),
+      transaction: (work) =>
+        withConnection(async () => inTransaction(pool, await checkOut(), begin, work)),
       close: () => pool.end(),
     };
   };
@@ -150,7 +162,25 @@ const secondConnection = (): TrustMonitorError =>
     hint: 'Run the statement on the transaction, or before or after it.',
   });
 
-function onDriver(driver: pg.Pool | pg.PoolClient): Queryable['query'] {
+function onPool(checkOut: CheckOut): Queryable['query'] {
+  return async <Row extends pg.QueryResultRow>(
+    text: string,
+    values?: readonly unknown[],
+  ): Promise<Pick<pg.QueryResult<Row>, 'rows' | 'rowCount'>> => {
+    const client = await checkOut();
+    try {
+      const result = await onDriver(client)<Row>(text, values);
+      client.release();
+      return result;
+    } catch (error) {
+      // Discarded, because it may be broken or lead to a standby.
+      client.release(true);
+      throw error;
+    }
+  };
+}
+
+function onDriver(driver: pg.PoolClient): Queryable['query'] {
   return <Row extends pg.QueryResultRow>(text: string, values?: readonly unknown[]) =>
     driver.query<Row>(text, values as unknown[]).catch(rethrow);
 }
@@ -171,10 +201,10 @@ async function checkVersion(db: Queryable): Promise<void> {
 
 async function inTransaction<T>(
   pool: pg.Pool,
+  client: pg.PoolClient,
   begin: string,
   work: (tx: Queryable) => Promise<T>,
 ): Promise<T> {
-  const client = await pool.connect().catch(rethrow);
   const query = onDriver(client);
   let broken: Error | undefined;
   try {

@@ -16,7 +16,7 @@ export function asFault(error: unknown): unknown {
   const problem = certificateProblem(error);
   const why = problem ?? (error instanceof Error ? error.message : String(error));
   return new TrustMonitorError('postgres.unavailable', `PostgreSQL cannot be used: ${why}`, {
-    hint: problem === null ? hintFor(error) : CERTIFICATE_HINT,
+    hint: hintFor(error),
     cause: error,
   });
 }
@@ -24,11 +24,11 @@ export function asFault(error: unknown): unknown {
 const CERTIFICATE_HINT =
   'Name the provider’s authority in DATABASE_URL: ?sslmode=verify-full&sslrootcert=/path/to/ca.pem';
 
-/** Chooses a hint by SQLSTATE. */
-function hintFor(error: unknown): string {
+export function hintFor(error: unknown): string {
+  if (certificateProblem(error) !== null) return CERTIFICATE_HINT;
   const code = error instanceof pg.DatabaseError ? (error.code ?? '') : '';
   if (code === READ_ONLY) {
-    return 'DATABASE_URL leads to a read-only standby: name the primary, or a proxy that follows it.';
+    return 'DATABASE_URL leads to a read-only standby: name the primary, all hosts with commas between them, or a proxy that follows the primary.';
   }
   if (code.startsWith('28')) return 'Check the user and the password in DATABASE_URL.';
   if (code === '3D000') return 'Create the database that DATABASE_URL names: createdb trustmonitor';

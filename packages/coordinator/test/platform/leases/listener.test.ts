@@ -14,7 +14,7 @@ test('a connection that falls silent while it subscribes is given up', async () 
   const proxy = await startPostgresProxy(store.url);
   onTestFinished(() => proxy.close());
   proxy.forgetAt('listen ');
-  await expect(openListener(proxy.url, () => undefined)).rejects.toMatchObject({
+  await expect(openListener(proxy, () => undefined)).rejects.toMatchObject({
     code: 'postgres.unavailable',
   });
 });

@@ -11,6 +11,7 @@ import { endOf, firstAuthorityEnd } from './authorities.ts';
 import { certificateChain, type Greeting, type Peer } from './peer-certificate.ts';
 import { BackgroundJob, backgroundJob } from '../../../platform/runtime/background-job.ts';
 import { polled } from '../../../platform/store/has-rows.ts';
+import { listHosts } from '../../../platform/store/database-url.ts';
 
 export interface Ending {
   /** As in `certificate of nats.example:4222`. */
@@ -134,7 +135,8 @@ const USUAL_PORTS: Readonly<Record<string, [number, Greeting]>> = {
 
 function peersOf(settings: ExpiriesDeps['settings']): Peer[] {
   const { natsUrl, natsAdvertise, databaseUrl, publicUrl } = settings;
-  const urls = [...natsUrl.split(','), ...natsAdvertise.split(','), databaseUrl, publicUrl];
+  const databases = listHosts(databaseUrl).hosts.map(({ url }) => url);
+  const urls = [...natsUrl.split(','), ...natsAdvertise.split(','), ...databases, publicUrl];
   const peers = urls.flatMap((text): Peer[] => {
     const url = URL.canParse(text.trim()) ? new URL(text.trim()) : null;
     const usual = USUAL_PORTS[url?.protocol ?? ''];

@@ -1,0 +1,150 @@
+/** New connections: after a change of password, among several hosts, and through a proxy that refuses parameters. */
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { closedPort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { withSession } from '../../../src/platform/backups/session.ts';
+import { openListener } from '../../../src/platform/leases/listener.ts';
+import { listHosts } from '../../../src/platform/store/database-url.ts';
+import { openDatabase, type DatabaseOptions } from '../../../src/platform/store/database.ts';
+import { Sql, testStore } from '../../support/database.ts';
+
+const store = await testStore();
+const sql = new Sql(store.url);
+afterAll(() => sql.close());
+const real = new URL(store.url);
+const urlAt = (hosts: string, query = '') => store.url.replace(real.host, hosts) + query;
+
+async function open(options: DatabaseOptions) {
+  const database = await openDatabase({ ...options, poolSize: 1 });
+  onTestFinished(() => database.close());
+  return database;
+}
+
+/** Passes on what `onStartup` makes of the startup message, or nothing. Returns its address. */
+async function startRelay(onStartup: (message: Buffer, client: Socket) => Buffer | null) {
+  const server = createServer((client) => {
+    client.on('error', () => undefined);
+    client.once('data', (message: Buffer) => {
+      const passed = onStartup(message, client);
+      if (passed === null) return;
+      const upstream = connect(Number(real.port), real.hostname);
+      upstream.on('error', () => client.destroy()).write(passed);
+      client.pipe(upstream).pipe(client);
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+function withLength(...parts: Buffer[]): Buffer {
+  const message = Buffer.concat([Buffer.alloc(4), ...parts]);
+  message.writeInt32BE(message.length);
+  return message;
+}
+
+/** Its sessions know its name, and are read-only unless it is the primary. */
+const startHost = (name: string, primary: () => string) =>
+  startRelay((message) => {
+    const added = `test.host\0${name}\0default_transaction_read_only\0${primary() !== name}\0\0`;
+    return withLength(message.subarray(4, -1), Buffer.from(added));
+  });
+
+test('a changed password is read from its file, without a failed statement', async () => {
+  const role = `rotated_${randomBytes(6).toString('hex')}`;
+  const folder = await mkdtemp(join(tmpdir(), 'tm-password-'));
+  await sql.rows(`create role ${role} login password 'one'`);
+  onTestFinished(async () => {
+    await sql.rows(`drop role ${role}`);
+    await rm(folder, { recursive: true });
+  });
+  const urlWith = (password: string) =>
+    `postgres://${role}:${password}@${real.host}${real.pathname}`;
+  const address = { url: urlWith('one'), urlFile: join(folder, 'url') };
+  const database = await open(address);
+  await sql.rows(`alter role ${role} password 'two'`);
+  await expect(database.query('select pg_terminate_backend(pg_backend_pid())')).rejects.toThrow(
+    'terminating',
+  );
+  await expect(database.query('select')).rejects.toThrow(
+    /password authentication failed.*DATABASE_URL_FILE cannot be read again/,
+  );
+  await writeFile(address.urlFile, `${urlWith('two')}\n`);
+  expect((await database.query('select')).rowCount).toBe(1);
+  await (await openListener(address, () => undefined)).close();
+});
+
+test.each(['?target_session_attrs=read-write', ''])(
+  'of several hosts, the one that takes writes is used, also after a switchover: "%s"',
+  async (query) => {
+    let primary = 'b';
+    const [a, b] = [await startHost('a', () => primary), await startHost('b', () => primary)];
+    const url = urlAt(`127.0.0.1:${await closedPort()},${a},${b}`, query);
+    const database = await open({ url });
+    const which = "select current_setting('test.host') as host";
+    expect((await database.query(which)).rows).toEqual([{ host: 'b' }]);
+    expect((await withSession(url, (client) => client.query(which))).rows).toEqual([{ host: 'b' }]);
+
+    primary = 'none';
+    await database.query('set default_transaction_read_only = on');
+    const write = () => database.transaction((tx) => tx.query('delete from listening'));
+    await expect(write()).rejects.toThrow('read-only');
+    await expect(write()).rejects.toThrow(`${a}: the session is not read-write; ${b}: the session`);
+    primary = 'a';
+    await write();
+    expect((await database.query(which)).rows).toEqual([{ host: 'a' }]);
+  },
+);
+
+test('a host that never answers is given up after connect_timeout', async () => {
+  const url = urlAt(`${await startRelay(() => null)},${real.host}`, '?connect_timeout=1');
+  const database = await until('the second host', () => open({ url }));
+  expect((await database.query('select')).rowCount).toBe(1);
+});
+
+test.each(['0A000', '08P01'])(
+  'a proxy that refuses parameters with %s is used without them',
+  async (code) => {
+    const proxy = await startRelay((message, client) => {
+      if (!message.includes('statement_timeout')) return message;
+      const fields = Buffer.from(`SFATAL\0C${code}\0MAny words at all.\0\0`);
+      client.end(Buffer.concat([Buffer.from('E'), withLength(fields)]));
+      return null;
+    });
+    for (const hosts of [proxy, `127.0.0.1:${await closedPort()},${proxy}`]) {
+      const database = await open({ url: urlAt(hosts), statementTimeoutMs: 21_000 });
+      const { rows } = await database.transaction((tx) => tx.query('show statement_timeout'));
+      expect(rows).toEqual([{ statement_timeout: '21s' }]);
+    }
+  },
+);
+
+test.each([
+  [
+    'u:p,@w@a:1,[::1]/db?sslmode=require',
+    ['u:p,@w@a:1/db?sslmode=require', 'u:p,@w@[::1]:5432/db?sslmode=require'],
+  ],
+  ['u@/db?host=a,::1,/run&port=7', ['u@a:7/db', 'u@[::1]:7/db', 'u@%2Frun:7/db']],
+  ['a,b/db?port=1,2', ['a:1/db', 'b:2/db']],
+  ['u@/db?host=/run', ['u@/db?host=/run']],
+])('the hosts of %s', (given, urls) => {
+  const { hosts } = listHosts(`postgres://${given}`);
+  expect(hosts.map(({ url }) => url)).toEqual(urls.map((url) => `postgres://${url}`));
+});
+
+test.each([
+  ['u:secret/x@a/db', 'percent-encode'],
+  ['u:secret@a:1,b:99999/db', 'invalid host or port'],
+  ['u:secret@a,b/db?port=1,2,3', 'has 3 ports'],
+  ['u:secret@a,b/db?target_session_attrs=master', 'write one of any, read-write'],
+])('%s is refused by name, without its password', (given, words) => {
+  expect(() => listHosts(`postgres://${given}`)).toThrow(
+    new RegExp(`^(?!.*secret)DATABASE_URL.*${words}`),
+  );
+});
