@@ -86,6 +86,13 @@ export const MORE_BAD_FILES: readonly [name: string, text: string, messages: rea
       ],
     ],
     [
+      'a set that leaves a region out',
+      `${SHOP}regions:\n  most: ['!eu']\n`,
+      [
+        "m.yaml:6:10 regions.most[0]: a set cannot leave regions out; write that in the monitor: regions: [most, '!eu']",
+      ],
+    ],
+    [
       'a set without regions',
       `${SHOP}regions:\n  europe: []\n`,
       ['m.yaml:6:11 regions.europe: must not be an empty list'],

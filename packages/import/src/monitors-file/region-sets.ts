@@ -22,8 +22,11 @@ export function readRegionSets(sources: readonly SourceDocument[], faults: Fault
     const path = ['regions', name];
     if (sets.has(name)) faults.push(source.keyFault(path, 'is the name of a set already'));
     for (const [i, region] of regions.entries()) {
-      if (!names.has(region)) continue;
-      const what = `"${region}" is a set itself; write its regions out`;
+      const isExclusion = region.startsWith('!');
+      if (!names.has(region) && !isExclusion) continue;
+      const what = isExclusion
+        ? `a set cannot leave regions out; write that in the monitor: regions: [${name}, '${region}']`
+        : `"${region}" is a set itself; write its regions out`;
       faults.push(source.fault([...path, String(i)], what));
     }
     sets.set(name, regions);
@@ -58,13 +61,18 @@ function setsOf(source: SourceDocument, faults: Fault[]): PlacedSet[] {
   });
 }
 
-/** Expands set names to regions, without duplicates. */
+/** Expands set names to regions, without duplicates. `!name` leaves out the whole set. */
 export function withRegionsOf<T extends Pick<MonitorDefaults, 'regions'>>(
   settings: T,
   sets: RegionSets,
 ): T {
   const { regions } = settings;
   if (!Array.isArray(regions)) return settings;
-  const written = regions.flatMap((region) => sets.get(region) ?? [region]);
+  const written = regions.flatMap((region) => {
+    // The monitor's schema is applied later, and names what is no text.
+    const mark = typeof region === 'string' && region.startsWith('!') ? '!' : '';
+    const set = sets.get(mark === '' ? region : region.slice(1));
+    return set?.map((one) => mark + one) ?? [region];
+  });
   return { ...settings, regions: [...new Set(written)] };
 }

@@ -230,7 +230,7 @@ export const MONITOR_FIELDS = {
     inherited: true,
     only: 'probed',
     written: ({ regions }: Monitor): unknown => regions,
-    meaning: 'the regions that check it: names, or patterns such as `eu-*`',
+    meaning: 'the regions that check it: names, or patterns such as `eu-*`; `!` leaves some out',
   },
   quorum: {
     schema: Type.Union([Type.String({ maxLength: 16 }), Type.Integer({ minimum: 1 })]),

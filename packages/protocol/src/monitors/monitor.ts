@@ -24,10 +24,10 @@ export const Monitor = Strict({
   intervalMs: Type.Integer({ minimum: 1_000, maximum: 86_400_000 }),
   /** `rotate`: one region per steady round. `all`: every region in every round. */
   mode: Type.Enum(['rotate', 'all']),
-  /** Names or patterns (`eu-*`) of the regions to probe from. */
+  /** Names or patterns (`eu-*`) of the regions to probe from. `!ap-south` leaves one out. */
   regions: Type.Array(
     Type.String({
-      pattern: '^[a-z0-9*](?:[a-z0-9*-]{0,62})$',
+      pattern: '^!?[a-z0-9*](?:[a-z0-9*-]{0,62})$',
       patternErrorMessage:
         'must be a region, or a pattern such as eu-*, of lower-case letters, digits and dashes',
     }),

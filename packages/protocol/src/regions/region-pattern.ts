@@ -1,17 +1,34 @@
-/** Region patterns: a name, or a name with `*` for any run of characters. */
+/** Region patterns: a name, or a name with `*` for any run of characters. A leading `!` leaves the matches out. */
 import type { Member } from '../evidence-schemas/incident-record.ts';
 
-/** The members of `all` that any of `patterns` names, in order of region name. */
+/** The members of `all` that any of `patterns` names and none leaves out, in order of region name. */
 export function matchRegions<T extends Pick<Member, 'region'>>(
   patterns: readonly string[],
   all: readonly T[],
 ): T[] {
+  const [named, leftOut] = [dropExclusions(patterns), listExclusions(patterns)];
+  const [isNamed, isLeftOut] = [compile(named), compile(leftOut)];
+  return all
+    .filter(({ region }) => isNamed(region) && !isLeftOut(region))
+    .toSorted((a, b) => (a.region < b.region ? -1 : 1));
+}
+
+/** The patterns that add regions. A list that only leaves some out starts from all. */
+export function dropExclusions(patterns: readonly string[]): string[] {
+  const adding = patterns.filter((pattern) => !pattern.startsWith('!'));
+  return adding.length === 0 && patterns.length > 0 ? ['*'] : adding;
+}
+
+/** The patterns that leave regions out, without their `!`. */
+export function listExclusions(patterns: readonly string[]): string[] {
+  return patterns.flatMap((pattern) => (pattern.startsWith('!') ? [pattern.slice(1)] : []));
+}
+
+function compile(patterns: readonly string[]): (region: string) => boolean {
   const tests = patterns.map(
     (pattern) => new RegExp(`^${pattern.split('*').map(escapeRegExp).join('.*')}$`),
   );
-  return all
-    .filter(({ region }) => tests.some((test) => test.test(region)))
-    .toSorted((a, b) => (a.region < b.region ? -1 : 1));
+  return (region) => tests.some((test) => test.test(region));
 }
 
 function escapeRegExp(text: string): string {

@@ -55,7 +55,7 @@ export async function deleteDrain(tx: Queryable, kind: DrainKind, name: string):
 /** Groups all enabled, probed monitors by their regions and quorum. */
 export async function selectQuorumGroups(db: Queryable): Promise<QuorumGroup[]> {
   const { rows } = await db.query<QuorumGroup>(
-    `select r.definition -> 'regions' as regions, r.definition -> 'policy' ->> 'quorum' as quorum,
+    `select coalesce(r.regions, r.definition -> 'regions') as regions, r.definition -> 'policy' ->> 'quorum' as quorum,
             count(*)::int as monitors, min(m.id) as example
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision

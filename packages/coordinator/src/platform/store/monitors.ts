@@ -66,7 +66,7 @@ export const UNKNOWN_REASON = `(case when s.verdict = 'unknown' then
   (select u.reason from unknown_monitor u where u.monitor = s.monitor) end)`;
 
 const SELECT = `
-  select r.definition, r.revision, m.shard, encode(r.check_digest, 'hex') as check_digest,
+  select r.definition, r.regions, r.revision, m.shard, encode(r.check_digest, 'hex') as check_digest,
          r.judgements, r.sealed_secrets, ${ENGINE_STATE} as state, s.verdict, s.last_round_at, i.id as open_incident,
          f.flapping_since, m.created_at, m.updated_at, m.owner, ${TEAMS},
          ${IS_WAITING} is true as is_waiting, ${UNKNOWN_REASON} as unknown_reason,

@@ -1,5 +1,7 @@
 /** The immutable revisions of monitors. */
 import {
+  dropExclusions,
+  listExclusions,
   shardOfMonitor,
   type Monitor,
   JUDGEMENT_NAMES,
@@ -17,17 +19,19 @@ export interface NewRevision {
   readonly sealedSecrets: Readonly<Record<string, string>>;
 }
 
-/** Two columns of `monitor_revision`. */
+/** Three columns of `monitor_revision`. */
 export interface DefinitionRow {
   readonly definition: Monitor;
   /** Those that are on. They stand apart, because the previous release must be able to read and write the definition. */
   readonly judgements: readonly string[];
+  /** Null unless they leave some out. The definition has no exclusions, because signed rules cannot state them. */
+  readonly regions: string[] | null;
 }
 
 /** A judgement that the revision's writer did not know is off. */
-export const readDefinition = ({ definition, judgements }: DefinitionRow): Monitor =>
+export const readDefinition = ({ definition, judgements, regions }: DefinitionRow): Monitor =>
   withLenience(
-    definition,
+    regions === null ? definition : { ...definition, regions },
     JUDGEMENT_NAMES.filter((name) => !judgements.includes(name)),
   );
 
@@ -46,19 +50,26 @@ export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]
     [ids, revisions, all.map(({ definition }) => shardOfMonitor(definition, shards))],
   );
   await tx.query(
-    `insert into monitor_revision (monitor, revision, definition, check_digest, sealed_secrets, judgements)
+    `insert into monitor_revision (monitor, revision, definition, check_digest, sealed_secrets, judgements, regions)
      select id, revision, definition::jsonb - 'lenient', decode(digest, 'hex'), secrets::jsonb,
-            string_to_array(judgements, ',')
-       from unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::text[], $6::text[])
-            as r (id, revision, definition, digest, secrets, judgements)`,
+            string_to_array(judgements, ','), regions::jsonb
+       from unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::text[], $6::text[], $7::text[])
+            as r (id, revision, definition, digest, secrets, judgements, regions)`,
     [
       ids,
       revisions,
-      textArray(all.map(({ definition }) => JSON.stringify(definition))),
+      textArray(
+        all.map(({ definition }) =>
+          JSON.stringify({ ...definition, regions: dropExclusions(definition.regions) }),
+        ),
+      ),
       all.map(({ checkDigest }) => checkDigest),
       all.map(({ sealedSecrets }) => JSON.stringify(sealedSecrets)),
       all.map(({ definition }) =>
         JUDGEMENT_NAMES.filter((name) => isStrictAbout(definition, name)).join(),
+      ),
+      all.map(({ definition: { regions } }) =>
+        listExclusions(regions).length === 0 ? null : JSON.stringify(regions),
       ),
     ],
   );
@@ -81,7 +92,7 @@ export async function selectRevisionPage(
   const { rows } = await db.query<
     DefinitionRow & { revision: number; check_digest: string; created_at: Date }
   >(
-    `select revision, definition, judgements, encode(check_digest, 'hex') as check_digest, created_at
+    `select revision, definition, judgements, regions, encode(check_digest, 'hex') as check_digest, created_at
        from monitor_revision
       where monitor = $1 and ($2::int is null or revision < $2) order by revision desc limit $3`,
     [monitor, before, limit],
@@ -101,7 +112,7 @@ export async function selectRevision(
   revision: number,
 ): Promise<Monitor | null> {
   const { rows } = await db.query<DefinitionRow>(
-    'select definition, judgements from monitor_revision where monitor = $1 and revision = $2',
+    'select definition, judgements, regions from monitor_revision where monitor = $1 and revision = $2',
     [monitor, revision],
   );
   return rows.map(readDefinition)[0] ?? null;
@@ -110,7 +121,7 @@ export async function selectRevision(
 /** The current definitions of those of the monitors that may have a judgement off. */
 export async function selectLenient(db: Queryable, ids: readonly string[]): Promise<Monitor[]> {
   const { rows } = await db.query<DefinitionRow>(
-    `select r.definition, r.judgements
+    `select r.definition, r.judgements, r.regions
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.id = any ($1) and m.deleted_at is null and not r.judgements @> $2::text[]`,
     [ids, JUDGEMENT_NAMES],
