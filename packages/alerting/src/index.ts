@@ -123,7 +123,7 @@ export { maySee, reaches } from './routing/callees.ts';
 export { escalate, hasNextStep } from './routing/escalate.ts';
 export { listPages } from './routing/escalation.ts';
 export { forecast, type Forecast } from './routing/forecast.ts';
-export { logOf, receiversOf } from './routing/receiver.ts';
+export { logOf, receiversOf, withReceivers } from './routing/receiver.ts';
 export { route } from './routing/route.ts';
 export { withoutPeople } from './rota/without-people.ts';
 export { findAckTimeoutMs, listNamed, ruleOf, findReceivers } from './routing/find-receivers.ts';

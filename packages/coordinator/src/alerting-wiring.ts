@@ -1,5 +1,7 @@
 /** Composes the way from an alert to a person, and the checks that this way works. */
+import type { Message } from './alerting/channels/registry.ts';
 import { OutboxSender } from './alerting/delivery/outbox-sender.ts';
+import type { SentPages } from './alerting/repair/sent-pages.ts';
 import { escalateAlert as escalate } from './alerting/routing/escalate.ts';
 import { AlertRouter } from './alerting/routing/router.ts';
 import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
@@ -17,8 +19,14 @@ import { whyIdle } from './core/loop/liveness.ts';
 import { launch } from './foundations.ts';
 import type { Closing } from './platform/runtime/closing.ts';
 
+/** What has happened outside the database, and so outlasts a reload of the coordinator's parts. */
+export interface Lasting {
+  readonly sent: SentPages;
+}
+
 interface AlertingDeps extends Pick<SelfMonitoringDeps, 'roster' | 'drains' | 'loop'> {
   readonly selfCheckTimes: SelfCheckTimes | null;
+  readonly lasting: Lasting;
 }
 
 export interface Alerting {
@@ -37,12 +45,15 @@ export async function openAlerting(
   common: Common,
   { stateFile, watchedDisk }: CoordinatorConfig,
   closing: Closing,
-  { roster, drains, loop, selfCheckTimes }: AlertingDeps,
+  { roster, drains, loop, selfCheckTimes, lasting }: AlertingDeps,
 ): Promise<Alerting> {
   const { pool, bus, keyRings, reportKey, secretBox, network, me, apiUrl, clock, log } = common;
   // A page must not wait for other work, so these connections are reserved for it.
   const database = pool.inLane('notifying');
-  const outbox = new OutboxSender({ database, secretBox, escalate, apiUrl, clock, log });
+  await lasting.sent.restore(database, clock());
+  const onSent = (channel: string, { id, payload }: Pick<Message, 'id' | 'payload'>): void =>
+    lasting.sent.note({ id, channel, payload, sentAtMs: clock() });
+  const outbox = new OutboxSender({ database, secretBox, escalate, onSent, apiUrl, clock, log });
   await launch(outbox, closing);
   const direct = await launch(new DirectNotices({ database, log }, stateFile), closing);
   const onQueued = (): void => outbox.wake();

@@ -16,12 +16,12 @@ export interface Common extends Foundations, TaskDeps, Clocks {
 export async function openCommon(
   config: CoordinatorConfig,
   log: Logger,
-  { closing, time }: Run,
+  run: Run,
   statementTimeoutMs: number | undefined,
 ): Promise<Common> {
-  const foundations = await openFoundations(config, time, log, closing, statementTimeoutMs);
+  const foundations = await openFoundations(config, run, log, statementTimeoutMs);
   const { network, retention, publicUrl: apiUrl } = config;
-  const { clock, settled } = time;
+  const { clock, settled } = run.time;
   const isLogged = foundations.transparency !== null;
   return { ...foundations, network, apiUrl, retention, clock, settled, log, isLogged };
 }

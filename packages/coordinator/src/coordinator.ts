@@ -7,7 +7,7 @@ import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { answerKeepalives } from './core/agents/keepalives.ts';
 import type { ReceivedBatch } from './core/votes/verify-batch.ts';
-import { openAlerting, openDeadMan, type Alerting } from './alerting-wiring.ts';
+import { openAlerting, openDeadMan, type Alerting, type Lasting } from './alerting-wiring.ts';
 import { openFleet, openVoters } from './fleet-wiring.ts';
 import { wireLoop, type LoopListeners, type WiredLoop } from './loop-wiring.ts';
 import { launch } from './foundations.ts';
@@ -18,6 +18,7 @@ import { NewestResults } from './publishing/metrics/newest-results.ts';
 import { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.ts';
 import { takeCaptures } from './history/screenshots/index.ts';
 import { CauseAnalyser } from './alerting/causes/analyser.ts';
+import { SentPages } from './alerting/repair/sent-pages.ts';
 import { Roller } from './history/rollups/roller.ts';
 import { RoundTracer } from './publishing/metrics/traces/round-tracer.ts';
 import { COORDINATOR_VERSION } from './platform/runtime/version.ts';
@@ -57,8 +58,9 @@ export async function startCoordinator(
   options: CoordinatorOptions = {},
 ): Promise<RunningCoordinator> {
   let own: SelfMonitoring | null = null;
+  const lasting = { sent: new SentPages() };
   const begin = async (run: Run): Promise<string> => {
-    const started = await start(config, log, run, options);
+    const started = await start(config, log, run, lasting, options);
     ({ own } = started);
     return started.url;
   };
@@ -70,6 +72,7 @@ async function start(
   config: CoordinatorConfig,
   log: Logger,
   run: Run,
+  lasting: Lasting,
   { leaseTimes, statementTimeoutMs, selfCheckTimes = SELF_CHECK_TIMES }: CoordinatorOptions,
 ): Promise<{ url: string; own: SelfMonitoring | null }> {
   const { closing } = run;
@@ -89,7 +92,7 @@ async function start(
   closing.add(takeTraffic({ database, bus, keyRings, roster, retention, clock, log }));
 
   // Route alerts into the outbox, deliver them, and check that this works.
-  const watched = { roster, drains, loop: () => loop, selfCheckTimes };
+  const watched = { roster, drains, loop: () => loop, selfCheckTimes, lasting };
   const alerting: Alerting = await openAlerting(common, config, closing, watched);
   const { router, direct, onQueued, own } = alerting;
 

@@ -14,7 +14,7 @@ import { loadSigner } from '@trustmonitor/evidence/node';
 import { coordinatorPermissions } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { ensureAdminToken } from './api/http/access/auth.ts';
-import { selectAnchors, type NetworkTime } from './fleet/clocks/index.ts';
+import { selectAnchors, type NetworkTime, type Run } from './fleet/clocks/index.ts';
 import type { Clock } from './platform/runtime/clock.ts';
 import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
@@ -37,6 +37,7 @@ import type { Registration } from './platform/leases/coordinators-table.ts';
 import type { Lane } from './platform/store/lanes.ts';
 import { onNetworkTime } from './platform/store/network-time.ts';
 import { ensurePartitions } from './platform/store/partitions.ts';
+import { RewindGuard, selectWalTimeline } from './platform/store/rewind-guard.ts';
 import { migrate } from './platform/store/migrate.ts';
 import type { LeaderTask } from './platform/leases/leader-tasks.ts';
 import { convertOnce, waitForOlderCoordinators, watchTrial } from './platform/store/upgrade.ts';
@@ -56,6 +57,8 @@ export interface Foundations {
   /** For background work. Whatever leads to a page, and the API, take other lanes of `pool`. */
   readonly database: Database;
   readonly pool: Pick<Pool, 'inLane' | 'countWaiting'>;
+  /** Keeps both `pool` and `leaseDatabase` from a database that has gone back. */
+  readonly guard: RewindGuard;
   readonly keyRings: KeyRings;
   /** The key that records are signed with. */
   readonly reportKey: ReportKey;
@@ -91,15 +94,16 @@ export async function launch<T extends LeaderTask>(component: T, closing: Closin
 
 export async function openFoundations(
   config: CoordinatorConfig,
-  time: NetworkTime,
+  { time, closing, reload }: Run,
   log: Logger,
-  closing: Closing,
   statementTimeoutMs?: number,
 ): Promise<Foundations> {
   const { clock } = time;
   const isOnTrial = watchTrial();
-  await migrateDatabase(config, time, log, isOnTrial);
-  const pool = await openPool(config, time, log, statementTimeoutMs);
+  const timeline = await migrateDatabase(config, time, log, isOnTrial);
+  const me = registrationOf(config);
+  const guard = new RewindGuard(me.id, timeline, reload);
+  const pool = await openPool(config, time, guard, log, statementTimeoutMs);
   const database = pool.inLane('background');
   closing.add(() => database.close());
   await ensurePartitions(database, clock());
@@ -127,16 +131,16 @@ export async function openFoundations(
   const expiries = new Expiries({ ...parts, leaves, settings: config, authoritiesFile });
   await launch(expiries, closing);
 
-  const leaseDatabase = await openLeaseDatabase(config);
+  const leaseDatabase = await openLeaseDatabase(config, guard);
   closing.add(() => leaseDatabase.close());
 
   // Registering evicts an earlier process on this port, so it comes after everything that can fail.
   await requireFreePort(config.httpHost, config.httpPort);
-  const me = registrationOf(config);
   const pings = new PingAddresses(secretBox, config.publicUrl);
   return {
     database,
     pool,
+    guard,
     keyRings,
     reportKey,
     transparency,
@@ -157,11 +161,12 @@ export async function openFoundations(
 async function openPool(
   { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
   time: NetworkTime,
+  guard: RewindGuard,
   log: Logger,
   statementTimeoutMs: number | undefined,
 ): Promise<Foundations['pool']> {
   const onIdleError = (err: Error): void => log.warn({ err }, 'database connection lost');
-  const pool = await openDatabase({ url, urlFile, statementTimeoutMs, onIdleError });
+  const pool = await openDatabase({ url, urlFile, statementTimeoutMs, guard, onIdleError });
   return {
     inLane: (lane: Lane) => onNetworkTime(pool.inLane(lane), time),
     countWaiting: pool.countWaiting,
@@ -181,13 +186,13 @@ async function guardBroker(
   return { leaves: access.connections.leaves, credentials };
 }
 
-/** Uses a separate connection with a separate timeout. Then sets the clock by what is stored. */
+/** Uses a separate connection with a separate timeout. Then sets the clock by what is stored, and returns the server's timeline. */
 async function migrateDatabase(
   { databaseUrl: url, databaseUrlFile: urlFile, confirmedDate }: CoordinatorConfig,
   time: NetworkTime,
   log: Logger,
   isOnTrial: () => boolean,
-): Promise<void> {
+): Promise<string | null> {
   const statementTimeoutMs = MIGRATION_TIMEOUT_MS;
   const database = await openDatabase({ url, urlFile, poolSize: 1, statementTimeoutMs });
   try {
@@ -198,6 +203,7 @@ async function migrateDatabase(
     const claim = () => claimUnclaimed(database).then(() => true);
     await (isOnTrial() ? claim() : convertOnce(database, 'teams', claim));
     time.resume(await selectAnchors(database), confirmedDate);
+    return await selectWalTimeline(database);
   } finally {
     await database.close();
   }
@@ -242,11 +248,11 @@ async function ownCredential({
   });
 }
 
-function openLeaseDatabase({
-  databaseUrl: url,
-  databaseUrlFile: urlFile,
-}: CoordinatorConfig): Promise<Database> {
-  return openDatabase({ url, urlFile, poolSize: 1, statementTimeoutMs: LEASE_TIMEOUT_MS });
+function openLeaseDatabase(
+  { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
+  guard: RewindGuard,
+): Promise<Database> {
+  return openDatabase({ url, urlFile, poolSize: 1, statementTimeoutMs: LEASE_TIMEOUT_MS, guard });
 }
 
 /** Named by its address, which is unique while this process lives. */

@@ -6,6 +6,7 @@ import { DigestSender } from './publishing/digest/sender.ts';
 import { PageUpdates } from './publishing/status-pages/subscribers/page-updates.ts';
 import { ChannelsFile } from './alerting/self-monitoring/notices/channels-file.ts';
 import { NoticeWatch, type NoticeWatchDeps } from './alerting/self-monitoring/notices/watch.ts';
+import { IncidentRepair } from './alerting/repair/repair.ts';
 import { SloWatch } from './alerting/slo/watch.ts';
 import { TrafficRoller } from './alerting/traffic/roller.ts';
 import { TrafficWatch } from './alerting/traffic/watch.ts';
@@ -81,7 +82,7 @@ function logTasks(
   ];
 }
 
-/** Leader tasks that send notifications other than those of incidents. */
+/** Leader tasks that send notifications beside the router's. */
 export function notifyingTasks(
   { database, bus, keyRings, secretBox, expiries, me, apiUrl, clock, log }: Common,
   { subscriberNetworks, timestampUrls, rdapBootstrapUrl, channelsFile: path }: CoordinatorConfig,
@@ -110,6 +111,7 @@ export function notifyingTasks(
       clock,
       log,
     }),
+    new IncidentRepair({ database, apiUrl, onQueued, clock, log }),
     new SloWatch({ database, apiUrl, clock, log }),
     new CalendarReader({ database, clock, log }),
     new ShiftAnnouncer({ database, apiUrl, clock, log }),

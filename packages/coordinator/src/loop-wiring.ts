@@ -79,6 +79,8 @@ export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDe
 
   async function startLoop(closing: Closing): Promise<void> {
     closing.add(() => leases.stop());
+    // Stopping the leases deletes this coordinator's last turn.
+    closing.add(() => common.guard.expectTurn(0));
     closing.add(() => deps.leaderTasks.stop());
     closing.add(() => ownership.close());
     // A round fixes its members when it opens, so the excluded regions are loaded before the first.
@@ -200,7 +202,7 @@ function createFeatures(
 }
 
 function createLoop(
-  { pool, bus, keyRings, reportKey, network, me, isLogged, isOnTrial, clock, log }: Common,
+  { pool, guard, bus, keyRings, reportKey, network, me, isLogged, isOnTrial, clock, log }: Common,
   config: CoordinatorConfig,
   { push: heartbeats, roster, listeners }: LoopDeps,
   { scheduler, ownership, leases, stats }: Share,
@@ -218,6 +220,7 @@ function createLoop(
     cohorts: new Cohorts(() => scheduler.size),
     isLogged,
     isOnTrial,
+    onStored: (turn: number) => guard.expectTurn(turn),
     isBesideOlder: () => leases.isBesideOlder,
     clock,
   };

@@ -81,6 +81,8 @@ interface OutboxSenderDeps {
   readonly clock: () => number;
   readonly apiUrl: string;
   readonly escalate: Escalate;
+  /** Called before it is recorded that a message has reached somebody, or may have. */
+  readonly onSent?: (channel: string, message: Pick<Message, 'id' | 'payload'>) => void;
 }
 
 interface Prepared {
@@ -234,6 +236,10 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
   async #attempt(row: ClaimedRow, prepared: Prepared): Promise<void> {
     const claim = new ClaimKeeper(this.deps, row, this.stopSignal);
     const delivery = await this.#send(row, prepared, claim);
+    const hasArrived = delivery.ok || delivery.retry === 'unconfirmed';
+    if (hasArrived || delivery.refusedFor !== undefined || claim.signal.aborted) {
+      this.deps.onSent?.(row.channel, { id: row.id, payload: row.payload as Payload });
+    }
     await claim.end();
     if (delivery.receipts !== undefined) {
       await insertReceipts(this.deps.database, row.id, delivery.receipts);
@@ -250,7 +256,6 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
       await releaseClaim(this.deps.database, row);
     else await this.#recordFailure(row, delivery);
     // They find themselves superseded, and stop holding back the next message.
-    const hasArrived = delivery.ok || delivery.retry === 'unconfirmed';
     if (hasArrived && row.passes.length > 0) await hurryMessages(this.deps.database, row.passes);
   }
 

@@ -145,6 +145,24 @@ export function closingMessageOf(
   };
 }
 
+/** Says that an incident is open or resolved, where no round has just changed that. */
+export function restateIncident(
+  incident: StoredIncident,
+  atMs: number,
+  settings: MessageSettings,
+): IncidentMessage {
+  const { summary, verdict, resolvedAtMs } = incident;
+  const message = { ...storedMessageOf(incident, settings), at: formatTimestamp(atMs) };
+  return resolvedAtMs === null
+    ? { ...message, type: TYPES.open, summary: `${summary.monitorName} is ${verdict}` }
+    : {
+        ...message,
+        type: TYPES.resolve,
+        summary: `${summary.monitorName} is up again`,
+        regionsDown: [],
+      };
+}
+
 function closingSentence(name: string, why: CloseReason): string {
   return why.by === 'hand'
     ? `The incident of ${name} was resolved manually: ${why.reason}`

@@ -15,7 +15,7 @@ import { shareLock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { eventArguments, insertEvents } from '../../platform/store/events.ts';
 import { callFunction } from '../../platform/store/functions.ts';
-import { lockAndFindClosed } from '../../platform/store/incidents.ts';
+import { lockOpenIncidentIds } from '../../platform/store/incidents.ts';
 import {
   appendToJournal,
   encodeJournal,
@@ -56,6 +56,8 @@ export interface CommitDeps extends RecordingDeps {
   readonly isBesideOlder?: () => boolean;
   /** Without them, every round updates its monitor. */
   readonly cohorts?: Cohorts;
+  /** Called once the database has confirmed the commit. */
+  readonly onStored?: (turn: number) => void;
 }
 
 export interface Commit {
@@ -84,6 +86,7 @@ export async function commitTurn(commit: Commit, deps: CommitDeps): Promise<void
   const isDone =
     isSteadyTurn(commit.decisions, rows) && (await commitInOneCall(commit, rows, deps));
   rows.plan.adopt(isDone ? new Set() : await commitInSteps(commit, rows, deps));
+  deps.onStored?.(commit.turn);
 }
 
 const isSteadyTurn = (decisions: Decisions, { results, rounds, plan }: Rows): boolean =>
@@ -142,9 +145,18 @@ async function requireLeases(tx: Queryable, epochs: Epochs, owner: string): Prom
   if (shards.length > 0) throw new StaleDecision({ shards });
 }
 
-/** An incident that the decisions take for open may have been closed outside the loop. */
-async function requireOpenIncidents(tx: Queryable, decisions: Decisions): Promise<void> {
-  const monitors = await lockAndFindClosed(tx, listIncidents(decisions));
+/** A monitor's open incident must be the one that the turn began with. It may have been closed outside the loop. */
+async function requireOpenIncidents(
+  tx: Queryable,
+  { states, incidents }: Decisions,
+): Promise<void> {
+  const expected = new Map<string, Uuid7 | undefined>();
+  for (const [id, { state }] of states) if (state.incident) expected.set(id, state.incident.id);
+  for (const { scheduled, effect } of incidents.toReversed()) {
+    expected.set(scheduled.definition.id, effect.step === 'open' ? undefined : effect.incident.id);
+  }
+  const open = await lockOpenIncidentIds(tx, [...expected.keys()]);
+  const monitors = [...expected].flatMap(([id, incident]) => (open.get(id) === incident ? [] : id));
   if (monitors.length > 0) throw new StaleDecision({ monitors });
 }
 

@@ -14,6 +14,7 @@
  */
 import { DUTY_SHARD, TrustMonitorError } from '@trustmonitor/protocol';
 import type { LoopStats } from './loop-stats.ts';
+import { reconcile } from './reconcile.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import { selectMonitors, selectShardMonitors } from '../../platform/store/monitors.ts';
 import { trySchedule, type Scheduler } from '../rounds/scheduler.ts';
@@ -43,7 +44,7 @@ interface Handover {
 /** A commit found that these have changed since the turn was decided. */
 export class StaleDecision extends TrustMonitorError {
   readonly shards: readonly number[];
-  /** Monitors that moved to another shard, or whose incident was closed manually. */
+  /** Monitors that moved to another shard, or whose incident is not the one that the database has open. */
   readonly monitors: readonly string[];
 
   constructor({ shards = [], monitors = [] }: Partial<Pick<StaleDecision, 'shards' | 'monitors'>>) {
@@ -154,7 +155,7 @@ export class ShardOwnership {
     const { scheduler, database, leaderTasks, subscribe, clock, stats, log } = this.#deps;
     // The heartbeat voter must be running before the first round opens.
     if (shard === DUTY_SHARD) await leaderTasks.start();
-    const stored = await selectShardMonitors(database, shard);
+    const stored = await reconcile(await selectShardMonitors(database, shard), this.#deps);
     scheduler.forgetShard(shard);
     // After a split they may still be listed under the parent, and would be dropped with it.
     for (const { definition } of stored) scheduler.forget(definition.id);
@@ -181,11 +182,17 @@ export class ShardOwnership {
     if (ids.length === 0) return;
     // Unmark first: a change during the read needs another one.
     for (const id of ids) this.#changed.delete(id);
-    const stored = await selectMonitors(database, ids).catch((error: unknown) => {
-      for (const id of ids) this.#changed.add(id);
-      throw error;
-    });
-    const ours = stored.filter(({ shard }) => this.#owned.has(shard));
+    const ours = await selectMonitors(database, ids)
+      .then((stored) =>
+        reconcile(
+          stored.filter((one) => this.owns(one)),
+          this.#deps,
+        ),
+      )
+      .catch((error: unknown) => {
+        for (const id of ids) this.#changed.add(id);
+        throw error;
+      });
     const there = new Set(ours.map(({ definition }) => definition.id));
     for (const id of ids) if (!there.has(id)) scheduler.forget(id);
     for (const monitor of ours) stats.missedRounds += trySchedule(scheduler, monitor, clock(), log);

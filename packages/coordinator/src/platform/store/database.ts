@@ -47,6 +47,14 @@ export interface Pool extends Database {
   readonly countWaiting: (lane: Lane) => number;
 }
 
+/** Decides whether the server behind a connection may be used. Both methods throw `postgres.unavailable` if not. */
+export interface ConnectionGuard {
+  /** Called before each statement or transaction. */
+  requireUsable(): void;
+  /** Runs first in a transaction. Returns the server process's id if that process needs no further inspection. */
+  inspect(tx: Queryable): Promise<number | null>;
+}
+
 /** The pool of the transaction that the running code was called from. */
 const caller = new AsyncScope<pg.Pool>();
 
@@ -70,6 +78,7 @@ export interface DatabaseOptions extends DatabaseAddress {
   readonly statementTimeoutMs?: number | undefined;
   /** See `IDLE_IN_TRANSACTION_MS`. */
   readonly idleInTransactionMs?: number;
+  readonly guard?: ConnectionGuard;
   /** Called when an idle connection breaks; the pool replaces it. */
   readonly onIdleError?: (error: Error) => void;
 }
@@ -122,35 +131,47 @@ async function connect(
     ...parameters,
   });
   pool.on('error', options.onIdleError ?? ignore);
-  const checkOut: CheckOut = () =>
-    connector.connect((destination) => {
+  const { guard } = options;
+  const checkOut = (): Promise<pg.PoolClient> => {
+    guard?.requireUsable();
+    return connector.connect((destination) => {
       // The pool reads its options for each new connection.
       Object.assign(pool.options, destination);
       return pool.connect();
     });
+  };
+  const connections = { pool, checkOut, begin, guard, inspected: new WeakSet<pg.PoolClient>() };
   try {
-    await checkVersion({ query: onPool(checkOut) });
+    await inStatement(connections, checkVersion);
   } catch (error) {
     await pool.end();
     throw error;
   }
-  return shareOut(pool, checkOut, begin);
+  return shareOut(connections);
 }
 
-/** Borrows a connection. Its errors are already translated. */
-type CheckOut = () => Promise<pg.PoolClient>;
+interface Connections {
+  readonly pool: pg.Pool;
+  /** Borrows a connection. Its errors are already translated. */
+  readonly checkOut: () => Promise<pg.PoolClient>;
+  readonly begin: string;
+  readonly guard: ConnectionGuard | undefined;
+  /** Those that end with a server process which the guard has accepted. */
+  readonly inspected: WeakSet<pg.PoolClient>;
+}
 
-function shareOut(pool: pg.Pool, checkOut: CheckOut, begin: string): Pool {
-  const [query, few, lanes] = [onPool(checkOut), new FewConnections(), new Lanes()];
+function shareOut(connections: Connections): Pool {
+  const [{ pool }, few, lanes] = [connections, new FewConnections(), new Lanes()];
   const inLane = (lane: Lane | null): Database => {
     const withConnection = <T>(work: () => Promise<T>): Promise<T> => {
       if (caller.current === pool) return Promise.reject(secondConnection());
       return lane === null ? few.use(work) : lanes.use(lane, () => few.use(work));
     };
     return {
-      query: (text, values) => withConnection(() => query(text, values)),
+      query: (text, values) =>
+        withConnection(() => inStatement(connections, (db) => db.query(text, values))),
       transaction: (work) =>
-        withConnection(async () => inTransaction(pool, await checkOut(), begin, work)),
+        withConnection(async () => inTransaction(connections, await connections.checkOut(), work)),
       close: () => pool.end(),
     };
   };
@@ -161,24 +182,6 @@ const secondConnection = (): TrustMonitorError =>
   new TrustMonitorError('internal', 'code in a transaction asked for a second connection', {
     hint: 'Run the statement on the transaction, or before or after it.',
   });
-
-function onPool(checkOut: CheckOut): Queryable['query'] {
-  return async <Row extends pg.QueryResultRow>(
-    text: string,
-    values?: readonly unknown[],
-  ): Promise<Pick<pg.QueryResult<Row>, 'rows' | 'rowCount'>> => {
-    const client = await checkOut();
-    try {
-      const result = await onDriver(client)<Row>(text, values);
-      client.release();
-      return result;
-    } catch (error) {
-      // Discarded, because it may be broken or lead to a standby.
-      client.release(true);
-      throw error;
-    }
-  };
-}
 
 function onDriver(driver: pg.PoolClient): Queryable['query'] {
   return <Row extends pg.QueryResultRow>(text: string, values?: readonly unknown[]) =>
@@ -199,16 +202,44 @@ async function checkVersion(db: Queryable): Promise<void> {
   }
 }
 
+/** Only a transaction makes sure that the statement runs on the server that was inspected. */
+async function inStatement<T>(
+  connections: Connections,
+  work: (db: Queryable) => Promise<T>,
+): Promise<T> {
+  const client = await connections.checkOut();
+  const { guard, inspected } = connections;
+  if (guard && !inspected.has(client)) return inTransaction(connections, client, work);
+  let isBroken = true;
+  try {
+    const value = await work({ query: onDriver(client) });
+    isBroken = false;
+    return value;
+  } finally {
+    // After an error it is discarded, because it may be broken or lead to a standby.
+    client.release(isBroken);
+  }
+}
+
+/** A pooler greets with a process id of its own. It can lead to another server at any time, so it is always inspected. */
+async function inspect({ guard, inspected }: Connections, client: pg.PoolClient): Promise<void> {
+  if (guard === undefined || inspected.has(client)) return;
+  const backend = await guard.inspect({ query: onDriver(client) });
+  if (backend !== null && 'processID' in client && client.processID === backend)
+    inspected.add(client);
+}
+
 async function inTransaction<T>(
-  pool: pg.Pool,
+  connections: Connections,
   client: pg.PoolClient,
-  begin: string,
   work: (tx: Queryable) => Promise<T>,
 ): Promise<T> {
+  const { pool, begin } = connections;
   const query = onDriver(client);
   let broken: Error | undefined;
   try {
     await query(begin);
+    await inspect(connections, client);
     const value = await caller.run(pool, () => work({ query }));
     await query('commit');
     return value;

@@ -208,18 +208,18 @@ export async function lockOpenIncidents(
   return rows.map(toStored);
 }
 
-/**
- * Locks these incidents so that they cannot be closed until the transaction ends. Returns the
- * monitors of those already closed. Unknown ids are ignored.
- */
-export async function lockAndFindClosed(tx: Queryable, ids: readonly Uuid7[]): Promise<string[]> {
-  if (ids.length === 0) return [];
-  const { rows } = await tx.query<{ monitor: string; is_open: boolean }>(
-    `select monitor, resolved_at is null as is_open from incident
-      where id = any($1::uuid[]) order by id for no key update`,
-    [ids],
+/** By monitor. They cannot be closed until the transaction ends. */
+export async function lockOpenIncidentIds(
+  tx: Queryable,
+  monitors: readonly string[],
+): Promise<Map<string, Uuid7>> {
+  if (monitors.length === 0) return new Map();
+  const { rows } = await tx.query<Pick<Row, 'id' | 'monitor'>>(
+    `select id, monitor from incident where monitor = any($1::text[]) and resolved_at is null
+      order by id for no key update`,
+    [monitors],
   );
-  return rows.flatMap(({ monitor, is_open }) => (is_open ? [] : [monitor]));
+  return new Map(rows.map(({ id, monitor }) => [monitor, id]));
 }
 
 export interface IncidentFilter {

@@ -1,0 +1,122 @@
+/** The database goes back under a running coordinator, or an earlier release has written over one that did. */
+import { testPostgres } from '@trustmonitor/testkit';
+import { freePort } from '@trustmonitor/testkit/targets';
+import { until } from '@trustmonitor/testkit/until';
+import { afterAll, afterEach, beforeEach, expect, test } from 'vitest';
+import { Sql } from '../../support/database.ts';
+import { testNetwork } from '../../support/network.ts';
+import { startReceiver } from '../../support/receiver.ts';
+import { newId } from '../../support/rows.ts';
+import { expectVerified } from '../../support/verify.ts';
+
+const network = await testNetwork();
+const receiver = await startReceiver();
+const server = new Sql(testPostgres().url);
+const DATABASE = new URL(network.config.databaseUrl).pathname.slice(1);
+afterAll(async () => {
+  await receiver.close();
+  await server.close();
+});
+const httpPort = await freePort();
+await network.start({ httpPort });
+const { api, sql } = network;
+beforeEach(() => network.showLogsOnFailure());
+afterEach(() => api.pauseAll());
+await api.call('PUT', '/v1/channels/ops', { body: { id: 'ops', type: 'webhook', url: receiver.url } });
+
+interface Alert {
+  readonly type: string;
+  readonly incident?: string;
+}
+
+const stepsOf = (id: string): string[] =>
+  receiver.messages
+    .flatMap(({ body }) => (body['alerts'] ?? [body]) as Alert[])
+    .flatMap(({ type, incident }) => (incident === id ? type.replace('incident.', '') : []));
+
+const lastStep = (id: string, step: string) =>
+  until(`the last message of ${id} to be "${step}"`, () => stepsOf(id).at(-1) === step);
+
+async function watch(id: string, vote: 'up' | 'down'): Promise<void> {
+  network.voteAll(id, vote);
+  await api.create(id, { timeout: '1s' });
+  await api.verdict(id, vote);
+}
+
+async function paged(monitor: string): Promise<string> {
+  const { id } = await api.incidentOf(monitor, 'open');
+  await lastStep(id, 'opened');
+  await until('its delivery', () => sql.count('outbox', '$1 = any(keys) and delivered_at is not null', [id]));
+  return id;
+}
+
+async function copyDatabase(): Promise<void> {
+  await server.rows(`alter database ${DATABASE} allow_connections false`);
+  await until('a copy', async () => {
+    await server.rows('select pg_terminate_backend(pid) from pg_stat_activity where datname = $1', [DATABASE]);
+    return server.rows(`create database ${DATABASE}_copy template ${DATABASE}`);
+  });
+  await server.rows(`alter database ${DATABASE} allow_connections true`);
+}
+
+const countLogs = (text: string): number => network.logs.filter(({ msg }) => msg === text).length;
+
+test('a coordinator reloads when the database goes back, and every page gets its recovery', async () => {
+  await Promise.all([watch('began', 'up'), watch('ended', 'down'), watch('relapsed', 'down')]);
+  const [ended, relapsed] = [await paged('ended'), await paged('relapsed')];
+  await copyDatabase();
+  network.voteAll('began', 'down');
+  for (const id of ['ended', 'relapsed']) network.voteAll(id, 'up');
+  const lost = await paged('began');
+  for (const id of [ended, relapsed]) await lastStep(id, 'resolved');
+  expect(countLogs('ready'), 'lost connections alone cause no reload').toBe(1);
+
+  await server.rows(`drop database ${DATABASE} with (force)`);
+  network.voteAll('relapsed', 'down');
+  await server.rows(`alter database ${DATABASE}_copy rename to ${DATABASE}`);
+  await until('the reload', () => countLogs('ready') === 2);
+
+  const successor = await paged('began');
+  expect(successor).not.toBe(lost);
+  await lastStep(relapsed, 'opened');
+  expect((await api.incidentOf('ended', 'resolved')).id).toBe(ended);
+  expect(stepsOf(lost)).not.toContain('resolved');
+
+  for (const id of ['began', 'relapsed']) network.voteAll(id, 'up');
+  network.voteAll('ended', 'down');
+  for (const id of [lost, successor, relapsed]) await lastStep(id, 'resolved');
+  for (const id of [ended, successor, await paged('ended')]) await expectVerified(network, id);
+  expect(network.logs.filter(({ msg }) => msg.includes('disagree'))).toEqual([]);
+});
+
+test('states, incidents and alerts that disagree in the stored data are repaired by the next votes', async () => {
+  const down = ['healed', 'failing', 'silent', 'closed'];
+  await Promise.all([watch('phantom', 'up'), ...down.map((id) => watch(id, 'down'))]);
+  const [healed = '', failing = '', silent = '', closed = ''] = await Promise.all(down.map(paged));
+  await network.stop();
+  const setState = (monitor: string, verdict: string, incident: object | null) =>
+    sql.rows('update monitor_state set verdict = $2, state = state || $3 where monitor = $1', [
+      monitor,
+      verdict,
+      { verdict, standing: verdict, incident },
+    ]);
+  const phantom = newId();
+  await setState('healed', 'up', null);
+  await setState('failing', 'up', null);
+  await setState('phantom', 'down', { id: phantom, kind: 'down', openedAt: Date.now() });
+  await sql.rows('delete from alert where key = $1', [silent]);
+  await sql.rows('update incident set resolved_at = now() where id = $1', [closed]);
+  network.voteAll('healed', 'up');
+  await network.start({ httpPort });
+
+  for (const id of [healed, phantom]) await lastStep(id, 'resolved');
+  await expectVerified(network, healed);
+  for (const id of [failing, silent]) {
+    await until('a second page', () => stepsOf(id).filter((one) => one === 'opened').length === 2);
+  }
+  const successor = await paged('closed');
+  expect(stepsOf(closed)).toEqual(['opened']);
+  for (const id of down) network.voteAll(id, 'up');
+  for (const id of [failing, silent, closed, successor]) await lastStep(id, 'resolved');
+  await until('no doubts', async () => (await sql.count('doubted_incident')) === 0);
+});
