@@ -10,7 +10,13 @@
  *
  * So if an opening is lost and the outage gets a new incident, both are resolved when the outage ends.
  */
-import { findReceivers, logOf, receiversOf, withReceivers, type AlertState } from '@trustmonitor/alerting';
+import {
+  findReceivers,
+  logOf,
+  receiversOf,
+  withReceivers,
+  type AlertState,
+} from '@trustmonitor/alerting';
 import { targetOf, uuid7Time, type Monitor } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
@@ -114,7 +120,10 @@ async function endAlertSilently(tx: Queryable, { incident }: Doubt, atMs: number
   if (alert?.over !== null) return;
   // Older than any message that is known to have been sent.
   const earlier = { incident, sentAtMs: 0, isRecovery: false };
-  await upsertPages(tx, listNotified(alert).map((channel) => ({ ...earlier, channel })));
+  await upsertPages(
+    tx,
+    listNotified(alert).map((channel) => ({ ...earlier, channel })),
+  );
   await upsertAlerts(tx, [withReceivers({ ...alert, over: { id: alert.newest, atMs } }, [])], true);
   await raiseAlertTurn(tx);
 }

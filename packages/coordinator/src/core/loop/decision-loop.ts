@@ -20,6 +20,7 @@ import { Backlog } from './backlog.ts';
 import type { LoopStats } from './loop-stats.ts';
 import { runTurnSafely, type FailedCommitDeps } from './failed-commit.ts';
 import type { Brake } from './plug-ins.ts';
+import { Refusals, type Refusal } from './refusals.ts';
 import type { ShardOwnership } from './shard-ownership.ts';
 import type { Turn, TurnDeps } from './turn.ts';
 
@@ -67,7 +68,12 @@ export class DecisionLoop {
   #running: Promise<void> = Promise.resolve();
 
   constructor(deps: DecisionLoopDeps) {
-    this.#deps = { ...deps, reloadKeys: () => this.#reloadKeys() };
+    const refusals = new Refusals(deps);
+    const onDecided: TurnDeps['onDecided'] = (decisions) => {
+      refusals.noteStored(decisions);
+      deps.onDecided(decisions);
+    };
+    this.#deps = { ...deps, refusals, onDecided, reloadKeys: () => this.#reloadKeys() };
     this.stats = deps.stats;
     this.monitors = deps.scheduler;
     this.quarantine = deps.exclusions;
@@ -91,6 +97,15 @@ export class DecisionLoop {
   /** True while decisions cannot be written. */
   get isDatabaseUnavailable(): boolean {
     return this.#deps.writer.isUnavailable;
+  }
+
+  /** Why the database refuses the decisions of some monitors. */
+  get refusals(): readonly Refusal[] {
+    return this.#deps.refusals.all;
+  }
+
+  get refusedMonitors(): ReadonlySet<string> {
+    return new Set(this.refusals.map(({ monitor }) => monitor));
   }
 
   /** Age of the current turn or delay of the most overdue monitor, whichever is greater. */

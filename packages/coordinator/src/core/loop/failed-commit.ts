@@ -5,17 +5,19 @@
  *     several inputs -- one at a time -----> committed, or split further
  *     one batch      -- monitor by monitor -> stored, and its results vote
  *                    -- still rejected ----> stored, and its results do not vote
- *     one monitor -------------------------> its round is abandoned
+ *     one monitor -------------------------> its round is abandoned: see `refusals.ts`
  *
  * So a bad input cannot block the others.
  */
-import { isTrustMonitorError, traceIdOf } from '@trustmonitor/protocol';
+import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { RingSuperseded, type KeyRingSnapshot } from '../keys/keyrings.ts';
 import type { BatchPart } from '../votes/count-votes.ts';
 import { verifyBatch, type VerifiedBatch } from '../votes/verify-batch.ts';
+import type { Refusals } from './refusals.ts';
 import { decideAndAct, runTurn, type Turn, type TurnDeps } from './turn.ts';
 
 export interface FailedCommitDeps extends TurnDeps {
+  readonly refusals: Refusals;
   readonly reloadKeys: () => Promise<KeyRingSnapshot>;
 }
 
@@ -53,7 +55,8 @@ async function runOneByOne(turn: Turn, error: unknown, deps: FailedCommitDeps): 
 
 /** For a turn with a single input. */
 async function setAside(turn: Turn, error: unknown, deps: FailedCommitDeps): Promise<void> {
-  for (const id of turn.due) abandonRound(id, error, deps);
+  deps.stats.setAside += turn.due.length;
+  for (const id of turn.due) deps.refusals.abandonRound(id, error);
   for (const received of turn.received) {
     const batch = verifyBatch(received, turn.keys.ring);
     // A rejected batch writes nothing, so the fault is not in the data.
@@ -61,15 +64,6 @@ async function setAside(turn: Turn, error: unknown, deps: FailedCommitDeps): Pro
     deps.log.error({ err: error, agent: received.agent }, 'a batch is stored in parts');
     await storeByMonitor(turn, batch, deps);
   }
-}
-
-function abandonRound(id: string, error: unknown, deps: FailedCommitDeps): void {
-  const { scheduler, stats, clock, log } = deps;
-  stats.setAside += 1;
-  const round = scheduler.get(id)?.state.round?.id;
-  const trace = round === undefined ? {} : { round, traceId: traceIdOf(round) };
-  log.error({ err: error, monitor: id, ...trace }, 'cannot store a decision; abandoning its round');
-  scheduler.giveUpRound(id, clock());
 }
 
 /** Evidence is rejected only if the database accepts it neither with its votes nor without them. */
@@ -89,7 +83,7 @@ async function storeByMonitor(
 async function storePart(
   turn: Turn,
   batch: VerifiedBatch,
-  part: BatchPart,
+  part: BatchPart & { readonly monitor: string },
   deps: FailedCommitDeps,
 ): Promise<boolean> {
   try {
@@ -99,6 +93,7 @@ async function storePart(
     if (!mayBeBadInput(error)) throw error;
     deps.stats.setAside += 1;
     deps.log.error({ err: error, ...part }, 'cannot store these results');
+    if (part.mayCount) deps.refusals.noteVote(part.monitor, batch.opened.batch.agent, error);
     return false;
   }
 }

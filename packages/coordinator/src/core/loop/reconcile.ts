@@ -37,13 +37,11 @@ const disagrees = ({ definition, state, openIncident }: StoredMonitor): boolean 
   definition.enabled && (state?.incident?.id ?? null) !== openIncident;
 
 function listDoubts({ definition, state, openIncident }: StoredMonitor): Doubt[] {
-  return [state?.incident?.id ?? [], openIncident ?? []]
-    .flat()
-    .map((incident) => ({
-      incident,
-      monitor: definition.id,
-      needsPage: incident === openIncident,
-    }));
+  return [state?.incident?.id ?? [], openIncident ?? []].flat().map((incident) => ({
+    incident,
+    monitor: definition.id,
+    needsPage: incident === openIncident,
+  }));
 }
 
 function correctState(

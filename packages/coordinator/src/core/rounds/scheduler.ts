@@ -207,13 +207,17 @@ export class Scheduler {
     if (scheduled?.state.round?.id === opinion.round) this.#set(id, { ...scheduled, opinion });
   }
 
-  /** Drops an open round whose votes could not be written. The next tick opens a new one. */
-  giveUpRound(id: string, nowMs: number): void {
+  /** Drops an open round whose votes could not be written. The first tick after `afterMs` opens a new one. */
+  giveUpRound(id: string, afterMs: number, { dropsStreak = false } = {}): void {
     const scheduled = this.#monitors.get(id);
     if (scheduled === undefined) return;
     const { intervalMs } = scheduled.definition;
-    const state = { ...suspend(scheduled.state), wantsRoundAt: null };
-    const nextTickAt = nextTick(id, intervalMs, nowMs, this.slotMs);
+    const state = {
+      ...suspend(scheduled.state),
+      wantsRoundAt: null,
+      ...(dropsStreak && { streak: null }),
+    };
+    const nextTickAt = nextTick(id, intervalMs, afterMs, this.slotMs);
     this.adopt(id, { state, nextTickAt, attempts: NO_ATTEMPTS });
   }
 

@@ -22,7 +22,9 @@ await network.start({ httpPort });
 const { api, sql } = network;
 beforeEach(() => network.showLogsOnFailure());
 afterEach(() => api.pauseAll());
-await api.call('PUT', '/v1/channels/ops', { body: { id: 'ops', type: 'webhook', url: receiver.url } });
+await api.call('PUT', '/v1/channels/ops', {
+  body: { id: 'ops', type: 'webhook', url: receiver.url },
+});
 
 interface Alert {
   readonly type: string;
@@ -46,14 +48,18 @@ async function watch(id: string, vote: 'up' | 'down'): Promise<void> {
 async function paged(monitor: string): Promise<string> {
   const { id } = await api.incidentOf(monitor, 'open');
   await lastStep(id, 'opened');
-  await until('its delivery', () => sql.count('outbox', '$1 = any(keys) and delivered_at is not null', [id]));
+  await until('its delivery', () =>
+    sql.count('outbox', '$1 = any(keys) and delivered_at is not null', [id]),
+  );
   return id;
 }
 
 async function copyDatabase(): Promise<void> {
   await server.rows(`alter database ${DATABASE} allow_connections false`);
   await until('a copy', async () => {
-    await server.rows('select pg_terminate_backend(pid) from pg_stat_activity where datname = $1', [DATABASE]);
+    await server.rows('select pg_terminate_backend(pid) from pg_stat_activity where datname = $1', [
+      DATABASE,
+    ]);
     return server.rows(`create database ${DATABASE}_copy template ${DATABASE}`);
   });
   await server.rows(`alter database ${DATABASE} allow_connections true`);

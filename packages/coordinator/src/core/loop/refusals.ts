@@ -1,0 +1,81 @@
+/**
+ * The monitors whose decisions the database refuses. They are checked and paged from memory, as all monitors are
+ * while the database is away.
+ *
+ *     stored  -- the end of a round is refused, or two votes are --> refused  its round is abandoned
+ *     refused -- the same happens in a trial ----------------------> refused  the next trial waits twice as long
+ *     refused -- a round is stored, and no change is pending ------> stored
+ *
+ * One refused vote in a round may be its agent's fault, and the others can decide without it.
+ */
+import { isTrustMonitorError, traceIdOf } from '@trustmonitor/protocol';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
+import type { Decisions } from '../rounds/decisions.ts';
+import type { Scheduler } from '../rounds/scheduler.ts';
+
+const MAX_INTERVALS_BETWEEN_TRIALS = 8;
+
+export interface Refusal {
+  readonly monitor: string;
+  readonly name: string;
+  /** The first error. */
+  readonly error: string;
+}
+
+interface RefusalDeps extends Pick<TaskDeps, 'clock' | 'log'> {
+  readonly scheduler: Pick<Scheduler, 'get' | 'giveUpRound'>;
+}
+
+export class Refusals {
+  readonly #deps: RefusalDeps;
+  readonly #refused = new Map<string, { readonly error: string; readonly intervals: number }>();
+  /** By monitor: the one vote that was refused since its last decided round. */
+  readonly #votes = new Map<string, string>();
+
+  constructor(deps: RefusalDeps) {
+    this.#deps = deps;
+  }
+
+  /** Of the monitors that are still scheduled here. */
+  get all(): Refusal[] {
+    return [...this.#refused].flatMap(([monitor, { error }]) => {
+      const name = this.#deps.scheduler.get(monitor)?.definition.name;
+      return name === undefined ? [] : { monitor, name, error };
+    });
+  }
+
+  noteVote(monitor: string, agent: string, error: unknown): void {
+    const round = this.#deps.scheduler.get(monitor)?.state.round?.id;
+    if (round === undefined) return;
+    const vote = `${round}/${agent}`;
+    if ((this.#votes.get(monitor) ?? vote) === vote) this.#votes.set(monitor, vote);
+    else this.abandonRound(monitor, error);
+  }
+
+  abandonRound(monitor: string, err: unknown): void {
+    const { scheduler, clock, log } = this.#deps;
+    const scheduled = scheduler.get(monitor);
+    if (scheduled === undefined) return;
+    const round = scheduled.state.round?.id;
+    const trace = round === undefined ? {} : { round, traceId: traceIdOf(round) };
+    log.error({ err, monitor, ...trace }, 'cannot store a decision; abandoning its round');
+    const before = this.#refused.get(monitor);
+    const intervals = before ? Math.min(2 * before.intervals, MAX_INTERVALS_BETWEEN_TRIALS) : 1;
+    this.#refused.set(monitor, { error: before?.error ?? errorText(err), intervals });
+    this.#votes.delete(monitor);
+    const afterMs = clock() + (intervals - 1) * scheduled.definition.intervalMs;
+    // If the votes of its earlier rounds are lost, no record can ever be signed with them.
+    scheduler.giveUpRound(monitor, afterMs, { dropsStreak: isTrustMonitorError(err, 'internal') });
+  }
+
+  noteStored(decisions: Decisions): void {
+    if (this.#refused.size + this.#votes.size === 0) return;
+    for (const { scheduled, effect } of decisions.rounds) {
+      const { id } = scheduled.definition;
+      if (effect.round.verdict === 'unknown' && this.#votes.has(id)) continue;
+      this.#votes.delete(id);
+      if (decisions.read(scheduled).state.streak === null) this.#refused.delete(id);
+    }
+  }
+}
