@@ -193,16 +193,14 @@ describe('the console', async () => {
     // A quorum needs two regions and two witnesses, and does not wait for the third.
     const { regionsDown } = (await api.incidents((await monitorId()) ?? '')).data[0]!;
     expect(regionsDown.length).toBeGreaterThanOrEqual(2);
-    await page
-      .getByText(`Down confirmed by ${regionsDown.length} of 3 regions`, { exact: true })
-      .waitFor();
+    // The record has only the votes that came in time, and the incident also the late ones.
+    await page.getByText(/^Down confirmed by [23] of 3 regions$/).waitFor();
     await page.getByText(/^Evidence sealed \([23] witnesses\)/).waitFor();
     await page.locator('.proof > summary').click();
-    const cells = page.getByRole('button', {
-      name: new RegExp(`^${regionsDown[0]}, round of .*: down$`),
-    });
+    const failed = `(?:${regionsDown.join('|')})`;
+    const cells = page.getByRole('button', { name: new RegExp(`^${failed}, round of .*: down$`) });
     await cells.first().click();
-    const seen = page.getByRole('region', { name: `What ${regionsDown[0]} saw` });
+    const seen = page.getByRole('region', { name: new RegExp(`^What ${failed} saw`) });
     await seen.getByText('Attempt 1').first().waitFor();
     expect(await seen.textContent()).toMatch(/server_error.*503.*127\.0\.0\.1/);
     await page.getByRole('button', { name: 'Acknowledge' }).click();

@@ -224,7 +224,7 @@ export {
   Uuid7,
 } from './schema.ts';
 export { certificateProblem } from './connection-problem.ts';
-export { ServiceLevel } from './resources/service-level.ts';
+export { ServiceLevel, requireSloRegions } from './resources/service-level.ts';
 export { writtenSlo } from './resources/written-slo.ts';
 
 // Shared input schemas, which the OpenAPI document names.

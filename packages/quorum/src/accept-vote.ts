@@ -2,6 +2,7 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { change, copyRound, emit, type Draft } from './draft.ts';
 import { roundOf } from './overlap-timeouts.ts';
+import { countLateVote } from './regions.ts';
 import type { RefusalReason } from './events.ts';
 import type { CountedVote, OpenRound } from './types.ts';
 
@@ -13,6 +14,7 @@ export function countVote(draft: Draft, id: Uuid7, vote: CountedVote): boolean {
   if (open === null || round === undefined || reason !== null) {
     const seen = { round: id, agent, region, vote: cast, at };
     emit(draft, { type: 'vote.refused', ...seen, reason: reason ?? 'foreign' });
+    countLateVote(draft, id, vote);
     return false;
   }
   // A function that abstains is no member of the round.

@@ -7,6 +7,8 @@ import { leaveOutSilent } from './outside-regions.ts';
 import { OPENS_WITHIN_MS, staysOpenUntil, slowSince } from './overlap-timeouts.ts';
 import { paceAfter } from './late-answers.ts';
 import { followReason } from './reason.ts';
+import { excuseRefusals } from './refusals.ts';
+import { followRegions, settleRegions } from './regions.ts';
 import { forgetOverruled, isVetoed, planFor, applyVeto, weighOpinion } from './second-opinion.ts';
 import { applyRound } from './confirm-change.ts';
 import { decideRound } from './decide-round.ts';
@@ -27,6 +29,9 @@ export function closeIfDecided(
   const { lingerMs, overlaps = false } = draft.state.config;
   // The only region that can measure may be waiting for a target that hangs.
   if (verdict === 'unknown' && overlaps && !final && hasSilent(round)) return false;
+  // Refusals are no news, so the silent regions decide whether anything fails.
+  if (verdict === 'partial' && !final && hasSilent(round) && excuseRefusals(draft.state, round))
+    return false;
   const deadlineAt = staysOpenUntil(draft.state, round, verdict);
   if (!final && lingerMs > 0 && hasSilent(round)) linger(draft, round, lingerMs);
   else if (deadlineAt > draft.state.clock)
@@ -91,22 +96,30 @@ function closedAs(state: MonitorState, round: OpenRound, verdict: Verdict): Clos
 
 const isUp = (verdict: Verdict): boolean => verdict === 'up' || verdict === 'degraded';
 
-function conclude(draft: Draft, round: OpenRound, closed: ClosedRound): void {
+function conclude(draft: Draft, round: OpenRound, decided: ClosedRound): void {
   const { state } = draft;
+  const excused =
+    decided.verdict === 'partial' && !isVetoed(decided)
+      ? excuseRefusals(state, decided)
+      : undefined;
+  const stored = excused === undefined ? decided : { ...decided, countsAs: excused.verdict };
+  const closed = excused === undefined ? decided : { ...stored, ...excused };
   const pace =
     isUp(closed.verdict) && state.config.overlaps === true ? paceAfter(state, round) : state.pace;
   change(draft, { round: null, pastRounds: withPastRound(state, round), pace });
-  emit(draft, { type: 'round.closed', round: closed });
+  emit(draft, { type: 'round.closed', round: stored });
   if (closed.second !== undefined && isVetoed(closed)) {
     applyVeto(draft, closed, closed.second);
     return;
   }
+  followRegions(draft, round, closed);
   applyRound(draft, closed);
   leaveOutSilent(draft, closed);
   forgetOverruled(draft, closed);
   followReason(draft, closed);
   weighFailures(draft, closed);
   pauseAfter(draft, closed);
+  settleRegions(draft);
   if (round.ahead !== undefined) openAhead(draft, round.ahead);
 }
 

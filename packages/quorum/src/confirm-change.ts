@@ -15,13 +15,16 @@
  *                otherwise  the confirmed state
  *
  * An incident is open exactly while the confirmed state is `down`, or a `partial` that opened one or followed
- * a `down`. Undecided rounds change neither; they only start an unknown episode.
+ * a `down`. Undecided rounds change neither; they only start an unknown episode. A recovery also waits for the
+ * regions that saw the failure, until they are no longer observed (`affected.ts`).
  */
 import type { Verdict } from '@trustmonitor/protocol';
+import { awaitsWitness, describeRegions, listDownGroups } from './affected.ts';
 import { confirmedStateOf, stateOf } from './confirmed-state.ts';
 import { change, emit, type Draft } from './draft.ts';
 import { FULL_GREY, NO_GREY, addHealthy, addTransient, extraRounds } from './grey-failure.ts';
 import { confirmsFrom } from './overlap-timeouts.ts';
+import { releaseSilent } from './regions.ts';
 import {
   agreeingRounds,
   decidingRounds,
@@ -117,7 +120,10 @@ function keepState(draft: Draft, round: ClosedRound, confirmed: ConfirmedState):
     const { members, votes } = round;
     // Silence does not clear a group: it may well still see the failure.
     const suspects = [...failingGroups(members, votes), ...silentGroups(members, votes)];
-    const upholding = upheldBy.filter((group) => suspects.includes(group));
+    // An outage may have spread before it leaves the region where it began.
+    const upholding = [...new Set([...upheldBy, ...listDownGroups(draft.state)])].filter((group) =>
+      suspects.includes(group),
+    );
     change(draft, { upheldBy: upholding });
     if (upholding.length === 0) change(draft, { standing: 'up', grey: FULL_GREY });
   }
@@ -143,7 +149,9 @@ function countTowardsChange(draft: Draft, round: ClosedRound): void {
   // The brake suspects the agents' own connections, and only jobs sent since then made them test those.
   const isAskedSinceBrake =
     !isBraked || Math.min(round.openedAt, round.askedAt ?? Infinity) > draft.brakedSince;
-  if (isAskedSinceBrake && isConfirmed(agreeing, threshold, policy.confirmAfterMs)) {
+  if (streak.towards === 'up' && awaitsWitness(state)) {
+    change(draft, { wantsRoundAt: null });
+  } else if (isAskedSinceBrake && isConfirmed(agreeing, threshold, policy.confirmAfterMs)) {
     confirm(draft, streak.towards, agreeing, policyRounds);
   } else {
     // The grey score may just have filled, and `degraded` needs no confirmation.
@@ -184,6 +192,7 @@ function confirm(
   const rounds = decidingRounds(agreeing, policyRounds, confirmAfterMs);
   const last = rounds.at(-1);
   if (last === undefined) throw new RangeError('a state is confirmed by at least one round');
+  if (confirmed === 'up' && confirmedStateOf(draft.state) === 'down') releaseSilent(draft, last);
   change(draft, {
     standing: confirmed,
     streak: null,
@@ -202,18 +211,19 @@ function moveIncident(
 ): void {
   const { incident: before, config } = draft.state;
   const at = last.closedAt;
+  const decided = { verdict, rounds, at, ...describeRegions(draft.state) };
   if (verdict === 'up') {
     if (before === null) return;
     change(draft, { incident: null });
-    emit(draft, { type: 'incident', step: 'resolve', incident: before, verdict, rounds, at });
+    emit(draft, { type: 'incident', step: 'resolve', incident: before, ...decided });
   } else if (before !== null) {
     const incident = { ...before, kind: verdict };
     change(draft, { incident });
-    emit(draft, { type: 'incident', step: 'update', incident, verdict, rounds, at });
+    emit(draft, { type: 'incident', step: 'update', incident, ...decided });
   } else if (verdict === 'down' || config.policy.partialOpens) {
     const incident = { id: last.id, kind: verdict, openedAt: at };
     change(draft, { incident });
-    emit(draft, { type: 'incident', step: 'open', incident, verdict, rounds, at });
+    emit(draft, { type: 'incident', step: 'open', incident, ...decided });
   }
 }
 

@@ -37,6 +37,8 @@ function copyOf(state: MonitorState): Required<MonitorState> {
     pastRounds: state.pastRounds,
     outside: state.outside,
     lan: state.lan,
+    regional: state.regional,
+    reached: state.reached,
   };
 }
 

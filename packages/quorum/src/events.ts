@@ -10,6 +10,7 @@ import type {
   OpenIncident,
   Opinion,
   Phase,
+  RegionChange,
   ConfirmedState,
 } from './types.ts';
 
@@ -62,6 +63,12 @@ export type EngineEvent =
 export type RefusalReason = 'late' | 'foreign' | 'duplicate' | 'not_a_member';
 
 export type IncidentStep = 'open' | 'update' | 'resolve';
+
+export interface AffectedRegions {
+  readonly affected: readonly string[];
+  readonly unobserved: readonly string[];
+  readonly isOutage: boolean;
+}
 
 interface ReceivedVote extends Pick<CountedVote, 'agent' | 'region' | 'vote'> {
   readonly round: Uuid7;
@@ -116,6 +123,14 @@ export type Effect =
       readonly at: number;
       /** An update that repeats the verdict: its round shows another kind of reason. */
       readonly isNewReason?: true;
+      /** Present where regions have states: see `affected.ts`. */
+      readonly regions?: AffectedRegions;
+    }
+  /** Without changes: a regional outage has begun or ended. */
+  | {
+      readonly type: 'regions.changed';
+      readonly changes: readonly RegionChange[];
+      readonly at: number;
     }
   | { readonly type: 'monitoring.unknown'; readonly since: number; readonly at: number }
   | { readonly type: 'monitoring.restored'; readonly at: number };

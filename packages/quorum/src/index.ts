@@ -6,6 +6,9 @@ export { OPENS_WITHIN_MS, roundOf, spareIdAt } from './overlap-timeouts.ts';
 export { LONGEST_HOLD_MS } from './late-answers.ts';
 export { regionsOutside } from './lan.ts';
 export { isVetoed, isVetoed as isHeldBack } from './second-opinion.ts';
+export { isRegionalOutage, listAffected, listRegionsIn, listUnobserved } from './affected.ts';
+export { hasNeverReached } from './refusals.ts';
+export { REGIONAL_OUTAGE_AFTER_MS } from './regions.ts';
 export { replay } from './replay.ts';
 export type {
   Effect,
@@ -28,6 +31,8 @@ export type {
   Opinion,
   SecondOpinion,
   Phase,
+  Regional,
+  RegionChange,
   ConfirmedState,
   ConfirmedState as Standing,
   Streak,

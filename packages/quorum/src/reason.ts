@@ -6,6 +6,7 @@
  * after each return, so that a target that alternates neither notifies each time nor fills its evidence with records.
  * The step is an `update` that repeats the verdict, with the confirming round.
  */
+import { describeRegions } from './affected.ts';
 import { change, emit, type Draft } from './draft.ts';
 import type { ClosedRound } from './types.ts';
 
@@ -49,6 +50,7 @@ export function followReason(draft: Draft, round: ClosedRound): void {
       rounds: [round],
       at: round.closedAt,
       isNewReason: true,
+      ...describeRegions(draft.state),
     });
   }
 }

@@ -37,7 +37,14 @@ import { deferWhilePaused, isRateLimited, wasReached } from './turned-away.ts';
 import type { CountedVote, MonitorState, OpenRound, Phase } from './types.ts';
 import { close, closeIfDecided, takeOpinion } from './close-round.ts';
 import { countVote } from './accept-vote.ts';
-import { inOrder, nextPrimary, rotates, unaskedOf, type RoundDue } from './whom-to-ask.ts';
+import {
+  inOrder,
+  nextPrimary,
+  rotates,
+  unaskedOf,
+  withRefused,
+  type RoundDue,
+} from './whom-to-ask.ts';
 
 /** Opens a round, unless one is open. The membership and k are fixed here. */
 export function openRound(draft: Draft, due: RoundDue): void {
@@ -51,7 +58,7 @@ export function openRound(draft: Draft, due: RoundDue): void {
   const inside = membersInside(draft, due);
   const members = inOrder(inside.members);
   const required = requiredOf(state.config.policy.quorum, inside.members);
-  const unasked = unaskedOf(members, due, required);
+  const unasked = unaskedOf(members, withRefused(state, due), required);
   const asksOne = isSpaced(state) || (rotates(state) && !inside.asksAll);
   const primary = asksOne ? nextPrimary(members, unasked, state.rotation) : undefined;
   const round: OpenRound = {

@@ -7,12 +7,14 @@
  * votes decide), `streak.ts` (when rounds agree), `confirm-change.ts` (verdict and incident),
  * `grey-failure.ts` (failures that come and go), `overlap-timeouts.ts` (targets that hang),
  * `intermittent.ts` (many failing requests), `reason.ts` (an incident's reason),
- * `second-opinion.ts` (borrowed places), `outside-regions.ts` and `lan.ts` (private targets).
+ * `second-opinion.ts` (borrowed places), `outside-regions.ts` and `lan.ts` (private targets),
+ * `regions.ts` (the state in each region).
  */
 import { change, type Draft } from './draft.ts';
 import { NO_GREY } from './grey-failure.ts';
 import { learnFrom } from './outside-regions.ts';
 import { lateAt } from './overlap-timeouts.ts';
+import { reviseRegions } from './regions.ts';
 import { takeOpinion, withPastRound } from './close-round.ts';
 import { askEarly, castVotes, endOverduePhase, openRound, resendWhenDue } from './round.ts';
 import type { EngineEvent, Stepped } from './events.ts';
@@ -34,6 +36,7 @@ export function initialState(revision: number, config: EngineConfig): MonitorSta
     rotation: 0,
     wantsRoundAt: null,
     pastRounds: [],
+    ...(config.followsRegions === true && { reached: [] }),
   };
 }
 
@@ -116,6 +119,7 @@ function castOf(cast: CountedVote): CountedVote {
     ...(partly === true && { partly }),
     ...(retried === true && { retried }),
     ...(failure !== undefined && { failure }),
+    ...(cast.denied === true && { denied: true }),
     ...(cast.step !== undefined && { step: cast.step }),
     ...(turnedAway !== undefined && { turnedAway }),
     ...(retryAfterMs !== undefined && { retryAfterMs }),
@@ -146,5 +150,7 @@ function revise(draft: Draft, event: Extract<EngineEvent, { type: 'revised' }>):
     outside: undefined,
     // An edit must not turn the regions that see an outage, or the one that it causes, into strangers.
     lan: (event.isSameHost ?? !isHealthy) ? lan : undefined,
+    regional: config.followsRegions === true ? reviseRegions(draft.state) : undefined,
+    reached: event.isSameHost === false ? [] : draft.state.reached,
   });
 }

@@ -30,6 +30,8 @@ export interface EngineConfig {
   readonly lookMs?: number;
   /** Every round asks one region, and the next waits this long. Needs a quorum of one. */
   readonly spacingMs?: number;
+  /** Whether each region has a state: see `regions.ts`. */
+  readonly followsRegions?: boolean;
 }
 
 /** A region's vote that was counted: the first final one of its region in the round. */
@@ -45,6 +47,8 @@ export interface CountedVote {
   readonly retried?: boolean;
   /** The kind of reason for a `down`: see `reason.ts`. */
   readonly failure?: string;
+  /** `down`, because the target denies access: see `refusals.ts`. */
+  readonly denied?: true;
   /** Where a browser's `down` failed. Votes agree only at the same step. */
   readonly step?: number;
   /** Why the vote abstains, if the target refused to be measured: see `turned-away.ts`. */
@@ -159,6 +163,8 @@ export interface ClosedRound {
   readonly askedAt?: number;
   /** Present if borrowed places had a say. */
   readonly second?: SecondOpinion;
+  /** What the other regions saw, if only refusals make it `partial`: see `refusals.ts`. */
+  readonly countsAs?: Verdict;
 }
 
 /** See `confirmed-state.ts`. */
@@ -228,6 +234,51 @@ export interface Lan {
   readonly reached: readonly string[];
 }
 
+/** What a vote says about its region. */
+export type Sight = 'up' | 'down' | 'refused';
+
+export interface RegionChange {
+  readonly region: string;
+  readonly state: Sight | 'unobserved' | null;
+  /** The first round that showed the state. */
+  readonly round: Uuid7;
+}
+
+/** See `region-state.ts`. */
+export interface RegionState extends RegionChange {
+  readonly group: string;
+  /** Its latest votes in a row that differ from the state, and the round of the first. */
+  readonly streak?: {
+    readonly towards: Sight;
+    readonly votes: number;
+    readonly round: Uuid7;
+    readonly firstAt: number;
+  };
+  /** When the round of its latest vote closed, and how many have closed since. */
+  readonly heardAt: number;
+  readonly missed: number;
+  /** Since when each of its votes has failed, and how many those are. */
+  readonly failing?: { readonly since: number; readonly votes: number };
+  /** It was down, and its latest vote is not. */
+  readonly sawEnd?: true;
+  /** It became unobserved in an earlier outage than the latest. */
+  readonly isPast?: true;
+}
+
+export type RoundTimes = Pick<ClosedRound, 'id' | 'openedAt' | 'closedAt'>;
+
+/** A closed round, with the regions whose votes may still come. */
+export interface AwaitedRound extends RoundTimes {
+  readonly regions: readonly string[];
+}
+
+/** See `regions.ts`, and read it through `affected.ts`. */
+export interface Regional {
+  readonly regions: readonly RegionState[];
+  readonly awaited: readonly AwaitedRound[];
+  readonly isOutage: boolean;
+}
+
 /** One monitor's state, persisted as JSON after each step. */
 export interface MonitorState {
   readonly revision: number;
@@ -241,7 +292,7 @@ export interface MonitorState {
   readonly round: OpenRound | null;
   readonly streak: Streak | null;
   readonly incident: OpenIncident | null;
-  /** Groups that failed in every round of a confirmed `partial`; empty otherwise. */
+  /** Groups that keep failing in a confirmed `partial`; empty otherwise. */
   readonly upheldBy: readonly string[];
   readonly grey: Grey;
   readonly pace?: Pace | undefined;
@@ -262,4 +313,8 @@ export interface MonitorState {
     | { readonly regions: readonly string[]; readonly askAt: number; readonly waitMs?: number }
     | undefined;
   readonly lan?: Lan | undefined;
+  /** Absent while every region is up. */
+  readonly regional?: Regional | undefined;
+  /** The regions that have ever seen the target up. Absent if that is not known. */
+  readonly reached?: readonly string[] | undefined;
 }

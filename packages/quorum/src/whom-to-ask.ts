@@ -1,5 +1,6 @@
 /** Which of a round's members are asked, and which one first. */
 import type { Member } from '@trustmonitor/protocol';
+import { hasUnsettledRegion, listRegionsIn } from './affected.ts';
 import { confirmedStateOf } from './confirmed-state.ts';
 import type { EngineEvent, Excluded } from './events.ts';
 import type { MonitorState } from './types.ts';
@@ -30,6 +31,13 @@ export function unaskedOf(
   return regions.filter((region) => (canSpare ? out.has(region) : drained.includes(region)));
 }
 
+/** Refused regions would keep a `partial` incident open permanently, so they sit it out like quarantined ones. */
+export function withRefused(state: MonitorState, excluded: Excluded): Excluded {
+  if (state.incident?.kind !== 'partial') return excluded;
+  const quarantined = [...(excluded.quarantined ?? []), ...listRegionsIn(state, 'refused')];
+  return { ...excluded, quarantined };
+}
+
 /** The first in turn that may be asked. */
 export function nextPrimary(
   members: readonly Member[],
@@ -53,5 +61,5 @@ export function rotates(state: MonitorState): boolean {
       : unknown.turnedAway === true && confirmedStateOf(state) === 'up';
   const isSuspect =
     streak !== null || grey.score > 0 || (intermittent !== undefined && unknown === null);
-  return config.mode === 'rotate' && isHealthy && !isSuspect;
+  return config.mode === 'rotate' && isHealthy && !isSuspect && !hasUnsettledRegion(state);
 }

@@ -103,6 +103,7 @@ const engineConfig: fc.Arbitrary<EngineConfig> = fc.record({
   jobMs: fc.constantFrom(500, 2_000),
   settleMs: fc.constantFrom(0, 500),
   lingerMs: fc.constantFrom(0, 300),
+  followsRegions: fc.boolean(),
 });
 
 export const world: fc.Arbitrary<World> = membership.chain((members) =>

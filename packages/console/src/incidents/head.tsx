@@ -120,7 +120,9 @@ function Summary({ incident }: Pick<HeadProps, 'incident'>) {
   return (
     <p>
       <b>{planned === true ? 'In maintenance' : outage}</b> for <Lasted incident={incident} />
-      {state === 'resolved' && (
+      {incident.unobservedFrom &&
+        `, then no longer observed from ${incident.unobservedFrom.join(', ')}`}
+      {state === 'resolved' && !incident.unobservedFrom && (
         <>
           , <span className="state-resolved">resolved</span>
         </>

@@ -18,6 +18,7 @@ import { useNow } from '../model/now.ts';
 import { SHORT_TIME, clockOf, lasted, latency, percent, plural } from '../model/words.ts';
 import { RangeChoice } from '../overview/filter-bar.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
+import { RegionFigures, regionsDiffer } from './regions.tsx';
 import { TimeAxis, TimeBars } from './time-bars.tsx';
 
 export interface PastProps {
@@ -77,6 +78,7 @@ export function MonitorSummary(props: PastProps & { readonly round: RoundDetail 
         {incidents !== null && <LastOutage incidents={incidents} />}
         {expiry !== undefined && <Certificate expiry={expiry} />}
       </dl>
+      <RegionFigures monitor={monitor} windows={windows} />
     </section>
   );
 }
@@ -139,10 +141,11 @@ function UptimeFigure({
     );
   }
   const downMs = Math.round((1 - quorum.uptime) * quorum.measuredMs);
+  const none = regionsDiffer(uptime) ? 'down only in some regions' : 'no downtime';
   const low = lowCoverage(quorum.measuredMs, Date.parse(to) - sinceMs - (quorum.excludedMs ?? 0));
   return (
     <Figure name={name} value={percent(quorum.uptime)}>
-      {downMs > 0 ? <span className="lost">{lasted(downMs)} down</span> : 'no downtime'}
+      {downMs > 0 ? <span className="lost">{lasted(downMs)} down</span> : none}
       {low !== null && <span className="warn"> · {low}</span>}
     </Figure>
   );

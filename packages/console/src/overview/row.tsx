@@ -155,7 +155,8 @@ function Reason({ monitor, incident }: ReasonProps) {
       </bdi>
     );
   }
-  const words = WORDS[monitor.state];
+  const from = monitor.regionsDown?.join(', ');
+  const words = from ? `Down from ${from}` : WORDS[monitor.state];
   return words === undefined ? null : <span className="reason">{words}</span>;
 }
 

@@ -2,12 +2,13 @@
 import { route } from '@trustmonitor/client';
 import type { SloDetail } from '@trustmonitor/protocol';
 import { Unchecked, write } from '../api/client.ts';
+import { useRegions } from '../api/regions.ts';
 import { NotifySelect } from '../monitor-editor/channels.tsx';
 import { DocumentForm } from '../monitor-editor/document-form.tsx';
 import { SelectorFields } from '../monitor-editor/selector-fields.tsx';
 import { writtenSloOf } from '../model/written.ts';
 import type { Fields } from '../model/fields.ts';
-import { Fold, SelectAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';
+import { BoxesAt, Fold, SelectAt, TextAt, type WrittenProps } from '../parts/written-fields.tsx';
 import { PagedBox } from '../recipients/preview.tsx';
 import { useIsLimited } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
@@ -69,6 +70,7 @@ const COUNTS = [
 ] as const;
 
 function SloFields(of: WrittenProps) {
+  const regions = useRegions().map(({ region }) => [region, region] as const);
   const hasLatency = of.written['latency'] !== undefined;
   return (
     <>
@@ -82,7 +84,7 @@ function SloFields(of: WrittenProps) {
       <Fold
         of={of}
         title="Latency and what counts"
-        places={['/latency', '/source', '/degraded', '/partial']}
+        places={['/latency', '/source', '/degraded', '/partial', '/regions']}
       >
         <div className="pair">
           <TextAt
@@ -112,6 +114,15 @@ function SloFields(of: WrittenProps) {
           />
           <SelectAt of={of} at="/partial" label="Partial counts as" options={COUNTS} usual="good" />
         </div>
+        {regions.length > 1 && (
+          <BoxesAt
+            of={of}
+            at="/regions"
+            label="Down from any of these regions counts as bad"
+            options={regions}
+            whenEmpty="the quorum decides"
+          />
+        )}
       </Fold>
     </>
   );

@@ -2,6 +2,7 @@
 import { route } from '@trustmonitor/client';
 import { newIdOf, type StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
+import { useRegions } from '../api/regions.ts';
 import { useAll, useResource } from '../api/resource.ts';
 import { readSites, type PageChanges } from './page-draft.ts';
 import { PageFooter } from './footer.tsx';
@@ -39,6 +40,7 @@ export function PageOptions(props: OptionsProps) {
       <div>
         <Updates {...props} />
         <Appearance {...props} />
+        <RegionNames {...props} />
         <PageFooter {...props} />
         <Domain {...props} />
         {(props.page.access ?? 'public') === 'public' && <Embedding {...props} />}
@@ -96,6 +98,33 @@ function Appearance({ page, accent, change }: OptionsProps) {
           checked={page.evidence === true}
           onCheck={(evidence) => change({ evidence })}
         />
+      </div>
+    </Folded>
+  );
+}
+
+function RegionNames({ page: { regionNames = {} }, change }: OptionsProps) {
+  const names = new Map(Object.entries(regionNames));
+  const regions = new Set([...useRegions().map(({ region }) => region), ...names.keys()]);
+  if (regions.size < 2) return null;
+  const rename = (region: string, text: string): void => {
+    const named = [...new Map(names).set(region, text)].filter(([, name]) => name !== '');
+    change({ regionNames: named.length === 0 ? undefined : Object.fromEntries(named) });
+  };
+  return (
+    <Folded title="Affected regions" note={names.size > 0 && 'shown'}>
+      <p className="hint">
+        The page says where an outage is if each affected region has a name here, such as Europe.
+      </p>
+      <div className="form-grid">
+        {[...regions].map((region) => (
+          <Field
+            key={region}
+            label={region}
+            value={names.get(region) ?? ''}
+            onValue={(text) => rename(region, text)}
+          />
+        ))}
       </div>
     </Folded>
   );

@@ -146,7 +146,13 @@ export class ScriptedFleet {
       this.#warnings.set(key, after);
       return after.open === before.open
         ? []
-        : { kind, monitor, problems: after.open ?? [], atMs: round.closedAt };
+        : {
+            kind,
+            monitor,
+            problems: after.open ?? [],
+            resolution: after.resolution,
+            atMs: round.closedAt,
+          };
     });
   }
 }

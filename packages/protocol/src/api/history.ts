@@ -25,8 +25,11 @@ export const RegionHistory = Strict({
   slow: Count,
   /** By failure class. */
   failures: Type.Record(Code, Count),
-  /** up / (up + down); null without such votes. */
+  /** Share of the measured time in which it was not down from this region; null when nothing was measured. */
   uptime: Nullable(Share),
+  /** Milliseconds, without excluded maintenance. */
+  measuredMs: Type.Optional(Count),
+  downMs: Type.Optional(Count),
   /** The share of abstentions. */
   unknownShare: Share,
   latency: Nullable(LatencySummary),

@@ -39,9 +39,11 @@ export const IncidentResource = Strict({
   maintenance: Type.Optional(InMaintenanceResource),
   /** Once it is resolved: its down and partial time, from its first failed check to the first of its recovery. */
   outageMs: Type.Optional(Type.Integer({ minimum: 0 })),
-  /** Regions that saw it down, and all members, in the round that opened it. */
+  /** The regions that it has affected, late votes included, and all members. */
   regionsDown: Type.Array(Slug),
   regions: Type.Array(Slug),
+  /** It ended without a recovery, because these regions, which saw it, stopped voting. */
+  unobservedFrom: Type.Optional(Type.Array(Slug)),
   /** A description of the failure in the opening round. */
   reason: Type.String(),
   /** The likely cause in one sentence; null if no finding suggests one. */

@@ -1,7 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { MonitorInput, MonitorSpec } from '../monitors/monitor-input.ts';
 import { Monitor } from '../monitors/monitor.ts';
-import { Nullable, Sha256Hex, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { Nullable, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { AnomalyResource } from './anomalies.ts';
 import { Verdict } from '../votes/verdict.ts';
 import { InMaintenanceResource, Planned } from './maintenance.ts';
@@ -21,6 +21,16 @@ export const MonitorResource = Strict({
   verdict: Nullable(Verdict),
   /** While it is `unknown`: why its regions did not vote, in the words of their agents. */
   unknownReason: Type.Optional(Type.String()),
+  /** The regions in which it is not up; absent if there is none. `refused`: turned away since the first check. */
+  regionStates: Type.Optional(
+    Type.Array(
+      Strict({
+        region: Slug,
+        state: Type.Enum(['down', 'refused', 'unobserved']),
+        since: Timestamp,
+      }),
+    ),
+  ),
   /**
    * The displayed state: the verdict, `degraded` for an `up` with an anomaly, or null for a heartbeat that waits for
    * its first ping. Only the verdict is signed, opens incidents and counts in reports.

@@ -17,6 +17,8 @@ export const MonitorUptime = Strict({
   planned: Planned,
   /** While it is `unknown`: why its regions did not vote, in the words of their agents. */
   unknownReason: Type.Optional(Type.String()),
+  /** While it is `partial`: the regions from which it is down. */
+  regionsDown: Type.Optional(Type.Array(Slug)),
   /** Share of the measured time in which it was not down; null where nothing was measured. */
   uptime: Nullable(Type.Number({ minimum: 0, maximum: 1 })),
   measuredMs: Count,

@@ -4,7 +4,7 @@
  * migration. They are no part of the signed check, which released agents and verifiers must go on reading.
  */
 import Type, { type Static } from 'typebox';
-import { checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
+import { checkKindOf, isProbed, type CheckDefinition } from '../check-definitions/check.ts';
 import { mayMeanFive } from '../check-definitions/redirect-limit.ts';
 import { Strict } from '../schema.ts';
 import { mapValues } from '../values/objects.ts';
@@ -26,6 +26,10 @@ const speaksHttp = ({ check }: Exposing): boolean =>
 
 const actsInBrowser = ({ check }: Exposing): boolean =>
   'browser' in check && check.browser.steps.some(({ open, expect }) => !open && !expect);
+
+/** Whether regions can differ: not for a heartbeat, nor where each round asks only one. */
+export const isCheckedByRegions = ({ check }: Pick<Exposing, 'check'>): boolean =>
+  isProbed(check) && checkKindOf(check).spacingMs === undefined;
 
 export const JUDGEMENTS = {
   wholeBody: {
@@ -102,6 +106,12 @@ export const JUDGEMENTS = {
     off: 'It is visible.',
     concerns: ({ check }) => 'browser' in check,
   },
+  regionalOutage: {
+    since: '0.8.0',
+    on: 'Regions of two voting groups that fail for a minute are routed like an outage.',
+    off: 'They raise a warning, which does not page.',
+    concerns: isCheckedByRegions,
+  },
 } as const satisfies Readonly<Record<string, Judgement>>;
 
 export type JudgementName = keyof typeof JUDGEMENTS;
@@ -117,6 +127,12 @@ export interface Judged {
 
 export const isStrictAbout = ({ lenient }: Judged, name: JudgementName): boolean =>
   lenient?.includes(name) !== true;
+
+/** For a job. Only the coordinator judges a regional outage. */
+export function pickForAgents({ lenient: all }: Judged): { lenient: string[] } | undefined {
+  const lenient = all?.filter((name) => name !== 'regionalOutage');
+  return lenient === undefined || lenient.length === 0 ? undefined : { lenient };
+}
 
 const Choices = Strict(
   mapValues(JUDGEMENTS, ({ on }) => Type.Optional(Type.Boolean({ description: on }))),

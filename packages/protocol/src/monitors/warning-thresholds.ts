@@ -17,7 +17,7 @@ export const WARNING_LIMITS_MS = {
   dnssec: 7 * DAY_MS,
   slow: 180_000,
   intermittent: null,
-  region: 180_000,
+  region: 0,
   unconfirmed: 0,
   moved: 60_000,
   warn: 60_000,

@@ -31,6 +31,11 @@ function compile(patterns: readonly string[]): (region: string) => boolean {
   return (region) => tests.some((test) => test.test(region));
 }
 
+/** The patterns with these regions left out. */
+export function withoutRegions(patterns: readonly string[], regions: readonly string[]): string[] {
+  return [...new Set([...patterns, ...regions.map((region) => `!${region}`)])];
+}
+
 function escapeRegExp(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }

@@ -1,7 +1,7 @@
 /** Service level objectives: their input form and their stored form. */
 import Type, { type Static } from 'typebox';
 import { DAY_MS, HOUR_MS, parseDuration } from '../values/duration.ts';
-import { Nullable, Strict } from '../schema.ts';
+import { Nullable, Slug, Strict } from '../schema.ts';
 import { requireService } from '../assertions/traffic-assertion.ts';
 import { DurationInput, badField } from '../parsing/bad-field.ts';
 
@@ -21,6 +21,13 @@ const PercentInput = Type.Union(
 
 const CountsAs = Type.Enum(['good', 'bad']);
 
+const Regions = Type.Array(Slug, {
+  minItems: 1,
+  maxItems: 64,
+  description:
+    'Time is bad while the monitor is down from any of these regions. Default: by its verdict.',
+});
+
 export const ServiceLevelInput = Strict({
   target: PercentInput,
   window: Type.Optional(DurationInput),
@@ -31,6 +38,7 @@ export const ServiceLevelInput = Strict({
   ),
   degraded: Type.Optional(CountsAs),
   partial: Type.Optional(CountsAs),
+  regions: Type.Optional(Regions),
   latency: Type.Optional(Strict({ threshold: DurationInput, target: PercentInput })),
 });
 export type ServiceLevelInput = Static<typeof ServiceLevelInput>;
@@ -48,6 +56,7 @@ export const ServiceLevel = Strict({
   /** How these verdicts count; `up` is good, `down` bad, `unknown` neither. */
   degraded: CountsAs,
   partial: CountsAs,
+  regions: Type.Optional(Regions),
   /** The share of good responses that must meet the threshold; null without a latency target. */
   latency: Nullable(
     Strict({ thresholdMs: Type.Integer({ minimum: 1, maximum: 600_000 }), target: Percent }),
@@ -71,6 +80,7 @@ export function completeServiceLevel(input: ServiceLevelInput, pointer: string):
     ...(source === 'traffic' && { source }),
     degraded: input.degraded ?? 'good',
     partial: input.partial ?? 'good',
+    ...completeRegions(input, pointer),
     latency:
       latency === undefined
         ? null
@@ -79,6 +89,41 @@ export function completeServiceLevel(input: ServiceLevelInput, pointer: string):
             target: percentAt(latency.target, `${pointer}/latency/target`),
           },
   };
+}
+
+function completeRegions(
+  { regions, source, partial, latency }: ServiceLevelInput,
+  pointer: string,
+): Pick<ServiceLevel, 'regions'> {
+  if (regions === undefined) return {};
+  if (source === 'traffic')
+    throw badField(`${pointer}/regions`, 'applies to checks only; remove it, or source: traffic');
+  if (partial === 'bad')
+    throw badField(
+      `${pointer}/partial`,
+      'counts the failures of all regions; remove it, or regions',
+    );
+  if (latency !== undefined)
+    throw badField(
+      `${pointer}/latency`,
+      'is measured over all regions; move it to an SLO without regions',
+    );
+  return { regions: [...new Set(regions)].toSorted() };
+}
+
+/** A misspelt region would never be down. */
+export function requireSloRegions(
+  level: ServiceLevel | undefined,
+  members: readonly { readonly region: string }[],
+  pointer = '',
+): void {
+  const known = members.map(({ region }) => region);
+  const unknown = level?.regions?.find((region) => !known.includes(region));
+  if (unknown === undefined) return;
+  throw badField(
+    `${pointer}/regions`,
+    `names ${unknown}, which runs none of its checks: choose from ${known.join(', ')}`,
+  );
 }
 
 /** A monitor's own SLO. */

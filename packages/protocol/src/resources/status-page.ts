@@ -86,6 +86,12 @@ export const StatusPage = Strict({
   groups: Type.Array(Group, { minItems: 1, maxItems: 50 }),
   /** Public display names, by monitor id. */
   names: Type.Optional(Type.Record(Slug, Line)),
+  regionNames: Type.Optional(
+    Type.Record(Slug, Line, {
+      description:
+        'What the page calls each region, such as `eu-west: Europe`. Without a name, it says "some regions".',
+    }),
+  ),
   draft: Type.Optional(
     Type.Boolean({
       description:

@@ -17,13 +17,14 @@ export function writtenSlo({ id, name, selector, level, alerts }: Slo): SloInput
 }
 
 export function writtenLevel(level: ServiceLevel): ServiceLevelInput {
-  const { target, windowMs, source, degraded, partial, latency } = level;
+  const { target, windowMs, source, degraded, partial, regions, latency } = level;
   return {
     target,
     ...(windowMs === DEFAULT_WINDOW_MS ? {} : { window: formatDuration(windowMs) }),
     ...(source === undefined ? {} : { source }),
     ...(degraded === 'bad' ? { degraded } : {}),
     ...(partial === 'bad' ? { partial } : {}),
+    ...(regions && { regions }),
     ...(latency && {
       latency: { threshold: formatDuration(latency.thresholdMs), target: latency.target },
     }),

@@ -27,7 +27,7 @@ export function findProblem(
   { domain, state, expiresAt, holds: statuses }: StoredDomain,
   limitMs: number,
   nowMs: number,
-): Required<Omit<WarningDetails, 'regions'>> | null {
+): Required<Omit<WarningDetails, 'regions' | 'route'>> | null {
   if (state === 'not_found') {
     return {
       subject: domain,

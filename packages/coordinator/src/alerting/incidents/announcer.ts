@@ -10,10 +10,12 @@ import type { Announcer, ProvenStep, SummarisedStep } from '../../core/signing/r
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncidents } from '../../platform/store/incidents.ts';
+import { addLateRegions } from './late-regions.ts';
 
 const ALERT_STEPS = { open: 'opened', update: 'updated', resolve: 'resolved' } as const;
 
 export class IncidentAnnouncer implements Announcer {
+  readonly completeIncidents = addLateRegions;
   readonly #clock: Clock;
   readonly #links: LinkSettings;
 
@@ -51,11 +53,11 @@ export class IncidentAnnouncer implements Announcer {
     const events = steps.map((step) => {
       const { scheduled, effect, summary } = step;
       const { id } = effect.incident;
-      const { regionsDown } = summary;
+      const message = announcementOf(step, summary, stored.get(id) ?? summary, this.#links);
       return {
         step: ALERT_STEPS[effect.step],
-        facts: incidentFacts(scheduled.definition, { id, verdict: effect.verdict, regionsDown }),
-        message: announcementOf(step, summary, stored.get(id) ?? summary, this.#links),
+        facts: incidentFacts(scheduled.definition, { id, ...message }),
+        message,
       };
     });
     await insertAlertEvents(tx, events);

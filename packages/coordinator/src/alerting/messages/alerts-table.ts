@@ -11,6 +11,7 @@ import type {
 import type { Routing } from '@trustmonitor/protocol';
 import type { AlertMessage } from './story.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import type { Dissent } from '../../platform/store/incidents.ts';
 import { fromStored, toStored } from './stored-routing.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 
@@ -51,6 +52,8 @@ export async function rewordAlerts(
     summary: string;
     reason: string;
     regions: readonly string[];
+    regionsDown?: readonly string[];
+    dissent?: readonly Dissent[];
   }[],
 ): Promise<void> {
   if (alerts.length === 0) return;
@@ -61,9 +64,24 @@ export async function rewordAlerts(
                      where key = given.key and step in ('opened', 'updated'))`,
     [
       alerts.map(({ alertKey }) => alertKey),
-      alerts.map(({ summary, reason, regions }) => JSON.stringify({ summary, reason, regions })),
+      alerts.map(({ summary, reason, regions, regionsDown, dissent }) =>
+        JSON.stringify({ summary, reason, regions, regionsDown, dissent }),
+      ),
     ],
   );
+}
+
+/** By alert, the message that last opened or updated it. */
+export async function selectLatestNews(
+  tx: Queryable,
+  keys: readonly string[],
+): Promise<Map<string, AlertMessage>> {
+  const { rows } = await tx.query<{ key: string; message: AlertMessage }>(
+    `select distinct on (key) key, message from alert_event
+      where key = any($1::text[]) and step in ('opened', 'updated') order by key, id desc`,
+    [keys],
+  );
+  return new Map(rows.map(({ key, message }) => [key, message]));
 }
 
 /** Whether the alert's latest event leaves it open. */

@@ -2,6 +2,7 @@
 import type { Closing } from '@trustmonitor/alerting';
 import {
   formatTimestamp,
+  isStrictAbout,
   targetOf,
   traceIdOf,
   type Monitor,
@@ -14,6 +15,7 @@ import type { IncidentMessage } from './kinds/incident.ts';
 import type { MonitorEffect, IncidentEffect } from '../../core/rounds/effects.ts';
 import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './incident-details.ts';
 import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
+import { describeUnobserved, nameRegions } from './regions.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
 import { secondOpinionOf } from './second-opinion.ts';
 import { quoteServer } from './server-says.ts';
@@ -37,16 +39,20 @@ export function summarise(
   good: readonly Result[] = [],
 ): IncidentSummary {
   const last = findDeciding({ scheduled, effect });
+  const { affected = [], unobserved = [] } = effect.regions ?? {};
+  const voted = last?.votes.flatMap(({ vote, region }) => (vote === 'down' ? region : [])) ?? [];
+  // A quorum names its voters, among them borrowed places. Without one, a single failing vote says little.
+  const named =
+    effect.verdict === 'partial' && affected.length > 0 ? affected : [...voted, ...affected];
+  const regionsDown = effect.step === 'resolve' ? voted : [...new Set(named)].toSorted();
   return {
     monitorName: scheduled.definition.name,
     target: targetOf(scheduled.definition.check),
-    regionsDown: (last?.votes ?? [])
-      .filter(({ vote }) => vote === 'down')
-      .map(({ region }) => region)
-      .toSorted(),
+    regionsDown,
+    ...(effect.step === 'resolve' && unobserved.length > 0 && { unobserved }),
     regions: (last?.members ?? []).map(({ region }) => region),
     reason: reasonOf(results, last?.id),
-    insight: last === undefined ? NO_INSIGHT : insightOf(last, results, good),
+    insight: last === undefined ? NO_INSIGHT : insightOf({ ...last, regionsDown }, results, good),
     secondOpinion: secondOpinionOf(last),
   };
 }
@@ -76,6 +82,7 @@ export function announcementOf(
   const dashboard = dashboardUrlOf(definition.id, dashboardUrlTemplate);
   const findings = opened.explanation?.findings ?? [];
   const serverSays = isOver ? undefined : quoteServer(findings, { ...summary, failureClass });
+  const isOutage = effect.regions?.isOutage === true && isStrictAbout(definition, 'regionalOutage');
   return {
     type: TYPES[effect.step],
     at: formatTimestamp(effect.at),
@@ -95,6 +102,8 @@ export function announcementOf(
     regionsDown: summary.regionsDown,
     regions: summary.regions,
     ...(summary.secondOpinion && { secondOpinion: summary.secondOpinion }),
+    ...(summary.unobserved && { unobservedFrom: summary.unobserved }),
+    ...(isOutage && { regionalOutage: true }),
     runbook: definition.runbook,
     trace: last ? { id: traceIdOf(last.id), url: traceUrlOf(last.id, traceUrlTemplate) } : null,
     ...incidentLinks(effect.incident.id, definition.id, effect.verdict, apiUrl, dashboard),
@@ -107,6 +116,7 @@ const usersIn = ({ explanation }: IncidentSummary): string | null =>
 function sentenceOf({ name }: Monitor, effect: IncidentEffect, summary: IncidentSummary): string {
   const total = summary.regions.length;
   const state = effect.step === 'resolve' ? 'up again' : effect.verdict;
+  if (summary.unobserved) return `${name} is ${describeUnobserved(summary.unobserved)}`;
   if (summary.secondOpinion) return `${name} is ${state}: ${summary.secondOpinion.summary}`;
   if (effect.step === 'resolve') {
     if (total === 1) return `${name} is up again`;
@@ -117,7 +127,35 @@ function sentenceOf({ name }: Monitor, effect: IncidentEffect, summary: Incident
   }
   if (effect.isNewReason) return `${name} is still ${effect.verdict}, now for another reason`;
   if (total === 1) return `${name} is ${state}: ${summary.reason}`;
-  return `${name} is ${effect.verdict}: ${summary.regionsDown.length} of ${total} regions agree`;
+  return describeAgreement(name, effect.verdict, summary);
+}
+
+const describeAgreement = (
+  name: string,
+  verdict: Verdict,
+  { regionsDown, regions }: Pick<IncidentSummary, 'regionsDown' | 'regions'>,
+): string => `${name} is ${verdict}: ${regionsDown.length} of ${regions.length} regions agree`;
+
+/** The message of an open incident, with the regions that are affected now. */
+export function withAffected(
+  message: IncidentMessage,
+  affected: readonly string[],
+): IncidentMessage {
+  const { monitor, verdict, regionalOutage } = message;
+  const regionsDown = [
+    ...new Set([...(verdict === 'down' ? message.regionsDown : []), ...affected]),
+  ].toSorted();
+  const regions = [...new Set([...message.regions, ...affected])];
+  const { dissent = [] } = message as Partial<IncidentMessage>;
+  return {
+    ...message,
+    summary: regionalOutage
+      ? `${monitor.name} is down from ${nameRegions(regionsDown)}`
+      : describeAgreement(monitor.name, verdict, { regionsDown, regions }),
+    regionsDown,
+    regions,
+    dissent: dissent.filter(({ region }) => !regionsDown.includes(region)),
+  };
 }
 
 export interface MessageSettings {

@@ -19,12 +19,13 @@ export function incidentFacts(
     readonly id: Uuid7;
     readonly verdict: Verdict;
     readonly regionsDown: readonly string[];
+    readonly regionalOutage?: true;
   },
 ): AlertFacts {
   return {
     key: incident.id,
     kind: 'incident',
-    severity: severityOf(incident.verdict),
+    severity: incident.regionalOutage ? 'critical' : severityOf(incident.verdict),
     verdict: incident.verdict,
     regionsDown: incident.regionsDown,
     ...factsOfMonitor(monitor),

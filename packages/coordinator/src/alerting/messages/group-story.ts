@@ -5,6 +5,8 @@ import { MAX_TITLE } from './headline.ts';
 import type { Draft } from './kind.ts';
 import { isFlapping } from './kinds/flapping.ts';
 import { isIncident } from './kinds/incident.ts';
+import { isWarning } from './kinds/warning.ts';
+import { nameRegions } from './regions.ts';
 import { withoutSubject } from './runbooks.ts';
 import { isKeyFact, RUNBOOK } from './story-facts.ts';
 
@@ -33,7 +35,7 @@ export function describeGroup(alerts: readonly Told[], summary: string): Draft {
   const aids = first.links.filter(({ label }) => AIDS.includes(label));
   const more = ` (+${others.length} more)`;
   return {
-    title: cut(first.title, MAX_TITLE - more.length) + more,
+    title: describeSharedRegions(alerts) ?? cut(first.title, MAX_TITLE - more.length) + more,
     otherTitles: others.map(({ title }) => title),
     lead: isDetailed ? first.lead : summary,
     facts: [
@@ -55,6 +57,21 @@ export function describeGroup(alerts: readonly Told[], summary: string): Draft {
     subject: 'alerts',
     since: first.since,
   };
+}
+
+/** `22 monitors fail from eu-west`, if that is all the news. */
+function describeSharedRegions(alerts: readonly Told[]): string | undefined {
+  const news = rankNews(alerts);
+  const [from, ...others] = new Set(news.map((told) => nameRegions(listFailingRegions(told))));
+  const monitors = new Set(news.map(({ story }) => story.subject)).size;
+  if (!from || others.length > 0 || monitors < 2) return undefined;
+  return cut(`${monitors} monitors fail from ${from}`, MAX_TITLE);
+}
+
+function listFailingRegions({ message, story }: Told): readonly string[] {
+  if (story.alert !== 'open') return [];
+  if (isIncident(message)) return message.verdict === 'partial' ? message.regionsDown : [];
+  return isWarning(message) && message.kind === 'region' ? message.regions : [];
 }
 
 /** The last word on each subject: first what needs a response, worst first, and recoveries last. */

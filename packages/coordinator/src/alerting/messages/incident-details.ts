@@ -9,7 +9,7 @@ export const NO_INSIGHT: Insight = { failureClass: null, dissent: [], changes: [
 
 interface Deciding {
   readonly id: Uuid7;
-  readonly votes: readonly { readonly region: string; readonly vote: string }[];
+  readonly regionsDown: readonly string[];
   readonly members: readonly { readonly region: string }[];
 }
 
@@ -20,9 +20,7 @@ export function insightOf(
   good: readonly Result[],
 ): Insight {
   const own = votesIn(results, round.id);
-  const down = new Set(
-    round.votes.filter(({ vote }) => vote === 'down').map(({ region }) => region),
-  );
+  const down = new Set(round.regionsDown);
   const sawOf = (region: string): string => {
     const result = own.find((one) => one.region === region);
     if (result === undefined) return 'no vote';

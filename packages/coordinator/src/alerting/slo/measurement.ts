@@ -124,7 +124,11 @@ export class Measurement {
   unknownMs(objective: Objective, sli: Sli, spanMs: number): number {
     const { fromMs, toMs } = this.period(objective, sli, spanMs);
     const lived = unitsOf(objective).map(({ id, createdAtMs }) =>
-      this.#timelines.measure(id, { fromMs: Math.max(fromMs, createdAtMs), toMs }),
+      this.#timelines.measure(
+        id,
+        { fromMs: Math.max(fromMs, createdAtMs), toMs },
+        objective.level.regions,
+      ),
     );
     const unmeasuredMs = sum(lived.map((one) => one.unmeasuredMs));
     if (!countsRequests(objective)) return unmeasuredMs;
@@ -134,15 +138,19 @@ export class Measurement {
 
   #measureMembers(objective: Objective, sli: Sli, spanMs: number): Availability[] {
     const period = this.period(objective, sli, spanMs);
-    const { members } = objective;
-    if (members.length === 1) return members.map(({ id }) => this.#timelines.measure(id, period));
-    const key = `${period.fromMs} ${period.toMs}`;
+    const {
+      members,
+      level: { regions },
+    } = objective;
+    if (members.length === 1)
+      return members.map(({ id }) => this.#timelines.measure(id, period, regions));
+    const key = `${period.fromMs} ${period.toMs} ${regions?.join() ?? ''}`;
     const known = this.#shared.get(key) ?? new Map<string, Availability>();
     this.#shared.set(key, known);
     return members.map(({ id }) => {
       const found = known.get(id);
       if (found !== undefined) return found;
-      const measured = this.#timelines.measure(id, period);
+      const measured = this.#timelines.measure(id, period, regions);
       known.set(id, measured);
       return measured;
     });
@@ -159,13 +167,12 @@ export class Measurement {
       return;
     }
     const { members, level } = objective;
+    // The rounds in which only some regions fail are partial.
+    const bad = badVerdictsOf(level.regions ? { ...level, partial: 'bad' } : level);
     for (const { id } of members) {
       if (sli === 'availability') {
         for (const row of this.#verdicts.get(id) ?? []) {
-          yield [
-            row.segment,
-            { ...NOTHING, badRounds: sum(badVerdictsOf(level).map((one) => row[one])) },
-          ];
+          yield [row.segment, { ...NOTHING, badRounds: sum(bad.map((one) => row[one])) }];
         }
       } else {
         for (const row of this.#answers.get(`${limitOf(level)} ${id}`) ?? []) {
@@ -205,7 +212,11 @@ export async function measure(
   const period = { fromMs: grid.startsMs[0] ?? grid.toMs, toMs: nowMs };
   const edgesMs = [...windowsMs.map((spanMs) => nowMs - spanMs), ...grid.startsMs, grid.toMs];
   const cutsMs = (id: string) => [...edgesMs, born.get(id) ?? nowMs];
-  const timelines = await readTimelines(db, monitors, period, nowMs, { ...effort, cutsMs });
+  const timelines = await readTimelines(db, monitors, period, nowMs, {
+    ...effort,
+    cutsMs,
+    byRegion: objectives.flatMap(listRegional),
+  });
   const { excluded } = timelines;
   // One bad round starts no alert, so the rounds behind bad time are counted.
   const burning = { fromMs: nowMs - Math.max(...BURN_WINDOWS_MS), toMs: nowMs };
@@ -224,6 +235,10 @@ export async function measure(
   }
   return new Measurement(grid, nowMs, timelines, verdicts, answers, requests);
 }
+
+/** The monitors that it measures in regions. */
+export const listRegional = ({ level, members }: Objective): string[] =>
+  level.regions === undefined ? [] : members.map(({ id }) => id);
 
 export function limitsOf({ level, members }: Objective): LatencyLimit[] {
   const bucket = countsRequests({ level }) ? null : limitOf(level);

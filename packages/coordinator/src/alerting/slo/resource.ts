@@ -1,5 +1,11 @@
 /** SLOs of several monitors in a monitors file. */
-import { SLO_KIND, completeSlo, type Slo, type SloInput } from '@trustmonitor/protocol';
+import {
+  SLO_KIND,
+  completeSlo,
+  requireSloRegions,
+  type Slo,
+  type SloInput,
+} from '@trustmonitor/protocol';
 import { ownerAfter, type Resource } from '../../platform/resources/index.ts';
 import { lockSlos, selectSlos, updateSloOwners, type StoredSlo } from './slos-table.ts';
 import { removeSlo, requireSloChannels, writeSlo, claimSlo } from './write.ts';
@@ -19,7 +25,10 @@ export const SLOS: Resource<SloInput, Slo, StoredSlo> = {
     return owned.map(({ definition }) => definition.id).filter((id) => !listed.has(id));
   },
 
-  validate: ({ item }, { channels }) => requireSloChannels(item, channels),
+  validate({ item }, { channels, members }) {
+    requireSloChannels(item, channels);
+    requireSloRegions(item.level, members);
+  },
   validateAll: (db, { items }, run) =>
     unknownInSection(
       db,

@@ -8,7 +8,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import type { SumsOf } from '../../history/uptime/slo-sums.ts';
 import { selectBudgetIncidents } from './slos-table.ts';
 import { readTimelines, type Timelines } from '../../history/timeline/timelines.ts';
-import { badVerdictsOf, settledMs } from './measurement.ts';
+import { badVerdictsOf, listRegional, settledMs } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests, readRequests, serviceOf } from './requests.ts';
 import type { Retention } from '../../platform/retention-periods.ts';
@@ -47,7 +47,10 @@ export async function budgetSpending(
       from.getTime(),
       resolvedAt?.getTime() ?? nowMs,
     ]);
-  const timelines = await readTimelines(db, monitors, { fromMs, toMs: nowMs }, nowMs, { cutsMs });
+  const timelines = await readTimelines(db, monitors, { fromMs, toMs: nowMs }, nowMs, {
+    cutsMs,
+    byRegion: listRegional(objective),
+  });
   const isByService = countsRequests(objective);
   const slices = isByService
     ? await failedRequests(db, objective, { grid, excluded: timelines.excluded })
@@ -87,7 +90,11 @@ function listBadSlices(
       .toSorted((a, b) => a - b)
       .map((fromMs, i, all) => {
         const span = { fromMs, toMs: all[i + 1] ?? fromMs };
-        return { ...span, monitor, badMs: measuredOf(measure(monitor, span).timeMs, bad).badMs };
+        return {
+          ...span,
+          monitor,
+          badMs: measuredOf(measure(monitor, span, level.regions).timeMs, bad).badMs,
+        };
       }),
   );
 }

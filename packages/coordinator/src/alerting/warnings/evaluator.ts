@@ -3,7 +3,7 @@
  * healthy round costs no query, and the evaluator sleeps while there is nothing to read or write.
  */
 import type { Logger } from 'pino';
-import { HOUR_MS, type Monitor, type Result } from '@trustmonitor/protocol';
+import { HOUR_MS, isOneOff, type Monitor, type Result } from '@trustmonitor/protocol';
 import type { LinkSettings } from '../messages/links.ts';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';
@@ -42,6 +42,9 @@ export interface WarningEvaluatorDeps {
 interface Followed extends Pick<ScheduledMonitor, 'definition' | 'checkDigest' | 'shard'> {
   /** Of rounds that are still open. */
   results: Result[];
+  /** Both only while its regions have states. */
+  failures?: readonly Result[] | undefined;
+  last?: Round | undefined;
   /** Rounds that wait for the stored state; null once it is loaded. */
   waiting: Round[] | null;
   readonly kinds: Record<string, Known>;
@@ -64,12 +67,15 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
   #isIdle = true;
 
   /** Called by the loop after each commit. Only updates memory. */
-  observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
+  observe({ results, rounds, regions }: Pick<Decisions, 'results' | 'rounds' | 'regions'>): void {
     const { scheduler } = this.deps;
     for (const { result, counted } of results) {
       const scheduled = scheduler.get(result.monitor);
-      if (scheduled?.checkDigest !== result.check || (result.final && !counted)) continue;
+      if (scheduled?.checkDigest !== result.check) continue;
       const followed = this.#follow(scheduled);
+      if (result.final && result.outcome === 'down' && !isOneOff(result))
+        noteFailure(followed, result);
+      if (result.final && !counted) continue;
       // Not `push`: the list has grown old, and even as garbage it would keep the result until a full collection.
       if (followed.results.length < MAX_RESULTS) followed.results = [...followed.results, result];
     }
@@ -77,6 +83,7 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
       const now = scheduler.get(scheduled.definition.id);
       if (now?.definition === scheduled.definition) this.#close(now, effect.round);
     }
+    for (const { scheduled } of regions) this.#repeat(scheduled.definition);
     if (!this.#isIdle || this.#unloaded.size + this.#changes.size === 0) return;
     this.#isIdle = false;
     this.wake();
@@ -100,8 +107,29 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
       state: scheduled.state,
       round,
       results,
+      failures: followed.failures,
       addresses: this.#addresses,
     };
+    followed.last = scheduled.state.regional === undefined ? undefined : seen;
+    if (followed.last === undefined) followed.failures = undefined;
+    this.#take(followed, seen);
+  }
+
+  /** After a late vote. */
+  #repeat(monitor: Monitor): void {
+    const followed = this.#followed.get(monitor);
+    const state = this.deps.scheduler.get(monitor.id)?.state;
+    if (followed?.last === undefined || state === undefined || state === followed.last.state)
+      return;
+    this.#take(followed, {
+      ...followed.last,
+      state,
+      failures: followed.failures,
+      isRepeated: true,
+    });
+  }
+
+  #take(followed: Followed, seen: Round): void {
     if (followed.waiting === null) this.#judge(followed, seen);
     else followed.waiting = [...followed.waiting, seen].slice(-MAX_WAITING_ROUNDS);
   }
@@ -196,14 +224,19 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
         }),
     );
     for (const { followed, kind, atMs } of mine.filter(({ isReported }) => isReported)) {
-      const problems = followed.kinds[kind.name]?.open ?? [];
+      const { open: problems = [], resolution } = followed.kinds[kind.name] ?? {};
       await reportProblems(
         tx,
-        { kind, monitor: followed.definition, problems, atMs },
+        { kind, monitor: followed.definition, problems, resolution, atMs },
         links.apiUrl,
       );
     }
   }
+}
+
+function noteFailure(followed: Followed, result: Result): void {
+  const others = followed.failures?.filter(({ region }) => region !== result.region) ?? [];
+  followed.failures = [...others, result];
 }
 
 function mustBeStored(kind: WarningKind, before: Known, after: Known): boolean {

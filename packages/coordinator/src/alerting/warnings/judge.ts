@@ -1,6 +1,6 @@
 /** Runs every kind of warning over the rounds of one monitor, and says what must be written. Pure. */
-import { HOUR_MS, warningLimitMs } from '@trustmonitor/protocol';
-import type { WarningDetails, SeenRound, WarningKind } from './kind.ts';
+import { HOUR_MS } from '@trustmonitor/protocol';
+import { findLimitMs, type WarningDetails, type SeenRound, type WarningKind } from './kind.ts';
 
 /** A problem that opens this often in an hour stays open until it has been away for `CALM_MS`. */
 const RESTLESS_OPENINGS = 3;
@@ -12,6 +12,7 @@ export interface Known {
   readonly memory?: unknown;
   /** As last reported. */
   readonly open?: readonly WarningDetails[];
+  readonly resolution?: string | undefined;
   readonly reportedAtMs?: number;
   /** When problems opened, within an hour of the last. */
   readonly openingsMs?: readonly number[];
@@ -23,28 +24,31 @@ export type Round = Omit<SeenRound, 'open' | 'limitMs'>;
 
 /** Returns `known` if nothing changed. A new `open` must be reported. */
 export function judgeRound(kind: WarningKind, seen: Round, known: Known): Known {
-  const limitMs = warningLimitMs(seen.monitor, kind.name);
+  if (seen.isRepeated && !kind.takesLateVotes) return known;
+  const limitMs = findLimitMs(kind, seen.monitor);
   if (kind.judge === undefined || limitMs === null) return known;
   if (kind.appliesTo?.(seen.monitor) === false) return known;
-  const { monitor, state, round, results, addresses } = seen;
+  const { monitor, state, round, results, failures, addresses } = seen;
   const { open = NONE, awaySinceMs } = known;
   // To the kind, a problem that is only kept open is over.
   const shown = awaySinceMs === undefined ? open : NONE;
   const judged = kind.judge(
-    { monitor, state, round, results, addresses, open: shown, limitMs },
+    { monitor, state, round, results, failures, addresses, open: shown, limitMs },
     known.memory,
   );
   const now = judged.memory === known.memory ? known : { ...known, memory: judged.memory };
   const problems = judged.problems ?? (awaySinceMs === undefined ? undefined : NONE);
   if (problems === undefined || problems.length + open.length === 0) return now;
   return problems.length === 0
-    ? withoutProblems(now, round.closedAt)
+    ? withoutProblems({ ...now, resolution: judged.resolution }, round.closedAt)
     : withProblems(now, problems, round.closedAt);
 }
 
 function withoutProblems(known: Known, atMs: number): Known {
   const { openingsMs = NONE, awaySinceMs = atMs } = known;
-  const isKept = openingsMs.length >= RESTLESS_OPENINGS && atMs - awaySinceMs < CALM_MS;
+  // One that has become an outage would go on escalating.
+  const mayStay = known.resolution === undefined && !known.open?.some(({ route }) => route);
+  const isKept = mayStay && openingsMs.length >= RESTLESS_OPENINGS && atMs - awaySinceMs < CALM_MS;
   return isKept ? { ...known, awaySinceMs } : { ...known, open: [], awaySinceMs: undefined };
 }
 

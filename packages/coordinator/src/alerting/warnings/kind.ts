@@ -1,5 +1,10 @@
 /** The description of a kind of warning. To add one, add a file to `kinds/` and a line to its index. */
-import type { Monitor, Result, WarningName } from '@trustmonitor/protocol';
+import {
+  warningLimitMs,
+  type Monitor,
+  type Result,
+  type WarningName,
+} from '@trustmonitor/protocol';
 import type { ClosedRound, MonitorState } from '@trustmonitor/quorum';
 
 /** What is wrong with a monitor, in the words of its warning. */
@@ -15,6 +20,8 @@ export interface WarningDetails {
   readonly subject?: string | undefined;
   /** A higher stage is notified again. Default: 0. */
   readonly stage?: number;
+  /** In place of its kind's. It takes effect with a higher stage, and stays until the warning resolves. */
+  readonly route?: 'outage';
 }
 
 /** One committed round of one monitor. */
@@ -25,6 +32,10 @@ export interface SeenRound {
   readonly round: ClosedRound;
   /** The round's attempts; those that are `final` voted. */
   readonly results: readonly Result[];
+  /** While regions have states: the latest failing vote of each, also a late one. */
+  readonly failures?: readonly Result[] | undefined;
+  /** The round was judged before, and late votes have changed `state` since. */
+  readonly isRepeated?: boolean | undefined;
   /** This kind's open problems, also from before a restart. */
   readonly open: readonly WarningDetails[];
   /** The addresses from which agents check. */
@@ -38,12 +49,18 @@ export interface Judgement<Memory> {
   readonly memory?: Memory | undefined;
   /** All of the kind's problems now, so an empty list resolves. Absent: the round tells nothing. */
   readonly problems?: readonly WarningDetails[] | undefined;
+  /** Why there are none, unless they have passed. */
+  readonly resolution?: string | undefined;
 }
 
 export interface WarningKind<Memory = unknown> {
   readonly name: WarningName;
   /** `outage`: routed like an incident that is down, so it pages. */
   readonly route?: 'outage';
+  /** It is also judged when late votes change the regions' states. */
+  readonly takesLateVotes?: true;
+  /** Null: it is off. Default: the monitor's setting. */
+  limitMs?(monitor: Monitor): number | null;
   /** What outlives a restart or an edit, until the check changes. It is JSON, and is written whenever it differs. */
   stored?(memory: Memory | undefined): Memory | undefined;
   /** Default: every monitor. */
@@ -53,3 +70,6 @@ export interface WarningKind<Memory = unknown> {
 }
 
 export const warningKind = <Memory = never>(kind: WarningKind<Memory>): WarningKind<Memory> => kind;
+
+export const findLimitMs = (kind: WarningKind, monitor: Monitor): number | null =>
+  kind.limitMs === undefined ? warningLimitMs(monitor, kind.name) : kind.limitMs(monitor);

@@ -50,7 +50,7 @@ export function lastingAcrossRestarts(kind: Lasting): WarningKind<Suspects> {
 }
 
 /** Only when each suspicion began, which does not change with every round. Open problems are stored as warnings. */
-function beginnings(memory: Suspects = []): Suspects | undefined {
+export function beginnings(memory: Suspects = []): Suspects | undefined {
   const stored = memory
     .filter(({ isOpen }) => !isOpen)
     .map(({ problem: { subject }, sinceMs }) =>

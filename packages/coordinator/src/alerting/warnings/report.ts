@@ -35,7 +35,7 @@ export interface Report {
   readonly problems: readonly WarningDetails[];
   readonly atMs: number;
   /** Why the others are over. */
-  readonly resolution?: string;
+  readonly resolution?: string | undefined;
   /** For anomalies, which have their own messages, and are reported only when there is news. */
   readonly alert?: { readonly key: string; readonly message: AlertMessage };
 }
@@ -76,7 +76,8 @@ async function raise(
   if (known === null)
     return step(tx, 'opened', { ...newWarning(problem, writing), ...words, teams }, writing);
   if (words.stage > known.stage || writing.alert !== undefined) {
-    return step(tx, 'updated', { ...known, ...words, acknowledged: null }, writing);
+    const severity = problem.route === 'outage' ? 'critical' : known.severity;
+    return step(tx, 'updated', { ...known, ...words, severity, acknowledged: null }, writing);
   }
   if (words.stage < known.stage) return known;
   // Reminders and held notifications carry the current words.
@@ -104,7 +105,7 @@ function newWarning(problem: WarningDetails, { kind, monitor, atMs, alert }: Wri
     subject: subjectOf(problem, monitor),
     isShared: problem.subject !== undefined,
     alertKey: alert?.key ?? `warning/${id}`,
-    severity: kind.route === 'outage' ? 'critical' : 'warning',
+    severity: (problem.route ?? kind.route) === 'outage' ? 'critical' : 'warning',
     openedAt: new Date(atMs),
     resolvedAt: null,
     resolution: null,

@@ -1,7 +1,7 @@
 /** Resolves the warnings that no round will: those of paused or deleted monitors, and of kinds turned off. */
-import { warningLimitMs } from '@trustmonitor/protocol';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { findLimitMs } from './kind.ts';
 import { WARNING_KINDS } from './kinds/index.ts';
 import { reportProblems } from './report.ts';
 import { markReviewed, selectUnreviewed, type UnreviewedSighting } from './warnings-table.ts';
@@ -42,6 +42,6 @@ function resolutionOf({ kind: name, definition, isDeleted }: UnreviewedSighting)
   if (kind === undefined) return null;
   if (isDeleted) return `${definition.name} was deleted`;
   if (!definition.enabled) return `${definition.name} was paused`;
-  if (warningLimitMs(definition, kind.name) === null) return 'this kind of warning was turned off';
+  if (findLimitMs(kind, definition) === null) return 'this kind of warning was turned off';
   return kind.appliesTo?.(definition) === false ? `${definition.name} was changed` : null;
 }

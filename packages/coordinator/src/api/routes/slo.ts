@@ -13,6 +13,7 @@ import {
   Strict,
   TrustMonitorError,
   completeSlo,
+  requireSloRegions,
   writtenSlo,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
@@ -127,7 +128,7 @@ function budgetRoute(api: Endpoints, { database, reader, clock }: ApiContext): v
   });
 }
 
-function writeRoutes(api: Endpoints, { database }: ApiContext): void {
+function writeRoutes(api: Endpoints, { database, keyRings }: ApiContext): void {
   const load = async (id: string) => (await selectSlo(database, id))?.definition;
 
   api.post('/v1/slos', {
@@ -140,6 +141,7 @@ function writeRoutes(api: Endpoints, { database }: ApiContext): void {
     handler: async (request, reply) => {
       const { body, actor } = request;
       const definition = completeSlo(body);
+      requireSloRegions(definition.level, keyRings.members);
       const { id } = definition;
       await saveSlo(database, definition, { actor, reach: reachIn(request) }, (stored) => {
         if (stored === null) return;
@@ -164,6 +166,7 @@ function writeRoutes(api: Endpoints, { database }: ApiContext): void {
     handler: async (request) => {
       const [{ id }, { body, actor }] = [request.params, request];
       const definition = completeSlo({ id, ...body });
+      requireSloRegions(definition.level, keyRings.members);
       requireSameId(definition.id, id);
       await saveSlo(database, definition, { actor, reach: reachIn(request) }, requireUnowned);
       return definition;

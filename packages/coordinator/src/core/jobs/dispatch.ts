@@ -3,6 +3,7 @@ import { sendJob, sendShortJobs, type Bus } from '@trustmonitor/bus';
 import {
   RESULT_FORMAT,
   formatTimestamp,
+  pickForAgents,
   traceIdOf,
   type Job,
   type ShortJob,
@@ -76,7 +77,7 @@ export function buildJobs(
     scheduled.state.round !== null &&
     (effect.early === 'hedge' || results.some((row) => isUnreached(row, effect)));
   const issuedAt = formatTimestamp(effect.at);
-  const { warn, lenient } = scheduled.definition;
+  const { warn } = scheduled.definition;
   return effect.regions.map((region) => ({
     v: 1,
     network,
@@ -94,7 +95,7 @@ export function buildJobs(
     check: { digest: scheduled.checkDigest, definition: scheduled.definition.check },
     secrets: scheduled.secrets,
     ...(warn !== undefined && context.roster?.takesWarn(region) === true ? { warn } : {}),
-    ...(lenient && { lenient }),
+    ...pickForAgents(scheduled.definition),
     resultFormat: RESULT_FORMAT,
     ...(isFirst ? { investigate: true } : {}),
     ...(tracePath ? { tracePath } : {}),

@@ -30,6 +30,7 @@ import { leafArguments, type Loggable } from '../../platform/store/log.ts';
 import {
   advanceArguments,
   advanceStates,
+  updateRegionStates,
   upsertStates,
 } from '../../platform/store/monitor-states.ts';
 import { selectScheduledShards } from '../../platform/store/monitors.ts';
@@ -39,6 +40,7 @@ import type { Decisions } from '../rounds/decisions.ts';
 import { findSteadyRounds } from '../rounds/for-journal.ts';
 import { expireAt, extendTimelines } from '../rounds/timeline.ts';
 import { appendToLog, toLeaf } from '../signing/log.ts';
+import { listLateNews } from '../rounds/late-news.ts';
 import { recordIncidents, type RecordingDeps } from '../signing/record-incident.ts';
 import { withoutCohorts, type Cohorts, type DecidedState, type StatePlan } from './cohorts.ts';
 import { listLiveEvents } from './live-events.ts';
@@ -131,6 +133,7 @@ function commitInSteps(
     await insertRounds(tx, rows.rounds);
     const joined = await storeStates(tx, decisions, rows);
     const records = await recordIncidents(tx, decisions.incidents, deps);
+    await deps.announcer.completeIncidents(tx, listLateNews(decisions));
     if (deps.isLogged) await appendToLog(tx, [...batches, ...records]);
     await requireNewestRing(tx, deps.ring);
     await insertEvents(tx, rows.events, rows.refersToJournal ? journalRows : []);
@@ -239,8 +242,15 @@ async function writeStates(
   const others = states.filter(({ monitor }) => !advanced.has(monitor));
   const ids = new Set(others.map(({ monitor }) => monitor));
   const rounds = decisions.rounds.filter(({ scheduled }) => ids.has(scheduled.definition.id));
-  await extendTimelines(tx, { rounds, incidents: decisions.incidents });
+  await extendTimelines(tx, { rounds, incidents: decisions.incidents, regions: decisions.regions });
   await upsertStates(tx, others);
+  const late = decisions.regions.filter(({ scheduled }) => !ids.has(scheduled.definition.id));
+  await updateRegionStates(
+    tx,
+    new Map(
+      late.map(({ scheduled }) => [scheduled.definition.id, decisions.read(scheduled).state]),
+    ),
+  );
 }
 
 function listRoundRows({ rounds }: Decisions): StoredRound[] {

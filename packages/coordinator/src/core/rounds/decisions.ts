@@ -32,6 +32,7 @@ import type {
   ClosedRoundEffect,
   IncidentEffect,
   MonitoringEffect,
+  RegionsEffect,
   VerdictEffect,
   VoteEffect,
 } from './effects.ts';
@@ -61,6 +62,7 @@ export class Decisions {
   readonly rounds: MonitorEffect<ClosedRoundEffect>[] = [];
   readonly verdicts: MonitorEffect<VerdictEffect>[] = [];
   readonly incidents: MonitorEffect<IncidentEffect>[] = [];
+  readonly regions: MonitorEffect<RegionsEffect>[] = [];
   readonly monitoring: MonitorEffect<MonitoringEffect>[] = [];
 
   readonly batches: BatchRow[] = [];
@@ -145,6 +147,9 @@ export class Decisions {
         return;
       case 'incident':
         this.incidents.push({ scheduled, effect });
+        return;
+      case 'regions.changed':
+        this.regions.push({ scheduled, effect });
         return;
       case 'monitoring.unknown':
       case 'monitoring.restored':

@@ -8,6 +8,7 @@ export type ClosedRoundEffect = Extract<Effect, { type: 'round.closed' }>;
 export type VoteEffect = Extract<Effect, { type: 'vote.counted' }>;
 export type VerdictEffect = Extract<Effect, { type: 'verdict.changed' }>;
 export type IncidentEffect = Extract<Effect, { type: 'incident' }>;
+export type RegionsEffect = Extract<Effect, { type: 'regions.changed' }>;
 export type MonitoringEffect = Extract<
   Effect,
   { type: 'monitoring.unknown' } | { type: 'monitoring.restored' }

@@ -1,6 +1,7 @@
 /** What the quorum engine needs to know of a monitor. */
 import {
   checkKindOf,
+  isCheckedByRegions,
   takesExtraChecks,
   warningLimitMs,
   type Monitor,
@@ -29,6 +30,7 @@ export function buildEngineConfig(monitor: Monitor): EngineConfig {
     lingerMs: LINGER_MS,
     overlaps: takesExtraChecks(monitor.check),
     ...(spacingMs !== undefined && { spacingMs }),
+    ...(isCheckedByRegions(monitor) && { followsRegions: true }),
     ...(looks && { lookMs }),
   };
 }

@@ -23,6 +23,7 @@ export function findSteadyRounds(decisions: Decisions): Map<Uuid7, readonly Resu
       round.verdict === 'up' &&
       isSteady(scheduled.state) &&
       isSteady(decisions.read(scheduled).state) &&
+      scheduled.state.regional === decisions.read(scheduled).state.regional &&
       !changed.has(scheduled.definition.id);
     const isWhole = results.length === round.votes.length;
     const isQuick = round.closedAt - uuid7Time(round.id) <= LONGEST_STEADY_MS;

@@ -264,7 +264,11 @@ export function hasAskedEarly({ round }: MonitorState): boolean {
 function resume(stored: StoredMonitor, config: EngineConfig): MonitorState {
   if (stored.state !== null) return suspend(stored.state);
   // Monitors that are created together would otherwise all ask the same region, interval after interval.
-  return { ...initialState(stored.revision, config), rotation: fnv1a(stored.definition.id) >>> 8 };
+  return {
+    ...initialState(stored.revision, config),
+    rotation: fnv1a(stored.definition.id) >>> 8,
+    ...(stored.wasReset === true && { reached: undefined }),
+  };
 }
 
 /** When the monitor's next round is due, given its `known` state. */

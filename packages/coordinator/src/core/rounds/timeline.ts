@@ -6,10 +6,12 @@
  *     an incident is down                  -> down, whatever the rounds say and whether there are any
  *     rounds end that                      -> their verdicts apply after all, as the signed record proves
  *     a second opinion refutes a failure   -> the rounds that led up to it were not down
+ *     a region's state changes             -> see `timeline-regions.ts`
  */
 import { UPTIME_POLICY } from '@trustmonitor/evidence';
 import { uuid7Time, type Monitor } from '@trustmonitor/protocol';
 import { isVetoed, type ClosedRound } from '@trustmonitor/quorum';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   endOpenSpan,
@@ -22,6 +24,7 @@ import {
 import type { Decisions } from './decisions.ts';
 import type { IncidentEffect } from './effects.ts';
 import type { ScheduledMonitor } from './scheduler.ts';
+import { markRegions } from './timeline-regions.ts';
 
 /** A monitor as the turn found it, and the rounds that it closed. */
 interface Closed {
@@ -35,10 +38,14 @@ type Steps = ReadonlyMap<string | undefined, IncidentEffect>;
 /** Call before the turn's states and incidents are stored. */
 export async function extendTimelines(
   tx: Queryable,
-  decisions: Pick<Decisions, 'rounds' | 'incidents'>,
+  decisions: Pick<Decisions, 'rounds' | 'incidents' | 'regions'>,
 ): Promise<void> {
   const byMonitor = new Map<string, Closed>();
   let nowMs = 0;
+  for (const { scheduled, effect } of decisions.regions) {
+    byMonitor.set(scheduled.definition.id, { scheduled, rounds: [] });
+    nowMs = Math.max(nowMs, effect.at);
+  }
   for (const { scheduled, effect } of decisions.rounds) {
     const earlier = byMonitor.get(scheduled.definition.id)?.rounds ?? [];
     byMonitor.set(scheduled.definition.id, { scheduled, rounds: [...earlier, effect.round] });
@@ -48,11 +55,18 @@ export async function extendTimelines(
     decisions.incidents.map(({ effect }) => [effect.rounds.at(-1)?.id, effect]),
   );
   const spans = await selectOpenSpans(tx, [...byMonitor.keys()], nowMs);
-  const changes = spans.flatMap((open) => {
+  const regions = grouped(decisions.regions, ({ scheduled }) => scheduled.definition.id);
+  const extensions = spans.flatMap((open) => {
     const closed = byMonitor.get(open.monitor);
-    return closed === undefined ? [] : listChanges(open, closed, steps);
+    if (closed === undefined) return [];
+    return {
+      open,
+      changes: listChanges(open, closed, steps),
+      known: closed.scheduled.state.regional?.regions ?? [],
+      changed: regions.get(open.monitor)?.flatMap(({ effect }) => effect.changes) ?? [],
+    };
   });
-  await insertChanges(tx, changes);
+  await insertChanges(tx, await markRegions(tx, extensions, nowMs));
 }
 
 /** When a verdict from this time expires, unless a round follows. */
@@ -73,7 +87,7 @@ function listChanges(
     const step = steps.get(round.id);
     const atMs = Math.max(uuid7Time(round.id), open.atMs);
     const isConfirmed = step === undefined ? open.isConfirmed : step.verdict === 'down';
-    const state = isConfirmed ? 'down' : round.verdict;
+    const state = isConfirmed ? 'down' : (round.countsAs ?? round.verdict);
     const ended = endOpenSpan(open, atMs);
     changes.push(...ended, ...endIfClockWentBack(open, round));
     if (step !== undefined && open.isConfirmed && !isConfirmed) {

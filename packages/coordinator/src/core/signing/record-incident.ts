@@ -6,6 +6,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import {
   insertIncidents,
   resolveIncident,
+  updateAffected,
   updateIncident,
   updateReason,
   type IncidentSummary,
@@ -14,6 +15,7 @@ import type { Loggable } from '../../platform/store/log.ts';
 import { selectBatches } from '../../platform/store/batches.ts';
 import { selectResults } from '../../platform/store/rounds/index.ts';
 import type { MonitorEffect, IncidentEffect } from '../rounds/effects.ts';
+import type { LateNews } from '../rounds/late-news.ts';
 import { extendChains, selectChains, type Link } from './record-chain-table.ts';
 import { buildSignedRecord, type RecordInput, type RingReference } from './sign-record.ts';
 
@@ -30,6 +32,7 @@ export interface SummarisedStep extends IncidentStep {
 export interface Announcer {
   summarise(tx: Queryable, steps: readonly ProvenStep[]): Promise<SummarisedStep[]>;
   queueAlerts(tx: Queryable, steps: readonly SummarisedStep[]): Promise<void>;
+  completeIncidents(tx: Queryable, news: readonly LateNews[]): Promise<void>;
 }
 
 export interface RecordingDeps {
@@ -105,6 +108,12 @@ async function storeIncidents(tx: Queryable, steps: readonly SummarisedStep[]): 
     }
   }
   await insertIncidents(tx, opened);
+  await updateAffected(
+    tx,
+    steps.flatMap(({ effect: { step, incident }, summary }) =>
+      step === 'update' || summary.unobserved !== undefined ? { id: incident.id, ...summary } : [],
+    ),
+  );
 }
 
 /**

@@ -27,6 +27,9 @@ const KINDS: ReadonlyMap<string, string> = new Map<FailureClass, string>([
   ['read_timeout', 'timeout'],
 ]);
 
+/** Forbidden, and Unavailable For Legal Reasons: what geo-blocks answer. */
+const DENIALS: ReadonlySet<number | null | undefined> = new Set([403, 451]);
+
 export function readVote(result: Result, check: CheckDefinition): CountedVote {
   const { agent, region, outcome, failure, attempt } = result;
   return {
@@ -38,6 +41,7 @@ export function readVote(result: Result, check: CheckDefinition): CountedVote {
     retried: outcome === 'up' && attempt > 1,
     ...(outcome === 'down' &&
       failure !== null && { failure: KINDS.get(failure.class) ?? failure.class }),
+    ...(outcome === 'down' && DENIALS.has(result.response?.status) && { denied: true }),
     ...(outcome === 'abstain' && agent === PUSH.agent && { waits: true }),
     ...(isFromOutside(result, check) && { outside: true }),
     ...readFinding(result, check),

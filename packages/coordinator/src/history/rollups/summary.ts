@@ -6,7 +6,11 @@ import { countTimeouts } from '../../platform/store/latency.ts';
 import type { RegionRow, RegionSums, Rollups } from '../../platform/store/rollups/index.ts';
 import { addRegions, byVerdict, sum } from './sums.ts';
 
-export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null {
+/** Counts and latencies from the rollups, and times from the timeline. */
+export function regionHistory(
+  rows: readonly RegionRow[],
+  { uptime, measuredMs, downMs }: Availability,
+): RegionHistory | null {
   const sums = addRegions(rows);
   const { up, down, abstain, slow } = sums;
   const all = up + down + abstain;
@@ -21,7 +25,10 @@ export function regionHistory(rows: readonly RegionRow[]): RegionHistory | null 
     abstain,
     slow,
     failures: sums.failures ?? {},
-    uptime: shareOf(up, up + down),
+    // The verdict does not stand for a region that has only abstained.
+    ...(up + down + downMs === 0
+      ? { uptime: null, measuredMs: 0, downMs }
+      : { uptime, measuredMs, downMs }),
     unknownShare: abstain / all,
     ...latencyOf(sums),
     ...(measurements.length > 0 && { measurements: Object.fromEntries(measurements) }),

@@ -59,7 +59,11 @@ function listSpans(changes: readonly Change[], period: Span): Omit<Piece<never>,
     const fromMs = Math.max(atMs, period.fromMs);
     const toMs = Math.min(changes[i + 1]?.atMs ?? Infinity, period.toMs);
     if (fromMs >= toMs || verdict === 'unwatched') return;
+    const last = known.at(-1);
     if (verdict === 'legacy') legacy.push({ fromMs, toMs });
+    // A span is split where a region changes.
+    else if (last?.verdict === verdict && last.toMs === fromMs)
+      known[known.length - 1] = { ...last, toMs };
     else known.push({ verdict, fromMs, toMs });
   });
   return { known, legacy };

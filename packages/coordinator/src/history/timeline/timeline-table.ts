@@ -110,8 +110,10 @@ export async function selectOutagePeriods(
               where incident = i.id and is_public) as "updatedAtMs",
             greatest(
               least(opened_ms, (summary #>> '{explanation,failedAtMs}')::float8,
-                    (select case when state = 'down' then at_ms end from timeline
-                      where monitor = i.monitor and at_ms <= opened_ms order by at_ms desc limit 1)),
+                    -- Regions may have split the span.
+                    (select min(at_ms) from timeline where monitor = i.monitor and at_ms <= opened_ms and at_ms > coalesce(
+                       (select max(at_ms) from timeline
+                         where monitor = i.monitor and at_ms <= opened_ms and state <> 'down'), -1))),
               -- An incident that was resolved by hand has counted the outage until then.
               (select ${epochMs('resolved_at')} from incident
                 where monitor = i.monitor and id < i.id and resolved_at <= i.opened_at

@@ -26,6 +26,8 @@ import { selectExcludedTimes, type ExcludedTime } from '../maintenance/occurrenc
 import { lockMonitors } from '../rollups/share-table.ts';
 import { deriveSpans } from './legacy.ts';
 import { readPieces } from './pieces.ts';
+import { selectMarkedMonitors } from './regions-table.ts';
+import { correctTimes, readDifferences, type Difference } from './regions.ts';
 import { Tally, VERDICTS } from './tally.ts';
 import type { MonitorSpan } from './timeline-table.ts';
 import { selectOutlines, type Outline } from './totals-table.ts';
@@ -46,6 +48,8 @@ export interface ReadOptions extends Effort {
   readonly cutsMs?: (monitor: string) => readonly number[];
   /** Leaves no maintenance out. */
   readonly countsMaintenance?: boolean;
+  /** The monitors that will be measured in regions. */
+  readonly byRegion?: readonly string[];
 }
 
 export interface Timelines {
@@ -54,7 +58,7 @@ export interface Timelines {
   /** The monitors beyond `mostDerived`, whose earlier time seems not measured. */
   readonly incomplete: ReadonlySet<string>;
   /** Over the period that was read, or a part of it. Throws if the part ends within the period, and not at a cut. */
-  readonly measure: (monitor: string, part?: Span) => Availability;
+  readonly measure: (monitor: string, part?: Span, regions?: readonly string[]) => Availability;
 }
 
 /** Nothing after `nowMs` is measured. */
@@ -63,7 +67,12 @@ export async function readTimelines(
   monitors: readonly string[],
   period: Span,
   nowMs: number,
-  { mostDerived = Infinity, cutsMs = () => [], countsMaintenance = false }: ReadOptions = {},
+  {
+    mostDerived = Infinity,
+    cutsMs = () => [],
+    countsMaintenance = false,
+    byRegion = [],
+  }: ReadOptions = {},
 ): Promise<Timelines> {
   const past = { fromMs: period.fromMs, toMs: Math.min(period.toMs, nowMs) };
   const derivation = new Derivation(mostDerived);
@@ -79,12 +88,22 @@ export async function readTimelines(
     await fillAccounts(db, opened, past, nowMs, derivation);
     for (const account of opened) accounts.set(account.monitor, account);
   }
+  const differences = new Map<string, Difference[]>();
+  const marked = await selectMarkedMonitors(db, [...new Set(byRegion)], past);
+  for (const open of await selectOpenSpans(db, marked, nowMs)) {
+    const account = accounts.get(open.monitor);
+    if (account) differences.set(open.monitor, await readDifferences(db, open, past, account));
+  }
   return {
     excluded: [...accounts.values()].flatMap(({ excluded }) => excluded),
     incomplete: derivation.incomplete,
-    measure: (monitor, part = period) => {
+    measure: (monitor, part = period, regions) => {
       const { tally, excluded = [] } = accounts.get(monitor) ?? {};
-      return availabilityOf(tally?.sum(part) ?? NO_TIME, part, excludedMs(part, excluded));
+      const own = tally?.sum(part) ?? NO_TIME;
+      const timeMs = regions
+        ? correctTimes(own, differences.get(monitor) ?? [], regions, part)
+        : own;
+      return availabilityOf(timeMs, part, excludedMs(part, excluded));
     },
   };
 }

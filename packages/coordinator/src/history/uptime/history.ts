@@ -1,5 +1,5 @@
 /** A monitor's history, in aligned buckets and over windows. */
-import type { Span } from '@trustmonitor/evidence';
+import type { Availability, Span } from '@trustmonitor/evidence';
 import {
   TrustMonitorError,
   formatTimestamp,
@@ -47,6 +47,11 @@ const ROLLING_MS = 60_000;
 
 const floorTo = (at: number, width: number): number => Math.floor(at / width) * width;
 
+interface Measure {
+  readonly quorum: (part: Span) => Times;
+  readonly region: (region: string, part: Span) => Availability;
+}
+
 /** Time before the monitor was created does not count as unknown. */
 async function readTimes(
   database: Database,
@@ -54,14 +59,17 @@ async function readTimes(
   period: Span,
   nowMs: number,
   startsMs: readonly number[] = [],
-): Promise<(part: Span) => Times> {
+): Promise<Measure> {
   const cutsMs = () => [...startsMs, createdAt.getTime()];
-  const { measure, excluded } = await readTimelines(database, [id], period, nowMs, { cutsMs });
+  const { measure, excluded } = await readTimelines(database, [id], period, nowMs, {
+    cutsMs,
+    byRegion: [id],
+  });
   const whole =
     excluded.length === 0
       ? { measure }
       : await readTimelines(database, [id], period, nowMs, { cutsMs, countsMaintenance: true });
-  return ({ fromMs, toMs }) => {
+  const quorum = ({ fromMs, toMs }: Span): Times => {
     const counted = measure(id, { fromMs, toMs });
     const { timeMs } = whole.measure(id, { fromMs, toMs });
     const lived = { fromMs: Math.max(fromMs, createdAt.getTime()), toMs };
@@ -72,6 +80,7 @@ async function readTimes(
       unmeasuredMs: measure(id, lived).unmeasuredMs,
     };
   };
+  return { quorum, region: (region, part) => measure(id, part, [region]) };
 }
 
 /** Throws `input.invalid` if the range is invalid, empty or has too many buckets. */
@@ -115,7 +124,7 @@ function bucketsOf(
   rows: Rollups,
   regions: readonly string[],
   { startsMs, width, toMs }: { startsMs: readonly number[]; width: number; toMs: number },
-  measure: (part: Span) => Times,
+  measure: Measure,
 ): Promise<History['buckets']> {
   const bucketOf = ({ atMs }: { readonly atMs: number }) => floorTo(atMs, width);
   const verdicts = grouped(rows.verdicts, bucketOf);
@@ -123,11 +132,15 @@ function bucketsOf(
   return mapInSlices(startsMs, (at) => {
     const here = { verdicts: verdicts.get(at) ?? [], regions: results.get(at) ?? [] };
     const byRegion = grouped(here.regions, ({ region }) => region);
+    const part = { fromMs: at, toMs: Math.min(at + width, toMs) };
     return {
       at: formatTimestamp(at),
-      quorum: quorumHistory(here, measure({ fromMs: at, toMs: Math.min(at + width, toMs) })),
+      quorum: quorumHistory(here, measure.quorum(part)),
       regions: Object.fromEntries(
-        regions.map((region) => [region, regionHistory(byRegion.get(region) ?? [])]),
+        regions.map((region) => [
+          region,
+          regionHistory(byRegion.get(region) ?? [], measure.region(region, part)),
+        ]),
       ),
     };
   });
@@ -161,10 +174,13 @@ export async function uptimeOf(
     window,
     from: formatTimestamp(fromMs),
     to: formatTimestamp(toMs),
-    quorum: quorumHistory({ verdicts, regions }, measure({ fromMs, toMs })),
+    quorum: quorumHistory({ verdicts, regions }, measure.quorum({ fromMs, toMs })),
     regions: Object.fromEntries(
       regionsOf(regions).flatMap((region) => {
-        const history = regionHistory(byRegion.get(region) ?? []);
+        const history = regionHistory(
+          byRegion.get(region) ?? [],
+          measure.region(region, { fromMs, toMs }),
+        );
         return history === null ? [] : [[region, history]];
       }),
     ),

@@ -9,6 +9,7 @@ import {
   TrustMonitorError,
   isOneOff,
   isPush,
+  requireSloRegions,
   requiredVotes,
   isProbed,
   type Member,
@@ -57,6 +58,7 @@ export function prepareMonitor(
   enrolled: readonly Member[],
 ): PreparedMonitor {
   const prepared = prepareCheck(input, defaults, enrolled);
+  requireSloRegions(prepared.definition.slo, listMembers(prepared.definition, enrolled), '/slo');
   if (isOneOff({ monitor: prepared.definition.id })) {
     throw new TrustMonitorError('input.invalid', `/id ${ONE_OFF} is reserved`, {
       where: '/id',

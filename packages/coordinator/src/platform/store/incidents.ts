@@ -38,9 +38,11 @@ export interface Explanation {
 export interface IncidentSummary {
   readonly monitorName: string;
   readonly target: string;
-  /** Regions that voted down in the round that opened it, and all its members. */
+  /** The regions that it has affected, and all its members. */
   readonly regionsDown: readonly string[];
   readonly regions: readonly string[];
+  /** It ended without a recovery, because these regions, which saw it, stopped voting. */
+  readonly unobserved?: readonly string[];
   readonly reason: string;
   /** Absent from incidents that predate this field. */
   readonly insight?: Insight;
@@ -109,6 +111,29 @@ export async function updateReason(
               coalesce(case when $4 then summary #> '{explanation,cause}' end, 'null'), false)
       where id = $1 and resolved_at is null`,
     [id, JSON.stringify({ reason }), JSON.stringify(insight?.failureClass ?? null), keepsCause],
+  );
+}
+
+/** Adds to the regions that incidents have affected. One that recovers stays among them. */
+export async function updateAffected(
+  tx: Queryable,
+  all: readonly ({ readonly id: Uuid7 } & Pick<IncidentSummary, 'regionsDown' | 'unobserved'>)[],
+): Promise<void> {
+  if (all.length === 0) return;
+  const added = (field: string): string =>
+    `'${field}', case when not (summary -> '${field}') @> down then (
+       select jsonb_agg(distinct region order by region)
+         from jsonb_array_elements_text((summary -> '${field}') || down) as region) end`;
+  await tx.query(
+    `update incident i set summary = summary || jsonb_strip_nulls(jsonb_build_object(
+              ${added('regionsDown')}, ${added('regions')}, 'unobserved', unobserved))
+       from unnest($1::uuid[], $2::text[]::jsonb[], $3::text[]::jsonb[]) as given (id, down, unobserved)
+      where i.id = given.id`,
+    [
+      plainArray(all.map(({ id }) => id)),
+      textArray(all.map(({ regionsDown }) => JSON.stringify(regionsDown))),
+      textArray(all.map(({ unobserved = null }) => JSON.stringify(unobserved))),
+    ],
   );
 }
 

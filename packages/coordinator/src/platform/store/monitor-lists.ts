@@ -1,6 +1,7 @@
 /** Filtering, sorting and paging of monitor lists, without loading whole monitors. */
 import { BUILT_IN_PLUGINS, MINUTE_MS, type OwnerName, type Verdict } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
+import type { Regional } from '@trustmonitor/quorum';
 import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
 import { countAnswers } from './latency.ts';
 import { readStored } from './rollups/index.ts';
@@ -122,6 +123,8 @@ export interface MonitorRow {
   readonly teams: readonly string[];
   readonly state: ListedState;
   readonly unknownReason: string | null;
+  /** Only while it is partial. */
+  readonly regional: Regional | null;
   readonly intervalMs: number;
   readonly createdAt: Date;
   readonly lastRoundAt: Date | null;
@@ -138,6 +141,7 @@ export async function selectMonitorRows(
 ): Promise<MonitorRow[]> {
   const { rows } = await db.query<Omit<MonitorRow, 'latencyUs'>>(
     `select ${SELECTABLE}, ${TYPE} as type, ${STATE} as state, ${UNKNOWN_REASON} as "unknownReason",
+            case when s.verdict = 'partial' then s.state -> 'regional' end as regional,
             (r.definition ->> 'intervalMs')::int as "intervalMs", m.created_at as "createdAt",
             (select last_round_at from ${currentState('m.id')} as latest) as "lastRoundAt", m.owner,
             (select f.flapping_since from alert_monitor f where f.monitor = m.id) as "flappingSince"

@@ -88,6 +88,25 @@ export const ENGINE_STATE = `(case when s.steady_round is null then s.state else
   'clock', greatest((s.state ->> 'clock')::float8, ${epochMs('s.last_round_at')}),
   'rotation', s.rotation, 'pastRounds', array[s.steady_round]) end)`;
 
+/** For late votes, which change a region's state and close no round. */
+export async function updateRegionStates(
+  tx: Queryable,
+  states: ReadonlyMap<string, MonitorState>,
+): Promise<void> {
+  if (states.size === 0) return;
+  await tx.query(
+    `update monitor_state s set state = s.state || given.fields
+       from unnest($1::text[], $2::text[]::jsonb[]) as given (monitor, fields)
+      where s.monitor = given.monitor and s.monitor = any ($1)`,
+    [
+      textArray([...states.keys()]),
+      textArray(
+        [...states.values()].map(({ regional, reached }) => JSON.stringify({ regional, reached })),
+      ),
+    ],
+  );
+}
+
 /** Resets a monitor to the state of a newly created one. */
 export async function deleteState(tx: Queryable, monitor: string): Promise<void> {
   await tx.query('delete from monitor_state where monitor = $1', [monitor]);

@@ -24,6 +24,8 @@ export interface StoredMonitor {
   /** A heartbeat whose first success is not yet due. */
   readonly isWaiting: boolean;
   readonly openIncident: Uuid7 | null;
+  /** Its state was deleted with an incident, so its next check is not its first. */
+  readonly wasReset?: boolean;
   /** Null unless the monitor is flapping. */
   readonly flappingSince: Date | null;
   readonly lastRoundAt: Date | null;
@@ -44,6 +46,7 @@ interface Row extends DefinitionRow {
   verdict: Verdict | null;
   unknown_reason: string | null;
   is_waiting: boolean;
+  was_reset: boolean;
   open_incident: Uuid7 | null;
   flapping_since: Date | null;
   last_round_at: Date | null;
@@ -70,6 +73,7 @@ const SELECT = `
          r.judgements, r.sealed_secrets, ${ENGINE_STATE} as state, s.verdict, s.last_round_at, i.id as open_incident,
          f.flapping_since, m.created_at, m.updated_at, m.owner, ${TEAMS},
          ${IS_WAITING} is true as is_waiting, ${UNKNOWN_REASON} as unknown_reason,
+         case when s.state is null then exists (select from incident where monitor = m.id) end is true as was_reset,
          ${OPEN_ANOMALIES}
     from monitor m
     join monitor_revision r on r.monitor = m.id and r.revision = m.revision
@@ -89,6 +93,7 @@ function toStored(row: Row): StoredMonitor {
     verdict: row.verdict,
     unknownReason: row.unknown_reason,
     isWaiting: row.is_waiting,
+    wasReset: row.was_reset,
     openIncident: row.open_incident,
     flappingSince: row.flapping_since,
     lastRoundAt: row.last_round_at,

@@ -14,9 +14,13 @@ import { epochMs } from './sql-time.ts';
 /** `legacy`: a release without timelines watched, and its history is not converted yet. */
 export type TimelineState = Verdict | 'paused' | 'unwatched' | 'legacy';
 
+/** The regions that differ from a span's state. `unknown`: not observed, or turned away. */
+export type RegionMarks = Readonly<Record<string, 'up' | 'down' | 'unknown'>>;
+
 export interface Change {
   readonly atMs: number;
   readonly state: TimelineState;
+  readonly regions?: RegionMarks | null;
 }
 
 export interface MonitorChange extends Change {
@@ -40,7 +44,7 @@ export interface OpenSpan extends MonitorChange {
 
 /** SQL: the `OpenSpan` of each monitor of $1 at the time $2. Later changes are those of a clock that was wrong. */
 export const OPEN_SPANS = `
-  select m.monitor, coalesce(t.at_ms, 0)::float8 as "atMs", coalesce(t.state, 'unwatched') as state,
+  select m.monitor, coalesce(t.at_ms, 0)::float8 as "atMs", coalesce(t.state, 'unwatched') as state, t.regions,
          ${epochMs('s.stands_until')} as "standsUntilMs", ${epochMs('s.last_round_at')} as "lastRoundAtMs",
          ${epochMs('s.traced_at')} as "tracedAtMs",
          case when t.at_ms > ${epochMs('s.stands_until')} and s.traced_at = s.last_round_at then (
@@ -53,7 +57,7 @@ export const OPEN_SPANS = `
                 where id = m.monitor and deleted_at is null) end as revision
     from unnest($1::text[]) as m (monitor)
     left join lateral ${currentState('m.monitor')} as s on true
-    left join lateral (select at_ms, state from timeline where monitor = m.monitor and at_ms <= $2::bigint
+    left join lateral (select at_ms, state, regions from timeline where monitor = m.monitor and at_ms <= $2::bigint
                         order by at_ms desc limit 1) as t on true`;
 
 export async function selectOpenSpans(
@@ -83,17 +87,40 @@ export function endOpenSpan(open: OpenSpan, byMs: number): MonitorChange[] {
 export async function insertChanges(tx: Queryable, all: readonly MonitorChange[]): Promise<void> {
   if (all.length === 0) return;
   await tx.query(
-    `insert into timeline (monitor, at_ms, state)
-     select distinct on (monitor, at_ms) monitor, at_ms, state
-       from unnest($1::text[], $2::bigint[], $3::text[]) with ordinality as c (monitor, at_ms, state, n)
+    `insert into timeline (monitor, at_ms, state, regions)
+     select distinct on (monitor, at_ms) monitor, at_ms, state, nullif(regions, 'null')::jsonb
+       from unnest($1::text[], $2::bigint[], $3::text[], $4::text[]) with ordinality
+              as c (monitor, at_ms, state, regions, n)
       order by monitor, at_ms, n desc
-     on conflict (monitor, at_ms) do update set state = excluded.state`,
+     on conflict (monitor, at_ms) do update set state = excluded.state, regions = excluded.regions`,
     [
       textArray(all.map(({ monitor }) => monitor)),
       plainArray(all.map(({ atMs }) => Math.floor(atMs))),
       textArray(all.map(({ state }) => state)),
+      textArray(all.map(({ regions = null }) => JSON.stringify(regions))),
     ],
   );
+}
+
+/** The changes that begin the spans within each range. */
+export async function selectMarkedChanges(
+  db: Queryable,
+  ranges: readonly (Span & { readonly monitor: string })[],
+): Promise<MonitorChange[]> {
+  if (ranges.length === 0) return [];
+  const { rows } = await db.query<MonitorChange>(
+    `select r.monitor, t.at_ms::float8 as "atMs", t.state, t.regions
+       from unnest($1::text[], $2::bigint[], $3::bigint[]) as r (monitor, from_ms, to_ms),
+            lateral (select * from timeline where monitor = r.monitor and at_ms < r.to_ms and at_ms >= coalesce(
+                       (select max(at_ms) from timeline where monitor = r.monitor and at_ms <= r.from_ms), 0)
+                      order by at_ms) as t`,
+    [
+      textArray(ranges.map(({ monitor }) => monitor)),
+      plainArray(ranges.map(({ fromMs }) => fromMs)),
+      plainArray(ranges.map(({ toMs }) => toMs)),
+    ],
+  );
+  return rows;
 }
 
 /** Ends the open spans from outside the decision loop. Call before an incident is closed. */
@@ -151,7 +178,7 @@ export async function overwriteSpan(
   ]);
   await insertChanges(tx, [
     { monitor, atMs: fromMs, state: verdict },
-    { monitor, atMs: toMs, state: after?.state ?? 'unwatched' },
+    { monitor, atMs: toMs, state: after?.state ?? 'unwatched', regions: after?.regions ?? null },
   ]);
 }
 

@@ -16,6 +16,7 @@ import { monitorFamilies } from './monitor-metrics.ts';
 import type { NewestResults } from './newest-results.ts';
 import { probeFamilies, type ShownProbe } from './probe-metrics.ts';
 import { exposeProcess } from './process-metrics.ts';
+import { regionFamilies, regionGauges } from './region-metrics.ts';
 import { sloFamilies, sloGauges } from './slo-metrics.ts';
 import { storedFamilies } from './stored-metrics.ts';
 import { trafficFamilies, trafficGauges } from './traffic-metrics.ts';
@@ -52,6 +53,7 @@ export class Metrics {
   readonly #slos: ReturnType<typeof sloGauges>;
   readonly #dora: ReturnType<typeof doraGauges>;
   readonly #traffic: ReturnType<typeof trafficGauges>;
+  readonly #regions: ReturnType<typeof regionGauges>;
   readonly #exposeAll = coalesce(() => this.#expose());
 
   constructor(deps: MetricsDeps) {
@@ -59,6 +61,7 @@ export class Metrics {
     this.#slos = sloGauges(deps);
     this.#dora = doraGauges(deps);
     this.#traffic = trafficGauges(deps);
+    this.#regions = regionGauges(deps, () => this.#monitors().shown);
   }
 
   /** Renders the metrics. Concurrent scrapes share one response. */
@@ -68,7 +71,11 @@ export class Metrics {
 
   async #exposeWithin(reach: Reach): Promise<Buffer> {
     const { database, anomalies } = this.#deps;
-    await within(DATABASE_LIMIT_MS, this.#slos.refresh(), () => undefined);
+    await within(
+      DATABASE_LIMIT_MS,
+      Promise.all([this.#slos.refresh(), this.#regions.refresh()]),
+      () => undefined,
+    );
     const own = new Set(await reach.ids(database));
     const isOwn = ({ definition }: ScheduledMonitor) => own.has(definition.id);
     const scheduled = this.#monitors();
@@ -84,6 +91,7 @@ export class Metrics {
     return expose([
       ...ofSlos,
       ...monitorFamilies(scheduled.all.filter(isOwn), shown),
+      ...regionFamilies(shown, this.#regions.known),
       ...anomalyFamilies(shown, anomalies),
       ...probeFamilies(shown.flatMap((one) => this.probesOf(one))),
     ]);
@@ -96,6 +104,7 @@ export class Metrics {
       this.#slos.refresh(),
       this.#dora.refresh(),
       this.#traffic.refresh(),
+      this.#regions.refresh(),
     ]);
     await within(DATABASE_LIMIT_MS, refreshed, () => undefined);
     return Buffer.concat([
@@ -168,6 +177,7 @@ export class Metrics {
 
     const { all, shown } = this.#monitors();
     yield* monitorFamilies(all, shown);
+    yield* regionFamilies(shown, this.#regions.known);
     yield* anomalyFamilies(shown, this.#deps.anomalies);
     yield* probeFamilies(shown.flatMap((scheduled) => this.probesOf(scheduled)));
   }

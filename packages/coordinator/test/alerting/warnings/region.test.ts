@@ -7,12 +7,12 @@ import { REGION } from '../../../src/alerting/warnings/kinds/region.ts';
 import { resultOf } from '../../support/rows.ts';
 import { T0, monitorOf } from '../../support/scheduled.ts';
 
-const monitor = monitorOf('shop', { mode: 'all' });
 const members = ['ap', 'eu', 'us'].map((region) => ({ region, group: region }));
 const failure = { class: 'connect_refused', attribution: 'target', detail: 'port 443' } as const;
 
 /** One round every 30 s, each with the region that fails in it, or `all` at different steps. Returns what is open after each. */
-function openAfter(failing: readonly string[]): Known['open'][] {
+function openAfter(failing: readonly string[], limit = '3m'): Known['open'][] {
+  const monitor = monitorOf('shop', { mode: 'all', warnings: { region: limit } });
   let state = initialState(1, buildEngineConfig(monitor));
   let known: Known = {};
   return failing.map((failed, i) => {
@@ -45,7 +45,7 @@ function openAfter(failing: readonly string[]): Known['open'][] {
 const times = (count: number, ...rounds: string[]): string[] =>
   Array.from({ length: count }, () => rounds).flat();
 
-test('it opens after three minutes, says what the region sees, and resolves', () => {
+test('it opens after its limit, says what the region sees, and resolves', () => {
   const open = openAfter([...times(9, 'eu'), ...times(2, 'none')]);
   expect(open.map((problems) => problems?.length ?? 0).join('')).toBe('00000001110');
   expect(open[7]).toMatchObject([
@@ -61,4 +61,9 @@ test('it does not claim that other regions reach a page that fails at different 
   expect(openAfter(times(9, 'all')).at(-1)).toMatchObject([
     { summary: 'The shop fails from every region that votes, at different steps' },
   ]);
+});
+
+test('by default, it opens with the round that confirms the failure', () => {
+  const open = openAfter(['none', 'eu', 'eu', 'none', 'none'], 'on');
+  expect(open.map((problems) => problems?.length ?? 0).join('')).toBe('00110');
 });

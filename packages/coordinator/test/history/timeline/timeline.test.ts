@@ -34,6 +34,7 @@ const UNSIGNED = {
   isDateDoubtful: false,
 };
 const announcer: Announcer = {
+  completeIncidents: () => Promise.resolve(),
   summarise: (_tx, steps) =>
     Promise.resolve(steps.map(({ step }) => ({ ...step, summary: incidentRow().summary }))),
   queueAlerts: () => Promise.resolve(),

@@ -7,7 +7,8 @@ const network = await testNetwork([{ agent: 'eu-1', region: 'eu', group: 'a' }])
 await network.start();
 const { api, sql } = network;
 
-const OFF = ['wholeBody', 'redirectLimit', 'rateLimit', 'botChallenge'];
+const OFF_IN_JOBS = ['wholeBody', 'redirectLimit', 'rateLimit', 'botChallenge'];
+const OFF = [...OFF_IN_JOBS, 'regionalOutage'];
 const paused = (id: string) => ({ id, url: 'https://shop.example/', enabled: false });
 const send = async (path: string, body: object) =>
   (await api.call<PlanResult>('POST', path, { body })).body;
@@ -34,7 +35,11 @@ test('what a file decides is not offered, and a monitor outweighs the defaults',
     monitors: [{ ...paused('decided'), strict: { rateLimit: false } }],
   });
   expect(changes[0]?.fields).toEqual([{ field: 'strict.wholeBody', before: false, after: true }]);
-  expect(offers?.map(({ judgement }) => judgement)).toEqual(['redirectLimit', 'botChallenge']);
+  expect(offers?.map(({ judgement }) => judgement)).toEqual([
+    'redirectLimit',
+    'botChallenge',
+    'regionalOutage',
+  ]);
 });
 
 test('edits keep what is off, and agents are told', async () => {
@@ -47,7 +52,7 @@ test('edits keep what is off, and agents are told', async () => {
       })
     ).body.lenient;
   expect((await api.create('edited')).lenient).toEqual(OFF);
-  expect((await network.agent('eu-1').nextJob('edited')).lenient).toEqual(OFF);
+  expect((await network.agent('eu-1').nextJob('edited')).lenient).toEqual(OFF_IN_JOBS);
   expect(await patch({ enabled: false })).toEqual(OFF);
   expect(await patch({ strict: { wholeBody: true } })).toEqual(OFF.slice(1));
   // The previous release reads these rows too.

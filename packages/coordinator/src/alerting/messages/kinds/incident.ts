@@ -7,6 +7,7 @@ import type { Dissent } from '../../../platform/store/incidents.ts';
 import { writeHeadline } from '../headline.ts';
 import type { Acknowledgement, MessageKind, NamedMonitor } from '../kind.ts';
 import type { LocalTime } from '../local-time.ts';
+import { nameRegions } from '../regions.ts';
 import {
   ackFacts,
   fact,
@@ -64,6 +65,10 @@ export interface IncidentMessage {
   readonly maintenance?: string;
   readonly regionsDown: readonly string[];
   readonly regions: readonly string[];
+  /** It is `partial`, and is routed like an outage: two voting groups have failed for a minute. */
+  readonly regionalOutage?: true;
+  /** It ended without a recovery, because these regions, which saw it, stopped voting. */
+  readonly unobservedFrom?: readonly string[];
   /** Present if borrowed places were asked. */
   readonly secondOpinion?: SecondOpinionResource;
   readonly runbook: string | null;
@@ -123,7 +128,7 @@ export const INCIDENT: MessageKind<IncidentMessage> = {
         Dashboard: links.dashboard,
         Trace: trace?.url,
       }),
-      severity: severityOf(message.verdict),
+      severity: message.regionalOutage ? 'critical' : severityOf(message.verdict),
       alert: isOver ? 'close' : type === 'incident.acknowledged' ? 'acknowledge' : 'open',
       keys: [message.incident],
       subject: monitor.id,
@@ -167,7 +172,9 @@ function describeOutage(message: IncidentMessage, time: LocalTime): Words {
 
 function describeState(message: IncidentMessage): string {
   const { type, acknowledged } = message;
-  const state = describeVerdict(message.verdict);
+  const state = message.regionalOutage
+    ? `down from ${nameRegions(message.regionsDown)}`
+    : describeVerdict(message.verdict);
   if (type === 'incident.escalated') return `is ${state}, not acknowledged`;
   if (type === 'incident.reminder') return `is still ${state} after ${formatLength(message)}`;
   if (type !== 'incident.acknowledged') return `is ${state}`;
@@ -208,6 +215,7 @@ function describeEnd(message: IncidentMessage, time: LocalTime): Words {
     const state = `is ${describeVerdict(verdictNow)} again; an earlier outage ended after ${length}`;
     return { ...writeHeadline(monitor.name, state), lead, isStillFailing: true };
   }
+  if (message.unobservedFrom) return { title: summary, lead, facts: [], isStillFailing: true };
   // No round has ended it: a person has, or a change of its monitor.
   if (trace === null && verdict !== 'up')
     return { title: summary, lead, facts: [fact('Lasted', length)] };

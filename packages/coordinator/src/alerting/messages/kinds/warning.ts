@@ -9,6 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { Acknowledgement, MessageKind, NamedMonitor } from '../kind.ts';
 import { pagesOf } from '../links.ts';
+import { UNOBSERVED } from '../regions.ts';
 import { runbookUrl, type RunbookSubject } from '../runbooks.ts';
 import {
   ackFacts,
@@ -106,8 +107,12 @@ export function writeWarning(
   };
 }
 
+const LOST_SIGHT = 'No longer observed';
+
 function summarise(step: Item['step'], warning: WarningNews): string {
   const { summary, resolution, acknowledged } = warning;
+  if (step === 'resolved' && resolution?.startsWith(UNOBSERVED))
+    return `${LOST_SIGHT}${resolution.slice(UNOBSERVED.length)}: ${summary}`;
   if (step === 'resolved') return `Resolved: ${summary} (${resolution ?? ''})`;
   if (step !== 'acknowledged' || acknowledged === null) return summary;
   const [by, { note }] = [nameAcknowledger(acknowledged), acknowledged];
@@ -145,6 +150,7 @@ export const WARNING: MessageKind<WarningMessage> = {
       links: linksTo({ Open: links.warning, Runbook: runbookOf(message) }),
       severity: message.severity,
       alert: isOver ? 'close' : type === 'warning.acknowledged' ? 'acknowledge' : 'open',
+      ...(isOver && summary.startsWith(LOST_SIGHT) && { isStillFailing: true }),
       keys: [message.key],
       subject: monitor.id,
     };

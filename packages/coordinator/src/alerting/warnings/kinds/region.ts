@@ -1,63 +1,98 @@
-/** The monitor stays `partial` without an incident: too few regions fail for a quorum, or only some addresses do. Or a second opinion blames the own link. */
-import { confirmedStateOf, isVetoed } from '@trustmonitor/quorum';
-import type { WarningDetails, SeenRound } from '../kind.ts';
-import { lastingAcrossRestarts } from '../lasting.ts';
-import { describeFailures, failedVotes } from './failures.ts';
+/**
+ * The monitor fails for some of its users, and has no incident. The engine says for whom (`packages/quorum/src/regions.ts`).
+ *
+ *     none    -- `partial` is confirmed, as status pages then show --> warning
+ *     none    -- a region is turned away since its first check ------> warning, with the way to leave it out
+ *     warning -- more regions fail ----------------------------------> warning, notified again
+ *     any     -- two voting groups have failed for a minute ---------> routed like an outage, until its end
+ *     any     -- its regions recover, or are no longer observed -----> none
+ *
+ * A second opinion that blames the own link raises it too.
+ */
+import { isCheckedByRegions, isStrictAbout, warningLimitMs } from '@trustmonitor/protocol';
+import {
+  confirmedStateOf,
+  isRegionalOutage,
+  isVetoed,
+  listAffected,
+  listRegionsIn,
+  listUnobserved,
+} from '@trustmonitor/quorum';
+import { describeUnobserved } from '../../messages/regions.ts';
+import { warningKind, type SeenRound, type WarningDetails } from '../kind.ts';
+import { beginnings, judgeLasting, type Suspects } from '../lasting.ts';
+import { describeOwnLink, describePartial, describeRefusal } from './region-words.ts';
 
-export const REGION = lastingAcrossRestarts({
+/** Below it, the stage counts the regions that fail. */
+const OUTAGE_STAGE = 1_000;
+
+/** A fault of the own link is not published, so a short one needs no message. */
+const OWN_LINK_MS = 180_000;
+
+export const REGION = warningKind<Suspects>({
   name: 'region',
-  look: (seen) => {
-    const { state, round, open } = seen;
-    if (round.verdict === 'up' || round.verdict === 'degraded') return [];
-    // An incident says more, but does not show that the region has recovered.
-    if (state.incident !== null) return open.length === 0 ? [] : undefined;
-    if (isVetoed(round)) return [ownLink(seen)];
-    // The confirmed state is `partial` only while the same group fails in every round.
-    if (round.verdict !== 'partial' || confirmedStateOf(state) !== 'partial') return undefined;
-    return problemsOf(seen);
+  takesLateVotes: true,
+  stored: beginnings,
+  // Turning the warning off does not turn the page off.
+  limitMs: (monitor) =>
+    warningLimitMs(monitor, 'region') ??
+    (isCheckedByRegions(monitor) && isStrictAbout(monitor, 'regionalOutage') ? Infinity : null),
+  judge: (seen, memory) => {
+    const { state, round, open, monitor, limitMs } = seen;
+    if (
+      isVetoed(round) &&
+      state.incident === null &&
+      round.verdict !== 'up' &&
+      round.verdict !== 'degraded'
+    ) {
+      const opensAfterMs = monitor.warnings?.region === undefined ? OWN_LINK_MS : limitMs;
+      return judgeLasting(seen, memory, [describeOwnLink(seen)], { opensAfterMs });
+    }
+    const shown = look(seen);
+    if (shown === undefined) return { memory };
+    const [problem] = shown;
+    if (problem === undefined || (limitMs === Infinity && problem.route === undefined)) {
+      return { problems: [], resolution: open.length === 0 ? undefined : findResolution(seen) };
+    }
+    const isDue = limitMs === 0 || problem.route === 'outage' || open.length > 0;
+    return isDue ? { problems: shown } : judgeLasting(seen, memory, shown, { opensAfterRounds: 1 });
   },
 });
 
-/** One warning for all monitors that fail from the same regions. */
-function ownLink({ monitor, round, results }: SeenRound): WarningDetails {
-  const failed = failedVotes(results);
-  const regions = round.votes
-    .flatMap(({ region, vote }) => (vote === 'down' ? [region] : []))
-    .toSorted();
-  const from = regions.join(', ');
-  const isCut = round.second?.outcome === 'own_link';
-  return {
-    subject: `link of ${from}`,
-    summary: isCut
-      ? `The link of ${from} is down: neither targets nor borrowed places answer`
-      : `The link of ${from} has a problem: borrowed places reach what fails from there`,
-    reason: `${monitor.name} fails from ${describeFailures(failed)}`,
-    advice: `Check the network, DNS and firewall of ${from}. These failures open no incident.`,
-    regions,
-  };
+/** Undefined if the round tells nothing new. */
+function look(seen: SeenRound): WarningDetails[] | undefined {
+  const { state, round, open } = seen;
+  // An incident says more, but does not show that the region has recovered.
+  if (state.incident !== null) return open.length === 0 ? [] : undefined;
+  if (round.verdict === 'unknown' || round.verdict === 'down') return undefined;
+  if (confirmedStateOf(state) === 'partial') return lookAtPartial(seen);
+  if (state.streak !== null) return undefined;
+  if (state.regional === undefined) return [];
+  if (listRegionsIn(state, 'down').length > 0) return undefined;
+  const refused = listRegionsIn(state, 'refused').filter((region) =>
+    round.members.some((member) => member.region === region),
+  );
+  // A failure resolves before the refusal warns again.
+  if (refused.length === 0 || open.some(({ stage = 0 }) => stage > 0)) return [];
+  return [describeRefusal(seen, refused)];
 }
 
-function problemsOf({ monitor, state, round, results }: SeenRound): WarningDetails[] | undefined {
-  const lasts = round.members.filter(({ group }) => state.upheldBy.includes(group));
-  const failed = failedVotes(results).filter((one) =>
-    lasts.some(({ region }) => region === one.region),
-  );
-  if (failed.length === 0) return undefined;
-  const regions = failed.map(({ region }) => region);
-  const reason = describeFailures(failed);
-  if (failed.every(({ outcome }) => outcome === 'up')) {
-    return [{ summary: `${monitor.name} fails at some of its addresses`, reason, regions }];
-  }
-  const downs = round.votes.filter(({ vote }) => vote === 'down');
-  const isScattered = new Set(downs.map(({ step }) => step)).size > 1;
-  if (isScattered && round.votes.every(({ vote }) => vote !== 'up')) {
-    const summary = `${monitor.name} fails from every region that votes, at different steps`;
-    const advice =
-      'An incident needs regions that fail at the same step. To open one for this too, set `partial: incident`.';
-    return [{ summary, reason, advice, regions }];
-  }
-  const summary = `${monitor.name} fails from ${regions.join(', ')}`;
-  const advice =
-    'Other regions reach it. Check the DNS answers, CDN, firewall rules and routes for users in that region.';
-  return [{ summary, reason, advice, regions }];
+function lookAtPartial(seen: SeenRound): WarningDetails[] | undefined {
+  const { monitor, state, round, open } = seen;
+  if (round.verdict !== 'partial') return undefined;
+  const before = open[0]?.stage ?? 0;
+  const isOutage =
+    before >= OUTAGE_STAGE || (isRegionalOutage(state) && isStrictAbout(monitor, 'regionalOutage'));
+  const affected = listAffected(state);
+  const problem = describePartial(seen, affected, isOutage);
+  if (problem === undefined) return undefined;
+  const stage = Math.max(before, (isOutage ? OUTAGE_STAGE : 1) + affected.length);
+  return [{ ...problem, stage, ...(isOutage && { route: 'outage' }) }];
+}
+
+function findResolution({ state, open, limitMs }: SeenRound): string | undefined {
+  const stage = open[0]?.stage ?? 0;
+  if (limitMs === Infinity && stage < OUTAGE_STAGE) return 'this kind of warning was turned off';
+  const unobserved = listUnobserved(state);
+  return stage === 0 || unobserved.length === 0 ? undefined : describeUnobserved(unobserved);
 }

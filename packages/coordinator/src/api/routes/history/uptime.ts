@@ -7,6 +7,7 @@ import {
   UptimeOverview,
   formatTimestamp,
 } from '@trustmonitor/protocol';
+import { listRegionsIn } from '@trustmonitor/quorum';
 import Type from 'typebox';
 import { QUICK, readTimelines, type Timelines } from '../../../history/timeline/timelines.ts';
 import { readMaintenanceState } from '../../../history/uptime/maintenance-state.ts';
@@ -85,6 +86,8 @@ function show(
     ...showTeams(row),
     state,
     ...(row.unknownReason !== null && { unknownReason: row.unknownReason }),
+    ...(state === 'partial' &&
+      row.regional && { regionsDown: listRegionsIn({ regional: row.regional }, 'down') }),
     measuredMs,
     expectedMs: lived.measuredMs + lived.unmeasuredMs,
     downMs,

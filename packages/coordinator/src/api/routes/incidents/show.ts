@@ -69,6 +69,7 @@ function showIncident(
     ...(outageMs !== undefined && { outageMs }),
     regionsDown: [...summary.regionsDown],
     regions: [...summary.regions],
+    ...(summary.unobserved && { unobservedFrom: [...summary.unobserved] }),
     reason: summary.reason,
     cause: summary.explanation?.cause ?? null,
     ...(summary.secondOpinion && { secondOpinion: summary.secondOpinion }),

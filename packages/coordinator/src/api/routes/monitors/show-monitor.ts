@@ -1,11 +1,14 @@
 /** Converts stored monitors to API resources. */
 import {
   checkKindOf,
+  formatTimestamp,
   isProbed,
+  uuid7Time,
   anomalyModeOf,
   writtenMonitor,
   type AnomalyResource,
   type CheckDefinition,
+  type Member,
   type MonitorSpec,
   type MonitorResource,
   type MonitorRevisionResource,
@@ -82,6 +85,7 @@ export function showMonitor(
     checkDigest: stored.checkDigest,
     verdict: stored.verdict,
     ...(stored.unknownReason !== null && { unknownReason: stored.unknownReason }),
+    ...showRegionStates(stored, members),
     shown: shownState(stored),
     openAnomalies: anomaliesOf(stored),
     unconfirmed: groups.size < 2 && borrowed.borrowedFor(definition) === undefined,
@@ -97,6 +101,25 @@ export function showMonitor(
     owner: stored.owner,
     ...showTeams(stored),
   };
+}
+
+function showRegionStates(
+  { definition, state: known }: StoredMonitor,
+  members: readonly Member[],
+): Pick<MonitorResource, 'regionStates'> {
+  const regions = known?.regional?.regions ?? [];
+  // If no region gets through, none is singled out.
+  const isDeniedToAll = known?.reached?.length === 0;
+  const regionStates = regions.flatMap(({ region, state, round }) => {
+    if (state === null || state === 'up' || members.every((one) => one.region !== region))
+      return [];
+    return {
+      region,
+      state: state === 'refused' && isDeniedToAll ? ('down' as const) : state,
+      since: formatTimestamp(uuid7Time(round)),
+    };
+  });
+  return definition.enabled && regionStates.length > 0 ? { regionStates } : {};
 }
 
 function whyUnable(check: CheckDefinition, isOld: boolean, noBrowser: readonly string[]): string {

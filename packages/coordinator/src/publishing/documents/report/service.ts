@@ -65,7 +65,7 @@ async function findTarget(db: Queryable, { predicate }: SignedReport): Promise<T
     return { ppm: ppmOf(Math.max(...credits.map(({ below }) => below))), source: 'sla' };
   const level = (await selectLevelledMonitors(db, [monitor]))[0]?.level ?? null;
   // Any other SLO is about another figure than the report's.
-  if (level === null || level.source !== undefined) return null;
+  if (level === null || (level.source ?? level.regions) !== undefined) return null;
   if (level.degraded === 'bad' || level.partial === 'bad') return null;
   return { ppm: ppmOf(level.target), source: 'slo' };
 }

@@ -43,6 +43,7 @@ export const DE: Translation = {
     open: 'Ausfall bestätigt',
     update: 'Geändert',
     resolve: 'Wiederherstellung bestätigt',
+    unobserved: 'Nicht mehr beobachtet',
     amend: 'Manuell beendet',
   },
   page: {
@@ -73,6 +74,8 @@ export const DE: Translation = {
     ofData: 'Daten für {span}',
     measured: '{percent} gemessen',
     noDataYet: 'Noch keine Daten',
+    unobserved:
+      'Aus den Regionen, die einen Ausfall sahen, können wir nicht mehr prüfen. Er kann dort andauern.',
     unmonitored: 'Vom Team gemeldet, nicht gemessen',
     responseTime: 'Median der Antwortzeit in den letzten 24 Stunden: {time}',
     daysAgo: 'vor 90 Tagen',
@@ -95,7 +98,7 @@ export const DE: Translation = {
     downSince: 'Ausgefallen seit {time} ({span})',
     since: 'Seit {time}',
     lasted: '{time}, Dauer: {span}',
-    agreement: 'Zu Beginn von {down} der {all} Regionen bestätigt',
+    agreement: 'Von {down} der {all} Regionen bestätigt',
     declared: 'Vom Team gemeldet',
     notMeasured:
       'Diese Meldung ist weder gemessen noch signiert und zählt nicht zur Verfügbarkeit.',

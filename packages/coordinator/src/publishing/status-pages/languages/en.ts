@@ -41,6 +41,7 @@ export const EN = {
     open: 'Outage confirmed',
     update: 'Changed',
     resolve: 'Recovery confirmed',
+    unobserved: 'No longer observed',
     amend: 'Resolved manually',
   },
   page: {
@@ -71,6 +72,8 @@ export const EN = {
     ofData: '{span} of data',
     measured: '{percent} measured',
     noDataYet: 'No data yet',
+    unobserved:
+      'We can no longer check from the regions that saw an outage. It may continue there.',
     unmonitored: 'Reported by the team, not measured',
     responseTime: 'Median response time in the last 24 hours: {time}',
     daysAgo: '90 days ago',
@@ -93,7 +96,7 @@ export const EN = {
     downSince: 'Down for {span}, since {time}',
     since: 'Since {time}',
     lasted: '{time}, for {span}',
-    agreement: '{down} of {all} regions agreed when it began',
+    agreement: '{down} of {all} regions saw it',
     declared: 'Declared by the team',
     notMeasured: 'This notice is not measured or signed, and does not count towards uptime.',
     affects: 'Affects: {names}',

@@ -43,6 +43,7 @@ export const ES: Translation = {
     open: 'Interrupción confirmada',
     update: 'Cambio',
     resolve: 'Recuperación confirmada',
+    unobserved: 'Ya no se observa',
     amend: 'Resuelto manualmente',
   },
   page: {
@@ -73,6 +74,8 @@ export const ES: Translation = {
     ofData: '{span} de datos',
     measured: '{percent} medido',
     noDataYet: 'Aún no hay datos',
+    unobserved:
+      'Ya no podemos comprobar desde las regiones que detectaron una interrupción. Puede continuar allí.',
     unmonitored: 'Indicado por el equipo, no medido',
     responseTime: 'Mediana del tiempo de respuesta en las últimas 24 horas: {time}',
     daysAgo: 'hace 90 días',
@@ -95,7 +98,7 @@ export const ES: Translation = {
     downSince: 'Caído durante {span}, desde {time}',
     since: 'Desde {time}',
     lasted: '{time}, durante {span}',
-    agreement: 'Confirmado al inicio por {down} de {all} regiones',
+    agreement: 'Confirmado por {down} de {all} regiones',
     declared: 'Declarado por el equipo',
     notMeasured: 'Este aviso no está medido ni firmado, y no cuenta para la disponibilidad.',
     affects: 'Afecta a: {names}',

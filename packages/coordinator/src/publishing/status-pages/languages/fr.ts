@@ -43,6 +43,7 @@ export const FR: Translation = {
     open: 'Panne confirmée',
     update: 'Évolution',
     resolve: 'Rétablissement confirmé',
+    unobserved: 'N’est plus observé',
     amend: 'Résolu manuellement',
   },
   page: {
@@ -73,6 +74,8 @@ export const FR: Translation = {
     ofData: '{span} de données',
     measured: '{percent} mesuré',
     noDataYet: 'Pas encore de données',
+    unobserved:
+      'Nous ne pouvons plus vérifier depuis les régions qui ont constaté une panne. Elle peut s’y poursuivre.',
     unmonitored: 'Indiqué par l’équipe, non mesuré',
     responseTime: 'Temps de réponse médian des dernières 24 heures : {time}',
     daysAgo: 'il y a 90 jours',
@@ -95,7 +98,7 @@ export const FR: Translation = {
     downSince: 'En panne depuis {span} (début : {time})',
     since: 'Depuis {time}',
     lasted: '{time}, pendant {span}',
-    agreement: 'Confirmé au début par {down} des {all} régions',
+    agreement: 'Confirmé par {down} des {all} régions',
     declared: 'Déclaré par l’équipe',
     notMeasured: 'Cet avis n’est ni mesuré ni signé, et ne compte pas dans la disponibilité.',
     affects: 'Concerne : {names}',

@@ -43,6 +43,7 @@ export const JA: Translation = {
     open: '障害を確認',
     update: '状況の変化',
     resolve: '復旧を確認',
+    unobserved: '観測できなくなりました',
     amend: '手動で解決',
   },
   page: {
@@ -73,6 +74,8 @@ export const JA: Translation = {
     ofData: '{span}のデータ',
     measured: '計測率 {percent}',
     noDataYet: 'データはまだありません',
+    unobserved:
+      '障害を検知した地域から確認できなくなりました。その地域では障害が続いている可能性があります。',
     unmonitored: 'チームによる報告（計測なし）',
     responseTime: '過去24時間の応答時間の中央値：{time}',
     daysAgo: '90日前',
@@ -95,7 +98,7 @@ export const JA: Translation = {
     downSince: '{time} から停止中（{span}）',
     since: '{time} から',
     lasted: '{time} から{span}',
-    agreement: '発生時に{all}地域中{down}地域で確認',
+    agreement: '{all}地域中{down}地域で確認',
     declared: 'チームによる報告',
     notMeasured: 'この報告は計測も署名もされておらず、稼働率には含まれません。',
     affects: '影響範囲：{names}',

@@ -43,6 +43,7 @@ export const PT: Translation = {
     open: 'Interrupção confirmada',
     update: 'Mudança',
     resolve: 'Recuperação confirmada',
+    unobserved: 'Não é mais observado',
     amend: 'Resolvido manualmente',
   },
   page: {
@@ -73,6 +74,8 @@ export const PT: Translation = {
     ofData: '{span} de dados',
     measured: '{percent} medido',
     noDataYet: 'Ainda sem dados',
+    unobserved:
+      'Não conseguimos mais verificar a partir das regiões que detectaram uma interrupção. Ela pode continuar lá.',
     unmonitored: 'Informado pela equipe, não medido',
     responseTime: 'Mediana do tempo de resposta nas últimas 24 horas: {time}',
     daysAgo: 'há 90 dias',
@@ -95,7 +98,7 @@ export const PT: Translation = {
     downSince: 'Indisponível há {span}, desde {time}',
     since: 'Desde {time}',
     lasted: '{time}, por {span}',
-    agreement: 'Confirmado no início por {down} de {all} regiões',
+    agreement: 'Confirmado por {down} de {all} regiões',
     declared: 'Declarado pela equipe',
     notMeasured: 'Este aviso não é medido nem assinado, e não conta para a disponibilidade.',
     affects: 'Afeta: {names}',

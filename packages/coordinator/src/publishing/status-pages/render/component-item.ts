@@ -7,7 +7,14 @@ import type { Words } from '../languages/index.ts';
 import type { ResponseTimes } from '../response-times.ts';
 import { DAYS } from '../view/day-view.ts';
 import type { ComponentView, PageView } from '../view/view.ts';
-import { coverage, fill, formatMilliseconds, formatMinutes, percent } from '../view/words.ts';
+import {
+  coverage,
+  fill,
+  formatMilliseconds,
+  formatMinutes,
+  isolated,
+  percent,
+} from '../view/words.ts';
 
 /** The style sheet isolates names here, as `said` does, in fewer bytes. */
 export function componentItem(component: ComponentView, view: PageView): Markup {
@@ -17,7 +24,18 @@ export function componentItem(component: ComponentView, view: PageView): Markup 
   if (!isMonitored) return markup`<li>${head}<small>${words.component.unmonitored}</small></li>`;
   const mark = isDeclared ? markup`<small>${declaredMark(words)}</small>` : null;
   const times = responseTimes === undefined ? null : timesOf(responseTimes, words);
-  return markup`<li>${head}${mark}${barsOf(component, words)}${uptimeOf(component, view)}${times}</li>`;
+  return markup`<li>${head}${mark}${describeRegions(component, words)}${barsOf(component, words)}${uptimeOf(component, view)}${times}</li>`;
+}
+
+function describeRegions(
+  { state, places = [], isUnobserved }: ComponentView,
+  words: Words,
+): Markup | null {
+  if (state === 'operational' && isUnobserved)
+    return markup`<small>${words.component.unobserved}</small>`;
+  if (state !== 'partial' || places.length === 0) return null;
+  const names = places.map((place) => isolated(place)).join(', ');
+  return markup`<small>${fill(words.incident.affects, { names })}</small>`;
 }
 
 export function stateOf(

@@ -2,7 +2,13 @@
 import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
 import type { Words } from '../languages/index.ts';
 import { renderMarkdown } from './markdown.ts';
-import { measureStory, isDeclared, titleSentence, type Story } from '../view/stories.ts';
+import {
+  describePlaces,
+  measureStory,
+  isDeclared,
+  titleSentence,
+  type Story,
+} from '../view/stories.ts';
 import type { TimelineItem } from '../view/timeline.ts';
 import type { DeclaredView, IncidentView, MaintenanceView, PageView, State } from '../view/view.ts';
 import { STATE_SIGNS, fill, fillMarkup, formatMinutes, timeOf } from '../view/words.ts';
@@ -115,7 +121,8 @@ export function maintenanceItem(
 
 export function titleOf(source: IncidentView | DeclaredView, words: Words): Markup {
   if (isDeclared(source)) return said(source.title);
-  return fillMarkup(titleSentence(source, words), { name: said(source.component.name) });
+  const title = fillMarkup(titleSentence(source, words), { name: said(source.component.name) });
+  return markup`${title}${describePlaces(source)}`;
 }
 
 const listed = (names: readonly string[]): Markup =>

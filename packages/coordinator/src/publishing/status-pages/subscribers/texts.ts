@@ -11,6 +11,7 @@ import { withPhase, type TimelineItem } from '../view/timeline.ts';
 import {
   describeMaintenance,
   isResolved,
+  isUnobserved,
   listAffected,
   nameResolution,
   relateToMaintenance,
@@ -88,6 +89,7 @@ function describeStep(item: TimelineItem, story: Story, words: Words): string[] 
     const sentence = verdict === 'partial' ? mail.partialSince : mail.downSince;
     return [fill(sentence, { name, time: showTime(atMs, words) }), ...maintenance];
   }
+  if (isUnobserved(story)) return [words.component.unobserved];
   const [from, until] = [showTime(beganAtMs, words), showTime(endedAtMs, words)];
   const span = formatMinutes(measureStory(story, endedAtMs), words);
   return [
@@ -119,7 +121,13 @@ function incidentPart(
   return {
     news: {
       title: isOver ? nameResolution(story, words) : title,
-      state: isOver ? 'resolved' : impact === 'none' ? 'info' : 'failing',
+      state: isOver
+        ? isUnobserved(story)
+          ? 'info'
+          : 'resolved'
+        : impact === 'none'
+          ? 'info'
+          : 'failing',
       lead: declared ? about.join(' · ') : (step ? describeStep(step, story, words) : []).join(' '),
       passages: entries
         .filter(({ kind }) => kind === 'note')

@@ -9,6 +9,7 @@ import {
   type Verdict,
   type Claim,
 } from '@trustmonitor/protocol';
+import type { Regional } from '@trustmonitor/quorum';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { SHOWN_VERDICT } from '../../../platform/store/monitors.ts';
 import { TIMESTAMP, publicNotesWhere } from './updates-table.ts';
@@ -170,6 +171,9 @@ export interface PublicMonitor {
   /** Null before the first verdict. */
   readonly verdict: Verdict | null;
   readonly createdAt: Date;
+  readonly regional?: Regional | null;
+  /** A second opinion reaches what fails from the own regions. */
+  readonly isOwnFault?: boolean;
   /** Paused or deleted: only its past incidents are shown. */
   readonly isRetired?: boolean;
 }
@@ -181,7 +185,9 @@ export async function selectPublicMonitors(
   among: readonly string[] | null = null,
 ): Promise<PublicMonitor[]> {
   const { rows } = await db.query<PublicMonitor>(
-    `select ${SELECTABLE}, ${SHOWN_VERDICT} as verdict,
+    `select ${SELECTABLE}, ${SHOWN_VERDICT} as verdict, s.state -> 'regional' as regional,
+            (s.verdict = 'partial' and s.state #>> '{overruled,second,own}' = 'down'
+               and s.state ->> 'incident' is null) is true as "isOwnFault",
             m.created_at as "createdAt",
             m.deleted_at is not null or not (r.definition ->> 'enabled')::boolean as "isRetired"
        from monitor m
@@ -211,9 +217,12 @@ export interface PublicIncident {
   readonly kind: 'down' | 'partial';
   readonly openedAt: Date;
   readonly resolvedAt: Date | null;
-  /** Regions that voted down, and all regions, when the incident opened. */
+  /** How many regions it has affected, and how many there are. */
   readonly regionsDown: number;
   readonly regions: number;
+  readonly affected?: readonly string[];
+  /** It ended without a recovery, because the regions that saw it stopped voting. */
+  readonly isUnobserved?: boolean;
   readonly steps: readonly PublicStep[];
   /** Public updates, oldest first. */
   readonly notes: readonly PublicNote[];
@@ -253,6 +262,7 @@ export async function selectPublicIncidents(
     `select i.id, i.monitor, i.kind, i.opened_at as "openedAt", i.resolved_at as "resolvedAt",
             jsonb_array_length(i.summary -> 'regionsDown') as "regionsDown",
             jsonb_array_length(i.summary -> 'regions') as regions,
+            i.summary -> 'regionsDown' as affected, i.summary ? 'unobserved' as "isUnobserved",
             (select coalesce(jsonb_agg(jsonb_build_object('at', to_char(r.recorded_at at time zone 'UTC', ${TIMESTAMP}),
                                 'step', r.step, 'digest', encode(r.digest, 'hex'),
                                 'verdict', case when r.step in ('open', 'update')

@@ -8,8 +8,11 @@ import { fill, formatTime, isolated, leftToRight } from './words.ts';
 export const isResolved = (story: Story): story is Story & { readonly resolvedAtMs: number } =>
   story.resolvedAtMs !== null && story.impact !== 'none';
 
-export const nameResolution = ({ title }: Story, words: Words): string =>
-  `${words.phases.resolved}: ${title}`;
+export const isUnobserved = ({ source }: Story): boolean =>
+  !isDeclared(source) && source.isUnobserved === true;
+
+export const nameResolution = (story: Story, words: Words): string =>
+  `${isUnobserved(story) ? words.steps.unobserved : words.phases.resolved}: ${story.title}`;
 
 /** What an incident has to do with maintenance: one sentence, or none. */
 export function relateToMaintenance({ source }: Story, { incident }: Words): string[] {

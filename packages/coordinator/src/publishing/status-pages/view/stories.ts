@@ -53,7 +53,8 @@ const mergedInto = ({ measured, resolvedAtMs }: DeclaredView): IncidentView[] =>
 
 export function measuredStory(source: IncidentView, words: Words): Story {
   const { id, kind, component, beganAtMs, endedAtMs, resolvedAtMs } = source;
-  const title = fill(titleSentence(source, words), { name: isolated(component.name) });
+  const title =
+    fill(titleSentence(source, words), { name: isolated(component.name) }) + describePlaces(source);
   const timeline = timelineOf(source, words);
   return {
     id,
@@ -68,6 +69,10 @@ export function measuredStory(source: IncidentView, words: Words): Story {
     source,
   };
 }
+
+/** ` (Europe)`, to follow the title. */
+export const describePlaces = ({ places = [] }: IncidentView): string =>
+  places.length === 0 ? '' : ` (${places.map((place) => isolated(place)).join(', ')})`;
 
 /** `{name} is down` */
 export function titleSentence(

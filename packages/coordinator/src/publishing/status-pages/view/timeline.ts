@@ -27,7 +27,8 @@ export function timelineOf(incident: IncidentView, words: Words): TimelineItem[]
       // What was confirmed during maintenance is news only once the outage outlasts it.
       const at = Date.parse(signedAt) < beganAtMs ? formatTimestamp(beganAtMs) : signedAt;
       const state = verdict === null ? null : lowered(words.states[STATES[verdict]]);
-      const what = state === null ? words.steps[step] : `${words.steps[step]}: ${state}`;
+      const label = words.steps[step === 'resolve' && incident.isUnobserved ? 'unobserved' : step];
+      const what = state === null ? label : `${label}: ${state}`;
       const text = step === 'open' ? what + describeAgreement(incident, words) : what;
       const isOver = step === 'resolve' || step === 'amend';
       return { id: digest, at, kind: 'record', phase: null, edits: [], isOver, text };
@@ -59,7 +60,7 @@ export const inOrder = (items: readonly TimelineItem[]): TimelineItem[] =>
 
 const lowered = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
-/** `. 3 of 5 regions agreed when it began`, to follow a sentence. Empty for a single region. */
+/** `. 3 of 5 regions saw it`, to follow a sentence. Empty for a single region. */
 export const describeAgreement = ({ regionsDown, regions }: IncidentView, words: Words): string =>
   regions < 2 ? '' : `. ${fill(words.incident.agreement, { down: regionsDown, all: regions })}`;
 

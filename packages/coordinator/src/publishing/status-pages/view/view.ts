@@ -18,6 +18,7 @@ import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table
 import type { PublicDeclared } from '../tables/declared-table.ts';
 import type { Outage } from '../../../history/timeline/outages.ts';
 import { measureDays, type MeasuredDays } from './day-view.ts';
+import { namePlaces, viewRegions, type RegionsView } from './regions.ts';
 
 /** Maintenance that begins later is not announced yet. */
 export const AHEAD_MS = 30 * DAY_MS;
@@ -29,7 +30,7 @@ export interface Named {
   readonly name: string;
 }
 
-export interface ComponentView extends Named, MeasuredDays {
+export interface ComponentView extends Named, MeasuredDays, RegionsView {
   readonly state: State;
   /** The state is a declared incident's. Days and uptime are always measured. */
   readonly isDeclared: boolean;
@@ -39,7 +40,10 @@ export interface ComponentView extends Named, MeasuredDays {
 }
 
 export interface IncidentView
-  extends Outage, Omit<PublicIncident, 'monitor' | 'openedAt' | 'resolvedAt'> {
+  extends
+    Outage,
+    Omit<PublicIncident, 'monitor' | 'openedAt' | 'resolvedAt' | 'affected'>,
+    Pick<RegionsView, 'places'> {
   readonly component: Named;
   readonly openedAtMs: number;
   readonly resolvedAtMs: number | null;
@@ -164,7 +168,7 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
   const rows = componentsOf(page, parts.monitors);
   const shown = selectedFor(page, parts.monitors).flat();
   const names = new Map(shown.map((monitor) => [monitor.id, publicName(page, monitor).name]));
-  const incidents = parts.incidents.flatMap((incident) => incidentView(incident, names));
+  const incidents = parts.incidents.flatMap((incident) => incidentView(incident, names, page));
   const allNames = new Map([...names, ...rows.flat().map(({ id, name }) => [id, name] as const)]);
   const open = (parts.declared ?? []).filter(({ resolvedAtMs }) => resolvedAtMs === null);
   const ongoing = new Map(
@@ -180,6 +184,7 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
     isMonitored: monitor !== null,
     createdAtMs: monitor?.createdAt.getTime() ?? nowMs,
     responseTimes: parts.responseTimes?.get(id),
+    ...viewRegions(page, monitor, nowMs),
     ...summaryOf([
       { state: measuredState(monitor, ongoing.get(id), running, nowMs), isDeclared: false },
       ...open.filter(({ components }) => components.includes(id)).map(declaredState),
@@ -231,6 +236,7 @@ function measuredState(
 ): State {
   if (monitor === null) return 'operational';
   if (incident?.isPlanned ?? maintenanceOf(windows, monitor, nowMs) !== null) return 'maintenance';
+  if (monitor.isOwnFault === true) return 'operational';
   return monitor.verdict === null ? 'unknown' : STATES[monitor.verdict];
 }
 
@@ -275,13 +281,15 @@ export function isHiddenBlip({ showBlips }: StatusPage, incident: IncidentView):
 }
 
 function incidentView(
-  { monitor, openedAt, resolvedAt, ...incident }: PublicIncident & Outage,
+  { monitor, openedAt, resolvedAt, affected, ...incident }: PublicIncident & Outage,
   names: ReadonlyMap<string, string>,
+  page: StatusPage,
 ): IncidentView[] {
   const name = names.get(monitor);
   if (name === undefined) return [];
   const times = { openedAtMs: openedAt.getTime(), resolvedAtMs: resolvedAt?.getTime() ?? null };
-  return [{ ...incident, ...times, component: { id: monitor, name } }];
+  const places = incident.kind === 'partial' ? namePlaces(page, affected) : [];
+  return [{ ...incident, ...times, places, component: { id: monitor, name } }];
 }
 
 function comingMaintenance(
