@@ -12,6 +12,7 @@ import {
   SelfMonitoring,
   type SelfMonitoringDeps,
 } from './alerting/self-monitoring/self-monitoring.ts';
+import type { HeldPings } from './fleet/heartbeats/ping-intake.ts';
 import type { Common } from './common.ts';
 import type { CoordinatorConfig } from './config.ts';
 import type { DecisionLoop } from './core/loop/decision-loop.ts';
@@ -21,6 +22,7 @@ import type { Closing } from './platform/runtime/closing.ts';
 
 /** What has happened outside the database, and so outlasts a reload of the coordinator's parts. */
 export interface Lasting {
+  readonly pings: HeldPings;
   readonly sent: SentPages;
 }
 

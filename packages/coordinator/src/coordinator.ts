@@ -58,7 +58,7 @@ export async function startCoordinator(
   options: CoordinatorOptions = {},
 ): Promise<RunningCoordinator> {
   let own: SelfMonitoring | null = null;
-  const lasting = { sent: new SentPages() };
+  const lasting: Lasting = { pings: new Map(), sent: new SentPages() };
   const begin = async (run: Run): Promise<string> => {
     const started = await start(config, log, run, lasting, options);
     ({ own } = started);
@@ -85,7 +85,7 @@ async function start(
   // Which agents are online or drained, and who else votes.
   const fleet = await openFleet(common, config, run);
   const { drains, roster, clocks } = fleet;
-  const { push, borrowed } = await openVoters(common, config, closing, offer);
+  const { push, listening, borrowed } = await openVoters(common, config, closing, offer);
 
   // What agents report beside their votes: screenshots of failures, and users' requests.
   closing.add(takeCaptures({ database, bus, log }));
@@ -137,7 +137,17 @@ async function start(
   openDeadMan(common, config, closing, { loop, own });
 
   // The API starts last, when everything that it serves is ready.
-  const running = { loop, anomalies, fleet, alerting, borrowed, newest, remoteWrite };
+  const running = {
+    loop,
+    anomalies,
+    fleet,
+    alerting,
+    borrowed,
+    listening,
+    lasting,
+    newest,
+    remoteWrite,
+  };
   return { url: await serve(common, config, closing, running), own };
 }
 

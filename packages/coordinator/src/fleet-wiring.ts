@@ -76,12 +76,17 @@ export async function openVoters(
   { borrowed: settings }: CoordinatorConfig,
   closing: Closing,
   offer: PushVoterDeps['offer'],
-): Promise<{ push: PushVoter | null; borrowed: BorrowedPlaces }> {
+): Promise<{
+  push: PushVoter | null;
+  listening: PingAvailability | null;
+  borrowed: BorrowedPlaces;
+}> {
   const database = pool.inLane('deciding');
   let push: PushVoter | null = null;
+  let listening: PingAvailability | null = null;
   if (signer !== null) {
     // Every coordinator accepts pings, so each records its own availability.
-    const listening = await launch(new PingAvailability({ database, clock, log }), closing);
+    listening = new PingAvailability({ database, me: me.id, clock, log });
     push = new PushVoter({ database, listening, signer, network, offer, clock, log });
   }
   const sender = { network, coordinator: me.id };
@@ -95,5 +100,5 @@ export async function openVoters(
     clock,
     log,
   });
-  return { push, borrowed: await launch(borrowed, closing) };
+  return { push, listening, borrowed: await launch(borrowed, closing) };
 }

@@ -12,8 +12,11 @@ import type { NewestResults } from './publishing/metrics/newest-results.ts';
 import type { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.ts';
 import { openReader } from './platform/store/read-replica.ts';
 import { listenTls } from './api/http/listen-tls.ts';
-import type { Alerting } from './alerting-wiring.ts';
+import type { Alerting, Lasting } from './alerting-wiring.ts';
 import type { Fleet } from './fleet-wiring.ts';
+import { launch } from './foundations.ts';
+import type { PingAvailability } from './fleet/heartbeats/ping-availability.ts';
+import { PingIntake } from './fleet/heartbeats/ping-intake.ts';
 import type { Common } from './common.ts';
 
 interface Running {
@@ -22,6 +25,8 @@ interface Running {
   readonly fleet: Fleet;
   readonly alerting: Alerting;
   readonly borrowed: BorrowedPlaces;
+  readonly listening: PingAvailability | null;
+  readonly lasting: Lasting;
   readonly newest: NewestResults;
   readonly remoteWrite: ReturnType<typeof openRemoteWrite>;
 }
@@ -42,6 +47,15 @@ export async function serve(
   remoteWrite.start(() => metrics.probes(), closing);
 
   const [requests, writes] = [pool.inLane('requests'), pool.inLane('writes')];
+  const urgentDatabase = pool.inLane('receiving');
+  const intake = new PingIntake({
+    database: urgentDatabase,
+    bus,
+    loop,
+    held: running.lasting.pings,
+    clock,
+    log,
+  });
   const api = await createApi({
     database: { ...writes, query: requests.query.bind(requests) },
     reader: openReader(
@@ -49,7 +63,7 @@ export async function serve(
       { database: pool.inLane('history'), clock, log },
       closing,
     ),
-    urgentDatabase: pool.inLane('receiving'),
+    urgentDatabase,
     backgroundDatabase: database,
     countWaiting: pool.countWaiting,
     bus,
@@ -59,6 +73,7 @@ export async function serve(
     secretBox,
     transparency,
     pings,
+    pingIntake: await launch(intake, closing),
     enrolment,
     credentials,
     expiries,
@@ -82,6 +97,7 @@ export async function serve(
     const secure = await listenTls(api.server, config.tls, log);
     closing.add(() => secure.close());
   }
+  if (running.listening !== null) await launch(running.listening, closing);
   log.info({ url }, 'ready');
   return url;
 }

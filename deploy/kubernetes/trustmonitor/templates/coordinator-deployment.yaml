@@ -122,7 +122,7 @@ spec:
             httpGet: { path: /healthz, port: http }
             periodSeconds: 2
             failureThreshold: 150
-          # /readyz waits 2 s for the database. Without the scope, lost agents would take the API away.
+          # Without the scope, lost agents or a lost broker would take the API away.
           readinessProbe:
             httpGet: { path: '/readyz?scope=api', port: http }
             periodSeconds: 5

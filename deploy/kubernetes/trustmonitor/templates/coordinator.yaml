@@ -30,7 +30,7 @@ metadata:
 spec:
   # With minAvailable, a single replica would block every drain.
   maxUnavailable: 1
-  # No pod is ready during a database outage, but nodes must still drain.
+  # A pod that has lost the database may not be ready, but its node must still drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:

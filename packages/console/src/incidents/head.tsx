@@ -24,7 +24,7 @@ import { PostUpdate } from '../status-pages/post-update.tsx';
 import { showToast } from '../model/toast.ts';
 import { channelNameOf } from '../model/channel-name.ts';
 import { isFailing } from '../parts/notified.tsx';
-import { Lasted, toneOf } from './outage.tsx';
+import { Lasted, Unobserved, toneOf } from './outage.tsx';
 
 const ACTIONS = ['note', 'update', 'resolve', 'share'] as const;
 type Action = (typeof ACTIONS)[number];
@@ -120,6 +120,7 @@ function Summary({ incident }: Pick<HeadProps, 'incident'>) {
   return (
     <p>
       <b>{planned === true ? 'In maintenance' : outage}</b> for <Lasted incident={incident} />
+      <Unobserved incident={incident} />
       {incident.unobservedFrom &&
         `, then no longer observed from ${incident.unobservedFrom.join(', ')}`}
       {state === 'resolved' && !incident.unobservedFrom && (

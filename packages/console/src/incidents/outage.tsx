@@ -17,3 +17,17 @@ export function Lasted({ incident }: { readonly incident: IncidentResource }) {
 function Lasting({ incident }: { readonly incident: IncidentResource }) {
   return <>{roughly(Math.max(0, outageLength(incident, useNow())))}</>;
 }
+
+/** Follows its length. */
+export function Unobserved({
+  incident: { unobservedMs },
+}: {
+  readonly incident: IncidentResource;
+}) {
+  if (unobservedMs === undefined) return null;
+  return (
+    <span title="No check was recorded in this time. It counts as downtime, so the outage may have been shorter.">
+      {` (${duration(unobservedMs)} not observed)`}
+    </span>
+  );
+}

@@ -5,6 +5,7 @@ import { makeUuid7 } from '@trustmonitor/protocol';
 import Fastify, { type FastifyInstance } from 'fastify';
 import type { TSchema } from 'typebox';
 import { randomBytes } from 'node:crypto';
+import { TokenCache } from '../manage/sign-in/token-cache.ts';
 import { PageDirectory } from '../publishing/status-pages/definitions/directory.ts';
 import { pageAtDomain } from './routes/status-pages/domains.ts';
 import { requireTokens } from './http/access/auth.ts';
@@ -34,8 +35,9 @@ function refuseToCompile(): never {
   throw new Error('a route was added before the compilers were set');
 }
 
-export async function createApi(parts: Omit<ApiContext, 'directory'>): Promise<Api> {
-  const context = { ...parts, directory: new PageDirectory(parts.database, parts.clock) };
+export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>): Promise<Api> {
+  const tokens = new TokenCache({ ...parts, database: parts.backgroundDatabase });
+  const context = { ...parts, tokens, directory: new PageDirectory(parts.database) };
   const { apiLimits, trustedProxies, corsOrigins } = context.settings;
   const address = new PublicAddress(context.settings.publicUrl);
   const app = Fastify({

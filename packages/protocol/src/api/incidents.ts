@@ -39,6 +39,13 @@ export const IncidentResource = Strict({
   maintenance: Type.Optional(InMaintenanceResource),
   /** Once it is resolved: its down and partial time, from its first failed check to the first of its recovery. */
   outageMs: Type.Optional(Type.Integer({ minimum: 0 })),
+  unobservedMs: Type.Optional(
+    Type.Integer({
+      minimum: 0,
+      description:
+        'The part of the outage in which no check saw the target. It counts as downtime.',
+    }),
+  ),
   /** The regions that it has affected, late votes included, and all members. */
   regionsDown: Type.Array(Slug),
   regions: Type.Array(Slug),

@@ -3,6 +3,7 @@ export * from './abilities.ts';
 export * from './beat.ts';
 export * from './capture.ts';
 export * from './job.ts';
+export * from './passed-ping.ts';
 export * from './receipt.ts';
 export * from './result.ts';
 export * from './retry-after.ts';

@@ -56,6 +56,9 @@ export const inboxPrefix = (client: string): string => `_INBOX.${client}`;
 /** Everything that arrives in one client's inbox. */
 export const inboxOf = (client: string): string => `${inboxPrefix(client)}.>`;
 
+/** Pings that one coordinator cannot store, for the others. An empty request asks only whether one could. */
+export const passedPingSubject = `${inboxPrefix('coordinator')}.pings`;
+
 /** Jobs for one agent, which no other can read. */
 export const directJobSubject = (agent: string): string => `${inboxPrefix(agent)}.job`;
 

@@ -250,6 +250,9 @@ function printIncident(incident: IncidentDetail, context: Context): void {
       name: 'Ended',
       text: end === null ? `not yet, for ${span}` : `${instant(end)}, after an outage of ${span}`,
     },
+    ...(incident.unobservedMs === undefined
+      ? []
+      : [{ name: 'Not observed', text: `${formatSpan(incident.unobservedMs)} of that time` }]),
   ];
   terminal.facts(facts);
   terminal.print('');

@@ -22,6 +22,8 @@ import type { ReportKey } from '../../core/keys/report-key.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Metrics } from '../../publishing/metrics/metrics.ts';
 import type { PingAddresses } from '../../fleet/heartbeats/addresses.ts';
+import type { PingIntake } from '../../fleet/heartbeats/ping-intake.ts';
+import type { TokenCache } from '../../manage/sign-in/token-cache.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Database, Pool } from '../../platform/store/database.ts';
 import type { PageDirectory } from '../../publishing/status-pages/definitions/directory.ts';
@@ -49,6 +51,9 @@ export interface ApiContext {
   /** Null if the network has no transparency log. */
   readonly transparency: Transparency | null;
   readonly pings: PingAddresses;
+  readonly pingIntake: Pick<PingIntake, 'take' | 'hasWritingPeer'>;
+  /** Knows callers during a database outage. */
+  readonly tokens: TokenCache;
   readonly enrolment: Enrolment;
   /** Issues agents' broker credentials; null if the broker has a static user list. */
   readonly credentials: Credentials | null;

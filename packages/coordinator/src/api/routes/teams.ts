@@ -77,6 +77,7 @@ export function teamRoutes(app: Router, { database, directory }: ApiContext): vo
       const reach = seen.covers(writable) ? writable : new Reach([]);
       const result = await moveToTeams(database, body, { actor, reach });
       directory.generation += 1;
+      await directory.refresh();
       return result;
     },
   });

@@ -108,6 +108,11 @@ export class DecisionLoop {
     return new Set(this.refusals.map(({ monitor }) => monitor));
   }
 
+  /** Whether its commits and the renewals of its leases reach the database. */
+  get canWrite(): boolean {
+    return this.isFresh && !this.isDatabaseUnavailable;
+  }
+
   /** Age of the current turn or delay of the most overdue monitor, whichever is greater. */
   get lagMs(): number {
     const { clock, scheduler } = this.#deps;

@@ -21,10 +21,12 @@ import {
   type MonitorChange,
   type OpenSpan,
 } from '../../platform/store/timeline.ts';
+import { addUnobserved } from '../../platform/store/unobserved-table.ts';
 import type { Decisions } from './decisions.ts';
 import type { IncidentEffect } from './effects.ts';
 import type { ScheduledMonitor } from './scheduler.ts';
 import { markRegions } from './timeline-regions.ts';
+import { listUnobserved } from './unobserved.ts';
 
 /** A monitor as the turn found it, and the rounds that it closed. */
 interface Closed {
@@ -67,6 +69,13 @@ export async function extendTimelines(
     };
   });
   await insertChanges(tx, await markRegions(tx, extensions, nowMs));
+  const unobserved = spans.flatMap(({ monitor, lastRoundAtMs }) => {
+    const closed = byMonitor.get(monitor);
+    return closed === undefined
+      ? []
+      : listUnobserved(closed.scheduled, closed.rounds, lastRoundAtMs);
+  });
+  await addUnobserved(tx, unobserved);
 }
 
 /** When a verdict from this time expires, unless a round follows. */

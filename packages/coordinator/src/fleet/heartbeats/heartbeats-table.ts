@@ -77,7 +77,16 @@ export async function updateHeartbeat(
   return rows[0]?.changes === true;
 }
 
-interface Settings {
+/** An earlier ping must not take back the time that a gap has added. */
+export async function keepDeadline(tx: Queryable, monitor: string, dueAt: Date): Promise<void> {
+  await tx.query('update heartbeat set due_at = $2 where monitor = $1 and due_at < $2', [
+    monitor,
+    dueAt,
+  ]);
+}
+
+export interface Settings {
+  readonly dueAt: Date;
   readonly expected: Expected;
   readonly pingMethod: string | null;
 }
@@ -86,7 +95,7 @@ interface Settings {
 export async function lockHeartbeat(tx: Queryable, monitor: string): Promise<Settings | null> {
   const { rows } = await tx.query<Settings>(
     `select r.definition -> 'check' -> 'heartbeat' as expected,
-            r.definition ->> 'pingMethod' as "pingMethod"
+            r.definition ->> 'pingMethod' as "pingMethod", h.due_at as "dueAt"
        from heartbeat h
        join monitor m on m.id = h.monitor and m.deleted_at is null
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
@@ -178,6 +187,20 @@ export async function deleteHeartbeats(tx: Queryable, monitors: readonly string[
   if (monitors.length === 0) return;
   await tx.query('delete from ping where monitor = any($1::text[])', [monitors]);
   await tx.query('delete from heartbeat where monitor = any($1::text[])', [monitors]);
+}
+
+/** When pings could last be stored, and whether a coordinator besides `me` runs. Null before the first start. */
+export async function selectListening(
+  db: Queryable,
+  me: string,
+): Promise<{ readonly untilMs: number; readonly hasPeer: boolean } | null> {
+  const { rows } = await db.query<{ untilMs: number; hasPeer: boolean }>(
+    `select ${epochMs('heard_until')} as "untilMs",
+            exists (select from coordinator where id <> $1 and expires_at > now()) as "hasPeer"
+       from listening`,
+    [me],
+  );
+  return rows[0] ?? null;
 }
 
 /** Records that pings can be stored now, and returns the time of the previous record. */

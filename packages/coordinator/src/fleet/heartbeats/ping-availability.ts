@@ -10,7 +10,12 @@
  * restart delays an alert only by its own length. In a long gap a daily job's ping may be lost, and
  * the next comes a day later.
  */
-import { extendListening, postponeDeadlines, noteListening } from './heartbeats-table.ts';
+import {
+  extendListening,
+  postponeDeadlines,
+  noteListening,
+  selectListening,
+} from './heartbeats-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 
@@ -26,32 +31,51 @@ const PLAN = {
   mayOverlap: true,
 } as const;
 
-export class PingAvailability {
-  readonly #deps: TaskDeps;
-  readonly #job: PlainJob;
+interface Deps extends TaskDeps {
+  /** This coordinator's id. */
+  readonly me: string;
+}
 
-  constructor(deps: TaskDeps) {
+export class PingAvailability {
+  readonly #deps: Deps;
+  readonly #job: PlainJob;
+  #isListening = false;
+
+  constructor(deps: Deps) {
     this.#deps = deps;
-    this.#job = backgroundJob(deps.log, PLAN, () => this.note());
+    this.#job = backgroundJob(deps.log, PLAN, () => this.#note(GAP_MS));
   }
 
+  /** Call once the API listens. The restart of a lone coordinator is a gap however short it was. */
   async start(): Promise<void> {
-    await this.note();
+    const before = await selectListening(this.#deps.database, this.#deps.me);
+    await this.#note(before?.hasPeer === false ? 0 : GAP_MS);
+    this.#isListening = true;
     this.#job.start(NOTE_EVERY_MS);
   }
 
   stop(): Promise<void> {
+    this.#isListening = false;
     return this.#job.stop();
   }
 
-  /** Also called before each vote, so that none misses a gap. */
-  async note(): Promise<void> {
+  /** The time as of which jobs may be judged: the deadlines allow for every gap before it. */
+  async settle(): Promise<number> {
+    const { database, me, clock } = this.#deps;
+    const nowMs = clock();
+    if (!this.#isListening)
+      return Math.min(nowMs, (await selectListening(database, me))?.untilMs ?? nowMs);
+    await this.#note(GAP_MS);
+    return nowMs;
+  }
+
+  async #note(shortestGapMs: number): Promise<void> {
     const { database, clock, log } = this.#deps;
     const toMs = clock();
-    if (await extendListening(database, toMs - GAP_MS, toMs)) return;
+    if (await extendListening(database, toMs - shortestGapMs, toMs)) return;
     const gapMs = await database.transaction(async (tx) => {
       const fromMs = await noteListening(tx, toMs);
-      if (toMs - fromMs >= GAP_MS) {
+      if (toMs - fromMs >= shortestGapMs) {
         await postponeDeadlines(tx, { fromMs, toMs, restart: toMs - fromMs >= LONG_GAP_MS });
       }
       return toMs - fromMs;

@@ -46,6 +46,15 @@ export async function selectStart(tx: Queryable, { monitor, rid }: Ping): Promis
   return rows[0]?.kind === 'start' ? rows[0].atMs : null;
 }
 
+/** Whether it is stored already, or a later ping has made it obsolete. The next run's start leaves an end valid. */
+export async function isOvertaken(tx: Queryable, { monitor, atMs, kind }: Ping): Promise<boolean> {
+  const { rows } = await tx.query(
+    "select from ping where monitor = $1 and at >= $2 and kind in ('ok', 'fail', $3) limit 1",
+    [monitor, new Date(atMs), kind],
+  );
+  return rows.length > 0;
+}
+
 export interface StoredPing extends Omit<Ping, 'monitor' | 'message'> {
   readonly runMs: number | null;
 }

@@ -2,8 +2,8 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { dueAfter, type Expected } from './expected.ts';
-import { lockHeartbeat, updateHeartbeat } from './heartbeats-table.ts';
-import { dropOldPings, insertPing, selectStart, type Ping } from './pings-table.ts';
+import { keepDeadline, lockHeartbeat, type Settings, updateHeartbeat } from './heartbeats-table.ts';
+import { dropOldPings, insertPing, isOvertaken, selectStart, type Ping } from './pings-table.ts';
 import { endRun, giveUpRuns, insertRun } from './runs-table.ts';
 
 /**
@@ -17,23 +17,42 @@ export function recordPing(
 ): Promise<{ changes: boolean } | null> {
   return database.transaction(async (tx) => {
     const found = await lockHeartbeat(tx, ping.monitor);
-    if (found === null) return null;
-    if (found.pingMethod === 'POST' && method !== 'POST') {
-      throw new TrustMonitorError('method.not_allowed', 'this monitor takes pings only by POST', {
-        hint: 'The ping was not recorded. Send it with curl -X POST.',
-      });
-    }
-    const { kind, atMs } = ping;
-    const isEnd = kind === 'ok' || kind === 'fail';
-    const startedAtMs = isEnd ? await selectStart(tx, ping) : null;
-    await insertPing(tx, ping, startedAtMs === null ? null : Math.max(0, atMs - startedAtMs));
-    await dropOldPings(tx, ping.monitor);
-    if (kind === 'log') return { changes: false };
-    const changes = isEnd
-      ? await recordEnd(tx, { ...ping, kind }, found.expected, startedAtMs ?? atMs)
-      : await recordStart(tx, ping, found.expected);
-    return { changes };
+    return found && applyPing(tx, ping, method, found);
   });
+}
+
+/** For a ping that could not be stored when it came. It may be given twice. True if it changes the job's state. */
+export function recordLatePing(database: Database, ping: Ping, method: string): Promise<boolean> {
+  return database.transaction(async (tx) => {
+    const found = await lockHeartbeat(tx, ping.monitor);
+    if (found === null || (await isOvertaken(tx, ping))) return false;
+    const { changes } = await applyPing(tx, ping, method, found);
+    await keepDeadline(tx, ping.monitor, found.dueAt);
+    return changes;
+  });
+}
+
+async function applyPing(
+  tx: Queryable,
+  ping: Ping,
+  method: string,
+  found: Settings,
+): Promise<{ changes: boolean }> {
+  if (found.pingMethod === 'POST' && method !== 'POST') {
+    throw new TrustMonitorError('method.not_allowed', 'this monitor takes pings only by POST', {
+      hint: 'The ping was not recorded. Send it with curl -X POST.',
+    });
+  }
+  const { kind, atMs } = ping;
+  const isEnd = kind === 'ok' || kind === 'fail';
+  const startedAtMs = isEnd ? await selectStart(tx, ping) : null;
+  await insertPing(tx, ping, startedAtMs === null ? null : Math.max(0, atMs - startedAtMs));
+  await dropOldPings(tx, ping.monitor);
+  if (kind === 'log') return { changes: false };
+  const changes = isEnd
+    ? await recordEnd(tx, { ...ping, kind }, found.expected, startedAtMs ?? atMs)
+    : await recordStart(tx, ping, found.expected);
+  return { changes };
 }
 
 async function recordStart(tx: Queryable, ping: Ping, { maxRunMs }: Expected): Promise<boolean> {

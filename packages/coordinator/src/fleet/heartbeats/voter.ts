@@ -117,8 +117,7 @@ export class PushVoter {
     const monitors = asks.map(({ scheduled }) => scheduled.definition.id);
     if (monitors.length === 0) return;
     // Judged as of now: if the process freezes below, that time is no job's fault.
-    const heardUntilMs = clock();
-    await listening.note();
+    const heardUntilMs = await listening.settle();
     const heartbeats = await selectHeartbeats(database, monitors);
     const windows = await readMaintenance(database, heartbeats, heardUntilMs);
     const results = asks.flatMap(

@@ -9,7 +9,13 @@
  *     it outlasts its maintenance                      -> an outage from the end of that
  *     the team posts a status update about it          -> an outage from then on
  */
-import { measureTimeline, overlap, type Span, type Timeline } from '@trustmonitor/evidence';
+import {
+  intersection,
+  measureTimeline,
+  overlap,
+  type Span,
+  type Timeline,
+} from '@trustmonitor/evidence';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -27,6 +33,8 @@ export interface Outage {
   readonly maintenance?: MaintenanceSpan;
   /** Its down and partial time, also in maintenance. Absent while it is open, or its past awaits the backfill. */
   readonly outageMs?: number;
+  /** The part of its length in which no check saw the target. Absent if there is none. */
+  readonly unobservedMs?: number;
 }
 
 /** Leaves out an incident that does not exist. */
@@ -44,7 +52,9 @@ export async function addOutages<T extends { readonly id: Uuid7 }>(
   const outages = new Map(
     periods.map((period) => {
       const timeline = incomplete.has(period.monitor) ? [] : spans(period.monitor);
-      return [period.id, judgeOutage(period, timeline, windows.get(period.id) ?? [], nowMs)];
+      const outage = judgeOutage(period, timeline, windows.get(period.id) ?? [], nowMs);
+      const unobservedMs = sumOverlaps(period.unobserved, listCounted(outage, timeline, nowMs));
+      return [period.id, { ...outage, ...(unobservedMs > 0 && { unobservedMs }) }];
     }),
   );
   return incidents.flatMap((incident) => {
@@ -55,7 +65,7 @@ export async function addOutages<T extends { readonly id: Uuid7 }>(
 
 /** Pure. `windows`: its monitor's maintenance, in the order of their starts. */
 export function judgeOutage(
-  { fromMs, resolvedAtMs, updatedAtMs }: Omit<OutagePeriod, 'id' | 'monitor'>,
+  { fromMs, resolvedAtMs, updatedAtMs }: Omit<OutagePeriod, 'id' | 'monitor' | 'unobserved'>,
   timeline: Timeline,
   windows: readonly MaintenanceSpan[],
   nowMs: number,
@@ -73,11 +83,31 @@ export function judgeOutage(
   return { ...outage, maintenance, isPlanned: updatedAtMs === null };
 }
 
+/** The spans that make up its length. */
+function listCounted(
+  { beganAtMs, endedAtMs, outageMs }: Outage,
+  timeline: Timeline,
+  nowMs: number,
+): Span[] {
+  const whole = { fromMs: beganAtMs, toMs: endedAtMs ?? nowMs };
+  if (outageMs === undefined) return [whole];
+  return timeline
+    .filter((span) => failsWithin(span, whole))
+    .map((span) => intersection(span, whole));
+}
+
+const failsWithin = (span: Timeline[number], period: Span): boolean =>
+  (span.verdict === 'down' || span.verdict === 'partial') && overlap(span, period) > 0;
+
+/** The time that two lists of disjoint spans share, in whole ms. */
+export const sumOverlaps = (some: readonly Span[], others: readonly Span[]): number =>
+  Math.floor(
+    some.flatMap((one) => others.map((other) => overlap(one, other))).reduce((a, b) => a + b, 0),
+  );
+
 function measureEnd(timeline: Timeline, period: Span): Pick<Outage, 'endedAtMs' | 'outageMs'> {
   const { down, partial } = measureTimeline(timeline, [], period).timeMs;
-  const last = timeline.findLast(
-    (span) => (span.verdict === 'down' || span.verdict === 'partial') && overlap(span, period) > 0,
-  );
+  const last = timeline.findLast((span) => failsWithin(span, period));
   if (last === undefined) return { endedAtMs: period.toMs };
   return { endedAtMs: Math.min(last.toMs, period.toMs), outageMs: down + partial };
 }

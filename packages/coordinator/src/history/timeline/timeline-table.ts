@@ -5,6 +5,7 @@ import { plainArray, textArray } from '../../platform/store/arrays.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import type { Change, TimelineState } from '../../platform/store/timeline.ts';
+import { UNOBSERVED } from '../../platform/store/unobserved-table.ts';
 
 const STATES: readonly TimelineState[] = [
   'up',
@@ -97,6 +98,7 @@ export interface OutagePeriod {
   readonly resolvedAtMs: number | null;
   /** When its first status update was posted. */
   readonly updatedAtMs: number | null;
+  readonly unobserved: readonly Span[];
 }
 
 export async function selectOutagePeriods(
@@ -105,7 +107,7 @@ export async function selectOutagePeriods(
 ): Promise<OutagePeriod[]> {
   if (incidents.length === 0) return [];
   const { rows } = await db.query<OutagePeriod>(
-    `select id, monitor, ${epochMs('resolved_at')} as "resolvedAtMs",
+    `select id, monitor, ${epochMs('resolved_at')} as "resolvedAtMs", ${UNOBSERVED} as unobserved,
             (select ${epochMs('min(at)')} from incident_note
               where incident = i.id and is_public) as "updatedAtMs",
             greatest(

@@ -12,5 +12,5 @@ export async function findToken(
 ): Promise<StoredToken | null> {
   if (!isWellFormed(text)) return null;
   const hash = hashToken(text);
-  return cache === null ? useToken(db, hash) : cache.use(hash);
+  return cache === null ? useToken(db, hash) : cache.useToken(db, hash);
 }

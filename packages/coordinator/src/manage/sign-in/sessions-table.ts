@@ -7,7 +7,7 @@ import {
   type StoredToken,
   type TokenRow,
 } from '../../platform/accounts/permissions-table.ts';
-import { VALID_TOKEN } from '../../platform/accounts/tokens-table.ts';
+import { VALID_TOKEN, type UsedToken } from '../../platform/accounts/tokens-table.ts';
 
 /** Unless its device is trusted, a session also ends when it is idle. */
 export const VALID_SESSION = `session.expires_at > now()
@@ -29,6 +29,32 @@ export async function useSession(
   const { expiresAt, isStale } = rows[0];
   if (isStale) await touchSession(db, hash);
   return { token: toToken(rows[0]), expiresAt };
+}
+
+interface Presented {
+  readonly kind: 'token' | 'session';
+  /** In hex. */
+  readonly hash: string;
+}
+
+/** Every token and session that would be accepted now, each with its own expiry. */
+export async function selectValidCallers(
+  db: Queryable,
+): Promise<(Presented & { readonly token: UsedToken })[]> {
+  const { rows } = await db.query<TokenRow & Presented & Pick<UsedToken, 'expiresAt'>>(
+    `select ${TOKEN_COLUMNS}, caller.kind, encode(caller.hash, 'hex') as hash,
+            least(caller.expires_at, token.expires_at) as "expiresAt"
+       from (select 'token' as kind, hash, expires_at, id as uses from token where hash is not null
+             union all
+             select 'session', hash, expires_at, token_id from session where ${VALID_SESSION}) as caller
+       join token on token.id = caller.uses
+      where ${VALID_TOKEN}`,
+  );
+  return rows.map(({ kind, hash, expiresAt, ...row }) => ({
+    kind,
+    hash,
+    token: { ...toToken(row), expiresAt },
+  }));
 }
 
 async function touchSession(db: Queryable, hash: string): Promise<void> {

@@ -1,59 +1,62 @@
 /**
- * Authenticates a route that must report a database outage. A token that was valid in the last hour
- * is accepted until the database responds again; a revocation then applies immediately. Only hashes
- * are cached.
+ * Authenticates the routes that work during a database outage. The database is always asked first. If it does not
+ * answer, a token or session is accepted that was valid when they were last read. Only hashes are cached.
  */
-import { isTrustMonitorError } from '@trustmonitor/protocol';
-import { within } from '@trustmonitor/timeouts';
-import type { Clock } from '../../platform/runtime/clock.ts';
-import type { Queryable } from '../../platform/store/database.ts';
+import { DAY_MS } from '@trustmonitor/protocol';
 import { useToken, type UsedToken } from '../../platform/accounts/tokens-table.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { orRemembered } from '../../platform/store/or-remembered.ts';
+import { selectValidCallers, useSession } from './sessions-table.ts';
 
-const TTL_MS = 3_600_000;
-/** Far more than there are scrapers. The least recently used token is evicted. */
-const MAX_TOKENS = 100;
-/** A database can also hang, and Prometheus allows a scrape only ten seconds. */
+/** A coordinator that alone has lost the database misses revocations, so its memory must end. */
+const TTL_MS = DAY_MS;
+/** Prometheus allows a scrape only ten seconds. */
 const LOOKUP_TIMEOUT_MS = 2_000;
 
-export class TokenCache {
-  readonly #db: Queryable;
-  readonly #clock: Clock;
-  readonly #seen = new Map<string, { token: UsedToken; validAtMs: number }>();
+export class TokenCache extends BackgroundJob<TaskDeps> {
+  protected readonly plan = { name: 'read-valid-tokens', level: 'debug', everyMs: 10_000 } as const;
+  /** By kind and hash. A session's token has the session's expiry. */
+  readonly #valid = new Map<string, { token: UsedToken; validAtMs: number }>();
 
-  constructor(db: Queryable, clock: Clock) {
-    this.#db = db;
-    this.#clock = clock;
+  /** Without this, a token that was revoked after its last use would work again in an outage. */
+  async run(): Promise<void> {
+    const validAtMs = this.deps.clock();
+    const callers = await selectValidCallers(this.deps.database);
+    for (const [key, seen] of this.#valid) if (seen.validAtMs < validAtMs) this.#valid.delete(key);
+    for (const { kind, hash, token } of callers)
+      this.#valid.set(`${kind} ${hash}`, { token, validAtMs });
   }
 
   /** Null for an invalid token. Throws `postgres.unavailable` only if it is not cached. */
-  async use(hash: string): Promise<UsedToken | null> {
-    const cached = this.#cached(hash);
-    const lookedUp = this.#lookUp(hash);
-    if (cached === null) return lookedUp;
-    try {
-      return await within(LOOKUP_TIMEOUT_MS, lookedUp, () => cached);
-    } catch (error) {
-      if (isTrustMonitorError(error, 'postgres.unavailable')) return cached;
-      throw error;
-    }
+  useToken(db: Queryable, hash: string): Promise<UsedToken | null> {
+    return this.#use(`token ${hash}`, useToken(db, hash));
   }
 
-  async #lookUp(hash: string): Promise<UsedToken | null> {
-    const token = await useToken(this.#db, hash);
-    this.#seen.delete(hash);
-    if (token === null) return null;
-    this.#seen.set(hash, { token, validAtMs: this.#clock() });
-    const [oldest] = this.#seen.keys();
-    if (this.#seen.size > MAX_TOKENS && oldest !== undefined) this.#seen.delete(oldest);
-    return token;
+  /** The same for a session. */
+  async useSession(db: Queryable, hash: string): ReturnType<typeof useSession> {
+    const lookUp = useSession(db, hash).then(
+      (one) => one && { ...one.token, expiresAt: one.expiresAt },
+    );
+    const token = await this.#use(`session ${hash}`, lookUp);
+    return token?.expiresAt ? { token, expiresAt: token.expiresAt } : null;
   }
 
-  #cached(hash: string): UsedToken | null {
-    const seen = this.#seen.get(hash);
-    if (seen === undefined) return null;
-    const nowMs = this.#clock();
+  #use(key: string, lookUp: Promise<UsedToken | null>): Promise<UsedToken | null> {
+    const noted = lookUp.then((token) => {
+      if (token === null) this.#valid.delete(key);
+      else this.#valid.set(key, { token, validAtMs: this.deps.clock() });
+      return token;
+    });
+    return orRemembered(noted, this.#cached(key), LOOKUP_TIMEOUT_MS);
+  }
+
+  #cached(key: string): UsedToken | undefined {
+    const seen = this.#valid.get(key);
+    if (seen === undefined) return undefined;
     const { token, validAtMs } = seen;
-    const isExpired = token.expiresAt !== null && token.expiresAt.getTime() <= nowMs;
-    return isExpired || nowMs - validAtMs > TTL_MS ? null : token;
+    const endsAtMs = Math.min(token.expiresAt?.getTime() ?? Infinity, validAtMs + TTL_MS);
+    return this.deps.clock() < endsAtMs ? token : undefined;
   }
 }

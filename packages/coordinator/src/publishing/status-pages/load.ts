@@ -33,13 +33,19 @@ export interface LoadDeps {
 }
 
 /** `base` is the URL of the page's folder, with a trailing slash. */
-export async function loadSite(
-  page: StatusPage,
+export async function loadSite(page: StatusPage, base: string, deps: LoadDeps): Promise<Site> {
+  return buildSite(await loadView(deps.database, page, deps.clock()), base, deps);
+}
+
+/** Of a view that is only the last known, every file but the evidence is made without the database. */
+export async function buildSite(
+  loaded: PageView,
   base: string,
-  { database, keyRings, clock, settings }: LoadDeps,
+  { database, keyRings, settings }: LoadDeps,
 ): Promise<Site> {
+  const { page } = loaded;
   const view = {
-    ...(await loadView(database, page, clock())),
+    ...loaded,
     ...(page.updates === undefined
       ? {}
       : { subscribeUrl: `${addressOf(page, settings.publicUrl)}subscribe` }),
@@ -59,6 +65,7 @@ export async function loadSite(
       return Buffer.from(bundle).toString('utf8');
     },
     isProven: async ({ steps }) => {
+      if (view.isLastKnown === true) return false;
       if (keyRings.current.ring.document.policy.witness === null) return true;
       const digests = steps.slice(-1).map(({ digest }) => digest);
       const [place] = (await selectCosignedPlaces(database, digests)).values();
@@ -67,7 +74,11 @@ export async function loadSite(
   });
 }
 
-async function loadView(database: Database, page: StatusPage, nowMs: number): Promise<PageView> {
+export async function loadView(
+  database: Database,
+  page: StatusPage,
+  nowMs: number,
+): Promise<PageView> {
   const from = new Date((Math.floor(nowMs / DAY_MS) - DAYS + 1) * DAY_MS);
   const { ids, ...shown } = await loadIncidents(database, page, from, nowMs);
   const midnightsMs = Array.from({ length: DAYS }, (_, i) => from.getTime() + i * DAY_MS);

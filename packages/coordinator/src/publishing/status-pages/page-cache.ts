@@ -5,14 +5,19 @@
 import { createHash } from 'node:crypto';
 import { PromiseCache } from '../../platform/runtime/promise-cache.ts';
 import { addressOf } from './definitions/address.ts';
-import { loadSite, type LoadDeps } from './load.ts';
+import type { LastKnownViews } from './last-known.ts';
+import { buildSite, type LoadDeps } from './load.ts';
 import { servedPolicyOf } from './render/document.ts';
 import type { Site } from './render/site.ts';
 import type { StoredPage } from './tables/status-pages-table.ts';
 import { mediaTypeOf } from '../../platform/runtime/media-types.ts';
 import { awaitSlice } from '../../platform/runtime/yield.ts';
+import { orRemembered } from '../../platform/store/or-remembered.ts';
+import type { PageView } from './view/view.ts';
 
 const TTL_MS = 10_000;
+/** For a database that has only just begun to hang. Later the loop knows, and no visitor waits. */
+const LOAD_LIMIT_MS = 8_000;
 const MAX_PAGES = 20;
 const MAX_FILES = 50;
 const LARGE_BYTES = 500_000;
@@ -28,29 +33,35 @@ export interface RenderedFile {
   readonly policy: string | null;
 }
 
+interface Deps extends LoadDeps {
+  readonly views: LastKnownViews;
+  readonly loop: { readonly canWrite: boolean };
+}
+
 export class PageCache {
-  readonly #deps: LoadDeps;
+  readonly #deps: Deps;
   readonly #pages = new PromiseCache<{ site: Site; files: PromiseCache<RenderedFile> }>(
     MAX_PAGES,
     TTL_MS,
   );
 
-  constructor(deps: LoadDeps) {
+  constructor(deps: Deps) {
     this.#deps = deps;
   }
 
   /** Null if the page has no such file. Another `generation` renders the page again. */
-  async file(
-    { page, version }: StoredPage,
-    path: string,
-    generation: number,
-  ): Promise<RenderedFile | null> {
-    const { clock, settings } = this.#deps;
+  async file(stored: StoredPage, path: string, generation: number): Promise<RenderedFile | null> {
+    const { page, version } = stored;
+    const { clock, settings, loop } = this.#deps;
     const { site, files } = await this.#pages.get(
-      `${page.id} ${version} ${generation}`,
+      `${page.id} ${version} ${generation} ${loop.canWrite}`,
       clock(),
       async () => ({
-        site: await loadSite(page, addressOf(page, settings.publicUrl), this.#deps),
+        site: await buildSite(
+          await this.#view(stored),
+          addressOf(page, settings.publicUrl),
+          this.#deps,
+        ),
         files: new PromiseCache(MAX_FILES),
       }),
     );
@@ -69,5 +80,13 @@ export class PageCache {
     // Everybody who waited for it would be sent it in the same turn.
     if (file.content.length > LARGE_BYTES) await awaitSlice();
     return file;
+  }
+
+  async #view(stored: StoredPage): Promise<PageView> {
+    const { views, loop, database } = this.#deps;
+    const known = views.get(stored);
+    const lastKnown = known && { ...known, isLastKnown: true };
+    if (lastKnown !== undefined && !loop.canWrite) return lastKnown;
+    return orRemembered(views.load(stored, database), lastKnown, LOAD_LIMIT_MS);
   }
 }

@@ -4,6 +4,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { findLastingOutages } from '../../../src/alerting/self-monitoring/notices/unrecorded-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
+import { newToken } from '../../../src/platform/runtime/token.ts';
 import { testNetwork } from '../../support/network.ts';
 import {
   startPostgresProxy,
@@ -161,7 +162,7 @@ test('a database outage is reported, and pauses decisions and receipts until it 
   const [scraper, revoked] = [await scrapeToken(), await scrapeToken()];
   for (const { token } of [scraper, revoked]) expect((await scrape(token)).status).toBe(200);
   // A token that it has not seen cannot be checked.
-  const unseen = await scrapeToken();
+  const unseen = { token: newToken() };
   proxy.cut();
   // The receipts of these may still be on their way.
   const earlier = new Set(network.agents.flatMap(({ sent }) => sent));

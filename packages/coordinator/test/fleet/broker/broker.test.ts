@@ -29,6 +29,7 @@ test('a paused broker fails readiness, and monitors only turn unknown', async ()
       { name: 'broker', ok: false, detail: 'away' },
     ]);
     // The API works without the broker.
+    expect((await api.call('GET', '/readyz?scope=api')).status).toBe(200);
     expect((await api.monitor('through-it-all')).openIncident).toBeNull();
   } finally {
     process.kill(network.brokerPid, 'SIGCONT');

@@ -1,5 +1,5 @@
 /** Drawn histories go through the quorum engine, the commit and PostgreSQL, and are measured as the oracle does. */
-import type { Vote } from '@trustmonitor/protocol';
+import type { Uuid7, Vote } from '@trustmonitor/protocol';
 import type { ClosedRound } from '@trustmonitor/quorum';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -10,6 +10,7 @@ import { Decisions } from '../../../src/core/rounds/decisions.ts';
 import { buildEngineConfig } from '../../../src/core/rounds/engine-config.ts';
 import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
 import { convertTimelines } from '../../../src/history/timeline/backfill.ts';
+import { addOutages } from '../../../src/history/timeline/outages.ts';
 import { readSpans, readTimelines } from '../../../src/history/timeline/timelines.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
@@ -246,6 +247,27 @@ test('outages, pauses, windows, edits, restarts and late results are measured as
   await fc.assert(property, { numRuns: isLongRun ? 400 : 20 });
   expect(met.size, [...met].join()).toBe(8);
 }, 600_000);
+
+test('an outage says how long it went without a decided check', async () => {
+  const life = await new Life().edit(30);
+  const read = async () => {
+    const { rows } = await database.query<{ id: Uuid7 }>(
+      'select id from incident where monitor = $1',
+      [life.id],
+    );
+    return (await addOutages(database, rows, life.nowMs))[0]!;
+  };
+  await life.check(['down', 'down'], 10, 30_000);
+  await life.check(['down'], 10, 30_000);
+  expect(await read()).not.toHaveProperty('unobservedMs');
+  life.restartAt(life.nowMs + 57_000);
+  await life.check(['down'], 10, 30_000);
+  expect((await read()).unobservedMs).toBe(57_000);
+  for (let i = 0; i < 2; i += 1) await life.check(['unknown'], 10, 29_990);
+  // The time between the checks of its recovery is no part of it.
+  for (let i = 0; i < 2; i += 1) await life.check(['up'], 10, 50_000);
+  expect(await read()).toMatchObject({ outageMs: 237_040, unobservedMs: 117_000 });
+});
 
 test('steady rounds write nothing', async () => {
   const life = await new Life().edit(30);

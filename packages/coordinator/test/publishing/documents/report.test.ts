@@ -81,6 +81,11 @@ await script.addMaintenance(
   '2026-03-22T01:30:00.000Z',
 );
 await script.addMaintenance('may', IDS, '2026-05-17T01:00:00.000Z', '2026-05-17T01:30:00.000Z');
+// Half of it lies in maintenance.
+await database.query(
+  "update incident set unobserved = int8multirange(int8range($1, $2)) where (opened_at at time zone 'UTC')::date = '2026-05-17'",
+  [Date.parse('2026-05-17T01:27:00Z'), Date.parse('2026-05-17T01:33:00Z')],
+);
 const logo = `data:image/png;base64,${readFileSync(new URL('logo.png', import.meta.url), 'base64')}`;
 const groups = [{ name: 'Shop', select: { monitors: IDS } }];
 await upsertStatusPage(
@@ -161,7 +166,7 @@ test('the outages of a bad month add up to its downtime, on the days of its time
     {
       when: '17 May, 03:30',
       lasted: '10 min',
-      remark: expect.stringContaining('planned maintenance'),
+      remark: expect.stringMatching(/not observed for 3 min of this time.*planned maintenance/),
     },
     { when: '21 May, 13:02', lasted: '7 h 12 min', cause: POWER },
     { when: 'Other times', lasted: '30 s' },

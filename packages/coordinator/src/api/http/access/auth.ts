@@ -11,7 +11,7 @@ import type { ApiContext } from '../context.ts';
 import { actorOf } from '../defence/caller.ts';
 import { isOverHttps, sessionIdOf } from '../cookie.ts';
 import { requireSameOrigin } from '../same-origin.ts';
-import { TokenCache } from '../../../manage/sign-in/token-cache.ts';
+import type { TokenCache } from '../../../manage/sign-in/token-cache.ts';
 import { Permissions, type Permission } from './permissions.ts';
 import { hashToken, isWellFormed, newToken } from '../../../platform/runtime/token.ts';
 import { findToken } from '../../../manage/sign-in/find-token.ts';
@@ -34,7 +34,7 @@ declare module 'fastify' {
     scope?: RouteScope;
     /** Whether its body carries a secret that could be guessed. */
     isSignIn?: boolean;
-    /** Whether it accepts cached tokens during a database outage. */
+    /** Whether it accepts cached tokens and sessions during a database outage. */
     outlivesDatabase?: boolean;
     /** Whether the token may also be the password of Basic authentication. */
     takesPassword?: boolean;
@@ -50,7 +50,13 @@ export function scopeOf(method: string, scope: RouteScope | undefined): RouteSco
 }
 
 export function requireTokens(app: FastifyInstance, context: ApiContext): void {
-  const cache = new TokenCache(context.database, context.clock);
+  const { tokens } = context;
+  runWhileOpen(app, tokens);
+  app.addHook('onResponse', ({ method, token }, _reply, done) => {
+    // It may have been a sign-out or a revocation.
+    if (method === 'DELETE' && token !== null) tokens.wake();
+    done();
+  });
   app.decorateRequest('actor');
   app.decorateRequest('token', null);
   app.decorateRequest('sessionEndsAt', null);
@@ -65,9 +71,10 @@ export function requireTokens(app: FastifyInstance, context: ApiContext): void {
     const bearer =
       bearerOf(request) ?? (config.takesPassword === true ? passwordOf(request) : null);
     const database = databaseFor(request, context);
+    const cache = config.outlivesDatabase === true ? tokens : null;
     const { token, session } = await (bearer === null
-      ? identifySession(request, { database, settings: context.settings })
-      : identifyBearer(bearer, database, config.outlivesDatabase === true ? cache : null));
+      ? identifySession(request, { database, settings: context.settings }, cache)
+      : identifyBearer(bearer, database, cache));
     const reach = scope === 'token' ? widestReach(token) : requireReach(token, scope);
     limitTo(request, reach, scope);
     const scopes = scope === 'token' || reach.isLimited ? [] : [scope];
@@ -116,6 +123,7 @@ async function identifyBearer(
 async function identifySession(
   request: FastifyRequest,
   { database, settings }: Pick<ApiContext, 'database' | 'settings'>,
+  cache: TokenCache | null,
 ): Promise<Caller> {
   const id = sessionIdOf(request, isOverHttps(request, settings.publicUrl));
   if (id === null) {
@@ -125,7 +133,9 @@ async function identifySession(
   }
   requireSameOrigin(request);
   const hash = hashToken(id);
-  const session = await useSession(database, hash);
+  const session = await (cache === null
+    ? useSession(database, hash)
+    : cache.useSession(database, hash));
   if (session === null) throw new TrustMonitorError('auth.refused', 'the session has ended');
   return { token: session.token, session: { hash, endsAt: session.expiresAt } };
 }

@@ -45,7 +45,7 @@ function showIncident(
   incident: StoredIncident & Outage,
   ack: IncidentNote | undefined,
 ): IncidentResource {
-  const { summary, resolvedAtMs, outageMs, endedAtMs, maintenance } = incident;
+  const { summary, resolvedAtMs, outageMs, unobservedMs, endedAtMs, maintenance } = incident;
   return {
     id: incident.id,
     monitor: incident.monitor,
@@ -67,6 +67,7 @@ function showIncident(
       },
     }),
     ...(outageMs !== undefined && { outageMs }),
+    ...(unobservedMs !== undefined && { unobservedMs }),
     regionsDown: [...summary.regionsDown],
     regions: [...summary.regions],
     ...(summary.unobserved && { unobservedFrom: [...summary.unobserved] }),

@@ -19,18 +19,28 @@ export function healthRoutes(app: Router, context: ApiContext): void {
     scope: 'public',
     summary: 'Check readiness',
     description:
-      'Fails while an outage would not be notified. With `scope=api` it fails only if requests ' +
-      'cannot be served: use that in load balancers, so that agents can still join.',
+      'Fails while an outage would not be notified. With `scope=api` it fails only if this coordinator ' +
+      'has nothing useful to serve, whatever the checks in its answer say: use that in load balancers.',
     querystring: Type.Object({ scope: Type.Optional(Type.Enum(['all', 'api'])) }),
     response: { 200: HealthResource, 503: HealthResource },
     handler: async ({ query }, reply) => {
       const health = await healthOf(context, query.scope);
       const isReady =
         health.status === 'ok' ||
+        (query.scope === 'api' && (await isUseful(context))) ||
         (query.scope === undefined && (await sparesBalancer(health, context)));
       return reply.status(isReady ? 200 : 503).send(health);
     },
   });
+}
+
+/**
+ * The API needs no broker. Without the database it still serves status pages, holds pings, and leads agents to the
+ * broker, unless a peer that has the database does all that better.
+ */
+async function isUseful({ loop, bus, pingIntake, directory }: ApiContext): Promise<boolean> {
+  if (loop.canWrite) return true;
+  return bus.connected ? !(await pingIntake.hasWritingPeer()) : directory.pages.size > 0;
 }
 
 /** A load balancer that was set up for 0.2.0 asks without a scope, and must not drop the API when agents are lost. */
@@ -45,7 +55,7 @@ async function sparesBalancer(
 export async function healthOf(context: ApiContext, scope: Scope = 'all'): Promise<HealthResource> {
   const { bus, selfCheck } = context;
   const checks: Check[] = [
-    await databaseCheck(context),
+    await databaseCheck(context, DATABASE_LIMIT_MS[scope]),
     leaseCheck(context),
     { name: 'broker', ok: bus.connected, detail: bus.connected ? 'connected' : 'away' },
     keyRingCheck(context, scope),
@@ -57,13 +67,13 @@ export async function healthOf(context: ApiContext, scope: Scope = 'all'): Promi
 type Scope = 'all' | 'api';
 type Check = HealthResource['checks'][number];
 
-/** A slower database counts as unavailable. */
-const DATABASE_LIMIT_MS = 2_000;
+/** A slower database counts as unavailable. A load balancer may wait only a second for its answer. */
+const DATABASE_LIMIT_MS = { all: 2_000, api: 400 };
 
-async function databaseCheck({ database, loop }: ApiContext): Promise<Check> {
+async function databaseCheck({ database, loop }: ApiContext, limitMs: number): Promise<Check> {
   const answer = database.query('select 1').then(() => null, errorText);
-  const late = () => `no answer in ${DATABASE_LIMIT_MS} ms`;
-  const error = await within(DATABASE_LIMIT_MS, answer, late);
+  const late = () => `no answer in ${limitMs} ms`;
+  const error = await within(limitMs, answer, late);
   const away = error ?? (loop.isDatabaseUnavailable ? 'decisions cannot be written' : null);
   return { name: 'database', ok: away === null, detail: away ?? 'reachable' };
 }

@@ -1,5 +1,4 @@
 /** Access to a private page or a draft: by its password, or by a console session. */
-import type { StatusPage } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { hashToken } from '../../../platform/runtime/token.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
@@ -12,7 +11,6 @@ import {
   passOf,
 } from '../../../publishing/status-pages/definitions/passwords.ts';
 import type { StoredPage } from '../../../publishing/status-pages/tables/status-pages-table.ts';
-import { useSession } from '../../../manage/sign-in/sessions-table.ts';
 import type { StoredToken } from '../../../platform/accounts/tokens-table.ts';
 import { isOverHttps, sessionIdOf } from '../../http/cookie.ts';
 import { formOf, homeLinkOf, homeOf, sendForm, type PagePath } from './visit.ts';
@@ -21,7 +19,6 @@ import { type ApiContext, type Router } from '../../http/context.ts';
 import { bearerOf } from '../../http/access/auth.ts';
 import { findToken } from '../../../manage/sign-in/find-token.ts';
 import { reachOf } from '../../../platform/teams/index.ts';
-import { hasPage } from '../../../publishing/status-pages/definitions/teams.ts';
 
 /** Redirect only to the page's own documents. */
 const nextOf = (path: string): string =>
@@ -44,7 +41,7 @@ export async function admit(
   const { page } = stored;
   if (page.draft === true) {
     const token = await tokenOf(request, context);
-    if (await mayRead(token, page, context)) return true;
+    if (mayRead(token, stored)) return true;
   }
   if (!isPrivate(published(stored).page)) return true;
   if (page.access === 'password') {
@@ -56,7 +53,7 @@ export async function admit(
     return false;
   }
   const token = await tokenOf(request, context);
-  if (await mayRead(token, page, context)) return true;
+  if (mayRead(token, stored)) return true;
   if (token === null && bearerOf(request) === null) {
     // The console signs the visitor in and redirects back.
     reply
@@ -68,9 +65,9 @@ export async function admit(
   return false;
 }
 
-async function mayRead(token: StoredToken | null, page: StatusPage, { database }: ApiContext) {
+function mayRead(token: StoredToken | null, { claim }: StoredPage): boolean {
   const reach = token && reachOf(token, 'pages:read');
-  return reach !== null && hasPage(database, reach, page.id);
+  return reach !== null && (!reach.isLimited || reach.has(claim));
 }
 
 function knowsPassword(
@@ -88,12 +85,12 @@ function knowsPassword(
 
 async function tokenOf(
   request: FastifyRequest,
-  { database, settings }: ApiContext,
+  { database, settings, tokens }: ApiContext,
 ): Promise<StoredToken | null> {
   const bearer = bearerOf(request);
-  if (bearer !== null) return findToken(database, bearer);
+  if (bearer !== null) return findToken(database, bearer, tokens);
   const id = sessionIdOf(request, isOverHttps(request, settings.publicUrl));
-  return id === null ? null : ((await useSession(database, hashToken(id)))?.token ?? null);
+  return id === null ? null : ((await tokens.useSession(database, hashToken(id)))?.token ?? null);
 }
 
 export function unlockRoutes(

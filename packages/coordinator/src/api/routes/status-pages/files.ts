@@ -2,7 +2,7 @@
 import { PageCache } from '../../../publishing/status-pages/page-cache.ts';
 import { NOT_FOUND } from '../../../publishing/status-pages/render/forms.ts';
 import { listPage } from '../../../publishing/status-pages/render/list.ts';
-import { selectListedPages } from '../../../publishing/status-pages/tables/status-pages-table.ts';
+import { LastKnownViews } from '../../../publishing/status-pages/last-known.ts';
 import { isPrivate } from '../../../publishing/status-pages/definitions/passwords.ts';
 import { admit } from './access.ts';
 import { sendForm } from './visit.ts';
@@ -10,6 +10,7 @@ import { isVisit } from '../../http/visitor-errors.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
 import { type ApiContext, type Router } from '../../http/context.ts';
+import { runWhileOpen } from '../../http/run-while-open.ts';
 
 /** The most pages that `/status` lists. */
 const MAX_LISTED = 200;
@@ -21,11 +22,17 @@ const PUBLIC = {
 const PRIVATE = { 'cache-control': 'private, no-store', 'x-robots-tag': 'noindex' };
 
 export function fileRoutes(app: Router, context: ApiContext): void {
-  const { database, directory } = context;
-  const pages = new PageCache(context);
+  const { backgroundDatabase: database, directory, loop, clock, log } = context;
+  const views = new LastKnownViews({ database, directory, loop, clock, log });
+  directory.onChange = () => views.wake();
+  runWhileOpen(app, views);
+  const pages = new PageCache({ ...context, views });
 
   app.get('/status', PUBLIC_PAGE, async ({ basePath }, reply) => {
-    const listed = await selectListedPages(database, MAX_LISTED);
+    const listed = [...directory.pages.values()]
+      .map(({ page }) => page)
+      .filter((page) => page.listed !== false && page.draft !== true && !isPrivate(page))
+      .slice(0, MAX_LISTED);
     const [first] = listed;
     if (first === undefined) throw noPage('Create one with PUT /v1/status-pages/ID.');
     if (listed.length === 1) return reply.redirect(`/status/${first.id}/`);

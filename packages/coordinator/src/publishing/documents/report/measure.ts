@@ -13,9 +13,11 @@ import {
   type VerdictSpan,
 } from '@trustmonitor/evidence';
 import type { Uuid7 } from '@trustmonitor/protocol';
+import { sumOverlaps } from '../../../history/timeline/outages.ts';
 import { readSpans, readStableTimeline } from '../../../history/timeline/timelines.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import type { Database } from '../../../platform/store/database.ts';
+import { selectUnobserved } from '../../../platform/store/unobserved-table.ts';
 import type { SignedIncident, SignedReport } from './signed.ts';
 
 /** From the first to the last moment of it that the report counts. */
@@ -24,6 +26,8 @@ export interface Outage extends Span {
   /** Without downtime: it failed only from some regions. */
   readonly isPartial: boolean;
   readonly lastedMs: number;
+  /** The part of that in which no check saw the service. */
+  readonly unobservedMs: number;
   /** Where the rest of it lies, which is not counted. */
   readonly rest: 'maintenance' | 'outside' | null;
 }
@@ -54,10 +58,14 @@ export async function measureReport(
   }));
   const ranges = apart.map((incident) => ({ monitor, ...intersection(incident, period) }));
   const exact = ranges.length === 0 ? null : await readSpans(database, ranges, signedMs);
+  const unobserved = await selectUnobserved(
+    database,
+    incidents.map(({ id }) => id),
+  );
   const outages = await mapInSlices(apart, (incident) => {
     const range = intersection(incident, period);
     const timeline = overrule(clip(exact?.spans(monitor) ?? [], range), incident.proven, range);
-    return measureOutage(incident, timeline, period, excluded);
+    return measureOutage(incident, timeline, period, excluded, unobserved.get(incident.id) ?? []);
   });
   return {
     slots: await mapInSlices(slots, (slot) => measureTimeline(whole, excluded, slot)),
@@ -80,6 +88,7 @@ function measureOutage(
   timeline: Timeline,
   period: Span,
   excluded: readonly Span[],
+  unobserved: readonly Span[],
 ): Outage | null {
   const { down, partial } = measureTimeline(timeline, excluded, period).timeMs;
   const [verdict, lastedMs] =
@@ -97,6 +106,7 @@ function measureOutage(
     toMs: last.toMs,
     isPartial: down === 0,
     lastedMs,
+    unobservedMs: sumOverlaps(unobserved, counted),
     rest: isOutside ? 'outside' : isPlanned ? 'maintenance' : null,
   };
 }

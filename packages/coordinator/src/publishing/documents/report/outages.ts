@@ -58,6 +58,7 @@ export function listOutages(
     const remarks = [
       ...(seen.size === 1 ? seen : []),
       isPartial ? 'It failed only in some places, which is not counted as downtime.' : '',
+      describeUnobserved(parts.map(({ unobservedMs }) => unobservedMs)),
       ...new Set(parts.map(({ rest }) => (rest === null ? '' : RESTS[rest]))),
     ];
     return {
@@ -81,6 +82,11 @@ export function listOutages(
     { when: 'Other times', services: nameServices(others, services), cause, remark, lasted },
   ];
 }
+
+const describeUnobserved = (lengthsMs: readonly number[]): string =>
+  lengthsMs.some((ms) => ms > 0)
+    ? `The service was not observed for ${showLongest(lengthsMs)} of this time, so the outage may have been shorter.`
+    : '';
 
 const nameServices = (some: readonly Service[], all: readonly Service[]): string =>
   some.length === all.length && all.length > 2

@@ -1,22 +1,19 @@
-/** Finds pages by id and by domain without a query for each visitor. */
-import type { Clock } from '../../../platform/runtime/clock.ts';
-import { PromiseCache } from '../../../platform/runtime/promise-cache.ts';
+/** Finds pages by id and by domain without a query for each visitor, and so also without the database. */
 import type { Queryable } from '../../../platform/store/database.ts';
 import {
-  selectPageDomains,
+  selectChangedPages,
   selectStatusPage,
+  type KnownPage,
   type StoredPage,
 } from '../tables/status-pages-table.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 
 /** A change made at another coordinator takes effect here within this time. */
 export const STALE_MS = 10_000;
-const MAX_PAGES = 200;
 
 export class PageDirectory {
   readonly #db: Queryable;
-  readonly #clock: Clock;
-  #pages = new PromiseCache<StoredPage>(MAX_PAGES, STALE_MS);
+  #pages: ReadonlyMap<string, KnownPage> = new Map();
   #domains: ReadonlyMap<string, string> = new Map();
   #started = 0;
   #applied = 0;
@@ -24,15 +21,26 @@ export class PageDirectory {
   generation = 0;
   /** Gets the domains of published pages after each refresh. It must not reject. */
   onDomains: ((domains: readonly string[]) => Promise<void>) | null = null;
+  /** Called when a refresh has found a new or changed page. */
+  onChange: (() => void) | null = null;
 
-  constructor(db: Queryable, clock: Clock) {
+  constructor(db: Queryable) {
     this.#db = db;
-    this.#clock = clock;
+  }
+
+  /** In order of id. */
+  get pages(): ReadonlyMap<string, KnownPage> {
+    return this.#pages;
   }
 
   /** Throws `not_found`. */
-  get(id: string): Promise<StoredPage> {
-    return this.#pages.get(id, this.#clock(), () => requireStatusPage(this.#db, id));
+  async get(id: string): Promise<KnownPage> {
+    if (!this.#pages.has(id)) {
+      // Another coordinator may just have created it.
+      await requireStatusPage(this.#db, id);
+      await this.refresh();
+    }
+    return found(this.#pages.get(id) ?? null, `status page ${id}`);
   }
 
   idAt(hostname: string): string | undefined {
@@ -40,14 +48,22 @@ export class PageDirectory {
   }
 
   async refresh(): Promise<void> {
-    this.#pages = new PromiseCache(MAX_PAGES, STALE_MS);
-    const turn = ++this.#started;
-    const domains = await selectPageDomains(this.#db);
+    const [turn, before] = [++this.#started, this.#pages];
+    const rows = await selectChangedPages(
+      this.#db,
+      [...before.values()].map(({ stamp }) => stamp),
+    );
     // A slow read must not undo a later one.
     if (turn < this.#applied) return;
     this.#applied = turn;
-    this.#domains = new Map(domains.map(({ domain, id }) => [domain, id]));
-    await this.onDomains?.(domains.flatMap(({ domain, isDraft }) => (isDraft ? [] : [domain])));
+    const all = rows.flatMap(({ id, changed }) => changed ?? before.get(id) ?? []);
+    this.#pages = new Map(all.map((known) => [known.page.id, known]));
+    const served = all.flatMap(({ page: { domain, id, draft } }) =>
+      domain === undefined ? [] : { domain, id, draft },
+    );
+    this.#domains = new Map(served.map(({ domain, id }) => [domain, id]));
+    if (rows.some(({ changed }) => changed !== null)) this.onChange?.();
+    await this.onDomains?.(served.flatMap(({ domain, draft }) => (draft === true ? [] : [domain])));
   }
 }
 

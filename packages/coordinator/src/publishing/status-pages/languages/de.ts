@@ -50,6 +50,8 @@ export const DE: Translation = {
     draft: 'Entwurf: Nur Ihr Team sieht diese Seite.',
     partialOutage: 'Einige Systeme sind teilweise ausgefallen',
     getUpdates: 'Updates erhalten',
+    lastKnown:
+      'Diese Seite kann gerade nicht aktualisiert werden. Sie zeigt den letzten bekannten Stand: {time}.',
     asOf: 'Stand: {time}',
     footer: 'Gemessene Ausfälle werden digital signiert.',
     history: 'Verlauf',

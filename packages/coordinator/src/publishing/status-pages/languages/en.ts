@@ -48,6 +48,8 @@ export const EN = {
     draft: 'Draft: only your team can see this page.',
     partialOutage: 'Some systems are partly down',
     getUpdates: 'Get updates',
+    lastKnown:
+      'This page cannot be updated at the moment. It shows the last known status, as of {time}.',
     asOf: 'As of {time}',
     footer: 'Measured outages are digitally signed.',
     history: 'History',

@@ -50,6 +50,8 @@ export const ES: Translation = {
     draft: 'Borrador: solo su equipo puede ver esta página.',
     partialOutage: 'Algunos sistemas están parcialmente caídos',
     getUpdates: 'Recibir novedades',
+    lastKnown:
+      'Esta página no se puede actualizar en este momento. Muestra el último estado conocido: {time}.',
     asOf: 'Actualizado: {time}',
     footer: 'Las interrupciones medidas se firman digitalmente.',
     history: 'Historial',

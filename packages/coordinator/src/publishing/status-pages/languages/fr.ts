@@ -50,6 +50,8 @@ export const FR: Translation = {
     draft: 'Brouillon : seule votre équipe voit cette page.',
     partialOutage: 'Certains systèmes sont partiellement en panne',
     getUpdates: 'S’abonner',
+    lastKnown:
+      'Cette page ne peut pas être mise à jour pour le moment. Elle affiche le dernier état connu ({time}).',
     asOf: 'Mis à jour : {time}',
     footer: 'Les pannes mesurées sont signées numériquement.',
     history: 'Historique',

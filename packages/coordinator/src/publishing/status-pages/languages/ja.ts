@@ -50,6 +50,8 @@ export const JA: Translation = {
     draft: '下書き：このページはチームにのみ表示されます。',
     partialOutage: '一部のシステムが部分的に停止しています',
     getUpdates: '更新を受け取る',
+    lastKnown:
+      '現在このページを更新できません。{time} 時点で最後に確認された状態を表示しています。',
     asOf: '{time} 時点',
     footer: '計測された障害は電子署名されます。',
     history: '履歴',

@@ -50,6 +50,8 @@ export const PT: Translation = {
     draft: 'Rascunho: somente a sua equipe vê esta página.',
     partialOutage: 'Alguns sistemas estão parcialmente indisponíveis',
     getUpdates: 'Receber atualizações',
+    lastKnown:
+      'Não é possível atualizar esta página no momento. Ela mostra o último estado conhecido: {time}.',
     asOf: 'Atualizado: {time}',
     footer: 'As interrupções medidas são assinadas digitalmente.',
     history: 'Histórico',

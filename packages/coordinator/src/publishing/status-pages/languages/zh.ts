@@ -50,6 +50,7 @@ export const ZH: Translation = {
     draft: '草稿：只有您的团队能看到此页面。',
     partialOutage: '某些系统部分中断',
     getUpdates: '订阅更新',
+    lastKnown: '此页面暂时无法更新。当前显示的是截至 {time} 的最后已知状态。',
     asOf: '截至 {time}',
     footer: '测得的中断均带有数字签名。',
     history: '历史记录',

@@ -55,7 +55,7 @@ export function renderOwnFooter({ links = [], footer = '' }: StatusPage): Markup
 
 /** `up` is the relative path from the document to the page's folder. */
 export function document(
-  { page, atMs, subscribeUrl, words }: PageView,
+  { page, atMs, isLastKnown, subscribeUrl, words }: PageView,
   title: string,
   up: string,
   body: readonly Markup[],
@@ -64,6 +64,10 @@ export function document(
     subscribeUrl === undefined
       ? null
       : markup`<a class="button" href="${subscribeUrl}">${words.page.getUpdates}</a>`;
+  const outdated =
+    isLastKnown === true
+      ? markup`<p class="outdated">${fillMarkup(words.page.lastKnown, { time: timeOf(atMs) })}</p>`
+      : null;
   const home = page.homepage ?? `${up}index.html`;
   return markup`${preamble(policyOf(page), words)}
 <title>${title}</title>
@@ -75,7 +79,7 @@ export function document(
 <body>
 <header><h1><a href="${home}">${renderLogo(page, up)}<span>${said(page.title)}</span></a></h1>${updates}</header>
 <main>
-${page.draft === true ? markup`<p class="draft">${words.page.draft}</p>` : null}${body}
+${page.draft === true ? markup`<p class="draft">${words.page.draft}</p>` : null}${outdated}${body}
 <p class="as-of">${fillMarkup(words.page.asOf, { time: timeOf(atMs) })}</p>
 </main>
 <footer>${renderOwnFooter(page)}<p>${words.page.footer} <a href="${up}history.html">${words.page.history}</a> · <a href="${up}feed.atom">Atom</a> · <a href="${up}feed.rss">RSS</a> · <a href="${up}calendar.ics">${words.page.calendar}</a> · <a href="${up}api/v2/summary.json">JSON</a></p></footer>

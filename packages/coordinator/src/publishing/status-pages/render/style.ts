@@ -108,7 +108,7 @@ section:first-child h2,main>h2:first-child{margin-top:0}
 .phase{font-weight:650}
 .edit del{white-space:pre-line}
 .declared{display:inline-block;padding:0 .5rem;border:1px dashed var(--dim);border-radius:1rem}
-.draft{padding:.6rem 1rem;border:2px dashed var(--dim);border-radius:.75rem;font-weight:650}
+.draft,.outdated{padding:.6rem 1rem;border:2px dashed var(--dim);border-radius:.75rem;font-weight:650}
 .steps>li{padding-block:.75rem;padding-inline-start:1.25rem;border-inline-start:2px solid var(--line)}
 summary{cursor:pointer}
 .group{margin-top:2rem}

@@ -21,15 +21,36 @@ export interface StoredPage {
   readonly passwordDigest: string | null;
   /** Changes with every write. */
   readonly version: string;
+  readonly claim: Claim | null;
 }
 
 export async function selectStatusPage(db: Queryable, id: string): Promise<StoredPage | null> {
   const { rows } = await db.query<StoredPage>(
-    `select definition as page, password_digest as "passwordDigest", updated_at::text as version
+    `select definition as page, password_digest as "passwordDigest", updated_at::text as version, claim
        from status_page where id = $1`,
     [id],
   );
   return rows[0] ?? null;
+}
+
+export interface KnownPage extends StoredPage {
+  /** Changes with anything in its row. */
+  readonly stamp: string;
+}
+
+/** All pages by id. Those whose stamp is given come as null, because logos make them large. */
+export async function selectChangedPages(
+  db: Queryable,
+  stamps: readonly string[],
+): Promise<{ readonly id: string; readonly changed: KnownPage | null }[]> {
+  const { rows } = await db.query<{ id: string; changed: KnownPage | null }>(
+    `select id, case when stamp <> all ($1::text[]) then json_build_object(
+              'page', definition, 'passwordDigest', password_digest, 'version', updated_at::text,
+              'claim', claim, 'stamp', stamp) end as changed
+       from (select *, concat_ws(' ', id, xmin, updated_at) as stamp from status_page) as page order by id`,
+    [stamps],
+  );
+  return rows;
 }
 
 export interface OwnedPage {
@@ -84,12 +105,11 @@ export async function releaseDomains(tx: Queryable, ids: readonly string[]): Pro
 export interface PageDomain {
   readonly domain: string;
   readonly id: string;
-  readonly isDraft: boolean;
 }
 
 export async function selectPageDomains(db: Queryable): Promise<PageDomain[]> {
   const { rows } = await db.query<PageDomain>(
-    `select definition ->> 'domain' as domain, id, coalesce((definition -> 'draft')::boolean, false) as "isDraft"
+    `select definition ->> 'domain' as domain, id
        from status_page where definition ->> 'domain' is not null`,
   );
   return rows;
@@ -126,22 +146,6 @@ export async function selectStatusPages(
     [after, limit, owner, among],
   );
   return rows.map(({ definition }) => definition);
-}
-
-/** The pages that are listed publicly, by id. */
-export async function selectListedPages(
-  db: Queryable,
-  limit: number,
-): Promise<Pick<StatusPage, 'id' | 'title'>[]> {
-  const { rows } = await db.query<Pick<StatusPage, 'id' | 'title'>>(
-    `select id, definition ->> 'title' as title from status_page
-      where coalesce((definition -> 'listed')::boolean, true)
-        and coalesce(definition ->> 'access', 'public') = 'public'
-        and not coalesce((definition -> 'draft')::boolean, false)
-      order by id limit $1`,
-    [limit],
-  );
-  return rows;
 }
 
 export async function upsertStatusPage(

@@ -80,6 +80,8 @@ interface Cancellation extends Pick<MaintenanceView, 'id' | 'fromMs' | 'untilMs'
 export interface PageView {
   readonly page: StatusPage;
   readonly atMs: number;
+  /** No newer view can be read. */
+  readonly isLastKnown?: boolean;
   readonly words: Words;
   /** The worst of its components and of its open declared incidents. */
   readonly state: State;

@@ -4,7 +4,6 @@ import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 import Type, { type Static } from 'typebox';
 import { cleanMessage, lastLinesOf } from '../../../../fleet/heartbeats/message.ts';
-import { recordPing } from '../../../../fleet/heartbeats/record-ping.ts';
 import {
   PingQuery,
   isPreview,
@@ -99,7 +98,7 @@ async function take(
   { params: { monitor }, query, body, method, headers }: PingRequest,
   ofPath: PingKind,
   exitCode: number | null,
-  { database, clock, loop, settings }: ApiContext,
+  { database, clock, pingIntake, settings }: ApiContext,
 ): Promise<Static<typeof Recorded>> {
   if (isPreview(method, headers)) {
     throw new TrustMonitorError('auth.forbidden', 'a link preview is not recorded as a ping', {
@@ -115,9 +114,7 @@ async function take(
   const output = lastLinesOf(last) ?? lastLinesOf(said);
   const rid = cleanMessage(query.rid ?? '');
   const ping = { monitor, kind, atMs: clock(), rid, message, exitCode, output };
-  const stored = await recordPing(database, ping, method);
-  if (stored === null) throw unknownAddress();
-  if (stored.changes) loop.hasten(monitor);
+  if (!(await pingIntake.take(ping, method))) throw unknownAddress();
   if (kind === 'ok') await reportUnclearPing(database, { ...ping, unclear }, settings.publicUrl);
   return { recorded: kind, ...(unclear !== null && { warning: explainUnclear(unclear) }) };
 }

@@ -1,0 +1,18 @@
+/** Answers from memory when the database cannot. */
+import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { within } from '@trustmonitor/timeouts';
+
+/** A database can also hang, so `read` gets `limitMs`. With nothing remembered, its outcome stands. */
+export async function orRemembered<T>(
+  read: Promise<T>,
+  remembered: T | undefined,
+  limitMs: number,
+): Promise<T> {
+  if (remembered === undefined) return read;
+  try {
+    return await within(limitMs, read, () => remembered);
+  } catch (error) {
+    if (isTrustMonitorError(error, 'postgres.unavailable')) return remembered;
+    throw error;
+  }
+}
