@@ -15,7 +15,7 @@ export interface Outcome {
   readonly incidents: number;
   /** Milliseconds from outages to their incidents. */
   readonly detectionMs: readonly number[];
-  /** Regions that went into quarantine and came back, in order: `r0 out: flagged`, `r0 back`. */
+  /** Regions that went into quarantine and came back, in order: `r0 out: canaries`, `r0 back`. */
   readonly moves: readonly string[];
   /** Why it stopped, and the last lines of its journal; null when all held to the end. */
   readonly breach: { readonly error: Breach; readonly latest: readonly string[] } | null;

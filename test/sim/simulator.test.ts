@@ -42,10 +42,12 @@ test('opens no incident while all uplinks are down, then one for each real outag
   expect(outcome.incidents).toBe(36);
 });
 
-test('quarantines a region that votes wrongly, and restores it', () => {
-  const outcomes = seeds(1, 2).map((seed) => runPlan(SCENARIOS.wrong(seed), seed));
+test.each([
+  ['wrong', []],
+  ['offline', ['r0 out: canaries', 'r0 back']],
+] as const)('quarantines a region for its self-tests, never for its votes: %s', (name, moves) => {
+  const outcomes = seeds(1, 2).map((seed) => runPlan(SCENARIOS[name](seed), seed));
   expect(outcomes.map(breachOf)).toEqual([null, null]);
-  const moves = ['r0 out: flagged', 'r0 back'];
   expect(outcomes.map((outcome) => outcome.moves)).toEqual([moves, moves]);
   expect(outcomes.map(({ incidents }) => incidents)).toEqual([1, 1]);
 });
@@ -131,7 +133,7 @@ const BROKEN: readonly {
   { rules: ['asksCanariesAgain'], invariants: ['I4'], scenario: 'fleet' },
   // I8 also applies to real outages.
   { rules: ['brakesFleet'], invariants: ['I8'], scenario: 'fleet', faults: [] },
-  { rules: ['leavesOutQuarantined'], invariants: ['I9'], scenario: 'wrong' },
+  { rules: ['leavesOutQuarantined'], invariants: ['I9'], scenario: 'offline' },
   {
     rules: ['givesWholeTimeout'],
     invariants: ['I4'],

@@ -51,7 +51,7 @@ export class World {
   readonly heard: Heard;
   readonly lastWord: LastWord;
   readonly members: readonly Member[];
-  /** Which region was put into quarantine, or let out of it, in order: `r0 out: flagged`. */
+  /** Which region was put into quarantine, or let out of it, in order: `r0 out: canaries`. */
   readonly moves: string[] = [];
 
   constructor(plan: Plan, seed: number, rules: Rules = ALL_RULES) {

@@ -144,7 +144,7 @@ export const AGENT_SETTINGS = {
     name: 'TM_CANARIES',
     what:
       'Endpoints that must respond before a failure is blamed on the target: tcp://host:port or ' +
-      'http(s)://..., comma-separated; a majority is required. Default: the broker.',
+      'http(s)://..., comma-separated; a majority is required. A name also tests the resolver and IPv6. Default: the broker.',
     fallback: '',
     parse: canaries,
   },

@@ -38,12 +38,11 @@ import { createRunner, type CheckRunner, type RunnerOptions } from './run/run.ts
 import type { Spool } from './spool/spool.ts';
 import type { Sources } from './traffic/settings.ts';
 import { Traffic } from './traffic/traffic.ts';
-import { canariesOf, createCanaries } from './vitals/canaries.ts';
 import type { OwnClock } from './vitals/own-clock.ts';
 import { createNetworkClock, trafficClock, type NetworkClock } from './vitals/clock.ts';
 import { startKeepalives, type Keepalives } from './keepalive.ts';
 import { watchLoopDelay, type LoopDelay } from './vitals/loop-delay.ts';
-import { nameServerCanary } from './vitals/name-servers.ts';
+import { SelfTests, createTests } from './vitals/self-tests.ts';
 import { watchShortages } from './vitals/shortages.ts';
 import { createVitals } from './vitals/vitals.ts';
 import { logLeafHashOf } from './witness/leaf.ts';
@@ -92,12 +91,12 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
     witnessSize: witness === null ? null : (witness.seen.newest?.size ?? 0),
   }));
   const onResults = resultsTo(metrics, attest, log, (votes) => keepalives.sendVotes(votes));
-  const shortages = watchShortages(config.dataDirectory, attest);
   const pluginHost = await findPlugins(config, log);
   const { browsers, noBrowser } = await openBrowser(config, log);
   const sinks = { onResults, onFound: attest.add.bind(attest) };
   const probing = assembleProbing(deps, sinks, loopDelay, { pluginHost, browsers });
   const { queue, runner, abstain, investigations } = probing;
+  const shortages = watchShortages(config.dataDirectory, attest, probing.selfTests);
   const drained = new Drained(log);
   const keepalives = startKeepalives({
     ...deps,
@@ -266,9 +265,9 @@ function assembleProbing(
   const onFound: OnResults = (job, results) => sinks.onFound(job, ownClock.correct(results));
   const guard = createGuard({ allow: config.allowTargets });
   const investigations = new Investigations({ guard, reporter, onFound, log });
+  const selfTests = new SelfTests(createTests(config));
   const vitals = createVitals({
-    canaries: createCanaries(canariesOf(config.canaries, config.natsUrl)),
-    nameServers: createCanaries([nameServerCanary()]),
+    selfTests,
     loopDelay,
     loopDelayLimitMs: config.loopDelayLimitMs,
     queued: () => queue.waiting,
@@ -293,5 +292,5 @@ function assembleProbing(
     const fitness = vitals.overloaded(`${queue.waiting} jobs are already queued`);
     onResults(job, [abstention(job, fitness, reporter)]);
   };
-  return { queue, runner, abstain, investigations };
+  return { queue, runner, abstain, investigations, selfTests };
 }

@@ -150,7 +150,7 @@ const MANY_WAITING = 500;
 function createFeatures(
   { database, pool, bus, keyRings, network, me, clock, log }: Common,
   config: CoordinatorConfig,
-  { drains, roster, borrowed, thread, listeners: { onObserved } }: LoopDeps,
+  { drains, roster, borrowed, thread }: LoopDeps,
   { scheduler, ownership, leases, stats }: Share,
   loop: () => DecisionLoop,
 ) {
@@ -170,7 +170,6 @@ function createFeatures(
       roster,
       isFresh,
       newRoundId,
-      onObserved,
       clock,
       log,
     }),

@@ -8,6 +8,7 @@ export {
 export { Browsers } from './browser/pool.ts';
 export { createGuard, type Guard } from './guard.ts';
 export { whyNoPing } from './net/ping.ts';
+export { whyUnresolved } from './net/try-resolver.ts';
 export { registeredDomain, reverseName, isPublicName } from './net/host-name.ts';
 export { emptyPhases } from './observation.ts';
 export { readPlugins, type Plugin, type Plugins } from './plugins/catalogue.ts';

@@ -329,7 +329,7 @@ const CASES: readonly Case[] = [
 const TESTED_ELSEWHERE =
   `oauth_refused oauth_unavailable dnssec_bogus dnssec_unsigned step_failed browser_failed vendor_outage feed_unreadable
   agent_offline agent_overloaded heartbeat_missed heartbeat_failed plugin_critical plugin_unknown blocked rate_limited
-  login_refused service_error`.split(/\s+/);
+  login_refused service_error agent_dns_failed agent_route_failed`.split(/\s+/);
 
 describe('failure classes', () => {
   it.each(CASES)('$what: $expected', async ({ run, expected, attribution }) => {

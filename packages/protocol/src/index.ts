@@ -41,6 +41,7 @@ export * from './values/nearest.ts';
 export { isObject, mapValues, pickBy } from './values/objects.ts';
 export * from './messages/one-off.ts';
 export * from './messages/partly-up.ts';
+export * from './messages/self-tests.ts';
 export * from './values/percent.ts';
 export * from './values/pointer.ts';
 export * from './votes/own-region.ts';

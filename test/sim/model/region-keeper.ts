@@ -73,7 +73,7 @@ export class RegionKeeper {
   observe(decisions: Decisions, nowMs: number): void {
     this.#seen.push(...listObservations(decisions));
     this.#canaries.note(decisions.results, nowMs);
-    this.#take(this.#probation.take(decisions.results, this.#scheduler, nowMs), nowMs);
+    this.#answers.push(...this.#probation.take(decisions.results, nowMs));
   }
 
   /** Drains the data to store with the next read. */
@@ -92,7 +92,7 @@ export class RegionKeeper {
       this.#probation.forget();
       return { judgement: null, asks: [] };
     }
-    this.#take(this.#probation.take([], this.#scheduler, nowMs), nowMs);
+    this.#answers.push(...this.#probation.take([], nowMs));
     return { judgement: this.#judge(rows, nowMs), asks: this.#ask(nowMs) };
   }
 
@@ -121,13 +121,6 @@ export class RegionKeeper {
       { offline: this.#canaries.offline(nowMs), lost: isHeardLong ? lost : [], alive, flagged },
       this.#members,
     );
-  }
-
-  #take(answers: readonly ProbationAnswer[], atMs: number): void {
-    this.#answers.push(...answers);
-    for (const { agent, monitor, stance } of answers) {
-      if (agent !== null) this.#seen.push({ type: 'vote', agent, monitor, atMs, stance });
-    }
   }
 
   #ask(nowMs: number): readonly MonitorEffect<Ask>[] {

@@ -144,7 +144,7 @@ function fleet(seed: number): Plan {
   };
 }
 
-/** One region inverts its votes for a while, and a target goes down once that is detected. */
+/** One region inverts its votes for a while, and a target goes down meanwhile. */
 function wrong(seed: number): Plan {
   const rng = new Rng(seed, 'plan');
   const forMs = 110_000 + rng.below(20_000);
@@ -165,6 +165,12 @@ function wrong(seed: number): Plan {
     endsSteady: true,
     isHealthy: false,
   };
+}
+
+/** The same with a region whose uplink is dead. */
+function offline(seed: number): Plan {
+  const plan = wrong(seed);
+  return { ...plan, faults: plan.faults.map((fault) => ({ ...fault, kind: 'region-dead' })) };
 }
 
 const PAUSES = ['broker-pause', 'coordinator-pause', 'agent-pause', 'store-stall'] as const;
@@ -265,6 +271,7 @@ export const SCENARIOS = {
   noise,
   fleet,
   wrong,
+  offline,
   pauses,
   growth,
 } as const satisfies Record<string, (seed: number) => Plan>;

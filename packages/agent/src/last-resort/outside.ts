@@ -5,7 +5,7 @@ import { createGuard } from '@trustmonitor/probes';
 import type { LastResortOrder, OpenedChannel } from '@trustmonitor/protocol';
 import type { AgentConfig } from '../config.ts';
 import { messageOf } from '../errors.ts';
-import { canariesOf, createCanaries } from '../vitals/canaries.ts';
+import { createTests, testUplink } from '../vitals/self-tests.ts';
 
 /** For tests of the way. A delivery waits as long as its transport does. */
 const TIMEOUT_MS = 15_000;
@@ -39,12 +39,9 @@ export class Outside {
 
   /** Null if the agent's own network works. The default canary is the broker, which proves nothing now. */
   async whyOffline(order: LastResortOrder, message: Outgoing): Promise<string | null> {
-    const { canaries, natsUrl } = this.#config;
-    if (canaries.length > 0) {
-      const { state, detail } = await createCanaries(canariesOf(canaries, natsUrl)).ask();
-      if (state === 'failed') return detail;
-    }
-    return this.whyUnreachable(order, message);
+    const hasCanaries = this.#config.canaries.length > 0;
+    const fault = hasCanaries ? await testUplink(createTests(this.#config)) : null;
+    return fault?.detail ?? this.whyUnreachable(order, message);
   }
 
   /** If so, only this agent is cut off from the broker, and the coordinator notifies of that. */

@@ -44,7 +44,7 @@ export function resultsOf(
   return attempts.map((attempt, index) => {
     const final = index === attempts.length - 1;
     const place = { attempt: index + 1, final, selfCheck: fitness.selfCheck };
-    const seen = final && fitness.unfit !== null ? unfit(attempt, fitness.unfit) : attempt;
+    const seen = final ? asJudged(attempt, fitness) : attempt;
     const result = cleanStrings(
       compose(job, final ? onMachine(seen, reporter) : seen, place, reporter),
     );
@@ -115,8 +115,9 @@ function compose(
   return (job.resultFormat ?? 1) < RESULT_FORMAT ? resultAsV1(result) : result;
 }
 
-/** Replaces the vote with an abstention, keeping the probe's outcome in the detail. */
-function unfit(attempt: Attempt, own: Failure): Attempt {
+/** An unfit agent's vote becomes an abstention, with the probe's outcome in the detail. */
+function asJudged(attempt: Attempt, { unfit: own, steps }: Fitness): Attempt {
+  if (own === null) return steps === undefined ? attempt : { ...attempt, steps };
   const saw =
     attempt.failure === null ? 'up' : `${attempt.failure.class}: ${attempt.failure.detail}`;
   const detail = `${own.detail}; the probe saw ${saw}`.slice(0, 500);

@@ -60,7 +60,8 @@ export function createRunner(options: RunnerOptions) {
     const timedOut = last !== undefined && last.durationMs >= last.timeoutMs;
     const fitness = await vitals.afterProbe({
       beganAt: probeBeganAt,
-      failure: last?.failure ?? null,
+      check: job.check.definition,
+      last,
       timeoutMs: timedOut ? last.timeoutMs : null,
       recheckCanaries: job.recheckCanaries === true,
     });

@@ -3,25 +3,34 @@
  * failed probe, before the failure is blamed on the target.
  *
  * Configured canaries (`TM_CANARIES`) should be outside the region, at different providers, and
- * given by name if DNS is to be covered too.
+ * one of them given by a name with both families, so that DNS and IPv6 are covered too.
  *
  * The default is the broker. It detects a lost network or exhausted sockets, but not broken DNS, or
  * a lost internet route if the broker is reached another way. A refused connection counts as a
  * response, so a broker outage is harmless, but a local firewall that rejects everything goes
  * unnoticed.
  */
+import type { LookupAddress } from 'node:dns';
+import { lookup } from 'node:dns/promises';
+import { once, setMaxListeners } from 'node:events';
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { connect } from 'node:net';
 import { chooseProxy, endpoint, racing } from '@trustmonitor/outbound';
 import { isGatewayUrl } from '@trustmonitor/protocol';
 import { bare, type CanaryTarget } from '../config.ts';
+import { errnoOf, messageOf } from '../errors.ts';
 
-/** Null if the canary responded, otherwise the error. Never rejects. */
-export type Canary = (signal: AbortSignal) => Promise<string | null>;
+/** Null if the canary responded, otherwise the error, or why it has no say. */
+type Answer = string | null | { readonly untested: string };
+
+/** Never rejects. */
+export type Canary = (signal: AbortSignal) => Promise<Answer>;
+
+export type Resolve = (host: string) => Promise<readonly LookupAddress[]>;
 
 export interface CanaryReport {
-  readonly state: 'ok' | 'failed';
+  readonly state: 'ok' | 'failed' | 'untested';
   /** The errors of the failed canaries. */
   readonly detail: string;
 }
@@ -77,13 +86,7 @@ export function createCanaries(
 
   async function checkAll(): Promise<CanaryRun> {
     const beganAt = now();
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const answers = await Promise.all(canaries.map((canary) => canary(signal)));
-    const faults = answers.filter((answer) => answer !== null);
-    const report: CanaryReport = {
-      state: faults.length * 2 < answers.length ? 'ok' : 'failed',
-      detail: faults.join('; '),
-    };
+    const report = await askMajority(canaries);
     const run = { beganAt, endedAt: now(), report };
     if (latest !== null && endsOutage(latest, run)) {
       recovery = { at: run.endedAt, detail: latest.report.detail };
@@ -106,45 +109,117 @@ export function createCanaries(
   return {
     async ask({ probeBeganAt = now(), since = -Infinity } = {}) {
       const report = await recentReport(since);
-      if (report.state === 'failed' || recovery === null || probeBeganAt >= recovery.at)
-        return report;
+      if (report.state !== 'ok' || recovery === null || probeBeganAt >= recovery.at) return report;
       return { state: 'failed', detail: `not yet when the probe began: ${recovery.detail}` };
     },
   };
 }
 
 function endsOutage(before: CanaryRun, run: CanaryRun): boolean {
-  const hasRecovered = before.report.state === 'failed' && run.report.state === 'ok';
+  const hasRecovered = before.report.state !== 'ok' && run.report.state === 'ok';
   return hasRecovered && run.beganAt - before.endedAt < MAX_OUTAGE_GAP_MS;
 }
 
-/** The configured canaries, or else the broker. */
-export function canariesOf(targets: readonly CanaryTarget[], brokerUrl: string): Canary[] {
-  if (targets.length === 0) {
-    if (isGatewayUrl(brokerUrl)) return [gatewayCanary(brokerUrl)];
-    return brokerUrl.split(',').map((url) => {
-      const { hostname, port } = new URL(url.trim());
-      return tcpCanary(bare(hostname), port === '' ? NATS_PORT : Number(port), true);
-    });
-  }
-  return targets.map((target) =>
-    target.kind === 'tcp' ? tcpCanary(target.host, target.port) : httpCanary(target.url),
-  );
+/** Passes as soon as a majority has responded, so that one silent canary delays no vote. */
+function askMajority(canaries: readonly Canary[]): Promise<CanaryReport> {
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  setMaxListeners(0, signal);
+  const errors: string[] = [];
+  const untested: string[] = [];
+  let passed = 0;
+  return new Promise((resolve) => {
+    const count = (answer: Answer): void => {
+      if (answer === null) passed += 1;
+      else if (typeof answer === 'string') errors.push(answer);
+      else untested.push(answer.untested);
+      const tested = canaries.length - untested.length;
+      if (passed * 2 > tested) resolve({ state: 'ok', detail: '' });
+      else if (tested === 0) resolve({ state: 'untested', detail: untested.toSorted().join('; ') });
+      else if (passed + errors.length === tested)
+        resolve({ state: 'failed', detail: errors.toSorted().join('; ') });
+    };
+    for (const canary of canaries) void canary(signal).then(count);
+  });
 }
 
-/** The first hop to the gateway, which may be a proxy. */
-function gatewayCanary(brokerUrl: string): Canary {
-  const url = new URL(brokerUrl.replace(/^ws/i, 'http'));
-  const { host, port } = endpoint(chooseProxy(url, process.env) ?? url);
-  return tcpCanary(host, port, true);
+export const hostOf = (target: CanaryTarget): string =>
+  target.kind === 'tcp' ? target.host : bare(new URL(target.url).hostname);
+
+/** The configured canaries, or else the broker, over each family. */
+export function canariesOf(
+  targets: readonly CanaryTarget[],
+  brokerUrl: string,
+  resolve: Resolve = sharedLookup(),
+): Record<'ipv4' | 'ipv6', Canary[]> {
+  const isBroker = targets.length === 0;
+  const over = (family: 4 | 6): Canary[] =>
+    (isBroker ? brokerTargets(brokerUrl) : targets).map((target) =>
+      overFamily(family, hostOf(target), resolve, (addresses) =>
+        target.kind === 'tcp'
+          ? tcpCanary(target.host, target.port, isBroker, addresses)
+          : httpCanary(target.url, addresses),
+      ),
+    );
+  return { ipv4: over(4), ipv6: over(6) };
+}
+
+/** A name that does not resolve says nothing about a route. */
+function overFamily(
+  family: 4 | 6,
+  host: string,
+  resolve: Resolve,
+  canaryAt: (addresses: Resolve) => Canary,
+): Canary {
+  return async (signal) => {
+    const all = await Promise.race([
+      resolve(host).catch((error: unknown) => errnoOf(error) ?? messageOf(error)),
+      once(signal, 'abort').then(() => 'not resolved in time'),
+    ]);
+    if (typeof all === 'string') return { untested: `${host}: ${all}` };
+    const own = all.filter((one) => one.family === family);
+    if (own.length === 0) return { untested: `${host} has no IPv${family} address` };
+    const answer = await canaryAt(() => Promise.resolve(own))(signal);
+    // A server may listen on only one of its name's families.
+    const isRefused = typeof answer === 'string' && answer.endsWith('ECONNREFUSED');
+    return isRefused && own.length < all.length ? { untested: answer } : answer;
+  };
+}
+
+/** The system's lookups cannot be cancelled, and would pile up behind a silent name server. */
+function sharedLookup(): Resolve {
+  const running = new Map<string, Promise<LookupAddress[]>>();
+  return (host) => {
+    const found =
+      running.get(host) ?? lookup(host, { all: true }).finally(() => running.delete(host));
+    running.set(host, found);
+    return found;
+  };
+}
+
+function brokerTargets(brokerUrl: string): CanaryTarget[] {
+  if (isGatewayUrl(brokerUrl)) {
+    // The first hop to the gateway may be a proxy.
+    const url = new URL(brokerUrl.replace(/^ws/i, 'http'));
+    const { host, port } = endpoint(chooseProxy(url, process.env) ?? url);
+    return [{ kind: 'tcp', host, port }];
+  }
+  return brokerUrl.split(',').map((url) => {
+    const { hostname, port } = new URL(url.trim());
+    return { kind: 'tcp', host: bare(hostname), port: port === '' ? NATS_PORT : Number(port) };
+  });
 }
 
 /** With `refusalCounts`, a refused connection also counts as a response. */
-export function tcpCanary(host: string, port: number, refusalCounts = false): Canary {
+export function tcpCanary(
+  host: string,
+  port: number,
+  refusalCounts = false,
+  addresses?: Resolve,
+): Canary {
   const name = `tcp://${host}:${port}`;
   return (signal) =>
     new Promise((resolve) => {
-      const socket = connect({ host, port, signal, ...racing(port) });
+      const socket = connect({ host, port, signal, ...racing(port, addresses) });
       const end = (fault: string | null) => {
         socket.destroy();
         resolve(fault);
@@ -158,13 +233,13 @@ export function tcpCanary(host: string, port: number, refusalCounts = false): Ca
 }
 
 /** Any HTTP response counts, whatever its status. */
-export function httpCanary(url: string): Canary {
+export function httpCanary(url: string, addresses?: Resolve): Canary {
   const get = url.startsWith('https:') ? httpsGet : httpGet;
   const port = Number(new URL(url).port || (get === httpsGet ? 443 : 80));
   return (signal) =>
     new Promise((resolve) => {
       // No shared agent: a connection that was kept open proves little about now.
-      const request = get(url, { agent: false, signal, ...racing(port) }, (response) => {
+      const request = get(url, { agent: false, signal, ...racing(port, addresses) }, (response) => {
         response.destroy();
         resolve(null);
       });

@@ -1,14 +1,19 @@
-/** What this machine is running out of, for keepalives. */
+/** What this machine lacks or is running out of, for keepalives. */
 import type { Keepalive } from '@trustmonitor/protocol';
 import { ShortageWatch } from '@trustmonitor/tracing';
+import type { SelfTests } from './self-tests.ts';
 
-export function watchShortages(folder: string, spool: { readonly diskError: string | null }) {
+export function watchShortages(
+  folder: string,
+  spool: { readonly diskError: string | null },
+  selfTests: Pick<SelfTests, 'report'>,
+) {
   const watch = new ShortageWatch(folder);
   watch.start();
   return {
     stop: () => watch.stop(),
     state(): Pick<Keepalive, 'shortages'> {
-      const shortages = [...watch.current];
+      const shortages = [...watch.current, ...selfTests.report()];
       // A quota or a failing disk refuses writes although there is room.
       if (spool.diskError !== null && shortages.every(({ kind }) => kind !== 'disk')) {
         const detail = `results cannot be written to the disk (${spool.diskError}) of ${folder}`;

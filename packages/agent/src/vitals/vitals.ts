@@ -1,20 +1,32 @@
 /** Whether the agent is healthy enough to vote. */
-import type { Failure, SelfCheck } from '@trustmonitor/protocol';
-import type { Canaries, CanaryReport } from './canaries.ts';
+import type { Attempt } from '@trustmonitor/probes';
+import type {
+  CheckDefinition,
+  Failure,
+  FailureClass,
+  SelfCheck,
+  SelfTest,
+  Step,
+} from '@trustmonitor/protocol';
+import type { CanaryQuery } from './canaries.ts';
 import type { LoopDelay } from './loop-delay.ts';
+import type { OwnFault, SelfTests } from './self-tests.ts';
+import { listSuspects, suspectsOnWayTo } from './suspects.ts';
 
 /** The self-check attached to every result, and the reason to abstain, if any. */
 export interface Fitness {
   readonly selfCheck: SelfCheck;
   readonly unfit: Failure | null;
+  /** Replaces the steps of an attempt that is up at only some addresses. */
+  readonly steps?: readonly Step[];
 }
 
 /** The facts about a finished probe that show whether the agent caused its failure. */
 export interface Probed {
   /** By the monotonic clock. */
   readonly beganAt: number;
-  /** From the last attempt. */
-  readonly failure: Failure | null;
+  readonly check: CheckDefinition;
+  readonly last: Attempt | undefined;
   /** The timeout, if the probe hit it. */
   readonly timeoutMs: number | null;
   /** Ignore canary results from before the probe began. */
@@ -24,9 +36,7 @@ export interface Probed {
 export type Vitals = ReturnType<typeof createVitals>;
 
 export interface VitalsOptions {
-  readonly canaries: Canaries;
-  /** Also checked when name resolution failed. */
-  readonly nameServers: Canaries;
+  readonly selfTests: Pick<SelfTests, 'findFault'>;
   readonly loopDelay: Pick<LoopDelay, 'worstUs'>;
   readonly loopDelayLimitMs: number;
   readonly queued: () => number;
@@ -38,8 +48,18 @@ export interface VitalsOptions {
  */
 const FULL_LIMIT_TIMEOUT_MS = 2_500;
 
+/** Only `agent_offline` leads to quarantine: with any other fault, the agent's remaining votes are good. */
+const CLASSES: Readonly<Record<SelfTest, FailureClass>> = {
+  resolver: 'agent_dns_failed',
+  ipv4: 'agent_route_failed',
+  ipv6: 'agent_route_failed',
+  uplink: 'agent_offline',
+};
+
+const asFailure = ({ kind, detail }: OwnFault): Failure => ownFailure(CLASSES[kind], detail);
+
 export function createVitals(options: VitalsOptions) {
-  const { canaries, nameServers, loopDelay, loopDelayLimitMs, queued } = options;
+  const { selfTests, loopDelay, loopDelayLimitMs, queued } = options;
 
   const selfCheck = (state: SelfCheck['canaries'], since?: number): SelfCheck => ({
     canaries: state,
@@ -47,19 +67,34 @@ export function createVitals(options: VitalsOptions) {
     queued: queued(),
   });
 
-  async function checkCanaries(probed: Probed): Promise<CanaryReport> {
-    const { beganAt, failure, recheckCanaries } = probed;
+  async function testSelf({ beganAt, check, last, recheckCanaries }: Probed): Promise<Fitness> {
     const query = { probeBeganAt: beganAt, since: recheckCanaries ? beganAt : undefined };
-    const blamesResolver = failure?.attribution === 'resolver' && failure.class !== 'dns_nxdomain';
-    const groups = blamesResolver ? [canaries, nameServers] : [canaries];
-    const reports = await Promise.all(groups.map((group) => group.ask(query)));
-    return reports.find(({ state }) => state === 'failed') ?? { state: 'ok', detail: '' };
+    if (check.addresses === 'all' && last?.outcome === 'up' && last.steps !== undefined) {
+      const steps = await Promise.all(last.steps.map((step) => judgeAddress(step, query)));
+      return { selfCheck: selfCheck(null, beganAt), unfit: null, steps };
+    }
+    const suspects = last === undefined ? null : listSuspects(last, check);
+    if (suspects === null) return { selfCheck: selfCheck(null, beganAt), unfit: null };
+    const fault = await selfTests.findFault(suspects, query);
+    return {
+      selfCheck: selfCheck(fault === null ? 'ok' : 'failed', beganAt),
+      unfit: fault && asFailure(fault),
+    };
+  }
+
+  /** Another address works, so only this one's family is in doubt, and only if nothing answered there. */
+  async function judgeAddress(step: Step, query: CanaryQuery): Promise<Step> {
+    const suspects =
+      step.outcome === 'down' && step.status === null ? suspectsOnWayTo(step.name) : [];
+    const fault = suspects.length === 0 ? null : await selfTests.findFault(suspects, query);
+    if (fault === null || fault.kind === 'uplink') return step;
+    return { ...step, outcome: 'abstain', failure: asFailure(fault) };
   }
 
   return {
-    /** Call right after a probe. Checks the canaries if it failed. */
+    /** Call right after a probe. Tests the agent if it failed. */
     async afterProbe(probed: Probed): Promise<Fitness> {
-      const { beganAt, failure } = probed;
+      const { beganAt } = probed;
       const delayMs = Math.round(loopDelay.worstUs(beganAt) / 1_000);
       const limitMs = limitFor(probed, loopDelayLimitMs);
       if (delayMs > limitMs) {
@@ -69,13 +104,7 @@ export function createVitals(options: VitalsOptions) {
           unfit: ownFailure('agent_overloaded', detail),
         };
       }
-      if (failure === null || failure.attribution === 'self') {
-        return { selfCheck: selfCheck(null, beganAt), unfit: null };
-      }
-      const { state, detail } = await checkCanaries(probed);
-      const unfit =
-        state === 'ok' ? null : ownFailure('agent_offline', `canaries do not answer: ${detail}`);
-      return { selfCheck: selfCheck(state, beganAt), unfit };
+      return testSelf(probed);
     },
     /** For a job that never ran. */
     overloaded: (detail: string): Fitness => ({
@@ -90,6 +119,6 @@ function limitFor({ timeoutMs }: Probed, limitMs: number): number {
   return Math.round(limitMs * Math.min(1, timeoutMs / FULL_LIMIT_TIMEOUT_MS));
 }
 
-function ownFailure(failureClass: 'agent_overloaded' | 'agent_offline', detail: string): Failure {
+function ownFailure(failureClass: FailureClass, detail: string): Failure {
   return { class: failureClass, attribution: 'self', detail: detail.slice(0, 500) };
 }

@@ -189,7 +189,7 @@ describe('canaries', () => {
   });
 
   test('default to the broker', async () => {
-    const [broker, ...others] = canariesOf([], network.broker.url);
+    const [broker, ...others] = canariesOf([], network.broker.url).ipv4;
     expect(others).toEqual([]);
     expect(await broker?.(inTime())).toBeNull();
   });

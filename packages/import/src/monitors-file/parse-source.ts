@@ -60,6 +60,8 @@ function adviceFor({ code, pos: [offset] }: YAMLError, text: string): string {
     return "; inside { } or [ ], put a variable in quotes ('${NAME}'), or give the field its own line";
   }
   if (code === 'BAD_ALIAS' && text[offset] === '*') return "; put a pattern in quotes ('*')";
+  if (code === 'TAG_RESOLVE_FAILED')
+    return "; put a value that begins with ! in quotes ('!ap-south')";
   return code === 'BLOCK_AS_IMPLICIT_KEY'
     ? '; check the indentation, or quote a value with ": "'
     : '';

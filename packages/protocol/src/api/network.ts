@@ -3,7 +3,7 @@ import { Shortage } from '../messages/beat.ts';
 import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { AgentDrainResource, DrainResource } from './drain.ts';
 
-/** The region's canaries fail, its agents are flagged as unreliable, or none of them is connected. */
+/** The region's canaries fail, its agents forge results, or none of them is connected. */
 export const QuarantineReason = Type.Enum(['canaries', 'flagged', 'lost']);
 export type QuarantineReason = Static<typeof QuarantineReason>;
 

@@ -90,6 +90,11 @@ const SINCE_FORMAT_2 = {
     ...own('the job came too late to give the target its whole timeout'),
     countsAs: 'job_expired',
   },
+  agent_dns_failed: { ...own('the agent’s own resolver does not work'), countsAs: 'agent_offline' },
+  agent_route_failed: {
+    ...own('the agent’s own IPv4 or IPv6 does not work'),
+    countsAs: 'agent_offline',
+  },
   /** For a check that expects its target to be down. */
   unexpectedly_up: {
     ...application('something answers where nothing may'),
@@ -159,6 +164,16 @@ export function isTurnedAway(
 ): name is 'blocked' | 'rate_limited' | 'feed_unreadable' {
   return name === 'blocked' || name === 'rate_limited' || name === 'feed_unreadable';
 }
+
+const UNFIT: ReadonlySet<string | undefined> = new Set<FailureClass>([
+  'agent_offline',
+  'agent_overloaded',
+  'job_expired',
+  'job_late',
+]);
+
+/** Whether the agent abstained for a reason that has nothing to do with the check. */
+export const isUnfit = (name: string | undefined): boolean => UNFIT.has(name);
 
 /** Whose fault: only failures attributed to `target` or `resolver` count as `down`. */
 export const Attribution = Type.Enum(['target', 'resolver', 'network', 'self']);

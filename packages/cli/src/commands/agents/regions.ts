@@ -22,7 +22,7 @@ export function command(context: Context): Command {
 
 const REASONS = {
   canaries: 'its canaries fail',
-  flagged: 'its agents are flagged',
+  flagged: 'its agents send forged results',
   lost: 'no agent is connected',
 } as const;
 

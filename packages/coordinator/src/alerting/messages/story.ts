@@ -11,7 +11,7 @@ import { FLAPPING } from './kinds/flapping.ts';
 import { MONITORING_GAP } from './kinds/gap.ts';
 import { INBOUND, isInbound } from './kinds/inbound.ts';
 import { INCIDENT } from './kinds/incident.ts';
-import { NOTICE } from './kinds/notice.ts';
+import { NOTICE, splitBySubject } from './kinds/notice.ts';
 import { SHIFT } from './kinds/shift.ts';
 import { SLO } from './kinds/slo.ts';
 import { UNKNOWN } from './kinds/unknown.ts';
@@ -75,6 +75,8 @@ export function buildStory(message: Message, time = new LocalTime(Date.parse(mes
 
 /** One story per alert, for receivers that track alerts individually. */
 export function buildStories(message: Message, time?: LocalTime): Story[] {
+  if (message.type === 'monitoring.failing' && 'summaries' in message)
+    return splitBySubject(message).map((one) => buildStory(one, time));
   return tellEach(message, time).map(({ story }) => story);
 }
 

@@ -49,7 +49,7 @@ const MAX_REQUESTS = 20;
 
 const REASONS: Readonly<Record<QuarantineReason, string>> = {
   canaries: 'its canaries fail',
-  flagged: 'its agents are unreliable',
+  flagged: 'its agents send forged results',
   lost: 'none of its agents is connected',
 };
 

@@ -26,7 +26,6 @@ import type { ResultRow } from '../../platform/store/rounds/index.ts';
 import { polled } from '../../platform/store/has-rows.ts';
 import { selectFlagged, type StoredTrust } from '../trust/trust-table.ts';
 import { resetTrust } from '../trust/flags.ts';
-import type { Observation } from '../../core/votes/agent-conduct.ts';
 import type { Scheduler } from '../../core/rounds/scheduler.ts';
 import { NO_VOTE_AFTER_MS } from '../../core/agents/lost.ts';
 import { findLostRegions, mayHaveLostRegions } from './lost-regions.ts';
@@ -48,7 +47,7 @@ export interface QuarantineDeps extends TaskDeps {
   readonly bus: Bus;
   readonly sender: Sender;
   readonly keyRings: Pick<KeyRings, 'members' | 'ring' | 'voters'>;
-  readonly scheduler: Pick<Scheduler, 'all' | 'get'>;
+  readonly scheduler: Pick<Scheduler, 'all'>;
   /** Drained regions are neither evaluated nor sent jobs. */
   readonly drains: { readonly regions: ReadonlySet<string> };
   /** The agents' capabilities. */
@@ -56,8 +55,6 @@ export interface QuarantineDeps extends TaskDeps {
   /** Whether this coordinator's leases are valid. */
   readonly isFresh: () => boolean;
   readonly newRoundId: (atMs: number) => Uuid7;
-  /** Receives probation results, through which an agent regains trust. */
-  readonly onObserved: (seen: readonly Observation[]) => void;
 }
 
 interface Polled {
@@ -122,24 +119,13 @@ export class QuarantineManager {
 
   /** Receives committed results. */
   observe(results: readonly ResultRow[]): void {
-    const { clock, scheduler } = this.#deps;
-    const now = clock();
+    const now = this.#deps.clock();
     this.#canaries.note(results, now);
-    this.#take(this.#probation.take(results, scheduler, now));
+    this.#answers.push(...this.#probation.take(results, now));
     const offline = this.#canaries.offline(now);
     const isNew = offline.some((region) => !this.#offline.includes(region));
     this.#offline = offline;
     if (isNew) this.#job.wake();
-  }
-
-  #take(answers: readonly ProbationAnswer[]): void {
-    const atMs = this.#deps.clock();
-    this.#answers.push(...answers);
-    this.#deps.onObserved(
-      answers.flatMap(({ agent, monitor, stance }): Observation[] =>
-        agent === null ? [] : [{ type: 'vote', agent, monitor, atMs, stance }],
-      ),
-    );
   }
 
   /** Never rejects. Keeps the last known state while the database is down. */
@@ -167,8 +153,8 @@ export class QuarantineManager {
   }
 
   async #judge(nowMs: number, signs: Polled): Promise<void> {
-    const { database, scheduler } = this.#deps;
-    this.#take(this.#probation.take([], scheduler, nowMs));
+    const { database } = this.#deps;
+    this.#answers.push(...this.#probation.take([], nowMs));
     const looked = settled(await this.#candidates(nowMs, signs), this.#regions, this.#suspected);
     const { candidates } = looked;
     this.#suspected = looked.suspected;

@@ -3,10 +3,10 @@
  *
  *     voting      -- unreliable, and the rest have a majority -------> quarantined
  *     voting      -- unreliable, and the rest have none -------------> voting, with a notice
- *     quarantined -- AGREEING results in a row over its probation ---> voting
+ *     quarantined -- AGREEING votes in a row over its probation -----> voting
  *
  * A quarantined region stays a member of every round and abstains, so k is unchanged. It gets only
- * probation jobs, for monitors with a stable verdict. The probation period doubles each time it
+ * probation jobs (see `probation.ts`). The probation period doubles each time it
  * returns within a day.
  *
  * A drained region (see `drains/`) is not evaluated, and cannot enter quarantine.
@@ -17,7 +17,7 @@
 import type { Member, QuarantineReason } from '@trustmonitor/protocol';
 import { countGroups } from '../drains/rule.ts';
 
-/** Consecutive results that must agree, and the minimum period. */
+/** Consecutive probation jobs that must pass, and the minimum period. */
 export const AGREEING = 5;
 const PROBATION_MS = 60_000;
 const LONGEST_PROBATION_MS = 3_600_000;
@@ -103,7 +103,7 @@ const NOTE_AGAIN_MS = 10_000;
 /** The records that one evaluation changes, by region. */
 export function changedRecords(
   candidates: readonly Candidate[],
-  answers: readonly { readonly region: string; readonly stance: string }[],
+  answers: readonly { readonly region: string; readonly passes: boolean }[],
   records: ReadonlyMap<string, RegionRecord>,
   members: readonly Member[],
   nowMs: number,
@@ -115,9 +115,9 @@ export function changedRecords(
     const notedAtMs = records.get(record.region)?.withheldAtMs ?? -Infinity;
     if (nowMs - notedAtMs >= NOTE_AGAIN_MS) changed.set(record.region, record);
   }
-  for (const { region, stance } of answers) {
+  for (const { region, passes } of answers) {
     const before = changed.get(region) ?? records.get(region);
-    if (before !== undefined) changed.set(region, afterAnswer(before, stance === 'agrees', nowMs));
+    if (before !== undefined) changed.set(region, afterAnswer(before, passes, nowMs));
   }
   return changed;
 }
@@ -142,10 +142,10 @@ export function probationMs({ offence }: Pick<RegionRecord, 'offence'>): number 
   return Math.min(LONGEST_PROBATION_MS, PROBATION_MS * 2 ** Math.min(offence - 1, 10));
 }
 
-/** Applies one probation result. Silence and abstention count as disagreement. */
-export function afterAnswer(before: RegionRecord, agrees: boolean, nowMs: number): RegionRecord {
+/** Applies one probation result. */
+export function afterAnswer(before: RegionRecord, passes: boolean, nowMs: number): RegionRecord {
   if (before.sinceMs === null) return before;
-  if (!agrees) return { ...before, agreeing: 0, agreeingSinceMs: null };
+  if (!passes) return { ...before, agreeing: 0, agreeingSinceMs: null };
   const agreeingSinceMs = before.agreeingSinceMs ?? nowMs;
   const agreeing = before.agreeing + 1;
   const isOver = agreeing >= AGREEING && nowMs - agreeingSinceMs >= probationMs(before);

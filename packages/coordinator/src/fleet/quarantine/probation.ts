@@ -1,12 +1,14 @@
 /**
- * Tests quarantined regions on monitors with a stable verdict. These are ordinary jobs in separate
- * rounds, whose results are stored but never counted.
+ * Tests quarantined regions with ordinary jobs in separate rounds, whose results are stored but never counted.
+ *
+ * Any vote passes, whatever the other regions see: an agent votes down only after testing itself. Silence fails, and so
+ * does an agent that is unfit for every check. A check that the region cannot run is ignored.
  */
 import {
   takesExtraChecks,
   checkKindOf,
   isPush,
-  isTurnedAway,
+  isUnfit,
   type CheckDefinition,
   type Member,
   type Uuid7,
@@ -22,23 +24,19 @@ export const ASK_EVERY_MS = 10_000;
 export const ASK_EARLY_MS = 500;
 /** The minimum pause per monitor, unless its interval is shorter. */
 const MONITOR_EVERY_MS = 60_000;
-const SETTLE_MS = 2_000;
-
-type StableVerdict = 'up' | 'down' | null;
+/** After a timeout, the agent still tests itself. */
+const SETTLE_MS = 5_000;
 
 interface Question {
   readonly region: string;
   readonly monitor: string;
-  readonly expected: StableVerdict;
+  readonly checkDigest: string;
   readonly untilMs: number;
 }
 
-/** `agent` is null if the job timed out. */
 export interface ProbationAnswer {
   readonly region: string;
-  readonly monitor: string;
-  readonly agent: string | null;
-  readonly stance: 'agrees' | 'disagrees' | 'abstains';
+  readonly passes: boolean;
 }
 
 /** Whether a region has an agent that can run such a check. */
@@ -62,9 +60,9 @@ export class Probation {
     newRoundId: (atMs: number) => Uuid7,
   ): MonitorEffect<Ask>[] {
     if (regions.size === 0) return [];
-    const sure = [...scheduler.all()].filter((scheduled) => stableVerdictOf(scheduled) !== null);
+    const usable = [...scheduler.all()].filter(takesProbation);
     return [...regions].flatMap((region) =>
-      this.#choose(sure, region, members, nowMs).map((scheduled) => {
+      this.#choose(usable, region, members, nowMs).map((scheduled) => {
         const round = newRoundId(nowMs);
         const { id, check } = scheduled.definition;
         this.#askedAt.set(`${region}/${id}`, nowMs);
@@ -72,7 +70,7 @@ export class Probation {
         this.#open.set(round, {
           region,
           monitor: id,
-          expected: stableVerdictOf(scheduled),
+          checkDigest: scheduled.checkDigest,
           untilMs,
         });
         return { scheduled, effect: askOf(round, region, check.timeoutMs, nowMs) };
@@ -82,7 +80,7 @@ export class Probation {
 
   /** Picks the least recently used monitors. */
   #choose(
-    sure: readonly ScheduledMonitor[],
+    usable: readonly ScheduledMonitor[],
     region: string,
     members: readonly Member[],
     nowMs: number,
@@ -90,7 +88,7 @@ export class Probation {
     const lastAt = ({ definition }: ScheduledMonitor): number =>
       this.#askedAt.get(`${region}/${definition.id}`) ?? 0;
     const chosen: ScheduledMonitor[] = [];
-    for (const scheduled of sure.toSorted((a, b) => lastAt(a) - lastAt(b))) {
+    for (const scheduled of usable.toSorted((a, b) => lastAt(a) - lastAt(b))) {
       if (chosen.length === MONITORS_AT_ONCE) break;
       if (nowMs - lastAt(scheduled) < pauseOf(scheduled)) continue;
       const isAble = this.#canRun(region, scheduled.definition.check);
@@ -104,36 +102,21 @@ export class Probation {
   }
 
   /** Evaluates these results, and expires overdue jobs. */
-  take(
-    results: readonly Pick<ResultRow, 'result'>[],
-    scheduler: Pick<Scheduler, 'get'>,
-    nowMs: number,
-  ): ProbationAnswer[] {
+  take(results: readonly Pick<ResultRow, 'result'>[], nowMs: number): ProbationAnswer[] {
     const answers: ProbationAnswer[] = [];
     for (const { result } of results) {
       const question = this.#open.get(result.round);
       if (question === undefined || !result.final || result.region !== question.region) continue;
       this.#open.delete(result.round);
-      const { region, monitor, expected } = question;
-      const scheduled = scheduler.get(monitor);
-      // The result proves nothing if the monitor's verdict has changed meanwhile.
-      if (scheduled === undefined || stableVerdictOf(scheduled) !== expected) continue;
-      // Nor does it if the target turned the region away.
-      if (isTurnedAway(result.failure?.class)) continue;
-      const isAnswer = result.monitor === monitor && result.check === scheduled.checkDigest;
-      const { outcome, agent } = result;
-      const stance = outcome === expected ? 'agrees' : 'disagrees';
-      answers.push({
-        region,
-        monitor,
-        agent,
-        stance: isAnswer && outcome !== 'abstain' ? stance : 'abstains',
-      });
+      const { region, monitor, checkDigest } = question;
+      const isAnswer = result.monitor === monitor && result.check === checkDigest;
+      if (!isAnswer || isUnfit(result.failure?.class)) answers.push({ region, passes: false });
+      else if (result.outcome !== 'abstain') answers.push({ region, passes: true });
     }
-    for (const [round, { region, monitor, untilMs }] of this.#open) {
+    for (const [round, { region, untilMs }] of this.#open) {
       if (nowMs <= untilMs) continue;
       this.#open.delete(round);
-      answers.push({ region, monitor, agent: null, stance: 'abstains' });
+      answers.push({ region, passes: false });
     }
     return answers;
   }
@@ -145,14 +128,11 @@ export class Probation {
   }
 }
 
-/** The monitor's verdict, if it is stable. */
-function stableVerdictOf({ definition, state }: ScheduledMonitor): StableVerdict {
-  const kind = checkKindOf(definition.check);
+function takesProbation({ definition: { check }, state }: ScheduledMonitor): boolean {
   // Steps have side effects, and old agents do not support them.
-  if (!takesExtraChecks(definition.check) || kind.stepsOf !== undefined) return null;
-  const { verdict, streak, unknown, grey } = state;
-  if (streak !== null || unknown !== null || grey.score !== 0) return null;
-  return verdict === 'up' || verdict === 'down' ? verdict : null;
+  if (!takesExtraChecks(check) || checkKindOf(check).stepsOf !== undefined) return false;
+  // A target without a verdict may be limiting the rate of checks.
+  return state.verdict !== null && state.unknown === null;
 }
 
 function pauseOf({ definition: { intervalMs } }: ScheduledMonitor): number {

@@ -2,7 +2,6 @@
 import type { Member } from '@trustmonitor/protocol';
 import type { ResultRow } from '../../platform/store/rounds/index.ts';
 import type { StoredTrust } from '../trust/trust-table.ts';
-import { mostlyDisagrees, type TrustScore } from '../trust/score.ts';
 import type { Candidate } from './plan.ts';
 
 /** Consecutive `agent_offline` results, summed over a region's agents. */
@@ -57,22 +56,15 @@ export interface Signs {
   readonly flagged: ReadonlyMap<string, StoredTrust>;
 }
 
-/** At most one candidate per region. */
+/** At most one candidate per region. Disagreement is no symptom: a region that is outvoted may be right. */
 export function candidatesOf(signs: Signs, members: readonly Member[]): Candidate[] {
   const { offline, lost, alive, flagged } = signs;
   return members.flatMap(({ region }): Candidate[] => {
     if (lost.includes(region)) return [{ region, reason: 'lost' }];
     if (offline.includes(region)) return [{ region, reason: 'canaries' }];
     const here = alive.filter((agent) => agent.region === region);
-    const isWrong = ({ agent }: { agent: string }): boolean => {
-      const score = flagged.get(agent)?.score;
-      return score !== undefined && isGenerallyWrong(score);
-    };
-    return here.length > 0 && here.every(isWrong) ? [{ region, reason: 'flagged' }] : [];
+    const isForging = ({ agent }: { agent: string }): boolean =>
+      (flagged.get(agent)?.score.forged ?? 0) >= MIN_FORGED;
+    return here.length > 0 && here.every(isForging) ? [{ region, reason: 'flagged' }] : [];
   });
-}
-
-/** A flag alone is not enough: it may be for one monitor. */
-function isGenerallyWrong(score: TrustScore): boolean {
-  return score.forged >= MIN_FORGED || mostlyDisagrees(score);
 }

@@ -113,7 +113,7 @@ export function rescore(
 }
 
 /** Whether it disagrees with the quorum in most of its votes. */
-export function mostlyDisagrees(score: TrustScore): boolean {
+function mostlyDisagrees(score: TrustScore): boolean {
   return score.disagreed >= MIN_DISAGREED && (agreementOf(score) ?? 1) < WRONG_BELOW;
 }
 

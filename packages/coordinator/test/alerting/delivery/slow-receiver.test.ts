@@ -216,6 +216,7 @@ test('a message about several things loses only those that are superseded', () =
   expect(dropSuperseded(GROUP, new Set([first, ...others]))).toBeNull();
   expect(dropSuperseded(down('eu', 'us'), new Set(['region.lost/eu']))).toMatchObject({
     subjects: ['us'],
-    summary: 'lost. For eu, this is out of date',
+    summary:
+      'No agent is connected in eu, us, so these regions have no vote. For eu, this is out of date',
   });
 });

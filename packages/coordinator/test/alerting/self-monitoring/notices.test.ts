@@ -134,12 +134,12 @@ test('a drained region is not notified, unless its notice was already open', asy
   expect(await runChecks(by, 5, 'ap', 'us')).toEqual(['monitoring.recovered region.lost ap']);
   // All voting regions are lost, which blinds regardless of drained ones.
   await database.query(`delete from drain where name = 'ap'`);
-  expect(await runChecks(by, 60)).toEqual(['monitoring.failing region.lost ap us']);
+  expect(await runChecks(by, 60)).toEqual(['monitoring.failing region.lost']);
   expect(await hasBlindingNotice(database)).toBe(true);
   await database.query('delete from drain');
   expect(await runChecks(by, 40, 'ap', 'us')).toEqual([
-    'monitoring.recovered region.lost ap us',
     'monitoring.failing region.lost eu',
+    'monitoring.recovered region.lost',
   ]);
   await keepalive(...ALL);
   expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost eu']);
@@ -214,14 +214,12 @@ test('unknown monitors inhibit other notices about an outage of the whole networ
   const by = watch();
   expect(await runChecks(by, 60)).toEqual([]);
   const shown = await selectNoticePage(database, { state: 'open', before: null }, 10);
-  expect(shown.map(({ subject, told: notified }) => [subject, notified]).toSorted()).toEqual(
-    ALL.map((region) => [region, false]),
-  );
+  expect(shown).toMatchObject([{ topic: 'region.lost', told: false }]);
   // No monitor is unknown any more, but the agents are still lost: now that is notified.
   await database.query('update monitor set deleted_at = now()');
   expect(await runChecks(by, 5)).toEqual(['monitoring.restored']);
-  expect(await runChecks(by, 5)).toEqual(['monitoring.failing region.lost ap eu us']);
-  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost ap eu us']);
+  expect(await runChecks(by, 5)).toEqual(['monitoring.failing region.lost']);
+  expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.recovered region.lost']);
 });
 
 test('overdue rounds and stuck messages are each reported once', async () => {

@@ -106,8 +106,8 @@ test('two rounds of failing canaries count, unless another agent of the region i
   expect(watch.offline(T0 + 120_001)).toEqual([]);
 });
 
-test('flags count only if all of a region’s agents are generally wrong', () => {
-  const score = { ...unknownScore(T0), agreed: 4, disagreed: 6, flaggedAtMs: T0 };
+test('flags count only if all of a region’s agents forge results', () => {
+  const score = { ...unknownScore(T0), forged: 3, flaggedAtMs: T0 };
   const trust = (agent: string, changes = {}) =>
     [agent, { agent, toldAtMs: null, score: { ...score, ...changes } }] as const;
   const alive = ['ap-1', 'eu-1', 'eu-2', 'us-1'].map((agent) => {
@@ -117,23 +117,21 @@ test('flags count only if all of a region’s agents are generally wrong', () =>
     candidatesOf({ offline: [], lost: [], alive, flagged: new Map(flagged) }, MEMBERS);
   expect(signs(trust('ap-1'), trust('eu-1'))).toEqual([{ region: 'ap', reason: 'flagged' }]);
   expect(signs(trust('eu-1'), trust('eu-2'))).toEqual([{ region: 'eu', reason: 'flagged' }]);
-  // An agent that is rarely wrong stays flagged, but its region votes.
-  expect(signs(trust('ap-1', { agreed: 500 }))).toEqual([]);
-  expect(signs(trust('ap-1', { agreed: 0, disagreed: 1 }))).toEqual([]);
-  expect(signs(trust('ap-1', { disagreed: 0, forged: 3 }))).toHaveLength(1);
+  // An agent that is always outvoted stays flagged, but its region votes.
+  expect(signs(trust('ap-1', { forged: 0, agreed: 0, disagreed: 500 }))).toEqual([]);
   // Each region appears once, with its most fundamental reason.
   const all = { offline: ['ap'], lost: ['ap'], alive, flagged: new Map([trust('ap-1')]) };
   expect(candidatesOf(all, MEMBERS)).toEqual([{ region: 'ap', reason: 'lost' }]);
 });
 
-test('probation uses a few stable monitors at a time, and accepts only matching results', () => {
+test('probation uses a few monitors at a time, and accepts any vote on what it asked', () => {
   const stable = ['a', 'b', 'c', 'd'].map((id) => {
     const scheduled = scheduledMonitor(id);
     return { ...scheduled, state: { ...scheduled.state, verdict: 'up' as const } };
   });
   const doubtful = scheduledMonitor('unjudged');
   const list = new Map([...stable, doubtful].map((one) => [one.definition.id, one]));
-  const scheduler = { all: () => list.values(), get: (id: string) => list.get(id) };
+  const scheduler = { all: () => list.values() };
   const probation = new Probation();
   let made = 0;
   const ask = (nowMs: number) =>
@@ -156,16 +154,33 @@ test('probation uses a few stable monitors at a time, and accepts only matching 
       outcome: 'up',
       ...changes,
     };
-    return probation
-      .take([{ result: result as Result }], scheduler, T0 + 1)
-      .map(({ stance }) => stance);
+    return probation.take([{ result: result as Result }], T0 + 1).map(({ passes }) => passes);
   };
   expect(probation.has(first[0]!.effect.round)).toBe(true);
   expect(answer(0, { region: 'us' })).toEqual([]);
-  expect(answer(0, {})).toEqual(['agrees']);
+  expect(answer(0, {})).toEqual([true]);
   expect(answer(0, {})).toEqual([]);
-  expect(answer(1, { outcome: 'down' })).toEqual(['disagrees']);
-  expect(answer(2, { check: 'of another revision' })).toEqual(['abstains']);
-  const silent = probation.take([], scheduler, T0 + 60_000);
-  expect(silent).toEqual([{ region: 'eu', monitor: 'd', agent: null, stance: 'abstains' }]);
+  expect(answer(1, { outcome: 'down' })).toEqual([true]);
+  expect(answer(2, { check: 'of another revision' })).toEqual([false]);
+  const silent = probation.take([], T0 + 60_000);
+  expect(silent).toEqual([{ region: 'eu', passes: false }]);
+});
+
+test.each([
+  ['connect_unreachable', []],
+  ['agent_route_failed', []],
+  ['blocked_target', []],
+  ['unsupported', []],
+  ['rate_limited', []],
+  ['agent_offline', [false]],
+  ['agent_overloaded', [false]],
+])('on probation, an abstention with %s counts as %j', (name, expected) => {
+  const monitor = scheduledMonitor('v6');
+  const all = () =>
+    [{ ...monitor, state: { ...monitor.state, verdict: 'partial' as const } }].values();
+  const probation = new Probation();
+  expect(probation.ask(new Set(['eu']), { all }, MEMBERS, T0, () => 'round')).toHaveLength(1);
+  const place = { region: 'eu', round: 'round', monitor: 'v6', check: monitor.checkDigest };
+  const result = { ...place, final: true, outcome: 'abstain', failure: { class: name } } as Result;
+  expect(probation.take([{ result }], T0 + 60_000).map(({ passes }) => passes)).toEqual(expected);
 });

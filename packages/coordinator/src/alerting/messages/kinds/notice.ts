@@ -14,6 +14,8 @@ export interface NoticeMessage {
   readonly summary: string;
   /** The affected regions, channels or coordinators; empty if the topic has a single instance. */
   readonly subjects: readonly string[];
+  /** If several subjects fail: the summary of each. */
+  readonly summaries?: Readonly<Record<string, string>>;
   readonly links: { readonly notices: string; readonly runbook: string };
 }
 
@@ -62,7 +64,27 @@ export function failingMessages(
   return byTopic(some).map(([topic, about]) => ({
     type: 'monitoring.failing',
     ...common(topic, about, nowMs, apiUrl),
-    summary: [...new Set(about.map(({ detail }) => detail))].join('; '),
+    summary: describeFailure(topic, about),
+    ...(about.length > 1 && {
+      summaries: Object.fromEntries(about.map(({ subject, detail }) => [subject, detail])),
+    }),
+  }));
+}
+
+function describeFailure(topic: NoticeTopic, about: readonly NoticeNews[]): string {
+  if (topic !== 'region.lost' || about.length === 1)
+    return [...new Set(about.map(({ detail }) => detail))].join('; ');
+  return `No agent is connected in ${listSome(about.map(({ subject }) => subject))}, so these regions have no vote`;
+}
+
+/** For receivers that keep an alert for each subject, under its own title. */
+export function splitBySubject(message: NoticeMessage): NoticeMessage[] {
+  const { subjects, summaries, summary } = message;
+  if (summaries === undefined) return [message];
+  return subjects.map((one) => ({
+    ...message,
+    subjects: [one],
+    summary: summaries[one] ?? summary,
   }));
 }
 
@@ -104,11 +126,18 @@ function common(topic: NoticeTopic, some: readonly NoticeNews[], nowMs: number, 
   };
 }
 
+/** A notice without a subject is an alert under the topic's own key, so it shares no message with the others. */
 function byTopic(some: readonly NoticeNews[]): [NoticeTopic, NoticeNews[]][] {
   const topics = [...new Set(some.map(({ topic }) => topic))];
   return topics
     .filter((topic) => topic !== 'monitoring.unknown')
-    .map((topic) => [topic, some.filter((one) => one.topic === topic)]);
+    .flatMap((topic) =>
+      [true, false].map((isWhole): [NoticeTopic, NoticeNews[]] => [
+        topic,
+        some.filter((one) => one.topic === topic && (one.subject === '') === isWhole),
+      ]),
+    )
+    .filter(([, about]) => about.length > 0);
 }
 
 export const NOTICE: MessageKind<NoticeMessage> = {

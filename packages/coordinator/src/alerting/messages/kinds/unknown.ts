@@ -1,5 +1,11 @@
 /** One fault has taken the verdicts of many monitors, or they have one again. */
-import { formatTimestamp, type Timestamp, isPush, type Member } from '@trustmonitor/protocol';
+import {
+  formatTimestamp,
+  type Timestamp,
+  isPush,
+  OWN_REGION,
+  type Member,
+} from '@trustmonitor/protocol';
 import type { MessageKind } from '../kind.ts';
 import { pagesOf } from '../links.ts';
 import { runbookUrl } from '../runbooks.ts';
@@ -22,6 +28,9 @@ export interface MonitoringMessage {
 
 const MAX_MONITORS_NAMED = 20;
 
+export const CUT_OFF =
+  'The server is cut off from all regions, so outages go unnoticed. Check its network and the broker';
+
 export interface Unknowns extends Pick<MonitoringMessage, 'monitors' | 'silentRegions'> {
   readonly count: number;
   readonly sinceMs: number | null;
@@ -33,6 +42,8 @@ export interface Unknowns extends Pick<MonitoringMessage, 'monitors' | 'silentRe
   readonly reason?: string | undefined;
   /** Whether any monitor is unknown, for this fault or another. */
   readonly isAnyLeft?: boolean;
+  /** Whether the keepalives of all regions have stopped. */
+  readonly isCutOff?: boolean;
 }
 
 export function monitoringMessageOf(
@@ -60,6 +71,11 @@ export function monitoringMessageOf(
 
 function gapSentence(unknowns: Unknowns): string {
   const { count, monitors, silentRegions, forbidden = [], members = [] } = unknowns;
+  const remote = members.filter((member) => !isPush(member) && member.region !== OWN_REGION);
+  const isAllSilent =
+    remote.length > 1 && remote.every(({ region }) => silentRegions.includes(region));
+  // The message goes out with the first monitor, so a count would understate it.
+  if (unknowns.isCutOff === true || isAllSilent) return CUT_OFF;
   const who = count === 1 ? '1 monitor is' : `${count} monitors are`;
   if (unknowns.isTurnedAway === true)
     return `${who} unknown: the checks are turned away, so outages go unnoticed`;

@@ -9,6 +9,7 @@ import {
   type MonitoringMessage,
   type Unknowns,
 } from '../../messages/kinds/unknown.ts';
+import { isCutOff } from './lost-notices.ts';
 import { UNKNOWN_MONITORS, type Evaluation, type FiringNotice } from './notices.ts';
 
 /** For all channels: one message for each topic that started to fail, and one for each that recovered. */
@@ -30,7 +31,9 @@ export function messagesOf(
     ...recoveredMessages(recovered, nowMs, apiUrl).map((one) =>
       agree && one.topic === 'clock.wrong' ? { ...one, summary: 'All clocks agree again' } : one,
     ),
-    ...(isAboutMonitors ? [monitoringMessageOf(unknown, nowMs, apiUrl)] : []),
+    ...(isAboutMonitors
+      ? [monitoringMessageOf({ ...unknown, isCutOff: pending.some(isCutOff) }, nowMs, apiUrl)]
+      : []),
   ];
 }
 

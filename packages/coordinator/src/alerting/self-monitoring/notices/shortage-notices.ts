@@ -1,5 +1,5 @@
-/** Turns what coordinators and agents run out of into notices that name the machine. */
-import { HOUR_MS, isForecast, type Shortage } from '@trustmonitor/protocol';
+/** Turns what coordinators and agents lack or run out of into notices that name the machine. */
+import { HOUR_MS, SELF_TESTS, isForecast, type Shortage } from '@trustmonitor/protocol';
 import { isSame, type FiringNotice, type Notice } from './notices.ts';
 
 /** A coordinator or an agent. */
@@ -44,7 +44,7 @@ export function shortageNotices(
       ...own.filter((notice) => isUnjudged(notice) || lasting.some((key) => isSame(key, notice))),
       ...shortages.map(({ kind, detail }) => ({
         ...keyOf(name, kind),
-        detail: `On the ${name}, ${detail}`,
+        detail: `On the ${name}, ${detail}${isSelfTest(kind) ? '. It abstains on the failures that this explains' : ''}`,
         blinds: false,
         // Memory and descriptors come and go with load.
         isConfirmed: kind === 'disk',
@@ -53,7 +53,10 @@ export function shortageNotices(
   });
 }
 
+const isSelfTest = (kind: string): boolean => SELF_TESTS.some((one) => one === kind);
+
 function keyOf(name: string, kind: string): Pick<Notice, 'topic' | 'subject'> {
+  if (isSelfTest(kind)) return { topic: 'selfcheck.failing', subject: `${name}, ${kind}` };
   const topic = isForecast({ kind }) ? 'disk.filling' : 'resource.exhausted';
   return { topic, subject: `${name}, ${LABELS[kind] ?? kind}` };
 }

@@ -3,19 +3,13 @@
  *
  * The reason is stored, so that a list of monitors need not read their rounds.
  */
-import { cleanText, isTurnedAway, type FailureClass, type Result } from '@trustmonitor/protocol';
+import { cleanText, isTurnedAway, isUnfit, type Result } from '@trustmonitor/protocol';
 import type { StoredRound } from '../../../platform/store/rounds/index.ts';
 import { reasonIn } from '../../messages/reason.ts';
 
 /** The cause if an agent was silent or unfit, which says nothing about the monitor. */
 export const OUR_FAULT = 'agents';
 
-const UNFIT = new Set<string>([
-  'agent_offline',
-  'agent_overloaded',
-  'job_expired',
-  'job_late',
-] satisfies FailureClass[]);
 const MAX_REASONS = 3;
 
 export interface UnknownReason {
@@ -46,7 +40,7 @@ export function explainUnknown(
     const regions = missing.flatMap((one) => (one.why === why ? one.region : []));
     return members.length === 1 ? why : `${regions.toSorted().join(', ')}: ${why}`;
   });
-  const isOurs = missing.some(({ failure }) => failure === undefined || UNFIT.has(failure));
+  const isOurs = missing.some(({ failure }) => failure === undefined || isUnfit(failure));
   return {
     cause: refusal ?? (isOurs ? OUR_FAULT : (missing[0]?.failure ?? OUR_FAULT)),
     reason: cleanText(parts.join('; ')) || 'too few independent regions can vote',

@@ -1,6 +1,6 @@
 /** Finds the problems of the monitoring itself that can arise within seconds. */
 import type { Bus } from '@trustmonitor/bus';
-import { isPush, type QuarantineReason, RENEW_ADVICE } from '@trustmonitor/protocol';
+import { type QuarantineReason, RENEW_ADVICE } from '@trustmonitor/protocol';
 import { clockSentences, type ComparedClocks } from '../../../fleet/clocks/index.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../../core/agents/lost.ts';
@@ -19,6 +19,7 @@ import {
   type StoredCoordinatorState,
 } from '../coordinator-state-table.ts';
 import { stepsPassed, type Ending } from '../expiry/expiries.ts';
+import { lostRegionNotices } from './lost-notices.ts';
 import { isSame, type FiringNotice, type Notice } from './notices.ts';
 import { shortageNotices, type Machine } from './shortage-notices.ts';
 import { listSome } from '../../../platform/runtime/text.ts';
@@ -95,7 +96,9 @@ export async function findNotices(
     ...wrongClocks(deps, nowMs),
     ...withheldRegions([...quarantine.values()], lost, nowMs),
     ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
-    ...shortageNotices(machinesOf(deps, others), known, nowMs),
+    ...shortageNotices(machinesOf(deps, others), known, nowMs).map((one) =>
+      isCoveredByQuarantine(one, deps, quarantine, nowMs) ? { ...one, isQuiet: true } : one,
+    ),
     ...failingSelfCheck(deps.own ?? null),
     ...failingSigners(deps, others),
     ...heldFleet(held, known, nowMs),
@@ -134,30 +137,13 @@ async function brokerNotices(
       const detail = `The coordinator ${subject} does not reach the broker: others check its monitors`;
       return { topic: 'broker.away', subject, detail, blinds: false };
     }),
-    ...lostRegions(deps, lost, drained),
+    ...lostRegionNotices(deps.keyRings.members, { lost, drained }, known),
   ];
-}
-
-function lostRegions(
-  { keyRings }: NoticeDeps,
-  silent: readonly string[],
-  drained: ReadonlyMap<string, unknown>,
-): Notice[] {
-  const regions = new Set(keyRings.members.filter((m) => !isPush(m)).map((m) => m.region));
-  const lost = silent.filter((region) => regions.has(region));
-  const blinds = [...regions].every((region) => lost.includes(region) || drained.has(region));
-  return lost.map((subject) => {
-    const detail =
-      regions.size === 1
-        ? 'No agent is connected, so outages go unnoticed'
-        : `No agent in ${subject} is connected, so the region has no vote`;
-    return { topic: 'region.lost', subject, detail, blinds };
-  });
 }
 
 const REASONS: Readonly<Record<QuarantineReason, string>> = {
   canaries: 'its canaries fail',
-  flagged: 'its agents are wrong about most of what they see',
+  flagged: 'its agents send forged results',
   lost: 'none of its agents is connected',
 };
 
@@ -175,6 +161,22 @@ function quarantinedRegion({ region: subject, reason }: RegionRecord): Notice {
   };
 }
 
+const isWithheld = ({ withheldAtMs: at }: RegionRecord, nowMs: number): boolean =>
+  at !== null && nowMs - at < WITHHELD_FOR_MS;
+
+/** If the canaries of a whole region fail, its notice stands for the self-tests of its agents. */
+function isCoveredByQuarantine(
+  { topic, subject }: Notice,
+  { keyRings }: NoticeDeps,
+  records: ReadonlyMap<string, RegionRecord>,
+  nowMs: number,
+): boolean {
+  const voter = keyRings.voters.find(({ agent }) => subject.startsWith(`agent ${agent}, `));
+  const record = voter && records.get(voter.region);
+  if (topic !== 'selfcheck.failing' || record?.reason !== 'canaries') return false;
+  return record.sinceMs !== null || isWithheld(record, nowMs);
+}
+
 /** A region that was only lost is reliable as soon as it is back. */
 function withheldRegions(
   records: readonly RegionRecord[],
@@ -182,7 +184,7 @@ function withheldRegions(
   nowMs: number,
 ): Notice[] {
   const regions = records
-    .filter(({ withheldAtMs: at }) => at !== null && nowMs - at < WITHHELD_FOR_MS)
+    .filter((record) => isWithheld(record, nowMs))
     .filter(({ region, reason }) => reason !== 'lost' || lost.includes(region))
     .map(({ region }) => region);
   if (regions.length === 0) return [];

@@ -12,6 +12,7 @@ import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { polled } from '../../../platform/store/has-rows.ts';
 import { DatabaseAwayNotice, type DirectDeps } from './database-away.ts';
+import { Reconnection } from './lost-notices.ts';
 import { messagesOf, recoveriesFor } from './message.ts';
 import {
   endNotices,
@@ -78,6 +79,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
   readonly #direct: DatabaseAwayNotice;
   readonly #gaps: PagingGaps;
   readonly #overdue: OverdueRounds;
+  readonly #reconnection = new Reconnection();
   #pending: readonly Pending[] = [];
   #nextCheckAt = 0;
   #slowAtMs = -Infinity;
@@ -197,6 +199,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     const problems = (await findNotices({ ...this.deps, isStale }, stored, nowMs)).map((one) =>
       isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
     );
+    problems.unshift(...this.#reconnection.hold(problems, stored, nowMs));
     problems.push(...(await this.#overdue.findNotices(nowMs)));
     const isQuiet = isRoutine && stored.length + this.#pending.length === 0;
     if (isQuiet && Math.abs(nowMs - this.#slowAtMs) < SLOW_EVERY_MS) return problems;

@@ -1,0 +1,135 @@
+/** Which failures an agent's own fault explains, with real canaries and a real name server. */
+import { Resolver } from 'node:dns/promises';
+import { isIP } from 'node:net';
+import { emptyPhases, type Attempt } from '@trustmonitor/probes';
+import { FAILURE_CLASSES, type FailureClass, type Observation } from '@trustmonitor/protocol';
+import { closedPort, startNameServer, type NameAnswer } from '@trustmonitor/testkit/targets';
+import { afterAll, expect, test } from 'vitest';
+import { createCanaries, tcpCanary } from '../../src/vitals/canaries.ts';
+import { SelfTests, createTests } from '../../src/vitals/self-tests.ts';
+import { createVitals } from '../../src/vitals/vitals.ts';
+import { httpCheck } from '../kit/network.ts';
+import { startTarget } from '../kit/target.ts';
+
+let answer: NameAnswer = [];
+const names = await startNameServer(() => answer);
+const canary = await startTarget();
+const dead = await closedPort();
+afterAll(async () => {
+  names.close();
+  await canary.stop();
+});
+
+const resolver = new Resolver({ timeout: 2_000, tries: 1 });
+resolver.setServers([names.server]);
+const resolve = async (host: string) =>
+  (isIP(host) === 0 ? await resolver.resolve4(host) : [host]).map((address) => ({
+    address,
+    family: 4,
+  }));
+
+/** One name and two addresses, as the installer writes them. Loopback may lack IPv6, so a port stands in for it. */
+function agentWith(fault: string) {
+  answer = (['servfail', 'nxdomain', 'silence'] as const).find((one) => one === fault) ?? [
+    '127.0.0.1',
+  ];
+  const portOf = (family: string) => (fault === family || fault === 'uplink' ? dead : canary.port);
+  const canaries = ['canary.test', '127.0.0.1', '127.0.0.1'].map(
+    (host) => ({ kind: 'tcp', host, port: portOf('ipv4') }) as const,
+  );
+  const selfTests = new SelfTests({
+    ...createTests({ canaries, natsUrl: '' }, { servers: [names.server], resolve }),
+    ipv6: createCanaries([tcpCanary('127.0.0.1', portOf('ipv6'))]),
+  });
+  const vitals = createVitals({
+    selfTests,
+    loopDelay: { worstUs: () => 0 },
+    loopDelayLimitMs: 1,
+    queued: () => 0,
+  });
+  const judge = (last: Attempt, check = httpCheck('https://shop.test/')) =>
+    vitals.afterProbe({
+      beganAt: performance.now(),
+      check,
+      last,
+      timeoutMs: null,
+      recheckCanaries: false,
+    });
+  return { selfTests, judge };
+}
+
+function failed(
+  name: FailureClass,
+  addresses: string[] = [],
+  seen: Partial<Observation> = {},
+): Attempt {
+  return {
+    outcome: 'down',
+    failure: { class: name, attribution: FAILURE_CLASSES[name].attribution, detail: '' },
+    phases: emptyPhases(),
+    response: { address: addresses.at(-1) ?? null, addresses, redirects: [], ...seen },
+  } as unknown as Attempt;
+}
+
+/** Never connected to. */
+const [V4, V6] = ['192.0.2.1', '2001:db8::1'];
+const FAILURES = {
+  lookup: failed('dns_failure'),
+  name: failed('dns_nxdomain'),
+  v4: failed('connect_timeout', [V4]),
+  v6: failed('connect_timeout', [V6]),
+  both: failed('connect_timeout', [V4, V6]),
+  private: failed('connect_timeout', ['fd00::1']),
+  plugin: failed('plugin_critical'),
+  plain503: failed('server_error', [V4]),
+  certified503: failed('server_error', [V4], { tlsVerified: true }),
+  stalled: failed('read_timeout', [V4], { tlsVerified: true }),
+};
+
+test.each([
+  ['none', '', [], ''],
+  ['servfail', 'agent_dns_failed', ['resolver'], 'lookup name plugin'],
+  ['nxdomain', 'agent_dns_failed', ['resolver'], 'lookup name plugin'],
+  ['silence', 'agent_dns_failed', ['resolver'], 'lookup name plugin'],
+  ['ipv4', 'agent_route_failed', ['ipv4'], 'v4 both plugin plain503 stalled'],
+  ['ipv6', 'agent_route_failed', ['ipv6'], 'v6'],
+  ['uplink', 'agent_offline', ['uplink'], 'lookup name v4 v6 both private plugin plain503 stalled'],
+])('the fault %s excuses only what it explains', async (fault, reason, reported, excused) => {
+  const { selfTests, judge } = agentWith(fault);
+  const judged = await Promise.all(
+    Object.entries(FAILURES).map(async ([name, last]) => [name, (await judge(last)).unfit?.class]),
+  );
+  expect(judged).toEqual(
+    Object.keys(FAILURES).map((name) => [
+      name,
+      excused.split(' ').includes(name) ? reason : undefined,
+    ]),
+  );
+  expect(selfTests.report().map(({ kind }) => kind)).toEqual(reported);
+});
+
+test('a fault is reported with its cause until it is over, without another failed probe', async () => {
+  const { selfTests, judge } = agentWith('servfail');
+  await judge(FAILURES.lookup);
+  expect(selfTests.report()[0]?.detail).toBe(
+    'the resolver does not work: the name server answered SERVFAIL about canary.test',
+  );
+  answer = ['127.0.0.1'];
+  await expect.poll(() => selfTests.report()).toEqual([]);
+});
+
+test('with `addresses: all`, only the addresses of the broken family are excused', async () => {
+  const steps = [V4, V6].map((name) => ({ name, outcome: 'down', status: null }));
+  const partly = { outcome: 'up', failure: null, steps } as unknown as Attempt;
+  const check = { ...httpCheck('https://shop.test/'), addresses: 'all' } as const;
+  expect(await agentWith('ipv6').judge(partly, check)).toMatchObject({
+    unfit: null,
+    steps: [{ outcome: 'down' }, { outcome: 'abstain', failure: { class: 'agent_route_failed' } }],
+  });
+});
+
+test('a silent canary does not hold back a majority', async () => {
+  const live = tcpCanary('127.0.0.1', canary.port);
+  const report = await createCanaries([live, () => new Promise(() => undefined), live]).ask();
+  expect(report.state).toBe('ok');
+});
