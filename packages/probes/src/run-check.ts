@@ -49,7 +49,10 @@ async function runPolicy(
   // V8 makes a new hidden class each time that fields are added after a spread.
   const context: ProbeContext = Object.assign({}, given, {
     drawn: new Map<string, string | number>(),
-    forbidRetry: () => void (retries.areForbidden = true),
+    forbidRetry() {
+      retries.areForbidden = true;
+      given.forbidRetry?.();
+    },
   });
   const probe = probeOf(check);
   const beganAt = context.beganAt ?? performance.now();

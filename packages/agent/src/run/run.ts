@@ -11,6 +11,7 @@ import { cluesBeside, withFindings } from './clues.ts';
 import type { Investigations } from './investigations.ts';
 import { abstention, resultsOf, type Reporter } from './results.ts';
 import { spansOfProbe } from './spans.ts';
+import { WarmUp, type Measured } from './warm-up.ts';
 
 /** Probes a check with its retries; the attempts in order, at least one. Never rejects. */
 export type CheckRunner = (check: CheckDefinition, context: ProbeContext) => Promise<Attempt[]>;
@@ -32,12 +33,17 @@ export function createRunner(options: RunnerOptions) {
   const { runCheck, guard, pluginHost, vitals, reporter, tracing, investigations } = options;
   // Shared by all jobs, because making a signal is as slow as parsing a response.
   let stopping = stopController();
+  const warmUp = new WarmUp();
   const nextSpanId = spanIds();
   // Without the commit: targets' allow lists may match the whole text.
   const userAgent = `TrustMonitor/${AGENT_VERSION.replace(/\+.*/, '')} (region ${reporter.region})`;
 
-  async function probe(job: AdmittedJob, signal: AbortSignal): Promise<readonly Result[]> {
-    const spanId = nextSpanId();
+  async function measure(
+    job: AdmittedJob,
+    spanId: string,
+    signal: AbortSignal,
+  ): Promise<Measured | null> {
+    let isRepeatable = true;
     const probeBeganAt = performance.now();
     const { definition } = job.check;
     const attempts = await runCheck(definition, {
@@ -53,9 +59,10 @@ export function createRunner(options: RunnerOptions) {
       investigate: job.investigate === true,
       warn: job.warn ?? [],
       lenient: job.lenient,
+      forbidRetry: () => void (isRepeatable = false),
       ...(options.browsers && { browsers: options.browsers }),
     });
-    if (signal.aborted) return [];
+    if (signal.aborted) return null;
     const last = attempts.at(-1);
     const timedOut = last !== undefined && last.durationMs >= last.timeoutMs;
     const fitness = await vitals.afterProbe({
@@ -65,6 +72,15 @@ export function createRunner(options: RunnerOptions) {
       timeoutMs: timedOut ? last.timeoutMs : null,
       recheckCanaries: job.recheckCanaries === true,
     });
+    return { attempts, fitness, isRepeatable };
+  }
+
+  async function probe(job: AdmittedJob, signal: AbortSignal): Promise<readonly Result[]> {
+    const spanId = nextSpanId();
+    const measured = await warmUp.measure(job, () => measure(job, spanId, signal));
+    if (measured === null) return [];
+    const { attempts, fitness } = measured;
+    const last = attempts.at(-1);
     const explained = withFindings(job, attempts, investigations.of(job));
     const results = resultsOf(job, explained, fitness, reporter);
     tracing.record(() => spansOfProbe(job, spanId, results));

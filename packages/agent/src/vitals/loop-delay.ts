@@ -3,17 +3,16 @@ import { systemClocks, type LocalClocks } from './clock.ts';
 
 export type LoopDelay = ReturnType<typeof watchLoopDelay>;
 
-/** While a probe runs. Between probes one sample a window is enough, and saves most of an idle agent's CPU time. */
-const RESOLUTION_MS = 10;
-const WINDOW_MS = 1_000;
-/** A probe takes five minutes at most. */
-const WINDOWS_KEPT = 310;
+/** While a probe runs. Between probes one sample a second is enough, and saves most of an idle agent's CPU time. */
+export const RESOLUTION_MS = 10;
+const IDLE_RESOLUTION_MS = 1_000;
+const RECENT_MS = 2_000;
 /** More than normal drift: the machine was suspended, or its clock was set. */
 const CLOCKS_APART_MS = 1_000;
 
 export function watchLoopDelay(clocks: LocalClocks = systemClocks) {
-  const ended: { readonly at: number; readonly worstMs: number }[] = [];
-  let current = { since: clocks.monotonic(), worstMs: 0 };
+  /** Each is the worst since its time, so they fall from first to last, and stay few. */
+  const peaks: { readonly at: number; readonly delayMs: number }[] = [];
   let offsetMs = clocks.wall() - clocks.monotonic();
   let dueAt = Infinity;
   let timer: NodeJS.Timeout | undefined;
@@ -24,20 +23,17 @@ export function watchLoopDelay(clocks: LocalClocks = systemClocks) {
   /** Includes a stall that has just ended. The monotonic clock stops during suspend; the wall clock does not. */
   function currentMs(now: number): number {
     const apartMs = Math.abs(clocks.wall() - now - offsetMs);
-    return Math.max(current.worstMs, now - dueAt, apartMs > CLOCKS_APART_MS ? apartMs : 0);
+    return Math.max(now - dueAt, apartMs > CLOCKS_APART_MS ? apartMs : 0);
   }
 
   function sample(): void {
     const now = clocks.monotonic();
-    current.worstMs = currentMs(now);
+    const delayMs = currentMs(now);
     offsetMs = clocks.wall() - now;
-    if (now - current.since >= WINDOW_MS - RESOLUTION_MS) {
-      ended.push({ at: now, worstMs: current.worstMs });
-      if (ended.length > WINDOWS_KEPT) ended.shift();
-      current = { since: now, worstMs: 0 };
-    }
+    while ((peaks.at(-1)?.delayMs ?? Infinity) <= delayMs) peaks.pop();
+    peaks.push({ at: now, delayMs });
     isFine = probes > 0;
-    const waitMs = isFine ? RESOLUTION_MS : WINDOW_MS;
+    const waitMs = isFine ? RESOLUTION_MS : IDLE_RESOLUTION_MS;
     dueAt = now + waitMs;
     clearTimeout(timer);
     if (!isStopped) timer = setTimeout(sample, waitMs).unref();
@@ -56,18 +52,12 @@ export function watchLoopDelay(clocks: LocalClocks = systemClocks) {
       }
     },
     /**
-     * Maximum delay in microseconds over the last one to two seconds, or from `since` (monotonic
+     * Maximum delay in microseconds over the last two seconds, or from `since` (monotonic
      * milliseconds). System suspend counts as delay.
      */
-    worstUs(since = Infinity): number {
-      let worstMs = Math.max(currentMs(clocks.monotonic()), ended.at(-1)?.worstMs ?? 0);
-      // Called for every probe, so it visits only the windows that ended since.
-      for (let i = ended.length - 1; i >= 0; i -= 1) {
-        const window = ended[i];
-        if (window === undefined || window.at < since) break;
-        worstMs = Math.max(worstMs, window.worstMs);
-      }
-      return Math.round(worstMs * 1_000);
+    worstUs(since = clocks.monotonic() - RECENT_MS): number {
+      const peakMs = peaks.find(({ at }) => at > since)?.delayMs ?? 0;
+      return Math.round(Math.max(peakMs, currentMs(clocks.monotonic())) * 1_000);
     },
     stop() {
       isStopped = true;
