@@ -168,7 +168,8 @@ module.exports = {
       severity: 'error',
       from: {
         orphan: true,
-        pathNot: '/src/((node|validate|sigstore)/)?(index|main|push-worker|client-bundle)\\.tsx?$',
+        pathNot:
+          '/src/((node|validate|sigstore)/)?(index|main|push-worker|client-bundle|service-bundle)\\.tsx?$',
       },
       to: {},
     },

@@ -1,6 +1,7 @@
 // Bundles the agent and the coordinator into one file each, in which a module stays compressed until
 // one of its exports is used. So a process holds only the code and schemas that its network needs,
 // and needs no disk to load the rest. The rule of `lazy-chunks.mjs` applies.
+import { createHash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
@@ -8,6 +9,9 @@ import { onlyOurModules, OPTIONS, plainNamespaces, toAscii } from './bundling.mj
 import { link, toFunctions } from './lazy-chunks.mjs';
 import { ROOT } from './steps.mjs';
 
+const LOADER = 'packages/cli/dist/service-bundle.js';
+/** In the order of `scope` in `start`. */
+const SCOPE = '__root,__url,__filename,__dirname';
 const LAZY_BUILTINS = /^node:(?:child_process|dgram|http2)$/;
 /** Parts of Fastify that the coordinator replaces or never calls. They would share its chunk. */
 const UNUSED = [
@@ -38,24 +42,43 @@ async function buildService(entry, folder) {
     splitting: true,
     define: { 'import.meta.url': '__url' },
     logOverride: { 'import-is-undefined': 'error' },
-    plugins: [libraries.plugin, plainNamespaces(libraries.read)],
+    plugins: [libraries.plugin, postgresOnNode, plainNamespaces(libraries.read)],
   });
   const { functions } = await toFunctions(outputFiles, metafile, 'm0.js');
   const lines = Object.entries(metafile.outputs)
     .filter(([path]) => functions.has(basename(path)))
     .map(([path, output]) => {
-      const code = deflateRawSync(toAscii(functions.get(basename(path)))).toString('base64');
+      // In parentheses, V8 compiles a function at once, and does not parse it twice.
+      const source = `'use strict';(function(${SCOPE}){return(${functions.get(basename(path))})})`;
+      const code = deflateRawSync(toAscii(source)).toString('base64');
       return `./${basename(path)} ${largestInput(output)} ${code}`;
     });
   const file = join(folder, entry);
   await mkdir(dirname(file), { recursive: true });
   // V8 would copy a string literal, but a function's text is a slice of the source.
   const table = `String(()=>{/*\n${lines.join('\n')}\n*/})`;
-  const call = `(${start})(import.meta.url,createRequire,${link},${LAZY_BUILTINS},${table})`;
-  await writeFile(file, `import{createRequire}from'node:module';${call};\n`);
+  const digest = createHash('sha256').update(table).digest('hex').slice(0, 16);
+  const loader = await build({
+    ...options,
+    entryPoints: [LOADER],
+    format: 'iife',
+    globalName: 'loader',
+  });
+  const call = `(${start})(import.meta.url,loader.beginStart('${digest}'),${link},${LAZY_BUILTINS},${table})`;
+  await writeFile(file, `${loader.outputFiles[0].text}${call};\n`);
   const files = Object.keys(metafile.inputs).filter((path) => !path.startsWith('library:'));
   return files.map((path) => join(ROOT, path));
 }
+
+/** To find out whether it runs at Cloudflare, `pg` makes a `Response`, for which Node.js 20 loads all of `fetch`. */
+const postgresOnNode = {
+  name: 'postgres-on-node',
+  setup(build) {
+    build.onLoad({ filter: /[\\/]pg[\\/]lib[\\/]stream\.js$/ }, async ({ path }) => ({
+      contents: `const Response = undefined;${await readFile(path, 'utf8')}`,
+    }));
+  },
+};
 
 /** What stack traces call the chunk. */
 function largestInput({ inputs }) {
@@ -97,27 +120,18 @@ function passOn(list, library) {
 }
 
 /** Runs in the bundle, so it uses nothing from this file. */
-function start(url, createRequire, linkChunks, lazyBuiltins, table) {
-  const require = createRequire(url);
+function start(url, evaluate, linkChunks, lazyBuiltins, table) {
+  const require = process.getBuiltinModule('node:module').createRequire(url);
   const { fileURLToPath } = require('node:url');
-  const { compileFunction } = require('node:vm');
-  const { inflateRawSync } = require('node:zlib');
   // Libraries find their data files here.
   const shared = new URL('../../shared/', url);
-  const scope = {
-    __root: new URL('../../', shared).href,
-    __url: `${shared.href}library.js`,
-    __filename: fileURLToPath(url),
-    __dirname: fileURLToPath(shared),
-  };
+  const root = new URL('../../', shared).href;
+  const scope = [root, `${shared.href}library.js`, fileURLToPath(url), fileURLToPath(shared)];
   const chunks = {};
   // Each line has a chunk's name, its source file, and its code: deflated, in base64.
   for (const line of table.split('\n').slice(1, -1)) {
-    chunks[line.slice(0, line.indexOf(' '))] = (...args) => {
-      const [, filename, packed] = line.split(' ');
-      const code = `'use strict';return(${inflateRawSync(Buffer.from(packed, 'base64'))})`;
-      compileFunction(code, Object.keys(scope), { filename })(...Object.values(scope))(...args);
-    };
+    chunks[line.slice(0, line.indexOf(' '))] = (...args) =>
+      evaluate(...line.split(' '))(...scope)(...args);
   }
   linkChunks(chunks, require, lazyBuiltins)('./m0.js');
 }

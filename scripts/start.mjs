@@ -3,7 +3,8 @@ import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { bootstrap } from './bootstrap.mjs';
-import { ROOT, runMain } from './steps.mjs';
+import { buildProgram, PROGRAM } from './build-program.mjs';
+import { runMain, withSeconds } from './steps.mjs';
 
 /**
  * Runs the command line and resolves to its exit code. It runs in a new session: on
@@ -12,10 +13,14 @@ import { ROOT, runMain } from './steps.mjs';
  * @returns {Promise<number>}
  */
 function up(args) {
-  const child = spawn(process.execPath, [join(ROOT, 'packages/cli/dist/main.js'), 'up', ...args], {
-    stdio: 'inherit',
-    detached: true,
-  });
+  const child = spawn(
+    process.execPath,
+    [join(PROGRAM, 'packages/cli/dist/main.js'), 'up', ...args],
+    {
+      stdio: 'inherit',
+      detached: true,
+    },
+  );
   let isSignalled = false;
   const tell = (signal) => {
     if (!isSignalled) child.kill(signal);
@@ -32,5 +37,7 @@ function up(args) {
 
 await runMain(async () => {
   await bootstrap();
+  // Bundled, it starts in a third of the CPU time, and has an agent that other machines can install.
+  await withSeconds('bundling (esbuild)', buildProgram);
   return up(process.argv.slice(2));
 });

@@ -1,13 +1,15 @@
 // `npm run bench:footprint`: what the whole system costs. Linux only; see docs/benchmarks/footprint.md.
 //
-//     [--rows system,agent,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
+//     [--rows system,agent,start,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
 //     [--warm-up 90] [--window 120] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
+//     [--beside FOLDER]
 import { parseArgs } from 'node:util';
 import { buildProgram, PROGRAM } from '../../scripts/build-program.mjs';
 import { measureCommands } from './commands.mjs';
 import { measureHours } from './hours.mjs';
 import { measureIdleAgent } from './idle-agent.mjs';
 import { measureMonth } from './month.mjs';
+import { measureStart } from './start.mjs';
 import { measureSystem, round, STACKS } from './system.mjs';
 
 /** Each returns rows of the summary: `what`, `ours`, and perhaps `reference` and `wanted`. */
@@ -22,6 +24,7 @@ const ROWS = {
     return rows;
   },
   agent: measureIdleAgent,
+  start: measureStart,
   commands: measureCommands,
   year: async () => (await import('../storage/year.mjs')).measureYear(),
   hours: measureHours,
@@ -44,6 +47,7 @@ const { values } = parseArgs({
     quicken: { type: 'string', default: '20' },
     rounds: { type: 'string', default: '8640000' },
     program: { type: 'string' },
+    beside: { type: 'string' },
   },
 });
 
@@ -73,6 +77,7 @@ const options = {
   rate: numbersIn('quicken')[0],
   rounds: numbersIn('rounds')[0],
   program: values.program ?? PROGRAM,
+  beside: values.beside,
 };
 if (values.program === undefined) await buildProgram();
 

@@ -37,6 +37,10 @@ function cpuMs(pid) {
   return sum(fields.slice(11, 15).map(Number)) * TICK_MS;
 }
 
+/** For each name in `pids`: the CPU time since its start. */
+export const readCpuMs = (pids) =>
+  Object.fromEntries(Object.entries(pids).map(([name, pid]) => [name, cpuMs(pid)]));
+
 const pssMb = (pid) => (field(read(pid, 'smaps_rollup'), 'Pss') * 1_024) / 1e6;
 
 /** For each name in `pids`: CPU time during the window, and the mean of the PSS. */

@@ -1,6 +1,6 @@
 /** NKeys identify clients to the broker. */
-import { createPrivateKey, createPublicKey, sign } from 'node:crypto';
-import { Prefix, createUser, fromPublic, fromSeed, type KeyPair } from '@nats-io/nkeys';
+import { createPrivateKey, createPublicKey, sign, verify } from 'node:crypto';
+import { Prefix, createUser, fromSeed, type KeyPair } from '@nats-io/nkeys';
 import { Codec } from '@nats-io/nkeys/lib/codec.js';
 
 /** What precedes an Ed25519 seed in PKCS #8 (RFC 8410). */
@@ -36,10 +36,17 @@ export function signWithNkey(seed: string, data: Uint8Array): Uint8Array {
   return keyPairOf(seed).sign(data);
 }
 
+/** The library verifies in JavaScript, which takes 0.1 s in a new process. Throws for a malformed public NKey. */
+export function isSignedBy(nkey: string, data: Uint8Array, signature: Uint8Array): boolean {
+  const x = Buffer.from(Codec._decode(Buffer.from(nkey)).subarray(1)).toString('base64url');
+  const key = createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' });
+  return verify(null, data, key, signature);
+}
+
 /** False for a wrong signature, or if `nkey` is not a user's public NKey. */
 export function verifyWithNkey(nkey: string, data: Uint8Array, signature: Uint8Array): boolean {
   try {
-    return nkey.startsWith('U') && fromPublic(nkey).verify(data, signature);
+    return nkey.startsWith('U') && isSignedBy(nkey, data, signature);
   } catch {
     return false;
   }

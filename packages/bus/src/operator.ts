@@ -7,16 +7,16 @@
 import {
   createAccount,
   createOperator,
-  decode,
   encodeAccount,
   encodeOperator,
   encodeUser,
   fmtCreds,
+  type ClaimsData,
   type User,
 } from '@nats-io/jwt';
 import type { KeyPair } from '@nats-io/nkeys';
 import { TrustMonitorError, type Permissions } from '@trustmonitor/protocol';
-import { keyPairOf } from './nkeys.ts';
+import { isSignedBy, keyPairOf } from './nkeys.ts';
 
 /** NKey seeds, private: the account's can admit any client. */
 export interface BrokerSeeds {
@@ -136,7 +136,7 @@ export interface CredentialClaims {
 /** Throws `key.invalid` for a malformed credential. */
 export function readCredential(credential: string): CredentialClaims {
   try {
-    const { sub, exp } = decode<User>(credential);
+    const { sub, exp } = verifyClaims(credential);
     return { nkey: sub, expiresAtMs: exp === undefined ? null : exp * 1_000 };
   } catch (cause) {
     throw new TrustMonitorError('key.invalid', 'not a credential for the broker', { cause });
@@ -146,8 +146,7 @@ export function readCredential(credential: string): CredentialClaims {
 /** The client that `account` issued the credential to; null for any other text, or if it has expired. */
 export function holderOf(credential: string, account: string, nowMs: number): string | null {
   try {
-    // It verifies the signature with the issuer's key.
-    const { iss, name, exp = Infinity } = decode<User>(credential);
+    const { iss, name, exp = Infinity } = verifyClaims(credential);
     return iss === account && nowMs < exp * 1_000 ? name : null;
   } catch {
     return null;
@@ -156,8 +155,18 @@ export function holderOf(credential: string, account: string, nowMs: number): st
 
 /** Whether one account issued both to one client. Throws for a malformed or forged credential. */
 export function isRenewal(credential: string, earlier: string): boolean {
-  const [now, before] = [decode<User>(credential), decode<User>(earlier)];
+  const [now, before] = [verifyClaims(credential), verifyClaims(earlier)];
   return now.iss === before.iss && now.sub === before.sub;
+}
+
+/** The claims of a NATS JWT of version 2. Throws unless the issuer that it names has signed it. */
+function verifyClaims(credential: string): ClaimsData<User> {
+  const [header, payload = '', signature = '', ...rest] = credential.split('.');
+  const claims = JSON.parse(Buffer.from(payload, 'base64url').toString()) as ClaimsData<User>;
+  const signed = Buffer.from(`${header}.${payload}`);
+  if (rest.length === 0 && isSignedBy(claims.iss, signed, Buffer.from(signature, 'base64url')))
+    return claims;
+  throw new Error('its signature is wrong');
 }
 
 function seedOf(pair: KeyPair): string {

@@ -1,4 +1,5 @@
 /** Brings a database to the newest schema: numbered SQL files, each applied once, in order. */
+import { readFileSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { lock } from './advisory-locks.ts';
@@ -28,7 +29,8 @@ export async function applyMigrations(tx: Queryable, files: readonly string[]): 
   const applied = await appliedOwnMigrations(tx);
   const missing = files.filter((name) => !applied.includes(name));
   for (const name of missing) {
-    await tx.query(await readFile(new URL(name, MIGRATIONS), 'utf8'));
+    // Nothing else runs yet, and an asynchronous read takes four trips to another thread.
+    await tx.query(readFileSync(new URL(name, MIGRATIONS), 'utf8'));
     await tx.query('insert into migration (name) values ($1)', [name]);
   }
   return missing;

@@ -57,16 +57,32 @@ export async function ensurePartitionsBetween(
 ): Promise<number> {
   let waiting = 0;
   for (const partitioned of PARTITIONED) {
-    const { days } = partitioned;
     let isBusy = false;
-    for (let day = firstDay - (firstDay % days); day <= lastDay; day += days) {
-      if (await isThere(db, partitionName(partitioned, day))) continue;
+    for (const day of await selectMissing(db, partitioned, firstDay, lastDay)) {
       // Writers queue behind each attempt, so a locked table gets only one.
       isBusy ||= !(await tryPartition(db, partitioned, day));
       if (isBusy) waiting += 1;
     }
   }
   return waiting;
+}
+
+/** The first days of the partitions that do not exist. */
+async function selectMissing(
+  db: Queryable,
+  partitioned: Partitioned,
+  firstDay: number,
+  lastDay: number,
+): Promise<number[]> {
+  const { days } = partitioned;
+  const wanted: number[] = [];
+  for (let day = firstDay - (firstDay % days); day <= lastDay; day += days) wanted.push(day);
+  const { rows } = await db.query<{ day: number }>(
+    `select day from unnest($1::int[], $2::text[]) as wanted (day, name)
+      where to_regclass(name) is null order by day`,
+    [wanted, wanted.map((day) => partitionName(partitioned, day))],
+  );
+  return rows.map(({ day }) => day);
 }
 
 /** False if the table is locked. */
@@ -92,17 +108,15 @@ async function makePartition(tx: Queryable, partitioned: Partitioned, day: numbe
   await lockPartitions(tx, table);
   // Another process may have got there first.
   if (await isThere(tx, name)) return;
-  await tx.query(`create table ${name} (like ${table} including all)`);
-  // Block inserts between the move and the commit. ATTACH needs this mode, and raising a weaker
+  // The lock blocks inserts between the move and the commit. ATTACH needs this mode, and raising a weaker
   // one would deadlock with a transaction that has read the table and then writes to it.
-  await tx.query(`lock table ${table}_default in access exclusive mode`);
   await tx.query(
-    `with moved as (
+    `create table ${name} (like ${table} including all);
+     lock table ${table}_default in access exclusive mode;
+     with moved as (
        delete from ${table}_default where ${key} >= '${from}' and ${key} < '${to}' returning *)
-     insert into ${name} select * from moved`,
-  );
-  await tx.query(
-    `alter table ${table} attach partition ${name} for values from ('${from}') to ('${to}')`,
+     insert into ${name} select * from moved;
+     alter table ${table} attach partition ${name} for values from ('${from}') to ('${to}')`,
   );
 }
 

@@ -15,6 +15,7 @@ export function firstAuthorityEnd(text: string, served: readonly X509Certificate
   const blocks = text.match(PEM) ?? [];
   const publicRoots = new Set(rootCertificates.map(withoutSpace));
   const isBundle = blocks.some((pem) => publicRoots.has(withoutSpace(pem)));
+  if (isBundle && served.length === 0) return null;
   const ends = new Map<string, number>();
   for (const authority of blocks.flatMap(parsed)) {
     const issued = (one: X509Certificate): boolean =>

@@ -1,0 +1,101 @@
+/**
+ * Compiles the chunks of a bundled process (`scripts/build-services.mjs`), and makes its start cheap.
+ *
+ * A process is starting until it has loaded no chunk for a few seconds. Until then, chunks come from the code cache,
+ * and V8 optimizes nothing, because little of what runs at a start runs again.
+ */
+import type { Script } from 'node:vm';
+import { openCodeCache, type CodeCache } from './code-cache.ts';
+
+const v8 = process.getBuiltinModule('node:v8');
+
+const QUIET_MS = 5_000;
+/** Starts differ by a few chunks, which are not worth a new cache. */
+const TOLERATED_MISSES = 30;
+/** Every process needs them. */
+const BUILTINS = ['crypto', 'dns/promises', 'fs/promises', 'https', 'timers/promises'];
+/** V8's default for `--max-optimized-bytecode-size`. */
+const OPTIMIZED_BYTES = 60 * 1_024;
+
+type Compiled = Map<string, readonly [source: string, code: Buffer]>;
+
+/** Returns the value of a chunk's source, which `packed` has deflated and in base64. */
+type Evaluate = (name: string, sourceFile: string, packed: string) => unknown;
+
+/** @public Called by the script that `scripts/build-services.mjs` writes. */
+export function beginStart(digest: string): Evaluate {
+  // V8's flags are those of the whole process.
+  const { isMainThread } = process.getBuiltinModule('node:worker_threads');
+  if (isMainThread) loadBuiltins();
+  let start = isMainThread ? new Start(digest, () => (start = null)) : null;
+  return (name, sourceFile, packed): unknown => {
+    // A copy: V8 would store a slice together with the whole bundle that it is cut from.
+    const filename = Buffer.from(sourceFile).toString();
+    const [source, cachedData] = start?.compiled.get(name) ?? [unpack(packed)];
+    const vm = process.getBuiltinModule('node:vm');
+    const script = new vm.Script(source, { filename, ...(cachedData && { cachedData }) });
+    start?.add(name, source, script);
+    return script.runInThisContext();
+  };
+}
+
+const unpack = (packed: string): string =>
+  process
+    .getBuiltinModule('node:zlib')
+    .inflateRawSync(Buffer.from(packed, 'base64'))
+    .toString('latin1');
+
+/** Node's own compiled code is valid only with V8's default flags. The heap has its size already. */
+function loadBuiltins(): void {
+  const heapSize = process.execArgv.find((flag) => flag.startsWith('--max-semi-space-size='));
+  if (heapSize !== undefined) v8.setFlagsFromString('--max-semi-space-size=0');
+  for (const name of BUILTINS) process.getBuiltinModule(name);
+  if (heapSize !== undefined) v8.setFlagsFromString(heapSize);
+}
+
+class Start {
+  readonly compiled: Compiled;
+  readonly #cache: CodeCache | null;
+  readonly #loaded: { name: string; source: string; script: Script }[] = [];
+  readonly #quiet: NodeJS.Timeout;
+  readonly #ending: Generator<void>;
+
+  constructor(digest: string, onEnd: () => void) {
+    v8.setFlagsFromString('--max-optimized-bytecode-size=0');
+    this.#cache = openCodeCache(digest, String(v8.cachedDataVersionTag()));
+    const bytes = this.#cache?.read();
+    this.compiled = (bytes === undefined ? new Map() : v8.deserialize(bytes)) as Compiled;
+    this.#ending = this.#end(onEnd);
+    this.#quiet = setTimeout(this.#endInSteps, QUIET_MS).unref();
+    process.once('exit', this.#endAtOnce);
+  }
+
+  add(name: string, source: string, script: Script): void {
+    this.#loaded.push({ name, source, script });
+    this.#quiet.refresh();
+  }
+
+  /** A stall would cost the probes that are under way their votes. */
+  readonly #endInSteps = (): void => {
+    if (this.#ending.next().done !== true) setImmediate(this.#endInSteps);
+  };
+
+  readonly #endAtOnce = (exitCode: number): void => {
+    if (exitCode === 0) Array.from(this.#ending);
+  };
+
+  *#end(onEnd: () => void): Generator<void> {
+    onEnd();
+    const misses = this.#loaded.filter(({ script }) => script.cachedDataRejected !== false);
+    if (this.#cache !== null && misses.length > TOLERATED_MISSES) {
+      for (const { name, source, script } of this.#loaded) {
+        this.compiled.set(name, [source, script.createCachedData()]);
+        yield;
+      }
+      this.#cache.write(v8.serialize(this.compiled));
+    }
+    // Last, because compiled code is valid only with the flags under which it was written.
+    v8.setFlagsFromString(`--max-optimized-bytecode-size=${OPTIMIZED_BYTES}`);
+    process.off('exit', this.#endAtOnce);
+  }
+}
