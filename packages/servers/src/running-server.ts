@@ -19,3 +19,11 @@ export interface RunningServer {
 
 /** Receives progress messages. This package prints nothing itself. */
 export type Log = (line: string) => void;
+
+/** For finding or fetching a server's program. */
+export interface SearchContext {
+  readonly env: NodeJS.ProcessEnv;
+  /** A dedicated folder for downloads; created if missing. */
+  readonly cacheDir: string;
+  readonly log: Log;
+}

@@ -45,6 +45,9 @@ export function readSettings(
   };
 }
 
+/** That of this process, and never an installed server's: root must not run what the server's user can write. */
+export const postgresCache = (): string => join(cacheDirectoryOf(process.env), 'postgresql');
+
 /** XDG Base Directory Specification 0.8. */
 function cacheDirectoryOf(env: NodeJS.ProcessEnv): string {
   const caches = given(env['XDG_CACHE_HOME']) ?? join(homeFolder(), '.cache');

@@ -5,7 +5,12 @@ import { keepBackingUp } from './backup/daily.ts';
 import type { Context } from '../platform/context.ts';
 import { withChores } from './stack/chores/open.ts';
 import type { ServerChores } from './server/chores.ts';
-import { placeReplicas, publicUrlOf, startCoordinators } from './stack/coordinator.ts';
+import {
+  placeReplicas,
+  publicUrlOf,
+  startCoordinators,
+  waitUntilReady,
+} from './stack/coordinator.ts';
 import { writeDatabaseState } from './stack/database-state.ts';
 import { DEFAULT_HTTP_ADDRESS, parseHttpAddress, urlOf } from './stack/http-address.ts';
 import { startBroker } from './stack/nats.ts';
@@ -17,8 +22,6 @@ import { certificateFiles, hostOf, type CertificateFiles } from './server/certif
 import { asLibpqReads, POSTGRES_PORT } from './server/database-url.ts';
 import { findOwnAgent, startOwnAgent } from './server/own-agent.ts';
 import { keepCertificates } from './server/renewal.ts';
-
-const READY_LIMIT_MS = 180_000;
 
 export async function runServer(context: Context): Promise<void> {
   const { settings, terminal } = context;
@@ -62,7 +65,7 @@ async function startServer(host: string, chores: ServerChores, runtime: Runtime)
   const servers = { natsUrl, advertised, databaseUrl, replicaUrl, members };
   await startCoordinators(replicas, servers, runtime);
   const api = { apiUrl: urlOf(replicas[0].http), publicUrl: publicUrlOf(wanted, runtime) };
-  await waitUntilServing(api.apiUrl, chores);
+  await waitUntilReady(replicas[0], chores, runtime.note);
   // A full disk must not keep the server from starting.
   await writeDatabaseState(paths, 'used').catch(() => undefined);
   await startOwnAgent(members, { natsUrl, logVkey }, api, chores, runtime);
@@ -86,15 +89,6 @@ function announceFormerNames(
   if (former.length === 0) return;
   environment['TM_FORMER_HOSTS'] ??= former.join(',');
   environment['TM_TLS_FALLBACK_FILE'] ??= files.fallback;
-}
-
-/** Does not wait for agents, which can join only afterwards. */
-async function waitUntilServing(apiUrl: string, chores: ServerChores): Promise<void> {
-  if ((await chores.waitUntilReady(apiUrl, READY_LIMIT_MS)) === null) return;
-  throw new TrustMonitorError('api.unreachable', 'the server is not ready after 3 minutes', {
-    where: apiUrl,
-    hint: 'see logs/coordinator.log in the data folder',
-  });
 }
 
 /** systemd watches this process, which watches its children: they must not report to systemd. */

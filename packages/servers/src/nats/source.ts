@@ -1,11 +1,6 @@
-import type { Log } from '../running-server.ts';
+import type { SearchContext } from '../running-server.ts';
 
-export interface SearchContext {
-  readonly env: NodeJS.ProcessEnv;
-  /** A dedicated folder for downloads; created if missing. */
-  readonly cacheDir: string;
-  readonly log: Log;
-}
+export type { SearchContext };
 
 /** `reason` appears in the error that lists all failed sources. */
 export type SourceResult =

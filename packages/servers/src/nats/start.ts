@@ -1,4 +1,5 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { idleClock } from '@trustmonitor/timeouts';
 import { once } from 'node:events';
 import { rm, mkdir, readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
@@ -86,6 +87,7 @@ export async function startNatsServer(options: StartNatsOptions): Promise<Runnin
   const portsFile = join(portsFolder, `${basename(options.binary)}_${child.pid}.ports`);
   const port = await until(() => acceptingPort(portsFile), {
     withinMs: START_LIMIT_MS,
+    clock: idleClock(() => child.pid),
     giveUp: child.gone,
   });
   if (port === undefined) throw await startFailure(child, requested, server.logFile);

@@ -22,6 +22,8 @@ export interface PostgresBinaries {
   readonly major: string;
 }
 
+export const OLDEST_MAJOR = 15;
+
 const EXECUTABLE = 0o111;
 
 /** The bundled PostgreSQL. Throws `postgres.start_failed` if this platform's package is missing. */
@@ -41,6 +43,15 @@ export function binariesIn(root: string, build: string): PostgresBinaries {
     build,
     major: build.split('.', 1)[0] ?? '',
   };
+}
+
+/** Undefined for a client-only installation, a beta, or a version that is too old. */
+export async function examine(root: string): Promise<PostgresBinaries | undefined> {
+  if (!existsSync(join(root, 'bin/initdb'))) return undefined;
+  const { stdout } = await runCommand(join(root, 'bin/postgres'), ['--version']);
+  const version = /\(PostgreSQL\) (\d+\.\d+)/.exec(stdout)?.[1];
+  if (version === undefined || Number(version) < OLDEST_MAJOR) return undefined;
+  return binariesIn(root, version);
 }
 
 function locatePackage(): string {

@@ -1,12 +1,10 @@
-/** Selects a PostgreSQL. Prefers the distribution's, which gets security updates. */
-import { existsSync } from 'node:fs';
+/** Selects a PostgreSQL. In order: an installed one, the distribution's package, and a third party's build from npm. */
 import { readdir, realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
-import { runCommand } from '../run-command.ts';
-import { binariesIn, embeddedBinaries, type PostgresBinaries } from './binaries.ts';
-
-const OLDEST_MAJOR = 15;
+import type { SearchContext } from '../running-server.ts';
+import { embeddedBinaries, examine, OLDEST_MAJOR, type PostgresBinaries } from './binaries.ts';
+import { fetchPostgres } from './from-debian.ts';
 
 /** Installation folders. PATH is not searched, because it differs between shells. */
 const PACKAGED: readonly (readonly [parent: string, name: RegExp])[] = [
@@ -18,23 +16,35 @@ const PACKAGED: readonly (readonly [parent: string, name: RegExp])[] = [
   ['/usr/local/opt', /^postgresql@\d+$/],
 ];
 
+interface Sources {
+  readonly search?: SearchContext | undefined;
+  readonly packaged?: typeof PACKAGED;
+  readonly findBundled?: typeof embeddedBinaries;
+}
+
 /**
  * `choice` is `bundled` or the path of a `postgres` binary. Without it, existing data gets the
- * version that created it (`dataMajor`), and new data gets the newest one installed.
+ * version that created it (`dataMajor`), and new data gets the newest one. Nothing is fetched without `search`.
  *
  * @throws TrustMonitorError `postgres.start_failed` when there is none.
  */
 export async function findPostgres(
   choice: string | undefined,
   dataMajor: string | undefined,
-  packaged = PACKAGED,
-  findBundled = embeddedBinaries,
+  { search, packaged = PACKAGED, findBundled = embeddedBinaries }: Sources = {},
 ): Promise<PostgresBinaries> {
   if (choice === 'bundled') return findBundled();
   if (choice !== undefined && choice !== '') return chosen(choice);
   const installed = await installedIn(packaged);
-  const fitting = installed.find(({ major }) => dataMajor === undefined || major === dataMajor);
+  const fetchedBefore = search ? await installedIn([[search.cacheDir, /^\d+$/]]) : [];
+  const fitting = [...installed, ...fetchedBefore].find(
+    ({ major }) => dataMajor === undefined || major === dataMajor,
+  );
   if (fitting !== undefined) return fitting;
+  const isBundledData =
+    dataMajor !== undefined && (await findBundled().catch(() => undefined))?.major === dataMajor;
+  const fetched = search && !isBundledData ? await fetchPostgres(dataMajor, search) : undefined;
+  if (fetched !== undefined) return fetched;
   return findBundled().catch((error: unknown) => {
     // An image bundles none. With an installed one, the start is refused for its real cause: the data's version.
     if (installed[0] === undefined || !isTrustMonitorError(error)) throw error;
@@ -66,13 +76,4 @@ async function installedIn(packaged: typeof PACKAGED): Promise<PostgresBinaries[
     }
   }
   return found.toSorted((a, b) => Number(b.major) - Number(a.major));
-}
-
-/** Undefined for a client-only installation, a beta, or a version that is too old. */
-async function examine(root: string): Promise<PostgresBinaries | undefined> {
-  if (!existsSync(join(root, 'bin/initdb'))) return undefined;
-  const { stdout } = await runCommand(join(root, 'bin/postgres'), ['--version']);
-  const version = /\(PostgreSQL\) (\d+\.\d+)/.exec(stdout)?.[1];
-  if (version === undefined || Number(version) < OLDEST_MAJOR) return undefined;
-  return binariesIn(root, version);
 }

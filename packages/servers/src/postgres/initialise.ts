@@ -7,8 +7,6 @@ import type { Identity } from './identity.ts';
 import type { Launch } from './reach.ts';
 import type { Durability } from './settings.ts';
 
-const INITDB_LIMIT_MS = 300_000;
-
 export interface Initialisation {
   readonly layout: Layout;
   readonly launch: Launch;
@@ -62,7 +60,8 @@ async function initdb({ layout, launch, durability }: Initialisation, data: stri
   const made = await runCommand(command, args, {
     ...identity,
     cwd: '/',
-    timeoutMs: INITDB_LIMIT_MS,
+    // No limit: it waits for nothing but a core and the disk.
+    timeoutMs: 0,
   });
   if (!made.ok) {
     const why = lastLines(made.stderr, 8);

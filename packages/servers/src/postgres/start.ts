@@ -1,4 +1,5 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { idleClock } from '@trustmonitor/timeouts';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -23,7 +24,7 @@ import { settingArguments, type Durability } from './settings.ts';
 
 export type { Durability } from './settings.ts';
 
-/** Long enough for crash recovery. */
+/** A start counts only the time in which the server is idle, so crash recovery may take longer. */
 const START_LIMIT_MS = 60_000;
 const ATTEMPTS = 50;
 
@@ -32,6 +33,8 @@ export interface StartPostgresOptions {
   readonly dataDirectory: string;
   /** Path of a `postgres` program, or `bundled`; by default the distribution's, else the bundled one. */
   readonly program?: string | undefined;
+  /** Where the distribution's package is unpacked if none is installed. Without it, nothing is fetched. */
+  readonly cacheDir?: string | undefined;
   /** 0 or omitted for any free port. */
   readonly port?: number | undefined;
   /** `full` when not given. */
@@ -55,14 +58,15 @@ export type RunningPostgres = RunningServer;
  *   `postgres.start_failed` with the end of the server's log and what to do.
  */
 export async function startPostgres(options: StartPostgresOptions): Promise<RunningPostgres> {
-  const { log, durability = 'full' } = options;
+  const { log, cacheDir, durability = 'full' } = options;
   const layout = layoutOf(resolve(options.dataDirectory));
   const identity = options.user ?? (await serverIdentity(log));
 
   await prepareFolder(layout, identity);
   await stopOrphan(recordOf(layout), log);
   const password = await superuserPassword(layout, identity);
-  const binaries = await findPostgres(options.program, await dataVersion(layout.data));
+  const search = cacheDir === undefined ? undefined : { cacheDir, env: process.env, log };
+  const binaries = await findPostgres(options.program, await dataVersion(layout.data), { search });
   const launch = await launchFor(binaries, identity, layout.folder, log);
   await ensureDatabase({ layout, launch, identity, durability, log });
   await removeIfPidReused(layout.data);
@@ -146,6 +150,7 @@ async function serve(
     const child = await spawnPostgres(layout, launch, port, options);
     const ready = await until(() => isReady(layout.data, child.pid), {
       withinMs: START_LIMIT_MS,
+      clock: idleClock(() => child.pid),
       giveUp: child.gone,
     });
     if (ready === true) return { port, child };

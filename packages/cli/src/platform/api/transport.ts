@@ -22,7 +22,7 @@ const WRITE_TIMEOUT_MS = 600_000;
 const MAX_RESPONSE_BYTES = 128 * 1024 * 1024;
 
 /** Undefined parameters are not sent. */
-export type Query = Readonly<Record<string, string | number | undefined>>;
+export type Query = Readonly<Record<string, string | number | readonly string[] | undefined>>;
 
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
@@ -83,7 +83,7 @@ export async function open(
   // Keep the path prefix of a reverse proxy.
   const target = new URL(url.pathname.replace(/\/$/, '') + path, url);
   for (const [name, value] of Object.entries(query)) {
-    if (value !== undefined) target.searchParams.set(name, `${value}`);
+    for (const one of [value ?? []].flat()) target.searchParams.append(name, `${one}`);
   }
   const request = {
     method,

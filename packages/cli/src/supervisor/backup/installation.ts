@@ -10,7 +10,7 @@ import {
   type Places,
 } from '../../platform/data-folder/installed-server.ts';
 import { readSettingsFile } from '../server/settings-file.ts';
-import type { Settings } from '../../platform/settings.ts';
+import { postgresCache, type Settings } from '../../platform/settings.ts';
 import { lockFolder } from '../../platform/data-folder/lock.ts';
 import { pathsOf, type StackPaths } from '../../platform/data-folder/paths.ts';
 import { folderStore } from './folder-store.ts';
@@ -83,6 +83,7 @@ export async function withDatabase<T>(
     const server = await startPostgres({
       dataDirectory: paths.postgresFolder,
       program: environment['TM_POSTGRES_SERVER'],
+      cacheDir: postgresCache(),
       user: process.getuid?.() === 0 && uid !== 0 ? { uid, gid } : undefined,
       log: () => undefined,
     });

@@ -2,6 +2,7 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { pathsOf } from '../../platform/data-folder/paths.ts';
 import { readStackFile, removeStackFile } from '../../platform/data-folder/stack-file.ts';
+import { stackIdleClock } from '../../platform/data-folder/starting.ts';
 import { until } from '../../platform/until.ts';
 import type { Places } from '../../platform/data-folder/installed-server.ts';
 import type { Service } from './service/service.ts';
@@ -22,10 +23,11 @@ export async function restartServer(service: Service, places: Places): Promise<s
     async () =>
       (await until(() => readStackFile(paths), { withinMs: 500 })) ??
       ((await service.state()) === 'running' ? null : 'ended'),
-    { withinMs: LIMIT_MS },
+    { withinMs: LIMIT_MS, clock: stackIdleClock(paths) },
   );
   if (outcome !== null && outcome !== 'ended') return outcome.apiUrl;
-  const what = outcome === null ? 'is not ready after 5 minutes' : 'failed to start';
+  const what =
+    outcome === null ? 'is not ready, and has been idle for 5 minutes' : 'failed to start';
   const lines = (await service.lastLines()).map((line) => `\n    ${line}`).join('');
   throw new TrustMonitorError('api.unreachable', `the server ${what}:${lines}`, {
     where: places.settings,

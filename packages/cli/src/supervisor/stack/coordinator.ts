@@ -1,6 +1,6 @@
 /** Starts the stack's coordinator processes. */
 import { join } from 'node:path';
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError, type HealthResource } from '@trustmonitor/protocol';
 import type { DemoDescription } from '../../platform/data-folder/stack-file.ts';
 import { secretFile } from '../demo-target/target-files.ts';
 import type { Chores } from './chores/open.ts';
@@ -18,7 +18,7 @@ import type { Runtime } from './runtime.ts';
 import { coordinatorScript } from './scripts.ts';
 import type { Note } from './steps.ts';
 
-const READY_LIMIT_MS = 60_000;
+const IDLE_LIMIT_MS = 60_000;
 
 interface CoordinatorServers {
   readonly natsUrl: string;
@@ -104,13 +104,33 @@ export async function startCoordinators(
 export const publicUrlOf = (http: HttpAddress, { settings }: Runtime): string =>
   settings.publicUrl?.replace(/\/+$/, '') ?? outerUrlOf(http);
 
-/** Throws `api.unreachable` with the failing checks. */
-export async function waitUntilReady({ name, http }: Replica, chores: Chores): Promise<void> {
-  const missing = await chores.waitUntilReady(urlOf(http), READY_LIMIT_MS);
-  if (missing === null) return;
+/**
+ * Waits for as long as the coordinator does not listen: it may be waiting for a migration on another machine, and
+ * one that fails or hangs ends the stack. Throws `api.unreachable` with the failing checks, or `port.taken`.
+ */
+export async function waitUntilReady(
+  { name, http }: Replica,
+  chores: Chores,
+  note: Note,
+): Promise<void> {
+  const [url, hint] = [urlOf(http), `its log is logs/${name}.log in the data folder`];
+  let health: HealthResource | null;
+  while ((health = await chores.waitUntilReady(url, IDLE_LIMIT_MS)) === null)
+    note(`the ${name} is still starting; ${hint}`);
+  if (health.status !== 'ok') {
+    const failing = health.checks
+      .filter(({ ok }) => !ok)
+      .map((one) => `${one.name}: ${one.detail}`);
+    const message = `the ${name} does not become ready: ${failing.join('; ')}`;
+    throw new TrustMonitorError('api.unreachable', message, { where: url, hint });
+  }
+  if (await chores.isOwnCoordinator(url)) return;
   throw new TrustMonitorError(
-    'api.unreachable',
-    `the ${name} is not ready after ${READY_LIMIT_MS / 1_000}s: ${missing}`,
-    { where: urlOf(http), hint: `its log is logs/${name}.log in the data folder` },
+    'port.taken',
+    `another network's coordinator has taken port ${http.port}`,
+    {
+      where: url,
+      hint: 'start again, or name another port with --http-addr (TM_HTTP_ADDR)',
+    },
   );
 }

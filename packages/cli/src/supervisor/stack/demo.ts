@@ -1,5 +1,6 @@
 /** The demo target's process, and the monitor that watches it. */
 import { TrustMonitorError, type MonitorInput } from '@trustmonitor/protocol';
+import { idleClock } from '@trustmonitor/timeouts';
 import { DEMO_LOGIN } from '../demo-target/orders.ts';
 import { readTarget } from '../demo-target/target-files.ts';
 import { ensurePrivateFolder } from '../../platform/data-folder/files.ts';
@@ -36,7 +37,7 @@ export async function waitForDemoTarget(runtime: Runtime): Promise<DemoDescripti
       const found = await readTarget(runtime.paths.demoFolder);
       return found !== null && found.pid === runtime.pids.get(NAME) ? found : null;
     },
-    { withinMs: START_LIMIT_MS, signal: runtime.signal },
+    { withinMs: START_LIMIT_MS, clock: idleClock(() => process.pid), signal: runtime.signal },
   );
   if (described === null) {
     throw new TrustMonitorError('internal', 'the demo target did not start', {

@@ -1,24 +1,23 @@
 /** Waits for the first verdict, which shows that the whole stack works. */
-import { formatDuration, type MonitorResource } from '@trustmonitor/protocol';
+import { formatDuration, MonitorResource, Verdict } from '@trustmonitor/protocol';
 import type { ApiClient } from '../../platform/api/client.ts';
 import { agreement } from '../../platform/output/words.ts';
-import { until } from '../../platform/until.ts';
-
-/** Monitors with long intervals may be due much later; startup does not wait for them. */
-const LONGEST_WAIT_MS = 30_000;
+import { until, type Limits } from '../../platform/until.ts';
 
 /** Describes the first verdict, or when it is due. */
-export async function firstVerdict(api: ApiClient, signal: AbortSignal): Promise<string> {
-  const isWatched = ({ enabled }: MonitorResource) => enabled;
-  const monitors = (await api.monitors()).filter(isWatched);
+export async function firstVerdict(api: ApiClient, limits: Limits): Promise<string> {
+  const monitors = (await api.monitors()).filter(({ enabled }) => enabled);
   if (monitors.length === 0) return 'no monitor is watched';
   if (monitors.every(({ pingUrl, verdict }) => pingUrl !== null && verdict === null)) {
     return 'none yet; the heartbeats wait for their first ping';
   }
+  const query = { state: [...Verdict.enum], limit: 1 };
   const decided = await until(
     async () =>
-      (await api.monitors()).filter(isWatched).find(({ verdict }) => verdict !== null) ?? null,
-    { withinMs: LONGEST_WAIT_MS, signal },
+      (await api.list('/v1/monitors', MonitorResource, query)).find(
+        ({ verdict }) => verdict !== null,
+      ) ?? null,
+    limits,
   );
   if (decided === null) return `none yet; the next round is due within ${nextRound(monitors)}`;
   return describe(decided, api);

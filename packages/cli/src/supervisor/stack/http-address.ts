@@ -1,7 +1,8 @@
 /** The listen address of the local stack's API. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer, isIPv6, type AddressInfo } from 'node:net';
 import { networkInterfaces } from 'node:os';
 
 export const DEFAULT_HTTP_ADDRESS = '127.0.0.1:7070';
@@ -33,9 +34,11 @@ export function formatHttpAddress({ host, port }: HttpAddress): string {
 
 /** The URL for local clients: a wildcard address becomes loopback. */
 export function urlOf({ host, port }: HttpAddress): string {
-  const reachable = host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host;
-  return `http://${formatHttpAddress({ host: reachable, port })}`;
+  return `http://${formatHttpAddress({ host: localHost(host), port })}`;
 }
+
+const localHost = (host: string): string =>
+  host === '0.0.0.0' ? '127.0.0.1' : host === '::' ? '::1' : host;
 
 export function isLocal({ host }: HttpAddress): boolean {
   return host === 'localhost' || host === '::1' || host.startsWith('127.');
@@ -52,14 +55,14 @@ export function outerUrlOf({ host, port }: HttpAddress): string {
   return `http://${formatHttpAddress({ host: first.address, port })}`;
 }
 
-/** The requested address, or the next free port. Throws `port.taken` or `config.invalid`. */
+/** Reserves the requested address, or the next free port. Throws `port.taken` or `config.invalid`. */
 export async function freeAddress(
   wanted: HttpAddress,
   note: (line: string) => void,
 ): Promise<HttpAddress> {
   const last = Math.min(65_535, wanted.port + PORTS_TRIED);
   for (let port = wanted.port; port <= last; port++) {
-    const bound = await tryToBind({ ...wanted, port });
+    const bound = await reserve({ ...wanted, port: wanted.port && port });
     if (bound === null) continue;
     if (bound !== wanted.port && wanted.port !== 0) {
       note(`port ${wanted.port} is taken; the API gets ${bound}`);
@@ -70,6 +73,27 @@ export async function freeAddress(
     where: formatHttpAddress(wanted),
     hint: 'name a free one with --http-addr (TM_HTTP_ADDR)',
   });
+}
+
+/**
+ * A coordinator opens its port last, and not at all while it restarts. So that other stacks leave the port alone, this
+ * process holds the UDP port of the same number until it ends. Returns the port, or null if it is taken.
+ */
+async function reserve({ host, port: wanted }: HttpAddress): Promise<number | null> {
+  const claim = createSocket(isIPv6(host) ? 'udp6' : 'udp4').unref();
+  try {
+    await once(
+      claim.bind({ address: localHost(host), port: wanted, exclusive: true }),
+      'listening',
+    );
+  } catch (error) {
+    claim.close();
+    const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
+    return isTaken ? null : tryToBind({ host, port: wanted });
+  }
+  const port = await tryToBind({ host, port: claim.address().port });
+  if (port === null) claim.close();
+  return port;
 }
 
 /** The bound port, or null if it is in use. */

@@ -1,5 +1,6 @@
 /** The database: the user's own, or a real PostgreSQL whose data is in the data folder. */
 import { sizedSettings, startPostgres as startLocal } from '@trustmonitor/servers';
+import { postgresCache } from '../../platform/settings.ts';
 import { withoutPassword } from '../../platform/output/words.ts';
 import { keepServer } from './parts.ts';
 import type { Runtime } from './runtime.ts';
@@ -14,6 +15,7 @@ export async function startPostgres(runtime: Runtime, port = 0): Promise<Outcome
   const options = {
     dataDirectory: runtime.paths.postgresFolder,
     program: environment['TM_POSTGRES_SERVER'],
+    cacheDir: postgresCache(),
     settings: await sizedSettings(runtime.paths.postgresFolder),
     log: runtime.note,
   };

@@ -68,7 +68,7 @@ export async function startStack(
   const isApart = options.isApart || hasDemo;
   await startAgents(members, { natsUrl, apiUrl: api.apiUrl, logVkey, isApart }, chores, runtime);
   const coordinators = await step(replicas.length === 1 ? 'coordinator' : 'coordinators', () =>
-    coordinatorsStep(replicas, chores),
+    coordinatorsStep(replicas, chores, runtime),
   );
   await published.publish({ ...describe(runtime), ...api, coordinators, natsUrl, demo });
   await step('agents', () => agentsStep(api, members, chores, runtime));
@@ -132,8 +132,9 @@ async function demoTargetStep(
 async function coordinatorsStep(
   replicas: readonly Replica[],
   chores: Chores,
+  { note }: Runtime,
 ): Promise<Outcome<{ name: string; url: string }[]>> {
-  await Promise.all(replicas.map((replica) => waitUntilReady(replica, chores)));
+  await Promise.all(replicas.map((replica) => waitUntilReady(replica, chores, note)));
   const ready = replicas.map(({ name, http }) => ({ name, url: urlOf(http) }));
   return { value: ready, summary: `ready on ${ready.map(({ url }) => url).join(', ')}` };
 }

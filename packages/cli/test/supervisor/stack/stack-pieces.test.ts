@@ -209,6 +209,12 @@ describe('the address of the API', () => {
     expect(messages).toEqual([`port ${port} is taken; the API gets ${address.port}`]);
   });
 
+  test('is not given to a second stack before the first one listens on it', async () => {
+    const first = await freeAddress({ host: '127.0.0.1', port: 0 }, () => undefined);
+    const others = await Promise.all([1, 2].map(() => freeAddress(first, () => undefined)));
+    expect(new Set([first, ...others].map(({ port }) => port)).size).toBe(3);
+  });
+
   test('uses any free port for 0, without a note', async () => {
     const messages: string[] = [];
     const address = await freeAddress({ host: '127.0.0.1', port: 0 }, (line) =>

@@ -6,6 +6,7 @@ import { Readable } from 'node:stream';
 import { inspectDatabase, loadDatabase } from '@trustmonitor/coordinator/backups';
 import { isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
 import { startPostgres, stopOrphanedPostgres } from '@trustmonitor/servers';
+import { postgresCache } from '../../../platform/settings.ts';
 import { withoutPassword } from '../../../platform/output/words.ts';
 import { ensurePrivateFolder } from '../../../platform/data-folder/files.ts';
 import { lockFolder } from '../../../platform/data-folder/lock.ts';
@@ -70,6 +71,7 @@ async function loadLocally(
     const server = await startPostgres({
       dataDirectory: staging.postgresFolder,
       program: environment['TM_POSTGRES_SERVER'],
+      cacheDir: postgresCache(),
       settings: FOR_LOADING,
       log,
     });

@@ -1,4 +1,6 @@
 /** The chores that call the API of the stack's first coordinator. */
+import { readFile } from 'node:fs/promises';
+import { RootFile, type HealthResource } from '@trustmonitor/protocol';
 import { ApiClient, readinessAt } from '../../../platform/api/client.ts';
 import { readToken } from '../../../platform/api/locate.ts';
 import {
@@ -12,10 +14,13 @@ import { demoMonitors } from '../demo.ts';
 import { firstVerdict } from '../first-verdict.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
 import type { DemoDescription } from '../../../platform/data-folder/stack-file.ts';
-import { until } from '../../../platform/until.ts';
+import { stackIdleClock } from '../../../platform/data-folder/starting.ts';
+import { until, type Limits } from '../../../platform/until.ts';
 import { missingBrowser } from '../../../platform/output/missing-browser.ts';
 
 const ALIVE_LIMIT_MS = 30_000;
+/** Monitors with long intervals may be due much later; startup does not wait for them. */
+const VERDICT_LIMIT_MS = 30_000;
 
 export interface ApiAddress {
   readonly apiUrl: string;
@@ -24,6 +29,11 @@ export interface ApiAddress {
 
 export function apiChores(context: Context, paths: StackPaths, signal: AbortSignal) {
   let own: LoadedMonitors | null = null;
+  const idleFor = (withinMs: number): Limits => ({
+    withinMs,
+    signal,
+    clock: stackIdleClock(paths),
+  });
   const clientOf = async ({ apiUrl, publicUrl }: ApiAddress): Promise<ApiClient> =>
     new ApiClient({
       url: new URL(apiUrl),
@@ -37,12 +47,14 @@ export function apiChores(context: Context, paths: StackPaths, signal: AbortSign
     },
     applyMonitors: async (address: ApiAddress, demo: DemoDescription | null) =>
       applyMonitors(await clientOf(address), own, demo, context),
-    waitUntilReady: (url: string, withinMs: number) => waitUntilReady(url, withinMs, signal),
+    waitUntilReady: (url: string, withinMs: number) => waitUntilReady(url, idleFor(withinMs)),
+    isOwnCoordinator: (url: string) => hasRoot(url, paths.rootFile),
     listAgents: async (address: ApiAddress) =>
       (await (await clientOf(address)).agents()).map(({ agent }) => agent),
     waitForAgents: async (address: ApiAddress, agents: readonly string[]) =>
-      waitForAgents(await clientOf(address), agents, signal),
-    firstVerdict: async (address: ApiAddress) => firstVerdict(await clientOf(address), signal),
+      waitForAgents(await clientOf(address), agents, idleFor(ALIVE_LIMIT_MS)),
+    firstVerdict: async (address: ApiAddress) =>
+      firstVerdict(await clientOf(address), idleFor(VERDICT_LIMIT_MS)),
     async describeNetwork(address: ApiAddress) {
       const api = await clientOf(address);
       return {
@@ -77,40 +89,37 @@ async function applyMonitors(
   return summaries.join('; ') || 'those in the console';
 }
 
-/** Polls `/readyz`. Returns null once it is ready, or else what was missing last. */
-async function waitUntilReady(
-  url: string,
-  withinMs: number,
-  signal: AbortSignal,
-): Promise<string | null> {
-  let missing = 'it does not listen yet';
-  const isReady = await until(
-    async () => {
-      const health = await readinessAt(url, 'api');
-      if (health === null) return null;
-      const failing = health.checks.filter(({ ok }) => !ok);
-      missing = failing.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
-      return health.status === 'ok' ? true : null;
-    },
-    { withinMs, signal },
+/** Polls `/readyz`. Returns its last answer, or null if it does not listen. */
+async function waitUntilReady(url: string, limits: Limits): Promise<HealthResource | null> {
+  let health: HealthResource | null = null;
+  await until(async () => {
+    health = await readinessAt(url, 'api');
+    return health?.status === 'ok' ? true : null;
+  }, limits);
+  return health;
+}
+
+/** Asks without the token, which another network's coordinator must not get. */
+async function hasRoot(url: string, rootFile: string): Promise<boolean> {
+  const served = await new ApiClient({ url: new URL(url), token: null }).get(
+    '/v1/keys/root',
+    RootFile,
   );
-  return isReady === null ? missing : null;
+  const own = JSON.parse(await readFile(rootFile, 'utf8')) as RootFile;
+  return served.keys.some(({ kid }) => own.keys.some((key) => key.kid === kid));
 }
 
 /** Returns the number of live agents, which is less than all of them only after a timeout. */
 async function waitForAgents(
   api: ApiClient,
   names: readonly string[],
-  signal: AbortSignal,
+  limits: Limits,
 ): Promise<number> {
   let alive = 0;
-  await until(
-    async () => {
-      const ours = (await api.agents()).filter(({ agent }) => names.includes(agent));
-      alive = ours.filter(({ state }) => state === 'alive').length;
-      return alive >= names.length ? true : null;
-    },
-    { withinMs: ALIVE_LIMIT_MS, signal },
-  );
+  await until(async () => {
+    const ours = (await api.agents()).filter(({ agent }) => names.includes(agent));
+    alive = ours.filter(({ state }) => state === 'alive').length;
+    return alive >= names.length ? true : null;
+  }, limits);
   return alive;
 }

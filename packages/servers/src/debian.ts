@@ -1,0 +1,102 @@
+/**
+ * Unpacks packages of Debian or Ubuntu into a folder, without installing them or needing root. apt verifies them with
+ * the machine's trusted keys.
+ */
+import { mkdir, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { lastLines, onPath, runCommand, type CommandResult } from './run-command.ts';
+import type { SearchContext } from './running-server.ts';
+
+export type AptGet = (args: readonly string[]) => Promise<CommandResult>;
+
+export interface Wanted {
+  /** For messages. */
+  readonly name: string;
+  /** The packages to unpack; by default the one of that name. */
+  readonly select?: (aptGet: AptGet) => Promise<readonly string[]>;
+}
+
+const PATIENCE = ['-o', 'Acquire::http::Timeout=30', '-o', 'Acquire::Retries=1'];
+
+export async function hasApt(env: NodeJS.ProcessEnv): Promise<boolean> {
+  return (await onPath('apt-get', env)) !== undefined && (await onPath('dpkg', env)) !== undefined;
+}
+
+/** Returns the root of their files, below the empty `folder`. */
+export async function unpackPackages(
+  wanted: Wanted,
+  folder: string,
+  context: SearchContext,
+): Promise<string | { readonly reason: string }> {
+  // No limit: apt gives up by itself on a mirror that is silent.
+  const options = { cwd: folder, env: { ...context.env, LC_ALL: 'C' }, timeoutMs: 0 };
+  const aptWith =
+    (state: readonly string[]): AptGet =>
+    (args) =>
+      runCommand('apt-get', [...state, ...args, ...PATIENCE], options);
+  let failure = await download(wanted, aptWith([]), context);
+  if (failure !== undefined) {
+    // Container images have no package lists, and stale lists refer to removed packages.
+    context.log('fetching current package lists into a private folder (apt-get update)');
+    const aptGet = aptWith(await privateState(folder));
+    // Ignore the result: one broken third-party list must not fail the download.
+    await aptGet(['update']);
+    failure = await download(wanted, aptGet, context);
+  }
+  if (failure !== undefined) return { reason: failure };
+
+  const archives = (await readdir(folder)).filter((name) => name.endsWith('.deb'));
+  if (archives.length === 0) return { reason: 'apt-get downloaded no package' };
+  const unpacked = join(folder, 'unpacked');
+  for (const archive of archives) {
+    const { ok, stderr } = await runCommand(
+      'dpkg',
+      ['-x', join(folder, archive), unpacked],
+      options,
+    );
+    if (!ok) return { reason: `dpkg -x failed: ${lastLines(stderr)}` };
+  }
+  return unpacked;
+}
+
+/** Returns why it failed, or `undefined`. */
+async function download(
+  { name, select }: Wanted,
+  aptGet: AptGet,
+  { log, cacheDir }: SearchContext,
+): Promise<string | undefined> {
+  const packages = (await select?.(aptGet)) ?? [name];
+  if (packages.length === 0) return `apt-get knows no suitable package ${name}`;
+  const offer = await aptGet(['download', '--print-uris', ...packages]);
+  // A line for each: 'uri' file-name bytes hash.
+  const sizes = offer.stdout.match(/(?<=^'[^']+' \S+ )\d+/gm);
+  if (!offer.ok || sizes === null) {
+    return `apt-get knows no package ${name}: ${lastLines(offer.stderr, 1)}`;
+  }
+  const megabytes = (sizes.reduce((sum, bytes) => sum + Number(bytes), 0) / 1e6).toFixed(1);
+  log(
+    `fetching the ${name} package from your distribution's mirror (${megabytes} MB), ` +
+      `unpacking it into ${cacheDir}`,
+  );
+  const result = await aptGet(['download', ...packages]);
+  return result.ok ? undefined : `apt-get download failed: ${lastLines(result.stderr)}`;
+}
+
+/** apt options that keep its lists and caches in `folder`, apart from the system's. */
+async function privateState(folder: string): Promise<string[]> {
+  const state = join(folder, 'apt');
+  await mkdir(join(state, 'lists/partial'), { recursive: true });
+  await mkdir(join(state, 'cache/archives/partial'), { recursive: true });
+  const settings = [
+    `Dir::State=${state}`,
+    `Dir::State::lists=${state}/lists`,
+    'Dir::State::status=/var/lib/dpkg/status',
+    `Dir::Cache=${state}/cache`,
+    // Update hooks apply only to the system's lists.
+    'APT::Update::Post-Invoke=',
+    'APT::Update::Post-Invoke-Success=',
+    // Run by root, apt would drop to a user who cannot enter this folder.
+    'APT::Sandbox::User=root',
+  ];
+  return settings.flatMap((setting) => ['-o', setting]);
+}
