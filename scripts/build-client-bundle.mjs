@@ -6,6 +6,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { onlyOurModules, OPTIONS, plainNamespaces } from './bundling.mjs';
 import { joinChunks } from './lazy-chunks.mjs';
+import { separateModules } from './module-chunks.mjs';
 import { ROOT } from './steps.mjs';
 
 const ENTRY = 'packages/cli/dist/start.js';
@@ -30,15 +31,19 @@ export async function buildClientBundle(folder) {
   const leftOut = all.filter((one) => !bundled.includes(one));
   const files = new Set(leftOut.map(({ file }) => file));
   const modules = reachedFrom(ENTRY, inputs, files).filter((path) => path in inputs);
+  const { entryPoints, external, read } = separateModules(modules, inputs);
   const { outputFiles, metafile } = await build({
     ...options,
-    // As an entry point, each module gets a chunk of its own.
-    entryPoints: [...modules, ...RARELY_USED].map((path, i) => ({ in: path, out: `m${i}` })),
+    external: [...OPTIONS.external, ...external],
+    entryPoints: [
+      ...entryPoints,
+      ...RARELY_USED.map((path, i) => ({ in: path, out: `m${modules.length + i}` })),
+    ],
     outdir: folder,
     splitting: true,
     format: 'esm',
     logOverride: { 'import-is-undefined': 'error' },
-    plugins: [without(leftOut), onlyAgentOfUndici, plainNamespaces()],
+    plugins: [without(leftOut), onlyAgentOfUndici, plainNamespaces(read)],
   });
   const { script, rangesWithout } = await joinChunks(outputFiles, metafile, 'm0.js');
   const digest = createHash('sha256').update(script).digest('hex').slice(0, 16);

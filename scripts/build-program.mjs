@@ -56,7 +56,17 @@ const WITH_VERSION = ['packages/agent', 'packages/cli', 'packages/coordinator', 
 
 const SOURCES = [
   ...['agent', 'alerting', 'bus', 'cli', 'console', 'coordinator', 'evidence', 'probes', 'protocol']
-    .concat('channels', 'locks', 'outbound', 'quorum', 'servers', 'timeouts', 'tracing')
+    .concat(
+      'channels',
+      'client',
+      'import',
+      'locks',
+      'outbound',
+      'quorum',
+      'servers',
+      'timeouts',
+      'tracing',
+    )
     .map((name) => `packages/${name}/dist`),
   ...BESIDE,
   'package.json',
@@ -66,6 +76,7 @@ const SOURCES = [
   'scripts/build-services.mjs',
   'scripts/bundling.mjs',
   'scripts/lazy-chunks.mjs',
+  'scripts/module-chunks.mjs',
 ];
 
 /** Bundles the output of `tsc -b`, unless the folder is up to date. */

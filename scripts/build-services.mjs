@@ -7,6 +7,7 @@ import { basename, dirname, join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
 import { onlyOurModules, OPTIONS, plainNamespaces, toAscii } from './bundling.mjs';
 import { link, toFunctions } from './lazy-chunks.mjs';
+import { separateModules } from './module-chunks.mjs';
 import { ROOT } from './steps.mjs';
 
 const LOADER = 'packages/cli/dist/service-bundle.js';
@@ -30,15 +31,17 @@ async function buildService(entry, folder) {
   const { build } = await import('esbuild');
   const options = { ...OPTIONS, format: 'esm', outdir: folder, write: false };
   const ours = await build({ ...options, entryPoints: [entry], plugins: [onlyOurModules] });
-  const [{ inputs }] = Object.values(ours.metafile.outputs);
-  const used = Object.keys(inputs).filter((path) => inputs[path].bytesInOutput > 0);
-  const libraries = await separateLibraries(used);
-  const modules = new Set([entry, ...used, ...libraries.entries]);
+  const { inputs } = ours.metafile;
+  const modules = [...new Set([entry, ...Object.keys(inputs)])];
+  const { entryPoints, external, read } = separateModules(modules, inputs);
+  const libraries = separateLibraries(entryPoints, read);
   const { outputFiles, metafile } = await build({
     ...options,
-    // As an entry point, each module gets a chunk of its own.
-    entryPoints: [...modules].map((path, i) => ({ in: path, out: `m${i}` })),
-    external: [...OPTIONS.external, ...UNUSED],
+    entryPoints: [
+      ...entryPoints,
+      ...libraries.entries.map((path, i) => ({ in: path, out: `m${modules.length + i}` })),
+    ],
+    external: [...OPTIONS.external, ...UNUSED, ...external],
     splitting: true,
     define: { 'import.meta.url': '__url' },
     logOverride: { 'import-is-undefined': 'error' },
@@ -87,14 +90,14 @@ function largestInput({ inputs }) {
 }
 
 /** Puts a module between each of ours and a library, which would otherwise run together with it. */
-async function separateLibraries(modules) {
+function separateLibraries(entryPoints, read) {
   const [sources, between] = [new Map(), []];
-  for (const path of modules.map((one) => join(ROOT, one))) {
+  for (const path of entryPoints.map((one) => join(ROOT, one.in))) {
     const redirect = (_statement, list, library) => {
       between.push({ contents: passOn(list, library), resolveDir: dirname(path) });
       return `import {${list}} from 'library:${between.length - 1}'`;
     };
-    sources.set(path, (await readFile(path, 'utf8')).replaceAll(LIBRARY_IMPORT, redirect));
+    sources.set(path, read(path).replaceAll(LIBRARY_IMPORT, redirect));
   }
   const setup = (build) => {
     build.onResolve({ filter: /^library:/ }, ({ path }) => ({
@@ -107,7 +110,7 @@ async function separateLibraries(modules) {
   return {
     entries: between.map((_, i) => `library:${i}`),
     plugin: { name: 'separate-libraries', setup },
-    read: (path) => sources.get(path) ?? readFile(path, 'utf8'),
+    read: (path) => sources.get(path),
   };
 }
 

@@ -83,11 +83,11 @@ const GUARDS = /^import \{ (.*) \} from '(.*\/guard)\/index\.mjs'/m;
 const GUARD_FILES = { Guard: 'guard', EmitGuard: 'emit', GlobalsGuard: 'globals' };
 
 /** esbuild resolves only `import * as`. Through TypeBox's own namespaces, nothing is dropped and each call is slower. */
-export const plainNamespaces = (read = (path) => readFile(path, 'utf8')) => ({
+export const plainNamespaces = (read) => ({
   name: 'plain-namespaces',
   setup(build) {
     build.onLoad({ filter: OUR_MODULES }, async ({ path }) => ({
-      contents: inSamePlace(path, await read(path)).replace(
+      contents: inSamePlace(path, read(path)).replace(
         /^import Type(?:, \{\s*\})? from ['"]typebox['"]/m,
         "import * as Type from 'typebox'",
       ),

@@ -6,6 +6,9 @@ import { performance } from 'node:perf_hooks';
 import { clearInterval, setInterval } from 'node:timers';
 import { fileURLToPath } from 'node:url';
 
+// The compiler and esbuild are Go programs: fewer collections trade memory for CPU time.
+process.env.GOGC ??= '300';
+
 export const ROOT = dirname(dirname(fileURLToPath(import.meta.url)));
 
 /** The native compiler. The `typescript` package is for tools that need the compiler API. */

@@ -7,9 +7,6 @@ import { conclude, runVitest } from './run-vitest.mjs';
 import { runMain } from './steps.mjs';
 import { EVERYDAY, selectTests } from './test-selection.mjs';
 
-// The compiler and esbuild are Go programs: fewer collections trade memory for CPU time.
-process.env.GOGC ??= '300';
-
 await runMain(async () => {
   await Promise.all([bootstrap(), installDebianPackages(BROWSER)]);
   const given = process.argv.slice(2);
