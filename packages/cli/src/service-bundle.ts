@@ -1,15 +1,18 @@
 /**
  * Compiles the chunks of a bundled process (`scripts/build-services.mjs`), and makes its start cheap.
  *
- * A process is starting until it has loaded no chunk for a few seconds. Until then, chunks come from the code cache,
- * and V8 optimizes nothing, because little of what runs at a start runs again.
+ * While a process starts, chunks come from the code cache, and V8 optimizes nothing, because little of what runs then
+ * runs again. The start is over when no more chunks are loaded, and the process has real work or is a minute old.
  */
 import type { Script } from 'node:vm';
 import { openCodeCache, type CodeCache } from './code-cache.ts';
 
 const v8 = process.getBuiltinModule('node:v8');
 
-const QUIET_MS = 5_000;
+const QUIET_MS = 3_000;
+/** More than a start takes. A process that has used less may still be waiting for its database or its first job. */
+const WORKING_CPU_US = 5_000_000;
+const LONGEST_WAIT_S = 60;
 /** Starts differ by a few chunks, which are not worth a new cache. */
 const TOLERATED_MISSES = 30;
 /** Every process needs them. */
@@ -66,7 +69,7 @@ class Start {
     const bytes = this.#cache?.read();
     this.compiled = (bytes === undefined ? new Map() : v8.deserialize(bytes)) as Compiled;
     this.#ending = this.#end(onEnd);
-    this.#quiet = setTimeout(this.#endInSteps, QUIET_MS).unref();
+    this.#quiet = setTimeout(this.#onQuiet, QUIET_MS).unref();
     process.once('exit', this.#endAtOnce);
   }
 
@@ -74,6 +77,12 @@ class Start {
     this.#loaded.push({ name, source, script });
     this.#quiet.refresh();
   }
+
+  readonly #onQuiet = (): void => {
+    const isOver = process.cpuUsage().user > WORKING_CPU_US || process.uptime() > LONGEST_WAIT_S;
+    if (isOver) this.#endInSteps();
+    else this.#quiet.refresh();
+  };
 
   /** A stall would cost the probes that are under way their votes. */
   readonly #endInSteps = (): void => {
