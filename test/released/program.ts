@@ -22,6 +22,7 @@ export const RELEASES = {
   '0.2.0': '3bddea0',
   '0.3.0': 'c6b90ab6',
   '0.6.0': '5f71ff84',
+  '0.7.0': '525b4c3f',
 } as const;
 export type Version = keyof typeof RELEASES;
 export const VERSIONS = Object.keys(RELEASES) as Version[];
