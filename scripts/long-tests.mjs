@@ -9,6 +9,7 @@ export const WAITING = [
     'clocks',
     'coordinator-kills',
     'coordinators',
+    'coordinators-without-database',
     'database',
     'packets',
     'stack-clock',

@@ -9,11 +9,11 @@ import {
   type Keepalive,
   type CheckType,
   type ServerMove,
-  type UnrecordedVote,
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { publicAddresses } from './vitals/addresses.ts';
 import type { AgentConfig } from './config.ts';
+import type { Unrecorded } from './report/unrecorded.ts';
 import type { Drained } from './jobs/drained.ts';
 import type { LastResort } from './last-resort/last-resort.ts';
 import type { Credential } from './membership/credential.ts';
@@ -49,7 +49,7 @@ export interface Keepalives {
   /** Sends an extra keepalive that names monitors whose definitions are missing. */
   readonly requestChecks: (monitors: readonly string[]) => void;
   /** Sends an extra keepalive with votes that are not stored. */
-  readonly sendVotes: (votes: UnrecordedVote[]) => void;
+  readonly sendVotes: (votes: Unrecorded) => void;
   stop(): void;
 }
 
@@ -83,9 +83,9 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
 
   const requestChecks = (monitors: readonly string[]) =>
     sendExtra({ missingChecks: [...monitors] });
-  const sendVotes = (unrecorded: UnrecordedVote[]) => sendExtra({ unrecorded });
+  const sendVotes = (votes: Unrecorded) => sendExtra(votes);
 
-  function sendExtra(extra: Pick<Keepalive, 'missingChecks' | 'unrecorded'>): void {
+  function sendExtra(extra: Pick<Keepalive, 'missingChecks'> | Unrecorded): void {
     const request = { ...compose(options, startedAt), ...extra };
     // If it is lost, the rounds ask other regions.
     requestBeat(options.bus, request, TIMEOUT_MS).catch(() => undefined);

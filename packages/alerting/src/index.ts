@@ -118,12 +118,20 @@ export { usersFound, type UsersFound, type UsersRequests } from './traffic/users
 export { trafficFacts, type SummedRequests } from './gate/requests.ts';
 export { conclude, judge, type Conclusion } from './gate/rules.ts';
 export { DEFAULT_STAGE, DEFAULT_STAGES } from './gate/stages.ts';
-export { flappingChanges, LASTS_AFTER_MS } from './routing/flapping.ts';
+export { CALM, flappingChanges, LASTS_AFTER_MS } from './routing/flapping.ts';
 export { maySee, reaches } from './routing/callees.ts';
 export { escalate, hasNextStep } from './routing/escalate.ts';
 export { listPages } from './routing/escalation.ts';
 export { forecast, type Forecast } from './routing/forecast.ts';
 export { logOf, receiversOf, withReceivers } from './routing/receiver.ts';
+export {
+  announceIncident,
+  carryInto,
+  carryOver,
+  FIRST_MEMORY_EVENT,
+  withStoredEvents,
+  type CarriedAlert,
+} from './routing/carry-over.ts';
 export { route } from './routing/route.ts';
 export { withoutPeople } from './rota/without-people.ts';
 export { findAckTimeoutMs, listNamed, ruleOf, findReceivers } from './routing/find-receivers.ts';

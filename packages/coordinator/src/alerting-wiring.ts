@@ -4,9 +4,14 @@ import { OutboxSender } from './alerting/delivery/outbox-sender.ts';
 import type { SentPages } from './alerting/repair/sent-pages.ts';
 import { escalateAlert as escalate } from './alerting/routing/escalate.ts';
 import { AlertRouter } from './alerting/routing/router.ts';
+import { readSnapshot } from './alerting/in-memory/snapshot.ts';
+import { StoreSwitch } from './alerting/in-memory/store-switch.ts';
+import type { Unstored } from './alerting/in-memory/unstored.ts';
+import { linksOf } from './alerting/messages/links.ts';
 import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
 import { DeadMan } from './alerting/self-monitoring/dead-man.ts';
 import { DirectNotices } from './alerting/self-monitoring/notices/direct-notices.ts';
+import type { FiringNotice } from './alerting/self-monitoring/notices/notices.ts';
 import type { SelfCheckTimes } from './alerting/self-monitoring/self-check/self-check.ts';
 import {
   SelfMonitoring,
@@ -24,9 +29,12 @@ import type { Closing } from './platform/runtime/closing.ts';
 export interface Lasting {
   readonly pings: HeldPings;
   readonly sent: SentPages;
+  readonly unstored: Unstored;
+  /** Those that still need their recovery. */
+  readonly notices: Map<string, FiringNotice>;
 }
 
-interface AlertingDeps extends Pick<SelfMonitoringDeps, 'roster' | 'drains' | 'loop'> {
+interface AlertingDeps extends Pick<SelfMonitoringDeps, 'roster' | 'loop'> {
   readonly selfCheckTimes: SelfCheckTimes | null;
   readonly lasting: Lasting;
 }
@@ -39,51 +47,50 @@ export interface Alerting {
   readonly onQueued: () => void;
   /** Whether an outage would be notified. Null without the self-check. */
   readonly own: SelfMonitoring | null;
+  /** Goes on in memory while nothing can be recorded. Null without the self-check. */
+  readonly stores: StoreSwitch | null;
   readonly trust: TrustScorer;
 }
 
 /** The router is a leader task, and self-monitoring needs the loop, so neither is started here. */
 export async function openAlerting(
   common: Common,
-  { stateFile, watchedDisk }: CoordinatorConfig,
+  config: CoordinatorConfig,
   closing: Closing,
-  { roster, drains, loop, selfCheckTimes, lasting }: AlertingDeps,
+  { selfCheckTimes: times, ...deps }: AlertingDeps,
 ): Promise<Alerting> {
-  const { pool, bus, keyRings, reportKey, secretBox, network, me, apiUrl, clock, log } = common;
+  const { pool, keyRings, secretBox, apiUrl, clock, log } = common;
   // A page must not wait for other work, so these connections are reserved for it.
   const database = pool.inLane('notifying');
+  const { lasting } = deps;
   await lasting.sent.restore(database, clock());
   const onSent = (channel: string, { id, payload }: Pick<Message, 'id' | 'payload'>): void =>
     lasting.sent.note({ id, channel, payload, sentAtMs: clock() });
-  const outbox = new OutboxSender({ database, secretBox, escalate, onSent, apiUrl, clock, log });
+  let watch: Pick<Alerting, 'own' | 'stores'> = { own: null, stores: null };
+  const isBehind = (): boolean => watch.stores?.isBehind ?? lasting.unstored.handovers.size > 0;
+  const outbox = new OutboxSender({
+    database,
+    secretBox,
+    escalate,
+    onSent,
+    isBehind,
+    apiUrl,
+    clock,
+    log,
+  });
   await launch(outbox, closing);
-  const direct = await launch(new DirectNotices({ database, log }, stateFile), closing);
+  const direct = await launch(
+    new DirectNotices({ database, log }, config.stateFile, lasting.notices),
+    closing,
+  );
   const onQueued = (): void => outbox.wake();
-  const router = new AlertRouter({ database, apiUrl, onQueued, clock, log });
-  const own =
-    selfCheckTimes &&
-    new SelfMonitoring(
-      {
-        database,
-        bus,
-        keyRings,
-        reportKey,
-        secretBox,
-        roster,
-        drains,
-        direct,
-        onQueued,
-        loop,
-        network,
-        me,
-        name: me.name,
-        apiUrl,
-        clock,
-        log,
-      },
-      selfCheckTimes,
-      watchedDisk,
-    );
+  const onRouted = (): void => {
+    onQueued();
+    watch.stores?.readAlerts();
+  };
+  const router = new AlertRouter({ database, apiUrl, onQueued: onRouted, isBehind, clock, log });
+  if (times !== null)
+    watch = await openWatch(common, config, { ...deps, direct, router, onQueued }, times);
   const trust = new TrustScorer({
     database: common.database,
     keyRings,
@@ -93,7 +100,53 @@ export async function openAlerting(
     log,
   });
   await launch(trust, closing);
-  return { router, outbox, direct, onQueued, own, trust };
+  return { router, outbox, direct, onQueued, ...watch, trust };
+}
+
+/** Self-monitoring finds that nothing can be recorded, and the switch then goes on in memory. */
+async function openWatch(
+  common: Common,
+  config: CoordinatorConfig,
+  deps: Omit<AlertingDeps, 'selfCheckTimes'> & Pick<Alerting, 'direct' | 'router' | 'onQueued'>,
+  times: SelfCheckTimes,
+): Promise<Pick<Alerting, 'own' | 'stores'>> {
+  const { pool, network, me, clock } = common;
+  const shared = {
+    ...common,
+    ...deps,
+    database: pool.inLane('notifying'),
+    name: me.name,
+  };
+  const own: SelfMonitoring = new SelfMonitoring(
+    { ...shared, memory: () => stores },
+    times,
+    config.watchedDisk,
+  );
+  const stores = new StoreSwitch(
+    {
+      ...shared,
+      sent: deps.lasting.sent,
+      unstored: deps.lasting.unstored,
+      backgroundDatabase: common.database,
+      sender: { network, coordinator: me.id },
+      links: linksOf(config),
+      isWritable: () => deps.loop().canWrite,
+      findObstacle() {
+        const why = own.whyUnrecorded;
+        if (why !== null) return { why, monitors: null };
+        const monitors = deps.loop().refusedMonitors;
+        return monitors.size === 0 ? null : { why: 'the database refuses its checks', monitors };
+      },
+      onVotes: () => own.check.noteFallbackVotes(),
+      onStored() {
+        deps.router.wake();
+        deps.onQueued();
+      },
+    },
+    await readSnapshot(common.database, clock()),
+    times.tickMs,
+  );
+  return { own, stores };
 }
 
 /** An external service alerts when the pings stop. They begin once the self-check has passed. */

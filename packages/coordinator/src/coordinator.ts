@@ -27,6 +27,7 @@ import {
   type SelfCheckTimes,
 } from './alerting/self-monitoring/self-check/self-check.ts';
 import type { SelfMonitoring } from './alerting/self-monitoring/self-monitoring.ts';
+import { Unstored } from './alerting/in-memory/unstored.ts';
 import { takeTraffic } from './alerting/traffic/intake.ts';
 import { conversionTasks } from './conversions.ts';
 import { openCommon, type Common } from './common.ts';
@@ -58,7 +59,12 @@ export async function startCoordinator(
   options: CoordinatorOptions = {},
 ): Promise<RunningCoordinator> {
   let own: SelfMonitoring | null = null;
-  const lasting: Lasting = { pings: new Map(), sent: new SentPages() };
+  const lasting: Lasting = {
+    pings: new Map(),
+    sent: new SentPages(),
+    unstored: new Unstored(),
+    notices: new Map(),
+  };
   const begin = async (run: Run): Promise<string> => {
     const started = await start(config, log, run, lasting, options);
     ({ own } = started);
@@ -92,9 +98,9 @@ async function start(
   closing.add(takeTraffic({ database, bus, keyRings, roster, retention, clock, log }));
 
   // Route alerts into the outbox, deliver them, and check that this works.
-  const watched = { roster, drains, loop: () => loop, selfCheckTimes, lasting };
+  const watched = { roster, loop: () => loop, selfCheckTimes, lasting };
   const alerting: Alerting = await openAlerting(common, config, closing, watched);
-  const { router, direct, onQueued, own } = alerting;
+  const { router, direct, onQueued, own, stores } = alerting;
 
   // Leader tasks run on one coordinator at a time.
   const remoteWrite = openRemoteWrite(config, { database, clock, log });
@@ -124,7 +130,7 @@ async function start(
     answerKeepalives({
       ...fleet.keepalives,
       onMissingChecks: (agent, monitors) => loop.resendJobs(agent, monitors),
-      onUnrecordedVotes: (agent, votes) => own?.takeUnrecordedVotes(agent, votes),
+      onUnrecordedVotes: (keepalive) => stores?.takeVotes(keepalive),
     }),
   );
   await startLoop(closing);
@@ -133,6 +139,7 @@ async function start(
     new Roller({ database, thread, retention, ownedShards, lagMs, isOnTrial, clock, settled, log }),
     closing,
   );
+  if (stores !== null) await launch(stores, closing);
   own?.start(closing);
   openDeadMan(common, config, closing, { loop, own });
 

@@ -84,6 +84,7 @@ export async function serve(
     borrowed,
     lastResort,
     selfCheck: running.alerting.own?.check ?? null,
+    alertsInMemory: running.alerting.stores?.acks ?? null,
     metrics,
     gateStats,
     settings: config,

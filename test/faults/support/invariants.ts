@@ -150,7 +150,7 @@ async function expectTruth({ sql, truth }: World): Promise<number> {
 
 /**
  * Incidents without exactly one `opened` notification and, if resolved, one `resolved`. Flapping
- * monitors get a flapping notification instead.
+ * monitors get a flapping notification instead, and an outage that was paged from memory is not paged again.
  */
 const WRONGLY_NOTIFIED = `
   select i.id, i.monitor, i.resolved_at, o.types
@@ -165,6 +165,8 @@ const WRONGLY_NOTIFIED = `
          and sent.one ->> 'incident' = i.id::text) o on true
    where o.types is distinct from case when i.resolved_at is null
            then array['incident.opened'] else array['incident.opened', 'incident.resolved'] end
+     and not (exists (select from carried_alert c where c.incident = i.id)
+              and (i.resolved_at is null or 'incident.resolved' = any(coalesce(o.types, '{}'))))
      and not exists (select from alert where key = 'flapping/' || i.monitor)`;
 
 /** I5: one notification is delivered for each opening and each resolution. */
@@ -220,7 +222,7 @@ async function expectFenced({ sql }: World): Promise<void> {
 }
 
 /** I3: evidence verifies offline with the CLI, as a third party would run it. */
-async function expectVerified({ sql, network, verified }: World): Promise<number> {
+export async function expectVerified({ sql, network, verified }: World): Promise<number> {
   const all = (await sql.rows<{ id: string }>('select id from incident order by id')).filter(
     ({ id }) => !verified.has(id),
   );

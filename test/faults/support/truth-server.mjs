@@ -5,10 +5,12 @@ import { parentPort, receiveMessageOnPort } from 'node:worker_threads';
 const conditions = new Map();
 /** By target, the region whose next request the test awaits; null for any. */
 const awaited = new Map();
+const requests = new Map();
 const hanging = new Set();
 
-function obey({ type, id, condition, region }) {
+function obey({ type, id, condition, region, port }) {
   if (type === 'await') awaited.set(id, region);
+  else if (type === 'count') port.postMessage(requests, []);
   else if (type === 'forget') conditions.delete(id);
   else {
     conditions.set(id, condition);
@@ -28,6 +30,7 @@ const server = createServer((request, response) => {
   catchUp();
   const id = new URL(request.url, 'http://localhost').pathname.slice(1);
   const region = /\(region ([a-z0-9-]+)\)/.exec(request.headers['user-agent'] ?? '')?.[1] ?? '';
+  requests.set(id, (requests.get(id) ?? 0) + 1);
   if ([null, region].includes(awaited.get(id))) {
     awaited.delete(id);
     parentPort.postMessage(id, []);

@@ -3,7 +3,7 @@
  * the ground truth: each target's state over time, on this machine's clock.
  */
 import { once } from 'node:events';
-import { Worker } from 'node:worker_threads';
+import { MessageChannel, Worker } from 'node:worker_threads';
 
 /** What a monitor's target does. */
 export interface Condition {
@@ -79,6 +79,15 @@ export class Truth {
   nextRequest(id: string, from?: string): Promise<void> {
     this.#server.postMessage({ type: 'await', id, region: from ?? null }, []);
     return new Promise((resolve) => this.#onRequest.set(id, resolve));
+  }
+
+  /** How many requests each target has had. */
+  async countRequests(): Promise<ReadonlyMap<string, number>> {
+    const { port1, port2: port } = new MessageChannel();
+    this.#server.postMessage({ type: 'count', port }, [port]);
+    const [counts] = (await once(port1, 'message')) as [Map<string, number>];
+    port1.close();
+    return counts;
   }
 
   /** Every time in which a target was down for all regions. */

@@ -1,19 +1,37 @@
 /** Votes for a coordinator that cannot store results. They bypass the spool, and are sent once. */
-import { MAX_UNRECORDED_VOTES, type Result, type UnrecordedVote } from '@trustmonitor/protocol';
+import {
+  MAX_UNRECORDED_VOTES,
+  type Keepalive,
+  type Result,
+  type UnrecordedVote,
+} from '@trustmonitor/protocol';
 
 const LINGER_MS = 25;
+/** Even at three bytes each, well below the broker's limit of 1 MiB for a message. */
+const MAX_CHARS = 128 * 1024;
+
+export type Unrecorded = Pick<Keepalive, 'unrecorded' | 'unrecordedResults'>;
 
 /** Returns a function that takes a job's results. */
-export function collectUnrecorded(send: (votes: UnrecordedVote[]) => void) {
-  const waiting: UnrecordedVote[] = [];
+export function collectUnrecorded(send: (votes: Unrecorded) => void) {
+  const waiting: Result[] = [];
+  let chars = 0;
   const flush = (): void => {
-    while (waiting.length > 0) send(waiting.splice(0, MAX_UNRECORDED_VOTES));
+    const results = waiting.splice(0);
+    chars = 0;
+    if (results.length > 0) send({ unrecorded: results.map(toVote), unrecordedResults: results });
   };
   return (results: readonly Result[]): void => {
     const last = results.find(({ final }) => final);
     if (last === undefined) return;
-    const { monitor, round, outcome: vote, failure } = last;
     if (waiting.length === 0) setTimeout(flush, LINGER_MS);
-    waiting.push({ monitor, round, vote, reason: failure?.detail.slice(0, 200) ?? '' });
+    waiting.push(last);
+    chars += JSON.stringify(last).length;
+    if (waiting.length === MAX_UNRECORDED_VOTES || chars >= MAX_CHARS) flush();
   };
+}
+
+/** All that coordinators before 0.8.0 read. */
+function toVote({ monitor, round, outcome, failure }: Result): UnrecordedVote {
+  return { monitor, round, vote: outcome, reason: failure?.detail.slice(0, 200) ?? '' };
 }

@@ -30,6 +30,10 @@ export interface RoutingContext {
 
 /** A suppression that applies to all receivers. */
 export function suppressAlert(alert: AlertState, context: RoutingContext): Suppression | null {
+  if (alert.recoveredAtMs !== undefined) {
+    const why = 'it recovered while the database was unavailable';
+    return { kind: 'inhibition', why, by: null, untilMs: null };
+  }
   const each = dependentsOf(alert.facts, context.config).map((one) =>
     suppressMonitor(one, alert, context),
   );

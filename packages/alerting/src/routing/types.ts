@@ -180,6 +180,8 @@ export interface AlertState {
     | undefined;
   /** It has fallen below `error`, so its escalation goes on if it rises again. */
   readonly wasUrgent?: true | undefined;
+  /** When unsigned votes showed a recovery that signed ones have yet to confirm: see `carry-over.ts`. */
+  readonly recoveredAtMs?: number | undefined;
   /** The event that resolved it; null while it is firing. */
   readonly over: { readonly id: number; readonly atMs: number } | null;
   /** Its receivers: see `receiver.ts`. */

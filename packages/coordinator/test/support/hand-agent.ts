@@ -215,8 +215,22 @@ export class HandAgent {
     }
     const answer = behaviour(job, this);
     if (answer === null) return;
-    if (typeof answer === 'string') this.answer(job, answer);
+    if (job.unrecorded === true)
+      this.#voteUnsigned(
+        typeof answer === 'string' ? [this.resultOf(job, { outcome: answer })] : answer,
+      );
+    else if (typeof answer === 'string') this.answer(job, answer);
     else this.send(...answer);
+  }
+
+  #voteUnsigned(results: readonly Result[]): void {
+    const unrecorded = results.map(({ monitor, round, outcome }) => ({
+      monitor,
+      round,
+      vote: outcome,
+      reason: '',
+    }));
+    this.beat({ unrecorded, unrecordedResults: [...results] }).catch(() => undefined);
   }
 }
 

@@ -2,6 +2,7 @@ import Type, { type Static } from 'typebox';
 import { Nkey } from '../evidence-schemas/join.ts';
 import { LastResortOrders, LastResortReport } from './last-resort.ts';
 import { MAX_SHORT_JOBS } from './job.ts';
+import { Result } from './result.ts';
 import { ServerMove } from './server-move.ts';
 import { messageParserOf } from '../parsing/parse.ts';
 import {
@@ -76,6 +77,8 @@ export const Beat = Strict({
   shortages: Type.Optional(Type.Array(Shortage, { maxItems: 8 })),
   /** Votes on jobs that are `unrecorded`. Absent from older agents, which take no such jobs. */
   unrecorded: Type.Optional(Type.Array(UnrecordedVote, { maxItems: MAX_UNRECORDED_VOTES })),
+  /** The results behind those votes. Agents before 0.8.0 omit them, and such coordinators ignore them. */
+  unrecordedResults: Type.Optional(Type.Array(Result, { maxItems: MAX_UNRECORDED_VOTES })),
   /** Older agents omit it, and are sent no orders. */
   lastResort: Type.Optional(LastResortReport),
   /** The agent's current broker credential, if it needs one. */

@@ -64,6 +64,9 @@ export const directJobSubject = (agent: string): string => `${inboxPrefix(agent)
 
 export const receiptSubject = (agent: string): string => `${inboxPrefix(agent)}.receipt`;
 
+/** What coordinators tell each other. They share an inbox, so older brokers and credentials allow it. */
+export const peerSubject = `${inboxPrefix('coordinator')}.peers`;
+
 /** A client's allow-lists on the broker. */
 export interface Permissions {
   readonly publish: readonly string[];

@@ -11,6 +11,8 @@ import { outside } from '../../platform/runtime/outside.ts';
 export interface Message extends channels.Message<Payload> {
   /** For a shared channel: the page that acknowledges all of its alerts after a sign-in. */
   readonly ackPageUrl?: string;
+  /** Without the database, that page serves a single alert too. */
+  readonly isConsoleAway?: boolean;
 }
 
 export interface Sending extends Pick<channels.Attempt, 'signal' | 'onWait'> {
@@ -47,7 +49,10 @@ export async function deliver(
  * First, because an SMS has room for one link. Only a person's own link acknowledges without a sign-in;
  * that of a shared channel leads to the button in the console, and for a group to a page for all of it.
  */
-function withAction(story: channels.Story, { payload, ackPageUrl }: Message): channels.Story {
+function withAction(
+  story: channels.Story,
+  { payload, ackPageUrl, isConsoleAway = false }: Message,
+): channels.Story {
   const { acknowledgeUrl: url } = payload as { acknowledgeUrl?: string };
   const prepend = (link: Omit<channels.Link, 'label'>) => ({
     ...story,
@@ -55,7 +60,8 @@ function withAction(story: channels.Story, { payload, ackPageUrl }: Message): ch
   });
   if (url !== undefined) return prepend({ url, isAction: true });
   const waiting = rankNews(tellEach(payload)).filter(({ message }) => isAcknowledgeable(message));
-  if (waiting.length > 1 && ackPageUrl !== undefined) return prepend({ url: ackPageUrl });
+  if ((waiting.length > 1 || isConsoleAway) && ackPageUrl !== undefined)
+    return prepend({ url: ackPageUrl });
   const page = waiting[0]?.story.links[0];
   return page ? prepend({ url: `${page.url}#acknowledge` }) : story;
 }

@@ -3,7 +3,8 @@
  * their access. That of a shared channel needs a sign-in. Both end with the channel, and after two weeks.
  */
 import { createHmac } from 'node:crypto';
-import { DAY_MS, type ChannelType } from '@trustmonitor/protocol';
+import { orRemembered } from '../../platform/store/or-remembered.ts';
+import { DAY_MS, isTrustMonitorError, type ChannelType } from '@trustmonitor/protocol';
 import { ACK_PURPOSE } from './personal-message.ts';
 import { selectOutboxRow } from '../channels/outbox-table.ts';
 import { LocalTime } from '../messages/local-time.ts';
@@ -14,14 +15,31 @@ import { reachOf } from '../../platform/teams/index.ts';
 import type { Person } from '../on-call/people.ts';
 import { claimedId, isSigned } from '../../platform/runtime/signed-id.ts';
 import { LINK_DAYS } from '../../platform/retention-periods.ts';
-import { findAddressee, reachToAnswer } from './addressee.ts';
-import { acknowledgeAll, loadToldAlerts, type ToldAlert } from './told-alerts.ts';
+import { findAddressee, reachToAnswer, type Addressee } from './addressee.ts';
+import { acknowledgeAll, isWaiting, loadToldAlerts, type ToldAlert } from './told-alerts.ts';
 
 const VALID_MS = LINK_DAYS * DAY_MS;
+/** A slower database is taken to be away. */
+const DATABASE_LIMIT_MS = 8_000;
 /** These post to the link itself, from a button or a program. */
 const POSTING: readonly ChannelType[] = ['ntfy', 'webpush', 'webhook'];
 
+/** A message, with those of its alerts that its reader may acknowledge. */
+export interface LinkedMessage {
+  readonly addressee: Addressee;
+  readonly atMs: number;
+  readonly alerts: readonly ToldAlert[];
+}
+
+/** Stands in for the database, and knows the outages that have no incident yet. */
+export interface AlertsInMemory {
+  readonly isDatabaseAway: boolean;
+  findMessage(id: string, visitor?: Person['token']): LinkedMessage | null;
+  acknowledge(alerts: readonly ToldAlert[], actor: Actor): void;
+}
+
 interface Deps {
+  readonly alertsInMemory: AlertsInMemory | null;
   readonly database: Database;
   readonly secretBox: SecretBox;
   readonly clock: () => number;
@@ -32,6 +50,7 @@ export interface AckLink {
   /** Null for a shared channel. */
   readonly person: Person | null;
   readonly alerts: readonly ToldAlert[];
+  readonly isFromMemory: boolean;
   /** Whether a bare POST acknowledges. Never for a link that was sent as text. */
   readonly takesPost: boolean;
   /** Three digits that the page shows, and that a person types in a browser that is not known. */
@@ -42,25 +61,61 @@ export interface AckLink {
 
 /** Changes nothing. Null if the link is not valid. The rights of `visitor` replace those of a shared channel. */
 export async function openLink(
-  { database, secretBox, clock }: Deps,
+  deps: Deps,
   secret: string,
   visitor?: Person['token'],
 ): Promise<AckLink | null> {
+  const { secretBox, clock } = deps;
   if (!isSigned(secretBox, ACK_PURPOSE, secret)) return null;
-  const row = await selectOutboxRow(database, claimedId(secret) ?? '');
-  if (row === null || clock() - row.createdAt.getTime() > VALID_MS) return null;
-  const addressee = await findAddressee(database, row.channel);
-  if (addressee === null) return null;
-  const { person, stored } = addressee;
+  const { message, isFromMemory } = await findLinked(deps, claimedId(secret) ?? '', visitor);
+  if (message === null || message.alerts.length === 0 || clock() - message.atMs > VALID_MS)
+    return null;
+  const {
+    addressee: { person, stored },
+    alerts,
+  } = message;
+  const takesPost = POSTING.includes(stored.definition.type);
+  const time = new LocalTime(clock(), stored.definition.timezone);
+  return { person, alerts, isFromMemory, takesPost, number: numberOf(secretBox, secret), time };
+}
+
+/** The database decides, unless it is away or lacks an outage's incident. */
+export async function findLinked(
+  { database, alertsInMemory: memory }: Deps,
+  id: string,
+  visitor?: Person['token'],
+): Promise<{ message: LinkedMessage | null; isFromMemory: boolean }> {
+  const remembered = { message: memory?.findMessage(id, visitor) ?? null, isFromMemory: true };
+  const { alerts = [] } = remembered.message ?? {};
+  if (remembered.message !== null && memory?.isDatabaseAway === true) return remembered;
+  const reading = readLinked(database, id, visitor).then((message) => {
+    const outages = alerts.filter(({ isUnrecorded }) => isUnrecorded);
+    const lasting = outages.filter(({ isResolved }) => !isResolved);
+    const isLacking =
+      outages.length > 0 && (message?.alerts.length ?? 0) < Math.max(1, lasting.length);
+    return isLacking ? remembered : { message, isFromMemory: false };
+  });
+  return orRemembered(
+    reading,
+    remembered.message === null ? undefined : remembered,
+    DATABASE_LIMIT_MS,
+  );
+}
+
+async function readLinked(
+  database: Database,
+  id: string,
+  visitor?: Person['token'],
+): Promise<LinkedMessage | null> {
+  const row = await selectOutboxRow(database, id);
+  const addressee = row && (await findAddressee(database, row.channel));
+  if (row === null || addressee === null) return null;
   const reach =
-    person === null && visitor !== undefined
+    addressee.person === null && visitor !== undefined
       ? reachOf(visitor, 'incidents:write')
       : await reachToAnswer(database, addressee);
   const alerts = reach === null ? [] : await loadToldAlerts(database, row, reach);
-  if (alerts.length === 0) return null;
-  const takesPost = POSTING.includes(stored.definition.type);
-  const time = new LocalTime(clock(), stored.definition.timezone);
-  return { person, alerts, takesPost, number: numberOf(secretBox, secret), time };
+  return { addressee, atMs: row.createdAt.getTime(), alerts };
 }
 
 /** From 200 to 899, so that it is none of the values that form fillers try first, such as 123. */
@@ -69,7 +124,17 @@ function numberOf(box: SecretBox, secret: string): string {
   return String(200 + (hash.readUInt32BE() % 700));
 }
 
-export function acknowledgeLink(deps: Deps, { alerts }: AckLink, actor: Actor): Promise<void> {
-  const { database, settings, clock } = deps;
-  return acknowledgeAll(database, alerts, { actor, atMs: clock() }, settings.publicUrl);
+export async function acknowledgeLink(
+  { database, alertsInMemory: memory, settings, clock }: Deps,
+  { alerts, isFromMemory }: Pick<AckLink, 'alerts' | 'isFromMemory'>,
+  actor: Actor,
+): Promise<void> {
+  try {
+    if (!isFromMemory)
+      return await acknowledgeAll(database, alerts, { actor, atMs: clock() }, settings.publicUrl);
+  } catch (error) {
+    // A database that has just become read-only still shows the alerts.
+    if (memory === null || !isTrustMonitorError(error, 'postgres.unavailable')) throw error;
+  }
+  memory?.acknowledge(alerts.filter(isWaiting), actor);
 }

@@ -45,6 +45,17 @@ export async function whyNoCallback(
 export const writeAnswerUrl = ({ secretBox, apiUrl }: Deps, type: Answerable['type'], id: string) =>
   `${apiUrl}/answers/${type}/${signId(secretBox, ANSWER_PURPOSE, id)}`;
 
+/** Without the database nobody polls for replies, so only the keys of a call work. */
+export async function findKeyAnswer(
+  deps: Deps,
+  id: string,
+  channel: Channel,
+): Promise<AnswerWays | undefined> {
+  if (channel.type !== 'twilio' || channel.by !== 'call') return undefined;
+  const isReached = (await whyNoCallback(channel, deps.apiUrl)) === null;
+  return isReached ? { url: writeAnswerUrl(deps, 'twilio', id), code: '' } : undefined;
+}
+
 /** Undefined if the channel has no way back, or `payload` asks its recipient for nothing. */
 export async function findAnswerWays(
   deps: Deps,

@@ -89,10 +89,19 @@ export class DirectSender {
     await Promise.all([...this.#queues].map(([channel, queue]) => this.#drain(channel, queue)));
   }
 
-  /** Drops what waits. A running attempt still reports its success. */
-  clear(): void {
+  /** Whether a message that is first in its channel has yet to get an answer. */
+  get hasUntried(): boolean {
+    return [...this.#queues.values()].some(([first]) => first?.failures === 0);
+  }
+
+  /** Drops what waits, and returns the ids of those that are still news. A running attempt still reports its success. */
+  clear(): string[] {
+    const waiting = [...this.#queues.values()].flatMap((queue) => [...queue]);
     for (const queue of this.#queues.values()) queue.clear();
     this.#queues.clear();
+    return waiting
+      .filter(({ message, superseded }) => dropSuperseded(message.payload, superseded) !== null)
+      .map(({ message }) => message.id);
   }
 
   async #drain(channel: string, queue: Set<Queued>): Promise<void> {

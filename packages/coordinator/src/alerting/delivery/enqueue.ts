@@ -39,7 +39,7 @@ export async function enqueueForAll(tx: Queryable, message: Message): Promise<vo
 }
 
 /** Also sanitises text stored by earlier releases, and text from targets and jobs. */
-function withPlainTexts(message: Message): Message {
+export function withPlainTexts(message: Message): Message {
   return JSON.parse(JSON.stringify(message), (_, value: unknown) =>
     typeof value === 'string' ? markUnsafe(cleanText(value, 'lines')) : value,
   ) as Message;

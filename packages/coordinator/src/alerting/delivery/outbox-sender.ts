@@ -83,6 +83,8 @@ interface OutboxSenderDeps {
   readonly escalate: Escalate;
   /** Called before it is recorded that a message has reached somebody, or may have. */
   readonly onSent?: (channel: string, message: Pick<Message, 'id' | 'payload'>) => void;
+  /** True while the outbox lacks what was sent from memory. An old alert could then follow its recovery. */
+  readonly isBehind?: () => boolean;
 }
 
 interface Prepared {
@@ -134,6 +136,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
 
   /** Starts a worker for each channel with due messages. Returns the delay until the next poll. */
   async run(): Promise<number> {
+    if (this.deps.isBehind?.() === true) return POLL_EVERY_MS;
     if (!(await hasWaitingMessages(this.deps.database))) return POLL_EVERY_MS;
     const due = await selectOutboxDue(this.deps.database);
     for (const { channel, dueInMs } of due) {

@@ -1,6 +1,7 @@
 /** Acknowledges or escalates the alerts of a message, for a recipient who answered through its channel. */
 import type { Act } from '@trustmonitor/channels';
 import type { Actor } from '../../platform/store/audit.ts';
+import { channelIdOf } from '../../platform/store/channels.ts';
 import type { Database } from '../../platform/store/database.ts';
 import type { OutboxRow } from '../channels/outbox-table.ts';
 import { reachToAnswer, type Addressee } from './addressee.ts';
@@ -70,8 +71,11 @@ export async function takeAnswer(deps: AnswerDeps, answer: GivenAnswer): Promise
 }
 
 /** Everybody who reads the incident sees it, so a shared channel's number is cut to its end. */
-function nameResponder({ addressee: { person }, row, recipient }: GivenAnswer): string {
+export function nameResponder({
+  addressee: { person, stored },
+  recipient,
+}: Pick<GivenAnswer, 'addressee' | 'recipient'>): string {
   if (person !== null) return person.token.name;
   const who = recipient.startsWith('+') ? `phone ending in ${recipient.slice(-3)}` : recipient;
-  return `${row.channel} (${who})`;
+  return `${channelIdOf(stored)} (${who})`;
 }

@@ -9,6 +9,7 @@ import type { Reach } from '../../platform/teams/index.ts';
 import type { OutboxRow } from '../channels/outbox-table.ts';
 import { acknowledge } from '../incidents/notes.ts';
 import { selectAlertMessages } from '../messages/alerts-table.ts';
+import { selectContinuations } from '../messages/carried-table.ts';
 import { isFlapping } from '../messages/kinds/flapping.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
 import { isWarning, type WarningMessage } from '../messages/kinds/warning.ts';
@@ -28,6 +29,8 @@ export interface ToldAlert {
   readonly message: AlertMessage;
   readonly url: string;
   readonly isResolved: boolean;
+  /** An outage that has no incident yet. */
+  readonly isUnrecorded?: boolean;
   /** As in the audit log. */
   readonly acknowledgedBy: string | null;
   /** The same for people to read. */
@@ -45,7 +48,7 @@ export async function loadToldAlerts(
   { channel, payload }: Pick<OutboxRow, 'channel' | 'payload'>,
   reach: Reach,
 ): Promise<ToldAlert[]> {
-  const named = alertsIn(payload as Message).filter(isAcknowledgeable);
+  const named = await listNamed(db, payload as Message);
   if (named.length === 0) return [];
   const keys = named.flatMap((one) => buildStory(one).keys);
   const events = named.length === 1 ? [] : await selectStormEvents(db, channel, keys);
@@ -63,6 +66,25 @@ export async function loadToldAlerts(
     ...one,
     acknowledgerName: one.acknowledgedBy && (names.get(one.acknowledgedBy) ?? one.acknowledgedBy),
   }));
+}
+
+/** The page of an unrecorded outage stands for the incident that continues it. */
+async function listNamed(db: Queryable, payload: Message): Promise<AlertMessage[]> {
+  if (
+    payload.type !== 'monitoring.failing' ||
+    !('topic' in payload) ||
+    payload.topic !== 'outage.unrecorded'
+  )
+    return alertsIn(payload).filter(isAcknowledgeable);
+  const found = await selectContinuations(db, payload.subjects, Date.parse(payload.at));
+  return [
+    ...(
+      await selectAlertMessages(
+        db,
+        found.map(({ event }) => event),
+      )
+    ).values(),
+  ];
 }
 
 async function loadWarnings(db: Queryable, messages: WarningMessage[]): Promise<Unnamed[]> {

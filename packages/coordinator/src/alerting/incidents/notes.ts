@@ -21,7 +21,7 @@ import { lockIncident, type StoredIncident } from '../../platform/store/incident
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { selectEverSelectable, type Reach } from '../../platform/teams/index.ts';
 
-interface AckRequest {
+export interface AckRequest {
   readonly id: Uuid7;
   readonly note: string | null;
   readonly actor: Actor;

@@ -174,7 +174,7 @@ function byKey<T>(rows: readonly { key: string; state: T }[]): Map<string, T> {
 export async function writeChanges(
   tx: Queryable,
   before: RoutingState,
-  { state, ended }: Routed,
+  { state, ended }: Pick<Routed, 'state' | 'ended'>,
 ): Promise<boolean> {
   const alerts = changed(before.alerts, state.alerts);
   const groups = changed(before.groups, state.groups);

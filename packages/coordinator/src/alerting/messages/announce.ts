@@ -21,7 +21,7 @@ import { secondOpinionOf } from './second-opinion.ts';
 import { quoteServer } from './server-says.ts';
 import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../../platform/store/incidents.ts';
-import type { StoredResult } from '../../platform/store/rounds/index.ts';
+import type { ResultRow } from '../../platform/store/rounds/index.ts';
 
 const TYPES = {
   open: 'incident.opened',
@@ -35,7 +35,7 @@ const TYPES = {
  */
 export function summarise(
   { scheduled, effect }: MonitorEffect<IncidentEffect>,
-  results: readonly StoredResult[],
+  results: readonly ResultRow[],
   good: readonly Result[] = [],
 ): IncidentSummary {
   const last = findDeciding({ scheduled, effect });

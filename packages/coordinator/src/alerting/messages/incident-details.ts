@@ -2,7 +2,7 @@
 import { changesSince, type Seen } from '@trustmonitor/alerting';
 import { failureSeen, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import type { Insight, Explanation } from '../../platform/store/incidents.ts';
-import type { StoredResult } from '../../platform/store/rounds/index.ts';
+import type { ResultRow } from '../../platform/store/rounds/index.ts';
 import { reasonIn } from './reason.ts';
 
 export const NO_INSIGHT: Insight = { failureClass: null, dissent: [], changes: [] };
@@ -16,7 +16,7 @@ interface Deciding {
 /** `good`: the latest up results from before the incident. */
 export function insightOf(
   round: Deciding,
-  results: readonly StoredResult[],
+  results: readonly ResultRow[],
   good: readonly Result[],
 ): Insight {
   const own = votesIn(results, round.id);
@@ -38,12 +38,12 @@ export function insightOf(
 }
 
 /** The failure that most regions report in that round. */
-export function reasonOf(results: readonly StoredResult[], round: Uuid7 | undefined): string {
+export function reasonOf(results: readonly ResultRow[], round: Uuid7 | undefined): string {
   const reasons = votesIn(results, round).flatMap((result) => reasonIn(result) ?? []);
   return mostFrequent(reasons) ?? 'no reason reported';
 }
 
-const votesIn = (results: readonly StoredResult[], round: Uuid7 | undefined): Result[] =>
+const votesIn = (results: readonly ResultRow[], round: Uuid7 | undefined): Result[] =>
   results.flatMap(({ result, counted }) => (counted && result.round === round ? result : []));
 
 function mostFrequent(values: readonly string[]): string | null {

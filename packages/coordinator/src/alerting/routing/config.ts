@@ -72,6 +72,7 @@ interface Later {
 export interface ReadRouting {
   /** Shared and personal ones. */
   readonly channels: readonly StoredChannel[];
+  readonly people: Staff['people'];
   /** Follows the handovers since it was read. */
   configAt(atMs: number, later?: Later): RoutingConfig;
 }
@@ -91,6 +92,7 @@ export async function readRouting(
   const own = [...rules.subjects.values()].map(({ alerts }) => alerts);
   return {
     channels: [...stored, ...known.personal],
+    people: known.people,
     configAt(atMs, { alerts = [], failing = [] } = {}) {
       const named = [...calleesIn(tree), ...[...own, ...alerts].flatMap(calleesOf)];
       const names = [...new Set(named.map(({ name }) => name))].toSorted();

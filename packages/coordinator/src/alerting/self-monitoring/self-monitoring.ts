@@ -1,5 +1,4 @@
 /** Composes what a coordinator knows about its own state. */
-import type { UnrecordedVote } from '@trustmonitor/protocol';
 import { ShortageWatch } from '@trustmonitor/tracing';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
@@ -10,12 +9,15 @@ import type { Machine } from './notices/shortage-notices.ts';
 import type { OwnState } from './notices/urgent-notices.ts';
 import { SelfCheck, type SelfCheckDeps, type SelfCheckTimes } from './self-check/self-check.ts';
 import { StateReporter } from './state-reporter.ts';
-import { DowntimeWriter } from './unrecorded/downtime.ts';
-import { UnrecordedOutages, type UnrecordedDeps } from './unrecorded/unrecorded-outages.ts';
+import type { DirectDeps } from './notices/database-away.ts';
 import { listFailingJobs } from '../../platform/runtime/background-job.ts';
 
 export type SelfMonitoringDeps = Omit<SelfCheckDeps, 'shortages' | 'countFullDisks'> &
-  Omit<UnrecordedDeps, 'whyUnrecorded' | 'onVotes' | 'downtime'> & {
+  DirectDeps & {
+    readonly memory: () => {
+      readonly noticeChannels: readonly StoredChannel[];
+      readonly standsInForLeader: boolean;
+    };
     readonly roster: AgentRoster;
     readonly keyRings: KeyRings;
   };
@@ -27,7 +29,6 @@ export class SelfMonitoring implements OwnState {
   readonly #times: SelfCheckTimes;
   readonly #startedAt = performance.now();
   readonly #startedAtMs: number;
-  #unrecorded: UnrecordedOutages | null = null;
 
   constructor(deps: SelfMonitoringDeps, times: SelfCheckTimes, watchedDisk: string | null = null) {
     this.#deps = deps;
@@ -40,30 +41,21 @@ export class SelfMonitoring implements OwnState {
 
   /** Call once the loop runs. */
   start(closing: Closing): void {
-    const whyUnrecorded = (): string | null => this.#whyUnrecorded();
-    const onVotes = (): void => this.check.noteFallbackVotes();
-    const downtime = new DowntimeWriter(this.#deps);
-    const parts = { ...this.#deps, whyUnrecorded, onVotes, downtime };
-    const unrecorded = new UnrecordedOutages(parts, this.#times.tickMs);
-    this.#unrecorded = unrecorded;
     const reporting = {
       state: () => this.#state(),
       isUnwritable: () => this.isOutboxUnwritable,
+      standsInForLeader: () => this.#deps.memory().standsInForLeader,
       channels: () => this.channels,
     };
     const reporter = new StateReporter({ ...this.#deps, ...reporting }, this.#times.tickMs);
-    for (const part of [this.#shortages, this.check, downtime, unrecorded, reporter]) {
+    for (const part of [this.#shortages, this.check, reporter]) {
       part.start();
       closing.add(() => part.stop());
     }
   }
 
-  takeUnrecordedVotes(agent: string, votes: readonly UnrecordedVote[]): void {
-    this.#unrecorded?.takeVotes(agent, votes);
-  }
-
   get channels(): readonly StoredChannel[] {
-    return this.#unrecorded?.channels ?? [];
+    return this.#deps.memory().noticeChannels;
   }
 
   get failing(): string | null {
@@ -128,7 +120,7 @@ export class SelfMonitoring implements OwnState {
    * Agents with a full disk cast no stored votes. Then the loop has nothing to write, and does not
    * notice a database that is full too.
    */
-  #whyUnrecorded(): string | null {
+  get whyUnrecorded(): string | null {
     if (this.isUnwritable) return 'the database cannot be written';
     return this.check.isBlocked && this.#countFullDisks() > 0 ? 'a disk is full' : null;
   }

@@ -1,7 +1,8 @@
 /**
  * Makes this coordinator's shortages and signing problems known, although only the coordinator with the
  * duties sends notices. It stores them whenever they change. A full disk may prevent that write: then
- * this coordinator notifies the channels directly, as the one with the duties does.
+ * this coordinator notifies the channels directly, as the one with the duties does. It also does so if that one was lost
+ * together with the database.
  */
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
@@ -18,6 +19,7 @@ export interface StateReporterDeps extends TaskDeps, DirectDeps {
   /** Null until it is known. */
   readonly state: () => CoordinatorState | null;
   readonly isUnwritable: () => boolean;
+  readonly standsInForLeader: () => boolean;
   /** As last read. */
   readonly channels: () => readonly StoredChannel[];
 }
@@ -36,20 +38,20 @@ export class StateReporter extends BackgroundJob<StateReporterDeps> {
   }
 
   async run(): Promise<void> {
-    const { isUnwritable, direct, channels, clock } = this.deps;
+    const { isUnwritable, standsInForLeader, direct, channels, clock } = this.deps;
     const state = this.deps.state();
-    if (state === null) return;
     const text = JSON.stringify(state);
-    if (text !== this.#stored) await finishesWithin(WRITE_MS, this.#write(state));
-    const disk = state.shortages.find(({ kind }) => kind === 'disk');
-    if (disk === undefined || direct.hasWatch || (text === this.#stored && !isUnwritable())) {
+    if (state !== null && text !== this.#stored) await finishesWithin(WRITE_MS, this.#write(state));
+    const disk = state?.shortages.find(({ kind }) => kind === 'disk');
+    const isFull = disk !== undefined && (text !== this.#stored || isUnwritable());
+    if (direct.hasWatch || !(isFull || standsInForLeader())) {
       this.#awaySinceMs = null;
       this.#direct.reset();
       return;
     }
     this.#awaySinceMs ??= clock();
     this.#direct.channels = channels();
-    await this.#direct.notify(this.#awaySinceMs, clock(), disk.detail);
+    await this.#direct.notify(this.#awaySinceMs, clock(), disk?.detail);
   }
 
   /** The last write dates the state, so that its notices stay open during a restart. */

@@ -1,6 +1,7 @@
 /** Deletes the API's expired data. Idempotent, so every replica runs it. */
 import type { FastifyInstance } from 'fastify';
 import { pruneWarnings } from '../../alerting/warnings/warnings-table.ts';
+import { pruneCarried } from '../../alerting/messages/carried-table.ts';
 import { pruneAlerts } from '../../alerting/messages/alerts-table.ts';
 import { pruneTrafficBans } from '../../alerting/traffic/bans/bans-table.ts';
 import { pruneBans } from '../../manage/bans/bans-table.ts';
@@ -41,6 +42,7 @@ export function startHousekeeping(
     await attempt(pruneBans(database, RETENTION_DAYS));
     await attempt(pruneTrafficBans(database, RETENTION_DAYS));
     await attempt(pruneNotices(database, RETENTION_DAYS));
+    await attempt(pruneCarried(database, RETENTION_DAYS));
     await attempt(pruneAlerts(database, RETENTION_DAYS));
     await attempt(pruneWarnings(database, RETENTION_DAYS));
     await attempt(pruneSessions(database));

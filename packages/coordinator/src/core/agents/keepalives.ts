@@ -8,7 +8,6 @@ import {
   type LastResortOrders,
   type LastResortReport,
   type ServerMove,
-  type UnrecordedVote,
 } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
@@ -34,7 +33,7 @@ export interface KeepaliveDeps extends Pick<TaskDeps, 'clock' | 'log'> {
   /** Called when an enrolled agent lacks the definitions of these monitors. */
   readonly onMissingChecks: (agent: string, monitors: readonly string[]) => void;
   /** Called with an enrolled agent's votes on jobs that are `unrecorded`. */
-  readonly onUnrecordedVotes: (agent: string, votes: readonly UnrecordedVote[]) => void;
+  readonly onUnrecordedVotes: (keepalive: Keepalive) => void;
   /** Returns an enrolled agent's new orders for the last-resort alert, if any. */
   readonly lastResortOrders: (
     agent: string,
@@ -81,7 +80,7 @@ function answerEnrolled(
   const { agent, missingChecks, unrecorded = [], lastResort: report } = keepalive;
   onKeepalive(keepalive, nowMs);
   if (missingChecks !== undefined) onMissingChecks(agent, missingChecks);
-  onUnrecordedVotes(agent, unrecorded);
+  if (unrecorded.length > 0) onUnrecordedVotes(keepalive);
   const credential = credentials?.forKeepalive(keepalive);
   const lastResort = report && lastResortOrders(agent, report);
   return { ...(lastResort && { lastResort }), ...(credential !== undefined && { credential }) };

@@ -28,6 +28,8 @@ export interface DispatchContext extends Sender {
   readonly log: Logger;
   /** Whether agents must test their own connection (their canaries) again before reporting a failure. */
   readonly recheckCanaries?: boolean;
+  /** Whether agents are to vote in a keepalive, and keep nothing. */
+  readonly isUnrecorded?: boolean;
   /** Shards whose results reach the sender. */
   readonly owned?: readonly number[];
   /** Whether the region's agents should have the definition. Absent if jobs cannot be resent. */
@@ -70,7 +72,8 @@ export function buildJobs(
     Partial<Pick<DispatchContext, 'roster'>>,
 ): Job[] {
   const { network, coordinator, recheckCanaries = false, owned, results } = context;
-  const isFirst = results !== undefined && isHealthy(scheduled.state) && effect.early !== 'ahead';
+  const isInvestigated = results !== undefined && context.isUnrecorded !== true;
+  const isFirst = isInvestigated && isHealthy(scheduled.state) && effect.early !== 'ahead';
   // A late primary may be unable to connect, and says so only after the others have answered.
   const tracePath =
     isFirst &&
@@ -98,6 +101,7 @@ export function buildJobs(
     ...pickForAgents(scheduled.definition),
     resultFormat: RESULT_FORMAT,
     ...(isFirst ? { investigate: true } : {}),
+    ...(context.isUnrecorded === true ? { unrecorded: true } : {}),
     ...(tracePath ? { tracePath } : {}),
     ...(recheckCanaries ? { recheckCanaries } : {}),
   }));

@@ -8,7 +8,7 @@ import type { MonitorEffect, Ask } from '../rounds/effects.ts';
 import { dispatch, dispatchAgain, type DispatchContext, type Sender } from './dispatch.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
 
-export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log'> {
+export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log' | 'isUnrecorded'> {
   readonly sender: Sender;
   readonly roster: Pick<AgentRoster, 'chooseAgent' | 'takesWarn' | 'keepsChecksSince'>;
   readonly scheduler: Pick<Scheduler, 'get'>;
@@ -30,7 +30,7 @@ export class JobSender {
   send(asks: readonly MonitorEffect<Ask>[], { states, results, brakeSinceMs }: Decisions): void {
     this.#decided = states;
     if (asks.length === 0) return;
-    const { roster, keyRings, clock } = this.#deps;
+    const { roster, keyRings, clock, isUnrecorded = false } = this.#deps;
     const { members } = keyRings;
     const keptMs = new Map(
       members.map(({ region }) => [region, clock() - roster.keepsChecksSince(region)]),
@@ -40,7 +40,7 @@ export class JobSender {
       results,
       // A newly started agent gets full jobs until each region has had its turn.
       knowsCheck: (region, { definition }) =>
-        (keptMs.get(region) ?? 0) > definition.intervalMs * members.length,
+        !isUnrecorded && (keptMs.get(region) ?? 0) > definition.intervalMs * members.length,
     });
   }
 
@@ -61,7 +61,7 @@ export class JobSender {
   }
 
   #context(brakeSinceMs: number | null): DispatchContext {
-    const { sender, bus, roster, ownership, log } = this.#deps;
+    const { sender, bus, roster, ownership, log, isUnrecorded = false } = this.#deps;
     const owned = [...ownership.owned.keys()];
     return {
       ...sender,
@@ -70,7 +70,9 @@ export class JobSender {
       log,
       owned,
       results: [],
-      recheckCanaries: brakeSinceMs !== null,
+      isUnrecorded,
+      // The brake needs the database.
+      recheckCanaries: isUnrecorded || brakeSinceMs !== null,
     };
   }
 }

@@ -3,7 +3,7 @@
  *
  * Turns never overlap, so a burst is committed as a group and the database sets the pace. While it
  * is unavailable, no round opens or closes and no receipt is sent. Batches queue here up to a
- * limit, and beyond that in the agents' spools.
+ * limit, and beyond that in the agents' spools. Meanwhile the same loop runs over memory (`memory-loop.ts`).
  *
  * `loop-wiring.ts`, beside `core/`, connects it to NATS and to the other features.
  */
@@ -15,6 +15,7 @@ import type { JobSender } from '../jobs/job-sender.ts';
 import type { KeyRings, KeyRingSnapshot } from '../keys/keyrings.ts';
 import type { Exclusions } from '../rounds/round-members.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
+import type { UnsignedResult } from '../votes/unsigned.ts';
 import type { ReceivedBatch } from '../votes/verify-batch.ts';
 import { Backlog } from './backlog.ts';
 import type { LoopStats } from './loop-stats.ts';
@@ -41,7 +42,10 @@ const LONGEST_WAIT_MS = 1_000;
 
 export interface DecisionLoopDeps extends TurnDeps {
   /** The owned shards. Changes are applied between turns. */
-  readonly ownership: ShardOwnership;
+  readonly ownership: Pick<
+    ShardOwnership,
+    'owned' | 'owns' | 'hasChanges' | 'settle' | 'hasten' | 'monitorsChanged'
+  >;
   /** The loop pauses while they are not known to be valid. */
   readonly leases: { readonly isFresh: boolean; readonly shardCount: number };
   readonly jobs: Pick<JobSender, 'send' | 'resend'>;
@@ -56,10 +60,11 @@ export class DecisionLoop {
   readonly stats: LoopStats;
   /** The monitors of the owned shards. */
   readonly monitors: Pick<Scheduler, 'all' | 'size'>;
-  readonly quarantine: Pick<Exclusions, 'regions'>;
+  readonly quarantine: Exclusions;
   readonly brake: Brake;
   readonly #deps: DecisionLoopDeps & FailedCommitDeps;
   readonly #backlog = new Backlog<ReceivedBatch>();
+  readonly #unsigned: UnsignedResult[] = [];
   readonly #wakeup = new Wakeup();
   /** When the turn in progress began; null between turns. */
   #turnSince: number | null = null;
@@ -154,6 +159,12 @@ export class DecisionLoop {
     return true;
   }
 
+  /** Needs no limit, because a turn in memory waits for nothing. */
+  offerUnsigned(results: readonly UnsignedResult[]): void {
+    this.#unsigned.push(...results);
+    this.#wakeup.wake();
+  }
+
   /** Resolves when a round that is due now would have opened. Replaces an earlier call. */
   queueUp(): Promise<void> {
     return new Promise((resolve) => {
@@ -219,7 +230,7 @@ export class DecisionLoop {
     throttle.release();
     const due = throttle.admit(scheduler.takeDue(atMs, MAX_DUE_PER_TURN));
     this.stats.waitingUnknown = throttle.waiting;
-    return { keys: keyRings.current, received, due, atMs };
+    return { keys: keyRings.current, received, unsigned: this.#unsigned.splice(0), due, atMs };
   }
 
   async #reloadKeys(): Promise<KeyRingSnapshot> {

@@ -22,7 +22,7 @@ export interface FailedCommitDeps extends TurnDeps {
 }
 
 export async function runTurnSafely(turn: Turn, deps: FailedCommitDeps): Promise<void> {
-  if (turn.received.length + turn.due.length === 0) return;
+  if (turn.received.length + turn.due.length + (turn.unsigned?.length ?? 0) === 0) return;
   try {
     await runWholeOrSplit(turn, deps);
   } catch (error) {

@@ -21,7 +21,8 @@ import { newRoundId } from '../rounds/round-id.ts';
 import type { Exclusions, SecondOpinionSource } from '../rounds/round-members.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
 import type { UndecidedThrottle } from '../rounds/undecided-throttle.ts';
-import { countVotes, type BatchPart } from '../votes/count-votes.ts';
+import { countUnsigned, countVotes, type BatchPart } from '../votes/count-votes.ts';
+import type { UnsignedResult } from '../votes/unsigned.ts';
 import type { ReceiptSender } from '../votes/receipt-sender.ts';
 import {
   verifyBatch,
@@ -38,6 +39,8 @@ export interface Turn {
   /** Which keys may vote. A newer key ring applies from the next turn. */
   readonly keys: KeyRingSnapshot;
   readonly received: readonly ReceivedBatch[];
+  /** What agents send instead of batches while the store is memory: see `memory-loop.ts`. */
+  readonly unsigned?: readonly UnsignedResult[];
   /** Monitors whose next round or deadline has come. */
   readonly due: readonly string[];
   readonly atMs: number;
@@ -49,9 +52,9 @@ export interface TurnDeps {
   readonly scheduler: Scheduler;
   readonly throttle: UndecidedThrottle;
   readonly ownership: Pick<ShardOwnership, 'owns'>;
-  readonly writer: TurnWriter;
+  readonly writer: Pick<TurnWriter, 'decideAndCommit' | 'isUnavailable' | 'stop'>;
   readonly jobs: Pick<JobSender, 'send'>;
-  readonly receipts: ReceiptSender;
+  readonly receipts: Pick<ReceiptSender, 'answer' | 'answerParts'>;
   /** Null if the network has no key for heartbeats. */
   readonly heartbeats: HeartbeatVoter | null;
   readonly exclusions: Exclusions;
@@ -95,6 +98,7 @@ function decide(turn: Turn, batches: readonly CheckedBatch[], deps: TurnDeps): D
 
   const decisions = new Decisions(brake.sinceMs);
   for (const batch of batches.filter(isOurs)) countVotes(decisions, batch, rules, turn.part);
+  for (const result of turn.unsigned ?? []) countUnsigned(decisions, result, rules);
   for (const monitor of turn.due) advanceMonitor(decisions, monitor, turn.atMs, rules);
   return decisions;
 }

@@ -158,6 +158,12 @@ export class Scheduler {
     return resumption.missed;
   }
 
+  /** Goes on from another scheduler's state, without its open round. */
+  copy({ opinion: _opinion, ...scheduled }: ScheduledMonitor): void {
+    const state = suspend(scheduled.state);
+    this.#set(scheduled.definition.id, { ...scheduled, state, attempts: NO_ATTEMPTS });
+  }
+
   /** Queues the monitor behind other urgent ones, but no later than its next tick. */
   #hurry(id: string, intervalMs: number, nowMs: number): void {
     this.#urgentAt = Math.max(this.#urgentAt, nowMs);

@@ -6,6 +6,7 @@ import type { Decisions } from '../rounds/decisions.ts';
 import type { Exclusions } from '../rounds/round-members.ts';
 import type { ScheduledMonitor, Scheduler } from '../rounds/scheduler.ts';
 import { isTimely, readVote } from './read-vote.ts';
+import type { UnsignedResult } from './unsigned.ts';
 import type { VerifiedBatch } from './verify-batch.ts';
 
 export interface VoteDeps {
@@ -30,11 +31,28 @@ export function countVotes(
   part = WHOLE_BATCH,
 ): void {
   keepBatch(decisions, batch.opened, batch.shard);
+  const times = { sentAt: batch.opened.batch.sealedAt, arrivedAtMs: batch.arrivedAtMs };
   for (const { result, text, index } of batch.opened.leaves) {
     if (part.monitor !== null && result.monitor !== part.monitor) continue;
-    const counted = countVote(decisions, result, batch, deps, part.mayCount);
+    const counted = countVote(decisions, result, times, deps, part.mayCount);
     decisions.results.push({ result, leaf: text, batch: batch.opened.digest, index, counted });
   }
+}
+
+/** Only for the store in memory: such a result has neither a leaf nor a batch. */
+export function countUnsigned(
+  decisions: Decisions,
+  { result, arrivedAtMs }: UnsignedResult,
+  deps: VoteDeps,
+): void {
+  const counted = countVote(
+    decisions,
+    result,
+    { sentAt: result.startedAt, arrivedAtMs },
+    deps,
+    true,
+  );
+  decisions.results.push({ result, leaf: '', batch: '', index: 0, counted });
 }
 
 /** The agent's signature is what a record later rests on, so it is stored and logged as it came. */
@@ -57,7 +75,7 @@ function keepBatch(decisions: Decisions, opened: OpenedBatch, shard: number): vo
 function countVote(
   decisions: Decisions,
   result: Result,
-  { opened, arrivedAtMs }: Batch,
+  { sentAt, arrivedAtMs }: { readonly sentAt: string; readonly arrivedAtMs: number },
   { scheduler, exclusions }: VoteDeps,
   mayCount: boolean,
 ): boolean {
@@ -79,7 +97,7 @@ function countVote(
   const { state } = decisions.read(scheduled);
   // The check did not get its whole timeout. Agents of this release abstain instead.
   if (isCutShort(result, check) || isCutShortInV1(result, check)) return refuse('late');
-  if (!isTimely(result, opened.batch.sealedAt, arrivedAtMs, state)) return refuse('skewed');
+  if (!isTimely(result, sentAt, arrivedAtMs, state)) return refuse('skewed');
 
   const vote = readVote(result, check);
   const effects = decisions.apply(scheduled, {

@@ -10,7 +10,7 @@ import { afterAll, expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { insertAlertEvents } from '../../../src/alerting/messages/alerts-table.ts';
 import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
-import { AlertRouter } from '../../../src/alerting/routing/router.ts';
+import { routerOver, STORES, type StoreName, type TestRouter } from '../../support/routers.ts';
 import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
 import { Closings } from '../../../src/alerting/incidents/close-incidents.ts';
 import { removeMonitors, writeMonitor } from '../../../src/manage/monitors/monitors.ts';
@@ -53,14 +53,14 @@ class World {
   readonly #incidents = new Map<number, Uuid7>();
   /** Each receiver's current channel id. */
   readonly #names = [...RECEIVERS];
-  readonly #router: AlertRouter;
+  readonly #router: TestRouter;
   readonly got: string[] = [];
   readonly expected: string[] = [];
 
-  constructor(prefix: string, atMs: number) {
+  constructor(store: StoreName, prefix: string, atMs: number) {
     this.#prefix = prefix;
     this.atMs = atMs;
-    this.#router = new AlertRouter({
+    this.#router = routerOver(store, {
       database,
       clock: () => this.atMs,
       apiUrl: 'https://tm.example',
@@ -276,17 +276,21 @@ class World {
   }
 }
 
-test('each inbox is what the table predicts', async () => {
-  let begun = 0;
-  await fc.assert(
-    fc.asyncProperty(hour, async (all) => {
-      begun += 1;
-      const world = new World(`soak${begun}`, Date.UTC(2026, 0, 10, 12));
-      await world.begin();
-      for (const steps of all) await world.minute(steps);
-      expect(world.got.toSorted()).toEqual(world.expected.toSorted());
-      expect(world.got.length).toBeGreaterThan(0);
-    }),
-    { numRuns: HOURS, seed: SEED, endOnFailure: true },
-  );
-}, 600_000);
+let begun = 0;
+test.each(STORES)(
+  'over %s, each inbox is what the table predicts',
+  async (store) => {
+    await fc.assert(
+      fc.asyncProperty(hour, async (all) => {
+        begun += 1;
+        const world = new World(store, `soak${begun}`, Date.UTC(2026, 0, 10, 12));
+        await world.begin();
+        for (const steps of all) await world.minute(steps);
+        expect(world.got.toSorted()).toEqual(world.expected.toSorted());
+        expect(world.got.length).toBeGreaterThan(0);
+      }),
+      { numRuns: HOURS, seed: SEED, endOnFailure: true },
+    );
+  },
+  600_000,
+);

@@ -6,7 +6,7 @@ import { afterAll, beforeEach, expect, test } from 'vitest';
 import { readRoutingConfig } from '../../../src/alerting/routing/config.ts';
 import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
 import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
-import { AlertRouter } from '../../../src/alerting/routing/router.ts';
+import { routerOver, STORES, type StoreName, type TestRouter } from '../../support/routers.ts';
 import {
   insertAlertEvents,
   type NewAlertEvent,
@@ -27,10 +27,10 @@ const sql = new Sql(store.url);
 afterAll(() => sql.close());
 let nowMs = Date.now();
 
-function routerOn(db: Database): AlertRouter {
+function routerOn(db: Database, name: StoreName = 'PostgreSQL'): TestRouter {
   const log = pino({ level: 'silent' });
   const apiUrl = 'https://tm.example';
-  return new AlertRouter({
+  return routerOver(name, {
     database: db,
     clock: () => nowMs,
     apiUrl,
@@ -79,7 +79,7 @@ const notified = () =>
   );
 
 /** Routes until no work is due. */
-async function route(router: AlertRouter): Promise<void> {
+async function route(router: TestRouter): Promise<void> {
   while (await router.look()) continue;
 }
 
@@ -266,28 +266,32 @@ test('an alert whose message was pruned is skipped, and does not block others', 
   expect((await notified()).slice(1)).toMatchObject([{ type: 'incident.opened', incident: kept }]);
 });
 
-test('an incident that opens in maintenance is notified only if it outlasts the maintenance', async () => {
-  const begin = nowMs;
-  const definition = { id: 'disks', selector: { monitors: ['checkout'] }, reason: 'New disks' };
-  await sql.rows(
-    `insert into maintenance_window (id, definition, planned_until) values ('disks', $1, now())`,
-    [definition],
-  );
-  await sql.rows(
-    `insert into maintenance_occurrence (id, window_id, definition, starts_at, ends_at, monitors)
+test.each(STORES)(
+  'over %s, an incident that opens in maintenance is notified only if it outlasts it',
+  async (name) => {
+    const begin = nowMs;
+    const definition = { id: 'disks', selector: { monitors: ['checkout'] }, reason: 'New disks' };
+    await sql.rows(
+      `insert into maintenance_window (id, definition, planned_until) values ('disks', $1, now())`,
+      [definition],
+    );
+    await sql.rows(
+      `insert into maintenance_occurrence (id, window_id, definition, starts_at, ends_at, monitors)
      values (gen_random_uuid(), 'disks', $1, $2, $3, '{checkout}')`,
-    [definition, new Date(begin - 1_000), new Date(begin + 60_000)],
-  );
-  const id = await incident();
-  const router = routerOn(database);
-  await insertAlertEvents(database, [eventOf(id)]);
-  await route(router);
-  expect(await notified()).toEqual([]);
-  nowMs = begin + 60_001;
-  await route(router);
-  expect(await notified()).toMatchObject([
-    { channel: 'ops', type: 'incident.opened', incident: id },
-  ]);
-  await sql.rows('delete from maintenance_occurrence');
-  nowMs = begin;
-});
+      [definition, new Date(begin - 1_000), new Date(begin + 60_000)],
+    );
+    const id = await incident();
+    const router = routerOn(database, name);
+    await insertAlertEvents(database, [eventOf(id)]);
+    await route(router);
+    expect(await notified()).toEqual([]);
+    nowMs = begin + 60_001;
+    await route(router);
+    expect(await notified()).toMatchObject([
+      { channel: 'ops', type: 'incident.opened', incident: id },
+    ]);
+    await sql.rows('delete from maintenance_occurrence');
+    await sql.rows('delete from maintenance_window');
+    nowMs = begin;
+  },
+);

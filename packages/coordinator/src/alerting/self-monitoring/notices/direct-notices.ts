@@ -21,19 +21,24 @@ const STOP_MS = 1_000;
 const keyOf = ({ topic, subject }: FiringNotice): string => `${topic} ${subject}`;
 
 export class DirectNotices implements LeaderTask {
-  /** While spare rounds run, they send the recoveries of their outages themselves. */
+  /** While alerts are routed in memory, that router sends the recoveries of its outages. */
   keepsOutages = false;
   /** Whether `watch.ts` runs on this coordinator, and so notifies of its database. */
   hasWatch = false;
   readonly #deps: Pick<TaskDeps, 'database' | 'log'>;
   readonly #file: string | null;
-  readonly #open = new Map<string, FiringNotice>();
+  readonly #open: Map<string, FiringNotice>;
   readonly #job: PlainJob;
   #storing: Promise<void> | null = null;
   #saving: Promise<void> = Promise.resolve();
 
   /** Without a `file`, a restart forgets them. */
-  constructor(deps: Pick<TaskDeps, 'database' | 'log'>, file: string | null = null) {
+  constructor(
+    deps: Pick<TaskDeps, 'database' | 'log'>,
+    file: string | null = null,
+    open = new Map<string, FiringNotice>(),
+  ) {
+    this.#open = open;
     this.#deps = deps;
     this.#file = file;
     this.#job = backgroundJob(deps.log, PLAN, async () => {
@@ -64,6 +69,16 @@ export class DirectNotices implements LeaderTask {
     }
     void this.#save();
     this.#job.wake();
+  }
+
+  list(topic: FiringNotice['topic']): FiringNotice[] {
+    return [...this.#open.values()].filter((notice) => notice.topic === topic);
+  }
+
+  /** Takes over the recoveries that a lost coordinator owes. */
+  inherit(notices: readonly FiringNotice[]): void {
+    for (const notice of notices)
+      for (const channel of notice.channels ?? []) this.add([notice], channel);
   }
 
   /** The channel has got their recovery. */

@@ -8,6 +8,7 @@ import {
   IncidentResource,
   Strict,
   Uuid7,
+  isTrustMonitorError,
   readAckInput,
 } from '@trustmonitor/protocol';
 import type { IncidentNote } from '../../../platform/store/incident-notes-table.ts';
@@ -22,12 +23,16 @@ import { reachIn } from '../../http/access/teams.ts';
 
 const Path = Strict({ id: Uuid7 });
 
-export function incidentAckRoutes(app: Router, { database, settings, clock }: ApiContext): void {
+export function incidentAckRoutes(
+  app: Router,
+  { database, alertsInMemory: memory, settings, clock }: ApiContext,
+): void {
   const api = endpoints(app, 'incidents');
 
   api.post('/v1/incidents/:id/ack', {
     scope: 'incidents:write',
     teams: ofIncident,
+    config: { outlivesDatabase: true },
     summary:
       'Acknowledge an incident until it gets worse, or `for` (default: the `ackTimeout` of its route) ' +
       'has passed. Only an acknowledgement with `for` replaces another',
@@ -36,7 +41,15 @@ export function incidentAckRoutes(app: Router, { database, settings, clock }: Ap
     response: { 200: IncidentNoteResource },
     handler: async ({ params: { id }, body, actor }) => {
       const request = { id, ...readAckInput(body), actor, atMs: clock() };
-      return showNote(await acknowledge(database, request, settings.publicUrl));
+      if (memory?.isDatabaseAway === true && memory.has(id))
+        return showNote(memory.acknowledgeIncident(request));
+      const ack = await acknowledge(database, request, settings.publicUrl).catch(
+        (error: unknown) => {
+          if (memory === null || !isTrustMonitorError(error, 'postgres.unavailable')) throw error;
+          return memory.acknowledgeIncident(request);
+        },
+      );
+      return showNote(ack);
     },
   });
 

@@ -127,7 +127,7 @@ function item(alert: ToldAlert, time: LocalTime): string {
   const tone = isResolved ? 'resolved' : by === null ? 'waiting' : 'acknowledged';
   const isOutage = isIncident(message) || isFlapping(message);
   const update =
-    isOutage && !isWaiting(alert)
+    isOutage && !isWaiting(alert) && alert.isUnrecorded !== true
       ? `<a class="next" href="${escapeHtml(url)}?do=update">Post update</a>`
       : '';
   return `<li class="${tone}"><p dir="auto">${escapeHtml(time.convert(withoutEscalation(message.summary)))}</p>${describeOutage(alert, time)}

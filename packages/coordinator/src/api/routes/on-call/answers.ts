@@ -8,9 +8,9 @@ import { unsealChannel } from '../../../alerting/channels/channels.ts';
 import { selectOutboxRow } from '../../../alerting/channels/outbox-table.ts';
 import { hurryQuestion } from '../../../alerting/channels/questions-table.ts';
 import { closeReceipt } from '../../../alerting/channels/receipts-table.ts';
-import { findAddressee } from '../../../alerting/delivery/addressee.ts';
+import { acknowledgeLink, findLinked } from '../../../alerting/delivery/ack-link.ts';
 import { ANSWER_PURPOSE, writeAnswerUrl } from '../../../alerting/delivery/answer-ways.ts';
-import { takeAnswer } from '../../../alerting/delivery/take-answer.ts';
+import { nameResponder, takeAnswer } from '../../../alerting/delivery/take-answer.ts';
 import { escalateAlert } from '../../../alerting/routing/escalate.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { claimedId, isSigned } from '../../../platform/runtime/signed-id.ts';
@@ -60,14 +60,12 @@ function readMessageId({ params: { secret } }: FastifyRequest<Posted>, { secretB
 async function takeKey(request: FastifyRequest<Posted>, context: ApiContext): Promise<string> {
   const { database, secretBox, clock, settings } = context;
   const apiUrl = settings.publicUrl;
-  const row = found(
-    await selectOutboxRow(database, readMessageId(request, context)),
-    'such message',
-  );
-  const addressee = found(await findAddressee(database, row.channel), 'such channel');
+  const id = readMessageId(request, context);
+  const { message, isFromMemory } = await findLinked(context, id);
+  const { addressee, alerts } = found(message, 'such message');
   const channel = unsealChannel(addressee.stored, secretBox);
   // The address that Twilio was given, whatever a proxy has made of it.
-  const url = writeAnswerUrl({ secretBox, apiUrl }, 'twilio', row.id);
+  const url = writeAnswerUrl({ secretBox, apiUrl }, 'twilio', id);
   const form = new URLSearchParams(request.body);
   const signature = String(request.headers['x-twilio-signature']);
   if (channel.type !== 'twilio' || !isSignedByTwilio(channel.authToken, { url, form, signature })) {
@@ -79,9 +77,19 @@ async function takeKey(request: FastifyRequest<Posted>, context: ApiContext): Pr
   if (!channel.to.includes(recipient)) return writeLastWords('This number is no longer notified.');
   const act = readKey(form.get('Digits'));
   if (act === null) return writeKeyPrompt('That key does nothing.', url);
+  const origin = { address: request.address, requestId: request.id };
+  if (isFromMemory) {
+    if (alerts.every(({ isResolved }) => isResolved))
+      return writeLastWords('Nothing waits for your answer.');
+    if (act !== 'acknowledge')
+      return writeKeyPrompt('Not escalated: the database is unavailable.', url);
+    const actor = { ...origin, name: nameResponder({ addressee, recipient }) };
+    await acknowledgeLink(context, { alerts, isFromMemory }, actor);
+    return writeLastWords('Acknowledged.');
+  }
+  const row = found(await selectOutboxRow(database, id), 'such message');
   // A key proves a person, even if Twilio took their voice for a mailbox.
   await closeReceipt(database, { message: row.id, recipient }, { isLost: false, note: null });
-  const origin = { address: request.address, requestId: request.id };
   const deps = { database, clock, apiUrl, escalate: escalateAlert };
   const taking = takeAnswer(deps, { act, row, addressee, recipient, origin });
   const { words, isStillAsked } = await within(RESPOND_WITHIN_MS, taking, () => {

@@ -3,17 +3,19 @@ import { Strict, TrustMonitorError } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import Type from 'typebox';
 import { hashToken } from '../../../platform/runtime/token.ts';
+import { orRemembered } from '../../../platform/store/or-remembered.ts';
 import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { actorOf } from '../../http/defence/caller.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { deviceCookie, isDeviceOf, isOverHttps, sessionIdOf } from '../../http/cookie.ts';
 import { requireSameOrigin } from '../../http/same-origin.ts';
-import { useSession } from '../../../manage/sign-in/sessions-table.ts';
 import { acknowledgeLink, openLink, type AckLink } from '../../../alerting/delivery/ack-link.ts';
 import type { Person } from '../../../alerting/on-call/people.ts';
 import { calendarAt } from '../../../alerting/on-call/own-calendar.ts';
 import { ACK_POLICY, ackPage, type Asking } from './ack-page.ts';
+
+const SESSION_LIMIT_MS = 8_000;
 
 const options = {
   ...PUBLIC_PAGE,
@@ -91,9 +93,12 @@ async function take(request: FastifyRequest<Posted>, reply: FastifyReply, contex
 type Visit = Pick<FastifyRequest, 'headers' | 'protocol' | 'host'>;
 
 /** The token of the browser's session. */
-async function findVisitor(request: Visit, { database, settings }: ApiContext) {
+async function findVisitor(request: Visit, { database, tokens, settings }: ApiContext) {
   const id = sessionIdOf(request, isOverHttps(request, settings.publicUrl));
-  return id === null ? undefined : (await useSession(database, hashToken(id)))?.token;
+  if (id === null) return undefined;
+  // A personal link works without a session, so one that cannot be looked up must not stop it.
+  return (await orRemembered(tokens.useSession(database, hashToken(id)), null, SESSION_LIMIT_MS))
+    ?.token;
 }
 
 /** Whether the recipient has signed in or acknowledged in this browser. */

@@ -1,14 +1,17 @@
 /**
- * Adds the outages that fallback rounds confirmed to their timelines, once the database is back. Otherwise the last
+ * Adds the outages that were confirmed in memory to their timelines, once the database is back. Otherwise the last
  * stored verdict would stand, and time that was paged as down would count as up. They wait in memory until then.
  */
 import type { Span } from '@trustmonitor/evidence';
 import { formatTimestamp, HOUR_MS, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
-import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
-import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
-import type { Queryable } from '../../../platform/store/database.ts';
-import { selectLastRounds, selectRoundPage } from '../../../platform/store/rounds/index.ts';
-import { overwriteSpan, selectOpenSpans } from '../../../platform/store/timeline.ts';
+import { confirmedStateOf } from '@trustmonitor/quorum';
+import type { Decisions } from '../../core/rounds/decisions.ts';
+import { expireAt } from '../../core/rounds/timeline.ts';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectLastRounds, selectRoundPage } from '../../platform/store/rounds/index.ts';
+import { overwriteSpan, selectOpenSpans } from '../../platform/store/timeline.ts';
 
 const ROUNDS_AT_ONCE = 1_000;
 
@@ -16,23 +19,47 @@ export interface Downtime extends Span {
   readonly monitor: string;
 }
 
+export class DowntimeTracker {
+  /** Also those that have ended. */
+  readonly confirmed = new Set<Downtime>();
+  /** By monitor: its latest rounds, if they were down. */
+  readonly #failing = new Map<string, Omit<Downtime, 'toMs'> & { toMs: number }>();
+
+  observe(decisions: Decisions): void {
+    for (const {
+      scheduled,
+      effect: { round },
+    } of decisions.rounds) {
+      const { definition } = scheduled;
+      const atMs = uuid7Time(round.id);
+      const known = this.#failing.get(definition.id);
+      if (round.verdict === 'down') {
+        const span = known ?? { monitor: definition.id, fromMs: atMs, toMs: atMs };
+        span.toMs = expireAt(atMs, definition);
+        this.#failing.set(definition.id, span);
+        if (confirmedStateOf(decisions.read(scheduled).state) === 'down') this.confirmed.add(span);
+      } else if (known !== undefined && round.verdict !== 'unknown') {
+        known.toMs = Math.min(known.toMs, atMs);
+        this.#failing.delete(definition.id);
+      }
+    }
+  }
+}
+
 export class DowntimeWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'log'>> {
   protected readonly plan = { name: 'store-unrecorded-downtime', everyMs: 5_000 };
-  readonly #waiting = new Set<Downtime>();
+  readonly #waiting: Set<Downtime>;
 
-  add(all: Iterable<Downtime>): void {
-    for (const downtime of all) this.#waiting.add(downtime);
-    this.wake();
+  /** Wake it after adding to `waiting`. */
+  constructor(deps: Pick<TaskDeps, 'database' | 'log'>, waiting: Set<Downtime>) {
+    super(deps);
+    this.#waiting = waiting;
   }
 
+  /** If the process ends first, its log is the only trace. */
   override async stop(): Promise<void> {
     await super.stop();
-    this.abandon(this.#waiting);
-  }
-
-  /** For a coordinator that stops first. Its log is then the only trace. */
-  abandon(all: Iterable<Downtime>): void {
-    for (const { monitor, fromMs, toMs } of all) {
+    for (const { monitor, fromMs, toMs } of this.#waiting) {
       const span = { from: formatTimestamp(fromMs), toAtLatest: formatTimestamp(toMs) };
       this.deps.log.warn(
         { monitor, ...span },

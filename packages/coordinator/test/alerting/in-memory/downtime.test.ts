@@ -1,8 +1,8 @@
-/** An outage that fallback rounds saw from second 10 to second 100 is added to what was stored around it. */
+/** An outage that was seen in memory from second 10 to second 100 is added to what was stored around it. */
 import type { Verdict } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { DowntimeWriter } from '../../../src/alerting/self-monitoring/unrecorded/downtime.ts';
+import { DowntimeWriter } from '../../../src/alerting/in-memory/downtime.ts';
 import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
 import { insertChanges, type TimelineState } from '../../../src/platform/store/timeline.ts';
 import { testStore } from '../../support/database.ts';
@@ -35,8 +35,10 @@ async function begin(stored: string) {
   const monitor = `m${++count}`;
   await insertMonitor(database, monitor);
   await store(monitor, stored);
-  const writer = new DowntimeWriter({ database, log: pino({ level: 'silent' }) });
-  writer.add([{ monitor, fromMs: at(10), toMs: at(100) }]);
+  const writer = new DowntimeWriter(
+    { database, log: pino({ level: 'silent' }) },
+    new Set([{ monitor, fromMs: at(10), toMs: at(100) }]),
+  );
   const runAndRead = async (): Promise<string> => {
     await writer.run();
     const { rows } = await database.query<{ text: string }>(
@@ -80,8 +82,10 @@ test('what another coordinator has recorded meanwhile stays, however many rounds
 test('a stop logs the downtime that is not stored', async () => {
   const lines: unknown[] = [];
   const log = pino({}, { write: (line) => lines.push(JSON.parse(line)) });
-  const writer = new DowntimeWriter({ database, log });
-  writer.add([{ monitor: 'lost', fromMs: 0, toMs: 90_000 }]);
+  const writer = new DowntimeWriter(
+    { database, log },
+    new Set([{ monitor: 'lost', fromMs: 0, toMs: 90_000 }]),
+  );
   await writer.stop();
   expect(lines).toMatchObject([
     { monitor: 'lost', from: '1970-01-01T00:00:00.000Z', toAtLatest: '1970-01-01T00:01:30.000Z' },

@@ -1,6 +1,6 @@
 /** Whether the routing must be read again, which takes a dozen statements. */
-import type { Queryable } from '../../../platform/store/database.ts';
-import { hasRows } from '../../../platform/store/has-rows.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 /** Changes with each new audit entry, also with one that commits after a later one. */
 const AUDITED =

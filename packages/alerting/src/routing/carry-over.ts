@@ -1,0 +1,91 @@
+/**
+ * Merges what a router did in memory into the stored state of an alert. The stored facts stay, because only signed
+ * votes change them. Memory adds who was notified, and the acknowledgement.
+ *
+ * Every coordinator hands over its own copy, so merging twice changes nothing.
+ */
+import { logOf, receiversOf, withLog, withReceivers } from './receiver.ts';
+import { resetReceiver } from './reroute.ts';
+import type { AlertChange, AlertState, Receiver, RoutingConfig } from './types.ts';
+
+/** The events that exist only in memory count from here, so that they are newer than any stored one. */
+export const FIRST_MEMORY_EVENT = 2 ** 50;
+
+export interface CarriedAlert {
+  readonly state: AlertState;
+  /** The stored acknowledgement that the router in memory began with. */
+  readonly knownAck: number | null;
+}
+
+const notifiedAt = (receiver: Receiver): number => logOf(receiver).lastNotifiedAtMs ?? -Infinity;
+
+export function carryOver(stored: AlertState, carried: CarriedAlert): AlertState {
+  const memory = withStoredEvents(carried.state, stored.newest);
+  const { acknowledged, over, openedAtMs } = memory;
+  const receivers = mergeLogs(stored, memory);
+  if (over === null) {
+    const isNewAck = stored.acknowledged !== null && stored.acknowledged.id !== carried.knownAck;
+    const merged = {
+      ...stored,
+      // The next turn applies the current settings.
+      settings: '',
+      openedAtMs: Math.min(openedAtMs, stored.openedAtMs),
+      acknowledged: isNewAck ? stored.acknowledged : acknowledged,
+      recoveredAtMs: undefined,
+    };
+    return withReceivers(merged, receivers);
+  }
+  if (stored.over !== null) return withReceivers(stored, receivers);
+  if (receiversOf(stored).some((one) => notifiedAt(one) > over.atMs)) return stored;
+  // Those who got the recovery need no second one, and must be paged again if it does not last.
+  const recoveredAtMs = stored.facts.kind === 'incident' ? over.atMs : undefined;
+  const recovered = { ...stored, acknowledged: null, escalated: undefined, recoveredAtMs };
+  return withReceivers(recovered, receivers.map(resetReceiver));
+}
+
+/** The alert as it is just before `opening` is routed. */
+export function carryInto({ id, facts }: AlertChange, carried: CarriedAlert): AlertState {
+  const empty = { ...carried.state, facts, newest: id, acknowledged: null, over: null };
+  return carryOver(withReceivers(empty, []), carried);
+}
+
+/** An outage has got its incident. That is an update for the channels that wake nobody. */
+export function announceIncident(alert: AlertState, { channels }: RoutingConfig): AlertState {
+  const receivers = receiversOf(alert).map((receiver) => {
+    const { isPaging = false, isPersonal = false } = channels.get(receiver.channel) ?? {};
+    return isPaging || isPersonal ? receiver : withLog(receiver, { eventId: null });
+  });
+  return withReceivers(alert, receivers);
+}
+
+/** Replaces the events that existed only in memory by a stored one. */
+export function withStoredEvents(alert: AlertState, stored: number): AlertState {
+  const replace = (id: number): number => (id < FIRST_MEMORY_EVENT ? id : stored);
+  const { newest, acknowledged, over } = alert;
+  return withReceivers(
+    {
+      ...alert,
+      newest: replace(newest),
+      acknowledged: acknowledged && { ...acknowledged, id: replace(acknowledged.id) },
+      over: over && { ...over, id: replace(over.id) },
+    },
+    receiversOf(alert).map((receiver) => {
+      const { eventId } = logOf(receiver);
+      // A database that has gone back gives the ids of lost events to new ones.
+      return eventId === null
+        ? receiver
+        : withLog(receiver, { eventId: Math.min(eventId, stored) });
+    }),
+  );
+}
+
+/** For each channel, the side that notified it last. */
+function mergeLogs(stored: AlertState, carried: AlertState): Receiver[] {
+  const merged = new Map(receiversOf(stored).map((one) => [one.channel, one]));
+  for (const receiver of receiversOf(carried)) {
+    const known = merged.get(receiver.channel);
+    if (known === undefined || notifiedAt(receiver) >= notifiedAt(known))
+      merged.set(receiver.channel, receiver);
+  }
+  return [...merged.values()];
+}

@@ -1,0 +1,177 @@
+/** Finds and acknowledges alerts without the database, for the links in messages and for the API. */
+import { findAckTimeoutMs, type AlertState } from '@trustmonitor/alerting';
+import { TrustMonitorError } from '@trustmonitor/protocol';
+import { newRoundId } from '../../core/rounds/round-id.ts';
+import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
+import type { AckRequest } from '../incidents/notes.ts';
+import type { Clock } from '../../platform/runtime/clock.ts';
+import type { Actor } from '../../platform/store/audit.ts';
+import type { AlertsInMemory, LinkedMessage } from '../delivery/ack-link.ts';
+import type { ToldAlert } from '../delivery/told-alerts.ts';
+import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
+import { isWarning } from '../messages/kinds/warning.ts';
+import { pagesOf } from '../messages/links.ts';
+import { buildStory, type AlertMessage } from '../messages/story.ts';
+import type { Person } from '../on-call/people.ts';
+import type { Episode } from './episode.ts';
+import type { Ack } from './news.ts';
+import { holdsFor, mayAnswer, recallAddressee } from './rights.ts';
+import type { Snapshot } from './snapshot.ts';
+import type { Unstored } from './unstored.ts';
+
+interface Deps {
+  readonly snapshot: () => Snapshot;
+  /** The current one, or else the last, whose outages may still wait for their incidents. */
+  readonly episode: () => Episode | null;
+  readonly isInMemory: () => boolean;
+  readonly isWritable: () => boolean;
+  readonly unstored: Unstored;
+  readonly publish: (acks: readonly Ack[]) => void;
+  readonly clock: Clock;
+  readonly apiUrl: string;
+}
+
+export class MemoryAcks implements AlertsInMemory {
+  readonly #deps: Deps;
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+  }
+
+  /** Also while it lacks an acknowledgement, which its page must show. */
+  get isDatabaseAway(): boolean {
+    const { isWritable, unstored } = this.#deps;
+    return !isWritable() || [...unstored.acks.values()].some(({ of }) => of.kind !== 'outage');
+  }
+
+  has(key: string): boolean {
+    return this.#findAlert(key) !== undefined;
+  }
+
+  findMessage(id: string, visitor?: Person['token']): LinkedMessage | null {
+    const snapshot = this.#deps.snapshot();
+    const sent =
+      this.#deps.episode()?.outbox.pages.get(id) ?? snapshot.queued.find((one) => one.id === id);
+    const addressee = sent && recallAddressee(snapshot, sent.channel);
+    if (!sent || !addressee) return null;
+    const token = addressee.person?.token ?? visitor;
+    const alerts = [...new Set(sent.keys)]
+      .flatMap((key) => this.#findAlert(key) ?? [])
+      .filter(({ facts }) =>
+        token === undefined
+          ? mayAnswer(sent.channel, facts, snapshot)
+          : holdsFor(token, 'incidents:write', facts, snapshot),
+      );
+    return { addressee, atMs: sent.atMs, alerts: alerts.flatMap((alert) => this.#show(alert)) };
+  }
+
+  /** Throws `postgres.unavailable` for an alert that it does not know. */
+  acknowledge(alerts: readonly ToldAlert[], actor: Actor): void {
+    const { publish, clock } = this.#deps;
+    const write = this.#prepare({ actor, note: null, atMs: clock() });
+    publish(
+      alerts.map(({ kind, id, message }) => {
+        const [key = ''] = kind === 'incident' ? [id] : buildStory(message).keys;
+        return write(key, { kind, id });
+      }),
+    );
+  }
+
+  /** As `acknowledge` in `incidents/notes.ts`. The note gets another id when it is stored. */
+  acknowledgeIncident({ id: incident, ...request }: AckRequest): IncidentNote {
+    const known = request.forMs === undefined ? this.#deps.unstored.acks.get(incident) : undefined;
+    const ack = known ?? this.#prepare(request)(incident, { kind: 'incident', id: incident });
+    this.#deps.publish([ack]);
+    const { id, actor, note, atMs, untilMs } = ack;
+    const until = untilMs === null ? null : new Date(untilMs);
+    return {
+      id,
+      incident,
+      kind: 'ack',
+      actor: actor.name,
+      at: new Date(atMs),
+      note,
+      isPublic: false,
+      until,
+    };
+  }
+
+  #prepare({
+    actor,
+    note,
+    atMs,
+    forMs,
+  }: Omit<AckRequest, 'id'>): (key: string, stored: Ack['of']) => Ack {
+    const { routing } = this.#deps.snapshot();
+    const { tree } = routing.configAt(atMs);
+    const name = routing.people.find(({ token }) => token.name === actor.name)?.name ?? actor.name;
+    return (key, stored) => {
+      const alert = this.#findAlert(key);
+      if (alert === undefined) {
+        throw new TrustMonitorError(
+          'postgres.unavailable',
+          `the database is unavailable, and ${key} is no alert that was open`,
+          {
+            hint: 'Use the link in its latest message, or try again when the database is back.',
+          },
+        );
+      }
+      const { facts, openedAtMs } = alert;
+      const monitor = this.#isUnrecorded(key) ? facts.monitor?.id : undefined;
+      const of: Ack['of'] =
+        monitor === undefined ? stored : { kind: 'outage', monitor, openedAtMs };
+      const lastsMs = forMs ?? findAckTimeoutMs(facts, tree);
+      const untilMs = lastsMs === null ? null : atMs + lastsMs;
+      return { type: 'ack', id: newRoundId(atMs), key, of, actor, name, note, atMs, untilMs };
+    };
+  }
+
+  #isUnrecorded(key: string): boolean {
+    return this.#deps.episode()?.store.isUnrecorded(key) === true;
+  }
+
+  /** A message about flapping stands for its monitor's outage. */
+  #findAlert(key: string): AlertState | undefined {
+    const { episode, isInMemory, snapshot } = this.#deps;
+    const store = isInMemory() || this.#isUnrecorded(key) ? episode()?.store : undefined;
+    const alert = store?.findAlert(key) ?? snapshot().state.alerts.get(key);
+    if (alert?.facts.kind !== 'flapping') return alert;
+    const outage = store?.findOutage(alert.facts.monitor?.id ?? '');
+    return outage && this.#findAlert(outage.facts.key);
+  }
+
+  #findEvent(id: number): AlertMessage | undefined {
+    return this.#deps.snapshot().messages.get(id) ?? this.#deps.episode()?.store.findMessage(id);
+  }
+
+  #show({ facts: { key }, newest, acknowledged, over }: AlertState): ToldAlert[] {
+    const message = this.#findEvent(newest);
+    if (message === undefined) return [];
+    const own = this.#deps.unstored.acks.get(key);
+    const routed =
+      acknowledged &&
+      (this.#findEvent(acknowledged.id) as Pick<IncidentMessage, 'acknowledged'> | undefined);
+    const by = own?.actor.name ?? (acknowledged && (routed?.acknowledged?.by ?? 'a responder'));
+    const state = {
+      message,
+      isResolved: over !== null,
+      acknowledgedBy: by,
+      acknowledgerName: own?.name ?? routed?.acknowledged?.name ?? by,
+    };
+    if (isWarning(message))
+      return [{ ...state, kind: 'warning', id: message.warning, url: message.links.warning }];
+    if (!isIncident(message)) return [];
+    const url = this.#isUnrecorded(key)
+      ? pagesOf(this.#deps.apiUrl).overview
+      : message.links.incident;
+    return [
+      {
+        ...state,
+        kind: 'incident',
+        id: message.incident,
+        url,
+        isUnrecorded: this.#isUnrecorded(key),
+      },
+    ];
+  }
+}

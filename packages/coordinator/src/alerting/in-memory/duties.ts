@@ -1,0 +1,36 @@
+/** Who does what while decisions cannot be written. Pure, and the same on all coordinators that hear each other. */
+import { DUTY_SHARD } from '@trustmonitor/protocol';
+import type { Presence } from './peers.ts';
+
+type Member = Omit<Presence, 'notices'>;
+
+export interface Duties {
+  /** Its own, and those of coordinators that nobody hears. */
+  readonly shards: ReadonlySet<number>;
+  /** Whether the stored alerts are routed in memory too, because no router can write. */
+  readonly hasStoredAlerts: boolean;
+  /** Whether it sends at once. The others send only what it fails to deliver. */
+  readonly isFirst: boolean;
+  /** Whether the others record again, and so tell of no more changes. */
+  readonly isLast: boolean;
+}
+
+export function planDuties(me: Member, peers: readonly Member[], shardCount: number): Duties {
+  const all = [me, ...peers];
+  const isFirst = peers.every(({ id, isInMemory }) => !isInMemory || me.id < id);
+  const recorded = new Set(peers.flatMap(({ isWritable, shards }) => (isWritable ? shards : [])));
+  const claimed = new Set(all.flatMap(({ shards }) => shards));
+  // A coordinator that can write takes the leases of a lost one.
+  const standsIn = isFirst && !all.some(({ isWritable }) => isWritable);
+  const isMine = (shard: number): boolean =>
+    me.shards.includes(shard) ? !recorded.has(shard) : standsIn && !claimed.has(shard);
+  return {
+    shards: new Set(listShards(shardCount).filter(isMine)),
+    hasStoredAlerts: !me.isWritable && !recorded.has(DUTY_SHARD),
+    isFirst,
+    isLast: peers.length > 0 && peers.every((peer) => peer.isWritable && !peer.isInMemory),
+  };
+}
+
+export const listShards = (count: number): number[] =>
+  Array.from({ length: count }, (_, shard) => shard);

@@ -1,0 +1,87 @@
+/** One time without a database that can be written: the loop, the router and the outbox, over memory. */
+import { AlertRouter } from '../routing/router.ts';
+import type { DirectDeps } from '../self-monitoring/notices/database-away.ts';
+import { Checks, type ChecksDeps } from './checks.ts';
+import type { Duties } from './duties.ts';
+import { MemoryOutbox } from './memory-outbox.ts';
+import { MemoryStore } from './memory-store.ts';
+import type { News } from './news.ts';
+import type { Snapshot } from './snapshot.ts';
+import type { Unstored } from './unstored.ts';
+
+export interface EpisodeDeps extends DirectDeps, Omit<ChecksDeps, 'store' | 'onChanges'> {
+  readonly snapshot: () => Snapshot;
+  readonly unstored: Unstored;
+  /** Gives news to every coordinator, this one included. */
+  readonly publish: (news: readonly News[]) => void;
+}
+
+/** What keeps outages from being recorded. */
+export interface Obstacle {
+  /** Completes "Not yet recorded, because". */
+  readonly why: string;
+  /** Null if it concerns all monitors. */
+  readonly monitors: ReadonlySet<string> | null;
+}
+
+export class Episode {
+  readonly store: MemoryStore;
+  readonly outbox: MemoryOutbox;
+  readonly checks: Checks;
+  obstacle: Obstacle;
+  readonly #deps: EpisodeDeps;
+  readonly #router: AlertRouter;
+
+  constructor(deps: EpisodeDeps, obstacle: Obstacle) {
+    const { publish } = deps;
+    const store = new MemoryStore({
+      ...deps,
+      listFailing: () => this.outbox.failingChannels,
+      onDrafts: (drafts, config) => this.outbox.add(drafts, config),
+    });
+    this.#deps = deps;
+    this.obstacle = obstacle;
+    this.store = store;
+    this.outbox = new MemoryOutbox({ ...deps, store, onPage: (page) => publish([page]) });
+    this.checks = new Checks({ ...deps, store, onChanges: publish });
+    this.#router = new AlertRouter({ ...deps, onQueued: () => undefined }, store);
+  }
+
+  async route({ hasStoredAlerts, isLast }: Duties): Promise<void> {
+    const { store, outbox } = this;
+    const { acks } = this.#deps.unstored;
+    if (hasStoredAlerts && !store.hasStoredAlerts) {
+      outbox.addStored(store.configAt(this.#deps.clock()));
+      this.#router.wake();
+    }
+    if (hasStoredAlerts) store.takeStoredAlerts();
+    else store.leaveStoredAlerts();
+    if (isLast) store.leaveOutages((monitor) => this.checks.has(monitor));
+    for (const ack of acks.values()) store.addAck(ack);
+    await this.#router.look();
+    // One that has ended must not silence the incident when it is stored.
+    for (const [key, ack] of acks) {
+      const alert = store.findAlert(key);
+      if (store.hasRouted(ack) && alert && (alert.over !== null || alert.acknowledged === null))
+        acks.delete(key);
+    }
+  }
+
+  /** Routes what is left, without waiting for groups. */
+  async flush(): Promise<void> {
+    await this.#router.look();
+    this.store.flush();
+    await this.#router.look();
+  }
+
+  /** Leaves all that it knows for the database. */
+  async end(): Promise<void> {
+    const { unstored } = this.#deps;
+    await this.checks.stop();
+    await this.flush();
+    for (const page of this.outbox.takeUndelivered(this.obstacle.why))
+      unstored.pages.set(page.id, page);
+    for (const downtime of this.checks.downtime.confirmed) unstored.downtimes.add(downtime);
+    unstored.handovers.add(this.store.handOver());
+  }
+}

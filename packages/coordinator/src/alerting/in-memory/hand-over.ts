@@ -1,0 +1,98 @@
+/** Stores the state of the router in memory, for the router over PostgreSQL to go on from (`routing/take-up.ts`). */
+import { isDeepStrictEqual } from 'node:util';
+import {
+  CALM,
+  FIRST_MEMORY_EVENT,
+  withStoredEvents,
+  type MonitorMemory,
+  type RoutingState,
+} from '@trustmonitor/alerting';
+import type { Queryable } from '../../platform/store/database.ts';
+import {
+  lockAlertTurn,
+  raiseAlertTurn,
+  selectRoutingState,
+  writeChanges,
+} from '../messages/alerts-table.ts';
+import { insertCarried, type Carried } from '../messages/carried-table.ts';
+import type { AlertMessage } from '../messages/story.ts';
+import { insertRoutedEvent } from './unstored-table.ts';
+
+/** Until every shard has a coordinator again, and an outage is confirmed by signed votes. */
+const REOPENS_WITHIN_MS = 20_000;
+
+export interface Handover {
+  readonly alerts: readonly Carried[];
+  /** Those that have changed. */
+  readonly monitors: RoutingState['monitors'];
+  /** The stored groups that memory began with. It has sent what waited in them. */
+  readonly groups: RoutingState['groups'];
+  readonly messages: ReadonlyMap<number, AlertMessage>;
+}
+
+export async function storeHandover(
+  tx: Queryable,
+  handover: Handover,
+  nowMs: number,
+): Promise<void> {
+  await lockAlertTurn(tx);
+  const stored = await selectRoutingState(tx);
+  const alerts = new Map(stored.alerts);
+  // Flapping has no events of its own to begin with, so its alert needs a stored message.
+  for (const { state } of handover.alerts) {
+    const { facts, newest, over } = state;
+    const message = handover.messages.get(newest);
+    if (facts.kind !== 'flapping' || over !== null || alerts.has(facts.key) || !message) continue;
+    alerts.set(facts.key, withStoredEvents(state, await insertRoutedEvent(tx, facts, message)));
+  }
+  const state = {
+    alerts,
+    groups: withoutSent(stored, handover),
+    monitors: mergeMonitors(stored, handover, nowMs),
+  };
+  await writeChanges(tx, stored, { state, ended: [] });
+  await insertCarried(tx, handover.alerts);
+  await raiseAlertTurn(tx);
+}
+
+function withoutSent(stored: RoutingState, handover: Handover): RoutingState['groups'] {
+  const groups = new Map(stored.groups);
+  for (const [key, group] of stored.groups) {
+    const sent = handover.groups.get(key)?.pending ?? [];
+    const pending = group.pending.filter((item, place) => !isDeepStrictEqual(item, sent[place]));
+    if (pending.length === group.pending.length) continue;
+    groups.set(key, {
+      ...group,
+      pending,
+      readyAtMs: pending.length === 0 ? null : group.readyAtMs,
+    });
+  }
+  return groups;
+}
+
+function mergeMonitors(
+  stored: RoutingState,
+  handover: Handover,
+  nowMs: number,
+): Map<string, MonitorMemory> {
+  const monitors = new Map(stored.monitors);
+  for (const [id, memory] of handover.monitors) {
+    const known = stored.monitors.get(id);
+    // Its stored alert ends only with this memory.
+    if ((known?.flappingSinceMs ?? null) !== null && memory.flappingSinceMs === null) continue;
+    const isStored = (memory.lastTurn ?? 0) < FIRST_MEMORY_EVENT;
+    monitors.set(id, {
+      ...memory,
+      lastTurn: isStored ? memory.lastTurn : (known?.lastTurn ?? null),
+    });
+  }
+  // An outage has no alert until its incident opens. Its dependants wait meanwhile, as they do after a recovery.
+  for (const { monitor, state } of handover.alerts) {
+    if (monitor === null || state.facts.verdict !== 'down') continue;
+    monitors.set(monitor, {
+      ...(monitors.get(monitor) ?? CALM),
+      recoveredAtMs: nowMs + REOPENS_WITHIN_MS,
+    });
+  }
+  return monitors;
+}

@@ -1,0 +1,188 @@
+/**
+ * Sends what the router in memory decides. Every coordinator routes all alerts, so that any can go on alone. The first
+ * sends at once. The others wait, and send only what they have not heard to be delivered.
+ */
+import type { RoutingConfig } from '@trustmonitor/alerting';
+import { findKeyAnswer } from '../delivery/answer-ways.ts';
+import { DirectSender } from '../delivery/direct-sender.ts';
+import { withPlainTexts } from '../delivery/enqueue.ts';
+import { writeAckUrl } from '../delivery/personal-message.ts';
+import { alertsIn } from '../delivery/team-message.ts';
+import { isAcknowledgeable } from '../messages/message.ts';
+import { buildStory } from '../messages/story.ts';
+import type { Draft } from '../routing/store.ts';
+import type { DirectDeps } from '../self-monitoring/notices/database-away.ts';
+import type { MemoryStore } from './memory-store.ts';
+import type { Page } from './news.ts';
+import { recallAddressee } from './rights.ts';
+import type { Snapshot } from './snapshot.ts';
+import { writePages, type Line, type WrittenPage } from './write-pages.ts';
+
+/** About an hour. */
+const MAX_ATTEMPTS = 85;
+
+interface Deps extends DirectDeps {
+  readonly snapshot: () => Snapshot;
+  readonly store: Pick<MemoryStore, 'findAlert' | 'isUnrecorded'>;
+  /** Called before the first attempt, so that its link works on every coordinator, and again when it has arrived. */
+  readonly onPage: (page: Page) => void;
+}
+
+interface Held {
+  /** Set for a message from the stored outbox. */
+  readonly id?: string;
+  readonly channel: string;
+  readonly lines: readonly Line[];
+  readonly config: RoutingConfig;
+  /** By the monotonic clock. */
+  readonly since: number;
+}
+
+export class MemoryOutbox {
+  readonly #deps: Deps;
+  readonly #sender: DirectSender;
+  /** Of all coordinators, by id. */
+  readonly pages = new Map<string, Page>();
+  readonly #delivered = new Set<string>();
+  readonly #counts = new Map<string, number>();
+  #held: Held[] = [];
+
+  constructor(deps: Deps) {
+    this.#deps = deps;
+    this.#sender = new DirectSender(deps, MAX_ATTEMPTS);
+  }
+
+  get failingChannels(): string[] {
+    return [...this.#sender.failing];
+  }
+
+  add(drafts: readonly Draft[], config: RoutingConfig): void {
+    const { store } = this.#deps;
+    for (const { channel, alerts } of drafts) {
+      const lines = alerts.flatMap(({ item, message }): Line[] => {
+        const name = `${channel} ${item.alert} ${item.step}`;
+        const count = (this.#counts.get(name) ?? 0) + 1;
+        this.#counts.set(name, count);
+        const alert = store.findAlert(item.alert);
+        const isUnrecorded = store.isUnrecorded(item.alert);
+        return alert === undefined
+          ? []
+          : [{ mark: `${name} ${count}`, alert, message, isUnrecorded }];
+      });
+      this.#held.push({ channel, lines, config, since: performance.now() });
+    }
+  }
+
+  /** The router counts what waits in the stored outbox as sent. It keeps its id, by which a receiver can tell a repeat. */
+  addStored(config: RoutingConfig): void {
+    const { queued, state } = this.#deps.snapshot();
+    for (const { id, channel, waiting } of queued) {
+      const messages = waiting === null ? [] : alertsIn(waiting);
+      const lines = messages.flatMap((message): Line[] => {
+        const [key = ''] = buildStory(message).keys;
+        const alert = state.alerts.get(key);
+        return alert === undefined ? [] : [{ mark: id, alert, message, isUnrecorded: false }];
+      });
+      // A part of a message must not pass for all of it.
+      const same = lines.length === messages.length && { id };
+      if (lines.length > 0)
+        this.#held.push({ ...same, channel, lines, config, since: performance.now() });
+    }
+  }
+
+  /** For the pages of all coordinators. Returns whether it has just arrived. */
+  note(page: Page): boolean {
+    if ((this.pages.get(page.id)?.deliveredAtMs ?? null) !== null) return false;
+    this.pages.set(page.id, page);
+    if (page.deliveredAtMs === null) return false;
+    for (const mark of page.marks) this.#delivered.add(mark);
+    this.#noteNotices(page);
+    return true;
+  }
+
+  /** Sends what has been held for `waitMs`, and retries. */
+  async sendDue(waitMs: number, why: string): Promise<void> {
+    for (const written of this.#release(waitMs, why)) await this.#send(written);
+    this.#sender.channels = this.#deps.snapshot().routing.channels;
+    void this.#sender.sendDue();
+  }
+
+  /** Whether nothing waits for a peer or for its first answer. */
+  get isSettled(): boolean {
+    return (
+      !this.#sender.hasUntried &&
+      this.#held.every(({ lines }) => this.#listOwed(lines).length === 0)
+    );
+  }
+
+  /** Gives up what has not arrived, for the stored outbox to send in order with later messages. */
+  takeUndelivered(why: string): Page[] {
+    const pages = [
+      ...this.#sender.clear().flatMap((id) => this.pages.get(id) ?? []),
+      ...this.#release(0, why).map(({ page }) => page),
+      // The recovery of an unrecorded outage is left to its notice, which outlives this process.
+    ].filter(({ isOver, notices }) => !isOver || notices.length === 0);
+    for (const page of pages) this.#noteNotices(page);
+    return pages;
+  }
+
+  #release(waitMs: number, why: string): WrittenPage[] {
+    const { snapshot, clock, apiUrl } = this.#deps;
+    const due = this.#held.filter(({ since }) => performance.now() - since >= waitMs);
+    this.#held = this.#held.slice(due.length);
+    return due.flatMap(({ id, channel, lines, config }) => {
+      const context = { channel, config, snapshot: snapshot(), why, atMs: clock(), apiUrl };
+      // While it waited, the first coordinator may have had a reason not to send it.
+      const owed = this.#listOwed(lines).filter((line) => waitMs === 0 || !this.#isAnswered(line));
+      return writePages(owed, context).map((one) => ({
+        ...one,
+        page: { ...one.page, id: id ?? one.page.id },
+      }));
+    });
+  }
+
+  /** A notice has no form for an acknowledgement, and a repeat would page again. */
+  #listOwed(lines: readonly Line[]): Line[] {
+    return lines.filter(
+      ({ mark, isUnrecorded, message }) =>
+        !this.#delivered.has(mark) && !(isUnrecorded && message.type === 'incident.acknowledged'),
+    );
+  }
+
+  #isAnswered({ alert, message }: Line): boolean {
+    const now = this.#deps.store.findAlert(alert.facts.key) ?? alert;
+    return isAcknowledgeable(message) && alert.acknowledged === null && now.acknowledged !== null;
+  }
+
+  async #send({ page, isAsking }: WrittenPage): Promise<void> {
+    const { snapshot, onPage, clock, log } = this.#deps;
+    const { id, channel, atMs } = page;
+    const addressee = recallAddressee(snapshot(), channel);
+    if (addressee === null) return;
+    const isPersonal = addressee.person !== null;
+    const answers = isAsking && (await findKeyAnswer(this.#deps, id, addressee.stored.definition));
+    const url = writeAckUrl(this.#deps, id);
+    const payload = {
+      ...withPlainTexts(page.payload),
+      ...(isAsking && isPersonal && { acknowledgeUrl: url }),
+    };
+    // The console needs the database, so a shared channel's link leads to the page that stands alone.
+    const link = isAsking && !isPersonal && { ackPageUrl: url, isConsoleAway: true };
+    log.warn({ channel, message: id }, payload.summary);
+    onPage(page);
+    const message = {
+      id,
+      payload,
+      createdAt: new Date(atMs),
+      ...link,
+      ...(answers && { answers }),
+    };
+    this.#sender.enqueue(channel, message, () => onPage({ ...page, deliveredAtMs: clock() }));
+  }
+
+  #noteNotices({ notices, isOver, channel }: Page): void {
+    if (notices.length === 0) return;
+    if (isOver) this.#deps.direct.remove(notices, channel);
+    else this.#deps.direct.add(notices, channel);
+  }
+}

@@ -1,0 +1,49 @@
+/** What happens while the database cannot be written. Coordinators tell each other, and may do so twice. */
+import type { AlertFacts } from '@trustmonitor/alerting';
+import type { Uuid7 } from '@trustmonitor/protocol';
+import type { Actor } from '../../platform/store/audit.ts';
+import type { IncidentMessage } from '../messages/kinds/incident.ts';
+import type { Message } from '../messages/story.ts';
+import type { FiringNotice } from '../self-monitoring/notices/notices.ts';
+
+/** A quorum has confirmed that an outage began, changed or ended. */
+export interface Change {
+  readonly type: 'change';
+  readonly isOver: boolean;
+  readonly facts: AlertFacts;
+  readonly message: IncidentMessage;
+}
+
+export interface Ack {
+  readonly type: 'ack';
+  readonly id: Uuid7;
+  /** Of the alert. */
+  readonly key: string;
+  readonly of:
+    | { readonly kind: 'incident' | 'warning'; readonly id: Uuid7 }
+    | { readonly kind: 'outage'; readonly monitor: string; readonly openedAtMs: number };
+  readonly actor: Actor;
+  readonly name: string;
+  readonly note: string | null;
+  readonly atMs: number;
+  readonly untilMs: number | null;
+}
+
+/** A message that goes past the outbox. */
+export interface Page {
+  readonly type: 'page';
+  readonly id: string;
+  readonly channel: string;
+  readonly payload: Message;
+  readonly atMs: number;
+  /** Of its alerts. */
+  readonly keys: readonly string[];
+  /** Name its notifications alike on every coordinator. */
+  readonly marks: readonly string[];
+  /** The unrecorded outages whose recovery it brings, or the channel then awaits. */
+  readonly notices: readonly FiringNotice[];
+  readonly isOver: boolean;
+  readonly deliveredAtMs: number | null;
+}
+
+export type News = Change | Ack | Page;

@@ -1,0 +1,38 @@
+/** Who may see and acknowledge an alert, by the roles and teams that were last read. */
+import { maySee, type AlertFacts } from '@trustmonitor/alerting';
+import type { Scope } from '@trustmonitor/protocol';
+import { channelIdOf } from '../../platform/store/channels.ts';
+import { reachOf } from '../../platform/teams/index.ts';
+import type { Addressee } from '../delivery/addressee.ts';
+import type { Person } from '../on-call/people.ts';
+import type { Snapshot } from './snapshot.ts';
+
+/** Null if the channel is gone. */
+export function recallAddressee({ routing }: Snapshot, channel: string): Addressee | null {
+  const stored = routing.channels.find((one) => channelIdOf(one) === channel);
+  const person = routing.people.find(({ channels }) => channels.some(({ id }) => id === channel));
+  return stored === undefined ? null : { stored, person: person ?? null };
+}
+
+/** For a shared channel, which sees what its teams see. */
+export function mayAnswer(
+  channel: string,
+  facts: AlertFacts,
+  { routing, mark, subjects }: Snapshot,
+): boolean {
+  return maySee(channel, facts, { ...routing.configAt(mark.atMs), subjects });
+}
+
+/** An alert about several monitors needs the scope for all of them. */
+export function holdsFor(
+  token: Person['token'],
+  scope: Scope,
+  { monitor, about = [], covers, source }: AlertFacts,
+  { memberships }: Snapshot,
+): boolean {
+  const reach = reachOf(token, scope);
+  if (reach === null) return false;
+  if (source !== undefined || monitor === null) return reach.has({ teams: monitor?.teams ?? [] });
+  const monitors = covers?.length ? covers : [monitor.id, ...about];
+  return monitors.every((id) => reach.has({ teams: memberships.get(id) ?? [] }));
+}

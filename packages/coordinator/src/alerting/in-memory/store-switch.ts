@@ -1,0 +1,304 @@
+/**
+ * Moves the path from a vote to a person between PostgreSQL and memory, on every coordinator. Start reading here.
+ *
+ *     stored    -- nothing can be recorded for a tick ----> in memory   an `Episode` goes on from the last state
+ *     in memory -- it can be recorded again --------------> ending      messages on their way may arrive
+ *     ending    -- they have, or a tick has passed -------> behind      all that it knows is `Unstored`
+ *     behind    -- that is stored ------------------------> stored      the router and the outbox go on
+ *
+ * Where a step fails or a peer is not heard, people are paged twice rather than not at all.
+ */
+import { DUTY_SHARD, type Keepalive } from '@trustmonitor/protocol';
+import { finishesWithin } from '@trustmonitor/timeouts';
+import type { DecisionLoop } from '../../core/loop/decision-loop.ts';
+import {
+  backgroundJob,
+  BackgroundJob,
+  type JobPlan,
+  type PlainJob,
+} from '../../platform/runtime/background-job.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
+import type { Database } from '../../platform/store/database.ts';
+import { CARRIED_FOR_MS } from '../messages/carried-table.ts';
+import type { SentPages } from '../repair/sent-pages.ts';
+import { MemoryAcks } from './acks.ts';
+import { DowntimeWriter } from './downtime.ts';
+import { listShards, planDuties, type Duties } from './duties.ts';
+import { Episode, type EpisodeDeps, type Obstacle } from './episode.ts';
+import { MonitorCopies } from './monitor-copies.ts';
+import type { News } from './news.ts';
+import { Peers, type Presence } from './peers.ts';
+import { SnapshotReader, type Snapshot } from './snapshot.ts';
+
+const STEP_MS = 500;
+const STOP_MS = 1_000;
+/** As long as a lease lasts. */
+const SILENT_TICKS = 2;
+/** A busy peer is not taken for lost, however short the ticks are. */
+const SHORTEST_SILENCE_MS = 3_000;
+/** The broker may lose a message, so changes and acknowledgements are repeated this often. */
+const REPEAT_TICKS = 6;
+
+export interface StoreSwitchDeps extends Omit<
+  EpisodeDeps,
+  'snapshot' | 'copies' | 'publish' | 'loop'
+> {
+  readonly loop: () => DecisionLoop;
+  readonly sent: Pick<SentPages, 'note'>;
+  /** For the copies, which must not delay a page. */
+  readonly backgroundDatabase: Database;
+  readonly isWritable: () => boolean;
+  readonly findObstacle: () => Obstacle | null;
+  /** Called when agents vote in memory. */
+  readonly onVotes: () => void;
+  /** Called when the database has caught up with memory. */
+  readonly onStored: () => void;
+}
+
+export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
+  protected readonly plan: JobPlan;
+  readonly acks: MemoryAcks;
+  readonly #tickMs: number;
+  readonly #silenceMs: number;
+  readonly #snapshots: SnapshotReader;
+  readonly #copies: MonitorCopies;
+  readonly #downtime: DowntimeWriter;
+  readonly #storing: PlainJob;
+  readonly #peers: Peers;
+  readonly #seenAcks = new Set<string>();
+  #episode: Episode | null = null;
+  #last: Episode | null = null;
+  #duties: Duties | null = null;
+  /** These times are monotonic. */
+  #blockedSince: number | null = null;
+  #endingSince: number | null = null;
+  #followedAt = -Infinity;
+  #repeatedAt = -Infinity;
+
+  constructor(deps: StoreSwitchDeps, first: Snapshot, tickMs: number) {
+    super(deps);
+    const background = { ...deps, database: deps.backgroundDatabase };
+    this.plan = {
+      name: 'watch-unrecorded-outages',
+      failure: 'cannot watch for outages without the database',
+      everyMs: tickMs / 2,
+    };
+    this.#tickMs = tickMs;
+    this.#silenceMs = Math.max(SHORTEST_SILENCE_MS, SILENT_TICKS * tickMs);
+    this.#snapshots = new SnapshotReader(background, first, tickMs);
+    this.#copies = new MonitorCopies(
+      { ...background, listWanted: () => this.#listCopiedShards() },
+      tickMs,
+    );
+    this.#downtime = new DowntimeWriter(deps, deps.unstored.downtimes);
+    const storing = {
+      name: 'store-alerts-from-memory',
+      level: 'debug',
+      everyMs: tickMs,
+      retryMs: STEP_MS,
+    } as const;
+    this.#storing = backgroundJob(deps.log, storing, () => this.#store());
+    this.#peers = new Peers(
+      {
+        ...deps,
+        describeSelf: () => this.#describeSelf(),
+        onNews: (news) => this.#take(news),
+        onJoined: () => this.#repeat(this.#episode?.outbox.pages.values()),
+        onLost: ({ notices }) => deps.direct.inherit(notices),
+      },
+      this.#silenceMs,
+    );
+    this.acks = new MemoryAcks({
+      ...deps,
+      snapshot: () => this.#snapshots.current,
+      episode: () => this.#episode ?? this.#last,
+      isInMemory: () => this.#episode !== null,
+      publish: (acks) => this.#publish(acks),
+    });
+  }
+
+  /** Those for problems of the monitoring itself, as last read. */
+  get noticeChannels(): readonly StoredChannel[] {
+    return this.#snapshots.current.noticeChannels;
+  }
+
+  /** Whether PostgreSQL lacks what was routed in memory. */
+  get isBehind(): boolean {
+    const isRouting = this.#episode?.store.hasStoredAlerts === true;
+    return isRouting || this.#endingSince !== null || this.deps.unstored.handovers.size > 0;
+  }
+
+  /** Whether the database was lost together with the coordinator that would notify of it. */
+  get standsInForLeader(): boolean {
+    return this.#duties?.shards.has(DUTY_SHARD) === true && !this.deps.isWritable();
+  }
+
+  /** Call when the stored alerts have changed. */
+  readAlerts(): void {
+    this.#snapshots.hurry();
+  }
+
+  takeVotes(keepalive: Keepalive): void {
+    if (this.#episode === null) return;
+    this.#episode.checks.takeVotes(keepalive);
+    this.deps.onVotes();
+  }
+
+  /** Call once the loop runs. */
+  override start(): void {
+    for (const part of [this.#peers, this.#snapshots, this.#copies, this.#downtime, this.#storing])
+      part.start();
+    super.start();
+  }
+
+  override async stop(): Promise<void> {
+    await super.stop();
+    this.#peers.stop();
+    await this.#end();
+    const readers = [this.#snapshots.stop(), this.#copies.stop(), this.#downtime.stop()];
+    const stored = this.#storing.stop().then(() => this.#store());
+    await finishesWithin(STOP_MS, Promise.allSettled([...readers, stored]));
+  }
+
+  async run(): Promise<number> {
+    const { findObstacle, isWritable, unstored, clock } = this.deps;
+    const obstacle = findObstacle();
+    const peers = this.#peers.list();
+    const now = performance.now();
+    // Stored alerts go back to the database as soon as it takes them, even if another obstacle is left.
+    if (obstacle === null || (this.#episode?.store.hasStoredAlerts === true && isWritable())) {
+      this.#blockedSince = null;
+      await this.#windDown(now);
+    } else if (now - (this.#blockedSince ??= now) >= this.#tickMs || this.#episode !== null) {
+      await this.#step(obstacle, peers, now);
+    }
+    if (clock() - unstored.lastInMemoryMs > CARRIED_FOR_MS) this.#last = null;
+    if (now - this.#repeatedAt >= REPEAT_TICKS * this.#tickMs) this.#repeat();
+    else this.#peers.tell();
+    const isCalm = obstacle === null && this.#episode === null;
+    return Math.min(this.plan.everyMs, isCalm ? Infinity : STEP_MS);
+  }
+
+  async #step(obstacle: Obstacle, peers: readonly Presence[], now: number): Promise<void> {
+    const { loop, unstored, clock } = this.deps;
+    const episode = (this.#episode ??= this.#begin(obstacle));
+    const duties = planDuties(this.#describeSelf(), peers, loop().shardCount);
+    const hasNewShards = duties.shards.size !== this.#duties?.shards.size;
+    episode.obstacle = obstacle;
+    unstored.lastInMemoryMs = clock();
+    this.#endingSince = null;
+    this.#duties = duties;
+    if (hasNewShards || now - this.#followedAt >= this.#tickMs) {
+      this.#followedAt = now;
+      episode.checks.follow(duties.shards, obstacle.monitors);
+    }
+    await episode.route(duties);
+    await this.#send(episode);
+  }
+
+  #begin(obstacle: Obstacle): Episode {
+    const { direct, log } = this.deps;
+    log.warn(`checks and alerts go on in memory, because ${obstacle.why}`);
+    direct.keepsOutages = true;
+    const parts = {
+      snapshot: () => this.#snapshots.current,
+      copies: this.#copies,
+      publish: (news: readonly News[]) => this.#publish(news),
+    };
+    return new Episode({ ...this.deps, ...parts }, obstacle);
+  }
+
+  #send({ outbox, obstacle }: Episode): Promise<void> {
+    return outbox.sendDue(this.#duties?.isFirst === false ? this.#silenceMs : 0, obstacle.why);
+  }
+
+  async #windDown(now: number): Promise<void> {
+    const episode = this.#episode;
+    if (episode === null) return;
+    this.#endingSince ??= now;
+    await episode.flush();
+    await this.#send(episode);
+    if (episode.outbox.isSettled || now - this.#endingSince >= this.#silenceMs / 2)
+      await this.#end();
+  }
+
+  async #end(): Promise<void> {
+    const episode = this.#episode;
+    if (episode === null) return;
+    await episode.end();
+    this.#last = episode;
+    this.#episode = null;
+    this.#duties = null;
+    this.#endingSince = null;
+    this.#storing.wake();
+    this.#downtime.wake();
+  }
+
+  async #store(): Promise<number | undefined> {
+    const { unstored, isWritable, direct, loop, onStored, log } = this.deps;
+    if (unstored.isEmpty) return undefined;
+    if (!isWritable()) return STEP_MS;
+    const handovers = [...unstored.handovers];
+    await unstored.store(this.deps);
+    if (handovers.length > 0) {
+      log.info('checks and alerts go on in the database');
+      direct.keepsOutages = this.#episode !== null;
+      onStored();
+    }
+    // Signed votes confirm what memory has seen, without waiting for a long interval.
+    for (const {
+      state: { facts },
+    } of handovers.flatMap(({ alerts }) => alerts)) {
+      if (facts.kind === 'incident' && facts.monitor !== null) loop().hasten(facts.monitor.id);
+    }
+    return 2 * STEP_MS;
+  }
+
+  #publish(all: readonly News[]): void {
+    for (const news of all) this.#take(news);
+    this.#peers.tell(all);
+  }
+
+  #take(news: News): void {
+    const { unstored, sent, clock } = this.deps;
+    if (news.type === 'change') this.#episode?.store.addChange(news);
+    else if (news.type === 'page') {
+      const hasArrived = this.#episode?.outbox.note(news) ?? news.deliveredAtMs !== null;
+      if (!hasArrived) return;
+      unstored.pages.set(news.id, news);
+      sent.note({ ...news, sentAtMs: clock() });
+    } else if (!this.#seenAcks.has(news.id)) {
+      this.#seenAcks.add(news.id);
+      unstored.acks.set(news.key, news);
+      this.#storing.wake();
+    }
+  }
+
+  #repeat(pages: Iterable<News> = []): void {
+    this.#repeatedAt = performance.now();
+    this.#peers.tell([
+      ...pages,
+      ...(this.#episode?.store.changes ?? []),
+      ...this.deps.unstored.acks.values(),
+    ]);
+  }
+
+  #describeSelf(): Presence {
+    const { sender, loop, isWritable, direct } = this.deps;
+    return {
+      id: sender.coordinator,
+      shards: loop().ownedShards,
+      isWritable: isWritable(),
+      isInMemory: this.#episode !== null,
+      notices: direct.list('database.away'),
+    };
+  }
+
+  /** In memory also its own, because a loop that waits for its commit learns of no change. */
+  #listCopiedShards(): number[] {
+    const { shardCount, ownedShards } = this.deps.loop();
+    return listShards(shardCount).filter(
+      (shard) => this.#episode !== null || !ownedShards.includes(shard),
+    );
+  }
+}

@@ -1,0 +1,44 @@
+/** Writes what has already happened past the database. */
+import type { AlertFacts } from '@trustmonitor/alerting';
+import type { Queryable } from '../../platform/store/database.ts';
+import { prepareMessage } from '../delivery/enqueue.ts';
+import type { AlertMessage } from '../messages/story.ts';
+import type { Page } from './news.ts';
+
+/** One that is delivered joins the history, and keeps its link valid. Any other is left for the outbox to send. */
+export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promise<void> {
+  if (pages.length === 0) return;
+  const rows = pages.map(({ id, channel, payload, atMs, deliveredAtMs }) => ({
+    ...prepareMessage([channel], payload),
+    id,
+    channel,
+    at: new Date(atMs),
+    delivered: deliveredAtMs === null ? null : new Date(deliveredAtMs),
+  }));
+  await tx.query(
+    `insert into outbox (id, channel, incident, incidents, keys, payload, created_at, delivered_at, attempts)
+     select m.id, channel, case when cardinality(incidents) = 1 then incidents[1] end,
+            case when cardinality(incidents) > 1 then incidents end, keys, payload, at, delivered, 1
+       from rows from (jsonb_to_recordset($1::jsonb) as (
+              id uuid, channel text, incidents uuid[], keys text[], payload jsonb, at timestamptz,
+              delivered timestamptz)) with ordinality as m
+      order by at, ordinality
+     on conflict (id) do update
+       set delivered_at = excluded.delivered_at, given_up_at = null, last_error = null, phase = null
+     where outbox.delivered_at is null and excluded.delivered_at is not null`,
+    [JSON.stringify(rows)],
+  );
+}
+
+export async function insertRoutedEvent(
+  tx: Queryable,
+  facts: AlertFacts,
+  message: AlertMessage,
+): Promise<number> {
+  const { rows } = await tx.query<{ id: string }>(
+    `insert into alert_event (key, step, facts, message, routed_at)
+     values ($1, 'opened', $2, $3, now()) returning id`,
+    [facts.key, JSON.stringify(facts), JSON.stringify(message)],
+  );
+  return Number(rows[0]?.id);
+}

@@ -1,0 +1,78 @@
+/** What has happened in memory, and waits for the database. Plain data, so it outlives a restart of the coordinator's parts. */
+import { isTrustMonitorError } from '@trustmonitor/protocol';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { selectAcks } from '../../platform/store/incident-notes-table.ts';
+import { acknowledge } from '../incidents/notes.ts';
+import { CARRIED_FOR_MS, selectContinuations } from '../messages/carried-table.ts';
+import { acknowledgeWarnings } from '../warnings/acknowledge.ts';
+import type { Downtime } from './downtime.ts';
+import { storeHandover, type Handover } from './hand-over.ts';
+import type { Ack, Page } from './news.ts';
+import { upsertPages } from './unstored-table.ts';
+
+interface Deps extends TaskDeps {
+  readonly apiUrl: string;
+}
+
+export class Unstored {
+  readonly handovers = new Set<Handover>();
+  /** By the key of their alert. */
+  readonly acks = new Map<string, Ack>();
+  readonly pages = new Map<string, Page>();
+  readonly downtimes = new Set<Downtime>();
+  /** When an outage in memory last went on. Its acknowledgement waits for its incident from then. */
+  lastInMemoryMs = 0;
+
+  get isEmpty(): boolean {
+    return this.handovers.size + this.acks.size + this.pages.size === 0;
+  }
+
+  /** Acknowledgements go first, or the router would end them by the expiry of earlier ones. Throws `postgres.unavailable`. */
+  async store(deps: Deps): Promise<void> {
+    const { database, clock } = deps;
+    for (const [key, ack] of this.acks) {
+      const isWaiting = (await orGiveUp(storeAck(ack, deps), 'an acknowledgement', deps)) === false;
+      const isRecent = clock() - Math.max(ack.atMs, this.lastInMemoryMs) < CARRIED_FOR_MS;
+      if (!(isWaiting && isRecent) && this.acks.get(key) === ack) this.acks.delete(key);
+    }
+    const pages = [...this.pages.values()];
+    await orGiveUp(upsertPages(database, pages), 'messages', deps);
+    for (const page of pages) if (this.pages.get(page.id) === page) this.pages.delete(page.id);
+    for (const handover of this.handovers) {
+      const stored = database.transaction((tx) => storeHandover(tx, handover, clock()));
+      await orGiveUp(stored, 'who was notified', deps);
+      this.handovers.delete(handover);
+    }
+  }
+}
+
+/** The router waits for these writes, so one that can never succeed must not be repeated. */
+function orGiveUp<T>(write: Promise<T>, what: string, { log }: Deps): Promise<T | null> {
+  return write.catch((err: unknown) => {
+    if (isTrustMonitorError(err, 'postgres.unavailable')) throw err;
+    log.error({ err }, `cannot store ${what} from the time without the database; pages may repeat`);
+    return null;
+  });
+}
+
+/** False while its outage has no incident. */
+async function storeAck(
+  { of, actor, note, atMs, untilMs }: Ack,
+  { database, apiUrl }: Deps,
+): Promise<boolean> {
+  const ack = { actor, note, atMs, forMs: untilMs === null ? undefined : untilMs - atMs };
+  if (of.kind === 'warning') {
+    await acknowledgeWarnings(database, { actor, note, atMs, ids: [of.id] }, apiUrl);
+    return true;
+  }
+  const id =
+    of.kind === 'outage'
+      ? (await selectContinuations(database, [of.monitor], of.openedAtMs))[0]?.incident
+      : of.id;
+  if (id === undefined) return false;
+  // Every coordinator stores it.
+  const known = (await selectAcks(database, [id])).get(id);
+  if (known === undefined || known.at.getTime() < atMs)
+    await acknowledge(database, { ...ack, id }, apiUrl);
+  return true;
+}

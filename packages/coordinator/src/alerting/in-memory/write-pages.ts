@@ -1,0 +1,151 @@
+/**
+ * Turns the router's output into messages, without the database. An outage that has no incident is sent as the notice
+ * `outage.unrecorded`, because there is nothing yet that an incident's links could lead to.
+ */
+import { randomUUID } from 'node:crypto';
+import { maySee, receiversOf, type AlertState, type RoutingConfig } from '@trustmonitor/alerting';
+import { listSome } from '../../platform/runtime/text.ts';
+import { reachOf } from '../../platform/teams/index.ts';
+import { describeVerdict, isIncident } from '../messages/kinds/incident.ts';
+import { failingMessages, recoveredMessages } from '../messages/kinds/notice.ts';
+import { groupMessages, isAcknowledgeable } from '../messages/message.ts';
+import type { AlertMessage, Message } from '../messages/story.ts';
+import { withhold } from '../messages/withheld.ts';
+import type { FiringNotice } from '../self-monitoring/notices/notices.ts';
+import type { Page } from './news.ts';
+import { holdsFor, recallAddressee } from './rights.ts';
+import type { Snapshot } from './snapshot.ts';
+
+const MAX_DESCRIBED = 5;
+const REPEATS: Readonly<Record<string, string>> = {
+  'incident.escalated': 'Not acknowledged: ',
+  'incident.reminder': 'Ongoing: ',
+};
+
+/** One notification about one alert. */
+export interface Line {
+  readonly mark: string;
+  readonly alert: AlertState;
+  readonly message: AlertMessage;
+  readonly isUnrecorded: boolean;
+}
+
+export interface PageContext {
+  readonly channel: string;
+  readonly snapshot: Snapshot;
+  readonly config: RoutingConfig;
+  /** Why nothing is recorded. */
+  readonly why: string;
+  readonly atMs: number;
+  readonly apiUrl: string;
+}
+
+export interface WrittenPage {
+  readonly page: Page;
+  /** Whether its reader may acknowledge anything in it. */
+  readonly isAsking: boolean;
+}
+
+export function writePages(lines: readonly Line[], context: PageContext): WrittenPage[] {
+  const { channel, snapshot, config, atMs } = context;
+  const token = recallAddressee(snapshot, channel)?.person?.token;
+  const may = (scope: 'incidents:read' | 'incidents:write', { alert: { facts } }: Line): boolean =>
+    token === undefined ? maySee(channel, facts, config) : holdsFor(token, scope, facts, snapshot);
+  const isSeen = (line: Line): boolean => may('incidents:read', line);
+  const seesAll =
+    token === undefined
+      ? config.channels.get(channel)?.teams === undefined
+      : reachOf(token, 'incidents:read')?.isLimited === false;
+  const runs = splitIntoRuns(lines, (line) =>
+    line.isUnrecorded ? `${line.message.type} ${isSeen(line)}` : '',
+  );
+  return runs.flatMap((run) => {
+    const [first] = run;
+    const isOver = first.message.type === 'incident.resolved';
+    const payloads = first.isUnrecorded
+      ? describeOutages(run, context).map((one) =>
+          isSeen(first) ? one : withhold(one, context.apiUrl),
+        )
+      : [
+          groupMessages(
+            run.map((line) =>
+              isSeen(line)
+                ? fitCause(line.message, seesAll)
+                : withhold(line.message, context.apiUrl),
+            ),
+            atMs,
+          ),
+        ];
+    const awaited = run.filter(
+      (line) => line.isUnrecorded && (isOver || wantsRecovery(line, channel)),
+    );
+    return payloads.map((payload) => ({
+      page: {
+        type: 'page',
+        id: randomUUID(),
+        channel,
+        payload,
+        atMs,
+        keys: run.map(({ alert }) => alert.facts.key),
+        marks: run.map(({ mark }) => mark),
+        notices: awaited.flatMap(toNotice),
+        isOver,
+        deliveredAtMs: null,
+      },
+      isAsking: run.some((line) => isAcknowledgeable(line.message) && may('incidents:write', line)),
+    }));
+  });
+}
+
+type Run = [Line, ...Line[]];
+
+/** Keeps the order. */
+function splitIntoRuns(lines: readonly Line[], classify: (line: Line) => string): Run[] {
+  const runs: Run[] = [];
+  for (const line of lines) {
+    const last = runs.at(-1);
+    if (last !== undefined && classify(last[0]) === classify(line)) last.push(line);
+    else runs.push([line]);
+  }
+  return runs;
+}
+
+/** A cause may name a monitor of another team. */
+const fitCause = (message: AlertMessage, seesAll: boolean): AlertMessage =>
+  seesAll || !isIncident(message) ? message : { ...message, cause: null };
+
+const wantsRecovery = ({ alert }: Line, channel: string): boolean =>
+  receiversOf(alert).some((one) => one.channel === channel && one.onResolve);
+
+function toNotice({ alert, message }: Line): FiringNotice[] {
+  if (!isIncident(message)) return [];
+  const { monitor, verdict, reason } = message;
+  const detail = `${monitor.name} is ${describeVerdict(verdict)}${reason === '' ? '' : ` (${reason})`}`;
+  const sinceMs = alert.openedAtMs;
+  return [
+    {
+      topic: 'outage.unrecorded',
+      subject: monitor.id,
+      detail,
+      blinds: false,
+      sinceMs,
+      isNotified: true,
+    },
+  ];
+}
+
+function describeOutages(run: Run, { why, atMs, apiUrl }: PageContext): Message[] {
+  const notices = run.flatMap(toNotice);
+  const { type } = run[0].message;
+  if (type === 'incident.resolved') return recoveredMessages(notices, atMs, apiUrl);
+  return failingMessages(notices, atMs, apiUrl).map((message) => {
+    const what =
+      notices.length > MAX_DESCRIBED
+        ? `${notices.length} monitors are down: ${listSome(message.subjects)}`
+        : message.summary;
+    return {
+      ...message,
+      summary: `${REPEATS[type] ?? ''}${what}. Not yet recorded, because ${why}`,
+    };
+  });
+}

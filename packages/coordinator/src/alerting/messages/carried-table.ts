@@ -1,0 +1,68 @@
+/** Alerts that were routed in memory, until the router has taken them up. */
+import type { CarriedAlert } from '@trustmonitor/alerting';
+import type { Uuid7 } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+
+/** An outage whose incident has not opened by then is paged again. */
+export const CARRIED_FOR_MS = 900_000;
+
+export interface Carried extends CarriedAlert {
+  /** Set for an outage that has no incident. */
+  readonly monitor: string | null;
+}
+
+export async function insertCarried(tx: Queryable, all: readonly Carried[]): Promise<void> {
+  await tx.query(
+    `insert into carried_alert (key, monitor, carried, opened_at)
+     select one #>> '{state,facts,key}', one ->> 'monitor', one,
+            to_timestamp((one #>> '{state,openedAtMs}')::float8 / 1000)
+       from jsonb_array_elements($1::jsonb) with ordinality as given (one, n) order by n`,
+    [JSON.stringify(all)],
+  );
+}
+
+export async function selectCarried(tx: Queryable): Promise<{ id: string; carried: Carried }[]> {
+  const { rows } = await tx.query<{ id: string; carried: Carried }>(
+    `select id, carried from carried_alert
+      where carried is not null and stored_at > now() - make_interval(secs => $1) order by id`,
+    [CARRIED_FOR_MS / 1_000],
+  );
+  return rows;
+}
+
+/** `taken`: by the id of each row, the incident that continues its outage. */
+export async function markTaken(
+  tx: Queryable,
+  taken: ReadonlyMap<string, string | null>,
+): Promise<void> {
+  if (taken.size === 0) return;
+  await tx.query(
+    `update carried_alert c set carried = null, incident = given.incident
+       from unnest($1::bigint[], $2::uuid[]) as given (id, incident) where c.id = given.id`,
+    [[...taken.keys()], [...taken.values()]],
+  );
+}
+
+/** The incidents that continue the outages which these monitors had at that time, with their first events. */
+export async function selectContinuations(
+  db: Queryable,
+  monitors: readonly string[],
+  atMs: number,
+): Promise<{ incident: Uuid7; event: number }[]> {
+  const { rows } = await db.query<{ incident: Uuid7; event: number }>(
+    // Each coordinator has its own times for an outage, so a message may be a little outside them.
+    `select incident, min(e.id)::float8 as event
+       from carried_alert c join alert_event e on e.key = c.incident::text
+      where monitor = any($1::text[])
+        and $2 between opened_at - interval '5 seconds' and stored_at + interval '5 seconds'
+      group by incident`,
+    [monitors, new Date(atMs)],
+  );
+  return rows;
+}
+
+export async function pruneCarried(db: Queryable, days: number): Promise<void> {
+  await db.query('delete from carried_alert where stored_at < now() - make_interval(days => $1)', [
+    days,
+  ]);
+}

@@ -1,0 +1,176 @@
+/**
+ * Keeps the router's state in PostgreSQL, and commits it with the messages. If two routers overlap, a row lock
+ * serialises them and the second reloads the state. After a crash, the next routes the uncommitted events again.
+ */
+import type { AlertChange, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
+import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
+import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { insertEvents } from '../../platform/store/events.ts';
+import { selectFailingMonitors } from '../../platform/store/monitor-states.ts';
+import { insertOutboxInOrder } from '../channels/outbox-table.ts';
+import { prepareMessage } from '../delivery/enqueue.ts';
+import {
+  hasAlertEvents,
+  lockAlertTurn,
+  markRouted,
+  raiseAlertTurn,
+  selectAckEnds,
+  selectAlertEvents,
+  selectAlertMessages,
+  selectRoutingState,
+  writeChanges,
+} from '../messages/alerts-table.ts';
+import { groupMessages } from '../messages/message.ts';
+import { readOpenBurns, type OpenBurns } from '../slo/open-burns.ts';
+import { loadCompletions } from './complete-incidents.ts';
+import { readRoutingConfig } from './config.ts';
+import type { RoutingInput, RoutingOutput, RoutingStore } from './store.ts';
+import { listSubjectKeys } from './subjects-table.ts';
+import { releaseRelapsed, takeUpCarried } from './take-up.ts';
+import { countUnreached } from './unreached.ts';
+
+export const MAX_EVENTS_PER_TURN = 500;
+
+interface Known {
+  readonly version: number;
+  readonly state: RoutingState;
+  /** Whether alerts from memory may wait to be taken up. Storing any raises the version. */
+  readonly hasCarried: boolean;
+}
+
+export class PostgresStore implements RoutingStore {
+  readonly #deps: TaskDeps;
+  #known: Known | null = null;
+
+  constructor(deps: TaskDeps) {
+    this.#deps = deps;
+  }
+
+  hasEvents(): Promise<boolean> {
+    return hasAlertEvents(this.#deps.database);
+  }
+
+  forget(): void {
+    this.#known = null;
+  }
+
+  async turn(decide: (input: RoutingInput) => Promise<RoutingOutput>): Promise<RoutingOutput> {
+    const done = await this.#deps.database.transaction(async (tx) => {
+      const stored = await this.#lock(tx);
+      const { input, hasCarried } = await this.#read(tx, stored);
+      const output = await decide(input);
+      const isChanged = await write(tx, stored.state, input, output);
+      const version = stored.version + Number(isChanged);
+      return { output, known: { version, state: output.routed.state, hasCarried } };
+    });
+    this.#known = done.known;
+    return done.output;
+  }
+
+  async #lock(tx: Queryable): Promise<Known> {
+    const version = await lockAlertTurn(tx);
+    if (version === this.#known?.version) return this.#known;
+    return { version, state: await selectRoutingState(tx), hasCarried: true };
+  }
+
+  async #read(
+    tx: Queryable,
+    { state, hasCarried }: Known,
+  ): Promise<{ input: RoutingInput; hasCarried: boolean }> {
+    const { clock, log } = this.#deps;
+    const waiting = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
+    // An outage gets a short turn, without the events of a source's storm.
+    const own = waiting.filter(({ facts }) => facts.source === undefined);
+    const events = own.length > 0 ? own : waiting;
+    const isMore = events.length < waiting.length || events.length === MAX_EVENTS_PER_TURN;
+    const atMs = clock();
+    const config = await readRoutingConfig(tx, atMs, subjectsOf(state, events));
+    const taken = hasCarried
+      ? await takeUpCarried(tx, state, { events, isMore, config, atMs })
+      : null;
+    const before = await releaseRelapsed(tx, taken?.state ?? state);
+    const { burns, ...conditions } = await readConditions(tx, before, events);
+    const input: RoutingInput = {
+      atMs,
+      before,
+      events,
+      isMore,
+      config: { ...config, ...burns, ...conditions },
+      burns,
+      readMessages: (ids) => selectAlertMessages(tx, ids),
+      loadCompletions: (messages, after) => loadCompletions(tx, messages, after, { atMs, log }),
+    };
+    return { input, hasCarried: taken?.isAnyLeft ?? false };
+  }
+}
+
+/** Returns whether the state has changed. */
+async function write(
+  tx: Queryable,
+  stored: RoutingState,
+  { events, config, atMs }: RoutingInput,
+  { routed, drafts }: RoutingOutput,
+): Promise<boolean> {
+  // In one statement: an outage waits for this turn, which in a storm has hundreds of messages.
+  const queued = drafts.map(({ channel, alerts }) => {
+    const messages = alerts.map(({ message }) => message);
+    return prepareMessage([channel], groupMessages(messages, atMs));
+  });
+  await insertOutboxInOrder(tx, queued);
+  const isChanged = await writeChanges(tx, stored, routed);
+  await markRouted(tx, events);
+  await countUnreached(tx, events, routed.state, config);
+  if (isChanged) await raiseAlertTurn(tx);
+  await insertEvents(tx, flappingEvents(stored, routed.state, atMs));
+  return isChanged;
+}
+
+/** What changes about alerts without an event. */
+export interface Conditions extends Required<Pick<RoutingConfig, 'failing' | 'ackEndsMs'>> {
+  readonly burns: OpenBurns | undefined;
+}
+
+export async function readConditions(
+  db: Queryable,
+  state: RoutingState,
+  events: readonly AlertChange[],
+): Promise<Conditions> {
+  const alerts = [...state.alerts.values(), ...events].map(({ facts }) => facts);
+  const suspects = alerts.flatMap(({ lookbackMs, monitor, about = [] }) =>
+    lookbackMs === undefined || monitor === null ? [] : [monitor.id, ...about],
+  );
+  return {
+    failing: await selectFailingMonitors(db, suspects),
+    burns: alerts.some(({ kind }) => kind === 'slo') ? await readOpenBurns(db) : undefined,
+    ackEndsMs: await selectAckEnds(db, listAcknowledged(state, events)),
+  };
+}
+
+function listAcknowledged({ alerts }: RoutingState, events: readonly AlertChange[]): string[] {
+  return [
+    ...[...alerts.values()].filter(({ acknowledged }) => acknowledged !== null),
+    ...events.filter(({ step }) => step === 'acknowledged'),
+  ].map(({ facts }) => facts.key);
+}
+
+/** The keys of the settings that these alerts depend on. */
+export function subjectsOf(
+  { alerts, monitors }: RoutingState,
+  events: readonly AlertChange[],
+): string[] {
+  const all = [...alerts.values(), ...events].map(({ facts }) => facts);
+  return [...new Set([...monitors.keys(), ...all.flatMap(listSubjectKeys)])];
+}
+
+function flappingEvents(before: RoutingState, after: RoutingState, atMs: number): LiveEvent[] {
+  const isFlapping = ({ monitors }: RoutingState, monitor: string): boolean =>
+    (monitors.get(monitor)?.flappingSinceMs ?? null) !== null;
+  const all = new Set([...before.monitors.keys(), ...after.monitors.keys()]);
+  return [...all].flatMap((monitor): LiveEvent[] => {
+    const flaps = isFlapping(after, monitor);
+    if (flaps === isFlapping(before, monitor)) return [];
+    const type = flaps ? 'monitor.flapping' : 'monitor.settled';
+    return [{ type, at: formatTimestamp(atMs), monitor }];
+  });
+}

@@ -1,0 +1,111 @@
+/**
+ * Takes up the alerts that were routed in memory, before a turn routes anything.
+ *
+ *     stored alert ------------------------------------------> goes on from where memory left it
+ *     stored alert, recovered in memory -- a round fails ----> pages again; until then it is silent
+ *     outage without an incident -- the incident opens ------> the incident continues its escalation
+ *                                -- a round is not down -----> dropped; its notice sends the recovery
+ */
+import {
+  announceIncident,
+  carryInto,
+  carryOver,
+  type AlertChange,
+  type AlertFacts,
+  type AlertState,
+  type RoutingConfig,
+  type RoutingState,
+} from '@trustmonitor/alerting';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectLastRounds, selectRoundPage } from '../../platform/store/rounds/index.ts';
+import { selectAlert } from '../messages/alerts-table.ts';
+import { markTaken, selectCarried, type Carried } from '../messages/carried-table.ts';
+
+/** More than confirm any outage. */
+const RECENT_ROUNDS = 50;
+
+interface Turn {
+  readonly events: readonly AlertChange[];
+  readonly isMore: boolean;
+  readonly config: RoutingConfig;
+  readonly atMs: number;
+}
+
+export async function takeUpCarried(
+  tx: Queryable,
+  state: RoutingState,
+  { events, isMore, config, atMs }: Turn,
+): Promise<{ state: RoutingState; isAnyLeft: boolean }> {
+  const rows = await selectCarried(tx);
+  const alerts = new Map(state.alerts);
+  const openings = events.filter(({ step }) => step === 'opened');
+  const firing = [...alerts.values()].filter(({ over }) => over === null);
+  const incidents = indexIncidents([...firing, ...openings]);
+  const taken = new Map<string, string | null>();
+  for (const { id, carried } of rows) {
+    const isOutage = carried.monitor !== null;
+    const key = isOutage ? incidents.get(carried.monitor) : carried.state.facts.key;
+    if (key === undefined) continue;
+    if (await hasEnded(tx, carried, atMs)) {
+      taken.set(id, null);
+      continue;
+    }
+    const opening = alerts.has(key) ? undefined : openings.find(({ facts }) => facts.key === key);
+    if (opening === undefined) {
+      // If it has ended, those who were paged from memory since then still need its recovery.
+      const stored = alerts.get(key) ?? (await selectAlert(tx, key));
+      if (stored !== null) alerts.set(key, carryOver(stored, carried));
+      else if (isMore) continue;
+    } else alerts.set(key, carryInto(opening, carried));
+    taken.set(id, isOutage ? key : null);
+  }
+  for (const key of new Set(taken.values())) {
+    const alert = key === null || state.alerts.has(key) ? undefined : alerts.get(key);
+    if (alert !== undefined) alerts.set(alert.facts.key, announceIncident(alert, config));
+  }
+  await markTaken(tx, taken);
+  return { state: { ...state, alerts }, isAnyLeft: taken.size < rows.length };
+}
+
+/** The keys of incidents, by their monitors. */
+function indexIncidents(all: readonly { readonly facts: AlertFacts }[]): Map<string, string> {
+  return new Map(
+    all.flatMap(({ facts: { kind, monitor, key } }) =>
+      kind === 'incident' && monitor !== null ? [[monitor.id, key]] : [],
+    ),
+  );
+}
+
+/** By the rule that ends the outage's notice: see `findLastingOutages`. */
+async function hasEnded(
+  tx: Queryable,
+  { monitor, state }: Carried,
+  atMs: number,
+): Promise<boolean> {
+  if (monitor === null) return false;
+  const range = { from: new Date(state.openedAtMs), to: new Date(atMs), before: null };
+  const rounds = await selectRoundPage(tx, monitor, range, RECENT_ROUNDS);
+  return rounds.some(({ verdict }) => verdict !== 'down' && verdict !== 'unknown');
+}
+
+/** Lets those alerts notify again that recovered in memory, and whose monitors have failed since. */
+export async function releaseRelapsed(tx: Queryable, state: RoutingState): Promise<RoutingState> {
+  const recovered = [...state.alerts.values()].filter((one) => one.recoveredAtMs !== undefined);
+  if (recovered.length === 0) return state;
+  const rounds = await selectLastRounds(
+    tx,
+    recovered.flatMap(({ facts }) => facts.monitor?.id ?? []),
+  );
+  const failedAtMs = new Map(
+    rounds
+      .filter(({ verdict }) => verdict === 'down' || verdict === 'partial')
+      .map(({ monitor, openedAtMs }) => [monitor, openedAtMs]),
+  );
+  const released = recovered
+    .filter(
+      ({ facts, recoveredAtMs = 0 }) =>
+        (failedAtMs.get(facts.monitor?.id ?? '') ?? 0) > recoveredAtMs,
+    )
+    .map((one): [string, AlertState] => [one.facts.key, { ...one, recoveredAtMs: undefined }]);
+  return { ...state, alerts: new Map([...state.alerts, ...released]) };
+}

@@ -1,0 +1,180 @@
+/** A running coordinator pages and takes acknowledgements while its database is away or read-only. */
+import { until } from '@trustmonitor/testkit/until';
+import { afterAll, afterEach, beforeEach, expect, test } from 'vitest';
+import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
+import { listJobs } from '../../../src/platform/runtime/background-job.ts';
+import { testNetwork } from '../../support/network.ts';
+import { joined } from '../../support/people.ts';
+import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
+import { startReceiver, status } from '../../support/receiver.ts';
+import { startTwilio } from '../../support/services/twilio.ts';
+import { callOk } from '../../support/sources.ts';
+import { PUBLIC_URL } from '../../support/test-browser.ts';
+
+let proxy!: PostgresProxy;
+const network = await testNetwork(undefined, {
+  databaseUrl: async (url) => (proxy = await startPostgresProxy(url)).url,
+});
+const receiver = await startReceiver();
+const beat = () =>
+  Promise.allSettled(network.agents.map((agent) => agent.beat({ unrecorded: [] })));
+const beating = setInterval(() => void beat(), 2_000);
+afterAll(async () => {
+  clearInterval(beating);
+  await network.close();
+  await Promise.all([proxy.close(), receiver.close()]);
+});
+// The scripted agents do not answer the self-check, so it never leaves its start.
+const OPTIONS = { selfCheckTimes: { ...SELF_CHECK_TIMES, tickMs: 300, startMs: 3_600_000 } };
+const log = network.log();
+network.log = () => log;
+await network.start({}, OPTIONS);
+await beat();
+const { api, sql } = network;
+beforeEach(() => network.showLogsOnFailure());
+afterEach(async () => {
+  proxy.restore();
+  await until('the pause', () => api.pauseAll().then(() => true));
+});
+
+const toLocal = (url: unknown) => String(url).replace(PUBLIC_URL, api.url);
+const hook = (id: string) => ({ id, type: 'webhook', url: `${receiver.url}/${id}` });
+for (const id of ['first', 'second']) await callOk(api, 'PUT', `/v1/channels/${id}`, hook(id));
+const ada = await joined(api, 'ada@example.com', { role: 'admin' });
+await callOk(ada, 'POST', '/v1/on-call/me/channels', { by: 'channel', channel: hook('ada') });
+
+const listAbout = (channel: string, monitor: string, type: string) =>
+  receiver
+    .of(`/hook/${channel}`)
+    .filter(({ body }) => body['type'] === type && JSON.stringify(body).includes(`"${monitor}"`));
+const heard = (channel: string, monitor: string, type: string, place = 0) =>
+  until(`${type} of ${monitor} in ${channel}`, () => listAbout(channel, monitor, type)[place]);
+
+async function watch(id: string, ...alerts: object[]): Promise<void> {
+  network.voteAll(id, 'up');
+  await api.create(id, { alerts });
+  await api.verdict(id, 'up');
+}
+
+/** Waits for runs of the copying job that began after this call. */
+async function copied(): Promise<void> {
+  await network.stored();
+  for (let runs = 0; runs < 3; runs++) {
+    const since = new Date().toISOString();
+    await until('another copy', () =>
+      listJobs(log).some(
+        ({ name, lastSuccessAt }) =>
+          name === 'copy-alerts-to-memory' && (lastSuccessAt ?? '') > since,
+      ),
+    );
+  }
+}
+
+const isAcknowledged = (monitor: string) =>
+  sql.count(
+    'incident_note n join incident i on i.id = n.incident',
+    `i.monitor = $1 and n.kind = 'ack'`,
+    [monitor],
+  );
+
+test('links, keys and the API acknowledge, and the incidents keep that', async () => {
+  const twilio = await startTwilio(toLocal);
+  await callOk(api, 'PUT', '/v1/channels/phone', {
+    ...twilio.channel,
+    id: 'phone',
+    to: ['+4930987654'],
+    by: 'call',
+  });
+  const all = ['before', 'scripted', 'during', 'later', 'called'];
+  await Promise.all(
+    all.map((id) => watch(id, { notify: id === 'called' ? 'phone' : 'person:ada@example.com' })),
+  );
+  for (const id of ['before', 'scripted']) network.voteAll(id, 'down');
+  const opened = await heard('ada', 'before', 'incident.opened');
+  const scripted = await heard('ada', 'scripted', 'incident.opened');
+  await copied();
+  // The token is known from this request.
+  await api.call('GET', '/metrics');
+  proxy.cut();
+  for (const id of all) network.voteAll(id, 'down');
+  const press = async ({ body }: typeof opened) =>
+    (
+      await fetch(toLocal(body['acknowledgeUrl']), {
+        method: 'POST',
+        headers: { cookie: ada.cookie },
+      })
+    ).text();
+
+  expect(await press(opened)).toContain('<h1>Acknowledged');
+  await heard('ada', 'before', 'incident.acknowledged');
+  await callOk(api, 'POST', `/v1/incidents/${String(scripted.body['incident'])}/ack`, {
+    note: 'mine',
+  });
+  const during = await heard('ada', 'during', 'monitoring.failing');
+  expect(during.body['summary']).toMatch(
+    /during is down \(HTTP 5xx.*Not yet recorded, because the database/,
+  );
+  expect(await press(during)).toContain('<h1>Acknowledged');
+  const call = await until('the call', () =>
+    twilio.sent.find(({ form }) => form['Twiml']?.includes('called is down')),
+  );
+  expect(await twilio.press(call, '4', 'another-token')).toMatch(/^403 /);
+  expect(await twilio.press(call, '4')).toMatch(/^200 .*>Acknowledged\.</);
+  const later = await heard('ada', 'later', 'monitoring.failing');
+
+  proxy.restore();
+  await api.incidentOf('later', 'open');
+  await network.stored();
+  expect(await press(later)).toContain('<h1>Acknowledged');
+  for (const id of all) await until(`the acknowledgement of ${id}`, () => isAcknowledged(id));
+  network.voteAll('during', 'up');
+  await heard('ada', 'during', 'incident.resolved');
+  await heard('ada', 'during', 'monitoring.recovered');
+  expect(listAbout('ada', 'during', 'incident.opened')).toEqual([]);
+});
+
+test('a page that waited in the outbox is sent from memory, and so is its recovery', async () => {
+  await watch('stuck', { notify: 'first' });
+  receiver.always('/hook/first', status(429, { 'retry-after': '600' }));
+  network.voteAll('stuck', 'down');
+  const { id } = await heard('first', 'stuck', 'incident.opened');
+  await copied();
+  receiver.react('/hook/first');
+  proxy.cut();
+  expect((await heard('first', 'stuck', 'incident.opened', 1)).id).toBe(id);
+  network.voteAll('stuck', 'up');
+  await heard('first', 'stuck', 'incident.resolved');
+  proxy.restore();
+  await until('its delivery to be stored', () =>
+    sql.count('outbox', 'id = $1 and delivered_at is not null', [id]),
+  );
+});
+
+test('while the database only answers reads, changes of channels and monitors apply', async () => {
+  await watch('cart', { notify: 'second' });
+  await copied();
+  await sql.rows(`
+    create function refuse() returns trigger language plpgsql as 'begin raise disk_full; end';
+    create trigger refuse before insert on batch execute function refuse()`);
+  receiver.always('/hook/second', status(429, { 'retry-after': '1' }));
+  network.voteAll('cart', 'down');
+  const attempts = [
+    await heard('second', 'cart', 'monitoring.failing'),
+    await heard('second', 'cart', 'monitoring.failing', 1),
+  ];
+  expect(attempts[1]!.atMs - attempts[0]!.atMs).toBeGreaterThan(950);
+  await callOk(api, 'PUT', '/v1/channels/second', { ...hook('moved'), id: 'second' });
+  await heard('moved', 'cart', 'monitoring.failing');
+
+  network.voteAll('new', 'down');
+  await api.create('new', { alerts: [{ notify: 'second' }] });
+  await heard('moved', 'new', 'monitoring.failing');
+  await api.create('new', { alerts: [{ notify: 'second' }], url: 'https://moved.example/' });
+  await until('the new check', () =>
+    JSON.stringify(network.agent('eu-1').lastJob('new')).includes('moved.example'),
+  );
+  await api.create('cart', { alerts: [{ notify: 'second' }], enabled: false });
+  await heard('moved', 'cart', 'monitoring.recovered');
+  expect(listAbout('moved', 'new', 'monitoring.recovered')).toEqual([]);
+  await sql.rows('drop trigger refuse on batch');
+});

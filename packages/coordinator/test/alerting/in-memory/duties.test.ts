@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { planDuties } from '../../../src/alerting/in-memory/duties.ts';
+
+const away = (id: string, ...shards: number[]) => ({
+  id,
+  shards,
+  isWritable: false,
+  isInMemory: true,
+});
+const writing = (id: string, ...shards: number[]) => ({
+  id,
+  shards,
+  isWritable: true,
+  isInMemory: false,
+});
+
+test.each([
+  ['the survivor checks everything', away('b', 1), [], [0, 1, 2], true],
+  ['the first of two stands in for a third', away('a', 1), [away('b', 2)], [0, 1], true],
+  ['the second does not', away('b', 2), [away('a', 1)], [2], true],
+  ['one that can write takes the leases instead', away('a', 1), [writing('b', 0)], [1], false],
+  ['what it has taken is left to it', away('a', 0, 1), [writing('b', 0, 1, 2)], [], false],
+  ['the leader routes until it is replaced', away('a', 0), [writing('b', 1, 2)], [0], true],
+])('%s', (_what, me, peers, shards, hasStoredAlerts) => {
+  expect(planDuties(me, peers, 3)).toMatchObject({ shards: new Set(shards), hasStoredAlerts });
+});

@@ -1,0 +1,340 @@
+/** The same outages over PostgreSQL, over memory, and from one to the other and back, in virtual time. */
+import type { Routing, Uuid7, Verdict } from '@trustmonitor/protocol';
+import { pino } from 'pino';
+import { afterAll, beforeEach, describe, expect, test } from 'vitest';
+import { alertsIn } from '../../../src/alerting/delivery/team-message.ts';
+import { storeHandover } from '../../../src/alerting/in-memory/hand-over.ts';
+import { MemoryStore } from '../../../src/alerting/in-memory/memory-store.ts';
+import { readSnapshot } from '../../../src/alerting/in-memory/snapshot.ts';
+import { insertAlertEvents, upsertRouting } from '../../../src/alerting/messages/alerts-table.ts';
+import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
+import {
+  buildStory,
+  type AlertMessage,
+  type Message,
+} from '../../../src/alerting/messages/story.ts';
+import { AlertRouter } from '../../../src/alerting/routing/router.ts';
+import { createSilence } from '../../../src/alerting/routing/silences.ts';
+import { SYSTEM } from '../../../src/platform/store/audit.ts';
+import { insertIncidents } from '../../../src/platform/store/incidents.ts';
+import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
+import { saveTeam } from '../../../src/platform/teams/change.ts';
+import { Reach } from '../../../src/platform/teams/index.ts';
+import { Sql, testStore } from '../../support/database.ts';
+import { incidentMessage } from '../../support/messages.ts';
+import { STORES } from '../../support/routers.ts';
+import { incidentRow, insertMonitor, newId, roundRow } from '../../support/rows.ts';
+import { monitorOf } from '../../support/scheduled.ts';
+
+const { database, url } = await testStore();
+const sql = new Sql(url);
+afterAll(() => sql.close());
+
+const MONITORS: Record<string, Record<string, unknown>> = {
+  shop: { labels: { team: 'web' } },
+  db: {},
+  orders: { dependsOn: ['db'] },
+  own: { alerts: [{ notify: 'boss', onResolve: false }] },
+};
+for (const [id, settings] of Object.entries(MONITORS)) await insertMonitor(database, id, settings);
+for (const [id, type] of Object.entries({ ops: 'pagerduty', boss: 'pagerduty', web: 'webhook' }))
+  await sql.rows('insert into channel (id, definition) values ($1, $2)', [id, { id, type }]);
+
+let nowMs = Date.now();
+const deps = {
+  database,
+  clock: () => nowMs,
+  apiUrl: 'https://tm.example',
+  onQueued: () => undefined,
+  log: pino({ level: 'silent' }),
+};
+const ESCALATING = { notify: ['ops'], escalate: [{ afterMs: 60_000, notify: ['boss'] }] };
+const setRouting = (tree: Routing) => upsertRouting(database, { groupIntervalMs: 0, ...tree }, []);
+
+let memory: MemoryStore | null;
+let router: AlertRouter;
+const sent: string[] = [];
+const failing: string[] = [];
+/** The latest stored incident of each monitor. */
+const incidents = new Map<string, Uuid7>();
+
+beforeEach(async () => {
+  for (const table of [
+    'alert_event',
+    'alert',
+    'alert_group',
+    'alert_monitor',
+    'carried_alert',
+    'silence',
+  ])
+    await sql.rows(`delete from ${table}`);
+  await setRouting(ESCALATING);
+  nowMs += 1_000;
+  memory = null;
+  router = new AlertRouter(deps);
+});
+
+const note = (channel: string, message: AlertMessage) =>
+  sent.push(`${channel}: ${buildStory(message).subject} ${message.type.replace(/.*\./, '')}`);
+
+async function loseDatabase(): Promise<void> {
+  const snapshot = await readSnapshot(database, nowMs);
+  memory = new MemoryStore({
+    ...deps,
+    snapshot: () => snapshot,
+    listFailing: () => failing,
+    onDrafts(drafts) {
+      for (const { channel, alerts } of drafts)
+        for (const { message } of alerts) note(channel, message);
+    },
+  });
+  memory.takeStoredAlerts();
+  router = new AlertRouter(deps, memory);
+}
+
+/** Two coordinators hand over the same. */
+async function regainDatabase(): Promise<void> {
+  const handover = memory!.handOver();
+  for (const _ of [1, 2]) await database.transaction((tx) => storeHandover(tx, handover, nowMs));
+  memory = null;
+  router = new AlertRouter(deps);
+}
+
+async function happen(
+  monitor: string,
+  step: 'opened' | 'resolved' | 'acknowledged',
+): Promise<void> {
+  const id = step === 'opened' || memory !== null ? newId() : incidents.get(monitor)!;
+  const verdict = step === 'resolved' ? 'up' : 'down';
+  const facts = incidentFacts(monitorOf(monitor, MONITORS[monitor]), {
+    id,
+    verdict,
+    regionsDown: [],
+  });
+  const about = { incident: id, monitor: { id: monitor, name: monitor, target: '' } };
+  const message = incidentMessage({
+    ...about,
+    type: `incident.${step}`,
+    verdict,
+    at: new Date(++nowMs).toISOString(),
+    since: new Date(nowMs).toISOString(),
+  });
+  if (memory === null) {
+    incidents.set(monitor, id);
+    await sql.rows('update incident set resolved_at = now()');
+    if (step === 'opened') await insertIncidents(database, [{ ...incidentRow(), id, monitor }]);
+    await insertAlertEvents(database, [{ step, facts, message }]);
+  } else if (step === 'acknowledged') {
+    const { key } = memory.findOutage(monitor)!.facts;
+    memory.addAck({
+      type: 'ack',
+      id,
+      key,
+      of: { kind: 'incident', id },
+      actor: SYSTEM,
+      name: 'Ada',
+      note: null,
+      atMs: nowMs,
+      untilMs: null,
+    });
+  } else memory.addChange({ type: 'change', isOver: step === 'resolved', facts, message });
+}
+
+/** Lets the seconds pass, then the events happen, as in `db opened`. Returns what is sent. */
+async function after(seconds: number, ...events: string[]): Promise<string[]> {
+  nowMs += seconds * 1_000;
+  for (const event of events) await happen(...(event.split(' ') as Parameters<typeof happen>));
+  await router.look();
+  const rows = await sql.rows<{ channel: string; payload: Message }>(
+    'delete from outbox returning channel, payload',
+  );
+  for (const { channel, payload } of rows)
+    for (const message of alertsIn(payload)) note(channel, message);
+  return sent.splice(0).toSorted();
+}
+
+async function storeRound(monitor: string, verdict: Verdict): Promise<void> {
+  nowMs += 1_000;
+  await insertRounds(database, [
+    roundRow({ id: newId(nowMs), monitor, verdict, openedAtMs: nowMs, closedAtMs: nowMs }),
+  ]);
+  await sql.rows(
+    `insert into monitor_state (monitor, state, verdict, last_round_at, traced_at, stands_until)
+     values ($1, '{}', $2, $3, $3, $3) on conflict (monitor) do update set last_round_at = $3, traced_at = $3`,
+    [monitor, verdict, new Date(nowMs)],
+  );
+}
+
+describe.each(STORES)('over %s', (store) => {
+  const begin = async () => store === 'memory' && (await loseDatabase());
+
+  test('outages follow the routes, and their recoveries go to the same channels', async () => {
+    await setRouting({
+      notify: ['ops'],
+      routes: [{ match: { labels: { team: 'web' } }, notify: ['web'] }],
+    });
+    await begin();
+    expect(await after(0, 'shop opened', 'db opened')).toEqual([
+      'ops: db opened',
+      'web: shop opened',
+    ]);
+    expect(await after(5)).toEqual([]);
+    expect(await after(5, 'shop resolved')).toEqual(['web: shop resolved']);
+    expect(await after(5, 'own opened')).toEqual(['boss: own opened']);
+    expect(await after(5, 'own resolved')).toEqual([]);
+  });
+
+  test('dependencies and a team’s silence hold them, and a silence that ends releases them', async () => {
+    await setRouting({ notify: ['ops'] });
+    await saveTeam(database, 'quiet', { selector: { monitors: ['shop'] } }, SYSTEM);
+    const silence = {
+      match: { monitors: ['shop'] },
+      until: new Date(nowMs + 60_000).toISOString(),
+      reason: 'known',
+    };
+    await createSilence(deps, silence, SYSTEM, Reach.ALL);
+    await begin();
+    expect(await after(0, 'shop opened', 'db opened', 'orders opened')).toEqual(['ops: db opened']);
+    expect(await after(30)).toEqual([]);
+    expect(await after(30)).toEqual(['ops: shop opened']);
+  });
+
+  test('they escalate unless they are acknowledged', async () => {
+    await begin();
+    await after(0, 'shop opened', 'db opened');
+    expect(await after(30, 'shop acknowledged')).toEqual(['ops: shop acknowledged']);
+    expect(await after(30)).toEqual(['boss: db escalated']);
+  });
+});
+
+test('an open incident escalates once and holds its dependants, in memory and afterwards', async () => {
+  await after(0, 'db opened');
+  await loseDatabase();
+  expect(await after(30, 'orders opened')).toEqual([]);
+  expect(await after(30)).toEqual(['boss: db escalated']);
+  await regainDatabase();
+  expect(await after(5, 'orders opened')).toEqual([]);
+  expect(await after(600, 'orders resolved', 'db resolved')).toEqual([
+    'boss: db resolved',
+    'ops: db resolved',
+  ]);
+});
+
+test('an outage continues its escalation as an incident, which is news only where it wakes nobody', async () => {
+  await setRouting({ ...ESCALATING, notify: ['ops', 'web'] });
+  await loseDatabase();
+  await after(0, 'db opened', 'orders opened');
+  await after(30);
+  await regainDatabase();
+  expect(await after(5, 'orders opened'), 'a dependant that is confirmed first').toEqual([]);
+  expect(await after(15, 'db opened')).toEqual(['web: db updated']);
+  expect(await after(10)).toEqual(['boss: db escalated']);
+});
+
+test('acknowledgements from memory last', async () => {
+  await after(0, 'db opened');
+  await loseDatabase();
+  await after(1, 'shop opened');
+  await after(1, 'db acknowledged', 'shop acknowledged');
+  await regainDatabase();
+  expect(await after(120, 'shop opened')).toEqual([]);
+});
+
+test('a later outage is paged from the start, although the one in memory was acknowledged', async () => {
+  await loseDatabase();
+  await after(0, 'shop opened');
+  await after(1, 'shop acknowledged');
+  await regainDatabase();
+  await storeRound('shop', 'up');
+  expect(await after(10, 'shop opened')).toEqual(['ops: shop opened']);
+});
+
+test('a recovery in memory is sent once, and pages again if signed votes contradict it', async () => {
+  await after(0, 'db opened', 'shop opened');
+  await loseDatabase();
+  expect(await after(10, 'db resolved', 'shop resolved')).toEqual([
+    'ops: db resolved',
+    'ops: shop resolved',
+  ]);
+  await regainDatabase();
+  expect(await after(120)).toEqual([]);
+  await storeRound('shop', 'down');
+  expect(await after(5, 'db resolved')).toEqual(['ops: shop opened']);
+  expect(await after(60)).toEqual(['boss: shop escalated']);
+});
+
+test('an incident that recovers and fails again in memory loses its acknowledgement', async () => {
+  await after(0, 'db opened', 'db acknowledged');
+  await loseDatabase();
+  await after(10, 'db resolved');
+  expect(await after(10, 'db opened')).toEqual(['ops: db opened']);
+  await regainDatabase();
+  expect(await after(50)).toEqual([]);
+  expect(await after(10)).toEqual(['boss: db escalated']);
+});
+
+test('what waited in a group, or was not routed yet, is sent once', async () => {
+  await setRouting({ notify: ['ops'], groupWaitMs: 10_000 });
+  await after(0, 'db opened');
+  await happen('shop', 'opened');
+  await loseDatabase();
+  expect(await after(10)).toEqual(['ops: db opened', 'ops: shop opened']);
+  await regainDatabase();
+  expect([...(await after(1)), ...(await after(60))]).toEqual([]);
+});
+
+test('a coordinator that was cut off and paged for a resolved incident leaves no page open', async () => {
+  await after(0, 'db opened');
+  const connected = router;
+  await loseDatabase();
+  const cutOff = memory;
+  expect(await after(60)).toEqual(['boss: db escalated']);
+  [memory, router] = [null, connected];
+  expect(await after(0, 'db resolved')).toEqual(['ops: db resolved']);
+  memory = cutOff;
+  await regainDatabase();
+  expect(await after(1)).toEqual(['boss: db resolved']);
+});
+
+test('an outage that is left to another coordinator stops escalating here, and is still handed over', async () => {
+  await loseDatabase();
+  await after(0, 'db opened', 'shop opened');
+  memory!.leaveOutages((monitor) => monitor === 'db');
+  expect(await after(60)).toEqual(['boss: db escalated']);
+  await regainDatabase();
+  expect(await after(1, 'shop opened')).toEqual(['boss: shop escalated']);
+});
+
+test('flapping that began in memory ends in the database', async () => {
+  await setRouting({ notify: ['ops'] });
+  await loseDatabase();
+  const all: string[] = [];
+  for (let i = 0; i < 5; i++)
+    all.push(...(await after(10, 'db opened')), ...(await after(10, 'db resolved')));
+  expect(all.at(-1)).toBe('ops: db flapping');
+  await regainDatabase();
+  expect(await after(3_600)).toEqual(['ops: db settled']);
+});
+
+test('in memory, a rotation hands over and a failing channel gives way', async () => {
+  for (const name of ['ada', 'ben']) {
+    await sql.rows(
+      `with t as (insert into token (name, hash, scopes) values ($1, sha256(convert_to($1, 'UTF8')), '{admin}') returning id),
+            a as (insert into account (name, email, token_id) select $1, $1 || '@example.com', id from t returning id)
+       insert into personal_channel (id, account, after_ms, definition, sealed_secrets, filed_id)
+       select 'person-' || $1, id, 0, $2, '{}', $1 from a`,
+      [name, { by: 'channel', channel: { id: name, type: 'webhook' } }],
+    );
+  }
+  const start = new Date(nowMs - 3_600_000).toISOString().slice(0, 16);
+  const people = ['ada@example.com', 'ben@example.com'];
+  await sql.rows(`insert into rotation (id, definition) values ('primary', $1)`, [
+    { id: 'primary', timezone: 'UTC', people, start, every: '4h' },
+  ]);
+  await setRouting({ notify: ['rotation:primary'] });
+  await loseDatabase();
+  expect(await after(0, 'db opened')).toEqual(['person-ada: db opened']);
+  expect(await after(3.5 * 3_600)).toEqual(['person-ben: db opened']);
+  failing.push('person-ben');
+  expect(await after(5)).toContain('ops: db opened');
+});

@@ -1,0 +1,46 @@
+/** What the messages about the monitoring say. */
+import { expect, test } from 'vitest';
+import { messagesOf } from '../../../src/alerting/self-monitoring/notices/message.ts';
+import { monitoringMessageOf } from '../../../src/alerting/messages/kinds/unknown.ts';
+import {
+  evaluate,
+  type FiringNotice,
+} from '../../../src/alerting/self-monitoring/notices/notices.ts';
+import { MEMBERS, T0 } from '../../support/scheduled.ts';
+
+test.each([
+  [['eu'], /no answer from eu$/],
+  [['eu', 'us'], /no monitor that needs a majority gets a verdict$/],
+  [['ap', 'eu', 'us'], /outages go unnoticed: check the broker/],
+])('the first unknown monitor says what the silence of %j means', (silentRegions, words) => {
+  const unknown = { count: 1, sinceMs: T0, monitors: ['shop'], silentRegions, members: MEMBERS };
+  expect(monitoringMessageOf(unknown, T0, 'https://tm.example').summary).toMatch(words);
+});
+
+test.each([
+  [['nas'], [], /^1 monitor is unknown: agents in eu, us may not probe its target\. To/],
+  [['nas'], ['ap'], /no answer from ap\. Also, agents in eu, us may not probe a target\. To/],
+  [['nas', 'shop'], [], /too few regions report results\. Also, agents in eu, us may not probe a/],
+])(
+  'a forbidden target among %j is named as a cause, with %j silent',
+  (monitors, silentRegions, words) => {
+    const forbidden = [['us', 'eu']];
+    const unknown = { count: monitors.length, sinceMs: T0, monitors, silentRegions, forbidden };
+    expect(monitoringMessageOf(unknown, T0, 'https://tm.example').summary).toMatch(words);
+  },
+);
+
+test('a recovery says that all clocks agree only if they do', () => {
+  const wrong = { topic: 'clock.wrong', detail: '', blinds: false } as const;
+  const failing: FiringNotice[] = [
+    { ...wrong, subject: 'PostgreSQL', sinceMs: T0, isNotified: true },
+  ];
+  const unknown = { count: 0, sinceMs: null, monitors: [], silentRegions: [] };
+  const after = (...subjects: string[]): string[] => {
+    const troubles = subjects.map((subject) => ({ ...wrong, subject }));
+    const state = evaluate(troubles, { pending: [], failing }, T0);
+    return messagesOf(state, unknown, T0, 'https://tm.example').map(({ summary }) => summary);
+  };
+  expect(after()).toEqual(['All clocks agree again']);
+  expect(after('agent eu-1')).toEqual(['Clocks agree again: PostgreSQL']);
+});
