@@ -1,14 +1,21 @@
 #!/bin/sh
 # Creates keys, certificates and passwords for compose.yaml in deploy/compose/state. Run it once.
 #
-#   deploy/compose/prepare.sh NETWORK PASSPHRASE-FILE
+#   deploy/compose/prepare.sh NETWORK PASSPHRASE-FILE [BROKER-NAME...]
 #
+# A BROKER-NAME is a host name or IPv4 address by which agents on other machines reach the broker.
 # PASSPHRASE-FILE encrypts the root key. Afterwards, move state/offline off this machine.
 # TRUSTMONITOR is the command, if it is not on PATH: TRUSTMONITOR='node bin/trustmonitor.js' prepare.sh ...
 set -eu
-[ $# -eq 2 ] || { echo 'usage: prepare.sh NETWORK PASSPHRASE-FILE' >&2; exit 2; }
+[ $# -ge 2 ] || { echo 'usage: prepare.sh NETWORK PASSPHRASE-FILE [BROKER-NAME...]' >&2; exit 2; }
 network=$1
 passphrase=$(readlink -f "$2")
+shift 2
+for name; do
+  case $name in
+    '' | *[!A-Za-z0-9.-]*) echo "'$name' is not a host name: write one such as nats.example, without a port" >&2; exit 2 ;;
+  esac
+done
 here=$(cd "$(dirname "$0")" && pwd)
 state=${TM_STATE:-$here/state}
 [ ! -e "$state" ] || { echo "$state is there already: this network has its keys" >&2; exit 1; }
@@ -17,7 +24,7 @@ umask 077
 ${TRUSTMONITOR:-trustmonitor} keys init --data "$state/offline" --network "$network" \
   --passphrase-file "$passphrase" \
   --region eu-west=provider-a us-east=provider-b ap-south=provider-c > /dev/null
-"$here/../nats/certificates.sh" "$state/offline/broker" nats-1 nats-2 nats-3 localhost 127.0.0.1
+"$here/../nats/certificates.sh" "$state/offline/broker" nats-1 nats-2 nats-3 localhost 127.0.0.1 "$@"
 
 # Give each service only the files it needs.
 mkdir "$state/coordinator" "$state/nats"
@@ -54,7 +61,7 @@ GRAFANA_PASSWORD=$(random)
 #TM_PUBLIC_URL=https://monitor.example
 #TM_TRUSTED_PROXIES=172.16.0.0/12
 # The broker address for remote agents.
-#TM_NATS_ADVERTISE=tls://nats.example:4222
+#TM_NATS_ADVERTISE=tls://${1:-nats.example}:4222
 #TM_DEADMAN_URL=https://heartbeat.example/ping/SECRET
 # Sign-in with an identity provider (docs/console.md).
 #TM_OIDC_ISSUER=https://id.example/realms/acme

@@ -5,6 +5,7 @@
  */
 // @module-tag scenario
 import { execFile } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -72,7 +73,7 @@ const tm = (...args: readonly string[]) => run(process.execPath, [CLI, ...args])
 
 async function prepare(): Promise<void> {
   await writeFile(at('passphrase'), 'correct horse\n');
-  await run(join(DEPLOY, 'compose/prepare.sh'), ['acme', at('passphrase')], {
+  await run(join(DEPLOY, 'compose/prepare.sh'), ['acme', at('passphrase'), 'nats.example'], {
     TM_STATE: at('state'),
     TM_ENV_FILE: at('env'),
     TRUSTMONITOR: `${process.execPath} ${CLI}`,
@@ -273,4 +274,9 @@ test('after restoring an up-to-date backup, the log is intact and the witnesses 
   const said = await tm('log', 'audit', '--root', at('root.json'), '--url', api.url, ...token);
   expect(said).toContain('PASSED');
   expect(coordinators[0]?.log).not.toContain('refuses to cosign');
+});
+
+test('the broker’s certificate has the public name that prepare.sh was given', () => {
+  const certificate = new X509Certificate(readFileSync(at('state/nats/server.pem')));
+  expect(certificate.checkHost('nats.example')).toBe('nats.example');
 });

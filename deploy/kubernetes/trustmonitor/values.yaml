@@ -12,6 +12,8 @@ imagePullSecrets: []
 
 nameOverride: ''
 fullnameOverride: ''
+# For every object and pod.
+commonLabels: {}
 
 # As in the key ring (trustmonitor keys init --network).
 network: local
@@ -76,6 +78,15 @@ coordinator:
   affinity: {}
   podAnnotations: {}
   priorityClassName: ''
+  # These extend the pods, as in other charts: see "Extend the pods" in docs/kubernetes.md.
+  podLabels: {}
+  extraEnv: []
+  extraEnvFrom: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  serviceAccount: { create: false, name: '', annotations: {} }
+  podSecurityContext: {}
+  securityContext: {}
   service:
     type: ClusterIP
     port: 80
@@ -97,7 +108,7 @@ agents:
   joinSecret: trustmonitor-join
   # Addresses at three providers near your targets, to test the agent's own connectivity.
   canaries: ['tcp://1.1.1.1:443', 'tcp://9.9.9.9:443', 'https://www.example.com']
-  # Private targets that they may probe: CIDR blocks (which the NetworkPolicy lets through, too) and names.
+  # Private targets that they may probe: addresses and CIDR blocks (which the NetworkPolicy lets through, too) and names.
   allowTargets: []
   # Any other setting of docs/configuration.md: TM_CONCURRENCY: '256'
   settings: {}
@@ -113,13 +124,21 @@ agents:
   affinity: {}
   podAnnotations: {}
   priorityClassName: ''
+  podLabels: {}
+  extraEnv: []
+  extraEnvFrom: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  serviceAccount: { create: false, name: '', annotations: {} }
+  podSecurityContext: {}
+  securityContext: {}
   # The regions in this cluster, with their voting groups from the key ring:
   #   - name: eu-west
   #     group: hetzner
   #     replicas: 2
   #     nodeSelector: { topology.kubernetes.io/region: eu-west }
-  # A region can override canaries, allowTargets, resources, storage, nodeSelector, tolerations and
-  # affinity. Its settings are merged with those above.
+  # A region can override canaries, allowTargets, resources, storage, nodeSelector, tolerations,
+  # affinity and the four extra lists. Its settings and podLabels are merged with those above.
   regions: []
 
 # Monitors from Ingresses, HTTPRoutes, Services and Monitor resources (docs/discovery.md). It talks to
@@ -144,6 +163,15 @@ discovery:
     limits: { memory: 512Mi }
   nodeSelector: {}
   tolerations: []
+  podAnnotations: {}
+  podLabels: {}
+  extraEnv: []
+  extraEnvFrom: []
+  extraVolumes: []
+  extraVolumeMounts: []
+  serviceAccount: { create: true, name: '', annotations: {} }
+  podSecurityContext: {}
+  securityContext: {}
 
 # Each list holds NetworkPolicy peers.
 networkPolicy:

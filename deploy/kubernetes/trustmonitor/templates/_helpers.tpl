@@ -19,6 +19,22 @@ app.kubernetes.io/instance: {{ .Release.Name }}
 app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
+{{- include "trustmonitor.extraLabels" (list . dict) }}
+{{- end -}}
+
+{{/* Takes (list $ LABELS), and adds commonLabels. */}}
+{{- define "trustmonitor.extraLabels" -}}
+{{- range $name, $value := merge dict (default dict (last .)) (default dict (first .).Values.commonLabels) }}
+{{- if regexMatch "^(app.kubernetes.io/(name|instance|component|version|managed-by)$|helm.sh/chart$|trustmonitor/)" $name }}
+{{- fail (printf "commonLabels and podLabels: the chart sets %s itself; choose another label" $name) }}
+{{- end }}
+{{ $name | quote }}: {{ include "trustmonitor.text" $value }}
+{{- end }}
+{{- end -}}
+
+{{/* A value as a quoted string. Helm reads every number as a float, which toString prints as 5.36870912e+08. */}}
+{{- define "trustmonitor.text" -}}
+{{ ternary . (toJson .) (kindIs "string" .) | quote }}
 {{- end -}}
 
 {{- define "trustmonitor.image" -}}
@@ -45,7 +61,7 @@ http://{{ include "trustmonitor.fullname" . }}.{{ .Release.Namespace }}.svc:{{ .
 {{- end -}}
 
 {{/* The pod's security context: non-root and unprivileged. */}}
-{{- define "trustmonitor.podSecurity" -}}
+{{- define "trustmonitor.podSecurityDefaults" -}}
 runAsNonRoot: true
 runAsUser: 10001
 runAsGroup: 10001
@@ -55,10 +71,57 @@ fsGroupChangePolicy: OnRootMismatch
 seccompProfile: { type: RuntimeDefault }
 {{- end -}}
 
-{{- define "trustmonitor.containerSecurity" -}}
+{{- define "trustmonitor.containerSecurityDefaults" -}}
 allowPrivilegeEscalation: false
 readOnlyRootFilesystem: true
 capabilities: { drop: [ALL] }
+{{- end -}}
+
+{{/* Takes (list DEFAULTS-AS-YAML GIVEN). A given field replaces its default, and null removes it. */}}
+{{- define "trustmonitor.override" -}}
+{{- $all := fromYaml (first .) }}
+{{- range $name, $value := last . }}
+{{- if kindIs "invalid" $value }}{{ $_ := unset $all $name }}{{ else }}{{ $_ := set $all $name $value }}{{ end }}
+{{- end }}
+{{- toYaml $all }}
+{{- end -}}
+
+{{/* These take the values of one component. */}}
+{{- define "trustmonitor.podSecurity" -}}
+{{ include "trustmonitor.override" (list (include "trustmonitor.podSecurityDefaults" .) .podSecurityContext) }}
+{{- end -}}
+
+{{- define "trustmonitor.containerSecurity" -}}
+{{ include "trustmonitor.override" (list (include "trustmonitor.containerSecurityDefaults" .) .securityContext) }}
+{{- end -}}
+
+{{/* Goes at the end of a container's `env`, indented as that key. */}}
+{{- define "trustmonitor.extraEnv" -}}
+{{- range .extraEnv }}
+  - name: {{ .name | quote }}
+    {{- if hasKey . "value" }}
+    value: {{ include "trustmonitor.text" .value }}
+    {{- end }}
+    {{- with .valueFrom }}
+    valueFrom: {{ toJson . }}
+    {{- end }}
+{{- end }}
+{{- with .extraEnvFrom }}
+envFrom: {{ toJson . }}
+{{- end }}
+{{- end -}}
+
+{{/* Takes (list $ COMPONENT). Empty for the namespace's default account. */}}
+{{- define "trustmonitor.serviceAccountName" -}}
+{{- $account := include "trustmonitor.serviceAccount" . | fromYaml }}
+{{- if $account.name }}{{ $account.name }}
+{{- else if $account.create }}{{ include "trustmonitor.fullname" (first .) }}-{{ last . }}
+{{- end }}
+{{- end -}}
+
+{{/* `helm upgrade --reuse-values` leaves out the defaults that an earlier chart lacked. */}}
+{{- define "trustmonitor.serviceAccount" -}}
+{{ include "trustmonitor.override" (list (printf "create: %t" (eq (last .) "discovery")) (index (first .).Values (last .)).serviceAccount) }}
 {{- end -}}
 
 {{/* The broker's CA: volume, mount and variable. */}}
@@ -90,6 +153,6 @@ capabilities: { drop: [ALL] }
 {{- define "trustmonitor.settings" -}}
 {{- range $name, $value := . }}
 - name: {{ $name }}
-  value: {{ $value | toString | quote }}
+  value: {{ include "trustmonitor.text" $value }}
 {{- end }}
 {{- end -}}

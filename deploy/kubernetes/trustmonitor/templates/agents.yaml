@@ -35,7 +35,7 @@ metadata:
   labels:
     {{- include "trustmonitor.labels" $ | nindent 4 }}
     {{- toYaml $own | nindent 4 }}
-    trustmonitor/group: {{ $region.group }}
+    trustmonitor/group: {{ $region.group | quote }}
 spec:
   replicas: {{ default 1 $region.replicas }}
   serviceName: {{ $name }}-agents
@@ -50,20 +50,30 @@ spec:
       labels:
         {{- include "trustmonitor.selector" $ | nindent 8 }}
         {{- toYaml $own | nindent 8 }}
-        trustmonitor/group: {{ $region.group }}
+        trustmonitor/group: {{ $region.group | quote }}
+        {{- include "trustmonitor.extraLabels" (list $ $of.podLabels) | nindent 8 }}
       {{- with $of.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
       automountServiceAccountToken: false
+      {{- with include "trustmonitor.serviceAccountName" (list $ "agents") }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
       enableServiceLinks: false
       terminationGracePeriodSeconds: 20
       securityContext:
-        {{- include "trustmonitor.podSecurity" $ | nindent 8 }}
+        {{- $security := include "trustmonitor.podSecurity" $agents | fromYaml }}
+        {{- with $security }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+        {{- if not (hasKey (default dict $agents.podSecurityContext) "sysctls") }}
+        {{- $group := toJson (default $security.runAsGroup $security.fsGroup) }}
         # icmp checks, without a capability.
         sysctls:
-          - { name: net.ipv4.ping_group_range, value: '10001 10001' }
+          - { name: net.ipv4.ping_group_range, value: '{{ ternary "0 2147483647" (cat $group $group) (eq $group "null") }}' }
+        {{- end }}
       {{- with $.Values.imagePullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
@@ -103,16 +113,20 @@ spec:
             {{- if $hasCa }}
             - { name: NODE_EXTRA_CA_CERTS, value: /run/trustmonitor/ca/ca.pem }
             {{- end }}
+          {{- include "trustmonitor.extraEnv" $of | nindent 10 }}
           resources:
             {{- toYaml (default $agents.resources $region.resources) | nindent 12 }}
           securityContext:
-            {{- include "trustmonitor.containerSecurity" $ | nindent 12 }}
+            {{- include "trustmonitor.containerSecurity" $agents | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/trustmonitor }
             - { name: join, mountPath: /run/trustmonitor/join, readOnly: true }
             - { name: tmp, mountPath: /tmp }
             {{- if $hasCa }}
             {{- include "trustmonitor.caMount" $ | nindent 12 }}
+            {{- end }}
+            {{- with $of.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
       containers:
         - name: agent
@@ -134,6 +148,7 @@ spec:
             - { name: NODE_EXTRA_CA_CERTS, value: /run/trustmonitor/ca/ca.pem }
             {{- end }}
             {{- include "trustmonitor.settings" $of.settings | nindent 12 }}
+          {{- include "trustmonitor.extraEnv" $of | nindent 10 }}
           ports:
             - { name: metrics, containerPort: 9464, protocol: TCP }
           # Ready once connected to the broker, so a broken update stops at the first pod. There is no
@@ -145,12 +160,15 @@ spec:
           resources:
             {{- toYaml (default $agents.resources $region.resources) | nindent 12 }}
           securityContext:
-            {{- include "trustmonitor.containerSecurity" $ | nindent 12 }}
+            {{- include "trustmonitor.containerSecurity" $agents | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/trustmonitor }
             - { name: tmp, mountPath: /tmp }
             {{- if $hasCa }}
             {{- include "trustmonitor.caMount" $ | nindent 12 }}
+            {{- end }}
+            {{- with $of.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
         - name: join
@@ -160,6 +178,9 @@ spec:
           emptyDir: { medium: Memory, sizeLimit: 64Mi }
         {{- if $hasCa }}
         {{- include "trustmonitor.caVolume" $ | nindent 8 }}
+        {{- end }}
+        {{- with $of.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- with (default $agents.nodeSelector $region.nodeSelector) }}
       nodeSelector:

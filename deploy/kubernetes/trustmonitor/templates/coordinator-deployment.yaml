@@ -24,6 +24,7 @@ spec:
       labels:
         {{- include "trustmonitor.selector" $ | nindent 8 }}
         app.kubernetes.io/component: coordinator
+        {{- include "trustmonitor.extraLabels" (list $ .podLabels) | nindent 8 }}
       annotations:
         # Read only at startup, so a change must replace the pod.
         checksum/gate: {{ .gate.stages | toJson | sha256sum }}
@@ -32,11 +33,14 @@ spec:
         {{- end }}
     spec:
       automountServiceAccountToken: false
+      {{- with include "trustmonitor.serviceAccountName" (list $ "coordinator") }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
       enableServiceLinks: false
       # A graceful shutdown takes at most 10 s.
       terminationGracePeriodSeconds: 20
       securityContext:
-        {{- include "trustmonitor.podSecurity" $ | nindent 8 }}
+        {{- include "trustmonitor.podSecurity" . | nindent 8 }}
       {{- with $.Values.imagePullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
@@ -115,6 +119,7 @@ spec:
             - { name: TM_OIDC_CLIENT_SECRET_FILE, value: /run/trustmonitor/oidc/client-secret }
             {{- end }}
             {{- include "trustmonitor.settings" .settings | nindent 12 }}
+          {{- include "trustmonitor.extraEnv" . | nindent 10 }}
           ports:
             - { name: http, containerPort: 7070, protocol: TCP }
           # Allow time for database migrations.
@@ -135,7 +140,7 @@ spec:
           resources:
             {{- toYaml .resources | nindent 12 }}
           securityContext:
-            {{- include "trustmonitor.containerSecurity" $ | nindent 12 }}
+            {{- include "trustmonitor.containerSecurity" . | nindent 12 }}
           volumeMounts:
             - { name: keys, mountPath: /run/trustmonitor/keys, readOnly: true }
             - { name: database, mountPath: /run/trustmonitor/database, readOnly: true }
@@ -151,6 +156,9 @@ spec:
             {{- end }}
             {{- if .oidc.secret }}
             - { name: oidc, mountPath: /run/trustmonitor/oidc, readOnly: true }
+            {{- end }}
+            {{- with .extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
         # Key files may be group-readable if root owns them (docs/keys.md).
@@ -183,6 +191,9 @@ spec:
             secretName: {{ .oidc.secret }}
             defaultMode: 0440
             items: [{ key: {{ .oidc.key | quote }}, path: client-secret }]
+        {{- end }}
+        {{- with .extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- with .nodeSelector }}
       nodeSelector:

@@ -2,15 +2,8 @@
 {{- $name := printf "%s-discovery" (include "trustmonitor.fullname" .) }}
 {{- if .Values.discovery.installCrd }}
 {{ .Files.Get "files/monitor-crd.yaml" }}
----
 {{- end }}
-apiVersion: v1
-kind: ServiceAccount
-metadata:
-  name: {{ $name }}
-  labels:
-    {{- include "trustmonitor.labels" . | nindent 4 }}
-    app.kubernetes.io/component: discovery
+{{- $account := required "discovery.serviceAccount.name: name the account that gets the rights, or set create to true" (include "trustmonitor.serviceAccountName" (list . "discovery")) }}
 {{- /* A Role in each listed namespace, or else one ClusterRole. */}}
 {{- $role := printf "%s-%s" $name .Release.Namespace }}
 {{- range $namespace := default (list "") .Values.discovery.namespaces }}
@@ -47,6 +40,6 @@ metadata:
     app.kubernetes.io/component: discovery
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $role }} }
 subjects:
-  - { kind: ServiceAccount, name: {{ $name }}, namespace: {{ $.Release.Namespace | quote }} }
+  - { kind: ServiceAccount, name: {{ $account | quote }}, namespace: {{ $.Release.Namespace | quote }} }
 {{- end }}
 {{- end }}

@@ -23,11 +23,18 @@ spec:
       labels:
         {{- include "trustmonitor.selector" . | nindent 8 }}
         app.kubernetes.io/component: discovery
+        {{- include "trustmonitor.extraLabels" (list $ $of.podLabels) | nindent 8 }}
+      {{- with $of.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
-      serviceAccountName: {{ $name }}
+      {{- with include "trustmonitor.serviceAccountName" (list $ "discovery") }}
+      serviceAccountName: {{ . | quote }}
+      {{- end }}
       enableServiceLinks: false
       securityContext:
-        {{- include "trustmonitor.podSecurity" . | nindent 8 }}
+        {{- include "trustmonitor.podSecurity" $of | nindent 8 }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets:
         {{- toYaml . | nindent 8 }}
@@ -53,14 +60,18 @@ spec:
             {{- if $hasCa }}
             - { name: NODE_EXTRA_CA_CERTS, value: /run/trustmonitor/ca/ca.pem }
             {{- end }}
+          {{- include "trustmonitor.extraEnv" $of | nindent 10 }}
           resources:
             {{- toYaml $of.resources | nindent 12 }}
           securityContext:
-            {{- include "trustmonitor.containerSecurity" . | nindent 12 }}
+            {{- include "trustmonitor.containerSecurity" $of | nindent 12 }}
           volumeMounts:
             - { name: token, mountPath: /run/trustmonitor/discovery, readOnly: true }
             {{- if $hasCa }}
             {{- include "trustmonitor.caMount" . | nindent 12 }}
+            {{- end }}
+            {{- with $of.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
         - name: token
@@ -70,6 +81,9 @@ spec:
             defaultMode: 0440
         {{- if $hasCa }}
         {{- include "trustmonitor.caVolume" . | nindent 8 }}
+        {{- end }}
+        {{- with $of.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
       {{- with $of.nodeSelector }}
       nodeSelector:

@@ -62,13 +62,13 @@ metadata:
   labels:
     {{- include "trustmonitor.labels" $ | nindent 4 }}
     app.kubernetes.io/component: agent
-    trustmonitor/region: {{ $region.name }}
+    trustmonitor/region: {{ $region.name | quote }}
 spec:
   podSelector:
     matchLabels:
       {{- include "trustmonitor.selector" $ | nindent 6 }}
       app.kubernetes.io/component: agent
-      trustmonitor/region: {{ $region.name }}
+      trustmonitor/region: {{ $region.name | quote }}
   policyTypes: [Ingress, Egress]
   ingress:
     - ports: [{ port: 9464, protocol: TCP }]
@@ -104,6 +104,10 @@ spec:
         {{- range $allowed }}
         {{- if contains "/" . }}
         - ipBlock: { cidr: {{ . | quote }} }
+        {{- else if contains ":" . }}
+        - ipBlock: { cidr: {{ printf "%s/128" (trimAll "[]" .) | quote }} }
+        {{- else if regexMatch `^\d+(\.\d+){3}$` . }}
+        - ipBlock: { cidr: {{ printf "%s/32" . | quote }} }
         {{- end }}
         {{- end }}
 {{- end }}
