@@ -8,6 +8,7 @@ export {
 } from './config.ts';
 export { joinNetwork, resumeMembership, type JoinOptions } from './membership/join.ts';
 export { writeCredential } from './membership/credential.ts';
+export { writeJoined } from './joined.ts';
 export { OwnClock } from './vitals/own-clock.ts';
 export { ensureIdentity, type AgentIdentity } from './identity.ts';
 export { MEMORY_FILE } from './witness/memory.ts';

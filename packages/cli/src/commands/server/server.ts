@@ -2,6 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { BackupOptions } from './backup/backup.ts';
 import type { RestoreOptions } from './backup/restore.ts';
+import type { MoveOptions } from './move/move.ts';
 import type { Context } from '../../platform/context.ts';
 import {
   collectRegion,
@@ -27,7 +28,8 @@ export function command(context: Context): Command {
   const command = new Command('server')
     .addCommand(installCommand(context))
     .addCommand(backupCommand(context))
-    .addCommand(restoreCommand(context));
+    .addCommand(restoreCommand(context))
+    .addCommand(moveCommand(context));
   const add = (name: string, description: string, act: (places: Places) => Promise<void>) =>
     command
       .command(name)
@@ -144,6 +146,20 @@ function restoreCommand(context: Context): Command {
     .action(async (source: string, options: RestoreOptions) => {
       const { restore } = await import('./backup/restore.ts');
       await restore(source, options, context);
+    });
+}
+
+function moveCommand(context: Context): Command {
+  return new Command('move')
+    .description('stop the server, and move it to your own PostgreSQL (DATABASE_URL) and NATS')
+    .argument('<folder>', 'a new folder for its keys, its settings and its own agent')
+    .requiredOption('--nats-url <url>', 'your broker, such as tls://nats.example:4222')
+    .option('--url <url>', 'where people and agents reach it (its TM_PUBLIC_URL)')
+    .option(...rootOption)
+    .option(...dataOption)
+    .action(async (folder: string, options: MoveOptions) => {
+      const { moveServer } = await import('./move/move.ts');
+      await moveServer(folder, options, context);
     });
 }
 

@@ -39,7 +39,7 @@ export async function findInstallation(
   const places = root === undefined ? serverAround(paths.root) : placesOf(root);
   if (places !== null) return installationAt(places);
   if (existsSync(paths.rootFile)) return { places, paths, environment: settings.environment };
-  throw new TrustMonitorError('not_found', `there is nothing to back up in ${paths.root}`, {
+  throw new TrustMonitorError('not_found', `there is no server in ${paths.root}`, {
     hint: 'use sudo if root installed the server, or name the data folder with --data',
   });
 }

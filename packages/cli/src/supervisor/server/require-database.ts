@@ -2,7 +2,7 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { hasPostgresData } from '@trustmonitor/servers';
 import { withoutPassword } from '../../platform/output/words.ts';
-import { readDatabaseState, refuseUnfinishedRestore } from '../stack/database-state.ts';
+import { readDatabaseState, requireStartable } from '../stack/database-state.ts';
 import type { StackPaths } from '../../platform/data-folder/paths.ts';
 
 /** `databaseUrl` is null for the local one. Throws `database.missing`. */
@@ -10,7 +10,7 @@ export async function requireDatabase(
   paths: StackPaths,
   databaseUrl: string | null,
 ): Promise<void> {
-  await refuseUnfinishedRestore(paths);
+  await requireStartable(paths);
   if ((await readDatabaseState(paths)) === 'new') return;
   if (
     databaseUrl === null ? hasPostgresData(paths.postgresFolder) : await mayHoldData(databaseUrl)

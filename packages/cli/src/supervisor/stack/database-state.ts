@@ -3,17 +3,19 @@
  *
  *     new  -- the server is ready --> used
  *     any  -- a restore swaps the files --> restoring -- all are in place --> used
+ *     any  -- `server move` --> moved
  */
 import { existsSync } from 'node:fs';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { readIfExists, writeAtomically } from '../../platform/data-folder/files.ts';
 import type { StackPaths } from '../../platform/data-folder/paths.ts';
 
-export type DatabaseState = 'new' | 'used' | 'restoring';
+export type DatabaseState = 'new' | 'used' | 'restoring' | 'moved';
 
 export async function readDatabaseState(paths: StackPaths): Promise<DatabaseState> {
   const state = (await readIfExists(paths.databaseStateFile))?.trim();
-  if (state === 'new' || state === 'used' || state === 'restoring') return state;
+  if (state === 'new' || state === 'used' || state === 'restoring' || state === 'moved')
+    return state;
   // Without the file, go by what a start leaves behind. `keys init` writes only the token.
   return existsSync(paths.adminTokenFile) && existsSync(paths.natsFolder) ? 'used' : 'new';
 }
@@ -23,8 +25,14 @@ export function writeDatabaseState(paths: StackPaths, state: DatabaseState): Pro
 }
 
 /** Throws `database.missing`. */
-export async function refuseUnfinishedRestore(paths: StackPaths): Promise<void> {
-  if ((await readDatabaseState(paths)) !== 'restoring') return;
+export async function requireStartable(paths: StackPaths): Promise<void> {
+  const state = await readDatabaseState(paths);
+  if (state === 'moved') {
+    throw new TrustMonitorError('database.missing', `the server in ${paths.root} has been moved`, {
+      hint: `use the new coordinators; only if none has started yet, delete ${paths.databaseStateFile} to go on here`,
+    });
+  }
+  if (state !== 'restoring') return;
   throw new TrustMonitorError('database.missing', `a restore into ${paths.root} was interrupted`, {
     hint: 'run `trustmonitor server restore FILE` again',
   });

@@ -18,7 +18,7 @@ import {
 import { readEnvelopes, ringOf } from './key-ring-file.ts';
 import type { StackPaths } from '../../platform/data-folder/paths.ts';
 
-const rootFileParser = parserOf(RootFile, 'input.malformed');
+export const rootFileParser = parserOf(RootFile, 'input.malformed');
 
 export type StackKeys = Readonly<Awaited<ReturnType<typeof ensureKeys>>>;
 

@@ -11,7 +11,7 @@ import {
   waitUntilReady,
   type Replica,
 } from './coordinator.ts';
-import { refuseUnfinishedRestore } from './database-state.ts';
+import { requireStartable } from './database-state.ts';
 import { hasRunDemo, startDemoTarget, waitForDemoTarget } from './demo.ts';
 import { ensurePrivateFolder } from '../../platform/data-folder/files.ts';
 import { urlOf, type HttpAddress } from './http-address.ts';
@@ -87,7 +87,7 @@ export async function openDataFolder(runtime: Runtime): Promise<Outcome<void>> {
   await ensurePrivateFolder(paths.root);
   const unlock = await lockFolder(paths);
   cleanup.add({ name: null, stop: unlock });
-  await refuseUnfinishedRestore(paths);
+  await requireStartable(paths);
   await stopOrphans(paths.recordsFolder, note);
   await ensurePrivateFolder(paths.keysFolder);
   await ensurePrivateFolder(paths.logsFolder);
