@@ -14,6 +14,7 @@ export const WAITING = [
     'packets',
     'stack-clock',
   ].map((name) => `test/faults/${name}.test.ts`),
+  'test/e2e/console-regions.test.ts',
   'test/e2e/database-failover.test.ts',
   'test/e2e/several.test.ts',
   'test/e2e/warnings.test.ts',

@@ -7,19 +7,20 @@ export interface Target {
   readonly url: string;
   /** Requests seen, by the region that the agent names in its user-agent. */
   readonly requests: ReadonlyMap<string, number>;
-  /** Returns 503 to all or the given regions from now on. An empty list restores the target. */
-  fail(regions: 'all' | readonly string[]): void;
+  /** Returns the status, by default 503, to all or the given regions from now on. An empty list restores the target. */
+  fail(regions: 'all' | readonly string[], status?: number): void;
   close(): Promise<void>;
 }
 
 export async function startTarget(): Promise<Target> {
   let failing: 'all' | readonly string[] = [];
+let status = 503;
   const requests = new Map<string, number>();
   const server = createServer((request, response) => {
     const region = /\(region ([a-z0-9-]+)\)/.exec(request.headers['user-agent'] ?? '')?.[1] ?? '?';
     requests.set(region, (requests.get(region) ?? 0) + 1);
     const fails = failing === 'all' || failing.includes(region);
-    response.writeHead(fails ? 503 : 200, { 'content-type': 'text/plain' });
+    response.writeHead(fails ? status : 200, { 'content-type': 'text/plain' });
     response.end(fails ? 'out of order' : 'fine');
   });
   server.listen(0, '127.0.0.1');
@@ -27,7 +28,9 @@ export async function startTarget(): Promise<Target> {
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
     requests,
-    fail: (regions) => (failing = regions),
+    fail(regions, code = 503) {
+[failing, status] = [regions, code];
+},
     async close() {
       server.closeAllConnections();
       server.close();

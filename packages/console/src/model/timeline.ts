@@ -34,7 +34,7 @@ export function timelineOf(parts: TimelineParts): TimelineEvent[] {
   const events: Bare[] = [
     ...(first === null ? [] : [first]),
     ...roundEvents(parts.records),
-    ...parts.records.map(recordEvent),
+    ...parts.records.map((record) => recordEvent(record, parts.incident)),
     ...parts.records.flatMap(witnessEvent),
     ...parts.incident.timeline.flatMap((entry) => eventsOfEntry(entry, parts.nameOf)),
   ];
@@ -117,8 +117,12 @@ const RECORD_TITLES: Readonly<Record<ReadRecord['step'], (record: ReadRecord) =>
   amend: () => 'Resolved manually',
 };
 
-function recordEvent(record: ReadRecord): Bare {
+function recordEvent(record: ReadRecord, { unobservedFrom }: IncidentDetail): Bare {
   const { step, recordedAt, predicate } = record;
+if (step === 'resolve' && unobservedFrom !== undefined) {
+const title = `No longer observed from ${unobservedFrom.join(', ')}`;
+return { at: recordedAt, kind: 'resolved', tone: 'unknown', title, detail: '' };
+}
   const isEnd = step === 'resolve' || step === 'amend';
   return {
     at: recordedAt,

@@ -185,6 +185,13 @@ Example:
     );
 }
 
+function describeState({ state, planned, unobservedFrom }: IncidentDetail): Fact {
+const name = 'State';
+if (unobservedFrom) return { name, text: `no longer observed from ${unobservedFrom.join(', ')}` };
+if (planned === true) return { name, text: `${state}, planned` };
+return { name, text: state, colour: state === 'open' ? 'red' : 'green' };
+}
+
 function printIncidents(incidents: readonly IncidentResource[], { terminal }: Context): void {
   const nowMs = Date.now();
   terminal.table(incidents, [
@@ -218,16 +225,14 @@ const formatLength = (incident: IncidentResource, nowMs: number): string =>
 
 function printIncident(incident: IncidentDetail, context: Context): void {
   const { terminal, settings } = context;
-  const { id, kind, regionsDown, state, maintenance, acknowledged: ack } = incident;
+  const { id, kind, regionsDown, maintenance, acknowledged: ack } = incident;
   const end = outageEnd(incident);
   const span = formatLength(incident, Date.now());
   const facts: Fact[] = [
     { name: 'Incident', text: id },
     { name: 'Monitor', text: `${incident.monitorName} (${incident.monitor})` },
     { name: 'Target', text: incident.target },
-    incident.planned === true
-      ? { name: 'State', text: `${state}, planned` }
-      : { name: 'State', text: state, colour: end === null ? 'red' : 'green' },
+describeState(incident),
     ...(maintenance
       ? [
           {

@@ -5,6 +5,7 @@ import { writeFlapping } from '../../../src/alerting/messages/kinds/flapping.ts'
 import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
 import { failingMessages, recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
 import { LocalTime } from '../../../src/alerting/messages/local-time.ts';
+import { groupMessages } from '../../../src/alerting/messages/message.ts';
 import { quoteServer } from '../../../src/alerting/messages/server-says.ts';
 import { buildStory } from '../../../src/alerting/messages/story.ts';
 import { ackPage } from '../../../src/api/routes/on-call/ack-page.ts';
@@ -222,4 +223,24 @@ test('a notice that visitors can cause is a quiet warning', () => {
     ['warning', true],
     ['error', false],
   ]);
+});
+
+test('an outage that is no longer observed is no recovery, also while its monitor flaps', () => {
+  const ended = incidentMessage({ type: 'incident.resolved', verdict: 'up', summary: 'Checkout is no longer observed from eu', unobservedFrom: ['eu'] });
+  const news = { isOver: false, verdict: 'up', life: 'watched', atMs: 0, sinceMs: 0 } as const;
+  for (const message of [ended, writeFlapping(ended, news, 'https://tm.example')]) {
+    const story = buildStory(message, new LocalTime(0, 'UTC'));
+    expect(story.title).toContain('no longer observed from eu');
+    expect([story.alert, markOf(story) === '🟢']).toEqual(['close', false]);
+  }
+});
+
+test('monitors that fail from the same region share a title', () => {
+  const titleFor = (...regions: string[]) => {
+    const messages = regions.map((region, i) =>
+      incidentMessage({ verdict: 'partial', regionsDown: [region], monitor: { id: `m${i}`, name: `M${i}`, target: '' } }));
+    return buildStory(groupMessages(messages, 0), new LocalTime(0, 'UTC')).title;
+  };
+  expect(titleFor('eu', 'eu', 'eu')).toBe('3 monitors fail from eu');
+  expect(titleFor('eu', 'us')).toMatch(/^M0 is partly down/);
 });

@@ -135,7 +135,7 @@ describe('the files', () => {
     const page = (await site.get(`incidents/${INCIDENT.id}.html`)!()) as string;
     const said = 'We know why &amp; fix it.<br>\nNobody loses data.';
     const [opened, note, changed] = [
-      'Outage confirmed: down for some regions. 4 of 5 regions saw it',
+      'Outage confirmed: down for some regions. 4 of 5 regions agreed',
       said,
       'Changed: down',
     ].map((words) => page.indexOf(words));

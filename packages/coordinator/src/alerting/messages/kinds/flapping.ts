@@ -5,6 +5,7 @@ import { formatTimestamp, type Timestamp, type Uuid7, type Verdict } from '@trus
 import { writeHeadline } from '../headline.ts';
 import type { MessageKind, NamedMonitor } from '../kind.ts';
 import type { LocalTime } from '../local-time.ts';
+import { describeUnobserved } from '../regions.ts';
 import { runbookUrl } from '../runbooks.ts';
 import {
   fact,
@@ -35,6 +36,7 @@ export interface FlappingMessage {
   readonly acknowledged?: IncidentMessage['acknowledged'];
   /** While the monitor is up: how long its last outage lasted. */
   readonly outageMs?: number;
+readonly unobservedFrom?: IncidentMessage['unobservedFrom'];
   /** When flapping was detected. */
   readonly since: Timestamp;
   readonly runbook: string | null;
@@ -65,6 +67,7 @@ export function writeFlapping(
     serverSays,
     acknowledged,
     outageMs,
+unobservedFrom,
     runbook,
     links,
   }: IncidentMessage,
@@ -72,6 +75,8 @@ export function writeFlapping(
   apiUrl: string,
 ): FlappingMessage {
   const isOpen = verdict !== 'up' && life === 'watched';
+const isUnobserved = verdict === 'up' && unobservedFrom !== undefined;
+const state = isUnobserved ? describeUnobserved(unobservedFrom) : verdict;
   return {
     type: isOver ? 'monitor.settled' : 'monitor.flapping',
     at: formatTimestamp(atMs),
@@ -82,10 +87,11 @@ export function writeFlapping(
     ...(isOpen && serverSays !== undefined && { serverSays }),
     ...(isOpen && acknowledged !== undefined && { acknowledged }),
     ...(verdict === 'up' && outageMs !== undefined && { outageMs }),
+...(isUnobserved && { unobservedFrom }),
     runbook,
     summary: isOver
-      ? `${monitor.name} has stopped flapping: it is ${life === 'watched' ? verdict : life}`
-      : `${monitor.name} is flapping, and is ${verdict} now`,
+      ? `${monitor.name} has stopped flapping: it is ${life === 'watched' ? state : life}`
+      : `${monitor.name} is flapping, and is ${state} now`,
     since: formatTimestamp(sinceMs),
     links: {
       incident: links.incident,
@@ -115,7 +121,7 @@ export const FLAPPING: MessageKind<FlappingMessage> = {
       links: linksTo({ Open: links.incident, Runbook: runbookOf({ runbook, links }) }),
       severity: severityOf(verdictNow),
       alert: isOver || verdict === 'up' || verdictNow === 'up' ? 'close' : whileOpen,
-      isStillFailing: verdictNow !== 'up',
+      isStillFailing: verdictNow !== 'up' || message.unobservedFrom !== undefined,
       keys: [`flapping/${monitor.id}`],
       subject: monitor.id,
     };
@@ -130,6 +136,7 @@ function writeTitle(
     verdictNow,
     summary,
     acknowledged,
+unobservedFrom,
     reason = '',
   }: FlappingMessage,
   time: LocalTime,
@@ -138,7 +145,7 @@ function writeTitle(
   if (verdictNow !== undefined)
     return writeHeadline(name, `is ${describeVerdict(verdictNow)} again, after flapping`);
   if (verdict === 'up')
-    return isOver
+return isOver || unobservedFrom
       ? { title: summary, facts: [] }
       : writeHeadline(name, 'is up again, after flapping');
   const state = `is ${describeVerdict(verdict)}, and ${isOver ? 'no longer ' : ''}flapping`;

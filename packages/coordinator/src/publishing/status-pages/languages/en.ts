@@ -98,7 +98,7 @@ export const EN = {
     downSince: 'Down for {span}, since {time}',
     since: 'Since {time}',
     lasted: '{time}, for {span}',
-    agreement: '{down} of {all} regions saw it',
+    agreement: '{down} of {all} regions agreed',
     declared: 'Declared by the team',
     notMeasured: 'This notice is not measured or signed, and does not count towards uptime.',
     affects: 'Affects: {names}',

@@ -60,7 +60,7 @@ export const inOrder = (items: readonly TimelineItem[]): TimelineItem[] =>
 
 const lowered = (text: string): string => text.charAt(0).toLowerCase() + text.slice(1);
 
-/** `. 3 of 5 regions saw it`, to follow a sentence. Empty for a single region. */
+/** `. 3 of 5 regions agreed`, to follow a sentence. Empty for a single region. */
 export const describeAgreement = ({ regionsDown, regions }: IncidentView, words: Words): string =>
   regions < 2 ? '' : `. ${fill(words.incident.agreement, { down: regionsDown, all: regions })}`;
 
