@@ -14,7 +14,7 @@ export interface Target {
 
 export async function startTarget(): Promise<Target> {
   let failing: 'all' | readonly string[] = [];
-let status = 503;
+  let status = 503;
   const requests = new Map<string, number>();
   const server = createServer((request, response) => {
     const region = /\(region ([a-z0-9-]+)\)/.exec(request.headers['user-agent'] ?? '')?.[1] ?? '?';
@@ -29,8 +29,8 @@ let status = 503;
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
     requests,
     fail(regions, code = 503) {
-[failing, status] = [regions, code];
-},
+      [failing, status] = [regions, code];
+    },
     async close() {
       server.closeAllConnections();
       server.close();

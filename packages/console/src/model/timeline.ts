@@ -119,10 +119,10 @@ const RECORD_TITLES: Readonly<Record<ReadRecord['step'], (record: ReadRecord) =>
 
 function recordEvent(record: ReadRecord, { unobservedFrom }: IncidentDetail): Bare {
   const { step, recordedAt, predicate } = record;
-if (step === 'resolve' && unobservedFrom !== undefined) {
-const title = `No longer observed from ${unobservedFrom.join(', ')}`;
-return { at: recordedAt, kind: 'resolved', tone: 'unknown', title, detail: '' };
-}
+  if (step === 'resolve' && unobservedFrom !== undefined) {
+    const title = `No longer observed from ${unobservedFrom.join(', ')}`;
+    return { at: recordedAt, kind: 'resolved', tone: 'unknown', title, detail: '' };
+  }
   const isEnd = step === 'resolve' || step === 'amend';
   return {
     at: recordedAt,

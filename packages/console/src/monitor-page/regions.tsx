@@ -8,9 +8,8 @@ import {
 } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { reloadAll } from '../api/resource.ts';
-import { lasted, percent } from '../model/words.ts';
+import { clockOf, lasted, percent } from '../model/words.ts';
 import { ActionButton } from '../parts/act.tsx';
-import { Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
 
 type RegionState = NonNullable<MonitorResource['regionStates']>[number];
@@ -73,7 +72,7 @@ function RegionFigure({ region, figure, now }: FigureProps) {
       )}
       {now !== undefined && (
         <dd className="basis warn">
-          {STATES[now.state]} since <Moment at={now.since} />
+          {STATES[now.state]} since {clockOf(new Date(now.since))}
         </dd>
       )}
     </div>

@@ -46,7 +46,7 @@ export function SlosPage() {
             </h2>
             <p className="muted">
               {plural(slo.monitors, 'monitor')} · over {duration(slo.level.windowMs)}
-{slo.level.regions && ` · from ${slo.level.regions.join(', ')}`}
+              {slo.level.regions && ` · from ${slo.level.regions.join(', ')}`}
             </p>
             {slo.indicators.map((indicator) => (
               <Budget key={indicator.sli} indicator={indicator} />
@@ -75,7 +75,7 @@ export function SloPage({ id }: { readonly id: string }) {
           <p>
             {monitor === null ? plural(slo.data.monitors, 'monitor') : <MonitorLink id={monitor} />}{' '}
             · over {duration(level.windowMs)}
-{level.regions && ` · from ${level.regions.join(', ')}`}
+            {level.regions && ` · from ${level.regions.join(', ')}`}
           </p>
         }
       />

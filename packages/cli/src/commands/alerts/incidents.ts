@@ -186,10 +186,10 @@ Example:
 }
 
 function describeState({ state, planned, unobservedFrom }: IncidentDetail): Fact {
-const name = 'State';
-if (unobservedFrom) return { name, text: `no longer observed from ${unobservedFrom.join(', ')}` };
-if (planned === true) return { name, text: `${state}, planned` };
-return { name, text: state, colour: state === 'open' ? 'red' : 'green' };
+  const name = 'State';
+  if (unobservedFrom) return { name, text: `no longer observed from ${unobservedFrom.join(', ')}` };
+  if (planned === true) return { name, text: `${state}, planned` };
+  return { name, text: state, colour: state === 'open' ? 'red' : 'green' };
 }
 
 function printIncidents(incidents: readonly IncidentResource[], { terminal }: Context): void {
@@ -232,7 +232,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
     { name: 'Incident', text: id },
     { name: 'Monitor', text: `${incident.monitorName} (${incident.monitor})` },
     { name: 'Target', text: incident.target },
-describeState(incident),
+    describeState(incident),
     ...(maintenance
       ? [
           {

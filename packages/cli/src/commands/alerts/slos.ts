@@ -92,7 +92,7 @@ function printSlo(slo: SloDetail, { terminal }: Context): void {
     { name: 'Objective', text: `${slo.name} (${slo.id})` },
     { name: 'About', text: slo.monitor ?? plural(slo.monitors, 'monitor') },
     { name: 'Window', text: formatDuration(slo.level.windowMs) },
-...(slo.level.regions ? [{ name: 'Regions', text: slo.level.regions.join(', ') }] : []),
+    ...(slo.level.regions ? [{ name: 'Regions', text: slo.level.regions.join(', ') }] : []),
     ...(slo.owner === null ? [] : [{ name: 'Owner', text: slo.owner }]),
   ]);
   for (const status of slo.indicators) {

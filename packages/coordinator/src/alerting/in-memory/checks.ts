@@ -3,7 +3,6 @@ import {
   formatTimestamp,
   parseTimestamp,
   type Keepalive,
-  type Uuid7,
 } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { DecisionLoop } from '../../core/loop/decision-loop.ts';
@@ -133,7 +132,7 @@ export class Checks {
     if (outage === undefined) return null;
     const { facts, message } = outage;
     return {
-      id: facts.key as Uuid7,
+      id: facts.key,
       kind: facts.verdict === 'partial' ? 'partial' : 'down',
       openedAt: message === undefined ? this.#deps.clock() : parseTimestamp(message.since),
     };
@@ -160,17 +159,13 @@ export class Checks {
 
   #describe(step: MonitorEffect<IncidentEffect>): Change {
     const { definition } = step.scheduled;
-    const { incident, verdict } = step.effect;
     const summary = summarise(step, this.#failures.get(definition.id) ?? []);
+    const message = announcementOf(step, summary, summary, this.#deps.links);
     return {
       type: 'change',
       isOver: step.effect.step === 'resolve',
-      facts: incidentFacts(definition, {
-        id: incident.id,
-        verdict,
-        regionsDown: summary.regionsDown,
-      }),
-      message: announcementOf(step, summary, summary, this.#deps.links),
+      facts: incidentFacts(definition, { id: message.incident, ...message }),
+      message,
     };
   }
 }

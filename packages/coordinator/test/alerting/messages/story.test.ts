@@ -226,7 +226,12 @@ test('a notice that visitors can cause is a quiet warning', () => {
 });
 
 test('an outage that is no longer observed is no recovery, also while its monitor flaps', () => {
-  const ended = incidentMessage({ type: 'incident.resolved', verdict: 'up', summary: 'Checkout is no longer observed from eu', unobservedFrom: ['eu'] });
+  const ended = incidentMessage({
+    type: 'incident.resolved',
+    verdict: 'up',
+    summary: 'Checkout is no longer observed from eu',
+    unobservedFrom: ['eu'],
+  });
   const news = { isOver: false, verdict: 'up', life: 'watched', atMs: 0, sinceMs: 0 } as const;
   for (const message of [ended, writeFlapping(ended, news, 'https://tm.example')]) {
     const story = buildStory(message, new LocalTime(0, 'UTC'));
@@ -238,7 +243,12 @@ test('an outage that is no longer observed is no recovery, also while its monito
 test('monitors that fail from the same region share a title', () => {
   const titleFor = (...regions: string[]) => {
     const messages = regions.map((region, i) =>
-      incidentMessage({ verdict: 'partial', regionsDown: [region], monitor: { id: `m${i}`, name: `M${i}`, target: '' } }));
+      incidentMessage({
+        verdict: 'partial',
+        regionsDown: [region],
+        monitor: { id: `m${i}`, name: `M${i}`, target: '' },
+      }),
+    );
     return buildStory(groupMessages(messages, 0), new LocalTime(0, 'UTC')).title;
   };
   expect(titleFor('eu', 'eu', 'eu')).toBe('3 monitors fail from eu');

@@ -7,11 +7,30 @@ import { INCIDENT, monitorOf, NOTHING, NOW, PAGE } from '../../support/public-pa
 
 test('it has the owner’s names, and is not called recovered when its witnesses are lost', () => {
   const resolvedAt = new Date(NOW);
-  const end = { at: resolvedAt.toISOString(), step: 'resolve', verdict: null, digest: 'ef' } as const;
-  const incident = { ...INCIDENT, kind: 'partial', affected: ['eu-north', 'eu-west'], isUnobserved: true, resolvedAt, endedAtMs: NOW, steps: [end] } as const;
+  const end = {
+    at: resolvedAt.toISOString(),
+    step: 'resolve',
+    verdict: null,
+    digest: 'ef',
+  } as const;
+  const incident = {
+    ...INCIDENT,
+    kind: 'partial',
+    affected: ['eu-north', 'eu-west'],
+    isUnobserved: true,
+    resolvedAt,
+    endedAtMs: NOW,
+    steps: [end],
+  } as const;
   const page = { ...PAGE, regionNames: { 'eu-north': 'Europe', 'eu-west': 'Europe' } };
-  const view = pageView(page, { ...NOTHING, monitors: [monitorOf('api')], incidents: [incident] }, NOW);
+  const view = pageView(
+    page,
+    { ...NOTHING, monitors: [monitorOf('api')], incidents: [incident] },
+    NOW,
+  );
   const story = storiesOf(view)[0]!;
-  expect(nameResolution(story, view.words)).toBe('No longer observed: The api was down for some regions (Europe)');
+  expect(nameResolution(story, view.words)).toBe(
+    'No longer observed: The api was down for some regions (Europe)',
+  );
   expect(story.timeline.at(-1)?.text).toBe('No longer observed');
 });

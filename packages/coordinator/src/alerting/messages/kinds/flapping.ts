@@ -36,7 +36,7 @@ export interface FlappingMessage {
   readonly acknowledged?: IncidentMessage['acknowledged'];
   /** While the monitor is up: how long its last outage lasted. */
   readonly outageMs?: number;
-readonly unobservedFrom?: IncidentMessage['unobservedFrom'];
+  readonly unobservedFrom?: IncidentMessage['unobservedFrom'];
   /** When flapping was detected. */
   readonly since: Timestamp;
   readonly runbook: string | null;
@@ -67,7 +67,7 @@ export function writeFlapping(
     serverSays,
     acknowledged,
     outageMs,
-unobservedFrom,
+    unobservedFrom,
     runbook,
     links,
   }: IncidentMessage,
@@ -75,8 +75,8 @@ unobservedFrom,
   apiUrl: string,
 ): FlappingMessage {
   const isOpen = verdict !== 'up' && life === 'watched';
-const isUnobserved = verdict === 'up' && unobservedFrom !== undefined;
-const state = isUnobserved ? describeUnobserved(unobservedFrom) : verdict;
+  const isUnobserved = verdict === 'up' && unobservedFrom !== undefined;
+  const state = isUnobserved ? describeUnobserved(unobservedFrom) : verdict;
   return {
     type: isOver ? 'monitor.settled' : 'monitor.flapping',
     at: formatTimestamp(atMs),
@@ -87,7 +87,7 @@ const state = isUnobserved ? describeUnobserved(unobservedFrom) : verdict;
     ...(isOpen && serverSays !== undefined && { serverSays }),
     ...(isOpen && acknowledged !== undefined && { acknowledged }),
     ...(verdict === 'up' && outageMs !== undefined && { outageMs }),
-...(isUnobserved && { unobservedFrom }),
+    ...(isUnobserved && { unobservedFrom }),
     runbook,
     summary: isOver
       ? `${monitor.name} has stopped flapping: it is ${life === 'watched' ? state : life}`
@@ -136,7 +136,7 @@ function writeTitle(
     verdictNow,
     summary,
     acknowledged,
-unobservedFrom,
+    unobservedFrom,
     reason = '',
   }: FlappingMessage,
   time: LocalTime,
@@ -145,7 +145,7 @@ unobservedFrom,
   if (verdictNow !== undefined)
     return writeHeadline(name, `is ${describeVerdict(verdictNow)} again, after flapping`);
   if (verdict === 'up')
-return isOver || unobservedFrom
+    return isOver || unobservedFrom
       ? { title: summary, facts: [] }
       : writeHeadline(name, 'is up again, after flapping');
   const state = `is ${describeVerdict(verdict)}, and ${isOver ? 'no longer ' : ''}flapping`;

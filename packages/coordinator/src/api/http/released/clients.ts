@@ -5,6 +5,7 @@
 import { slugOf } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { readFileSync } from 'node:fs';
+import { hideLaterJudgements } from './judgements.ts';
 import { knownPart, type ApiShapes } from './shapes.ts';
 
 const loaded = new Map<string, ApiShapes>();
@@ -34,7 +35,7 @@ export function supportReleasedCli(app: FastifyInstance): void {
 /** An answer or a streamed event as the client's release knows it; undefined if it cannot. */
 export function asReleased(request: FastifyRequest, payload: unknown): unknown {
   const release = releaseOf(request);
-  if (release === null) return payload;
+  if (release === null) return hideLaterJudgements(request, payload);
   const { routes, shapes } = shapesOf(release);
   const answer = routes[`${request.method} ${request.routeOptions.url ?? ''}`]?.answer;
   // Dates and undefined fields take their form on the wire first.
