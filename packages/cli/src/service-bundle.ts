@@ -16,7 +16,15 @@ const LONGEST_WAIT_S = 60;
 /** Starts differ by a few chunks, which are not worth a new cache. */
 const TOLERATED_MISSES = 30;
 /** Every process needs them. */
-const BUILTINS = ['crypto', 'dns/promises', 'fs/promises', 'https', 'timers/promises'];
+const BUILTINS = [
+  'child_process',
+  'crypto',
+  'dns/promises',
+  'fs/promises',
+  'https',
+  'perf_hooks',
+  'timers/promises',
+];
 /** V8's default for `--max-optimized-bytecode-size`. */
 const OPTIMIZED_BYTES = 60 * 1_024;
 

@@ -145,7 +145,8 @@ export async function selectClockDefaults(db: Queryable, tables: string[]): Prom
   return rows;
 }
 
-export async function setNetworkDefault(tx: Queryable, { table, column }: Column): Promise<void> {
-  await tx.query('set local lock_timeout = 500');
-  await tx.query(`alter table ${table} alter ${column} set default ${NETWORK_TIME_DEFAULT}`);
+export async function setNetworkDefaults(tx: Queryable, columns: readonly Column[]): Promise<void> {
+  const alter = ({ table, column }: Column): string =>
+    `alter table ${table} alter ${column} set default ${NETWORK_TIME_DEFAULT}`;
+  await tx.query(['set local lock_timeout = 500', ...columns.map(alter)].join(';'));
 }

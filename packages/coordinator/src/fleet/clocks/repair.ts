@@ -15,7 +15,7 @@ import {
   pullDeadlines,
   reopenSlaDays,
   selectClockDefaults,
-  setNetworkDefault,
+  setNetworkDefaults,
 } from './repair-table.ts';
 
 /** Coordinators' clocks may differ by this much, and it delays a round no longer. */
@@ -40,16 +40,15 @@ export async function repairFutureTimes(
 }
 
 /**
- * Turns each `default now()` of the migrations into the network's time. A table that is locked, as
- * by a backup, waits for the next start.
+ * Turns each `default now()` of the migrations into the network's time. If a table is locked, as
+ * by a backup, that waits for the next start.
  */
 export async function dateByNetworkTime(database: Database): Promise<void> {
-  for (const column of await selectClockDefaults(database, await ownTables())) {
-    try {
-      await database.transaction((tx) => setNetworkDefault(tx, column));
-    } catch (error) {
-      if (isLocked(error)) return;
-      throw error;
-    }
+  const columns = await selectClockDefaults(database, await ownTables());
+  if (columns.length === 0) return;
+  try {
+    await database.transaction((tx) => setNetworkDefaults(tx, columns));
+  } catch (error) {
+    if (!isLocked(error)) throw error;
   }
 }

@@ -29,12 +29,14 @@ export async function applyMigrations(tx: Queryable, files: readonly string[]): 
   const applied = await appliedOwnMigrations(tx);
   const missing = files.filter((name) => !applied.includes(name));
   for (const name of missing) {
-    // Nothing else runs yet, and an asynchronous read takes four trips to another thread.
-    await tx.query(readFileSync(new URL(name, MIGRATIONS), 'utf8'));
+    await tx.query(readMigration(name));
     await tx.query('insert into migration (name) values ($1)', [name]);
   }
   return missing;
 }
+
+/** They are many and small, and an asynchronous read takes four trips to another thread. */
+const readMigration = (name: string): string => readFileSync(new URL(name, MIGRATIONS), 'utf8');
 
 export async function migrationFiles(): Promise<string[]> {
   return (await readdir(MIGRATIONS)).filter((name) => name.endsWith('.sql')).toSorted();
@@ -46,9 +48,7 @@ export const ownTables = (): Promise<string[]> => created(/(?<=^create (?:unlogg
 export const ownFunctions = (): Promise<string[]> => created(/(?<=^create function )\w+/gm);
 
 async function created(names: RegExp): Promise<string[]> {
-  const files = await migrationFiles();
-  const texts = await Promise.all(files.map((name) => readFile(new URL(name, MIGRATIONS), 'utf8')));
-  return texts.join('\n').match(names) ?? [];
+  return (await migrationFiles()).map(readMigration).join('\n').match(names) ?? [];
 }
 
 /**
