@@ -5,6 +5,6 @@ export async function freezeLeasesOf(sql: Sql, owner: string): Promise<void> {
   await sql.rows(
     `create function skip_update() returns trigger language plpgsql as 'begin return null; end';
      create trigger frozen before update on shard
-       for each row when (old.owner = '${owner}') execute function skip_update()`,
+       for each row when (old.owner = '${owner}' and new.owner = old.owner) execute function skip_update()`,
   );
 }

@@ -16,6 +16,7 @@ import {
 } from '../../src/coordinator.ts';
 import { DEFAULT_LIMITS } from '../../src/api/http/rate-and-size-limits.ts';
 import { ApiClient } from './api-client.ts';
+import { TestClock } from './clock.ts';
 import { Sql, template } from './database.ts';
 import './example-names.ts';
 import { HandAgent, type Behaviour } from './hand-agent.ts';
@@ -43,6 +44,7 @@ export class TestNetwork {
   readonly #agents = new Map<string, HandAgent>();
   readonly #running = new Set<RunningCoordinator>();
   #current: RunningCoordinator | null = null;
+  readonly #clock: TestClock | undefined;
   #closed = false;
 
   /** Process id of the nats-server, for tests that pause it. */
@@ -51,10 +53,11 @@ export class TestNetwork {
   constructor(
     keys: NetworkKeys,
     config: CoordinatorConfig,
-    servers: { databaseUrl: string; brokerPid: number },
+    servers: { databaseUrl: string; brokerPid: number; clock?: TestClock | undefined },
   ) {
     const { databaseUrl } = servers;
     this.brokerPid = servers.brokerPid;
+    this.#clock = servers.clock;
     this.keys = keys;
     this.config = config;
     this.sql = new Sql(databaseUrl);
@@ -150,6 +153,18 @@ export class TestNetwork {
     );
   }
 
+  /** Moves the time of coordinators, agents and database ahead, and waits until all that became due has been stored. */
+  async fastForward(ms: number): Promise<void> {
+    if (this.#clock === undefined) throw new Error('give testNetwork the option movesClock');
+    // Or a round would time out while its jobs are on their way.
+    const answer = async (agent: HandAgent): Promise<void> => {
+      await agent.bus.flush();
+      await agent.receipted();
+    };
+    await this.#clock.advance(ms, () => Promise.all(this.agents.map(answer)));
+    await this.stored();
+  }
+
   async token(): Promise<string> {
     return (await readFile(this.config.adminTokenFile, 'utf8')).trim();
   }
@@ -176,13 +191,14 @@ export class TestNetwork {
     for (const coordinator of this.#running) await coordinator.stop();
     for (const agent of this.agents) await agent.close();
     await this.sql.close();
+    await this.#clock?.close();
   }
 }
 
 /** Call at the top level of a test file. Starts no coordinator; cleanup is automatic. */
 export async function testNetwork(
   specs: readonly AgentSpec[] = THREE,
-  options: { databaseUrl?: (url: string) => Promise<string> } = {},
+  options: { databaseUrl?: (url: string) => Promise<string>; movesClock?: boolean } = {},
 ): Promise<TestNetwork> {
   const keysMade = makeKeys(specs);
   const databaseMade = createTestDatabase({ template });
@@ -247,7 +263,11 @@ export async function testNetwork(
       oidc: null,
       logLevel: 'debug',
     },
-    { databaseUrl: url, brokerPid: nats.pid },
+    {
+      databaseUrl: url,
+      brokerPid: nats.pid,
+      clock: options.movesClock ? await TestClock.open(url) : undefined,
+    },
   );
   // Registered last so that clients close before the broker and the database.
   afterAll(() => network.close());
