@@ -77,6 +77,11 @@ export default defineConfig({
     // Tests wait for processes, intervals and receipts more than they compute; but each has several
     // processes, and more workers starve rounds that have a second.
     maxWorkers: availableParallelism() + 2,
+    // Of what runs in the tests' own processes. Source maps lead from the built files to their sources.
+    coverage: {
+      exclude: ['**/test/**', 'packages/testkit/**', 'scripts/**', 'bench/**', '.cache/**'],
+      reporter: ['lcov', 'text-summary', ['text-summary', { file: 'summary.txt' }]],
+    },
     projects: [
       project('unit', { include: ['packages/*/test/**/*.test.ts'], exclude: INTEGRATION }),
       project('integration', { include: INTEGRATION }),
