@@ -10,12 +10,29 @@ permissions:
   contents: read
 
 jobs:
+  # The steps of .ci/run, each on a machine of its own, and with every scenario.
   test:
+    name: ${{ matrix.run }} (Node.js ${{ matrix.node }})
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest and the newest that are supported.
+        node: ['20.19', '26']
+        run:
+          - npm test
+          - npm run test:scenarios -- --again-alone --shard=1/4
+          - npm run test:scenarios -- --again-alone --shard=2/4
+          - npm run test:scenarios -- --again-alone --shard=3/4
+          - npm run test:scenarios -- --again-alone --shard=4/4
+        include:
+          - { node: '26', run: npm run check && npm run site }
+          - { node: '26', run: 'npm run test:races' }
+          - { node: '26', run: npm test -- --coverage }
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 60
     # As root on Debian, the tests install the programs that they need, and make network namespaces.
     container:
-      image: node:26-bookworm
+      image: node:${{ matrix.node }}-bookworm
       options: --init --privileged --shm-size 1g
     steps:
       - uses: actions/checkout@v5
@@ -25,5 +42,11 @@ jobs:
           persist-credentials: false
       - run: git config --system --add safe.directory '*'
       - uses: mamba-org/setup-micromamba@v3
-      # Enough minutes for every scenario.
-      - run: .ci/run 110
+      - run: ${{ matrix.run }}
+      - if: contains(matrix.run, '--coverage')
+        run: sed 's/^/    /' coverage/summary.txt >>"$GITHUB_STEP_SUMMARY"
+      - if: contains(matrix.run, '--coverage')
+        uses: actions/upload-artifact@v4
+        with:
+          name: coverage
+          path: coverage
