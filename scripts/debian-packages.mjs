@@ -1,7 +1,7 @@
 // Debian packages that some tests need and that are not available from npm.
-import { existsSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, join } from 'node:path';
 import { ROOT, runQuietly, withSeconds } from './steps.mjs';
 
 const INSTALL_LIMIT_S = 300;
@@ -84,6 +84,7 @@ export async function installDebianPackages(wanted) {
   process.stdout.write(
     `The tests need these Debian packages, which apt-get now installs: ${missing.join(', ')}\n`,
   );
+  const enabled = listEnabledServices();
   await withSeconds('installing them (apt-get)', async () => {
     if (await install(missing)) return;
     await apt(['update']);
@@ -91,6 +92,28 @@ export async function installDebianPackages(wanted) {
     // A release may lack one of them.
     for (const name of missing) await install([name]);
   });
+  await disableServices(listEnabledServices().filter((link) => !enabled.includes(link)));
+}
+
+/** The links by which systemd or System V init starts something at boot. */
+function listEnabledServices() {
+  return ['/etc/systemd/system', '/etc/rc2.d']
+    .filter((folder) => existsSync(folder))
+    .flatMap((folder) => readdirSync(folder, { recursive: true }))
+    .filter((link) => /\.wants\/|^S\d\d/.test(link));
+}
+
+/** Debian enables a package's services when it installs it. Tests start their own servers. */
+async function disableServices(links) {
+  for (const link of links) {
+    const [command, ...args] = link.includes('/')
+      ? ['systemctl', '--root=/', 'disable', basename(link)]
+      : ['update-rc.d', link.slice(3), 'disable'];
+    if (!isThere(command) || (await runQuietly(command, args, process.env)).ok) continue;
+    process.stdout.write(
+      `A service stays enabled. Disable it with: ${command} ${args.join(' ')}\n`,
+    );
+  }
 }
 
 /** Installing chrony would replace the machine's own time service, so it is only unpacked. Never fails. */
