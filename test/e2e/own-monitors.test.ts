@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '@trustmonitor/testkit/until';
+import { because } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { CLI } from '../support/program.ts';
@@ -36,7 +37,7 @@ const readPids = async () =>
 const agentsIn = (pids: Record<string, number>) =>
   ['eu-west', 'us-east', 'ap-south'].map((region) => pids[`agent-${region}-1`]);
 
-test.runIf(process.platform === 'linux')(
+test.skipIf(because('needs Linux', process.platform !== 'linux'))(
   'once started, it keeps only its parts running',
   async () => {
     const { stack: own, ...parts } = await readPids();

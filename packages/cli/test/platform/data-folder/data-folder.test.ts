@@ -1,5 +1,6 @@
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { because } from '@trustmonitor/testkit';
 import { describe, expect, test } from 'vitest';
 import { ensurePrivateFolder } from '../../../src/platform/data-folder/files.ts';
 import { identityOf } from '@trustmonitor/locks';
@@ -18,12 +19,15 @@ describe('a data folder', () => {
     expect((await stat(deep)).mode & 0o777).toBe(0o700);
   });
 
-  test.runIf(process.platform === 'linux')('is rejected if it cannot be created', async () => {
-    await expect(ensurePrivateFolder('/proc/trustmonitor/x')).rejects.toMatchObject({
-      code: 'data.unwritable',
-      where: '/proc/trustmonitor/x',
-    });
-  });
+  test.skipIf(because('needs Linux', process.platform !== 'linux'))(
+    'is rejected if it cannot be created',
+    async () => {
+      await expect(ensurePrivateFolder('/proc/trustmonitor/x')).rejects.toMatchObject({
+        code: 'data.unwritable',
+        where: '/proc/trustmonitor/x',
+      });
+    },
+  );
 });
 
 describe('the lock of a data folder', () => {

@@ -3,6 +3,7 @@ import type { CreatedToken, SessionResource } from '@trustmonitor/protocol';
 import { ONE_OFF } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
+import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { quick, type ApiClient } from '../../support/api-client.ts';
@@ -101,46 +102,51 @@ async function isOpenAtServer({ localPort = 0, remotePort = 0 }: Socket): Promis
   return ends.test(await readFile('/proc/net/tcp', 'utf8'));
 }
 
-test.each(Object.keys(LOSSES))('when %s, all running requests of the caller end', async (loss) => {
-  network.vote(ONE_OFF, {});
-  const { headers, lose } = await LOSSES[loss]!();
-  const open = (api: ApiClient, method: string, path: string, body?: unknown) =>
-    listen(api, { method, path, body }, headers);
-  // Opened first: it is slow to start, and the check below has a timeout.
-  const download = open(first, 'GET', '/v1/monitors/big/revisions?limit=200');
-  // Pause at once: a finished download cannot be aborted.
-  download.socket.once('data', () => download.socket.pause());
-  await until('the download', () => download.text().includes('HTTP/1.1 200'));
-  const streams = [first, second].map((api) => open(api, 'GET', '/v1/events'));
-  const once = { url: 'https://silent.example/', timeout: '30s' };
-  const check = open(first, 'POST', '/v1/checks', once);
-  const release = await sql.hold('lock table monitor_revision in exclusive mode');
-  onTestFinished(release);
-  const change = { monitors: [quick('late', { enabled: false })] };
-  const apply = open(first, 'POST', '/v1/apply', change);
+const onLinux = test.skipIf(because('needs Linux', process.platform !== 'linux'));
 
-  for (const { text } of streams) await until('the stream', () => text().includes('retry:'));
-  await until('the check', () => check.text().includes('check.started'));
-  await until('the change to wait', () => sql.count('pg_locks', 'not granted'));
-  await lose();
+onLinux.each(Object.keys(LOSSES))(
+  'when %s, all running requests of the caller end',
+  async (loss) => {
+    network.vote(ONE_OFF, {});
+    const { headers, lose } = await LOSSES[loss]!();
+    const open = (api: ApiClient, method: string, path: string, body?: unknown) =>
+      listen(api, { method, path, body }, headers);
+    // Opened first: it is slow to start, and the check below has a timeout.
+    const download = open(first, 'GET', '/v1/monitors/big/revisions?limit=200');
+    // Pause at once: a finished download cannot be aborted.
+    download.socket.once('data', () => download.socket.pause());
+    await until('the download', () => download.text().includes('HTTP/1.1 200'));
+    const streams = [first, second].map((api) => open(api, 'GET', '/v1/events'));
+    const once = { url: 'https://silent.example/', timeout: '30s' };
+    const check = open(first, 'POST', '/v1/checks', once);
+    const release = await sql.hold('lock table monitor_revision in exclusive mode');
+    onTestFinished(release);
+    const change = { monitors: [quick('late', { enabled: false })] };
+    const apply = open(first, 'POST', '/v1/apply', change);
 
-  for (const { text } of streams) {
-    // The stream gives the reason and ends cleanly.
-    await until('its end', () => /event: stream\.ended\ndata: .*\n\n\r\n0\r\n/.test(text()));
-  }
-  await until('the end of the check', () => check.text().endsWith('\r\n0\r\n\r\n'));
-  expect(check.text()).not.toContain('check.verdict');
-  await until('the cut', async () => !(await isOpenAtServer(download.socket)));
-  download.socket.resume();
-  await until('the end of the download', download.ended);
-  const declared = Number(/content-length: (\d+)/i.exec(download.text())?.[1]);
-  expect(download.text().length).toBeLessThan(declared);
-  await until('the refusal', () => /HTTP\/1\.1 40[13] /.test(apply.text()));
-  await release();
-  // An apply by the same owner waits for it.
-  expect((await first.call('POST', '/v1/apply', { body: { monitors: [] } })).status).toBe(200);
-  expect(await sql.count('monitor', "id = 'late'")).toBe(0);
-  expect([401, 403]).toContain(
-    (await first.as(null).call('GET', '/v1/events', { headers })).status,
-  );
-});
+    for (const { text } of streams) await until('the stream', () => text().includes('retry:'));
+    await until('the check', () => check.text().includes('check.started'));
+    await until('the change to wait', () => sql.count('pg_locks', 'not granted'));
+    await lose();
+
+    for (const { text } of streams) {
+      // The stream gives the reason and ends cleanly.
+      await until('its end', () => /event: stream\.ended\ndata: .*\n\n\r\n0\r\n/.test(text()));
+    }
+    await until('the end of the check', () => check.text().endsWith('\r\n0\r\n\r\n'));
+    expect(check.text()).not.toContain('check.verdict');
+    await until('the cut', async () => !(await isOpenAtServer(download.socket)));
+    download.socket.resume();
+    await until('the end of the download', download.ended);
+    const declared = Number(/content-length: (\d+)/i.exec(download.text())?.[1]);
+    expect(download.text().length).toBeLessThan(declared);
+    await until('the refusal', () => /HTTP\/1\.1 40[13] /.test(apply.text()));
+    await release();
+    // An apply by the same owner waits for it.
+    expect((await first.call('POST', '/v1/apply', { body: { monitors: [] } })).status).toBe(200);
+    expect(await sql.count('monitor', "id = 'late'")).toBe(0);
+    expect([401, 403]).toContain(
+      (await first.as(null).call('GET', '/v1/events', { headers })).status,
+    );
+  },
+);
