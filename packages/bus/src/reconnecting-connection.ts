@@ -6,7 +6,7 @@ import {
   isGatewayUrl,
 } from '@trustmonitor/protocol';
 import type { Authenticator, ConnectionOptions, NatsConnection } from '@nats-io/transport-node';
-import { finishesWithin } from '@trustmonitor/timeouts';
+import { finishesWithin, stretchIfStarved } from '@trustmonitor/timeouts';
 import { keyPairOf } from './nkeys.ts';
 import { tlsOptionsFor } from './tls.ts';
 import { connect } from './transport.ts';
@@ -80,7 +80,7 @@ const DIAGNOSE_EVERY_MS = 30_000;
 
 /** Throws `nats.unavailable` if the broker is not reachable within `waitMs` or refuses the key. */
 export async function connectBus(options: BusOptions, waitMs = 10_000): Promise<Bus> {
-  const giveUpAt = performance.now() + waitMs;
+  const giveUpAt = performance.now() + stretchIfStarved(waitMs);
   const dialling = withDialer(options);
   const refusals = new Refusals(dialling);
   for (;;) {
@@ -162,7 +162,7 @@ async function open(options: Dialling): Promise<NatsConnection> {
   const { gateway } = options;
   const connection = await connect({
     servers: options.url.split(','),
-    timeout: CONNECT_LIMIT_MS,
+    timeout: stretchIfStarved(CONNECT_LIMIT_MS),
     name: options.client,
     inboxPrefix: inboxPrefix(options.client),
     maxReconnectAttempts: -1,

@@ -1,4 +1,5 @@
 /** Timeouts for promises, abort signals and whole processes. */
+export { stretchIfStarved } from './starvation.ts';
 export { idleClock } from './idle-clock.ts';
 export { WATCHDOG_LIMIT_MS, WATCHDOG_PIPE, startWatchdog, watchSigns } from './watchdog.ts';
 

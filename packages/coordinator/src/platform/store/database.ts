@@ -1,6 +1,7 @@
 /** The connection pool, transactions, and the translation of driver errors. */
 import { RacingSocket } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { stretchIfStarved } from '@trustmonitor/timeouts';
 import pg from 'pg';
 import { AsyncScope } from '../runtime/async-scope.ts';
 import {
@@ -60,6 +61,7 @@ const caller = new AsyncScope<pg.Pool>();
 
 const OLDEST_VERSION = 150_000;
 
+const CONNECT_TIMEOUT_MS = 5_000;
 const STATEMENT_TIMEOUT_MS = 30_000;
 /**
  * The client-side timeout as a multiple of the server's, which leaves the server time to report its
@@ -122,7 +124,6 @@ async function connect(
     stream: () => new RacingSocket(),
     min: FEW,
     max: options.poolSize ?? POOL_SIZE,
-    connectionTimeoutMillis: 5_000,
     query_timeout: limits.statementTimeoutMs * ANSWER_SHARE,
     idleTimeoutMillis: IDLE_MS,
     keepAlive: true,
@@ -136,7 +137,11 @@ async function connect(
     guard?.requireUsable();
     return connector.connect((destination) => {
       // The pool reads its options for each new connection.
-      Object.assign(pool.options, destination);
+      Object.assign(
+        pool.options,
+        { connectionTimeoutMillis: stretchIfStarved(CONNECT_TIMEOUT_MS) },
+        destination,
+      );
       return pool.connect();
     });
   };

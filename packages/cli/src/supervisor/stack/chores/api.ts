@@ -1,6 +1,6 @@
 /** The chores that call the API of the stack's first coordinator. */
 import { readFile } from 'node:fs/promises';
-import { RootFile, type HealthResource } from '@trustmonitor/protocol';
+import { isTrustMonitorError, RootFile, type HealthResource } from '@trustmonitor/protocol';
 import { ApiClient, readinessAt } from '../../../platform/api/client.ts';
 import { readToken } from '../../../platform/api/locate.ts';
 import {
@@ -18,6 +18,7 @@ import { stackIdleClock } from '../../../platform/data-folder/starting.ts';
 import { until, type Limits } from '../../../platform/until.ts';
 import { missingBrowser } from '../../../platform/output/missing-browser.ts';
 
+const ANSWER_LIMIT_MS = 30_000;
 const ALIVE_LIMIT_MS = 30_000;
 /** Monitors with long intervals may be due much later; startup does not wait for them. */
 const VERDICT_LIMIT_MS = 30_000;
@@ -40,32 +41,55 @@ export function apiChores(context: Context, paths: StackPaths, signal: AbortSign
       token: await readToken(paths.adminTokenFile),
       publicUrl,
     });
+  const withApi = async <T>(
+    address: ApiAddress,
+    work: (api: ApiClient) => Promise<T>,
+  ): Promise<T> => {
+    const api = await clientOf(address);
+    return retry(() => work(api), idleFor(ANSWER_LIMIT_MS));
+  };
   return {
     /** Prints the file's faults and throws `ReportedError`, or keeps it for `applyMonitors`. */
     async loadMonitors(path: string): Promise<void> {
       own = await loadOrReport(path, context);
     },
-    applyMonitors: async (address: ApiAddress, demo: DemoDescription | null) =>
-      applyMonitors(await clientOf(address), own, demo, context),
+    applyMonitors: (address: ApiAddress, demo: DemoDescription | null) =>
+      withApi(address, (api) => applyMonitors(api, own, demo, context)),
     waitUntilReady: (url: string, withinMs: number) => waitUntilReady(url, idleFor(withinMs)),
-    isOwnCoordinator: (url: string) => hasRoot(url, paths.rootFile),
-    listAgents: async (address: ApiAddress) =>
-      (await (await clientOf(address)).agents()).map(({ agent }) => agent),
-    waitForAgents: async (address: ApiAddress, agents: readonly string[]) =>
-      waitForAgents(await clientOf(address), agents, idleFor(ALIVE_LIMIT_MS)),
-    firstVerdict: async (address: ApiAddress) =>
-      firstVerdict(await clientOf(address), idleFor(VERDICT_LIMIT_MS)),
-    async describeNetwork(address: ApiAddress) {
-      const api = await clientOf(address);
-      return {
+    isOwnCoordinator: (url: string) =>
+      retry(() => hasRoot(url, paths.rootFile), idleFor(ANSWER_LIMIT_MS)),
+    listAgents: (address: ApiAddress) =>
+      withApi(address, async (api) => (await api.agents()).map(({ agent }) => agent)),
+    waitForAgents: (address: ApiAddress, agents: readonly string[]) =>
+      withApi(address, (api) => waitForAgents(api, agents, idleFor(ALIVE_LIMIT_MS))),
+    firstVerdict: (address: ApiAddress) =>
+      withApi(address, (api) => firstVerdict(api, idleFor(VERDICT_LIMIT_MS))),
+    describeNetwork: (address: ApiAddress) =>
+      withApi(address, async (api) => ({
         /** Whether the network is one agent. */
         isAlone: (await api.regions()).length === 1,
         /** Why browser checks cannot run; null if they can. */
         noBrowser: missingBrowser(await api.agents()),
         signInLink: await api.signInLink(),
-      };
-    },
+      })),
   };
+}
+
+/** A coordinator on a starved machine may answer too late, or lose its database for a moment. */
+async function retry<T>(work: () => Promise<T>, limits: Limits): Promise<T> {
+  const attempt = async (): Promise<{ value: T } | null> => {
+    try {
+      return { value: await work() };
+    } catch (error) {
+      const isPassing =
+        isTrustMonitorError(error, 'api.unreachable') ||
+        isTrustMonitorError(error, 'postgres.unavailable');
+      if (isPassing) return null;
+      throw error;
+    }
+  };
+  const done = await until(attempt, limits);
+  return done === null ? work() : done.value;
 }
 
 /** Applies the user's monitors, and the demo's if its target runs. Returns a summary of the changes. */
