@@ -126,7 +126,7 @@ export async function updateAffected(
          from jsonb_array_elements_text((summary -> '${field}') || down) as region) end`;
   await tx.query(
     `update incident i set summary = summary || jsonb_strip_nulls(jsonb_build_object(
-              ${added('regionsDown')}, ${added('regions')}, 'unobserved', unobserved))
+              ${added('regionsDown')}, ${added('regions')}, 'unobserved', given.unobserved))
        from unnest($1::uuid[], $2::text[]::jsonb[], $3::text[]::jsonb[]) as given (id, down, unobserved)
       where i.id = given.id`,
     [
