@@ -125,6 +125,7 @@ function castOf(cast: CountedVote): CountedVote {
     ...(retryAfterMs !== undefined && { retryAfterMs }),
     ...(unavailableMs !== undefined && { unavailableMs }),
     ...(waits === true && { waits }),
+    ...(cast.certified === true && { certified: true }),
     ...(cast.outside === true && { outside: true }),
   };
 }

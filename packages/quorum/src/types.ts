@@ -49,6 +49,8 @@ export interface CountedVote {
   readonly failure?: string;
   /** `down`, because the target denies access: see `refusals.ts`. */
   readonly denied?: true;
+  /** A `down` on an answer under the target's valid certificate, which is never held against the agent. */
+  readonly certified?: true;
   /** Where a browser's `down` failed. Votes agree only at the same step. */
   readonly step?: number;
   /** Why the vote abstains, if the target refused to be measured: see `turned-away.ts`. */

@@ -38,7 +38,7 @@ export const AgentResource = Strict({
   plugins: Type.Optional(Type.Array(Slug)),
   /** Why it cannot run browser checks; absent if it can, or has not said. */
   noBrowser: Type.Optional(Type.String()),
-  /** What its machine is running out of. Older coordinators omit it. */
+  /** What its machine is running out of, and its failing self-tests. Older coordinators omit it. */
   shortages: Type.Optional(Type.Array(Shortage)),
   /** The public addresses that its checks come from, as far as it can tell. */
   addresses: Type.Optional(Type.Array(Type.String())),

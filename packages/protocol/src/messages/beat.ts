@@ -18,9 +18,9 @@ import {
 
 export const MAX_BEAT_PLUGINS = 256;
 
-/** Something that a machine is running out of. */
+/** Something that a machine lacks or is running out of. */
 export const Shortage = Strict({
-  /** `disk` (full or read-only), `disk-day`, `disk-week`, `memory`, `descriptors`; more may be added. */
+  /** `disk` (full or read-only), `disk-day`, `disk-week`, `memory`, `descriptors`, or one of `SELF_TESTS`; more may be added. */
   kind: Slug,
   detail: Type.String({ maxLength: 300 }),
 });
@@ -73,7 +73,7 @@ export const Beat = Strict({
   noBrowser: Type.Optional(Nullable(Type.String({ maxLength: 300 }))),
   /** Addresses that its checks may come from, so that no other agent bans them. */
   addresses: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 16 })),
-  /** What its machine is running out of; absent for nothing. */
+  /** What its machine lacks or is running out of; absent for nothing. */
   shortages: Type.Optional(Type.Array(Shortage, { maxItems: 8 })),
   /** Votes on jobs that are `unrecorded`. Absent from older agents, which take no such jobs. */
   unrecorded: Type.Optional(Type.Array(UnrecordedVote, { maxItems: MAX_UNRECORDED_VOTES })),

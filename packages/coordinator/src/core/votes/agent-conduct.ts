@@ -50,7 +50,7 @@ export function observeRejection(
 /**
  * Compares each vote with the quorum. Rounds without a quorum are ignored, except that a lone `up`
  * from the primary region counts as agreement. Otherwise a rotating monitor would record only an
- * honest agent's failed probes.
+ * honest agent's failed probes. A failure that the target itself has answered is no disagreement.
  */
 export function judge(monitor: string, round: ClosedRound): Observation[] {
   const decided = decidedBy(round);
@@ -58,6 +58,7 @@ export function judge(monitor: string, round: ClosedRound): Observation[] {
     .filter(({ vote, turnedAway }) =>
       vote === 'abstain' ? turnedAway === undefined : decided !== null,
     )
+    .filter(({ vote, certified }) => vote === decided || certified !== true)
     .map(({ agent, vote }) => {
       const side = vote === decided ? 'agrees' : 'disagrees';
       const stance = vote === 'abstain' ? 'abstains' : side;

@@ -59,6 +59,17 @@ describe('a round', () => {
       seen.type === 'vote' ? [seen.agent, seen.stance] : [],
     );
 
+  test('holds no error against an agent that came under the target’s certificate', () => {
+    const round = roundOf({ eu: 'down', us: 'up', ap: 'up' });
+    const votes = round.votes.map((one) =>
+      one.vote === 'down' ? { ...one, certified: true as const } : one,
+    );
+    expect(judge('web', { ...round, votes })).toMatchObject([
+      { stance: 'agrees' },
+      { stance: 'agrees' },
+    ]);
+  });
+
   test.each([
     [
       'k downs against an up',
