@@ -18,6 +18,7 @@ export function agentPorts(world: World): AgentPorts {
     notary,
     rng: world.rng('probes'),
     isTrueToCanaries: rules.asksCanaries,
+    testsEachPart: rules.testsEachPart,
     givesWholeTimeout: rules.givesWholeTimeout,
     watch: (monitor) => world.watch(monitor),
     regionOf: ({ region }) => found(world.regions.find(({ name }) => name === region)),

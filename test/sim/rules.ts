@@ -16,6 +16,8 @@ export interface Rules {
   readonly receiptsAfterCommit: boolean;
   /** An agent whose canaries fail abstains. */
   readonly asksCanaries: boolean;
+  /** So does one whose resolver, IPv4 or IPv6 explains a failure. */
+  readonly testsEachPart: boolean;
   /** While much of the fleet fails at once, an incident waits for one more round. */
   readonly brakesFleet: boolean;
   /** While the brake is on, agents recheck their canaries instead of using cached results. */
@@ -39,6 +41,7 @@ export const ALL_RULES: Rules = {
   bindsRounds: true,
   receiptsAfterCommit: true,
   asksCanaries: true,
+  testsEachPart: true,
   brakesFleet: true,
   asksCanariesAgain: true,
   leavesOutQuarantined: true,

@@ -13,7 +13,7 @@ export interface Outcome {
   /** How many shards each coordinator holds in the end. */
   readonly shares: readonly number[];
   readonly incidents: number;
-  /** Milliseconds from outages to their incidents. */
+  /** Milliseconds from outages to their incidents, and from regional ones to their pages. */
   readonly detectionMs: readonly number[];
   /** Regions that went into quarantine and came back, in order: `r0 out: canaries`, `r0 back`. */
   readonly moves: readonly string[];
@@ -32,7 +32,7 @@ export function runPlan(plan: Plan, seed: number, rules: Rules = ALL_RULES): Out
     rounds: world.store.rounds.size,
     shares: world.coordinators.map(({ shards }) => shards.length),
     incidents: world.store.incidents.size,
-    detectionMs: world.detection.delays,
+    detectionMs: [...world.detection.delays, ...world.regional.pagedAfterMs.values()],
     moves: world.moves,
     breach: breach && { error: breach, latest: journal.latest },
   };

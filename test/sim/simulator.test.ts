@@ -52,6 +52,17 @@ test.each([
   expect(outcomes.map(({ incidents }) => incidents)).toEqual([1, 1]);
 });
 
+test('pages every outage of two unequal regions in time', () => {
+  const outcomes = sample(2).map((seed) => runPlan(SCENARIOS.regional(seed), seed));
+  expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
+  expect(outcomes.flatMap(({ detectionMs }) => detectionMs)).toHaveLength(outcomes.length * 6);
+});
+
+test('tells regional outages from each fault of an agent', () => {
+  const outcomes = sample(8).map((seed) => runPlan(SCENARIOS.unequal(seed), seed));
+  expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
+});
+
 test('opens no incident while processes pause and targets respond in time', () => {
   const outcomes = sample(6).map((seed) => runPlan(SCENARIOS.pauses(seed), seed));
   expect(outcomes.map(breachOf)).toEqual(outcomes.map(() => null));
@@ -131,6 +142,7 @@ const BROKEN: readonly {
   },
   { rules: ['brakesFleet'], invariants: ['I4'], scenario: 'fleet' },
   { rules: ['asksCanariesAgain'], invariants: ['I4'], scenario: 'fleet' },
+  { rules: ['testsEachPart'], invariants: ['I13'], scenario: 'unequal' },
   // I8 also applies to real outages.
   { rules: ['brakesFleet'], invariants: ['I8'], scenario: 'fleet', faults: [] },
   { rules: ['leavesOutQuarantined'], invariants: ['I9'], scenario: 'offline' },
@@ -160,6 +172,11 @@ test.each(BROKEN)('without $rules a breach is found', { tags: 'scenario' }, (row
   const breach = firstBreach(plan, { ...ALL_RULES, ...broken });
   expect(invariants).toContain(breach?.error.invariant);
   expect(breach?.latest).toHaveLength(50);
+});
+
+test('a regional outage that goes untold is a breach', { tags: 'scenario' }, () => {
+  const faults = times(2, (who) => fault('region-cut', 30_000, 400_000, who));
+  expect(breachOf(runPlan({ ...SCENARIOS.regional(1), faults }, 1))).toContain('I14');
 });
 
 /** Not tied to one seed: how a run unfolds changes with every change of the product. */

@@ -6,6 +6,7 @@ import { Detection } from './check/detection.ts';
 import { Heard } from './check/heard.ts';
 import { Invariants } from './check/invariants.ts';
 import { LastWord } from './check/last-word.ts';
+import { RegionalCheck } from './check/regional.ts';
 import { SETTLED_MS, requireSteady } from './check/steady.ts';
 import { Rng } from './kernel/rng.ts';
 import { EPOCH_MS, Simulation, type Party } from './kernel/simulation.ts';
@@ -50,6 +51,7 @@ export class World {
   readonly detection: Detection;
   readonly heard: Heard;
   readonly lastWord: LastWord;
+  readonly regional: RegionalCheck;
   readonly members: readonly Member[];
   /** Which region was put into quarantine, or let out of it, in order: `r0 out: canaries`. */
   readonly moves: string[] = [];
@@ -80,6 +82,8 @@ export class World {
     this.coordinators = times(plan.coordinators, (i) => {
       return new Coordinator(`c${i}`, coordinatorPorts(this), this.rng(`coordinator ${i}`));
     });
+    this.regional = new RegionalCheck(this);
+    this.#spreadOut();
     const chance = this.rng('start');
     for (const party of [...this.coordinators, ...this.agents]) {
       this.sim.after(chance.below(1_000), party, 'starts', () => this.start(party));
@@ -114,11 +118,22 @@ export class World {
 
   /** Runs to the end. Throws a `Breach` at the first event that breaks an invariant. */
   run(): void {
-    this.sim.run(EPOCH_MS + this.plan.durationMs, () => this.invariants.check());
+    this.sim.run(EPOCH_MS + this.plan.durationMs, () => {
+      this.invariants.check();
+      this.regional.check();
+    });
     this.lastWord.require();
     if (!this.plan.endsSteady) return;
     requireSteady(this);
     this.heard.require(this);
+  }
+
+  #spreadOut(): void {
+    for (const [i, region] of this.regions.entries()) {
+      region.roundTripMs = this.plan.roundTripsMs?.[i] ?? 0;
+      for (const { name } of this.agentsOf(region))
+        this.network.distancesMs.set(name, region.roundTripMs / 2);
+    }
   }
 
   #quieten(): void {

@@ -12,6 +12,8 @@ export const INVARIANTS = {
   I10: 'only the owner of its shard decides for a monitor, which is still checked at the end',
   I11: 'a channel hears of every long outage, or that we were not watching',
   I12: 'two minutes after a monitor has settled, each channel’s last message agrees with its state',
+  I13: 'no fault of one agent is published or paged as an outage',
+  I14: 'no lasting regional outage is untold, or is called over while it lasts',
   detection:
     'an outage of a healthy network is found within interval + timeout + confirm.after + 3 s',
 } as const;

@@ -10,6 +10,7 @@ import { Lane } from '../../../packages/agent/src/report/lane.ts';
 import { createNetworkClock, type NetworkClock } from '../../../packages/agent/src/vitals/clock.ts';
 import { Party, type Simulation } from '../kernel/simulation.ts';
 import { Canaries } from './canaries.ts';
+import { OwnNetwork } from './own-network.ts';
 import {
   NETWORK,
   type Notary,
@@ -53,6 +54,7 @@ export class Agent extends Party {
   skewMs = 0;
   lie: Lie | null = null;
   canaries = new Canaries();
+  readonly own = new OwnNetwork();
   /** Used by the `stale` lie. */
   lastRound: string | null = null;
   readonly #ports: AgentPorts;

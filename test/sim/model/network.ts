@@ -24,6 +24,8 @@ export class Network {
   readonly broker = new Party('broker');
   /** The number of active `storm` faults. */
   storms = 0;
+  /** What distance adds to each hop from or to a party, by its name. */
+  readonly distancesMs = new Map<string, number>();
   readonly #quality: LinkQuality;
   readonly #sim: Simulation;
   readonly #rng: Rng;
@@ -61,8 +63,9 @@ export class Network {
     const { minDelayMs, maxDelayMs, loss, duplicate } = this.storms > 0 ? STORM : this.#quality;
     if (this.#rng.chance(loss)) return;
     const copies = this.#rng.chance(duplicate) ? 2 : 1;
+    const farMs = this.distancesMs.get(from.name) ?? this.distancesMs.get(to.name) ?? 0;
     for (let i = 0; i < copies; i++) {
-      this.#sim.after(this.#rng.between(minDelayMs, maxDelayMs), to, what, () => {
+      this.#sim.after(farMs + this.#rng.between(minDelayMs, maxDelayMs), to, what, () => {
         if (!this.isCut(from.name, to.name)) deliver();
       });
     }

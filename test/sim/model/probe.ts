@@ -1,6 +1,5 @@
 /** Runs a job: attempts, canaries and results, honest or not. */
 import {
-  failureClassV1,
   formatTimestamp,
   type FailureClass,
   type Job,
@@ -36,6 +35,7 @@ export interface ProbeParts {
   readonly sim: Simulation;
   readonly rng: Rng;
   readonly isTrueToCanaries: boolean;
+  readonly testsEachPart: boolean;
   readonly givesWholeTimeout: boolean;
   watch(monitor: string): {
     readonly target: Target;
@@ -47,16 +47,20 @@ export interface ProbeParts {
 
 const ANSWER_MS = { min: 5, max: 150 } as const;
 const CANARY_MS = 20;
+/** TCP, TLS and the request. */
+const ROUND_TRIPS = 3;
 /** Missing the deadline by more than this means that the machine was paused. */
 const LATE_MS = 250;
 const BACKOFF_MS = 200;
 const BACKDATED_MS = 600_000;
 
 /** Why an agent abstains. */
-type Unfit = Extract<FailureClass, 'agent_offline' | 'agent_overloaded' | 'job_late'>;
+type Unfit = Extract<FailureClass, `agent_${string}` | 'job_late'>;
 
 interface Attempt {
   readonly failed: boolean;
+  /** If the agent's resolver or route caused it. */
+  readonly ownFailure: FailureClass | null;
   /** The target would have responded within its full timeout. */
   readonly isLate: boolean;
   readonly provenance: Provenance;
@@ -96,7 +100,13 @@ export function probe(
     const isStopped = sim.now > job.deadlineAt + LATE_MS;
     const unfit =
       canariesAnswer === false ? 'agent_offline' : isStopped ? 'agent_overloaded' : null;
-    done(report(agent, job, attempts, unfit));
+    done(report(agent, job, attempts, unfit ?? (canariesAnswer === null ? null : ownFault())));
+  };
+  const ownFault = (): Unfit | null => {
+    const failure = attempts.at(-1)?.ownFailure ?? 'connect_refused';
+    const part = agent.own.blame(failure, job.check.definition, beganAt, sim.now);
+    if (part === undefined || !parts.testsEachPart) return null;
+    return part === 'names' ? 'agent_dns_failed' : 'agent_route_failed';
   };
   attempt();
 }
@@ -106,17 +116,26 @@ function request(agent: Agent, job: AdmittedJob, parts: ProbeParts): Attempt {
   const at = sim.now;
   const { target, isSilentWhenDown, answerMs } = parts.watch(job.monitor);
   const targetFails = target.fails(agent.region, at, rng);
-  const regionFails = parts.regionOf(agent).fails(at);
+  const region = parts.regionOf(agent);
+  const ownFailure = agent.own.failure(job.check.definition);
+  const regionFails = region.fails(at) || ownFailure !== null;
   const leftMs = job.deadlineAt + OVERTIME_MS - at;
   const isLate = !targetFails && !regionFails && answerMs !== undefined && answerMs > leftMs;
   const failed = targetFails || regionFails || isLate;
   const cause = failed && !targetFails ? 'noise' : 'honest';
-  const waits = isLate || (failed && (regionFails || isSilentWhenDown));
+  const waits =
+    isLate || (failed && ownFailure !== 'dns_failure' && (regionFails || isSilentWhenDown));
   const durationMs = waits
     ? Math.max(0, job.deadlineAt - at)
-    : (answerMs ?? rng.between(ANSWER_MS.min, ANSWER_MS.max));
+    : (answerMs ?? rng.between(ANSWER_MS.min, ANSWER_MS.max)) + ROUND_TRIPS * region.roundTripMs;
   const canariesAgain = job.recheckCanaries === true;
-  return { failed, isLate, provenance: { cause, probedAt: at, canariesAgain }, durationMs };
+  return {
+    failed,
+    ownFailure,
+    isLate,
+    provenance: { cause, probedAt: at, canariesAgain },
+    durationMs,
+  };
 }
 
 /** The results to report, falsified if the agent lies. */
@@ -158,7 +177,7 @@ const SELF_CHECK: Result['selfCheck'] = { canaries: null, loopDelayUs: 0, queued
 
 function compose(agent: Agent, job: Job, seen: Seen): Result {
   return {
-    v: 1,
+    v: 2,
     network: NETWORK,
     agent: agent.name,
     region: agent.region,
@@ -168,12 +187,14 @@ function compose(agent: Agent, job: Job, seen: Seen): Result {
     attempt: seen.attempt,
     final: seen.final,
     outcome: seen.outcome,
-    failure: seen.unfit && { class: failureClassV1(seen.unfit), attribution: 'self', detail: '' },
+    failure: seen.unfit && { class: seen.unfit, attribution: 'self', detail: '' },
     startedAt: formatTimestamp(seen.at),
     durationMs: seen.durationMs,
     phases: NO_PHASES,
     response: null,
     selfCheck: SELF_CHECK,
+    warnings: [],
+    timeoutMs: job.check.definition.timeoutMs,
   };
 }
 

@@ -18,6 +18,7 @@ export class Region {
   dead = 0;
   /** The number of faults that make canaries return cached results unless rechecked. */
   staleCanaries = 0;
+  roundTripMs = 0;
   noise: RegionNoise;
   readonly #rng: Rng;
   #inBurst = false;

@@ -121,6 +121,11 @@ export class Store extends Party {
       if (decided !== undefined) this.#states.set(id, decided.state);
       this.#lastRoundAt.set(id, effect.round.closedAt);
     }
+    // A late vote closes no round.
+    for (const { scheduled } of decisions.regions) {
+      const decided = decisions.states.get(scheduled.definition.id);
+      if (decided !== undefined) this.#states.set(scheduled.definition.id, decided.state);
+    }
     for (const step of decisions.incidents) this.#moveIncident(step);
     this.#onCommitted({ writes, inserted, incidents: decisions.incidents });
     return { type: 'committed' };

@@ -4,6 +4,7 @@
  */
 import type { Rng } from '../kernel/rng.ts';
 import type { Party } from '../kernel/simulation.ts';
+import type { OwnNetwork, Part } from '../model/own-network.ts';
 import { LIES } from '../model/probe.ts';
 import type { World } from '../world.ts';
 
@@ -30,7 +31,10 @@ type WorseKind =
   | 'canaries-stale'
   /** Every agent of the first region says the opposite of what it sees. */
   | 'region-wrong';
-export type FaultKind = (typeof FAULT_KINDS)[number] | WorseKind;
+/** What an agent can find out by testing itself. */
+export const OWN_FAULTS = ['agent-resolver', 'agent-ipv4', 'agent-ipv6', 'region-dead'] as const;
+const PARTS = { 'agent-resolver': 'names', 'agent-ipv4': 'ipv4', 'agent-ipv6': 'ipv6' } as const;
+export type FaultKind = (typeof FAULT_KINDS)[number] | (typeof OWN_FAULTS)[number] | WorseKind;
 
 export interface Fault {
   readonly kind: FaultKind;
@@ -95,6 +99,10 @@ function begin(world: World, fault: Fault): () => void {
       return skew(coordinator, fault.amount, LARGEST_SKEW_MS.coordinator);
     case 'agent-lies':
       return lie(world, fault);
+    case 'agent-resolver':
+    case 'agent-ipv4':
+    case 'agent-ipv6':
+      return breakPart(agent.own, PARTS[fault.kind]);
     case 'region-dead':
       region.dead += 1;
       return () => (region.dead -= 1);
@@ -125,6 +133,11 @@ function crash(world: World, party: Party): () => void {
     party.isUp = true;
     world.start(party);
   };
+}
+
+function breakPart({ broken }: OwnNetwork, part: Part): () => void {
+  broken.add(part);
+  return () => broken.delete(part);
 }
 
 function pause({ sim }: World, party: Party, forMs: number): () => void {

@@ -18,6 +18,8 @@ export interface PlannedMonitor {
 export interface Plan {
   /** Each is a separate voting group. */
   readonly regions: number;
+  /** From each region to the broker and to the targets; by default none. */
+  readonly roundTripsMs?: readonly number[];
   readonly agentsPerRegion: number;
   readonly coordinators: number;
   readonly monitors: readonly PlannedMonitor[];
@@ -31,4 +33,6 @@ export interface Plan {
   readonly endsSteady: boolean;
   /** Whether nothing goes wrong but the targets: then the detection bound holds. */
   readonly isHealthy: boolean;
+  /** Whether nothing goes wrong but the targets and one agent's own network: then I13 and I14 hold. */
+  readonly judgesRegions?: boolean;
 }

@@ -1,9 +1,10 @@
 /** Named runs: each draws a plan from a seed. */
 import { Rng } from '../kernel/rng.ts';
 import { CALM } from '../model/network.ts';
+import { IPV6_URL } from '../model/own-network.ts';
 import { QUIET } from '../model/region.ts';
 import type { Spell } from '../model/target.ts';
-import { drawFaults, type Fault } from './faults.ts';
+import { OWN_FAULTS, drawFaults, type Fault } from './faults.ts';
 import type { Plan, PlannedMonitor } from './plan.ts';
 
 const INTERVAL_MS = 10_000;
@@ -173,6 +174,52 @@ function offline(seed: number): Plan {
   return { ...plan, faults: plan.faults.map((fault) => ({ ...fault, kind: 'region-dead' })) };
 }
 
+/** A target is down for `count` of five regions. */
+function drawRegional(rng: Rng, count: number, from: number, forMs: number): Spell {
+  const regions = new Set<string>();
+  while (regions.size < count) regions.add(`r${rng.below(5)}`);
+  return { kind: 'down', from, to: from + forMs, regions: [...regions] };
+}
+
+/** Targets with the default settings fail for two of five unequal regions. Measures the time to page. */
+function regional(seed: number): Plan {
+  const rng = new Rng(seed, 'plan');
+  return {
+    ...healthy(seed),
+    roundTripsMs: [20, 20, 150, 150, 300],
+    agentsPerRegion: 1,
+    coordinators: 1,
+    monitors: Array.from({ length: 6 }, (_, i) => ({
+      input: { name: `regional ${i}`, url: 'https://example.test/' },
+      spells: [drawRegional(rng, 2, 60_000 + rng.below(30_000), 300_000)],
+      isSilentWhenDown: i % 2 === 1,
+    })),
+    durationMs: 540_000,
+    judgesRegions: true,
+  };
+}
+
+/** Targets fail for none, one or two of those regions, while one agent has a fault of its own. */
+function unequal(seed: number): Plan {
+  const rng = new Rng(seed, 'plan');
+  const ipv6 = { input: monitor('IPv6', { url: IPV6_URL }), isSilentWhenDown: false };
+  const kind = OWN_FAULTS[seed % OWN_FAULTS.length]!;
+  const [atMs, forMs] = [rng.between(20_000, 150_000), rng.between(60_000, 150_000)];
+  return {
+    ...regional(seed),
+    monitors: [...MONITORS, ipv6].flatMap((one) => [
+      { ...one, spells: [] },
+      {
+        ...one,
+        spells: [drawRegional(rng, rng.pick([1, 2]), rng.between(40_000, 90_000), 200_000)],
+      },
+    ]),
+    faults: [{ kind, atMs, forMs, who: rng.below(5), amount: 0 }],
+    durationMs: 300_000 + QUIET_END_MS,
+    isHealthy: false,
+  };
+}
+
 const PAUSES = ['broker-pause', 'coordinator-pause', 'agent-pause', 'store-stall'] as const;
 
 /**
@@ -272,6 +319,8 @@ export const SCENARIOS = {
   fleet,
   wrong,
   offline,
+  regional,
+  unequal,
   pauses,
   growth,
 } as const satisfies Record<string, (seed: number) => Plan>;

@@ -9,6 +9,7 @@
 import type { Member } from '@trustmonitor/protocol';
 import {
   initialState,
+  isRegionalOutage,
   step,
   type Effect,
   type EngineConfig,
@@ -32,7 +33,7 @@ export function defaults(mode: EngineConfig['mode']): EngineConfig {
     recoverRounds: 2,
     partialOpens: false,
   };
-  return { policy, mode, jobMs: 10_000, settleMs: 1_000, lingerMs: 400 };
+  return { policy, mode, jobMs: 10_000, settleMs: 1_000, lingerMs: 400, followsRegions: true };
 }
 
 export function groups(count: number): Member[] {
@@ -47,6 +48,8 @@ export class EngineRun {
   /** Of `rounds`, those that were not run one by one. */
   skipped = 0;
   opened = 0;
+  /** Incidents, and regional outages. */
+  pages = 0;
   readonly #members: readonly Member[];
   readonly #onEffect: (effect: Effect) => void;
   #source: VoteSource;
@@ -71,7 +74,9 @@ export class EngineRun {
   get isSteady(): boolean {
     const { verdict, standing, streak, unknown, grey, round, incident, intermittent } = this.state;
     const isPlain = verdict === 'up' && standing === 'up' && grey.score === 0;
-    return isPlain && !(streak ?? unknown ?? round ?? incident ?? intermittent);
+    return (
+      isPlain && !(streak ?? unknown ?? round ?? incident ?? intermittent ?? this.state.regional)
+    );
   }
 
   /** Continues from another run's state. */
@@ -127,9 +132,13 @@ export class EngineRun {
 
   #feed(event: EngineEvent): readonly Effect[] {
     const { state, effects } = step(this.state, event);
+    if (isRegionalOutage(state) && !isRegionalOutage(this.state)) this.pages += 1;
     this.state = state;
     for (const effect of effects) {
-      if (effect.type === 'incident' && effect.step === 'open') this.opened += 1;
+      if (effect.type === 'incident' && effect.step === 'open') {
+        this.opened += 1;
+        this.pages += 1;
+      }
       this.#onEffect(effect);
     }
     return effects;

@@ -32,7 +32,7 @@ function ours(what: string, mode: Mode, regions: number, p: number) {
     run.run(rounds, chance);
     const required = Math.floor(regions / 2) + 1;
     const theory = falseIncidents(regions, required, p, mode) * rounds;
-    return { what, of: rounds, count: run.opened, theory };
+    return { what, of: rounds, count: run.pages, theory };
   };
 }
 
@@ -74,7 +74,7 @@ function throughEngine(
   return (seed: number, rounds: number): Figure => {
     const run = new EngineRun(defaults(mode), regions, source(new Rng(seed, what)));
     run.run(rounds);
-    return { what, of: rounds, count: run.opened, theory: theory(rounds) };
+    return { what, of: rounds, count: run.pages, theory: theory(rounds) };
   };
 }
 
@@ -192,7 +192,7 @@ function grey(seed: number, runs: number): Figure[] {
 
 export const EXPERIMENTS = {
   independent: {
-    title: '1 % independent failures, 5 groups, false incidents',
+    title: '1 % independent failures, 5 groups, false pages',
     run: (seed, rounds) => [
       ours('TrustMonitor, rotate', 'rotate', 5, 0.01)(seed, rounds),
       ours('TrustMonitor, all', 'all', 5, 0.01)(seed, rounds),
@@ -210,7 +210,7 @@ export const EXPERIMENTS = {
       [0.01, 0.05, 0.1].flatMap((p) => splitting(seed, Math.ceil((rounds * 0.01) / p), p)),
   },
   dead: {
-    title: 'One of 5 groups dead, 1 % independent failures elsewhere, false incidents',
+    title: 'One of 5 groups dead, 1 % independent failures elsewhere, false pages',
     run: (seed, rounds) => [
       ours('TrustMonitor, quarantined (4 groups vote)', 'rotate', 4, 0.01)(seed, rounds),
       throughEngine(
@@ -230,7 +230,7 @@ export const EXPERIMENTS = {
     ],
   },
   bursts: {
-    title: 'Bursts of 10 s, 1 % of the time, 5 % of them common to all 5 groups, false incidents',
+    title: 'Bursts of 10 s, 1 % of the time, 5 % of them common to all 5 groups, false pages',
     run: (seed, rounds) => [
       ...[1, 0.99, 0.9, 0].map((canaries) =>
         throughEngine(
@@ -252,8 +252,7 @@ export const EXPERIMENTS = {
     run: (seed, rounds) => grey(seed, Math.ceil(rounds / 1_000)),
   },
   liar: {
-    title:
-      'One of 5 groups lies (always down), 1 % independent failures elsewhere, false incidents',
+    title: 'One of 5 groups lies (always down), 1 % independent failures elsewhere, false pages',
     run: (seed, rounds) => [
       throughEngine(
         'TrustMonitor, all',
