@@ -47,6 +47,8 @@ export const JUDGES = {
   sqlite3: 'sqlite3',
   systemd: 'systemd-analyze',
   'tinyproxy-bin': 'tinyproxy',
+  'vde-switch': 'vde_switch',
+  'vde-wirefilter': 'wirefilter',
 };
 
 /** Packages that only `npm run test:long` needs. */

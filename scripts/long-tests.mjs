@@ -12,6 +12,7 @@ export const WAITING = [
     'coordinators-without-database',
     'database',
     'packets',
+    'regions',
     'stack-clock',
   ].map((name) => `test/faults/${name}.test.ts`),
   'test/e2e/console-regions.test.ts',

@@ -4,7 +4,7 @@ import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFailed, test } from 'vitest';
 import { GlobalpingServer } from '../../packages/coordinator/test/support/globalping.ts';
-import { startInternet, whyNoInternet } from '../faults/support/internet.ts';
+import { startInternet, whyNoInternet } from '@trustmonitor/testkit/internet';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget } from '../support/target.ts';
 import { startOneMachine } from './support/one-machine.ts';
@@ -14,7 +14,7 @@ const inNamespaces = test.skipIf(because('needs namespaces and nftables', there 
 
 /** The receiver stays reachable, like a phone in the same house, so that any false page would arrive. */
 async function start() {
-  const internet = startInternet(['home']);
+  const internet = await startInternet(['home']);
   const [globalping, target, receiver] = await Promise.all([
     GlobalpingServer.start(),
     startTarget(),

@@ -102,8 +102,8 @@ test.skipIf(because('needs namespaces and name servers', names === null))(
       (await api.agents()).data.find(({ agent }) => agent === 'eu-west-1')?.flagged ?? false;
     const since = Date.now();
     for (const broken of isLongRun
-      ? ['servfail', 'silence', '127.0.0.66']
-      : ['servfail', '127.0.0.66']) {
+      ? (['servfail', 'silence', ['127.0.0.66']] as const)
+      : (['servfail', ['127.0.0.66']] as const)) {
       names!.set('eu-west', broken);
       const rounds = await sql.count('any_round', "monitor = 'named'");
       await until('some rounds', async () =>
@@ -115,7 +115,7 @@ test.skipIf(because('needs namespaces and name servers', names === null))(
     // It may be the target that fails for this region.
     expect(await flagged()).toBe(false);
     expect(await sql.count('incident', "monitor = 'named'")).toBe(0);
-    names!.set('eu-west', '127.0.0.1');
+    names!.set('eu-west', ['127.0.0.1']);
     await verdict(world, 'named', 'up', 60_000);
     expect((await api.call('DELETE', '/v1/monitors/named')).status).toBe(204);
     truth.forget('named');

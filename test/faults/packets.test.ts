@@ -6,7 +6,7 @@ import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
-import { startInternet, whyNoInternet, type Internet } from './support/internet.ts';
+import { startInternet, whyNoInternet, type Internet } from '@trustmonitor/testkit/internet';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { limitFor, say, scaled } from './support/scale.ts';
 import { DOWN, UP } from './support/truth.ts';
@@ -26,7 +26,7 @@ const there = why === null ? await startThere() : null;
 
 /** A network whose agents are each behind a router. */
 async function startThere(): Promise<{ internet: Internet; world: World }> {
-  const internet = startInternet(REGIONS);
+  const internet = await startInternet(REGIONS);
   const canary = await startHttpTarget();
   afterAll(() => canary.close());
   const canaries = await internet.reach('canary', canary.url);

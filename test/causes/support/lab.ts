@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { whyNoInternet } from '../../faults/support/internet.ts';
+import { whyNoInternet } from '@trustmonitor/testkit/internet';
 
 export const REGIONS = ['ap-south', 'eu-west', 'us-east'] as const;
 export type Region = (typeof REGIONS)[number];

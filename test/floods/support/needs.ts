@@ -1,6 +1,6 @@
 /** Prerequisites of the flood tests. */
 import { spawnSync } from 'node:child_process';
-import { whyNoInternet } from '../../faults/support/internet.ts';
+import { whyNoInternet } from '@trustmonitor/testkit/internet';
 import { isLongRun } from '../../support/long-run.ts';
 
 /** The skip reason as a title suffix; null if they run. */
