@@ -36,7 +36,7 @@ function moveCommand(folder: string, natsPort: number): string[] {
 function start(name: string, script: string, env: Record<string, string>): void {
   const child = new TestProcess(name, script, env);
   onTestFailed(() => void process.stderr.write(child.log));
-  onTestFinished(async () => void (await child.end('SIGTERM')));
+  onTestFinished(() => child.end('SIGTERM').then(() => undefined));
 }
 
 async function startBroker(folder: string, port: number): Promise<void> {
