@@ -157,7 +157,8 @@ export class FlappingAlerts {
 }
 
 function opensOrResolves({ step }: AlertChange, known: AlertState | undefined): boolean {
-  if (step === 'resolved') return known?.over === null;
+  // A recovery that was seen in memory has been counted there.
+  if (step === 'resolved') return known?.over === null && known.recoveredAtMs === undefined;
   return step !== 'acknowledged' && (known === undefined || known.over !== null);
 }
 

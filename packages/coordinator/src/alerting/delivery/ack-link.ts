@@ -130,8 +130,10 @@ export async function acknowledgeLink(
   actor: Actor,
 ): Promise<void> {
   try {
-    if (!isFromMemory)
-      return await acknowledgeAll(database, alerts, { actor, atMs: clock() }, settings.publicUrl);
+    if (!isFromMemory) {
+      await acknowledgeAll(database, alerts, { actor, atMs: clock() }, settings.publicUrl);
+      return;
+    }
   } catch (error) {
     // A database that has just become read-only still shows the alerts.
     if (memory === null || !isTrustMonitorError(error, 'postgres.unavailable')) throw error;

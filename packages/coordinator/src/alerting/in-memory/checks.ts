@@ -1,9 +1,5 @@
 /** Gives the loop in memory its monitors, and turns its decisions into changes for the router and into downtime. */
-import {
-  formatTimestamp,
-  parseTimestamp,
-  type Keepalive,
-} from '@trustmonitor/protocol';
+import { formatTimestamp, parseTimestamp, type Keepalive } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { DecisionLoop } from '../../core/loop/decision-loop.ts';
 import { MemoryLoop, type MemoryLoopDeps } from '../../core/loop/memory-loop.ts';

@@ -98,7 +98,10 @@ export class MemoryLoop {
   /** Takes up a monitor as it was last read, or its new revision. */
   watch(stored: StoredMonitor): void {
     const { id, check } = stored.definition;
-    if (!isProbed(check)) return this.#scheduler.forget(id);
+    if (!isProbed(check)) {
+      this.#scheduler.forget(id);
+      return;
+    }
     const isNew = this.#scheduler.get(id) === undefined;
     trySchedule(this.#scheduler, stored, this.#deps.clock(), this.#deps.log);
     if (isNew) this.#align(id);

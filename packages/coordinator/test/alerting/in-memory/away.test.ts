@@ -4,7 +4,7 @@ import { afterAll, afterEach, beforeEach, expect, test } from 'vitest';
 import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
 import { listJobs } from '../../../src/platform/runtime/background-job.ts';
 import { testNetwork } from '../../support/network.ts';
-import { joined } from '../../support/people.ts';
+import { Browser, joined } from '../../support/people.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { startTwilio } from '../../support/services/twilio.ts';
@@ -131,6 +131,24 @@ test('links, keys and the API acknowledge, and the incidents keep that', async (
   await heard('ada', 'during', 'incident.resolved');
   await heard('ada', 'during', 'monitoring.recovered');
   expect(listAbout('ada', 'during', 'incident.opened')).toEqual([]);
+});
+
+test('a shared channel’s link acknowledges only for somebody who is signed in', async () => {
+  await callOk(api, 'PUT', '/v1/channels/chat', { ...hook('chat'), type: 'slack' });
+  await watch('shared', { notify: 'chat' });
+  // The session is known from this request.
+  await ada.status('/metrics');
+  await copied();
+  proxy.cut();
+  network.voteAll('shared', 'down');
+  const path = await until(
+    'the link',
+    () => /\/ack\/[\w-]{43}/.exec(JSON.stringify(receiver.of('/hook/chat')))?.[0],
+  );
+  expect((await new Browser(api).post(`${path}/session`)).status).toBe(401);
+  expect((await ada.post(`${path}/session`)).status).toBe(204);
+  proxy.restore();
+  await until('the acknowledgement', () => isAcknowledged('shared'));
 });
 
 test('a page that waited in the outbox is sent from memory, and so is its recovery', async () => {

@@ -261,6 +261,10 @@ test('a recovery in memory is sent once, and pages again if signed votes contrad
   await storeRound('shop', 'down');
   expect(await after(5, 'db resolved')).toEqual(['ops: shop opened']);
   expect(await after(60)).toEqual(['boss: shop escalated']);
+  await after(10, 'db opened');
+  expect(await after(10, 'db resolved'), 'two outages are no flapping').toEqual([
+    'ops: db resolved',
+  ]);
 });
 
 test('an incident that recovers and fails again in memory loses its acknowledgement', async () => {

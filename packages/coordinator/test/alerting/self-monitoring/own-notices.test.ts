@@ -45,6 +45,7 @@ const second = () =>
       name: 'second:7070',
       state: () => state,
       isUnwritable: () => false,
+      standsInForLeader: () => false,
       channels: () => channels,
     },
     5_000,
