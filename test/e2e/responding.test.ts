@@ -234,6 +234,19 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     await page.getByText('The shop is back').waitFor();
   });
 
+  test('one button breaks the shop for one region, which is a warning', async () => {
+    await page.goto('/');
+    const breaks = page.getByRole('button', { name: /^Break it for / });
+    const region = (await breaks.innerText()).replace('Break it for ', '');
+    await review(page, 'responding-tour');
+    await breaks.click();
+    await link('Show the regions').waitFor();
+    await page.getByText(`fails from ${region}`).first().waitFor();
+    await review(page, 'responding-one-region');
+    await button('Restore the shop').click();
+    await button('Break the shop').waitFor();
+  });
+
   test('a sign-in behind a proxy that replaces the host names both addresses and the setting', async () => {
     const upstream = new URL(stack.url);
     const proxy = createServer((asked, answer) => {

@@ -1,8 +1,9 @@
-/** The demo's tour: one button breaks the shop, and leads to its incident and from there to the proof. */
+/** The demo's tour: one button breaks the shop, and leads to its incident and from there to the proof. Another breaks it for one region. */
 import { route } from '@trustmonitor/client';
 import type { IncidentResource } from '@trustmonitor/protocol';
 import { useEffect, useState, type ReactNode } from 'react';
 import { write } from '../api/client.ts';
+import { useNamed, useRegions } from '../api/regions.ts';
 import { useResource } from '../api/resource.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
@@ -26,27 +27,65 @@ function Step({ text, children }: { readonly text: string; readonly children: Re
 
 /** For the overview of a server that has the demo's shop. */
 export function TourStart() {
-  const [isBroken, setBroken] = useState(false);
+  const [broken, setBroken] = useState<'everywhere' | 'once' | null>(null);
   const shop = useResource(route('/v1/monitors/{id}', { id: DEMO_SHOP }), {
-    on: ({ type }) => type.startsWith('incident.'),
-    everyMs: isBroken ? 1_000 : 30_000,
+    on: ({ type }) => type.startsWith('incident.') || type === 'verdict.changed',
+    everyMs: broken === null ? 30_000 : 1_000,
   }).data;
+  const [region, ...others] = useNamed(shop?.regions ?? [], useRegions());
   const incident = shop?.openIncident ?? null;
+  const isPartial = shop?.verdict === 'partial' && broken !== 'everywhere';
   useEffect(() => {
-    if (isBroken && incident !== null) navigate(paths.incident(incident));
-  }, [isBroken, incident]);
-  const breakShop = () => write('POST', '/v1/demo/break', undefined).then(() => setBroken(true));
+    if (broken !== null && incident !== null) navigate(paths.incident(incident));
+    if (isPartial) setBroken(null);
+  }, [broken, incident, isPartial]);
+  const breakShop = () =>
+    write('POST', '/v1/demo/break', undefined).then(() => setBroken('everywhere'));
+  const breakFor = (name: string) =>
+    write('POST', route('/v1/demo/regions/{region}/break', { region: name }), undefined).then(() =>
+      setBroken('once'),
+    );
   if (!useMay('monitors:write') || shop?.enabled !== true || incident !== null) return null;
+  if (isPartial) return <TourPartial />;
+  const texts = {
+    everywhere:
+      'The shop answers 503. The regions are confirming it, which takes about ten seconds…',
+    once: `The shop answers 503 to ${region ?? 'one region'}. Confirming that takes about twenty seconds…`,
+  };
   return (
     <Step
       text={
-        isBroken
-          ? 'The shop answers 503. The regions are confirming it, which takes about ten seconds…'
-          : 'This demo watches a shop. See what happens when it fails.'
+        broken === null
+          ? 'This demo watches a shop. See what happens when it fails.'
+          : texts[broken]
       }
     >
-      <ActionButton className="primary" disabled={isBroken} work={breakShop}>
+      <ActionButton className="primary" disabled={broken !== null} work={breakShop}>
         Break the shop
+      </ActionButton>
+      {region !== undefined && others.length > 0 && (
+        <ActionButton disabled={broken !== null} work={() => breakFor(region)}>
+          Break it for {region}
+        </ActionButton>
+      )}
+    </Step>
+  );
+}
+
+const RECOVERING = 'The shop answers again. The regions are confirming the recovery…';
+
+function TourPartial() {
+  const [isRestored, setRestored] = useState(false);
+  const restore = () => write('POST', '/v1/demo/restore', undefined).then(() => setRestored(true));
+  const text =
+    'The shop fails for some of its users. One failing region is a warning, and two would page.';
+  return (
+    <Step text={isRestored ? RECOVERING : text}>
+      <Link to={paths.monitor(DEMO_SHOP)} className="button primary">
+        Show the regions
+      </Link>
+      <ActionButton disabled={isRestored} work={restore}>
+        Restore the shop
       </ActionButton>
     </Step>
   );
@@ -58,7 +97,7 @@ export function TourIncident({ incident }: { readonly incident: IncidentResource
   const mayRestore = useMay('monitors:write') && incident.state === 'open';
   const restore = () => write('POST', '/v1/demo/restore', undefined).then(() => setRestored(true));
   const open = isRestored
-    ? 'The shop answers again. The regions are confirming the recovery…'
+    ? RECOVERING
     : 'The regions agree, so this alert fired. They signed what they saw, and anyone can verify it.';
   return (
     <Step text={incident.state === 'open' ? open : 'The shop is back. The recovery is signed too.'}>

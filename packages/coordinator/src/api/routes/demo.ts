@@ -1,5 +1,5 @@
 /** Breaks and restores the shop that `trustmonitor up` runs as a demo, for the console's tour. */
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { outside } from '../../platform/runtime/outside.ts';
@@ -8,33 +8,59 @@ import { endpoints } from '../http/endpoints.ts';
 import type { DemoSettings } from '../http/settings.ts';
 
 const RESPONSE_TIMEOUT_MS = 5_000;
-const ACTIONS = [
-  ['break', 'broken', 'Make the demo shop answer 503'],
-  ['restore', 'ok', 'Make the demo shop answer normally'],
-] as const;
+const COMMON = {
+  scope: 'monitors:write',
+  description: 'Only a server that runs the demo has a shop. Others answer 404.',
+  response: { 204: Type.Null({ description: 'Done' }) },
+} as const;
 
-export function demoRoutes(app: Router, { settings }: ApiContext): void {
-  for (const [action, mode, summary] of ACTIONS) {
-    endpoints(app, 'checks').post(`/v1/demo/${action}`, {
-      scope: 'monitors:write',
-      summary,
-      description: 'Only a server that runs the demo has a shop. Others answer 404.',
-      response: { 204: Type.Null({ description: 'Done' }) },
-      handler: async (_request, reply) => {
-        const hint = '`npm start` runs a server with one.';
-        await setMode(found(settings.demo ?? null, 'demo shop on this server', hint), mode);
-        return reply.status(204).send(null);
-      },
-    });
-  }
+export function demoRoutes(app: Router, { settings, keyRings }: ApiContext): void {
+  const routes = endpoints(app, 'checks');
+  const shop = (): DemoSettings =>
+    found(settings.demo ?? null, 'demo shop on this server', '`npm start` runs a server with one.');
+  const enrolled = (name: string): string =>
+    found(
+      keyRings.members.find(({ region }) => region === name) ?? null,
+      `region ${name}`,
+      '`trustmonitor regions` lists them.',
+    ).region;
+  routes.post('/v1/demo/break', {
+    ...COMMON,
+    summary: 'Make the demo shop answer 503',
+    handler: async (_request, reply) => {
+      await setMode(shop(), 'broken');
+      return reply.status(204).send(null);
+    },
+  });
+  routes.post('/v1/demo/regions/:region/break', {
+    ...COMMON,
+    summary: 'Make the demo shop answer 503 to one region',
+    params: Strict({ region: Slug }),
+    handler: async ({ params }, reply) => {
+      await setMode(shop(), 'broken', [enrolled(params.region)]);
+      return reply.status(204).send(null);
+    },
+  });
+  routes.post('/v1/demo/restore', {
+    ...COMMON,
+    summary: 'Make the demo shop answer normally',
+    handler: async (_request, reply) => {
+      await setMode(shop(), 'ok');
+      return reply.status(204).send(null);
+    },
+  });
 }
 
-async function setMode({ url, secret }: DemoSettings, mode: string): Promise<void> {
+async function setMode(
+  { url, secret }: DemoSettings,
+  mode: string,
+  regions: readonly string[] = [],
+): Promise<void> {
   try {
     const answer = await outside.setting.request(new URL('/state', url), {
       method: 'PUT',
       headers: { authorization: `Bearer ${secret}` },
-      body: JSON.stringify({ mode, regions: [] }),
+      body: JSON.stringify({ mode, regions }),
       signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
     });
     const text = await answer.body.text();

@@ -220,7 +220,7 @@ const ELSEWHERE = [
   ...['/v1/events', '/v1/checks'],
   ...['/v1/borrowed-places', '/v1/globalping', '/v1/functions/{agent}'],
   // Need the demo's shop: test/e2e/responding.test.ts.
-  ...['/v1/demo/break', '/v1/demo/restore'],
+  ...['/v1/demo/break', '/v1/demo/regions/{region}/break', '/v1/demo/restore'],
   // Need an escalation: escalations.test.ts.
   ...['/v1/incidents/{id}/escalate', '/v1/warnings/{id}/escalate'],
   // Need a browser's votes: captures.test.ts and test/e2e/browser.test.ts.
