@@ -7,6 +7,7 @@ export const WAITING = [
     'broker',
     'canaries',
     'clocks',
+    'coordinator-failover',
     'coordinator-kills',
     'coordinators',
     'coordinators-without-database',

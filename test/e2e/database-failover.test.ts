@@ -1,16 +1,10 @@
 /** A whole network on PostgreSQL as providers run it: TLS, PgBouncer in transaction mode, a standby, a failover. */
 // @module-tag scenario
-import { execFile, spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { execFile } from 'node:child_process';
+import { chmod, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import {
-  makeAuthority,
-  makeCertificate,
-  startPostgres,
-  type RunningPostgres,
-} from '@trustmonitor/servers';
 import { testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
@@ -19,64 +13,19 @@ import { expect, onTestFinished, test } from 'vitest';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
+import { hasPooler, startPair, startPooler } from '../support/standby.ts';
 
 const run = promisify(execFile);
-
-/** A primary, and a synchronous standby. */
-async function startPair(folder: string) {
-  const start = async (name: string, settings = {}) => {
-    const server = await startPostgres({
-      dataDirectory: join(folder, name),
-      settings,
-      log: () => undefined,
-    });
-    onTestFinished(() => server.stop());
-    return server;
-  };
-  await (await start('primary')).stop();
-  await run('cp', ['-a', join(folder, 'primary'), join(folder, 'standby')]);
-  await writeFile(join(folder, 'standby/data/standby.signal'), '');
-  const primary = await start('primary', { synchronous_standby_names: '*' });
-  return { primary, standby: await start('standby', { primary_conninfo: primary.url }) };
-}
-
-async function startPooler(folder: string) {
-  const at = (name: string) => join(folder, name);
-  const issuer = makeAuthority();
-  const { certificate, key } = makeCertificate({ commonName: 'db', names: ['localhost'], issuer });
-  await writeFile(at('ca.pem'), issuer.certificate);
-  await writeFile(at('pooler.pem'), certificate + key);
-  const port = await freePort();
-  let child: ChildProcess | undefined;
-  onTestFinished(() => void child?.kill('SIGKILL'));
-  const leadTo = async (server: RunningPostgres): Promise<void> => {
-    await writeFile(
-      at('pooler.ini'),
-      [
-        '[databases]',
-        `postgres = host=127.0.0.1 port=${server.port} user=postgres password=${new URL(server.url).password}`,
-        '[pgbouncer]',
-        `listen_addr = 127.0.0.1\nlisten_port = ${port}\nunix_socket_dir =`,
-        'auth_type = any\npool_mode = transaction\nclient_tls_sslmode = require',
-        `client_tls_cert_file = ${at('pooler.pem')}\nclient_tls_key_file = ${at('pooler.pem')}`,
-      ].join('\n'),
-    );
-    child?.kill('SIGHUP');
-    const user = process.getuid?.() === 0 ? ['--user', 'nobody'] : [];
-    child ??= spawn('pgbouncer', [...user, at('pooler.ini')], { stdio: 'ignore' });
-  };
-  return { url: `postgresql://any@localhost:${port}/postgres`, leadTo };
-}
 
 test(
   'an incident opens before a failover and resolves after it, with the log intact',
   { tags: 'long', timeout: 600_000 },
   async ({ skip }) => {
-    if (spawnSync('pgbouncer', ['--version']).status !== 0) skip('pgbouncer is not installed');
+    if (!hasPooler()) skip('pgbouncer is not installed');
     const folder = await mkdtemp(join(tmpdir(), 'tm-failover-'));
     onTestFinished(() => rm(folder, { recursive: true }));
     await chmod(folder, 0o755);
-    const { primary, standby } = await startPair(folder);
+    const { primary, standby } = await startPair(folder, 'synchronous');
     const pooler = await startPooler(folder);
     await pooler.leadTo(primary);
 

@@ -51,7 +51,11 @@ export class RewindGuard implements ConnectionGuard {
   async inspect(tx: Queryable): Promise<number | null> {
     // Read first: a turn that commits meanwhile is not in the statement's snapshot.
     const expected = this.#turn;
-    const { timeline, turn, isWritable, backend } = await this.#selectPosition(tx);
+    const { timeline, turn, isWritable, backend } = await selectPosition(
+      tx,
+      this.#coordinator,
+      this.#timeline !== null,
+    );
     const isBehind = turn < Math.min(expected, this.#turn);
     if (!isWritable) {
       if (!isBehind) return null;
@@ -63,16 +67,20 @@ export class RewindGuard implements ConnectionGuard {
     this.requireUsable();
     return backend;
   }
+}
 
-  async #selectPosition(tx: Queryable): Promise<Position> {
-    const { rows } = await tx.query<Position>(
-      `select ${this.#timeline === null ? 'null' : TIMELINE} as timeline, pg_backend_pid() as backend,
-              coalesce((select last from turn where coordinator = $1), 0)::float8 as turn,
-              current_setting('transaction_read_only') = 'off' as "isWritable"`,
-      [this.#coordinator],
-    );
-    return rows[0] as Position;
-  }
+async function selectPosition(
+  tx: Queryable,
+  coordinator: string,
+  hasTimeline: boolean,
+): Promise<Position> {
+  const { rows } = await tx.query<Position>(
+    `select ${hasTimeline ? TIMELINE : 'null'} as timeline, pg_backend_pid() as backend,
+            coalesce((select last from turn where coordinator = $1), 0)::float8 as turn,
+            current_setting('transaction_read_only') = 'off' as "isWritable"`,
+    [coordinator],
+  );
+  return rows[0] as Position;
 }
 
 /** Null where a provider does not offer the functions of the write-ahead log, or forbids them. */

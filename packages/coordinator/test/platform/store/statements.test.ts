@@ -16,6 +16,7 @@ const GIVEN: Readonly<Record<string, Given>> = {
   'platform/store/rollups/rollups-table.ts replaceRows': LEVEL,
   'fleet/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
   'platform/store/incidents.ts selectIncidentPage': { isOldestFirst: '[true, false]' },
+  'platform/store/rewind-guard.ts selectPosition': { hasTimeline: '[true, false]' },
   'platform/store/records.ts insertRecords': RECORDS,
   'platform/store/records.ts selectRecords': RECORDS,
   'platform/store/monitor-lists.ts selectMonitorPlaces': {
@@ -41,6 +42,7 @@ const LEFT_OUT = [
   'platform/backups/load.ts matchLayout',
   'platform/backups/load.ts suspendRules',
   'platform/store/database.ts onDriver',
+  'platform/store/database.ts shareOut',
   'platform/store/ask-together.ts askTogether',
   'platform/store/functions.ts callFunction',
   'platform/store/has-rows.ts',
