@@ -3,8 +3,9 @@ import type { Uuid7 } from '@trustmonitor/protocol';
 import { selectActorNames } from '../../platform/accounts/accounts-table.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
+import { selectSuccessor } from '../../platform/store/doubted-incidents.ts';
 import { selectAcks } from '../../platform/store/incident-notes-table.ts';
-import { selectIncident } from '../../platform/store/incidents.ts';
+import { selectIncident, type StoredIncident } from '../../platform/store/incidents.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import type { OutboxRow } from '../channels/outbox-table.ts';
 import { acknowledge } from '../incidents/notes.ts';
@@ -106,12 +107,19 @@ async function loadWarnings(db: Queryable, messages: WarningMessage[]): Promise<
   });
 }
 
+/** The page of an incident that a failover lost stands for the next one of the same outage. */
+async function findIncident(db: Queryable, id: Uuid7): Promise<StoredIncident | null> {
+  const stored = await selectIncident(db, id);
+  const successor = stored?.resolvedAtMs === null ? null : await selectSuccessor(db, id);
+  return successor === null ? stored : selectIncident(db, successor);
+}
+
 async function loadIncidents(db: Queryable, messages: AlertMessage[]): Promise<Unnamed[]> {
   const found: Omit<Unnamed, 'acknowledgedBy'>[] = [];
   for (const message of messages) {
     if (!isIncident(message) && !isFlapping(message)) continue;
     const id = isIncident(message) ? message.incident : message.openIncident;
-    const incident = id === undefined ? null : await selectIncident(db, id);
+    const incident = id === undefined ? null : await findIncident(db, id);
     if (incident === null) continue;
     const isResolved = incident.resolvedAtMs !== null;
     found.push({

@@ -1,5 +1,6 @@
 /** What only a coordinator itself can know, stored for the one that sends the notices. */
 import type { FailingJob, Shortage } from '@trustmonitor/protocol';
+import type { Refusal } from '../../core/loop/refusals.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
 export interface CoordinatorState {
@@ -9,6 +10,8 @@ export interface CoordinatorState {
   readonly unsigned: string | null;
   /** Coordinators up to 0.6.0 omit it. */
   readonly failingJobs?: readonly Omit<FailingJob, 'coordinator'>[];
+  /** Coordinators up to 0.7.0 omit it. */
+  readonly refusals?: readonly Refusal[];
 }
 
 export interface StoredCoordinatorState extends CoordinatorState {

@@ -2,6 +2,7 @@
 import { ShortageWatch } from '@trustmonitor/tracing';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
+import type { Refusal } from '../../core/loop/refusals.ts';
 import type { Closing } from '../../platform/runtime/closing.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { CoordinatorState } from './coordinator-state-table.ts';
@@ -66,6 +67,10 @@ export class SelfMonitoring implements OwnState {
     return this.check.isOnlyUnsigned;
   }
 
+  get refusals(): readonly Refusal[] {
+    return this.#deps.loop().refusals;
+  }
+
   get isUnrouted(): boolean {
     return this.check.isUnrouted;
   }
@@ -112,6 +117,7 @@ export class SelfMonitoring implements OwnState {
       startedAtMs: this.#startedAtMs,
       shortages,
       unsigned: isOnlyUnsigned ? failing : null,
+      refusals: this.refusals,
       failingJobs: listFailingJobs(this.#deps.log),
     };
   }

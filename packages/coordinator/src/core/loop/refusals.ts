@@ -21,6 +21,8 @@ export interface Refusal {
   readonly name: string;
   /** The first error. */
   readonly error: string;
+  /** Whether a trial has failed too. */
+  readonly isRepeated: boolean;
 }
 
 interface RefusalDeps extends Pick<TaskDeps, 'clock' | 'log'> {
@@ -39,9 +41,9 @@ export class Refusals {
 
   /** Of the monitors that are still scheduled here. */
   get all(): Refusal[] {
-    return [...this.#refused].flatMap(([monitor, { error }]) => {
+    return [...this.#refused].flatMap(([monitor, { error, intervals }]) => {
       const name = this.#deps.scheduler.get(monitor)?.definition.name;
-      return name === undefined ? [] : { monitor, name, error };
+      return name === undefined ? [] : { monitor, name, error, isRepeated: intervals > 1 };
     });
   }
 

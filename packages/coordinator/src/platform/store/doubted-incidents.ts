@@ -26,3 +26,13 @@ export async function insertDoubts(
     [JSON.stringify(doubts), Math.ceil(sinceMs)],
   );
 }
+
+/** The open incident that has taken the place of a lost one, if any has. */
+export async function selectSuccessor(db: Queryable, incident: Uuid7): Promise<Uuid7 | null> {
+  const { rows } = await db.query<{ id: Uuid7 }>(
+    `select i.id from doubted_incident d join incident i using (monitor)
+      where d.incident = $1 and i.resolved_at is null`,
+    [incident],
+  );
+  return rows[0]?.id ?? null;
+}

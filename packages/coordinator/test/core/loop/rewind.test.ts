@@ -2,7 +2,11 @@
 import { testPostgres } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, afterEach, beforeEach, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
+import { selectOutboxRow } from '../../../src/alerting/channels/outbox-table.ts';
+import { loadToldAlerts } from '../../../src/alerting/delivery/told-alerts.ts';
+import { openDatabase } from '../../../src/platform/store/database.ts';
+import { Reach } from '../../../src/platform/teams/index.ts';
 import { Sql } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startReceiver } from '../../support/receiver.ts';
@@ -87,6 +91,12 @@ test('a coordinator reloads when the database goes back, and every page gets its
   await lastStep(relapsed, 'opened');
   expect((await api.incidentOf('ended', 'resolved')).id).toBe(ended);
   expect(stepsOf(lost)).not.toContain('resolved');
+  const page = receiver.messages.find(({ body }) => JSON.stringify(body).includes(lost));
+  const database = await openDatabase({ url: network.config.databaseUrl });
+  onTestFinished(() => database.close());
+  const row = await selectOutboxRow(database, page!.id);
+  const acknowledgeable = await loadToldAlerts(database, row!, Reach.ALL);
+  expect(acknowledgeable.map(({ id }) => id)).toEqual([successor]);
 
   for (const id of ['began', 'relapsed']) network.voteAll(id, 'up');
   network.voteAll('ended', 'down');

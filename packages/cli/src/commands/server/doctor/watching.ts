@@ -2,9 +2,17 @@
 import type { HealthResource, NoticeResource } from '@trustmonitor/protocol';
 import { fail, ok, warn, type Finding } from './finding.ts';
 
+/** Checks or evidence are being lost now. */
+const FAULTS = new Set<NoticeResource['topic']>([
+  'resource.exhausted',
+  'selfcheck.failing',
+  'rounds.overdue',
+  'log.refused',
+]);
+
 /** Older coordinators have no self-check. Every open notice is a finding too, except those that the list of gaps has. */
 export function examineWatching(
-  { checks }: HealthResource,
+  { checks }: Pick<HealthResource, 'checks'>,
   notices: readonly Pick<NoticeResource, 'topic' | 'detail'>[],
 ): Finding[] {
   const runbook = (topic: string): string => `see docs/runbooks/${topic}.md`;
@@ -18,8 +26,6 @@ export function examineWatching(
       ),
     ...notices
       .filter(({ topic }) => topic !== 'paging.gap')
-      .map(({ topic, detail }) =>
-        (topic === 'resource.exhausted' ? fail : warn)(topic, detail, runbook(topic)),
-      ),
+      .map(({ topic, detail }) => (FAULTS.has(topic) ? fail : warn)(topic, detail, runbook(topic))),
   ];
 }

@@ -3,6 +3,7 @@ import type { Bus } from '@trustmonitor/bus';
 import { type QuarantineReason, RENEW_ADVICE } from '@trustmonitor/protocol';
 import { clockSentences, type ComparedClocks } from '../../../fleet/clocks/index.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
+import type { Refusal } from '../../../core/loop/refusals.ts';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../../core/agents/lost.ts';
 import type { StoredChannel } from '../../../platform/store/channels.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
@@ -21,6 +22,7 @@ import {
 import { stepsPassed, type Ending } from '../expiry/expiries.ts';
 import { lostRegionNotices } from './lost-notices.ts';
 import { isSame, type FiringNotice, type Notice } from './notices.ts';
+import { refusalNotices } from './refusal-notices.ts';
 import { shortageNotices, type Machine } from './shortage-notices.ts';
 import { listSome } from '../../../platform/runtime/text.ts';
 
@@ -42,6 +44,7 @@ export interface OwnState {
   readonly isOnlyUnsigned: boolean;
   /** Whether alerts are raised and not routed, which no other notice explains. */
   readonly isUnrouted: boolean;
+  readonly refusals?: readonly Refusal[] | undefined;
   readonly isOutboxUnwritable: boolean;
   /** Whether it or an agent has just started. */
   readonly isSettling: boolean;
@@ -101,6 +104,7 @@ export async function findNotices(
     ),
     ...failingSelfCheck(deps.own ?? null),
     ...failingSigners(deps, others),
+    ...refusalNotices(listRefusals(deps, others), known),
     ...heldFleet(held, known, nowMs),
     ...endingSoon(deps.expiries?.known ?? [], nowMs - (deps.clocks?.unconfirmedMs ?? 0)),
     ...refusedLog(refused),
@@ -234,6 +238,10 @@ function refusedLog(refused: string | null): Notice[] {
   if (refused === null) return [];
   const detail = `Witnesses refuse the transparency log, so new incidents have no evidence: ${refused}`;
   return [{ topic: 'log.refused', subject: '', detail, blinds: false, isConfirmed: true }];
+}
+
+function listRefusals({ own }: NoticeDeps, others: readonly StoredCoordinatorState[]): Refusal[] {
+  return [own, ...others.filter(({ isGone }) => !isGone)].flatMap((one) => one?.refusals ?? []);
 }
 
 function machinesOf(
