@@ -1,6 +1,11 @@
-import type { Batch } from '@trustmonitor/protocol';
+import { digestOf, logLeafOf, signEnvelope, type TrustedKeyRing } from '@trustmonitor/evidence';
+import { generateSigner } from '@trustmonitor/evidence/node';
+import { BATCH_TYPE, PAYLOAD_TYPES, type Batch, type Envelope } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { BatchChains } from '../../../src/commands/evidence/log/audit/batch-chains.ts';
+import { Documents } from '../../../src/commands/evidence/log/audit/documents.ts';
+import { parseLeaf } from '../../../src/commands/evidence/log/audit/leaf.ts';
+import type { LogClient } from '../../../src/platform/api/log-client.ts';
 import { Findings } from '../../../src/commands/evidence/log/audit/report.ts';
 
 const atMinute = (minute: number) => new Date(Date.UTC(2026, 0, 1, 0, minute)).toISOString();
@@ -42,3 +47,84 @@ test('a gap does not excuse a batch from after its end', () => {
     detail: 'batch 12 of eu missing, and batch 13 is there',
   });
 });
+
+/** Batch 3 has overtaken batch 2, and the others follow. */
+function overtake(...others: number[]) {
+  const findings = new Findings();
+  const chains = new BatchChains(findings);
+  for (const [index, seq] of [1, 3, ...others].entries()) {
+    const batch = {
+      agent: 'eu',
+      seq,
+      prev: seq === 1 ? null : `${seq - 1}`,
+      sealedAt: atMinute(seq),
+    };
+    chains.add(index, `${seq}`, 'key', batch as Batch);
+  }
+  return { chains, findings };
+}
+
+test('only a batch from just before the checkpoint may still be on its way', () => {
+  expect(overtake(4).chains.listInFlight()).toEqual([{ kid: 'key', digest: '2' }]);
+  expect(overtake(4, 5, 6).chains.listInFlight()).toEqual([]);
+  expect(overtake(2).chains.listInFlight()).toEqual([]);
+});
+
+test.each([
+  [4, true],
+  [6, false],
+])('a gap from minute %i excuses a batch that was overtaken in minute 3: %s', (minute, ok) => {
+  const { chains, findings } = overtake();
+  const [kept, lost] = [
+    { size: 2, root: '' },
+    { size: 9, root: '' },
+  ];
+  chains.noteGap(2, { kept, lost, from: atMinute(minute), until: atMinute(10), records: [] });
+  chains.finish();
+  expect(findings.list()[0]).toMatchObject({ ok });
+});
+
+test.each([true, false])(
+  'batches from after the checkpoint close a hole if genuine: %s',
+  async (ok) => {
+    const signer = generateSigner();
+    const { kid, publicKey } = signer;
+    const served = new Map<string, Envelope>();
+    const leaves = [1, 2, 3, 4].map((seq) => {
+      const prev = [...served.keys()].at(-1) ?? null;
+      const batch = {
+        _type: BATCH_TYPE,
+        agent: 'eu',
+        network: 'acme',
+        prev,
+        root: '0'.repeat(64),
+        sealedAt: atMinute(0),
+        seen: null,
+        seq,
+        size: 1,
+      };
+      const payload = Buffer.from(JSON.stringify(batch));
+      const envelope = signEnvelope(PAYLOAD_TYPES.batch, payload, signer);
+      const other = Buffer.from(JSON.stringify({ ...batch, size: 2 })).toString('base64');
+      served.set(digestOf(payload), ok || seq !== 2 ? envelope : { ...envelope, payload: other });
+      return logLeafOf(envelope, [publicKey]);
+    });
+    const key = {
+      kid,
+      publicKey,
+      role: 'agent-vote',
+      region: 'eu',
+      agent: 'eu',
+      revokedAtLogSize: null,
+    };
+    const ring = { previous: null, find: () => key } as unknown as TrustedKeyRing;
+    const client = { payload: (digest: string) => Promise.resolve(served.get(digest)) };
+    const findings = new Findings();
+    const documents = new Documents(client as unknown as LogClient, ring, findings);
+    await documents.take([parseLeaf(0, leaves[0]!), parseLeaf(1, leaves[3]!)]);
+    expect(findings.list()).toEqual([]);
+    await documents.takeInFlight();
+    documents.finish();
+    expect(findings.list().find(({ code }) => code === 'batch.chain')).toMatchObject({ ok });
+  },
+);

@@ -4,6 +4,8 @@ import type { Findings } from './report.ts';
 
 /** Bounds memory. No agent has this many batches in flight, so the gap before them is final. */
 const MAX_AHEAD = 1_024;
+/** For so long, a batch can be overtaken by later ones, which may go to another coordinator. */
+const IN_FLIGHT_MS = 120_000;
 
 interface BatchHead {
   readonly agent: string;
@@ -31,9 +33,9 @@ interface BatchHead {
 export class BatchChains {
   readonly #findings: Findings;
   readonly #heads = new Map<string, BatchHead>();
-  /** For each declared gap: the first leaf after the backup, the leaf of the declaration, and its end. */
-  readonly #restores: { readonly from: number; readonly to: number; readonly untilMs: number }[] =
-    [];
+  /** For each declared gap: the first leaf after the backup, the leaf of the declaration, and its times. */
+  readonly #restores: Readonly<Record<'from' | 'to' | 'fromMs' | 'untilMs', number>>[] = [];
+  #newestMs = 0;
   #count = 0;
   #lost = 0;
 
@@ -41,8 +43,13 @@ export class BatchChains {
     this.#findings = findings;
   }
 
-  noteGap(index: number, { kept, until }: LogGap): void {
-    this.#restores.push({ from: kept.size, to: index, untilMs: parseTimestamp(until) });
+  noteGap(index: number, { kept, from, until }: LogGap): void {
+    this.#restores.push({
+      from: kept.size,
+      to: index,
+      fromMs: parseTimestamp(from),
+      untilMs: parseTimestamp(until),
+    });
   }
 
   add(index: number, digest: string, kid: string, { agent, seq, prev, sealedAt }: Batch): void {
@@ -52,6 +59,7 @@ export class BatchChains {
       this.#fault(`leaf ${index}: a second batch ${seq} of ${agent} (a fork)`);
       return;
     }
+    this.#newestMs = Math.max(this.#newestMs, parseTimestamp(sealedAt));
     head.ahead.set(seq, { prev, sealedAt, digest, index });
     this.#advance(head);
     if (head.ahead.size > MAX_AHEAD) this.#passGap(head);
@@ -61,6 +69,18 @@ export class BatchChains {
   addGone(kid: string, agent: string): void {
     this.#count += 1;
     this.#headOf(kid, agent).gone += 1;
+  }
+
+  /** The missing batches that may have been on their way when the checkpoint was signed. Call at its end. */
+  listInFlight(): { kid: string; digest: string }[] {
+    return [...this.#heads].flatMap(([kid, head]) => {
+      while (head.ahead.size > 0 && this.#passGap(head));
+      const next = head.ahead.get(Math.min(...head.ahead.keys()));
+      if (next === undefined || next.prev === null) return [];
+      return this.#newestMs - parseTimestamp(next.sealedAt) < IN_FLIGHT_MS
+        ? { kid, digest: next.prev }
+        : [];
+    });
   }
 
   finish(): void {
@@ -87,11 +107,13 @@ export class BatchChains {
   #passGap(head: BatchHead): boolean {
     const next = Math.min(...head.ahead.keys());
     const width = next - 1 - head.seq;
-    const nextIndex = head.ahead.get(next)?.index ?? 0;
+    const after = head.ahead.get(next);
+    if (after === undefined) return false;
     // Agents send what they still hold after the declaration, and it has holes where the lost log had proven a batch.
     const isLost = this.#restores.some(
-      ({ from, to, untilMs }) =>
-        from <= nextIndex && (head.index < to || head.sealedAtMs < untilMs),
+      ({ from, to, fromMs, untilMs }) =>
+        (from <= after.index || fromMs - parseTimestamp(after.sealedAt) < IN_FLIGHT_MS) &&
+        (head.index < to || head.sealedAtMs < untilMs),
     );
     if (width <= head.gone) head.gone -= width;
     else if (isLost) this.#lost += width;

@@ -191,6 +191,7 @@ async function auditTree(
   findings.done('log.root', base64(root));
   findings.done('log.tiles', `${tiles} tiles`);
   findings.done('log.leaves', `${size} entries of signed documents`);
+  if (documents instanceof Documents) await documents.takeInFlight();
   documents.finish();
 }
 
