@@ -67,7 +67,7 @@ test.for(Array.from({ length: SEEDS }, (_, i) => SEED + i))(
     expectFewChecks();
 
     const hasGap = early ?? (await signGap(scene));
-    await expectEvidence(scene);
+    await expectEvidence(scene, hasGap);
     expect([...network.running.values()].filter(({ isRunning }) => !isRunning)).toEqual([]);
     const seconds = Math.round((performance.now() - startedAt) / 1_000);
     say('failover', JSON.stringify({ seed, lostMs, readOnlyMs, isPooled, hasGap, seconds }));
@@ -203,7 +203,7 @@ async function signGap(scene: Scene): Promise<boolean> {
   return said.includes('have cosigned');
 }
 
-async function expectEvidence(scene: Scene): Promise<void> {
+async function expectEvidence(scene: Scene, hasGap: boolean): Promise<void> {
   const { api, rootFile } = scene.network;
   const root = JSON.parse(await readFile(rootFile, 'utf8')) as RootFile;
   const incidents = await scene.onStandby.rows<{ id: string }>(
@@ -213,5 +213,7 @@ async function expectEvidence(scene: Scene): Promise<void> {
     const { checks } = verifyBundle(await api.evidence(id), root, { verifier: nodeVerifier });
     expect(checks.filter(({ ok }) => !ok)).toEqual([]);
   }
-  expect(await scene.run('log', 'audit', '--root', rootFile)).toContain('PASSED');
+  const audit = () => scene.run('log', 'audit', '--root', rootFile);
+  // Without a gap, agents send the lost batches again once they have been unproven for a minute.
+  expect(await (hasGap ? audit() : soon('the audit', audit))).toContain('PASSED');
 }

@@ -10,7 +10,7 @@ export interface Notification {
   readonly monitor?: { readonly id: string };
   /** The failing component, in self-monitoring notifications. */
   readonly topic?: string;
-  readonly subjects?: readonly string[];
+  readonly subjects?: string[];
   readonly links: { readonly evidence: string };
   readonly summary: string;
 }

@@ -60,13 +60,22 @@ export async function startFailoverWorld(isPooled: boolean) {
         process.execPath,
         [CLI, ...args, '--url', network.api.url, '--token-file', network.adminTokenFile],
         { env: { TM_DATA_DIR: dirname(network.rootFile) } },
-      );
+      ).catch((cause: unknown) => {
+        throw new Error(`${args.join(' ')} failed: ${(cause as { stdout: string }).stdout}`, {
+          cause,
+        });
+      });
       return stdout + stderr;
     },
   };
 }
 
-async function startProxied(primary: RunningPostgres) {
+interface Address {
+  readonly url: string;
+  readonly leadTo: (server: RunningPostgres) => Promise<void> | void;
+}
+
+async function startProxied(primary: RunningPostgres): Promise<Address> {
   const target = { host: '127.0.0.1', port: primary.port };
   const proxy = await startFaultProxy(target);
   onTestFinished(() => proxy.close());
@@ -76,7 +85,7 @@ async function startProxied(primary: RunningPostgres) {
   };
 }
 
-async function startPooled(folder: string, primary: RunningPostgres) {
+async function startPooled(folder: string, primary: RunningPostgres): Promise<Address> {
   const { url, leadTo } = await startPooler(folder);
   await leadTo(primary);
   const sql = new Sql(`${url}?sslmode=no-verify`);

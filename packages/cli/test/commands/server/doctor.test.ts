@@ -9,7 +9,6 @@ import { jobFindings } from '../../../src/commands/server/doctor/jobs.ts';
 import { diskFinding, nodeFinding } from '../../../src/commands/server/doctor/machine.ts';
 import { examineNetwork } from '../../../src/commands/server/doctor/network.ts';
 import { unknownFindings } from '../../../src/commands/server/doctor/unknown-monitors.ts';
-import { examineWatching } from '../../../src/commands/server/doctor/watching.ts';
 import { EXIT } from '../../../src/platform/exit.ts';
 import { fakeApi, problem, type FakeResponse } from '../../support/fake-api.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
@@ -375,15 +374,4 @@ test('a background job that keeps failing is named with its error and its coordi
     ),
   ]);
   expect([...jobFindings(SYSTEM), ...jobFindings({ stored: null })]).toEqual([]);
-});
-
-test.each([
-  ['selfcheck.failing', 'fail'],
-  ['rounds.overdue', 'fail'],
-  ['log.refused', 'fail'],
-  ['disk.filling', 'warn'],
-] as const)('the notice %s is a finding of level %s', (topic, level) => {
-  expect(examineWatching({ checks: [] }, [{ topic, detail: 'why' }])).toMatchObject([
-    { level, seen: 'why' },
-  ]);
 });

@@ -7,9 +7,15 @@ import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertDoubts } from '../../platform/store/doubted-incidents.ts';
 import { prepareMessage } from '../delivery/enqueue.ts';
 import { alertsIn } from '../delivery/team-message.ts';
+import {
+  lockAlertTurn,
+  raiseAlertTurn,
+  selectRoutingState,
+  upsertAlerts,
+} from '../messages/alerts-table.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
 import type { Message } from '../messages/story.ts';
-import { insertDelivered, upsertPages } from './repair-table.ts';
+import { insertDelivered, upsertPages, type DoubtedPage } from './repair-table.ts';
 
 /** Shorter than any retention of deliveries, so a message that the outbox lacks was lost. */
 const KEEP_MS = 12 * HOUR_MS;
@@ -77,4 +83,22 @@ async function restoreLost(tx: Queryable, messages: readonly SentMessage[], nowM
   const doubts = pages.map((page) => ({ ...page, needsPage: page.isRecovery }));
   await insertDoubts(tx, doubts, nowMs);
   await upsertPages(tx, pages);
+  await holdRecovered(
+    tx,
+    pages.filter(({ isRecovery }) => isRecovery),
+  );
+}
+
+/** An alert whose recovery was lost must not escalate before a round has failed again: see `routing/take-up.ts`. */
+async function holdRecovered(tx: Queryable, recoveries: readonly DoubtedPage[]): Promise<void> {
+  if (recoveries.length === 0) return;
+  await lockAlertTurn(tx);
+  const { alerts } = await selectRoutingState(tx);
+  const times = new Map(recoveries.map(({ incident, sentAtMs }) => [incident, sentAtMs]));
+  const held = [...times].flatMap(([incident, recoveredAtMs]) => {
+    const alert = alerts.get(incident);
+    return alert?.over === null ? { ...alert, recoveredAtMs } : [];
+  });
+  await upsertAlerts(tx, held, false);
+  await raiseAlertTurn(tx);
 }

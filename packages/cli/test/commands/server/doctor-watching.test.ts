@@ -1,0 +1,13 @@
+import { expect, test } from 'vitest';
+import { examineWatching } from '../../../src/commands/server/doctor/watching.ts';
+
+test.each([
+  ['selfcheck.failing', 'fail'],
+  ['rounds.overdue', 'fail'],
+  ['log.refused', 'fail'],
+  ['disk.filling', 'warn'],
+] as const)('the notice %s is a finding of level %s', (topic, level) => {
+  expect(examineWatching({ checks: [] }, [{ topic, detail: 'why' }])).toMatchObject([
+    { level, seen: 'why' },
+  ]);
+});
