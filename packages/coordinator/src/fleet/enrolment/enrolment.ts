@@ -217,8 +217,8 @@ export class Enrolment {
   }
 }
 
-/** These names have a special meaning in the key ring or the witness policy. */
-const RESERVED_NAMES: readonly string[] = [PUSH.agent, 'agents', 'none'];
+/** These names have a special meaning in the key ring, in the witness policy, or at the broker. */
+const RESERVED_NAMES: readonly string[] = [PUSH.agent, 'agents', 'none', 'coordinator'];
 
 function requireName(agent: string, grant: JoinGrant, ring: TrustedKeyRing): void {
   if (grant.agent !== null && grant.agent !== agent) {

@@ -126,8 +126,10 @@ describe('an agent with a join token', () => {
       expect(answer.body, answer.text).toMatchObject({ status, code });
     }
     const before = (await rings()).length;
-    const taken = await join(forAnother, 'us-2', { agent: 'us-1' });
-    expect(taken.body).toMatchObject({ status: 409, code: 'agent.exists' });
+    for (const agent of ['us-1', 'coordinator']) {
+      const taken = await join(forAnother, 'us-2', { agent });
+      expect(taken.body).toMatchObject({ status: 409, code: 'agent.exists' });
+    }
     // A request that was refused has not used the token up.
     const [stolen] = (await rings())[0]!.keys.filter(({ agent }) => agent === 'us-1');
     expect(stolen).toBeDefined();
