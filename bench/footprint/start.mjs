@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { inScratch, startTarget, startUp } from './stack.mjs';
 import { readCpuMs } from './usage.mjs';
 
-const RUNS = 5;
+const RUNS = 3;
 /** In order, each with what is deleted before it. The temporary folder holds the compiled code. */
 const STARTS = {
   'first start': ['stack', 'tmp'],

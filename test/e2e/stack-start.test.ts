@@ -22,7 +22,9 @@ const env = {
 
 async function start(name: string) {
   const stack = new TestProcess(name, CLI, env, ['up', '--no-demo', '--data', join(folder, name)]);
-  onTestFinished(async () => void (await stack.end('SIGINT')));
+  onTestFinished(async () => {
+    await stack.end('SIGINT');
+  });
   await until('the start', () => stack.log.includes('is running.') || !stack.isRunning);
   expect(stack.log).toContain('is running.');
   const read = async (file: string) =>

@@ -174,6 +174,8 @@ class Machine {
         return `incident ${effect.step} ${effect.incident.id} ${effect.verdict} by ${effect.rounds
           .map(({ id }) => id)
           .join(' ')}`;
+      case 'regions.changed':
+        return `regions changed: ${effect.changes.map(({ region }) => region).join(' ')}`;
       case 'monitoring.unknown':
         return `monitoring unknown since ${seconds(effect.since)}`;
       case 'monitoring.restored':

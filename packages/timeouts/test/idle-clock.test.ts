@@ -8,7 +8,10 @@ test('stands still while a descendant is held up, and runs once all sleep', asyn
   const descendant = Number(String(await once(shell.stdout, 'data')));
   onTestFinished(() => void process.kill(descendant, 'SIGKILL'));
   process.kill(descendant, 'SIGSTOP');
-  const [idleMs, allMs] = [idleClock(() => shell.pid!), idleClock(async () => undefined)];
+  const [idleMs, allMs] = [
+    idleClock(() => shell.pid!),
+    idleClock(() => Promise.resolve(undefined)),
+  ];
 
   await expect.poll(allMs).toBeGreaterThan(0);
   expect(await idleMs()).toBe(0);

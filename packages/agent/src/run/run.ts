@@ -45,8 +45,7 @@ export function createRunner(options: RunnerOptions) {
   ): Promise<Measured | null> {
     let isRepeatable = true;
     const probeBeganAt = performance.now();
-    const { definition } = job.check;
-    const attempts = await runCheck(definition, {
+    const attempts = await runCheck(job.check.definition, {
       deadlineAt: job.deadlineAt + OVERTIME_MS,
       signal,
       guard,

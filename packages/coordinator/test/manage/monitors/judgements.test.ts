@@ -71,5 +71,7 @@ test('HTTP/2 without TLS is refused behind a proxy only where it is required', a
 test('an earlier command line is shown only the judgements that it can export', async () => {
   await api.create('exported', { strict: { wholeBody: false, regionalOutage: false } });
   const headers = { 'user-agent': 'trustmonitor-cli' };
-  expect((await api.call('GET', '/v1/monitors/exported', { headers })).body).toMatchObject({ lenient: ['wholeBody'] });
+  expect((await api.call('GET', '/v1/monitors/exported', { headers })).body).toMatchObject({
+    lenient: ['wholeBody'],
+  });
 });

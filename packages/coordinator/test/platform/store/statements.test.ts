@@ -35,6 +35,7 @@ const GIVEN: Readonly<Record<string, Given>> = {
 
 /** These pass on the statements of others, or assemble theirs from what exists only at run time. */
 const LEFT_OUT = [
+  'fleet/clocks/repair-table.ts setNetworkDefaults',
   'platform/backups/backup-table.ts recordBackup',
   'platform/backups/dump.ts withSnapshot',
   'platform/backups/load.ts copyTables',

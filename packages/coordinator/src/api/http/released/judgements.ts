@@ -6,11 +6,17 @@ import { JUDGEMENT_NAMES, JUDGEMENTS } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 
 const LATER = new Set<unknown>(
-  JUDGEMENT_NAMES.filter((name) => JUDGEMENTS[name].since.localeCompare('0.7.0', 'en', { numeric: true }) > 0),
+  JUDGEMENT_NAMES.filter(
+    (name) => JUDGEMENTS[name].since.localeCompare('0.7.0', 'en', { numeric: true }) > 0,
+  ),
 );
 
-export function hideLaterJudgements({ headers, routeOptions }: FastifyRequest, payload: unknown): unknown {
-  const showsMonitors = routeOptions.url === '/v1/monitors' || routeOptions.url === '/v1/monitors/:id';
+export function hideLaterJudgements(
+  { headers, routeOptions }: FastifyRequest,
+  payload: unknown,
+): unknown {
+  const showsMonitors =
+    routeOptions.url === '/v1/monitors' || routeOptions.url === '/v1/monitors/:id';
   if (headers['user-agent'] !== 'trustmonitor-cli' || !showsMonitors) return payload;
   return JSON.parse(JSON.stringify(payload), (key, value: unknown) => {
     if (key !== 'lenient' || !Array.isArray(value)) return value;
