@@ -242,7 +242,16 @@ test('uptime reports its measured time consistently across windows', async () =>
   // Counts move on with the minute.
   await until('equal counts', async () => {
     const all = await Promise.all(['24h', '7d', '30d', '90d'].map(uptimeOf));
-    const counts = all.map(({ regions, quorum: one }) => [regions, one?.rounds, one?.latency]);
+    // A region's measured time ends at the request, like the monitor's.
+    const counts = all.map(({ regions, quorum: one, to }) => [
+      Object.entries(regions).map(([name, { uptime: _share, measuredMs, ...region }]) => ({
+        name,
+        ...region,
+        unmeasuredMs: Date.parse(to) - BASE - measuredMs!,
+      })),
+      one?.rounds,
+      one?.latency,
+    ]);
     expect(counts).toEqual(all.map(() => counts[0]));
     return true;
   });
