@@ -34,3 +34,14 @@ test('it has the owner’s names, and is not called recovered when its witnesses
   );
   expect(story.timeline.at(-1)?.text).toBe('No longer observed');
 });
+
+test('an outage that has shrunk names the regions that are left, until it is over', () => {
+  const regional = { regions: [{ region: 'eu-west', state: 'down' }] } as never;
+  const monitors = [{ ...monitorOf('api'), verdict: 'partial' as const, regional }];
+  const page = { ...PAGE, showBlips: true, regionNames: { 'eu-west': 'Europe' } };
+  const titles = [null, new Date(NOW)].map((resolvedAt) => {
+    const incidents = [{ ...INCIDENT, kind: 'down' as const, resolvedAt }];
+    return storiesOf(pageView(page, { ...NOTHING, monitors, incidents }, NOW))[0]?.title;
+  });
+  expect(titles).toEqual(['The api is down for some regions (Europe)', 'The api was down']);
+});

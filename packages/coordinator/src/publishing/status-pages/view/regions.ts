@@ -1,7 +1,7 @@
 /** What a page says about regions. Pure. Their ids are never public. */
 import { DAY_MS, uuid7Time, type StatusPage } from '@trustmonitor/protocol';
 import { listRegionsIn } from '@trustmonitor/quorum';
-import type { PublicMonitor } from '../tables/status-pages-table.ts';
+import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table.ts';
 
 export interface RegionsView {
   /** The owner's names for the regions from which it is down. */
@@ -17,6 +17,16 @@ export function namePlaces(
 ): string[] {
   if (!regions.every((region) => Object.hasOwn(regionNames, region))) return [];
   return [...new Set(regions.flatMap((region) => regionNames[region] ?? []))];
+}
+
+/** An incident is stored at its worst. While it is open and its monitor is only `partial`, it says who is affected now. */
+export function narrowIncident<T extends PublicIncident>(
+  incident: T,
+  partial: PublicMonitor | undefined,
+): T {
+  if (incident.resolvedAt !== null || !partial?.regional) return incident;
+  const affected = listRegionsIn({ regional: partial.regional }, 'down');
+  return affected.length === 0 ? incident : { ...incident, kind: 'partial', affected };
 }
 
 export function viewRegions(

@@ -18,7 +18,7 @@ import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table
 import type { PublicDeclared } from '../tables/declared-table.ts';
 import type { Outage } from '../../../history/timeline/outages.ts';
 import { measureDays, type MeasuredDays } from './day-view.ts';
-import { namePlaces, viewRegions, type RegionsView } from './regions.ts';
+import { namePlaces, narrowIncident, viewRegions, type RegionsView } from './regions.ts';
 
 /** Maintenance that begins later is not announced yet. */
 export const AHEAD_MS = 30 * DAY_MS;
@@ -170,7 +170,12 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
   const rows = componentsOf(page, parts.monitors);
   const shown = selectedFor(page, parts.monitors).flat();
   const names = new Map(shown.map((monitor) => [monitor.id, publicName(page, monitor).name]));
-  const incidents = parts.incidents.flatMap((incident) => incidentView(incident, names, page));
+  const partial = new Map(
+    shown.flatMap((one) => (one.verdict === 'partial' ? [[one.id, one]] : [])),
+  );
+  const incidents = parts.incidents.flatMap((one) =>
+    incidentView(narrowIncident(one, partial.get(one.monitor)), names, page),
+  );
   const allNames = new Map([...names, ...rows.flat().map(({ id, name }) => [id, name] as const)]);
   const open = (parts.declared ?? []).filter(({ resolvedAtMs }) => resolvedAtMs === null);
   const ongoing = new Map(
