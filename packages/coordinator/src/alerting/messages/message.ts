@@ -5,7 +5,8 @@ import type { Outage } from '../../history/timeline/outages.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { isFlapping } from './kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from './kinds/incident.ts';
-import { isWarning } from './kinds/warning.ts';
+import { hasLostSight, isWarning } from './kinds/warning.ts';
+import { UNOBSERVED } from './regions.ts';
 import { findKind, type AlertMessage, type GroupMessage } from './story.ts';
 
 type Grouped = GroupMessage['alerts'][number];
@@ -80,13 +81,25 @@ export function groupMessages<T extends Grouped>(
 function countsOf(messages: readonly Grouped[]): string {
   const byWord = new Map<string, string[]>();
   for (const message of messages) {
-    const word = findKind(message).types[message.type];
+    const word = nameStep(message);
     if (!byWord.has(word)) byWord.set(word, []);
     byWord.get(word)?.push(nameOf(message));
   }
   const names = [...new Set([...byWord.values()].flat())];
   const parts = [...byWord].map(([word, { length }]) => `${length} ${word}`);
   return `${messages.length} alerts: ${parts.join(', ')} (${listSome(names)})`;
+}
+
+/** A regional outage travels as a warning, and one that is no longer observed as a resolution. Neither may sound harmless. */
+function nameStep(message: Grouped): string {
+  if (isIncident(message) && message.type === 'incident.resolved' && message.unobservedFrom)
+    return UNOBSERVED;
+  if (isWarning(message) && message.kind === 'region') {
+    if (hasLostSight(message)) return UNOBSERVED;
+    const isNews = message.type === 'warning.opened' || message.type === 'warning.updated';
+    if (isNews && message.severity === 'critical') return 'down in some regions';
+  }
+  return findKind(message).types[message.type];
 }
 
 function nameOf(message: Grouped): string {

@@ -115,7 +115,7 @@ function newWarning(problem: WarningDetails, { kind, monitor, atMs, alert }: Wri
 }
 
 async function leave(tx: Queryable, warning: StoredWarning, writing: Writing): Promise<void> {
-  const { monitor, atMs, resolution = 'it is no longer seen' } = writing;
+  const { monitor, atMs, resolution = 'the problem has ended' } = writing;
   await upsertSighting(tx, warning.id, monitor.id, false);
   if (await isStillSeen(tx, warning.id)) return;
   const resolvedAt = new Date(Math.max(atMs, warning.openedAt.getTime()));

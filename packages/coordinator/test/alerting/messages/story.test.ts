@@ -4,8 +4,10 @@ import { expect, test } from 'vitest';
 import { writeFlapping } from '../../../src/alerting/messages/kinds/flapping.ts';
 import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
 import { failingMessages, recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
+import { writeWarning } from '../../../src/alerting/messages/kinds/warning.ts';
 import { LocalTime } from '../../../src/alerting/messages/local-time.ts';
 import { groupMessages } from '../../../src/alerting/messages/message.ts';
+import { describeUnobserved } from '../../../src/alerting/messages/regions.ts';
 import { quoteServer } from '../../../src/alerting/messages/server-says.ts';
 import { buildStory } from '../../../src/alerting/messages/story.ts';
 import { ackPage } from '../../../src/api/routes/on-call/ack-page.ts';
@@ -238,6 +240,32 @@ test('an outage that is no longer observed is no recovery, also while its monito
     expect(story.title).toContain('no longer observed from eu');
     expect([story.alert, markOf(story) === '🟢']).toEqual(['close', false]);
   }
+});
+
+test('a group counts regional and unobserved outages as such', () => {
+  const { monitor, incident: id } = incidentMessage({});
+  const warning = {
+    id,
+    alertKey: id,
+    kind: 'region',
+    severity: 'critical',
+    summary: 'Checkout is down from eu and us',
+    reason,
+    advice: null,
+    regions: ['eu', 'us'],
+    openedAt: new Date(since),
+    acknowledged: null,
+  } as const;
+  const context = { monitor, runbook: null, atMs: 0, apiUrl: 'https://tm.example' };
+  const messages = [
+    writeWarning('opened', { ...warning, resolution: null }, context),
+    writeWarning('resolved', { ...warning, resolution: describeUnobserved(['eu']) }, context),
+    incidentMessage({ type: 'incident.resolved', unobservedFrom: ['eu'] }),
+    writeWarning('resolved', { ...warning, resolution: 'the problem has ended' }, context),
+  ];
+  expect(groupMessages(messages, 0).summary).toBe(
+    '4 alerts: 1 down in some regions, 2 no longer observed, 1 resolved (Checkout)',
+  );
 });
 
 test('monitors that fail from the same region share a title', () => {

@@ -135,7 +135,7 @@ test('two groups warn at once, and are routed like an outage after a minute', as
   expect(await listAlerts('shop')).toEqual([
     '35 opened warning: The shop fails from eu and us',
     '90 updated critical: The shop is down from eu and us',
-    '205 resolved critical: Resolved: The shop is down from eu and us (it is no longer seen)',
+    '205 resolved critical: Resolved: The shop is down from eu and us (the problem has ended)',
   ]);
 });
 

@@ -109,6 +109,9 @@ export function writeWarning(
 
 const LOST_SIGHT = 'No longer observed';
 
+export const hasLostSight = ({ type, summary }: WarningMessage): boolean =>
+  type === 'warning.resolved' && summary.startsWith(LOST_SIGHT);
+
 function summarise(step: Item['step'], warning: WarningNews): string {
   const { summary, resolution, acknowledged } = warning;
   if (step === 'resolved' && resolution?.startsWith(UNOBSERVED))
@@ -150,7 +153,7 @@ export const WARNING: MessageKind<WarningMessage> = {
       links: linksTo({ Open: links.warning, Runbook: runbookOf(message) }),
       severity: message.severity,
       alert: isOver ? 'close' : type === 'warning.acknowledged' ? 'acknowledge' : 'open',
-      ...(isOver && summary.startsWith(LOST_SIGHT) && { isStillFailing: true }),
+      ...(hasLostSight(message) && { isStillFailing: true }),
       keys: [message.key],
       subject: monitor.id,
     };
