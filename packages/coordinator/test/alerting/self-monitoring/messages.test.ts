@@ -11,7 +11,7 @@ import { MEMBERS, T0 } from '../../support/scheduled.ts';
 test.each([
   [['eu'], /no answer from eu$/],
   [['eu', 'us'], /no monitor that needs a majority gets a verdict$/],
-  [['ap', 'eu', 'us'], /outages go unnoticed: check the broker/],
+  [['ap', 'eu', 'us'], /cut off from all regions, so outages go unnoticed/],
 ])('the first unknown monitor says what the silence of %j means', (silentRegions, words) => {
   const unknown = { count: 1, sinceMs: T0, monitors: ['shop'], silentRegions, members: MEMBERS };
   expect(monitoringMessageOf(unknown, T0, 'https://tm.example').summary).toMatch(words);

@@ -12,9 +12,9 @@ const { url } = await createTestDatabase();
 test('the saved days of an SLA can be reported after the upgrade', async () => {
   const database = await openDatabase({ url });
   onTestFinished(() => database.close());
-  // `insertMonitor` needs the later one.
+  // `insertMonitor` needs the later ones.
   const earlier = (await migrationFiles()).filter(
-    (name) => name < '0077' || name.startsWith('0137'),
+    (name) => name < '0077' || /^(0137|0184)/.test(name),
   );
   await database.transaction((tx) => applyMigrations(tx, earlier));
   await insertMonitor(database, 'shop');
