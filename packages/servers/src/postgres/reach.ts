@@ -78,7 +78,7 @@ async function reachableBinaries(
 
   const shared = binariesIn(join(SHARED_FOLDER, `postgresql-${binaries.build}`), binaries.build);
   if ((await whyNotRunnable(shared, identity)) === undefined) return shared;
-  log(`copying PostgreSQL to ${shared.root}, where its user can reach it (60 MB)`);
+  log(`copying PostgreSQL to ${shared.root}, where its user can reach it`);
   await copyAtomically(binaries.root, shared.root);
   const remaining = await whyNotRunnable(shared, identity);
   if (remaining !== undefined) throw notRunnable(shared, remaining);
