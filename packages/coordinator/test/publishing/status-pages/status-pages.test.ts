@@ -145,7 +145,8 @@ describe('a page', () => {
   });
 
   test('shows past maintenance of its monitors', async () => {
-    const at = (agoMs: number) => new Date(Date.now() - agoMs).toISOString();
+    const now = Date.now();
+    const at = (agoMs: number) => new Date(now - agoMs).toISOString();
     const definition = { selector: {}, reason: 'A new rack' };
     await network.sql.rows(
       `insert into maintenance_window (id, definition, planned_until, removed_at) values ('rack', '{}', now(), now())`,
