@@ -159,7 +159,12 @@ export {
   type Receiver as Track,
 } from './routing/types.ts';
 export { MAX_CONFIRMATION_MS } from './routing/explained.ts';
-export type { BurnCauses } from './routing/types.ts';
+export {
+  askDependencies,
+  listDependencyQuestions,
+  LONGEST_DEPENDENCY_WAIT_MS,
+} from './routing/dependencies.ts';
+export type { BurnCauses, DependencyAnswer, DependencyQuestion } from './routing/types.ts';
 export { FACETS, formOf, type Form } from './shape/form.ts';
 export type { Facets } from './shape/facets.ts';
 export {

@@ -1,6 +1,7 @@
 /** Composes the way from an alert to a person, and the checks that this way works. */
 import type { Message } from './alerting/channels/registry.ts';
 import { OutboxSender } from './alerting/delivery/outbox-sender.ts';
+import { DependencyAsker } from './alerting/dependencies/asker.ts';
 import type { SentPages } from './alerting/repair/sent-pages.ts';
 import { escalateAlert as escalate } from './alerting/routing/escalate.ts';
 import { AlertRouter } from './alerting/routing/router.ts';
@@ -42,6 +43,7 @@ interface AlertingDeps extends Pick<SelfMonitoringDeps, 'roster' | 'loop'> {
 export interface Alerting {
   readonly router: AlertRouter;
   readonly outbox: OutboxSender;
+  readonly dependencies: DependencyAsker;
   readonly direct: DirectNotices;
   /** Call when there is a message to send. */
   readonly onQueued: () => void;
@@ -52,7 +54,7 @@ export interface Alerting {
   readonly trust: TrustScorer;
 }
 
-/** The router is a leader task, and self-monitoring needs the loop, so neither is started here. */
+/** The router is a leader task, and self-monitoring and dependencies need the loop, so none is started here. */
 export async function openAlerting(
   common: Common,
   config: CoordinatorConfig,
@@ -88,9 +90,28 @@ export async function openAlerting(
     onQueued();
     watch.stores?.readAlerts();
   };
-  const router = new AlertRouter({ database, apiUrl, onQueued: onRouted, isBehind, clock, log });
+  const dependencies = createAsker(
+    common,
+    deps,
+    () => watch.stores,
+    () => router.wake(),
+  );
+  const router: AlertRouter = new AlertRouter({
+    database,
+    dependencies,
+    apiUrl,
+    onQueued: onRouted,
+    isBehind,
+    clock,
+    log,
+  });
   if (times !== null)
-    watch = await openWatch(common, config, { ...deps, direct, router, onQueued }, times);
+    watch = await openWatch(
+      common,
+      config,
+      { ...deps, direct, router, dependencies, onQueued },
+      times,
+    );
   const trust = new TrustScorer({
     database: common.database,
     keyRings,
@@ -100,14 +121,31 @@ export async function openAlerting(
     log,
   });
   await launch(trust, closing);
-  return { router, outbox, direct, onQueued, ...watch, trust };
+  return { router, outbox, dependencies, direct, onQueued, ...watch, trust };
+}
+
+function createAsker(
+  common: Common,
+  { loop }: Pick<AlertingDeps, 'loop'>,
+  stores: () => StoreSwitch | null,
+  onAnswer: () => void,
+): DependencyAsker {
+  return new DependencyAsker({
+    ...common,
+    listLoops: () =>
+      [stores()?.checking ?? [], { loop: loop(), shards: loop().ownedShards }].flat(),
+    listTeams: (monitor) => stores()?.listTeams(monitor) ?? [],
+    countShards: () => loop().shardCount,
+    onAnswer,
+  });
 }
 
 /** Self-monitoring finds that nothing can be recorded, and the switch then goes on in memory. */
 async function openWatch(
   common: Common,
   config: CoordinatorConfig,
-  deps: Omit<AlertingDeps, 'selfCheckTimes'> & Pick<Alerting, 'direct' | 'router' | 'onQueued'>,
+  deps: Omit<AlertingDeps, 'selfCheckTimes'> &
+    Pick<Alerting, 'direct' | 'router' | 'dependencies' | 'onQueued'>,
   times: SelfCheckTimes,
 ): Promise<Pick<Alerting, 'own' | 'stores'>> {
   const { pool, network, me, clock } = common;

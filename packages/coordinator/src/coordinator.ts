@@ -135,10 +135,9 @@ async function start(
   );
   await startLoop(closing);
   const ownedShards = (): readonly number[] => loop.ownedShards;
-  await launch(
-    new Roller({ database, thread, retention, ownedShards, lagMs, isOnTrial, clock, settled, log }),
-    closing,
-  );
+  const rolling = { database, thread, retention, ownedShards, lagMs, isOnTrial };
+  await launch(new Roller({ ...rolling, clock, settled, log }), closing);
+  await launch(alerting.dependencies, closing);
   if (stores !== null) await launch(stores, closing);
   own?.start(closing);
   openDeadMan(common, config, closing, { loop, own });
@@ -163,7 +162,7 @@ async function openListeners(
   { database, clock, log }: Common,
   config: CoordinatorConfig,
   closing: Closing,
-  { router, own, trust }: Alerting,
+  { router, dependencies, own, trust }: Alerting,
   newest: NewestResults,
 ): Promise<LoopListeners> {
   const tracer = await openTracer(config, log, closing);
@@ -175,7 +174,10 @@ async function openListeners(
       causes.observe(written);
       own?.check.noteCommitted(written);
     },
-    onDecided: (decisions) => tracer.observe(decisions, clock()),
+    onDecided: (decisions) => {
+      tracer.observe(decisions, clock());
+      dependencies.observe(decisions);
+    },
     onObserved: (observations) => trust.observe(observations),
   };
 }

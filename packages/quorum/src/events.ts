@@ -29,6 +29,8 @@ export type EngineEvent =
       readonly round: Uuid7;
       readonly members: readonly Member[];
       readonly borrowed?: Borrowed | undefined;
+      /** Asks every region, although the monitor is healthy. */
+      readonly asksAll?: boolean | undefined;
     } & Excluded)
   /** All borrowed places have answered, and the functions' votes are cast. */
   | ({ readonly type: 'opinion'; readonly at: number; readonly round: Uuid7 } & Opinion)

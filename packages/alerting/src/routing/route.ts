@@ -31,6 +31,7 @@ import { rerouted } from './reroute.ts';
 import { FlappingAlerts } from './flapping-alerts.ts';
 import { CALM, calmAt, stableAt } from './flapping.ts';
 import { Causes } from './causes.ts';
+import { findFailure, noteWorsening, withRegionalCause } from './dependencies.ts';
 import { currentChannel, messagesOf, withItem } from './groups.ts';
 import { allowForFlapping, findExplanation } from './explained.ts';
 import { suppressAlert, type RoutingContext } from './suppression.ts';
@@ -201,7 +202,13 @@ class Turn {
       case 'opened':
       case 'updated':
         if (alert.over !== null && step === 'updated') return null;
-        return { ...rerouted(alert, facts, config, atMs), facts, newest: id, over: null };
+        return {
+          ...rerouted(alert, facts, config, atMs),
+          ...noteWorsening(alert.facts, facts, atMs),
+          facts,
+          newest: id,
+          over: null,
+        };
       case 'acknowledged':
         // Escalating ends an acknowledgement, also one that was still waiting to be routed.
         if (alert.over !== null || id <= (alert.escalated?.news ?? -1)) return null;
@@ -220,7 +227,11 @@ class Turn {
 
   #noteIncident(alert: AlertState): void {
     const { key, kind, monitor, dependsOn } = alert.facts;
-    if (kind !== 'incident' || monitor === null) return;
+    if (monitor === null) return;
+    const failure = isDown(alert) ? null : findFailure(alert, this.#context.config);
+    if (failure !== null && this.#isWatched(monitor.id)) this.#causes.failsInRegions(key, failure);
+    else this.#causes.endInRegions(key, monitor.id);
+    if (kind !== 'incident') return;
     if (alert.over === null) this.#incidents.set(monitor.id, alert.facts);
     else if (this.#incidents.get(monitor.id)?.key === key) this.#incidents.delete(monitor.id);
     else return;
@@ -247,8 +258,10 @@ class Turn {
   }
 
   #notify(key: string): void {
-    const alert = this.#alerts.get(key);
-    if (alert === undefined) return;
+    const known = this.#alerts.get(key);
+    if (known === undefined) return;
+    const alert = withRegionalCause(known, this.#context);
+    this.#alerts.set(key, alert);
     const suppression = alert.over === null ? suppressAlert(alert, this.#context) : null;
     const explained = suppression ?? findExplanation(alert, this.#context);
     const receivers = receiversOf(alert).map((receiver) => {

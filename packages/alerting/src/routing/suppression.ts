@@ -3,6 +3,7 @@ import { isSelected } from '@trustmonitor/protocol';
 import { LIVES, type Life } from '../monitor-lifecycle/life.ts';
 import { isWorse } from '../severity.ts';
 import type { Causes, Dependent } from './causes.ts';
+import { dependentsOf, inhibition } from './dependencies.ts';
 import { LASTS_AFTER_MS, STABLE_AFTER_MS, findNotifiedVerdict, stableAt } from './flapping.ts';
 import { quietUntil } from './quiet-hours.ts';
 import { isPending } from './receiver.ts';
@@ -14,9 +15,6 @@ import type {
   RoutingConfig,
   Receiver,
 } from './types.ts';
-
-/** The initial delay of an alert with dependencies, whose outage may be about to be confirmed. */
-const DEPENDENCY_WAIT_MS = 10_000;
 
 /** What is true at one moment of routing. */
 export interface RoutingContext {
@@ -53,21 +51,6 @@ function ifSuppressedIn(
   return (facts.kind === 'slo' ? sloAlerts : notifications) === 'held' ? suppression : null;
 }
 
-/** The alert's monitor; for an SLO, the monitors that spend its budget. */
-function dependentsOf(
-  { key, monitor, dependsOn, about = [] }: AlertFacts,
-  { subjects, burnCauses }: RoutingConfig,
-): Dependent[] {
-  const several = (burnCauses?.get(key)?.burners ?? about).flatMap((id): Dependent[] => {
-    const subject = subjects.get(id);
-    if (subject === undefined || subject.monitor === null) return [];
-    const isOver = LIVES[subject.life].notifications === 'ended';
-    return isOver ? [] : [{ monitor: subject.monitor, dependsOn: subject.dependsOn }];
-  });
-  if (several.length > 0) return several;
-  return monitor === null ? [] : [{ monitor, dependsOn }];
-}
-
 const soonest = (all: readonly Suppression[]): Suppression | null =>
   all.toSorted((a, b) => (a.untilMs ?? Infinity) - (b.untilMs ?? Infinity))[0] ?? null;
 
@@ -96,31 +79,6 @@ function silence({ monitor }: Dependent, { config, atMs }: RoutingContext): Supp
   if (longest === undefined) return null;
   const { id, reason, untilMs } = longest;
   return { kind: 'silence', why: reason, by: id, untilMs };
-}
-
-/**
- * Suppresses an alert while a dependency is down, for `settleMs` after it recovers, and briefly at the start, because a
- * dependency that failed at the same time may be confirmed later.
- */
-function inhibition(
-  one: Dependent,
-  { facts: { settleMs }, openedAtMs }: AlertState,
-  { atMs, causes }: RoutingContext,
-): Suppression | null {
-  if (one.dependsOn.length === 0) return null;
-  const kind = 'inhibition' as const;
-  const by = causes.downOf(one);
-  if (by !== null) {
-    return { kind, why: `${by} is down, and it depends on that`, by, untilMs: null };
-  }
-  const recovered = causes.recoveredOf(one, atMs - settleMs);
-  if (recovered !== null) {
-    const { id, ms } = recovered;
-    return { kind, why: `${id} has just recovered`, by: id, untilMs: ms + settleMs };
-  }
-  const untilMs = openedAtMs + DEPENDENCY_WAIT_MS;
-  if (atMs >= untilMs) return null;
-  return { kind, why: 'a dependency may be down too', by: null, untilMs };
 }
 
 function regionOut(

@@ -53,7 +53,10 @@ export interface AlertFacts {
   readonly severity: Severity;
   /** For an incident: the latest verdict. */
   readonly verdict: Verdict | null;
+  /** For an incident, and for the warning of a regional failure. */
   readonly regionsDown: readonly string[];
+  /** When the first of the rounds that confirmed an incident closed. */
+  readonly failedAtMs?: number | undefined;
   readonly dependsOn: readonly Dependency[];
   readonly settleMs: number;
   readonly alerts: readonly OwnRoute[] | null;
@@ -177,6 +180,12 @@ export interface AlertState {
   /** When it was last escalated by hand, to which step, and its latest event by then. */
   readonly escalated?:
     | { readonly atMs: number; readonly stepMs: number; readonly news: number }
+    | undefined;
+  /** When it last became more severe or spread, for which its dependencies are asked again. */
+  readonly worsenedAtMs?: number | undefined;
+  /** The dependency that fails in all of its regions, or did until `endedAtMs`. */
+  readonly regionalCause?:
+    | { readonly monitor: string; readonly endedAtMs: number | null }
     | undefined;
   /** It has fallen below `error`, so its escalation goes on if it rises again. */
   readonly wasUrgent?: true | undefined;
@@ -317,6 +326,26 @@ export interface Callee {
   readonly isOffHours?: true;
 }
 
+/** Asks for a check of one entry of `dependsOn` that begins at `sinceMs` or later. */
+export interface DependencyQuestion {
+  /** The same for all dependents that mean the same monitors. */
+  readonly key: string;
+  readonly dependency: Dependency;
+  /** Those of the dependent. */
+  readonly teams: readonly string[];
+  readonly sinceMs: number;
+}
+
+export interface DependencyAnswer {
+  /** Each of its monitors has had a check that began then or later, or can have none. */
+  readonly checkedAtMs: number;
+  /** Confirmed or not. `regions` is null for a monitor that is down. */
+  readonly failing: readonly {
+    readonly monitor: string;
+    readonly regions: readonly string[] | null;
+  }[];
+}
+
 /** The router's configuration at one moment. */
 export interface RoutingConfig {
   /** Changes whenever `tree`, `channels`, `callees` or `admins` do. */
@@ -335,6 +364,10 @@ export interface RoutingConfig {
   readonly burnCauses?: ReadonlyMap<string, BurnCauses>;
   /** By alert key: when its latest acknowledgement expires, or was taken back. */
   readonly ackEndsMs?: ReadonlyMap<string, number>;
+  /** By the key of their question: see `dependencies.ts`. */
+  readonly answers?: ReadonlyMap<string, DependencyAnswer> | undefined;
+  /** By alert key: replaces `regionsDown`, since regions recover and report late without an event. */
+  readonly regionsDown?: ReadonlyMap<string, readonly string[]>;
   /** Monitors whose last round was down, confirmed or not. */
   readonly failing?: ReadonlySet<string>;
   readonly silences: readonly Silence[];

@@ -67,6 +67,9 @@ export const receiptSubject = (agent: string): string => `${inboxPrefix(agent)}.
 /** What coordinators tell each other. They share an inbox, so older brokers and credentials allow it. */
 export const peerSubject = `${inboxPrefix('coordinator')}.peers`;
 
+/** Where they ask each other for checks of dependencies. */
+export const dependencySubject = `${inboxPrefix('coordinator')}.dependencies`;
+
 /** A client's allow-lists on the broker. */
 export interface Permissions {
   readonly publish: readonly string[];

@@ -7,6 +7,8 @@ import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { IncidentEffect, MonitorEffect } from '../../core/rounds/effects.ts';
 import type { ScheduledMonitor } from '../../core/rounds/scheduler.ts';
 import type { ResultRow } from '../../platform/store/rounds/index.ts';
+import type { DependencyAsker } from '../dependencies/asker.ts';
+import type { CheckingLoop } from '../dependencies/checker.ts';
 import { announcementOf, summarise } from '../messages/announce.ts';
 import { incidentFacts } from '../messages/facts.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
@@ -28,6 +30,7 @@ export interface ChecksDeps extends Omit<
   readonly copies: Pick<MonitorCopies, 'get'>;
   readonly store: Pick<MemoryStore, 'findOutage' | 'isUnrecorded'>;
   readonly links: LinkSettings;
+  readonly dependencies: DependencyAsker;
   readonly onChanges: (changes: readonly Change[]) => void;
 }
 
@@ -51,6 +54,10 @@ export class Checks {
       onDecided: (decisions) => this.#observe(decisions),
     });
     this.#loop.start();
+  }
+
+  get loop(): CheckingLoop {
+    return this.#loop;
   }
 
   stop(): Promise<void> {
@@ -144,6 +151,7 @@ export class Checks {
       );
     }
     this.downtime.observe(decisions);
+    this.#deps.dependencies.observe(decisions);
     // Older agents send no failure class, so a new reason is left for signed votes to tell.
     const steps = decisions.incidents.filter(({ effect }) => effect.isNewReason !== true);
     if (steps.length > 0) this.#deps.onChanges(steps.map((step) => this.#describe(step)));
@@ -160,7 +168,7 @@ export class Checks {
     return {
       type: 'change',
       isOver: step.effect.step === 'resolve',
-      facts: incidentFacts(definition, { id: message.incident, ...message }),
+      facts: incidentFacts(definition, { id: message.incident, ...message }, step.effect.rounds),
       message,
     };
   }

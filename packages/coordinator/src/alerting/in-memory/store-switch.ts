@@ -19,6 +19,7 @@ import {
 } from '../../platform/runtime/background-job.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { Database } from '../../platform/store/database.ts';
+import type { CheckingLoop } from '../dependencies/checker.ts';
 import { CARRIED_FOR_MS } from '../messages/carried-table.ts';
 import type { SentPages } from '../repair/sent-pages.ts';
 import { MemoryAcks } from './acks.ts';
@@ -120,6 +121,16 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   /** Those for problems of the monitoring itself, as last read. */
   get noticeChannels(): readonly StoredChannel[] {
     return this.#snapshots.current.noticeChannels;
+  }
+
+  /** The loop in memory and its shards; null while everything is recorded. */
+  get checking(): { loop: CheckingLoop; shards: Iterable<number> } | null {
+    return this.#episode && { loop: this.#episode.checks.loop, shards: this.#duties?.shards ?? [] };
+  }
+
+  /** As last read. */
+  listTeams(monitor: string): readonly string[] {
+    return this.#snapshots.current.memberships.get(monitor) ?? [];
   }
 
   /** Whether PostgreSQL lacks what was routed in memory. */

@@ -84,6 +84,20 @@ export async function selectLatestNews(
   return new Map(rows.map(({ key, message }) => [key, message]));
 }
 
+/** By alert, the regions that fail according to its current words. */
+export async function selectRegionsDown(
+  tx: Queryable,
+  keys: readonly string[],
+): Promise<Map<string, string[]>> {
+  if (keys.length === 0) return new Map();
+  const { rows } = await tx.query<{ key: string; regions: string[] }>(
+    `select distinct on (key) key, coalesce(message -> 'regionsDown', message -> 'regions') as regions
+       from alert_event where key = any($1::text[]) and step in ('opened', 'updated') order by key, id desc`,
+    [keys],
+  );
+  return new Map(rows.map(({ key, regions }) => [key, regions]));
+}
+
 /** Whether the alert's latest event leaves it open. */
 export async function isAlertOpen(tx: Queryable, key: string): Promise<boolean> {
   const { rows } = await tx.query<{ step: AlertChange['step'] }>(

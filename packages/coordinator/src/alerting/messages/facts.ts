@@ -21,6 +21,8 @@ export function incidentFacts(
     readonly regionsDown: readonly string[];
     readonly regionalOutage?: true;
   },
+  /** Those that confirmed this step. */
+  rounds: readonly { readonly closedAt: number }[] = [],
 ): AlertFacts {
   return {
     key: incident.id,
@@ -28,6 +30,7 @@ export function incidentFacts(
     severity: incident.regionalOutage ? 'critical' : severityOf(incident.verdict),
     verdict: incident.verdict,
     regionsDown: incident.regionsDown,
+    ...(rounds[0] && { failedAtMs: rounds[0].closedAt }),
     ...factsOfMonitor(monitor),
   };
 }
@@ -53,9 +56,11 @@ export function warningFacts(
     readonly alertKey: string;
     readonly severity: Severity;
     readonly isShared: boolean;
+    readonly stage?: number;
+    readonly regions?: readonly string[];
   },
 ): AlertFacts {
-  const { alertKey: key, severity, isShared } = warning;
+  const { alertKey: key, severity, isShared, stage = 0, regions = [] } = warning;
   // Anomalies notify only on request, and routes that were written for them name their channels.
   const pagesBy = key.startsWith('anomaly/') ? 'any-route' : 'warning-route';
   return {
@@ -63,7 +68,8 @@ export function warningFacts(
     kind: 'warning',
     severity,
     verdict: null,
-    regionsDown: [],
+    // At stage 0, a region is turned away or has a bad link, which says nothing about the target.
+    regionsDown: warning.kind === 'region' && stage > 0 ? regions : [],
     ...factsOfMonitor(monitor),
     ...(isShared && { subject: key, about: [monitor.id] }),
     ...(severity === 'warning' && { pagesBy }),

@@ -2,7 +2,7 @@
  * Keeps the router's state in PostgreSQL, and commits it with the messages. If two routers overlap, a row lock
  * serialises them and the second reloads the state. After a crash, the next routes the uncommitted events again.
  */
-import type { AlertChange, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
+import type { AlertChange, AlertFacts, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -18,6 +18,7 @@ import {
   selectAckEnds,
   selectAlertEvents,
   selectAlertMessages,
+  selectRegionsDown,
   selectRoutingState,
   writeChanges,
 } from '../messages/alerts-table.ts';
@@ -127,7 +128,9 @@ async function write(
 }
 
 /** What changes about alerts without an event. */
-export interface Conditions extends Required<Pick<RoutingConfig, 'failing' | 'ackEndsMs'>> {
+export interface Conditions extends Required<
+  Pick<RoutingConfig, 'failing' | 'ackEndsMs' | 'regionsDown'>
+> {
   readonly burns: OpenBurns | undefined;
 }
 
@@ -143,8 +146,18 @@ export async function readConditions(
   return {
     failing: await selectFailingMonitors(db, suspects),
     burns: alerts.some(({ kind }) => kind === 'slo') ? await readOpenBurns(db) : undefined,
+    regionsDown: await selectRegionsDown(db, listRegional(alerts)),
     ackEndsMs: await selectAckEnds(db, listAcknowledged(state, events)),
   };
+}
+
+/** The alerts whose regions decide whether one inhibits another. */
+function listRegional(alerts: readonly AlertFacts[]): string[] {
+  const failing = alerts.filter(({ regionsDown }) => regionsDown.length > 0);
+  const isNeeded =
+    failing.some(({ verdict }) => verdict !== 'down') &&
+    failing.some(({ dependsOn }) => dependsOn.length > 0);
+  return isNeeded ? failing.map(({ key }) => key) : [];
 }
 
 function listAcknowledged({ alerts }: RoutingState, events: readonly AlertChange[]): string[] {

@@ -2,8 +2,9 @@
  * Routes alerts: passes new events and elapsed time to the pure router, and gives its state and the messages to a
  * store (`store.ts`). Over PostgreSQL, it runs on one coordinator at a time.
  */
-import { route, type Item, type Routed } from '@trustmonitor/alerting';
+import { listDependencyQuestions, route, type Item, type Routed } from '@trustmonitor/alerting';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import type { DependencyAsker } from '../dependencies/asker.ts';
 import { PostgresStore } from './postgres-store.ts';
 import type { Draft, Notification, RoutingInput, RoutingStore } from './store.ts';
 import { writeFlapping } from '../messages/kinds/flapping.ts';
@@ -24,6 +25,7 @@ export interface AlertRouterDeps extends TaskDeps {
   readonly onQueued: () => void;
   /** True while this store lacks what was routed in memory. A turn would page people again. */
   readonly isBehind?: () => boolean;
+  readonly dependencies?: Pick<DependencyAsker, 'answers' | 'ask'>;
 }
 
 export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
@@ -31,6 +33,8 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
   readonly #store: RoutingStore;
   #last: Routed | null = null;
   #sweptAtMs = 0;
+  /** Those that the last turn had. */
+  #answers: DependencyAsker['answers'] | undefined;
 
   constructor(deps: AlertRouterDeps, store: RoutingStore = new PostgresStore(deps)) {
     super(deps);
@@ -61,12 +65,14 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
 
   /** Runs one turn if there may be work, and returns whether more is waiting. */
   async look(): Promise<boolean> {
-    const { clock, onQueued } = this.deps;
+    const { clock, onQueued, dependencies } = this.deps;
     if (!this.#isDue(clock()) && !(await this.#store.hasEvents())) return false;
     this.#sweptAtMs = clock();
     const turn = await this.#store.turn(async (input) => {
       const { before, atMs, events, config, isMore } = input;
-      const routed = route(before, { atMs, news: events }, config);
+      this.#answers = dependencies?.answers;
+      const routed = route(before, { atMs, news: events }, { ...config, answers: this.#answers });
+      dependencies?.ask(listDependencyQuestions(routed.state, config, atMs));
       return { routed, drafts: await writeMessages(routed, input, this.deps), isMore };
     });
     this.#last = turn.routed;
@@ -80,7 +86,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
   }
 
   #isDue(nowMs: number): boolean {
-    if (this.#last === null) return true;
+    if (this.#last === null || this.#answers !== this.deps.dependencies?.answers) return true;
     const { nextAtMs, state } = this.#last;
     if (nowMs >= (nextAtMs ?? Infinity)) return true;
     // Polls come on ticks, so the one at the right time may be a little early.

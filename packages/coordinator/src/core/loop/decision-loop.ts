@@ -59,7 +59,7 @@ export interface DecisionLoopDeps extends TurnDeps {
 export class DecisionLoop {
   readonly stats: LoopStats;
   /** The monitors of the owned shards. */
-  readonly monitors: Pick<Scheduler, 'all' | 'size'>;
+  readonly monitors: Pick<Scheduler, 'all' | 'get' | 'size'>;
   readonly quarantine: Exclusions;
   readonly brake: Brake;
   readonly #deps: DecisionLoopDeps & FailedCommitDeps;
@@ -177,6 +177,11 @@ export class DecisionLoop {
   hasten(id: string): void {
     if (this.#deps.scheduler.get(id) === undefined) this.#deps.onForeign(id);
     else this.#deps.ownership.hasten(id);
+  }
+
+  /** Checks one of its own monitors now, from every region. */
+  checkEverywhere(id: string): void {
+    this.#deps.ownership.hasten(id, true);
   }
 
   /** For an agent that got short jobs of monitors whose definitions it lacks. */

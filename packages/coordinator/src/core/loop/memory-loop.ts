@@ -84,6 +84,11 @@ export class MemoryLoop {
     return this.#loop.stop();
   }
 
+  checkEverywhere(id: string): void {
+    this.#scheduler.hasten(id, this.#deps.clock(), true);
+    this.#loop.wake();
+  }
+
   /** Goes on with monitors of the loop over PostgreSQL. */
   copy(all: readonly ScheduledMonitor[]): void {
     if (all.length === 0) return;

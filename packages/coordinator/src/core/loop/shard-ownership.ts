@@ -59,7 +59,8 @@ export class ShardOwnership {
   readonly #owned = new Map<number, number>();
   readonly #subscriptions = new Map<number, { unsubscribe(): void }>();
   readonly #changed = new Set<string>();
-  readonly #hastened = new Set<string>();
+  /** By monitor: whether the round asks every region. */
+  readonly #hastened = new Map<string, boolean>();
   #handovers: Handover[] = [];
 
   constructor(deps: ShardOwnershipDeps) {
@@ -98,8 +99,8 @@ export class ShardOwnership {
   }
 
   /** Brings a monitor's next round forward. */
-  hasten(id: string): void {
-    this.#hastened.add(id);
+  hasten(id: string, asksAll = false): void {
+    this.#hastened.set(id, asksAll);
     this.#deps.onChange();
   }
 
@@ -123,7 +124,7 @@ export class ShardOwnership {
       await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
     }
     const { scheduler, clock } = this.#deps;
-    for (const id of this.#hastened) scheduler.hasten(id, clock());
+    for (const [id, asksAll] of this.#hastened) scheduler.hasten(id, clock(), asksAll);
     this.#hastened.clear();
   }
 

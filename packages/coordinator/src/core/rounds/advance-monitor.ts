@@ -84,7 +84,7 @@ function openRound(
   nowMs: number,
   { enrolled, exclusions, secondOpinions, newRoundId }: RoundDeps,
 ): void {
-  const { definition } = scheduled;
+  const { definition, asksAll } = scheduled;
   const { members, quarantined, drained } = chooseRegions(definition, enrolled, exclusions);
   // The engine's time may be ahead of a clock that was set back; the id must match it.
   const at = Math.max(nowMs, decisions.read(scheduled).state.clock);
@@ -95,6 +95,7 @@ function openRound(
     at,
     round,
     borrowed,
+    asksAll,
     members,
     quarantined,
     drained,

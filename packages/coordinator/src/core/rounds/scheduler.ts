@@ -59,6 +59,8 @@ export interface ScheduledMonitor {
   readonly attempts: ReadonlySet<string>;
   /** The second opinion on the open round, until a turn takes it. */
   readonly opinion?: Extract<EngineEvent, { type: 'opinion' }>;
+  /** A round that its next turn opens asks every region. */
+  readonly asksAll?: boolean;
 }
 
 /** What a turn changes of a monitor. */
@@ -228,10 +230,10 @@ export class Scheduler {
   }
 
   /** Makes the next round due now, or as soon as the one that is open has closed. */
-  hasten(id: string, nowMs: number): void {
+  hasten(id: string, nowMs: number, asksAll = false): void {
     const scheduled = this.#monitors.get(id);
     if (scheduled === undefined) return;
-    this.#set(id, { ...scheduled, nextTickAt: Math.min(scheduled.nextTickAt, nowMs) });
+    this.#set(id, { ...scheduled, asksAll, nextTickAt: Math.min(scheduled.nextTickAt, nowMs) });
   }
 
   /** Puts monitors back on the timer that a turn took from it. */
