@@ -194,3 +194,6 @@ export {
 export type { Callee, ChannelFacts, Responder } from './routing/types.ts';
 export { findTurns, type Irregular } from './rota/infer-from-calendar.ts';
 export { instantOf, instantOn, wallTimeOf } from './wall-time.ts';
+export { relate, type Sign } from './incident-groups/relate.ts';
+export { mergeInto, splitOff } from './routing/regroup.ts';
+export type { InheritedAck, OtherMembers } from './routing/types.ts';

@@ -11,20 +11,26 @@ import {
   withLog,
   withReceivers,
 } from './receiver.ts';
-import type { AlertState, RoutingConfig } from './types.ts';
+import type { AlertChange, AlertState, RoutingConfig } from './types.ts';
 
 /** Covers the alert at its current severity, and replaces an earlier one. */
-export function acknowledge(alert: AlertState, id: number, atMs: number): AlertState {
+export function acknowledge(
+  alert: AlertState,
+  { id, facts }: AlertChange,
+  atMs: number,
+): AlertState {
   const acknowledged = {
     id,
     atMs: alert.acknowledged?.atMs ?? atMs,
     severity: alert.facts.severity,
+    ...facts.ack,
   };
+  const member = alert.member && { ...alert.member, wasAcknowledged: true as const };
   const receivers = receiversOf(alert).map((receiver) => ({
     ...withLog(receiver, { isAckNotified: false }),
     againAtMs: undefined,
   }));
-  return withReceivers({ ...alert, acknowledged }, receivers);
+  return withReceivers({ ...alert, acknowledged, member }, receivers);
 }
 
 export function unacknowledge(alert: AlertState, atMs: number): AlertState {
@@ -45,7 +51,11 @@ export function ackEndsAt(alert: AlertState, { ackEndsMs }: RoutingConfig): numb
 
 /** Returns the same object unless its acknowledgement has ended. */
 export function expireAck(alert: AlertState, config: RoutingConfig, atMs: number): AlertState {
-  if (atMs < (ackEndsAt(alert, config) ?? Infinity)) return alert;
+  return atMs < (ackEndsAt(alert, config) ?? Infinity) ? alert : endAck(alert, atMs);
+}
+
+/** Pages those again who were notified. */
+export function endAck(alert: AlertState, atMs: number): AlertState {
   const again = unacknowledge(alert, atMs);
   const receivers = receiversOf(again).map((receiver) =>
     isFiring(receiver) && !isUnrouted(receiver)

@@ -32,6 +32,7 @@ export function carryOver(stored: AlertState, carried: CarriedAlert): AlertState
       openedAtMs: Math.min(openedAtMs, stored.openedAtMs),
       acknowledged: isNewAck ? stored.acknowledged : acknowledged,
       recoveredAtMs: undefined,
+      member: stored.member === null ? null : (memory.member ?? stored.member),
     };
     return withReceivers(merged, receivers);
   }

@@ -36,7 +36,7 @@ function decideFirst(
   const isHandover = alert.acknowledged !== null && awaitsHandover(alert, receiver);
   const byEscalation = isHandover
     ? null
-    : (suppressIfAcknowledged(alert) ?? suppressUntilStep(alert, receiver, atMs));
+    : (suppressIfAcknowledged(alert, receiver) ?? suppressUntilStep(alert, receiver, atMs));
   const suppression =
     byEscalation ??
     ofAlert ??
@@ -79,17 +79,26 @@ function decideFollowUp(
   const next = steps.length > 0 ? afterNotifying(alert, receiver, atMs) : receiver;
   // Others who were notified may be about to respond, so nothing suppresses an acknowledgement.
   const isNewAck = alert.acknowledged !== null && !log.isAckNotified;
-  if (isNewAck) steps.push('acknowledged');
-  if (steps.length === 0) return sendNothing(receiver, suppression);
+  if (isNewAck && !isPhoneOfAcknowledger(alert, receiver, context)) steps.push('acknowledged');
+  if (steps.length === 0 && !isNewAck) return sendNothing(receiver, suppression);
   return {
     receiver: withLog(next, {
       eventId: suppression === null && isUpdated ? alert.newest : log.eventId,
-      lastNotifiedAtMs: atMs,
+      lastNotifiedAtMs: steps.length > 0 ? atMs : log.lastNotifiedAtMs,
       isAckNotified: log.isAckNotified || isNewAck,
       suppression,
     }),
     steps,
   };
+}
+
+function isPhoneOfAcknowledger(
+  { acknowledged }: AlertState,
+  { channel }: Receiver,
+  { config }: RoutingContext,
+): boolean {
+  const { isPhone = false, owner } = config.channels.get(channel) ?? {};
+  return isPhone && owner !== undefined && owner === acknowledged?.by;
 }
 
 /** Every message shows the alert's current state, so one stands for all pages and reminders that are due. */
@@ -119,8 +128,13 @@ function suppressIfQuiet(
   return suppressInQuietHours(receiver, facts, atMs);
 }
 
-function suppressIfAcknowledged({ acknowledged }: AlertState): Suppression | null {
+function suppressIfAcknowledged(
+  { acknowledged, member }: AlertState,
+  { afterMs }: Receiver,
+): Suppression | null {
   if (acknowledged === null) return null;
+  // The group may have been acknowledged before anybody heard of this member.
+  if (acknowledged.isForGroup === true && member && afterMs === 0) return null;
   return { kind: 'acknowledged', why: 'it is acknowledged', by: null, untilMs: null };
 }
 
@@ -154,7 +168,7 @@ export function reminderAt(alert: AlertState, receiver: Receiver): number | null
 }
 
 /** Only a new object is written to the database, so a receiver that is unchanged stays the same object. */
-function sendNothing(receiver: Receiver, suppression: Suppression | null): Decision {
+export function sendNothing(receiver: Receiver, suppression: Suppression | null): Decision {
   const isUnchanged = isSame(logOf(receiver).suppression, suppression);
   return { receiver: isUnchanged ? receiver : withLog(receiver, { suppression }), steps: [] };
 }

@@ -6,6 +6,7 @@
  * The times count from the start of the escalation, which is the latest of these:
  *
  *     the alert's first notification, or its opening if no channel is notified at once
+ *       (for an incident that joins a group with the same steps: the start of that escalation)
  *     when the channel was added, or the escalation started again (`namedAtMs`)
  *
  * Escalating by hand moves the start back, so that the next step is due now: see `escalate.ts`.
@@ -35,9 +36,10 @@ export function escalationStart(alert: AlertState, receiver: Receiver): number |
   if (escalated !== undefined) return escalated.atMs - escalated.stepMs;
   const receivers = receiversOf(alert);
   // Any channel counts, because a handover can move the first one to a later step.
-  const sinceMs = receivers.some(({ afterMs }) => afterMs === 0)
+  const ownMs = receivers.some(({ afterMs }) => afterMs === 0)
     ? Math.min(...receivers.map((one) => logOf(one).firstNotifiedAtMs ?? Infinity))
     : alert.openedAtMs;
+  const sinceMs = Math.min(ownMs, alert.member?.escalatesFromMs ?? Infinity);
   return sinceMs === Infinity ? null : Math.max(sinceMs, receiver.namedAtMs ?? sinceMs);
 }
 

@@ -16,6 +16,8 @@ export interface NotificationLog {
   readonly isAckNotified: boolean;
   /** Why a notification that is due was not sent. */
   readonly suppression: Suppression | null;
+  /** It has had no message of this alert, because those of its group stood for them: see `cover.ts`. */
+  readonly isCovered: boolean;
 }
 
 const STATUS = { nothing: 'pending', open: 'firing', over: 'resolved' } as const;
@@ -38,6 +40,7 @@ export function logOf(receiver: Receiver): NotificationLog {
     lastNotifiedAtMs: receiver.toldAtMs,
     isAckNotified: receiver.knowsAck,
     suppression: receiver.held,
+    isCovered: receiver.isCovered === true && receiver.knows !== 'nothing',
   };
 }
 
@@ -51,6 +54,7 @@ export function withLog(receiver: Receiver, changes: Partial<NotificationLog>): 
     toldAtMs: log.lastNotifiedAtMs,
     knowsAck: log.isAckNotified,
     held: log.suppression,
+    isCovered: log.isCovered || undefined,
   };
 }
 
@@ -76,6 +80,9 @@ export function destinationOf(channel: {
 export function receiversOf(alert: AlertState | null | undefined): readonly Receiver[] {
   return alert?.tracks ?? [];
 }
+
+export const findReceiver = (alert: AlertState, channel: string): Receiver | undefined =>
+  receiversOf(alert).find((one) => one.channel === channel);
 
 export function withReceivers(alert: AlertState, receivers: readonly Receiver[]): AlertState {
   return { ...alert, tracks: receivers };

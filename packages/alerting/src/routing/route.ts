@@ -19,7 +19,8 @@
  *
  * So no receiver gets a recovery without the alert, nothing is sent twice, and a suppressed notification is
  * sent with the current state once the suppression ends. Suppression: `suppression.ts` and `explained.ts`; flapping:
- * `flapping-alerts.ts`; grouping: `groups.ts`; the times of steps: `escalation.ts`.
+ * `flapping-alerts.ts`; several alerts in one message: `groups.ts`; the times of steps: `escalation.ts`; one page for
+ * the incidents of one fault: `incident-groups.ts` and `cover.ts`.
  *
  * First every firing alert is brought up to date with the settings in force (`settings.ts`). Then
  * events are processed in order, so that a short incident still sends both notifications. Timers come
@@ -27,6 +28,10 @@
  */
 import { LIVES } from '../monitor-lifecycle/life.ts';
 import { ackEndsAt, acknowledge, expireAck } from './acknowledgement.ts';
+import { cover } from './cover.ts';
+import { listInheritedAcks } from './group-acks.ts';
+import { planSummaries, withGroup } from './group-news.ts';
+import { IncidentGroups } from './incident-groups.ts';
 import { rerouted } from './reroute.ts';
 import { FlappingAlerts } from './flapping-alerts.ts';
 import { CALM, calmAt, stableAt } from './flapping.ts';
@@ -51,6 +56,7 @@ import type {
   AlertFacts,
   AlertState,
   GroupState,
+  Item,
   ItemStep,
   Moment,
   MonitorMemory,
@@ -79,11 +85,14 @@ class Turn {
   readonly #causes = new Causes();
   readonly #context: RoutingContext;
   readonly #flapping: FlappingAlerts;
+  readonly #incidentGroups: IncidentGroups;
+  readonly #summariesAtMs: number[] = [];
   readonly #sends: Send[] = [];
   readonly #ended: AlertState[] = [];
 
   constructor(state: RoutingState, atMs: number, config: RoutingConfig) {
     this.#alerts = new Map(state.alerts);
+    this.#incidentGroups = new IncidentGroups(this.#alerts);
     this.#groups = new Map(state.groups);
     this.#monitors = new Map(state.monitors);
     this.#context = {
@@ -131,11 +140,14 @@ class Turn {
 
   apply({ facts, ...happened }: AlertChange): void {
     const current = currentFacts(facts, this.#context.config);
-    const event = { ...happened, facts: allowForFlapping(current, this.#context) };
-    const known = this.#alerts.get(event.facts.key);
+    const known = this.#alerts.get(facts.key);
+    // Only the events of rounds have signs.
+    const signs = facts.signs ?? known?.facts.signs;
+    const event = { ...happened, facts: allowForFlapping({ ...current, signs }, this.#context) };
     const alert = known === undefined ? this.#begin(event) : this.#continue(known, event);
     if (alert === null) return;
     this.#put(alert);
+    this.#incidentGroups.note(alert, event);
     if (known !== undefined) this.#noteRecovery(known, alert);
     this.#flapping.noteChange(alert, event, known);
     this.#notify(alert.facts.key);
@@ -147,14 +159,19 @@ class Turn {
     const { atMs, config } = this.#context;
     for (const [key, alert] of this.#alerts) this.#alerts.set(key, expireAck(alert, config, atMs));
     this.#flapping.passTime();
+    this.#incidentGroups.passTime(atMs);
     // How long an incident is suppressed depends on who was notified of the flapping, so those alerts go first.
     const keys = [...this.#alerts.keys()];
     const isNotice = (key: string): boolean => this.#alerts.get(key)?.facts.kind === 'flapping';
     for (const key of keys.filter(isNotice)) this.#notify(key);
     for (const key of keys.filter((one) => !isNotice(one))) this.#notify(key);
     for (const [monitor, memory] of this.#monitors) this.#flapping.restate(monitor, memory);
+    const lasting = this.#incidentGroups.listWaves().filter((wave) => !wave.every(isDone));
+    for (const wave of lasting) this.#summarise(wave);
+    this.#describeIncidentGroups();
+    const kept = new Set(lasting.flat().map(({ facts }) => facts.key));
     for (const alert of this.#alerts.values()) {
-      if (!isDone(alert)) continue;
+      if (!isDone(alert) || kept.has(alert.facts.key)) continue;
       this.#alerts.delete(alert.facts.key);
       this.#ended.push(alert);
     }
@@ -164,7 +181,16 @@ class Turn {
   result(): Routed {
     const alerts = this.#alerts;
     const state = { alerts, groups: this.#groups, monitors: this.#monitors };
-    return { state, sends: this.#sends, ended: this.#ended, nextAtMs: this.#nextAtMs() };
+    const inheritedAcks = this.#incidentGroups
+      .listWaves()
+      .flatMap((wave) => listInheritedAcks(wave, this.#context.config));
+    return {
+      state,
+      sends: this.#sends,
+      ended: this.#ended,
+      inheritedAcks,
+      nextAtMs: this.#nextAtMs(),
+    };
   }
 
   /** Null if the event opens no alert. */
@@ -214,7 +240,7 @@ class Turn {
         if (alert.over !== null || id <= (alert.escalated?.news ?? -1)) return null;
         // A second acknowledgement changes nothing unless it expires, so only then is it notified.
         if (alert.acknowledged !== null && ackEndsAt(alert, config) === null) return alert;
-        return acknowledge(alert, id, atMs);
+        return acknowledge(alert, { id, step, facts }, atMs);
       case 'resolved':
         return { ...alert, over: alert.over ?? { id, atMs } };
     }
@@ -265,12 +291,18 @@ class Turn {
     const suppression = alert.over === null ? suppressAlert(alert, this.#context) : null;
     const explained = suppression ?? findExplanation(alert, this.#context);
     const receivers = receiversOf(alert).map((receiver) => {
-      const decision = decide(
+      const alone = decide(
         alert,
         receiver,
         receiver.sendExplained ? suppression : explained,
         this.#context,
       );
+      const decision = cover(alone, {
+        alert,
+        receiver,
+        groups: this.#incidentGroups,
+        context: this.#context,
+      });
       for (const step of decision.steps) this.#queue(alert, decision.receiver, step);
       return decision.receiver;
     });
@@ -282,7 +314,47 @@ class Turn {
     if (isStart && !receivers.every(wasNotified)) this.#notify(key);
   }
 
-  #queue(alert: AlertState, receiver: Receiver, step: ItemStep): void {
+  #summarise(wave: readonly AlertState[]): void {
+    const { atMs } = this.#context;
+    for (const {
+      alert: { facts },
+      receiver,
+      atMs: dueMs,
+    } of planSummaries(wave, this.#context)) {
+      const alert = this.#alerts.get(facts.key);
+      if (dueMs > atMs) this.#summariesAtMs.push(dueMs);
+      else if (alert !== undefined) {
+        const told = withLog(receiver, { lastNotifiedAtMs: atMs });
+        this.#alerts.set(
+          facts.key,
+          withReceivers(
+            alert,
+            receiversOf(alert).map((one) => (one === receiver ? told : one)),
+          ),
+        );
+        this.#queue(alert, told, 'updated', { isSummary: true });
+      }
+    }
+  }
+
+  /** In each step, because a waiting message can outlive the alerts that it counts. */
+  #describeIncidentGroups(): void {
+    for (const [key, group] of this.#groups) {
+      const pending = group.pending.map((item) => {
+        const about = { alert: this.#alerts.get(item.alert), channel: group.channel };
+        return withGroup(item, about, this.#incidentGroups, this.#context.config);
+      });
+      if (pending.some((item, i) => item !== group.pending[i]))
+        this.#groups.set(key, { ...group, pending });
+    }
+  }
+
+  #queue(
+    alert: AlertState,
+    receiver: Receiver,
+    step: ItemStep,
+    more: Pick<Item, 'isSummary'> = {},
+  ): void {
     const { atMs } = this.#context;
     const { facts, newest, acknowledged, over } = alert;
     const news =
@@ -292,6 +364,7 @@ class Turn {
       step,
       news: news ?? newest,
       ...this.#flapping.describe(facts, step),
+      ...more,
     };
     const group = withItem(this.#groups.get(receiver.group), receiver, item, atMs);
     this.#groups.set(receiver.group, facts.source ? { ...group, isInbound: true } : group);
@@ -317,6 +390,8 @@ class Turn {
 
   #nextAtMs(): number | null {
     const times = [
+      ...this.#summariesAtMs,
+      ...[...this.#alerts.values()].map((alert) => this.#incidentGroups.outlastsAt(alert)),
       ...[...this.#groups.values()].map(({ readyAtMs }) => readyAtMs),
       ...[...this.#monitors.values()].map(calmAt),
       ...[...this.#monitors.values()].map(stableAt).filter((ms) => (ms ?? 0) > this.#context.atMs),

@@ -8,6 +8,7 @@ import type {
   ConfinedSelector,
   Verdict,
 } from '@trustmonitor/protocol';
+import type { Relation, Sign } from '../incident-groups/relate.ts';
 import type { Life } from '../monitor-lifecycle/life.ts';
 import type { Severity } from '../severity.ts';
 
@@ -78,6 +79,10 @@ export interface AlertFacts {
   readonly lookbackMs?: number;
   /** A single message, without reminders, escalation or recovery. */
   readonly isOneOff?: true;
+  /** For an incident: what it may have in common with others. */
+  readonly signs?: readonly Sign[] | undefined;
+  /** Only in the event of an acknowledgement. */
+  readonly ack?: Pick<Acknowledged, 'by' | 'isForGroup'>;
 }
 
 /** What burns an error budget now. An alert's facts only say what did at its latest event. */
@@ -93,6 +98,8 @@ export interface AlertChange {
   readonly id: number;
   readonly step: 'opened' | 'updated' | 'acknowledged' | 'resolved';
   readonly facts: AlertFacts;
+  /** The incident group into which a person has put it before it was routed. */
+  readonly mergedInto?: string | undefined;
 }
 
 /** The current time, and the events since the last step, in order. */
@@ -136,13 +143,14 @@ export interface Receiver {
   readonly sendExplained?: true;
   readonly groupWaitMs: number;
   readonly groupIntervalMs: number;
-  /** This and the next five fields are the stored form of `NotificationLog`. */
+  /** This and the next six fields are the stored form of `NotificationLog`. */
   readonly knows: 'nothing' | 'open' | 'over';
   readonly told: number | null;
   readonly firstToldAtMs: number | null;
   readonly toldAtMs: number | null;
   readonly knowsAck: boolean;
   readonly held: Suppression | null;
+  readonly isCovered?: true | undefined;
   /** The destination, which identifies the channel across renames. */
   readonly receiver?: string | undefined;
   /** No longer routed: notified only of the alert's end. */
@@ -166,6 +174,23 @@ export interface Acknowledged {
   readonly atMs: number;
   /** The severity at that time. Earlier releases did not store it. */
   readonly severity?: Severity;
+  /** Who made it, as in the audit log. */
+  readonly by?: string;
+  /** It also answers for incidents that join the group: see `group-acks.ts`. */
+  readonly isForGroup?: boolean;
+}
+
+/** An incident's place in its incident group: see `incident-groups.ts`. */
+export interface Membership extends Relation {
+  readonly group: string;
+  /** When the group's first outage opened. */
+  readonly sinceMs: number;
+  /** How often it has outlasted the others. Members are paged together only within one wave. */
+  readonly wave: number;
+  /** The start of the escalation that it has joined. */
+  readonly escalatesFromMs?: number | undefined;
+  /** It has had an acknowledgement, so it inherits none. */
+  readonly wasAcknowledged?: true;
 }
 
 export interface AlertState {
@@ -191,6 +216,8 @@ export interface AlertState {
   readonly wasUrgent?: true | undefined;
   /** When unsigned votes showed a recovery that signed ones have yet to confirm: see `carry-over.ts`. */
   readonly recoveredAtMs?: number | undefined;
+  /** Absent while it is alone; null once a person has split it off. */
+  readonly member?: Membership | null | undefined;
   /** The event that resolved it; null while it is firing. */
   readonly over: { readonly id: number; readonly atMs: number } | null;
   /** Its receivers: see `receiver.ts`. */
@@ -229,6 +256,24 @@ export interface Item {
   readonly news: number;
   /** For flapping: the monitor's state. Earlier releases did not store it. */
   readonly verdict?: Verdict;
+  readonly group?: Relation & { readonly id: string };
+  readonly others?: OtherMembers | undefined;
+  /** Its only news is that others have joined. */
+  readonly isSummary?: true;
+}
+
+/** The other monitors that one message stands for. */
+export interface OtherMembers {
+  readonly down: number;
+  readonly recovered: number;
+  /** The first of those that are down. */
+  readonly monitors: readonly { readonly id: string; readonly name: string }[];
+}
+
+/** The alert `key` is to be acknowledged as `from` is. */
+export interface InheritedAck {
+  readonly key: string;
+  readonly from: string;
 }
 
 /** Notifications that one channel gets together. */
@@ -270,6 +315,8 @@ export interface Routed {
   readonly sends: readonly Send[];
   /** The final state of alerts that need no more notifications. */
   readonly ended: readonly AlertState[];
+  /** The store records these like any acknowledgement. They are repeated until their events arrive. */
+  readonly inheritedAcks: readonly InheritedAck[];
   /** The next timer, if any. */
   readonly nextAtMs: number | null;
 }
@@ -302,6 +349,12 @@ export interface ChannelFacts {
   readonly isPaging?: boolean;
   /** A person's own, which gets only what is routed to that person. */
   readonly isPersonal?: boolean;
+  /** That person, as in the audit log. */
+  readonly owner?: string | undefined;
+  /** An SMS or a call, which leaves nothing open for a later message to close. */
+  readonly isPhone?: boolean;
+  /** What it gets for an incident group: one page, or also a summary of those that join. Absent: each incident. */
+  readonly perGroup?: 'page' | 'summary' | undefined;
   /** A personal channel whose messages do not arrive. */
   readonly isFailing?: boolean;
   /** The selectors of the teams that it belongs to; absent if it is everybody's. */

@@ -7,6 +7,8 @@ import {
   type AlertFacts,
   type AlertState,
   type ItemStep,
+  type InheritedAck,
+  type OtherMembers,
   type AlertChange,
   type RoutingConfig,
   type RoutingState,
@@ -25,6 +27,7 @@ export interface Delivered {
   readonly step: ItemStep;
   readonly news: number;
   readonly verdict?: Verdict;
+  readonly others?: OtherMembers | undefined;
   /** Number of the message that it was in. */
   readonly message: number;
 }
@@ -38,6 +41,7 @@ export class Bench {
   config: RoutingConfig;
   readonly delivered: Delivered[] = [];
   readonly ended: AlertState[] = [];
+  inheritedAcks: readonly InheritedAck[] = [];
   #news = 0;
   #messages = 0;
 
@@ -129,6 +133,7 @@ export class Bench {
       monitors: revived(routed.state.monitors),
     };
     this.nextAtMs = routed.nextAtMs;
+    this.inheritedAcks = routed.inheritedAcks;
     this.ended.push(...routed.ended);
     for (const { channel, items } of routed.sends) {
       this.#messages += 1;

@@ -14,6 +14,30 @@ import { writtenText } from '../parsing/text.ts';
 /** When an acknowledgement expires. */
 const until = Type.Optional(Timestamp);
 
+/** Why an incident is in its group. `cause`: other members depend on its monitor. `merged`: a person put it there. */
+export const GroupReason = Type.Enum([
+  'cause',
+  'dependency',
+  'address',
+  'certificate',
+  'zone',
+  'regions',
+  'merged',
+]);
+export type GroupReason = Static<typeof GroupReason>;
+
+/** Its incident group, as far as the caller may see it. Absent if it is alone. */
+const InGroup = Strict({
+  id: Uuid7,
+  size: Type.Integer({ minimum: 2 }),
+  open: Type.Integer({ minimum: 0 }),
+  /** The cause, or else the first member. */
+  lead: Strict({ id: Uuid7, monitorName: Type.String() }),
+  reason: GroupReason,
+  /** The address, fingerprint, zone or regions, or the id of the monitor that it depends on. */
+  place: Nullable(Type.String()),
+});
+
 export const IncidentResource = Strict({
   id: Uuid7,
   monitor: Slug,
@@ -57,6 +81,7 @@ export const IncidentResource = Strict({
   cause: Type.Optional(Nullable(Type.String())),
   /** What borrowed places said when it opened; absent if none was asked. */
   secondOpinion: Type.Optional(SecondOpinionResource),
+  group: Type.Optional(InGroup),
   /** Null again once it has expired or was taken back, or the alert has become worse. */
   acknowledged: Nullable(
     Strict({ by: Type.String(), at: Timestamp, note: Nullable(Type.String()), until }),
@@ -204,6 +229,15 @@ const Note = writtenText(Type.String({ minLength: 1, maxLength: 4_000 }), 'lines
 export const IncidentAckInput = Strict({
   note: Type.Optional(Note),
   for: Type.Optional(DurationInput),
+});
+
+export const GroupAckInput = Strict({
+  ...IncidentAckInput.properties,
+  group: Type.Optional(
+    Type.Boolean({
+      description: 'Also the other open incidents of its group, and those that join it later.',
+    }),
+  ),
 });
 
 /** Throws `input.invalid`. */

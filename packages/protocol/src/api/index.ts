@@ -17,6 +17,7 @@ export * from './log-gap.ts';
 export * from './events.ts';
 export * from './gate.ts';
 export * from './history.ts';
+export * from './incident-groups.ts';
 export * from './incidents.ts';
 export * from './live-event-types.ts';
 export * from './log.ts';

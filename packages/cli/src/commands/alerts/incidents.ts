@@ -1,8 +1,10 @@
-/** `trustmonitor incidents [show|ack|unack|escalate|note|share|resolve]` */
+/** `trustmonitor incidents [show|ack|unack|escalate|group|merge|split|note|share|resolve]` */
 import { route } from '@trustmonitor/client';
 import {
+  describeGroupReason,
   Escalated,
   formatSpan,
+  IncidentGroupResource,
   IncidentNoteResource,
   IncidentResource,
   outageEnd,
@@ -49,6 +51,9 @@ export function command(context: Context): Command {
     .addCommand(ackCommand(context))
     .addCommand(unackCommand(context))
     .addCommand(escalateCommand(context))
+    .addCommand(groupCommand(context))
+    .addCommand(mergeCommand(context))
+    .addCommand(splitCommand(context))
     .addCommand(noteCommand(context))
     .addCommand(shareCommand(context))
     .addCommand(resolveCommand(context));
@@ -59,6 +64,7 @@ export function command(context: Context): Command {
 interface IncidentOptions extends ApiDataOptions {
   readonly note?: string;
   readonly for?: string;
+  readonly group?: true;
   readonly public?: boolean;
   readonly stop?: boolean;
   readonly reason?: string;
@@ -68,14 +74,14 @@ interface IncidentOptions extends ApiDataOptions {
 function incidentCommand(
   name: string,
   { settings }: Context,
-  run: (api: ApiClient, id: string, options: IncidentOptions, text?: string) => Promise<void>,
+  run: (api: ApiClient, id: string, options: IncidentOptions, ...rest: string[]) => Promise<void>,
 ): Command {
   const command = withApiData(new Command(name));
   return command.argument('<id>', INCIDENT_ARGUMENT).action(async (id: string) => {
     // The parent has options of the same names, and consumes them.
     const options = command.optsWithGlobals<IncidentOptions>();
     const api = await connectApi(options, settings);
-    await run(api, await resolveIncident(api, id), options, command.args[1]);
+    await run(api, await resolveIncident(api, id), options, ...command.args.slice(1));
   });
 }
 
@@ -88,37 +94,104 @@ function showCommand(context: Context): Command {
   }).description('show one incident and its signed records');
 }
 
+const GROUP_HELP = 'include the other open incidents of its group';
+
+const nameTarget = (id: string, group: true | undefined): string =>
+  group ? `The group of incident ${id}` : `Incident ${id}`;
+
 function ackCommand(context: Context): Command {
-  return incidentCommand('ack', context, async (api, id, { json, note, for: length }) => {
+  return incidentCommand('ack', context, async (api, id, { json, note, group, for: length }) => {
     const ack = await api.post(route('/v1/incidents/{id}/ack', { id }), IncidentNoteResource, {
       note,
       for: length,
+      group,
     });
     if (json === true) context.terminal.json(ack);
     else
-      context.terminal.say(`Incident ${id} is acknowledged ${describeAck(ack.actor, ack.until)}.`);
+      context.terminal.say(
+        `${nameTarget(id, group)} is acknowledged ${describeAck(ack.actor, ack.until)}.`,
+      );
   })
     .description('acknowledge an incident')
+    .option('--group', `${GROUP_HELP}, and those that join it`)
     .addOption(ackLengthOption())
     .option('--note <text>', 'a note for your team');
 }
 
 function unackCommand(context: Context): Command {
-  return incidentCommand('unack', context, async (api, id, { json }) => {
-    await api.delete(route('/v1/incidents/{id}/ack', { id }));
+  return incidentCommand('unack', context, async (api, id, { json, group }) => {
+    await api.delete(route('/v1/incidents/{id}/ack', { id, group }));
     const incident = await api.incident(id);
-    const state = incident.state === 'open' ? 'no longer acknowledged' : 'resolved';
+    const state =
+      incident.state === 'open' || (group && incident.group?.open)
+        ? 'no longer acknowledged'
+        : 'resolved';
     if (json === true) context.terminal.json(incident);
-    else context.terminal.say(`Incident ${id} is ${state}.`);
-  }).description('take an acknowledgement back; the escalation starts again');
+    else context.terminal.say(`${nameTarget(id, group)} is ${state}.`);
+  })
+    .description('take an acknowledgement back; the escalation starts again')
+    .option('--group', GROUP_HELP);
 }
 
 function escalateCommand(context: Context): Command {
-  return incidentCommand('escalate', context, async (api, id, { json }) => {
-    const step = await api.post(route('/v1/incidents/{id}/escalate', { id }), Escalated, undefined);
+  return incidentCommand('escalate', context, async (api, id, { json, group }) => {
+    const step = await api.post(
+      route('/v1/incidents/{id}/escalate', { id, group }),
+      Escalated,
+      undefined,
+    );
     if (json === true) context.terminal.json(step);
-    else context.terminal.say(`Incident ${id} is escalated to ${step.to.join(', ')}.`);
-  }).description('page the next step of the escalation now');
+    else context.terminal.say(`${nameTarget(id, group)} is escalated to ${step.to.join(', ')}.`);
+  })
+    .description('page the next step of the escalation now')
+    .option('--group', GROUP_HELP);
+}
+
+function groupCommand(context: Context): Command {
+  return incidentCommand('group', context, async (api, id, { json }) => {
+    const group = await api.get(route('/v1/incidents/{id}/group', { id }), IncidentGroupResource);
+    if (json === true) context.terminal.json(group);
+    else printGroup(group, context);
+  }).description('list the incidents of the same fault, and why each belongs to it');
+}
+
+function mergeCommand(context: Context): Command {
+  return incidentCommand('merge', context, async (api, id, { json }, ...others) => {
+    const incidents: string[] = [];
+    for (const other of others) incidents.push(await resolveIncident(api, other));
+    const group = await api.post(route('/v1/incidents/{id}/merge', { id }), IncidentGroupResource, {
+      incidents,
+    });
+    if (json === true) context.terminal.json(group);
+    else printGroup(group, context);
+  })
+    .description('merge incidents into one group')
+    .argument('<others...>', 'the incidents to add, each with its own group');
+}
+
+function splitCommand(context: Context): Command {
+  return incidentCommand('split', context, async (api, id, { json }) => {
+    const incident = await api.post(
+      route('/v1/incidents/{id}/split', { id }),
+      IncidentResource,
+      undefined,
+    );
+    if (json === true) context.terminal.json(incident);
+    else context.terminal.say(`Incident ${id} of ${incident.monitor} is in no group now.`);
+  }).description('take an incident out of its group; it then pages for itself');
+}
+
+function printGroup({ members }: IncidentGroupResource, { terminal }: Context): void {
+  terminal.table(members, [
+    { title: 'INCIDENT', cell: ({ id }) => id },
+    { title: 'MONITOR', cell: ({ monitor }) => monitor },
+    {
+      title: 'STATE',
+      cell: ({ state, acknowledged }) =>
+        state === 'open' && acknowledged ? 'acknowledged' : state,
+    },
+    { title: 'WHY', cell: ({ group }) => (group ? describeGroupReason(group) : 'it is alone') },
+  ]);
 }
 
 function noteCommand(context: Context): Command {
@@ -225,7 +298,7 @@ const formatLength = (incident: IncidentResource, nowMs: number): string =>
 
 function printIncident(incident: IncidentDetail, context: Context): void {
   const { terminal, settings } = context;
-  const { id, kind, regionsDown, maintenance, acknowledged: ack } = incident;
+  const { id, kind, regionsDown, maintenance, group, acknowledged: ack } = incident;
   const end = outageEnd(incident);
   const span = formatLength(incident, Date.now());
   const facts: Fact[] = [
@@ -249,6 +322,9 @@ function printIncident(incident: IncidentDetail, context: Context): void {
       text: `${regionShare(regionsDown.length, incident.regions.length)}: ${regionsDown.join(', ')}`,
     },
     ...secondOpinionFacts(incident),
+    ...(group
+      ? [{ name: 'Group', text: `${group.size} incidents; ${describeGroupReason(group)}` }]
+      : []),
     { name: 'Began', text: instant(outageStart(incident)) },
     ...(ack ? [{ name: 'Acknowledged', text: describeAck(ack.by, ack.until) }] : []),
     {

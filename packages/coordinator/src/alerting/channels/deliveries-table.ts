@@ -46,13 +46,13 @@ export async function selectDeliveryPage(
 /** An incident's deliveries, oldest first. */
 export async function selectDeliveriesOf(
   db: Queryable,
-  incident: Uuid7,
+  incidents: readonly Uuid7[],
   limit: number,
 ): Promise<StoredDelivery[]> {
   const { rows } = await db.query<StoredDelivery>(
     `select ${COLUMNS} from outbox
-      where incident = $1 or incidents @> array[$1::uuid] order by number limit $2`,
-    [incident, limit],
+      where incident = any($1::uuid[]) or incidents && $1::uuid[] order by number limit $2`,
+    [incidents, limit],
   );
   return rows;
 }

@@ -75,7 +75,7 @@ export class AnswerChecker extends BackgroundJob<Deps> {
     }
     const { recipient } = question;
     const origin = { address: null, requestId: null };
-    const { words, isStillAsked } = await takeAnswer(this.deps, {
+    const { words, isStillAsked, isAcknowledged } = await takeAnswer(this.deps, {
       act,
       row,
       addressee,
@@ -83,6 +83,7 @@ export class AnswerChecker extends BackgroundJob<Deps> {
       origin,
     });
     if (!(await closeQuestion(database, question))) return;
+    if (isAcknowledged) return;
     const text = isStillAsked ? `${words} Acknowledge it by the link.` : words;
     const error = await confirmAnswer(channel, question, text, { client, signal, nowMs: clock() });
     if (error !== null) log.warn({ channel: row.channel, error }, 'cannot confirm an answer');

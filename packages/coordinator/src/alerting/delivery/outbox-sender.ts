@@ -59,6 +59,7 @@ import { markOvertaken } from './late-message.ts';
 import { CLAIM_SECONDS, ClaimKeeper } from './claim-keeper.ts';
 import { canHurry, dropSuperseded, yieldSeconds } from './turns.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { spareAcknowledger } from './spare-acknowledger.ts';
 
 /** Slow attempts of one channel. Retries and the alerts of sources leave room for a new outage. */
 const MAX_AT_ONCE = { all: 16, others: 8 };
@@ -203,7 +204,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     const addressee = await findAddressee(database, row.channel);
     if (addressee === null) return failedDelivery('never', 'the channel is gone');
     const { stored, person } = addressee;
-    const { id, createdAt, recipients } = row;
+    const { id, createdAt } = row;
     const queued = {
       id,
       payload: await markOvertaken(database, { ...row, payload: news }, clock()),
@@ -218,6 +219,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
         );
     if (payload === null) return failedDelivery('never', WITHHELD);
     const picture = await this.#pictureFor(payload, row.attempts);
+    const recipients = row.recipients ?? spareAcknowledger(addressee, payload);
     const rest = recipients !== null && { recipients };
     const answers = await findAnswerWays(this.deps, row, addressee, payload);
     const ways = {

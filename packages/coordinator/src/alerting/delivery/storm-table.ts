@@ -9,7 +9,7 @@ const STORM_MS = 60_000;
 /**
  * The latest events of the open alerts that belong to one storm with those of `keys`: they are routed to
  * the same channel, come from the same source, opened within a minute, and are no worse. Empty if there
- * are too few for a storm.
+ * are too few for a storm. Incidents have none: only their group says which belong together.
  */
 export async function selectStormEvents(
   db: Queryable,
@@ -22,7 +22,7 @@ export async function selectStormEvents(
               min((state ->> 'openedAtMs')::float8) - $4 as from_ms,
               max((state ->> 'openedAtMs')::float8) + $4 as until_ms,
               min(array_position($3::text[], state #>> '{facts,severity}')) as worst
-         from alert where key = any($2::text[]) group by 1, 2)
+         from alert where key = any($2::text[]) and state #>> '{facts,kind}' <> 'incident' group by 1, 2)
      select a.state ->> 'newest' as event, a.key = any($2::text[]) as "isTold"
        from alert a join told
          on a.state #>> '{facts,source}' is not distinct from told.source

@@ -7,13 +7,18 @@ import type { OutboxRow } from '../channels/outbox-table.ts';
 import { reachToAnswer, type Addressee } from './addressee.ts';
 import { acknowledgeAll, isWaiting, loadToldAlerts, type ToldAlert } from './told-alerts.ts';
 
-/** Enough to page the next step now. Each takes a turn of the router, and the rest follow in their time. */
+/** Enough warnings to page the next step now. Each takes a turn of the router, and the rest follow in their time. */
 const MAX_ESCALATED = 20;
 
 /** `escalateAlert`, which is handed in because the router depends on this folder. */
 export type Escalate = (
   database: Database,
-  request: Pick<ToldAlert, 'kind' | 'id'> & { actor: Actor; atMs: number; channel: string },
+  request: Pick<ToldAlert, 'kind' | 'id'> & {
+    actor: Actor;
+    atMs: number;
+    channel: string;
+    peers?: readonly string[];
+  },
 ) => Promise<{ readonly outcome: string }>;
 
 export interface AnswerDeps {
@@ -37,6 +42,7 @@ interface Outcome {
   readonly words: string;
   /** Nobody else has taken the alert, or was paged for it. */
   readonly isStillAsked?: true;
+  readonly isAcknowledged?: true;
 }
 
 /** A repeat of an answer changes nothing. */
@@ -57,12 +63,18 @@ export async function takeAnswer(deps: AnswerDeps, answer: GivenAnswer): Promise
   }
   if (act === 'acknowledge') {
     await acknowledgeAll(database, waiting, { actor, atMs: clock() }, apiUrl);
-    return { words: open.length === 1 ? 'Acknowledged.' : `Acknowledged ${open.length} alerts.` };
+    return {
+      words: open.length === 1 ? 'Acknowledged.' : `Acknowledged ${open.length} alerts.`,
+      isAcknowledged: true,
+    };
   }
   const theirs = open.filter(({ acknowledgedBy: by }) => by === null || by === actor.name);
   let isEscalated = false;
-  for (const { kind, id } of theirs.slice(0, MAX_ESCALATED)) {
-    const request = { kind, id, actor, atMs: clock(), channel: row.channel };
+  const [incident, ...others] = theirs.filter(({ kind }) => kind === 'incident');
+  const warnings = theirs.filter(({ kind }) => kind !== 'incident').slice(0, MAX_ESCALATED);
+  for (const { kind, id } of [incident ?? [], warnings].flat()) {
+    const peers = kind === 'incident' ? others.map((one) => one.id) : [];
+    const request = { kind, id, peers, actor, atMs: clock(), channel: row.channel };
     const { outcome } = await escalate(database, request);
     isEscalated ||= outcome === 'escalated' || outcome === 'already_escalated';
   }

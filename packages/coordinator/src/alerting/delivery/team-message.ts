@@ -9,7 +9,7 @@ import { Reach, selectTeams } from '../../platform/teams/index.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
 import type { Message, AlertMessage } from '../messages/story.ts';
 import { groupMessages } from '../messages/message.ts';
-import { isIncident } from '../messages/kinds/incident.ts';
+import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
 import { isWarning } from '../messages/kinds/warning.ts';
 import { withhold } from '../messages/withheld.ts';
 import { isInbound } from '../messages/kinds/inbound.ts';
@@ -58,11 +58,21 @@ export async function alertsAsSeen(
   const seen: { alert: AlertMessage; isOwn: boolean }[] = [];
   for (const one of alertsIn(message)) {
     // A cause may name a monitor that failed at the same time.
-    const alert = isIncident(one) ? { ...one, cause: null } : one;
+    const alert = isIncident(one) ? { ...one, cause: null, ...fitOthers(one, among) } : one;
     const isOthers = isWarning(alert) && !own.has(alert.warning);
     seen.push({ alert, isOwn: !isOthers && (await isWithin(db, alert, reach, among)) });
   }
   return seen;
+}
+
+function fitOthers(
+  { others }: IncidentMessage,
+  among: readonly string[],
+): Pick<IncidentMessage, 'others'> {
+  if (others === undefined) return {};
+  return {
+    others: { ...others, monitors: others.monitors.filter(({ id }) => among.includes(id)) },
+  };
 }
 
 async function isWithin(db: Queryable, alert: AlertMessage, reach: Reach, among: string[]) {

@@ -5,7 +5,11 @@ import type { Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectSuccessor } from '../../platform/store/doubted-incidents.ts';
 import { selectAcks } from '../../platform/store/incident-notes-table.ts';
-import { selectIncident, type StoredIncident } from '../../platform/store/incidents.ts';
+import {
+  selectIncident,
+  selectIncidents,
+  type StoredIncident,
+} from '../../platform/store/incidents.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import type { OutboxRow } from '../channels/outbox-table.ts';
 import { acknowledge } from '../incidents/notes.ts';
@@ -18,6 +22,7 @@ import { groupMessages, isAcknowledgeable } from '../messages/message.ts';
 import { buildStory, type AlertMessage, type Message } from '../messages/story.ts';
 import { acknowledgeWarnings } from '../warnings/acknowledge.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
+import { selectPeerEvents } from './peers-table.ts';
 import { selectStormEvents } from './storm-table.ts';
 import { alertsAsSeen, alertsIn } from './team-message.ts';
 
@@ -43,7 +48,7 @@ type Unnamed = Omit<ToldAlert, 'acknowledgerName'>;
 export const isWaiting = (alert: ToldAlert): boolean =>
   !alert.isResolved && alert.acknowledgedBy === null;
 
-/** Those within `reach` that can be acknowledged. A group that is part of a storm stands for all of it. */
+/** Those within `reach` that can be acknowledged. An incident stands for its group, and a part of a storm for all of it. */
 export async function loadToldAlerts(
   db: Queryable,
   { channel, payload }: Pick<OutboxRow, 'channel' | 'payload'>,
@@ -52,7 +57,8 @@ export async function loadToldAlerts(
   const named = await listNamed(db, payload as Message);
   if (named.length === 0) return [];
   const keys = named.flatMap((one) => buildStory(one).keys);
-  const events = named.length === 1 ? [] : await selectStormEvents(db, channel, keys);
+  const storm = named.length === 1 ? [] : await selectStormEvents(db, channel, keys);
+  const events = [...storm, ...(await selectPeerEvents(db, channel, keys))];
   const rest = events.length === 0 ? [] : (await selectAlertMessages(db, events)).values();
   const seen = await alertsAsSeen(db, groupMessages([...named, ...rest], 0), reach);
   const own = seen.flatMap(({ alert, isOwn }) => (isOwn ? [alert] : []));
@@ -108,18 +114,32 @@ async function loadWarnings(db: Queryable, messages: WarningMessage[]): Promise<
 }
 
 /** The page of an incident that a failover lost stands for the next one of the same outage. */
-async function findIncident(db: Queryable, id: Uuid7): Promise<StoredIncident | null> {
-  const stored = await selectIncident(db, id);
+async function findIncident(
+  db: Queryable,
+  id: Uuid7,
+  stored: StoredIncident | null,
+): Promise<StoredIncident | null> {
   const successor = stored?.resolvedAtMs === null ? null : await selectSuccessor(db, id);
   return successor === null ? stored : selectIncident(db, successor);
 }
 
 async function loadIncidents(db: Queryable, messages: AlertMessage[]): Promise<Unnamed[]> {
   const found: Omit<Unnamed, 'acknowledgedBy'>[] = [];
-  for (const message of messages) {
-    if (!isIncident(message) && !isFlapping(message)) continue;
+  const named = messages.flatMap((message) => {
+    if (!isIncident(message) && !isFlapping(message)) return [];
     const id = isIncident(message) ? message.incident : message.openIncident;
-    const incident = id === undefined ? null : await findIncident(db, id);
+    return id === undefined ? [] : { id, message };
+  });
+  const stored = new Map(
+    (
+      await selectIncidents(
+        db,
+        named.map(({ id }) => id),
+      )
+    ).map((one) => [one.id, one]),
+  );
+  for (const { id, message } of named) {
+    const incident = await findIncident(db, id, stored.get(id) ?? null);
     if (incident === null) continue;
     const isResolved = incident.resolvedAtMs !== null;
     found.push({
@@ -148,7 +168,8 @@ export async function acknowledgeAll(
   const ack = { note: null, ...by };
   const listWaiting = (kind: ToldAlert['kind']) =>
     alerts.flatMap((one) => (one.kind === kind && isWaiting(one) ? one.id : []));
-  for (const id of listWaiting('incident')) await acknowledge(database, { ...ack, id }, apiUrl);
+  const [id, ...peers] = listWaiting('incident');
+  if (id !== undefined) await acknowledge(database, { ...ack, id, peers }, apiUrl);
   const warnings = listWaiting('warning');
   for (let from = 0; from < warnings.length; from += WARNINGS_AT_ONCE) {
     const ids = warnings.slice(from, from + WARNINGS_AT_ONCE);

@@ -168,7 +168,11 @@ export class Checks {
     return {
       type: 'change',
       isOver: step.effect.step === 'resolve',
-      facts: incidentFacts(definition, { id: message.incident, ...message }, step.effect.rounds),
+      facts: incidentFacts(
+        definition,
+        { id: message.incident, ...message, signs: summary.signs },
+        step.effect.rounds,
+      ),
       message,
     };
   }

@@ -56,7 +56,11 @@ export class IncidentAnnouncer implements Announcer {
       const message = announcementOf(step, summary, stored.get(id) ?? summary, this.#links);
       return {
         step: ALERT_STEPS[effect.step],
-        facts: incidentFacts(scheduled.definition, { id, ...message }, effect.rounds),
+        facts: incidentFacts(
+          scheduled.definition,
+          { id, ...message, signs: summary.signs },
+          effect.rounds,
+        ),
         message,
       };
     });

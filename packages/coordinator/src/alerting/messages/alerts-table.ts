@@ -107,11 +107,11 @@ export async function isAlertOpen(tx: Queryable, key: string): Promise<boolean> 
   return rows[0] !== undefined && rows[0].step !== 'resolved';
 }
 
-/** The id of the alert's latest event, routed or not. */
-export async function selectLatestEvent(tx: Queryable, key: string): Promise<number> {
+/** The id of these alerts' latest event, routed or not. */
+export async function selectLatestEvent(tx: Queryable, keys: readonly string[]): Promise<number> {
   const { rows } = await tx.query<{ id: string | null }>(
-    'select max(id) as id from alert_event where key = $1',
-    [key],
+    'select max(id) as id from alert_event where key = any($1::text[])',
+    [keys],
   );
   return Number(rows[0]?.id ?? 0);
 }
@@ -160,7 +160,7 @@ export async function raiseAlertTurn(tx: Queryable): Promise<void> {
 /** The state of all open alerts. */
 export async function selectRoutingState(tx: Queryable): Promise<RoutingState> {
   const alerts = await tx.query<{ key: string; state: AlertState }>(
-    'select key, state from alert where ended_at is null',
+    'select key, state from alert where ended_at is null order by key',
   );
   const groups = await tx.query<{ key: string; state: GroupState }>(
     'select key, state from alert_group',
@@ -304,6 +304,18 @@ export async function selectAlert(db: Queryable, key: string): Promise<AlertStat
     key,
   ]);
   return rows[0]?.state ?? null;
+}
+
+/** By key, those that the router still has. */
+export async function selectRoutedAlerts(
+  db: Queryable,
+  keys: readonly string[],
+): Promise<Map<string, AlertState>> {
+  const { rows } = await db.query<{ key: string; state: AlertState }>(
+    'select key, state from alert where key = any($1::text[]) and ended_at is null',
+    [keys],
+  );
+  return byKey(rows);
 }
 
 /** When the latest acknowledgement of each of these alerts ends, for those where it does. */

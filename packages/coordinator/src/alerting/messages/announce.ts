@@ -13,11 +13,12 @@ import {
 import type { ClosedRound } from '@trustmonitor/quorum';
 import type { IncidentMessage } from './kinds/incident.ts';
 import type { MonitorEffect, IncidentEffect } from '../../core/rounds/effects.ts';
-import { NO_INSIGHT, insightOf, usersSentence, reasonOf } from './incident-details.ts';
+import { NO_INSIGHT, insightOf, usersSentence, reasonOf, votesIn } from './incident-details.ts';
 import { dashboardUrlOf, pagesOf, traceUrlOf, type LinkSettings } from './links.ts';
 import { describeUnobserved, nameRegions } from './regions.ts';
 import { incidentRunbook, runbookUrl } from './runbooks.ts';
 import { secondOpinionOf } from './second-opinion.ts';
+import { readSigns } from './signs.ts';
 import { quoteServer } from './server-says.ts';
 import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { IncidentSummary, StoredIncident } from '../../platform/store/incidents.ts';
@@ -45,6 +46,8 @@ export function summarise(
   const named =
     effect.verdict === 'partial' && affected.length > 0 ? affected : [...voted, ...affected];
   const regionsDown = effect.step === 'resolve' ? voted : [...new Set(named)].toSorted();
+  const isRegional =
+    effect.verdict === 'partial' && regionsDown.length < (last?.members.length ?? 0);
   return {
     monitorName: scheduled.definition.name,
     target: targetOf(scheduled.definition.check),
@@ -54,6 +57,11 @@ export function summarise(
     reason: reasonOf(results, last?.id),
     insight: last === undefined ? NO_INSIGHT : insightOf({ ...last, regionsDown }, results, good),
     secondOpinion: secondOpinionOf(last),
+    signs: readSigns(
+      scheduled.definition.check,
+      votesIn(results, last?.id),
+      isRegional ? regionsDown : [],
+    ),
   };
 }
 

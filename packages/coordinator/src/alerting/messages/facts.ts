@@ -20,6 +20,7 @@ export function incidentFacts(
     readonly verdict: Verdict;
     readonly regionsDown: readonly string[];
     readonly regionalOutage?: true;
+    readonly signs?: AlertFacts['signs'];
   },
   /** Those that confirmed this step. */
   rounds: readonly { readonly closedAt: number }[] = [],
@@ -31,6 +32,7 @@ export function incidentFacts(
     verdict: incident.verdict,
     regionsDown: incident.regionsDown,
     ...(rounds[0] && { failedAtMs: rounds[0].closedAt }),
+    signs: incident.signs,
     ...factsOfMonitor(monitor),
   };
 }

@@ -43,7 +43,7 @@ export function reasonOf(results: readonly ResultRow[], round: Uuid7 | undefined
   return mostFrequent(reasons) ?? 'no reason reported';
 }
 
-const votesIn = (results: readonly ResultRow[], round: Uuid7 | undefined): Result[] =>
+export const votesIn = (results: readonly ResultRow[], round: Uuid7 | undefined): Result[] =>
   results.flatMap(({ result, counted }) => (counted && result.round === round ? result : []));
 
 function mostFrequent(values: readonly string[]): string | null {

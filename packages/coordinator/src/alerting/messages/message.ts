@@ -24,8 +24,15 @@ export function messageOf(item: Item, message: AlertMessage, context: ItemContex
   // An alert about flapping is written from its incident's message as it is.
   if (item.alert !== message.incident) return message;
   const type = `incident.${item.step}` as const;
-  if (type === message.type) return message;
-  return { ...message, type, ...repeated(item, message, context) };
+  const { group, others, isSummary } = item;
+  return {
+    ...message,
+    type,
+    ...repeated(item, message, context),
+    ...(group && { group }),
+    ...(others && { others }),
+    ...(isSummary && { isSummary, at: formatTimestamp(context.atMs) }),
+  };
 }
 
 const ESCALATED = 'Not acknowledged';

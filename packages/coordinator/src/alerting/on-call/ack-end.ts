@@ -13,15 +13,6 @@ interface Asked {
 }
 
 /** After `forMs`, or else after the `ackTimeout` of the alert's routes; null without either. */
-export async function findAckEnd(
-  db: Queryable,
-  facts: AlertFacts,
-  asked: Asked,
-): Promise<Date | null> {
-  return (await loadAckEnds(db, asked))(facts);
-}
-
-/** The same for many alerts. */
 export async function loadAckEnds(
   db: Queryable,
   { atMs, forMs }: Asked,

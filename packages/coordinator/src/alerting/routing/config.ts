@@ -37,6 +37,7 @@ import {
 import { loadPeople, storedChannelsOf } from '../on-call/people.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';
 import { selectFailingChannels } from '../channels/deliveries-table.ts';
+import { PER_GROUP } from '../channels/per-group.ts';
 import { PAGING } from '../channels/paging.ts';
 import { selectTeams, confineRoutes } from '../../platform/teams/index.ts';
 
@@ -163,10 +164,16 @@ export function recipientsAt(tree: Routing, names: readonly string[], known: Kno
     const own = teams.filter((team) => team.channels.includes(id)).map(matchTeam);
     return [id, { ...factsOfType(type), receiver, ...(own.length > 0 && { teams: own }) }];
   });
+  const owners = new Map(
+    people.flatMap((one) => one.channels.map(({ id }) => [id, one.token.name] as const)),
+  );
   const ofPeople = personal.map((one): [string, ChannelFacts] => {
     const id = channelIdOf(one);
     const isFailing = failing.includes(id);
-    return [id, { ...factsOfType(one.definition.type), isPersonal: true, isFailing }];
+    const facts = factsOfType(one.definition.type);
+    // A summary would ring the person again.
+    const once = facts.perGroup && { perGroup: 'page' as const };
+    return [id, { ...facts, ...once, isPersonal: true, isFailing, owner: owners.get(id) ?? '' }];
   });
   const more = { callees, ofPeople, teams, admins };
   const hasMore = Object.values(more).some(({ length }) => length > 0);
@@ -183,4 +190,6 @@ const factsOfType = (type: ChannelType): ChannelFacts => ({
     ? { maxItems: MAX_REQUESTS }
     : { maxItems: MAX_ITEMS, maxInboundItems: MAX_INBOUND_ITEMS }),
   isPaging: PAGING.includes(type),
+  isPhone: type === 'twilio',
+  ...(PER_GROUP[type] !== 'each' && { perGroup: PER_GROUP[type] }),
 });

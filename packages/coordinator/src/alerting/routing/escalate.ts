@@ -2,20 +2,20 @@
  * Passes an incident or a warning on to the next step of its escalation now. This changes the router's
  * state under the router's lock, and is no alert event, which an earlier release could not route.
  */
-import { escalate } from '@trustmonitor/alerting';
+import { escalate, logOf, receiversOf } from '@trustmonitor/alerting';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { lockIncident } from '../../platform/store/incidents.ts';
+import { lockIncidents } from '../../platform/store/incidents.ts';
 import { noteEscalation } from '../incidents/notes.ts';
 import {
   endAlertAck,
   lockAlertTurn,
   raiseAlertTurn,
-  selectAlert,
   selectLatestEvent,
+  selectRoutedAlerts,
   upsertAlerts,
 } from '../messages/alerts-table.ts';
 import { lockSourcesOf, selectWarningPage, upsertWarnings } from '../warnings/warnings-table.ts';
@@ -25,6 +25,8 @@ import { listSubjectKeys } from './subjects-table.ts';
 interface EscalateRequest {
   readonly kind: 'incident' | 'warning';
   readonly id: Uuid7;
+  /** Other incidents that move on with it, in the same turn. */
+  readonly peers?: readonly Uuid7[] | undefined;
   readonly actor: Actor;
   readonly atMs: number;
   /** For an answer to a page: its channel. A late or repeated answer then passes over nobody else. */
@@ -46,11 +48,21 @@ export function escalateAlert(
 }
 
 async function escalateIncident(tx: Queryable, request: EscalateRequest): Promise<EscalateResult> {
-  const { id, actor } = request;
-  const incident = found(await lockIncident(tx, id), `incident ${id}`);
-  if (incident.resolvedAtMs !== null) return { outcome: 'resolved' };
-  const result = await moveOn(tx, id, request);
-  if (result.outcome === 'escalated') await noteEscalation(tx, incident, actor);
+  const { id, peers = [], actor } = request;
+  const incidents = await lockIncidents(tx, [id, ...peers]);
+  found(incidents[0] ?? null, `incident ${id}`);
+  const open = incidents.filter(({ resolvedAtMs }) => resolvedAtMs === null);
+  if (open.length === 0) return { outcome: 'resolved' };
+  const { result, moved } = await moveOn(
+    tx,
+    open.map((one) => one.id),
+    request,
+  );
+  await noteEscalation(
+    tx,
+    open.filter((one) => moved.has(one.id)),
+    actor,
+  );
   return result;
 }
 
@@ -60,7 +72,7 @@ async function escalateWarning(tx: Queryable, request: EscalateRequest): Promise
   await lock(tx, 'warnings');
   const warning = found((await selectWarningPage(tx, { id }, 1))[0], `warning ${id}`);
   if (warning.resolvedAt !== null) return { outcome: 'resolved' };
-  const result = await moveOn(tx, warning.alertKey, request);
+  const { result } = await moveOn(tx, [warning.alertKey], request);
   if (result.outcome !== 'escalated') return result;
   if (warning.acknowledged !== null) await upsertWarnings(tx, [{ ...warning, acknowledged: null }]);
   await insertAudit(tx, { actor, action: 'warning.escalated', subject: id });
@@ -69,22 +81,37 @@ async function escalateWarning(tx: Queryable, request: EscalateRequest): Promise
 
 async function moveOn(
   tx: Queryable,
-  key: string,
+  keys: readonly string[],
   { atMs, channel }: EscalateRequest,
-): Promise<EscalateResult> {
+): Promise<{ result: EscalateResult; moved: ReadonlySet<string> }> {
   await lockAlertTurn(tx);
-  const stored = await selectAlert(tx, key);
-  if (stored?.over !== null) return { outcome: 'not_routed' };
-  const config = await readRoutingConfig(tx, atMs, listSubjectKeys(stored.facts));
-  const result = escalate(
-    stored,
-    { atMs, news: await selectLatestEvent(tx, key), channel },
-    config,
+  const stored = [...(await selectRoutedAlerts(tx, keys)).values()].filter(
+    ({ over }) => over === null,
   );
-  if (result.outcome !== 'escalated') return result;
-  await upsertAlerts(tx, [result.alert], false);
+  const config = await readRoutingConfig(
+    tx,
+    atMs,
+    stored.flatMap(({ facts }) => listSubjectKeys(facts)),
+  );
+  const news = await selectLatestEvent(tx, keys);
+  // A member that is held, as by its dependency, is still at the first step, and has no say in what comes next.
+  const paged = stored.filter((alert) =>
+    receiversOf(alert).some((one) => logOf(one).status === 'firing'),
+  );
+  const results = (paged.length > 0 ? paged : stored).map((alert) =>
+    escalate(alert, { atMs, news, channel }, config),
+  );
+  const escalated = results.filter((one) => one.outcome === 'escalated');
+  const moved = new Set(escalated.map(({ alert }) => alert.facts.key));
+  if (moved.size === 0) return { result: results[0] ?? { outcome: 'not_routed' }, moved };
+  await upsertAlerts(
+    tx,
+    escalated.map(({ alert }) => alert),
+    false,
+  );
   await raiseAlertTurn(tx);
   // Also without an acknowledgement, because it wakes the router.
-  await endAlertAck(tx, key);
-  return { outcome: 'escalated', channels: result.channels };
+  await endAlertAck(tx, [...moved]);
+  const channels = [...new Set(escalated.flatMap((one) => one.channels))];
+  return { result: { outcome: 'escalated', channels }, moved };
 }

@@ -30,8 +30,14 @@ import type { RoutingInput, RoutingOutput, RoutingStore } from './store.ts';
 import { listSubjectKeys } from './subjects-table.ts';
 import { releaseRelapsed, takeUpCarried } from './take-up.ts';
 import { countUnreached } from './unreached.ts';
+import { inheritAcks } from '../incidents/notes.ts';
+import { storeGroups, withStoredGroups } from './regroup.ts';
 
 export const MAX_EVENTS_PER_TURN = 500;
+
+interface Deps extends TaskDeps {
+  readonly apiUrl: string;
+}
 
 interface Known {
   readonly version: number;
@@ -41,10 +47,10 @@ interface Known {
 }
 
 export class PostgresStore implements RoutingStore {
-  readonly #deps: TaskDeps;
+  readonly #deps: Deps;
   #known: Known | null = null;
 
-  constructor(deps: TaskDeps) {
+  constructor(deps: Deps) {
     this.#deps = deps;
   }
 
@@ -62,6 +68,7 @@ export class PostgresStore implements RoutingStore {
       const { input, hasCarried } = await this.#read(tx, stored);
       const output = await decide(input);
       const isChanged = await write(tx, stored.state, input, output);
+      await inheritAcks(tx, output.routed.inheritedAcks, this.#deps.apiUrl);
       const version = stored.version + Number(isChanged);
       return { output, known: { version, state: output.routed.state, hasCarried } };
     });
@@ -83,7 +90,7 @@ export class PostgresStore implements RoutingStore {
     const waiting = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
     // An outage gets a short turn, without the events of a source's storm.
     const own = waiting.filter(({ facts }) => facts.source === undefined);
-    const events = own.length > 0 ? own : waiting;
+    const events = await withStoredGroups(tx, own.length > 0 ? own : waiting);
     const isMore = events.length < waiting.length || events.length === MAX_EVENTS_PER_TURN;
     const atMs = clock();
     const config = await readRoutingConfig(tx, atMs, subjectsOf(state, events));
@@ -120,6 +127,7 @@ async function write(
   });
   await insertOutboxInOrder(tx, queued);
   const isChanged = await writeChanges(tx, stored, routed);
+  await storeGroups(tx, stored, routed, atMs);
   await markRouted(tx, events);
   await countUnreached(tx, events, routed.state, config);
   if (isChanged) await raiseAlertTurn(tx);

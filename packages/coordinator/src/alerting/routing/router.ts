@@ -107,9 +107,9 @@ async function writeMessages(
 ): Promise<Draft[]> {
   if (sends.length === 0) return [];
   const items = sends.flatMap((send) => send.items);
-  // Only a handover reminds of an alert that is acknowledged.
-  const findAck = ({ step, alert }: Item) =>
-    step === 'reminder' ? state.alerts.get(alert)?.acknowledged?.id : undefined;
+  // Only a handover or a summary repeats an alert that is acknowledged.
+  const findAck = ({ step, alert, isSummary }: Item) =>
+    step === 'reminder' || isSummary ? state.alerts.get(alert)?.acknowledged?.id : undefined;
   const ids = items.flatMap((item) => [item.news, findAck(item) ?? item.news]);
   const stored = await readMessages([...new Set(ids)]);
   const pruned = new Set(items.filter(({ news }) => !stored.has(news)).map(({ alert }) => alert));

@@ -23,6 +23,7 @@ import { gapRoutes } from './alerts/gaps.ts';
 import { gateRoutes } from './deploy-gate.ts';
 import { healthRoutes } from './self-monitoring/health.ts';
 import { historyRoutes } from './history/history.ts';
+import { incidentGroupRoutes } from './incidents/groups.ts';
 import { incidentAckRoutes, incidentActionRoutes } from './incidents/actions.ts';
 import { incidentRoutes } from './incidents/incidents.ts';
 import { installRoutes } from './fleet/install.ts';
@@ -112,6 +113,7 @@ export const ROUTES: readonly Routes[] = [
   slaRoutes,
   incidentRoutes,
   incidentActionRoutes,
+  incidentGroupRoutes,
   captureRoutes,
   warningRoutes,
   domainRoutes,

@@ -19,22 +19,36 @@ export interface IncidentNote {
 
 const COLUMNS = 'id, incident, kind, actor, at, note, until, is_public as "isPublic"';
 
-export async function insertIncidentNote(
-  tx: Queryable,
-  { incident, kind, actor, note, isPublic, until }: Omit<IncidentNote, 'id' | 'at'>,
-): Promise<IncidentNote> {
-  const { rows } = await tx.query<IncidentNote>(
-    `insert into incident_note (incident, kind, actor, note, is_public, until)
-     values ($1, $2, $3, $4, $5, $6) returning ${COLUMNS}`,
-    [incident, kind, actor, note, isPublic, until],
-  );
-  return rows[0] as IncidentNote;
+type NewNote = Omit<IncidentNote, 'id' | 'at'>;
+
+export async function insertIncidentNote(tx: Queryable, note: NewNote): Promise<IncidentNote> {
+  return (await insertIncidentNotes(tx, [note]))[0] as IncidentNote;
 }
 
-export async function retireAck(tx: Queryable, incident: Uuid7): Promise<void> {
+export async function insertIncidentNotes(
+  tx: Queryable,
+  notes: readonly NewNote[],
+): Promise<IncidentNote[]> {
+  const { rows } = await tx.query<IncidentNote>(
+    `insert into incident_note (incident, kind, actor, note, is_public, until)
+     select * from unnest($1::uuid[], $2::text[], $3::text[], $4::text[], $5::boolean[], $6::timestamptz[])
+     returning ${COLUMNS}`,
+    [
+      notes.map(({ incident }) => incident),
+      notes.map(({ kind }) => kind),
+      notes.map(({ actor }) => actor),
+      notes.map(({ note }) => note),
+      notes.map(({ isPublic }) => isPublic),
+      notes.map(({ until }) => until ?? null),
+    ],
+  );
+  return rows;
+}
+
+export async function retireAck(tx: Queryable, incidents: Uuid7 | readonly Uuid7[]): Promise<void> {
   await tx.query(
-    `update incident_note set kind = 'former_ack' where incident = $1 and kind = 'ack'`,
-    [incident],
+    `update incident_note set kind = 'former_ack' where incident = any($1::uuid[]) and kind = 'ack'`,
+    [[incidents].flat()],
   );
 }
 

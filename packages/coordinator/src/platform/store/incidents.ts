@@ -1,4 +1,5 @@
 /** Incidents. Their signed records are in `records.ts`. */
+import type { Sign } from '@trustmonitor/alerting';
 import type {
   IncidentFinding,
   SecondOpinionResource,
@@ -47,6 +48,7 @@ export interface IncidentSummary {
   /** Absent from incidents that predate this field. */
   readonly insight?: Insight;
   readonly explanation?: Explanation;
+  readonly signs?: readonly Sign[];
   /** Witnesses gave back its records after a restore, but not their votes. */
   readonly isRecovered?: true;
   readonly secondOpinion?: SecondOpinionResource | undefined;
@@ -209,6 +211,20 @@ export async function lockIncident(tx: Queryable, id: Uuid7): Promise<StoredInci
   return rows[0] === undefined ? null : toStored(rows[0]);
 }
 
+/** The same for several. With `skipsLocked`, it leaves out those that another transaction has. */
+export async function lockIncidents(
+  tx: Queryable,
+  ids: readonly Uuid7[],
+  skipsLocked = false,
+): Promise<StoredIncident[]> {
+  const { rows } = await tx.query<Row>(
+    `select ${COLUMNS} from incident where id = any($1::uuid[])
+      order by id for no key update ${skipsLocked ? 'skip locked' : ''}`,
+    [ids],
+  );
+  return rows.map(toStored);
+}
+
 export async function selectPausedIncidents(db: Queryable): Promise<Uuid7[]> {
   const { rows } = await db.query<{ id: Uuid7 }>(
     `select i.id from incident i
@@ -260,6 +276,8 @@ export interface IncidentFilter {
   readonly text: string | null;
   /** The monitors that the caller may see; null for all. */
   readonly among: readonly string[] | null;
+  /** Of the matching members of an incident group, only the first: open before resolved, and then the lead. */
+  readonly isGrouped?: boolean;
 }
 
 export interface IncidentPlace {
@@ -268,9 +286,8 @@ export interface IncidentPlace {
   readonly isOldestFirst: boolean;
 }
 
-const FILTERED = `
-  from incident i
- where ($1::text is null or (resolved_at is null) = ($1 = 'open'))
+const MATCHES = `
+       ($1::text is null or (resolved_at is null) = ($1 = 'open'))
    and ($2::text is null or monitor = $2)
    and ($3::timestamptz is null or opened_at >= $3)
    and ($4::timestamptz is null or opened_at < $4)
@@ -284,6 +301,14 @@ const FILTERED = `
          summary ->> 'target', summary ->> 'reason')), lower($7)) > 0)
    and ($8::text[] is null or monitor = any($8))`;
 
+const FILTERED = `
+  from incident i
+ where ${MATCHES}
+   and (not $9::boolean or not exists (select from incident_group_member where incident = i.id) or id in (
+     select distinct on (group_id) incident
+       from incident_group_member g join incident i on i.id = g.incident where ${MATCHES}
+      order by group_id, resolved_at is not null, reason <> 'cause', incident))`;
+
 const filterValues = (filter: IncidentFilter): unknown[] => [
   filter.state,
   filter.monitor,
@@ -293,6 +318,7 @@ const filterValues = (filter: IncidentFilter): unknown[] => [
   JSON.stringify(filter.labels),
   filter.text,
   filter.among,
+  filter.isGrouped === true,
 ];
 
 export async function countIncidents(db: Queryable, filter: IncidentFilter): Promise<number> {
@@ -312,8 +338,8 @@ export async function selectIncidentPage(
 ): Promise<StoredIncident[]> {
   const [direction, sign] = isOldestFirst ? ['asc', '>'] : ['desc', '<'];
   const { rows } = await db.query<Row>(
-    `select ${COLUMNS} ${FILTERED} and ($9::uuid is null or id ${sign} $9)
-      order by id ${direction} limit $10`,
+    `select ${COLUMNS} ${FILTERED} and ($10::uuid is null or id ${sign} $10)
+      order by id ${direction} limit $11`,
     [...filterValues(filter), after, limit],
   );
   return rows.map(toStored);

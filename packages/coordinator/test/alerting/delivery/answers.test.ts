@@ -115,14 +115,20 @@ test('a reply answers the SMS whose code it has, from the number that got it', a
   twilio.reply('+4930000000', findCode(other, 'acknowledge'));
   twilio.reply(PHONE, findCode(other, 'escalate'));
   twilio.reply(PHONE, ` ${findCode(one, 'acknowledge')}.`);
-  await twilio.next('Acknowledged.');
+  await soon('both answers', async () => (await sql.count('outbox_question')) === 0);
   await twilio.next('Escalated.');
   await until('the next step', () => pagesOfNext(second).length);
   expect([await listAcks(first), await listAcks(second)]).toEqual([
     ['texting (phone ending in 654)'],
     [],
   ]);
-  expect(await sql.count('outbox_question')).toBe(0);
+  await until('the news of the acknowledgement to be handled', () =>
+    sql.count(
+      'outbox',
+      `channel = 'texting' and payload ->> 'type' = 'incident.acknowledged' and delivered_at is not null`,
+    ),
+  );
+  expect(twilio.list('cknowledged')).toEqual([]);
 });
 
 test(

@@ -15,6 +15,7 @@ const GIVEN: Readonly<Record<string, Given>> = {
   'platform/store/rollups/rollups-table.ts deleteRows': { level: 'Object.keys(DELETE_ROWS)' },
   'platform/store/rollups/rollups-table.ts replaceRows': LEVEL,
   'fleet/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
+  'platform/store/incidents.ts lockIncidents': { skipsLocked: '[true, false]' },
   'platform/store/incidents.ts selectIncidentPage': { isOldestFirst: '[true, false]' },
   'platform/store/rewind-guard.ts selectPosition': { hasTimeline: '[true, false]' },
   'platform/store/records.ts insertRecords': RECORDS,

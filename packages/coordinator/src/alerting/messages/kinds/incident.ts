@@ -1,5 +1,5 @@
 /** The steps of an incident. */
-import { severityOf } from '@trustmonitor/alerting';
+import { severityOf, type Item, type OtherMembers } from '@trustmonitor/alerting';
 import { cut, type Fact, type Story } from '@trustmonitor/channels';
 import type { Timestamp, Uuid7, Verdict, SecondOpinionResource } from '@trustmonitor/protocol';
 import { listSome } from '../../../platform/runtime/text.ts';
@@ -51,6 +51,12 @@ export interface IncidentMessage {
   readonly vendorSays?: string;
   /** What it has cost, and the alerts that it explains: `has used 38 % of this month's error budget`. */
   readonly effects?: readonly string[];
+  /** Its incident group, and why it is a member. Absent while it is alone. */
+  readonly group?: Item['group'];
+  /** For a channel that gets one message for the whole group. */
+  readonly others?: OtherMembers;
+  /** Its only news is that others have joined. */
+  readonly isSummary?: true;
   readonly acknowledged?: Acknowledgement;
   /** For a recovery that is delivered late, while the next incident is open: that one's verdict. */
   readonly verdictNow?: Verdict;
@@ -118,6 +124,7 @@ export const INCIDENT: MessageKind<IncidentMessage> = {
       ...words,
       facts: [
         ...facts,
+        ...listOthers(message, isOver),
         ...factIf(VENDOR, vendorSays && time.convert(vendorSays)),
         ...listFact('Impact', message.effects, '; '),
       ],
@@ -130,6 +137,7 @@ export const INCIDENT: MessageKind<IncidentMessage> = {
       }),
       severity: message.regionalOutage ? 'critical' : severityOf(message.verdict),
       alert: isOver ? 'close' : type === 'incident.acknowledged' ? 'acknowledge' : 'open',
+      ...(message.isSummary && { isQuiet: true }),
       keys: [message.incident],
       subject: monitor.id,
     };
@@ -172,13 +180,28 @@ function describeOutage(message: IncidentMessage, time: LocalTime): Words {
 
 function describeState(message: IncidentMessage): string {
   const { type, acknowledged } = message;
-  const state = message.regionalOutage
+  const own = message.regionalOutage
     ? `down from ${nameRegions(message.regionsDown)}`
     : describeVerdict(message.verdict);
+  const others = countOthers(message.others?.down);
+  const state = own + others;
   if (type === 'incident.escalated') return `is ${state}, not acknowledged`;
-  if (type === 'incident.reminder') return `is still ${state} after ${formatLength(message)}`;
+  if (type === 'incident.reminder')
+    return `is still ${own} after ${formatLength(message)}${others}`;
   if (type !== 'incident.acknowledged') return `is ${state}`;
   return `is ${state}, ${describeAck(acknowledged)}`;
+}
+
+export const countOthers = (count = 0): string =>
+  count === 0 ? '' : `, and ${count} ${count === 1 ? 'monitor' : 'monitors'} with it`;
+
+function listOthers({ others }: IncidentMessage, isOver: boolean): Fact[] {
+  if (others === undefined || others.monitors.length === 0) return [];
+  const names = others.monitors.map(({ name }) => name).join(', ');
+  const more = others.down - others.monitors.length;
+  return [
+    fact(isOver ? 'Not up yet' : 'Also down', more > 0 ? `${names} and ${more} more` : names),
+  ];
 }
 
 export const describeAck = (acknowledged: IncidentMessage['acknowledged']): string =>
@@ -219,7 +242,13 @@ function describeEnd(message: IncidentMessage, time: LocalTime): Words {
   // No round has ended it: a person has, or a change of its monitor.
   if (trace === null && verdict !== 'up')
     return { title: summary, lead, facts: [fact('Lasted', length)] };
-  return { ...writeHeadline(monitor.name, `is up again after ${length}`), lead };
+  return {
+    ...writeHeadline(
+      monitor.name,
+      `is up again after ${length}${countOthers(message.others?.recovered)}`,
+    ),
+    lead,
+  };
 }
 
 function listFields(message: IncidentMessage, isOver: boolean): Fact[] {
@@ -230,6 +259,7 @@ function listFields(message: IncidentMessage, isOver: boolean): Fact[] {
     fact(isOver ? 'Original reason' : 'Reason', message.reason),
     ...factIf('Server says', message.serverSays),
     ...factIf('Cause', shortenCause(message)),
+    ...factIf('Incident group', message.group?.id),
     ...listFact('Changed', message.changes, '; '),
     ...timeFacts(message, isOver),
   ];

@@ -24,6 +24,7 @@ const REFUSALS: Record<Exclude<EscalateResult['outcome'], 'escalated'>, typeof N
 interface Asked {
   readonly kind: 'incident' | 'warning';
   readonly id: Uuid7;
+  readonly peers?: readonly Uuid7[] | undefined;
   readonly actor: Actor;
   readonly reach: Reach;
 }

@@ -1,7 +1,7 @@
 /** Actions on an incident: acknowledge, escalate, add a note, resolve manually. */
 import {
   Escalated,
-  IncidentAckInput,
+  GroupAckInput,
   IncidentResolveInput,
   IncidentNoteInput,
   IncidentNoteResource,
@@ -11,6 +11,8 @@ import {
   isTrustMonitorError,
   readAckInput,
 } from '@trustmonitor/protocol';
+import Type from 'typebox';
+import { listOpenPeers } from '../../../alerting/incidents/group-members.ts';
 import type { IncidentNote } from '../../../platform/store/incident-notes-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
@@ -22,6 +24,11 @@ import { ofIncident, redactorFor } from './limits.ts';
 import { reachIn } from '../../http/access/teams.ts';
 
 const Path = Strict({ id: Uuid7 });
+const GroupQuery = Strict({
+  group: Type.Optional(
+    Type.Boolean({ description: 'Also the other open incidents of its group.' }),
+  ),
+});
 
 export function incidentAckRoutes(
   app: Router,
@@ -37,19 +44,25 @@ export function incidentAckRoutes(
       'Acknowledge an incident until it gets worse, or `for` (default: the `ackTimeout` of its route) ' +
       'has passed. Only an acknowledgement with `for` replaces another',
     params: Path,
-    body: IncidentAckInput,
+    body: GroupAckInput,
     response: { 200: IncidentNoteResource },
-    handler: async ({ params: { id }, body, actor }) => {
+    handler: async (asked) => {
+      const {
+        params: { id },
+        body,
+        actor,
+      } = asked;
       const request = { id, ...readAckInput(body), actor, atMs: clock() };
+      const group = body.group === true ? reachIn(asked) : undefined;
       if (memory?.isDatabaseAway === true && memory.has(id))
         return showNote(memory.acknowledgeIncident(request));
-      const ack = await acknowledge(database, request, settings.publicUrl).catch(
-        (error: unknown) => {
-          if (memory === null || !isTrustMonitorError(error, 'postgres.unavailable')) throw error;
-          return memory.acknowledgeIncident(request);
-        },
-      );
-      return showNote(ack);
+      try {
+        const peers = group && (await listOpenPeers(database, id, group));
+        return showNote(await acknowledge(database, { ...request, peers }, settings.publicUrl));
+      } catch (error) {
+        if (memory === null || !isTrustMonitorError(error, 'postgres.unavailable')) throw error;
+        return showNote(memory.acknowledgeIncident(request));
+      }
     },
   });
 
@@ -58,7 +71,13 @@ export function incidentAckRoutes(
     teams: ofIncident,
     summary: 'Unacknowledge an incident, which starts its escalation again',
     params: Path,
-    handler: ({ params, actor }) => unacknowledge(database, params.id, actor),
+    querystring: GroupQuery,
+    handler: async (request) => {
+      const { params, query, actor } = request;
+      const peers =
+        query.group === true ? await listOpenPeers(database, params.id, reachIn(request)) : [];
+      await unacknowledge(database, { ...params, peers, actor });
+    },
   });
 }
 
@@ -71,12 +90,16 @@ export function incidentActionRoutes(app: Router, context: ApiContext): void {
     teams: ofIncident,
     summary: `Pass an incident on ${ESCALATE_SUMMARY}`,
     params: Path,
+    querystring: GroupQuery,
     response: { 200: Escalated },
-    handler: (request) => {
-      const { params, actor } = request;
+    handler: async (request) => {
+      const { params, query, actor } = request;
+      const peers =
+        query.group === true ? await listOpenPeers(database, params.id, reachIn(request)) : [];
       return escalateByHand(context, {
         kind: 'incident',
         ...params,
+        peers,
         actor,
         reach: reachIn(request),
       });
@@ -110,7 +133,7 @@ export function incidentActionRoutes(app: Router, context: ApiContext): void {
       const { id } = request.params;
       const closed = await resolveByHand(context, id, request.body.reason, request.actor);
       const redact = await redactorFor(database, reachIn(request));
-      return loadIncident(database, redact(closed), context.clock());
+      return loadIncident(database, redact(closed), context.clock(), reachIn(request));
     },
   });
 }

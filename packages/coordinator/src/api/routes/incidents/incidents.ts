@@ -51,6 +51,9 @@ const ListQuery = Strict({
   sort: Type.Optional(
     Type.Enum(['-openedAt', 'openedAt'], { description: 'Default: newest first.' }),
   ),
+  grouped: Type.Optional(
+    Type.Boolean({ description: 'Only one incident of each incident group.' }),
+  ),
   ...TotalQuery,
 });
 
@@ -78,12 +81,13 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
         group: query.group ?? null,
         labels: labelsOf(query.label),
         text: query.q ?? null,
+        isGrouped: query.grouped === true,
         among: await reach.ids(database),
       };
       const page = await paginate(query, BY_UUID, async (after, limit) => {
         const place = { after, isOldestFirst: query.sort === 'openedAt' };
         const rows = await selectIncidentPage(database, filter, place, limit);
-        return loadIncidents(database, rows.map(redact), context.clock());
+        return loadIncidents(database, rows.map(redact), context.clock(), reach);
       });
       if (query.total !== true) return page;
       return { ...page, total: await countIncidents(database, filter) };
@@ -100,7 +104,7 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
       const [{ id }, reach] = [request.params, reachIn(request)];
       const redact = await redactorFor(database, reach);
       const incident = found(await selectIncident(database, id), `incident ${id}`);
-      const { alerts, ...detail } = await loadIncidentDetail(context, redact(incident));
+      const { alerts, ...detail } = await loadIncidentDetail(context, redact(incident), reach);
       return {
         ...detail,
         alerts: await withChannelNames(database, await redactAlerts(database, reach, alerts)),

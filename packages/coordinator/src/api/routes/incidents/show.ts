@@ -40,6 +40,10 @@ import { selectMonitor } from '../../../platform/store/monitors.ts';
 import { usersSentence } from '../../../alerting/messages/incident-details.ts';
 import { usersFindings } from '../../../alerting/traffic/users.ts';
 import { addOutages, type Outage } from '../../../history/timeline/outages.ts';
+import { loadGroupMembers } from '../../../alerting/incidents/group-members.ts';
+import { grouped } from '../../../platform/runtime/grouped.ts';
+import type { GroupMember } from '../../../platform/store/incident-groups.ts';
+import type { Reach } from '../../../platform/teams/index.ts';
 
 function showIncident(
   incident: StoredIncident & Outage,
@@ -85,36 +89,67 @@ export async function loadIncidents(
   db: Queryable,
   rows: readonly StoredIncident[],
   nowMs: number,
+  reach: Reach,
 ): Promise<IncidentResource[]> {
+  const groups = showGroups(
+    await loadGroupMembers(
+      db,
+      rows.map(({ id }) => id),
+      reach,
+    ),
+  );
   const acks = await selectAcks(
     db,
     rows.map(({ id }) => id),
   );
-  return (await addOutages(db, rows, nowMs)).map((row) => showIncident(row, acks.get(row.id)));
+  return (await addOutages(db, rows, nowMs)).map((row) => ({
+    ...showIncident(row, acks.get(row.id)),
+    ...groups.get(row.id),
+  }));
+}
+
+function showGroups(all: readonly GroupMember[]): Map<Uuid7, Pick<IncidentResource, 'group'>> {
+  const shown = new Map<Uuid7, Pick<IncidentResource, 'group'>>();
+  for (const [id, members] of grouped(all, ({ group }) => group)) {
+    const [first, second] = members;
+    if (first === undefined || second === undefined) continue;
+    const lead = { id: first.incident, monitorName: first.monitorName };
+    const group = {
+      id,
+      lead,
+      size: members.length,
+      open: members.filter(({ isOpen }) => isOpen).length,
+    };
+    for (const { incident, reason, place } of members)
+      shown.set(incident, { group: { ...group, reason, place } });
+  }
+  return shown;
 }
 
 export async function loadIncident(
   db: Queryable,
   row: StoredIncident,
   nowMs: number,
+  reach: Reach,
 ): Promise<IncidentResource> {
-  const [incident = null] = await loadIncidents(db, [row], nowMs);
+  const [incident = null] = await loadIncidents(db, [row], nowMs, reach);
   return found(incident, `incident ${row.id}`);
 }
 
 /** More than any incident has, unless a channel fails for days. */
-const MAX_DELIVERIES_SHOWN = 500;
+export const MAX_DELIVERIES_SHOWN = 500;
 
 export async function loadIncidentDetail(
   { database: db, settings: { publicUrl }, clock }: ApiContext,
   incident: StoredIncident,
+  reach: Reach,
 ): Promise<IncidentDetail> {
   const { id, openedAtMs, resolvedAtMs } = incident;
   const records = await selectRecords(db, id);
   const digests = records.map(({ digest }) => digest);
   const places = await selectCosignedPlaces(db, digests);
   const notes = await selectIncidentNotes(db, [id]);
-  const deliveries = await selectDeliveriesOf(db, id, MAX_DELIVERIES_SHOWN);
+  const deliveries = await selectDeliveriesOf(db, [id], MAX_DELIVERIES_SHOWN);
   const alert = await selectAlert(db, id);
   const warnings = await selectWarnings(db, roundsOf(records));
   const proofLink = await selectProofLink(db, id);
@@ -128,7 +163,7 @@ export async function loadIncidentDetail(
     ...deliveries.map(deliveryEntry),
   ];
   return {
-    ...(await loadIncident(db, incident, clock())),
+    ...(await loadIncident(db, incident, clock(), reach)),
     records: records.map((record) => showRecord(record, places.get(record.digest))),
     timeline: timeline.toSorted((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0)),
     alerts: receiversOf(alert).map((receiver) => showReceiver(receiver, deliveries)),
@@ -221,12 +256,12 @@ const NOTE_TYPES = {
   note: 'noted',
 } as const;
 
-function noteEntry({ kind, actor, at, note, isPublic, until }: IncidentNote): TimelineEntry {
+export function noteEntry({ kind, actor, at, note, isPublic, until }: IncidentNote): TimelineEntry {
   const type = NOTE_TYPES[kind];
   return { at: at.toISOString(), type, actor, note, public: isPublic, ...showUntil(until) };
 }
 
-function deliveryEntry(delivery: StoredDelivery): TimelineEntry {
+export function deliveryEntry(delivery: StoredDelivery): TimelineEntry {
   const { channel, type: message, state, attempts, lastError } = delivery;
   const at = delivery.endedAt ?? delivery.createdAt;
   return { at: at.toISOString(), type: 'notified', channel, message, state, attempts, lastError };

@@ -1,0 +1,57 @@
+/** The rule for which outages belong together. A wrong group can cost a page, so a doubtful pair stays apart. */
+import {
+  areApart,
+  isSelected,
+  type Dependency,
+  type GroupReason,
+  type Selectable,
+} from '@trustmonitor/protocol';
+
+/** How an outage fails at a place that other monitors may share. */
+export interface Sign {
+  readonly reason: 'address' | 'certificate' | 'zone' | 'regions';
+  readonly place: string;
+  /** Equal for the same failure. */
+  readonly failure: string;
+}
+
+export interface Outage {
+  readonly monitor: Selectable;
+  readonly dependsOn: readonly Dependency[];
+  /** The most telling first. */
+  readonly signs: readonly Sign[];
+  readonly openedAtMs: number;
+  /** How long its checks take to confirm a change. */
+  readonly settleMs: number;
+}
+
+export interface Relation {
+  readonly reason: GroupReason;
+  readonly place: string | null;
+}
+
+export const CLOSE_IN_TIME_MS = 300_000;
+/** A monitor with a long interval notices a fault later. */
+const MAX_LATENESS_MS = 1_800_000;
+
+/** Why `outage` belongs with `earlier`; null if it does not. Being close in time is required, and is never enough. */
+export function relate(outage: Outage, earlier: Outage): Relation | null {
+  const limitMs = Math.max(CLOSE_IN_TIME_MS, Math.min(outage.settleMs, MAX_LATENESS_MS));
+  if (outage.monitor.id === earlier.monitor.id) return null;
+  if (Math.abs(outage.openedAtMs - earlier.openedAtMs) > limitMs) return null;
+  if (isDependent(outage, earlier)) return { reason: 'dependency', place: earlier.monitor.id };
+  if (isDependent(earlier, outage)) return { reason: 'cause', place: null };
+  const shared = outage.signs.find((sign) => earlier.signs.some((other) => isSame(sign, other)));
+  return shared === undefined ? null : { reason: shared.reason, place: shared.place };
+}
+
+const isSame = (a: Sign, b: Sign): boolean =>
+  a.place === b.place && a.failure === b.failure && a.reason === b.reason;
+
+function isDependent({ monitor, dependsOn }: Outage, { monitor: other }: Outage): boolean {
+  return dependsOn.some((one) =>
+    typeof one === 'string'
+      ? one === other.id
+      : !areApart(monitor, other) && isSelected(other, one),
+  );
+}

@@ -1,0 +1,238 @@
+/**
+ * The incident groups during one step of routing. A group is only what its members' states say, so it goes wherever
+ * they go: over a restart, into memory and back.
+ *
+ *     alone  -- it opens, or another does, and `relate` gives a reason --> member
+ *     member -- it is resolved -----------------------------------------> member   kept until its wave has recovered
+ *     member -- it is open for `settleMs` after the fault has ended ----> member   of the next wave, which pages again
+ *     member -- a person splits it off ---------------------------------> apart    only a person merges it again
+ *
+ * The fault has ended when the members that others depend on have recovered. Without any, half of all must have.
+ * The members of one wave are each other's peers: see `cover.ts`.
+ */
+import { relate, type Outage, type Relation, type Sign } from '../incident-groups/relate.ts';
+import { escalationStart, listPages } from './escalation.ts';
+import { receiversOf } from './receiver.ts';
+import { pageAgain } from './regroup.ts';
+import type { AlertChange, AlertState, Membership } from './types.ts';
+
+export const isOpen = ({ over, recoveredAtMs }: AlertState): boolean =>
+  over === null && recoveredAtMs === undefined;
+
+/** The keys of alerts, by what they have in common. */
+class Index extends Map<string, Set<string>> {
+  add(name: string, key: string): void {
+    this.set(name, (this.get(name) ?? new Set<string>()).add(key));
+  }
+}
+
+interface Related {
+  readonly other: AlertState;
+  readonly relation: Relation;
+}
+
+export class IncidentGroups {
+  readonly #alerts: Map<string, AlertState>;
+  readonly #waves = new Index();
+  /** Spares a wide outage the comparison of every pair. Built when the first incident opens. */
+  #candidates: Index | undefined;
+  readonly #faultEnds = new Map<string, number | null>();
+
+  /** Reads and changes `alerts`. */
+  constructor(alerts: Map<string, AlertState>) {
+    this.#alerts = alerts;
+    for (const [key, { member }] of alerts) if (member) this.#waves.add(nameWave(member), key);
+  }
+
+  /** Call after each event of an alert. */
+  note(alert: AlertState, { step, mergedInto: group }: AlertChange): void {
+    if (alert.member) this.#faultEnds.delete(nameWave(alert.member));
+    if (step !== 'opened' || alert.facts.kind !== 'incident') return;
+    if (alert.member === undefined) {
+      if (group === undefined) this.#assign(alert);
+      else
+        this.#put(alert, {
+          group,
+          reason: 'merged',
+          place: null,
+          sinceMs: alert.openedAtMs,
+          wave: 0,
+        });
+    }
+    for (const name of listTraits(alert)) this.#candidates?.add(name, alert.facts.key);
+  }
+
+  findPeer(alert: AlertState, isMeant: (peer: AlertState) => boolean): AlertState | undefined {
+    if (!alert.member) return undefined;
+    for (const key of this.#waves.get(nameWave(alert.member)) ?? []) {
+      const peer = this.#alerts.get(key);
+      if (peer !== undefined && key !== alert.facts.key && isMeant(peer)) return peer;
+    }
+    return undefined;
+  }
+
+  /** The alert and its peers. */
+  listWave(alert: AlertState): AlertState[] {
+    return this.#list(alert.member ? this.#waves.get(nameWave(alert.member)) : [alert.facts.key]);
+  }
+
+  listWaves(): AlertState[][] {
+    return [...this.#waves.values()].map((keys) => this.#list(keys));
+  }
+
+  /** Null while the fault lasts. */
+  faultEndedAt(alert: AlertState): number | null {
+    if (!alert.member) return null;
+    const wave = nameWave(alert.member);
+    if (!this.#faultEnds.has(wave)) this.#faultEnds.set(wave, findFaultEnd(this.listWave(alert)));
+    return this.#faultEnds.get(wave) ?? null;
+  }
+
+  outlastsAt(alert: AlertState): number | null {
+    const endedAtMs = isOpen(alert) ? this.faultEndedAt(alert) : null;
+    return endedAtMs === null ? null : endedAtMs + alert.facts.settleMs;
+  }
+
+  /** Lets the members page that have outlasted their fault. */
+  passTime(atMs: number): void {
+    const due = this.listWaves()
+      .flat()
+      .filter((one) => (this.outlastsAt(one) ?? Infinity) <= atMs);
+    for (const alert of due) {
+      if (!alert.member) continue;
+      const { group, reason, place, sinceMs, wave } = alert.member;
+      const next = { group, reason, place, sinceMs, wave: wave + 1 };
+      // It would outlast a wave that has recovered at once, and page twice.
+      while (this.faultEndedAt({ ...alert, member: next }) !== null) next.wave += 1;
+      this.#put(pageAgain(alert, atMs), next);
+    }
+  }
+
+  /** An outage joins one group. Only as the cause of others does it bring groups together. */
+  #assign(alert: AlertState): void {
+    const dependents = [
+      ...this.#relateTo(alert, [`needs ${alert.facts.monitor?.id}`, 'needs some']),
+    ].filter(({ relation, other }) => relation.reason === 'cause' && !isPlaced(other));
+    const first = this.#findClosest(alert) ?? dependents[0];
+    if (first === undefined) return;
+    const { other, relation } = first;
+    const { group, sinceMs } = other.member ?? {
+      group: other.facts.key,
+      sinceMs: other.openedAtMs,
+    };
+    const place = { group, sinceMs, wave: 0 };
+    const isDependent = relation.reason === 'dependency';
+    if (!other.member || (isDependent && !isPlaced(other)))
+      this.#put(other, { ...other.member, ...place, ...(isDependent ? CAUSE : relation) });
+    for (const { other: dependent } of dependents) this.#adopt(dependent.facts.key, alert, place);
+    const member = { ...place, ...(dependents.length > 0 && !isDependent ? CAUSE : relation) };
+    this.#put(alert, member);
+    if (!isDependent) this.#joinEscalation({ ...alert, member }, member);
+  }
+
+  #findClosest(alert: AlertState): Related | undefined {
+    const { dependsOn, signs = [] } = alert.facts;
+    const needed = dependsOn.map((one) => (typeof one === 'string' ? `is ${one}` : 'is some'));
+    for (const one of this.#relateTo(alert, needed))
+      if (one.relation.reason === 'dependency') return one;
+    const [alike] = this.#relateTo(alert, signs.map(nameSign));
+    return alike;
+  }
+
+  *#relateTo(alert: AlertState, traits: readonly string[]): Generator<Related> {
+    const outage = asOutage(alert);
+    this.#candidates ??= indexTraits(this.#alerts);
+    for (const trait of traits) {
+      for (const key of this.#candidates.get(trait) ?? []) {
+        const other = this.#alerts.get(key);
+        if (other === undefined || !this.#canBeJoined(other)) continue;
+        const earlier = asOutage(other);
+        const relation = outage && earlier && relate(outage, earlier);
+        if (relation !== null) yield { other, relation };
+      }
+    }
+  }
+
+  #canBeJoined(alert: AlertState): boolean {
+    if (!isOpen(alert) || alert.member === null) return false;
+    return (alert.member?.wave ?? 0) === 0 && this.faultEndedAt(alert) === null;
+  }
+
+  /** A dependent that failed before its cause brings its peers along. */
+  #adopt(key: string, cause: AlertState, place: Omit<Membership, keyof Relation>): void {
+    const dependent = this.#alerts.get(key);
+    if (dependent === undefined) return;
+    const moved = dependent.member?.group === place.group ? [dependent] : this.listWave(dependent);
+    const relation = { reason: 'dependency', place: cause.facts.monitor?.id ?? null } as const;
+    for (const one of moved) {
+      this.#put(one, { ...relation, ...one.member, ...place, ...(one === dependent && relation) });
+    }
+  }
+
+  /** Members with the same steps take them at the same times. Any other keeps its own. */
+  #joinEscalation(alert: AlertState, member: Membership): void {
+    const steps = nameSteps(alert);
+    const twin = this.findPeer(
+      alert,
+      (peer) => isOpen(peer) && peer.acknowledged === null && nameSteps(peer) === steps,
+    );
+    const [first] = receiversOf(twin);
+    if (twin === undefined || first === undefined) return;
+    const escalatesFromMs = escalationStart(twin, first) ?? undefined;
+    this.#put({ ...alert, escalated: twin.escalated }, { ...member, escalatesFromMs });
+  }
+
+  #put(alert: AlertState, member: Membership): void {
+    const { key } = alert.facts;
+    const [from, to] = [alert.member && nameWave(alert.member), nameWave(member)];
+    if (from && from !== to) this.#waves.get(from)?.delete(key);
+    this.#waves.add(to, key);
+    this.#alerts.set(key, { ...alert, member });
+  }
+
+  #list(keys: Iterable<string> = []): AlertState[] {
+    return [...keys].flatMap((key) => this.#alerts.get(key) ?? []);
+  }
+}
+
+const CAUSE: Relation = { reason: 'cause', place: null };
+
+const nameWave = ({ group, wave }: Membership): string => `${group} ${wave}`;
+const nameSign = ({ reason, place, failure }: Sign): string => `${reason} ${place} ${failure}`;
+const nameSteps = (alert: AlertState): string =>
+  JSON.stringify(
+    receiversOf(alert).map((one) => [one.channel, listPages(one).map(({ afterMs }) => afterMs)]),
+  );
+
+/** Whether it has a cause already, or a person has chosen its group. */
+const isPlaced = ({ member }: AlertState): boolean =>
+  member?.reason === 'dependency' || member?.reason === 'merged';
+
+/** A member counts from its group's first outage, or a trickle of failures would keep a group open to all. */
+function asOutage({ facts, member, openedAtMs }: AlertState): Outage | null {
+  const { monitor, dependsOn, signs = [], settleMs } = facts;
+  return (
+    monitor && { monitor, dependsOn, signs, settleMs, openedAtMs: member?.sinceMs ?? openedAtMs }
+  );
+}
+
+function indexTraits(alerts: ReadonlyMap<string, AlertState>): Index {
+  const index = new Index();
+  for (const [key, alert] of alerts) for (const name of listTraits(alert)) index.add(name, key);
+  return index;
+}
+
+function listTraits({ facts: { kind, monitor, dependsOn, signs = [] } }: AlertState): string[] {
+  if (kind !== 'incident' || monitor === null) return [];
+  const needs = dependsOn.map((one) => (typeof one === 'string' ? `needs ${one}` : 'needs some'));
+  return [`is ${monitor.id}`, 'is some', ...needs, ...signs.map(nameSign)];
+}
+
+function findFaultEnd(wave: readonly AlertState[]): number | null {
+  const causes = wave.filter(({ member }) => member?.reason === 'cause');
+  const ends = (causes.length > 0 ? causes : wave).flatMap(
+    (one) => one.over?.atMs ?? one.recoveredAtMs ?? [],
+  );
+  const needed = causes.length > 0 ? causes.length : Math.max(1, wave.length / 2);
+  return ends.length < needed ? null : ends.reduce((a, b) => Math.max(a, b));
+}

@@ -1,0 +1,76 @@
+/** What happens to alerts when they change their incident group. */
+import type { Relation } from '../incident-groups/relate.ts';
+import { endAck } from './acknowledgement.ts';
+import {
+  findReceiver,
+  isFiring,
+  logOf,
+  NOT_NOTIFIED,
+  receiversOf,
+  withReceivers,
+} from './receiver.ts';
+import type { AlertState } from './types.ts';
+
+/** Neither the group's pages nor its acknowledgement stand for this alert any more. */
+export function pageAgain(alert: AlertState, atMs: number): AlertState {
+  if (alert.over !== null) return alert;
+  const unheard = uncover(alert, atMs, () => true);
+  return alert.acknowledged?.isForGroup === true ? endAck(unheard, atMs) : unheard;
+}
+
+function uncover(
+  alert: AlertState,
+  atMs: number,
+  isMeant: (channel: string) => boolean,
+): AlertState {
+  const receivers = receiversOf(alert);
+  const covered = receivers.filter((one) => logOf(one).isCovered && isMeant(one.channel));
+  if (covered.length === 0) return alert;
+  const reset = { ...NOT_NOTIFIED, againAtMs: undefined, namedAtMs: atMs };
+  return withReceivers(
+    alert,
+    receivers.map((one) => (covered.includes(one) ? { ...one, ...reset } : one)),
+  );
+}
+
+/** Returns the alert and the `rest` of its group. A channel that was paged for only one side is paged for the other. */
+export function splitOff(
+  alert: AlertState,
+  rest: readonly AlertState[],
+  atMs: number,
+): AlertState[] {
+  const paged = new Set(
+    rest
+      .flatMap(receiversOf)
+      .flatMap((one) => (isFiring(one) && !logOf(one).isCovered ? one.channel : [])),
+  );
+  const isLost = (channel: string): boolean =>
+    !paged.has(channel) && findReceiver(alert, channel) !== undefined;
+  const others = rest.map((one) =>
+    one.over === null && one.acknowledged === null ? uncover(one, atMs, isLost) : one,
+  );
+  return [pageAgain({ ...alert, member: null }, atMs), ...others];
+}
+
+/** Makes one wave of the open ones. Those that have recovered stay behind, or they would end its fault at once. */
+export function mergeInto(
+  group: string,
+  members: readonly (Relation & { readonly alert: AlertState })[],
+): AlertState[] {
+  const sinceMs = members.reduce((ms, { alert }) => Math.min(ms, alert.openedAtMs), Infinity);
+  const waveOf = ({ member }: AlertState): number => member?.wave ?? 0;
+  const open = members.filter(({ alert }) => alert.over === null);
+  const wave = open.reduce((last, { alert }) => Math.max(last, waveOf(alert)), 0);
+  return members.map(({ alert, reason, place }) => {
+    const behind = alert.member?.group === group ? waveOf(alert) : -1;
+    const member = {
+      ...alert.member,
+      group,
+      reason,
+      place,
+      sinceMs,
+      wave: alert.over === null ? wave : behind,
+    };
+    return { ...alert, member };
+  });
+}

@@ -1,0 +1,168 @@
+/** Which incidents form a group, and what each channel gets for it. The simulator draws whole nights. */
+import { expect, test } from 'vitest';
+import { mergeInto, splitOff, type AlertState, type RoutingConfig } from '../../src/index.ts';
+import { Bench, HOUR, MINUTE, SECOND } from './bench.ts';
+
+const at = (place: string, failure = '502') => ({
+  signs: [{ reason: 'address', place, failure } as const],
+});
+const SAME = at('192.0.2.7');
+const ALL = { ack: { by: 'ada', isForGroup: true } };
+
+function start(tree: RoutingConfig['tree'] = {}, ...open: string[]): Bench {
+  const bench = new Bench({
+    tree: { groupIntervalMs: 0, notify: ['ada'], ...tree },
+    channels: new Map([
+      ['ada', { maxItems: 100, perGroup: 'page', isPhone: true, owner: 'ada' }],
+      ['bo', { maxItems: 100, perGroup: 'page', isPhone: true, owner: 'bo' }],
+      ['chat', { maxItems: 100, perGroup: 'summary' }],
+    ]),
+  });
+  for (const key of open) {
+    bench.open(key, SAME);
+    bench.wait(5 * SECOND);
+  }
+  bench.takeSent();
+  return bench;
+}
+
+const listMembers = ({ state }: Bench) =>
+  [...state.alerts].flatMap(([key, { member }]) =>
+    member ? `${key} in ${member.group}: ${member.reason}` : [],
+  );
+
+function store(bench: Bench, alerts: readonly AlertState[]): void {
+  bench.state = { ...bench.state, alerts: new Map(alerts.map((one) => [one.facts.key, one])) };
+  bench.wait(0);
+}
+
+test('a member needs the same failure, the same place, and to be close to the first outage', () => {
+  const bench = start({}, 'a');
+  bench.open('elsewhere', at('192.0.2.8'));
+  bench.open('otherwise', at('192.0.2.7', '404'));
+  bench.open('signless');
+  for (const key of ['b', 'late']) {
+    bench.wait(4 * MINUTE);
+    bench.open(key, SAME);
+  }
+  expect(listMembers(bench)).toEqual(['a in a: address', 'b in a: address']);
+  expect(bench.takeSent()).toHaveLength(4);
+});
+
+test('a late cause gathers its dependents, but a dependent does not join two causes', () => {
+  const bench = start();
+  bench.open('db');
+  for (const key of ['a', 'b']) bench.open(key, { dependsOn: ['gateway'] });
+  bench.open('gateway');
+  bench.open('both', { dependsOn: ['db', 'gateway'] });
+  expect(listMembers(bench)).toEqual([
+    'db in db: cause',
+    'a in a: dependency',
+    'b in a: dependency',
+    'gateway in a: cause',
+    'both in db: dependency',
+  ]);
+});
+
+test('a chat gets one summary and one recovery, which count only what is routed to it', () => {
+  const routes = [{ match: { monitors: ['theirs'] }, notify: ['bo'] }];
+  const bench = start({ notify: ['chat'], routes }, 'a', 'b', 'c', 'theirs');
+  bench.wait(HOUR);
+  for (const key of ['a', 'b', 'c']) bench.resolve(key);
+  expect(bench.delivered).toMatchObject([
+    { step: 'updated', isSummary: true, others: { down: 2, monitors: [{ id: 'b' }, { id: 'c' }] } },
+    { step: 'resolved', alert: 'a', others: { down: 0, recovered: 2 } },
+  ]);
+  bench.resolve('theirs');
+  expect(bench.state.alerts.size).toBe(0);
+});
+
+test('escalation and reminders go on when the member that paged recovers first', () => {
+  const escalate = [{ afterMs: 3 * MINUTE, notify: ['bo'] }];
+  const bench = start({ escalate, remindEveryMs: 10 * MINUTE }, 'a', 'b', 'c');
+  bench.resolve('a');
+  bench.wait(21 * MINUTE);
+  expect(bench.takeSent()).toEqual([
+    'bo escalated b',
+    'ada reminder b',
+    'bo reminder b',
+    'ada reminder b',
+  ]);
+});
+
+test('members that outlast the fault page once together, although the group was acknowledged', () => {
+  const keys = ['a', 'b', 'c', 'd', 'e'];
+  const bench = start({}, ...keys);
+  for (const key of keys) bench.emit(['acknowledged', key, ALL]);
+  for (const key of ['a', 'b', 'c']) bench.resolve(key);
+  bench.wait(MINUTE);
+  expect(bench.takeSent()).toEqual([]);
+  bench.wait(HOUR);
+  expect(bench.takeSent()).toEqual(['ada resolved a', 'ada opened d']);
+  expect(bench.inheritedAcks).toEqual([]);
+});
+
+test('a colleague hears of one acknowledgement, and its end pages each once', () => {
+  const keys = ['a', 'b', 'c'];
+  const bench = start({ notify: ['ada', 'bo'] }, ...keys);
+  for (const key of keys.toReversed()) bench.emit(['acknowledged', key, ALL]);
+  bench.set({ ackEndsMs: new Map(keys.map((key) => [key, bench.atMs + MINUTE])) });
+  bench.wait(HOUR);
+  expect(bench.takeSent().toSorted()).toEqual([
+    'ada escalated a',
+    'bo acknowledged a',
+    'bo escalated a',
+  ]);
+});
+
+test.each<[string, (bench: Bench) => void]>([
+  ['acknowledged by itself', (bench) => bench.emit(['acknowledged', 'a'])],
+  [
+    'less severe',
+    (bench) =>
+      bench.emit(
+        ['updated', 'a', { severity: 'error', verdict: 'partial' }],
+        ['acknowledged', 'a', ALL],
+      ),
+  ],
+  [
+    'silenced',
+    (bench) =>
+      bench.set({
+        silences: [
+          { id: 's', match: { monitors: ['a'] }, fromMs: 0, untilMs: Infinity, reason: '' },
+        ],
+      }),
+  ],
+])('a member that is %s stands for no other', (_, change) => {
+  const bench = start({}, 'a');
+  change(bench);
+  bench.open('b', SAME);
+  expect(listMembers(bench)).toHaveLength(2);
+  expect(bench.takeSent()).toContain('ada opened b');
+  expect(bench.inheritedAcks).toEqual([]);
+});
+
+test.each([
+  ['a', 'b'],
+  ['c', 'c'],
+])('when %s is split off, %s pages', (key, paged) => {
+  const bench = start({}, 'a', 'b', 'c');
+  const rest = [...bench.state.alerts.values()].filter(({ facts }) => facts.key !== key);
+  store(bench, splitOff(bench.state.alerts.get(key)!, rest, bench.atMs));
+  expect(bench.takeSent()).toEqual([`ada opened ${paged}`]);
+});
+
+test('merged incidents escalate once', () => {
+  const bench = start({ escalate: [{ afterMs: 3 * MINUTE, notify: ['bo'] }] }, 'a');
+  bench.open('b');
+  store(
+    bench,
+    mergeInto(
+      'g',
+      [...bench.state.alerts.values()].map((alert) => ({ alert, reason: 'merged', place: null })),
+    ),
+  );
+  bench.wait(HOUR);
+  expect(bench.takeSent()).toEqual(['ada opened b', 'bo escalated a']);
+});
