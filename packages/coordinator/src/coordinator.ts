@@ -90,7 +90,7 @@ async function start(
 
   // Which agents are online or drained, and who else votes.
   const fleet = await openFleet(common, config, run);
-  const { drains, roster, clocks } = fleet;
+  const { roster, clocks } = fleet;
   const { push, listening, borrowed } = await openVoters(common, config, closing, offer);
 
   // What agents report beside their votes: screenshots of failures, and users' requests.
@@ -117,11 +117,11 @@ async function start(
   const thread = openThread(config, run, statementTimeoutMs, () => loop.monitors.size);
   const newest = new NewestResults(config.metrics.monitors);
   const { loop, anomalies, startLoop }: WiredLoop = wireLoop(common, config, {
-    drains,
-    roster,
+    ...fleet,
     push,
     borrowed,
     leaderTasks: new LeaderTasks(tasks, log),
+    unstoredWarnings: lasting.unstored.warnings,
     thread,
     leaseTimes,
     listeners: await openListeners(common, config, closing, alerting, newest),

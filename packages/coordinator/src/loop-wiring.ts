@@ -26,6 +26,7 @@ import type { TaskThread } from './platform/offload/task.ts';
 import type { Queryable } from './platform/store/database.ts';
 import { notify } from './platform/store/notifications.ts';
 import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
+import { storeWarningsInPostgres } from './alerting/warnings/store.ts';
 import { Scheduler } from './core/rounds/scheduler.ts';
 import type { Decisions } from './core/rounds/decisions.ts';
 import { UndecidedThrottle } from './core/rounds/undecided-throttle.ts';
@@ -41,6 +42,7 @@ interface LoopDeps {
   readonly roster: QuarantineDeps['roster'] &
     JobSenderDeps['roster'] &
     WarningEvaluatorDeps['roster'];
+  readonly unstoredWarnings: NonNullable<WarningEvaluatorDeps['unstored']>;
   readonly push: PushVoter | null;
   readonly borrowed: BorrowedPlaces;
   readonly leaderTasks: LeaderTasks;
@@ -150,12 +152,13 @@ const MANY_WAITING = 500;
 function createFeatures(
   { database, pool, bus, keyRings, network, me, clock, log }: Common,
   config: CoordinatorConfig,
-  { drains, roster, borrowed, thread }: LoopDeps,
+  { drains, roster, borrowed, thread, unstoredWarnings: unstored }: LoopDeps,
   { scheduler, ownership, leases, stats }: Share,
   loop: () => DecisionLoop,
 ) {
   const links = linksOf(config);
   const sender = { network, coordinator: me.id };
+  const store = storeWarningsInPostgres({ database, ownership, me, links });
   const isFresh = (): boolean => leases.isFresh;
   // Baselines give way to a lagging loop. After a large apply it is made to look so, because first verdicts matter more.
   const lagMs = (): number => (stats.waitingUnknown > MANY_WAITING ? Infinity : loop().lagMs);
@@ -196,7 +199,7 @@ function createFeatures(
       clock,
       log,
     }),
-    warnings: new WarningEvaluator({ database, scheduler, ownership, roster, me, links, log }),
+    warnings: new WarningEvaluator({ store, unstored, scheduler, roster, log }),
   };
 }
 

@@ -165,6 +165,16 @@ export class TestNetwork {
     await this.stored();
   }
 
+  /** The same while nothing can be stored. */
+  async fastForwardUnstored(ms: number): Promise<void> {
+    if (this.#clock === undefined) throw new Error('give testNetwork the option movesClock');
+    const answer = async (agent: HandAgent): Promise<void> => {
+      await agent.bus.flush();
+      await agent.beat({ unrecorded: [] }).catch(() => undefined);
+    };
+    await this.#clock.advance(ms, () => Promise.all(this.agents.map(answer)));
+  }
+
   async token(): Promise<string> {
     return (await readFile(this.config.adminTokenFile, 'utf8')).trim();
   }

@@ -1,11 +1,12 @@
 /** Finds and acknowledges alerts without the database, for the links in messages and for the API. */
 import { findAckTimeoutMs, type AlertState } from '@trustmonitor/alerting';
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { formatTimestamp, TrustMonitorError } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { AckRequest } from '../incidents/notes.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Actor } from '../../platform/store/audit.ts';
+import type { Reach } from '../../platform/teams/index.ts';
 import type { AlertsInMemory, LinkedMessage } from '../delivery/ack-link.ts';
 import type { ToldAlert } from '../delivery/told-alerts.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
@@ -13,11 +14,13 @@ import { isWarning } from '../messages/kinds/warning.ts';
 import { pagesOf } from '../messages/links.ts';
 import { buildStory, type AlertMessage } from '../messages/story.ts';
 import type { Person } from '../on-call/people.ts';
+import type { ListedWarning } from '../warnings/warnings-table.ts';
 import type { Episode } from './episode.ts';
 import type { Ack } from './news.ts';
-import { holdsFor, mayAnswer, recallAddressee } from './rights.ts';
+import { holdsFor, isWithin, mayAnswer, recallAddressee } from './rights.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Unstored } from './unstored.ts';
+import { recallWarnings } from './warnings.ts';
 
 interface Deps {
   readonly snapshot: () => Snapshot;
@@ -41,11 +44,17 @@ export class MemoryAcks implements AlertsInMemory {
   /** Also while it lacks an acknowledgement, which its page must show. */
   get isDatabaseAway(): boolean {
     const { isWritable, unstored } = this.#deps;
-    return !isWritable() || [...unstored.acks.values()].some(({ of }) => of.kind !== 'outage');
+    return (
+      !isWritable() ||
+      !unstored.warnings.isEmpty ||
+      [...unstored.acks.values()].some(({ of }) => of.kind !== 'outage')
+    );
   }
 
-  has(key: string): boolean {
-    return this.#findAlert(key) !== undefined;
+  /** Undefined unless it knows that incident or warning. */
+  isWithin(id: string, reach: Reach): boolean | undefined {
+    const alert = this.#findAlert(id) ?? this.#findAlert(this.#findWarning(id)?.alertKey ?? '');
+    return alert && isWithin(reach, alert.facts, this.#deps.snapshot());
   }
 
   findMessage(id: string, visitor?: Person['token']): LinkedMessage | null {
@@ -96,6 +105,29 @@ export class MemoryAcks implements AlertsInMemory {
     };
   }
 
+  /** As `acknowledgeWarnings`. */
+  acknowledgeWarning({ id, ...request }: AckRequest): ListedWarning {
+    const { unstored, publish } = this.#deps;
+    const warning = this.#findWarning(id);
+    if (warning === undefined) throw unknownAlert(id);
+    const { alertKey: key, resolvedAt, acknowledged } = warning;
+    const isReplacing = request.forMs !== undefined;
+    const known = isReplacing ? undefined : unstored.acks.get(key);
+    const stands = !isReplacing && !known && acknowledged && this.#findAlert(key)?.acknowledged;
+    if (resolvedAt !== null || stands) return warning;
+    const ack = known ?? this.#prepare(request)(key, { kind: 'warning', id });
+    publish([ack]);
+    const until = ack.untilMs !== null && { until: formatTimestamp(ack.untilMs) };
+    return {
+      ...warning,
+      acknowledged: { by: ack.actor.name, at: formatTimestamp(ack.atMs), note: ack.note, ...until },
+    };
+  }
+
+  #findWarning(id: string): ListedWarning | undefined {
+    return recallWarnings(this.#deps).find((one) => one.id === id);
+  }
+
   #prepare({
     actor,
     note,
@@ -107,17 +139,9 @@ export class MemoryAcks implements AlertsInMemory {
     const name = routing.people.find(({ token }) => token.name === actor.name)?.name ?? actor.name;
     return (key, stored) => {
       const alert = this.#findAlert(key);
-      if (alert === undefined) {
-        throw new TrustMonitorError(
-          'postgres.unavailable',
-          `the database is unavailable, and ${key} is no alert that was open`,
-          {
-            hint: 'Use the link in its latest message, or try again when the database is back.',
-          },
-        );
-      }
+      if (alert === undefined) throw unknownAlert(key);
       const { facts, openedAtMs } = alert;
-      const monitor = this.#isUnrecorded(key) ? facts.monitor?.id : undefined;
+      const monitor = this.isUnrecorded(key) ? facts.monitor?.id : undefined;
       const of: Ack['of'] =
         monitor === undefined ? stored : { kind: 'outage', monitor, openedAtMs };
       const lastsMs = forMs ?? findAckTimeoutMs(facts, tree);
@@ -126,14 +150,15 @@ export class MemoryAcks implements AlertsInMemory {
     };
   }
 
-  #isUnrecorded(key: string): boolean {
+  /** Whether it is the id of an outage that had no incident. */
+  isUnrecorded(key: string): boolean {
     return this.#deps.episode()?.store.isUnrecorded(key) === true;
   }
 
   /** A message about flapping stands for its monitor's outage. */
   #findAlert(key: string): AlertState | undefined {
     const { episode, isInMemory, snapshot } = this.#deps;
-    const store = isInMemory() || this.#isUnrecorded(key) ? episode()?.store : undefined;
+    const store = isInMemory() || this.isUnrecorded(key) ? episode()?.store : undefined;
     const alert = store?.findAlert(key) ?? snapshot().state.alerts.get(key);
     if (alert?.facts.kind !== 'flapping') return alert;
     const outage = store?.findOutage(alert.facts.monitor?.id ?? '');
@@ -161,7 +186,7 @@ export class MemoryAcks implements AlertsInMemory {
     if (isWarning(message))
       return [{ ...state, kind: 'warning', id: message.warning, url: message.links.warning }];
     if (!isIncident(message)) return [];
-    const url = this.#isUnrecorded(key)
+    const url = this.isUnrecorded(key)
       ? pagesOf(this.#deps.apiUrl).overview
       : message.links.incident;
     return [
@@ -170,8 +195,17 @@ export class MemoryAcks implements AlertsInMemory {
         kind: 'incident',
         id: message.incident,
         url,
-        isUnrecorded: this.#isUnrecorded(key),
+        isUnrecorded: this.isUnrecorded(key),
       },
     ];
   }
 }
+
+const unknownAlert = (id: string): TrustMonitorError =>
+  new TrustMonitorError(
+    'postgres.unavailable',
+    `the database is unavailable, and ${id} is no alert that was open`,
+    {
+      hint: 'Use the link in its latest message, or try again when the database is back.',
+    },
+  );

@@ -1,5 +1,10 @@
-/** Gives the loop in memory its monitors, and turns its decisions into changes for the router and into downtime. */
-import { formatTimestamp, parseTimestamp, type Keepalive } from '@trustmonitor/protocol';
+/** Gives the loop in memory its monitors, and turns its decisions into changes for the router, warnings and downtime. */
+import {
+  formatTimestamp,
+  parseTimestamp,
+  type Keepalive,
+  type Monitor,
+} from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { DecisionLoop } from '../../core/loop/decision-loop.ts';
 import { MemoryLoop, type MemoryLoopDeps } from '../../core/loop/memory-loop.ts';
@@ -13,10 +18,12 @@ import { announcementOf, summarise } from '../messages/announce.ts';
 import { incidentFacts } from '../messages/facts.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
 import type { LinkSettings } from '../messages/links.ts';
+import { WarningEvaluator, type WarningEvaluatorDeps } from '../warnings/evaluator.ts';
 import { DowntimeTracker } from './downtime.ts';
 import type { MemoryStore } from './memory-store.ts';
 import { unpack, type MonitorCopies, type ShardCopy } from './monitor-copies.ts';
 import type { Change } from './news.ts';
+import type { MemoryWarnings } from './warnings.ts';
 
 /** Enough for the deciding round and those asked ahead of it, in any network. */
 const KEPT_RESULTS = 64;
@@ -29,6 +36,8 @@ export interface ChecksDeps extends Omit<
   readonly loop: () => Pick<DecisionLoop, 'monitors' | 'quarantine' | 'ownedShards'>;
   readonly copies: Pick<MonitorCopies, 'get'>;
   readonly store: Pick<MemoryStore, 'findOutage' | 'isUnrecorded'>;
+  readonly warnings: MemoryWarnings;
+  readonly roster: MemoryLoopDeps['roster'] & WarningEvaluatorDeps['roster'];
   readonly links: LinkSettings;
   readonly dependencies: DependencyAsker;
   readonly onChanges: (changes: readonly Change[]) => void;
@@ -38,6 +47,7 @@ export class Checks {
   readonly downtime = new DowntimeTracker();
   readonly #deps: ChecksDeps;
   readonly #loop: MemoryLoop;
+  readonly #evaluator: WarningEvaluator;
   /** The copy that each shard was last brought up to. */
   readonly #applied = new Map<number, ShardCopy | undefined>();
   /** Paused or deleted. A loop that waits for its commit does not learn of that. */
@@ -53,6 +63,8 @@ export class Checks {
       findOutage: (monitor) => this.#findOutage(monitor),
       onDecided: (decisions) => this.#observe(decisions),
     });
+    const { warnings: store, roster, log } = deps;
+    this.#evaluator = new WarningEvaluator({ scheduler: this.#loop.monitors, store, roster, log });
     this.#loop.start();
   }
 
@@ -62,6 +74,11 @@ export class Checks {
 
   stop(): Promise<void> {
     return this.#loop.stop();
+  }
+
+  /** Reports the warnings of the rounds so far. */
+  async evaluate(): Promise<void> {
+    await this.#evaluator.run();
   }
 
   has(monitor: string): boolean {
@@ -108,14 +125,22 @@ export class Checks {
     const stored = unpack(copy).filter(({ definition }) => definition.enabled);
     const enabled = new Set(stored.map(({ definition }) => definition.id));
     for (const { shard: own, definition } of monitors.all()) {
-      if (own === shard && !enabled.has(definition.id)) this.#stop(definition.id);
+      if (own === shard && !enabled.has(definition.id)) this.#stop(definition);
     }
     for (const one of stored) if (only?.has(one.definition.id) ?? true) this.#loop.watch(one);
   }
 
   /** A stored incident was closed by the write that stopped its monitor. */
-  #stop(monitor: string): void {
-    const { store, clock, onChanges } = this.#deps;
+  #stop(definition: Monitor): void {
+    const { store, warnings, clock, onChanges } = this.#deps;
+    const { id: monitor, name } = definition;
+    const over = {
+      monitor: definition,
+      problems: [],
+      atMs: clock(),
+      resolution: `${name} is no longer checked`,
+    };
+    warnings.report(warnings.kinds.map((kind) => ({ ...over, kind })));
     this.#loop.monitors.forget(monitor);
     this.#stopped.add(monitor);
     const { facts, message } = store.findOutage(monitor) ?? {};
@@ -152,6 +177,7 @@ export class Checks {
     }
     this.downtime.observe(decisions);
     this.#deps.dependencies.observe(decisions);
+    this.#evaluator.observe(decisions);
     // Older agents send no failure class, so a new reason is left for signed votes to tell.
     const steps = decisions.incidents.filter(({ effect }) => effect.isNewReason !== true);
     if (steps.length > 0) this.#deps.onChanges(steps.map((step) => this.#describe(step)));

@@ -8,8 +8,10 @@ import { MemoryStore } from './memory-store.ts';
 import type { News } from './news.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Unstored } from './unstored.ts';
+import { MemoryWarnings } from './warnings.ts';
 
-export interface EpisodeDeps extends DirectDeps, Omit<ChecksDeps, 'store' | 'onChanges'> {
+export interface EpisodeDeps
+  extends DirectDeps, Omit<ChecksDeps, 'store' | 'warnings' | 'onChanges'> {
   readonly snapshot: () => Snapshot;
   readonly unstored: Unstored;
   /** Gives news to every coordinator, this one included. */
@@ -43,13 +45,19 @@ export class Episode {
     this.obstacle = obstacle;
     this.store = store;
     this.outbox = new MemoryOutbox({ ...deps, store, onPage: (page) => publish([page]) });
-    this.checks = new Checks({ ...deps, store, onChanges: publish });
+    this.checks = new Checks({
+      ...deps,
+      store,
+      warnings: new MemoryWarnings(deps),
+      onChanges: publish,
+    });
     this.#router = new AlertRouter({ ...deps, onQueued: () => undefined }, store);
   }
 
   async route({ hasStoredAlerts, isLast }: Duties): Promise<void> {
     const { store, outbox } = this;
-    const { acks } = this.#deps.unstored;
+    const { acks, warnings } = this.#deps.unstored;
+    await this.checks.evaluate();
     if (hasStoredAlerts && !store.hasStoredAlerts) {
       outbox.addStored(store.configAt(this.#deps.clock()));
       this.#router.wake();
@@ -58,6 +66,7 @@ export class Episode {
     else store.leaveStoredAlerts();
     if (isLast) store.leaveOutages((monitor) => this.checks.has(monitor));
     for (const ack of acks.values()) store.addAck(ack);
+    for (const step of warnings.steps.values()) store.addWarning(step, this.#deps.apiUrl);
     await this.#router.look();
     // One that has ended must not silence the incident when it is stored.
     for (const [key, ack] of acks) {

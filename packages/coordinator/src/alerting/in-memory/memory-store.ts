@@ -16,12 +16,15 @@ import {
 import { formatTimestamp } from '@trustmonitor/protocol';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Carried } from '../messages/carried-table.ts';
+import { warningFacts } from '../messages/facts.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
+import { warningMessage } from '../messages/kinds/warning.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import type { Draft, RoutingInput, RoutingOutput, RoutingStore } from '../routing/store.ts';
 import type { Handover } from './hand-over.ts';
-import type { Ack, Change } from './news.ts';
+import type { Ack, Change, WarningStep } from './news.ts';
 import type { Snapshot } from './snapshot.ts';
+import { readWarning } from './unstored-warnings.ts';
 
 interface Deps {
   readonly snapshot: () => Snapshot;
@@ -57,6 +60,7 @@ export class MemoryStore implements RoutingStore {
   readonly #changes = new Map<string, Change>();
   readonly #outages = new Map<string, Outage>();
   readonly #subjects = new Map<string, Subject>();
+  readonly #warningSteps = new Set<string>();
   /** By alert. */
   readonly #acks = new Map<string, Ack>();
 
@@ -152,6 +156,18 @@ export class MemoryStore implements RoutingStore {
     if (at <= (this.#changes.get(monitor.id)?.message.at ?? '')) return;
     this.#changes.set(monitor.id, change);
     this.#apply(change);
+  }
+
+  /** Ignores one that it has had. While a router can write, that one gets it through the database. */
+  addWarning(news: WarningStep, apiUrl: string): void {
+    const { id, step, monitor, atMs } = news;
+    if (this.#base === null || this.#aside !== null || this.#warningSteps.has(id)) return;
+    const warning = readWarning(news);
+    const facts = warningFacts(monitor, warning);
+    if (step === 'resolved' && !this.#state.alerts.has(facts.key)) return;
+    this.#warningSteps.add(id);
+    this.#subjects.set(monitor.id, this.#toSubject(facts));
+    this.#add(step, facts, warningMessage(step, warning, { monitor, atMs, apiUrl }));
   }
 
   /** Ignores one that it has had, or whose alert it does not route. */

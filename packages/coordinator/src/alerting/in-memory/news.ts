@@ -1,10 +1,11 @@
 /** What happens while the database cannot be written. Coordinators tell each other, and may do so twice. */
 import type { AlertFacts } from '@trustmonitor/alerting';
-import type { Uuid7 } from '@trustmonitor/protocol';
+import type { Monitor, Uuid7 } from '@trustmonitor/protocol';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { IncidentMessage } from '../messages/kinds/incident.ts';
 import type { Message } from '../messages/story.ts';
 import type { FiringNotice } from '../self-monitoring/notices/notices.ts';
+import type { StoredWarning } from '../warnings/warnings-table.ts';
 
 /** A quorum has confirmed that an outage began, changed or ended. */
 export interface Change {
@@ -12,6 +13,18 @@ export interface Change {
   readonly isOver: boolean;
   readonly facts: AlertFacts;
   readonly message: IncidentMessage;
+}
+
+/** A warning has opened, got worse or resolved. */
+export interface WarningStep {
+  readonly type: 'warning';
+  readonly id: Uuid7;
+  readonly step: 'opened' | 'updated' | 'resolved';
+  /** As it is afterwards. */
+  readonly warning: Omit<StoredWarning, 'openedAt' | 'resolvedAt'>;
+  readonly monitor: Monitor;
+  readonly openedAtMs: number;
+  readonly atMs: number;
 }
 
 export interface Ack {
@@ -46,4 +59,4 @@ export interface Page {
   readonly deliveredAtMs: number | null;
 }
 
-export type News = Change | Ack | Page;
+export type News = Change | WarningStep | Ack | Page;

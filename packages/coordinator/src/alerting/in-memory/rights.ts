@@ -2,7 +2,7 @@
 import { maySee, type AlertFacts } from '@trustmonitor/alerting';
 import type { Scope } from '@trustmonitor/protocol';
 import { channelIdOf } from '../../platform/store/channels.ts';
-import { reachOf } from '../../platform/teams/index.ts';
+import { reachOf, type Reach } from '../../platform/teams/index.ts';
 import type { Addressee } from '../delivery/addressee.ts';
 import type { Person } from '../on-call/people.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -23,15 +23,22 @@ export function mayAnswer(
   return maySee(channel, facts, { ...routing.configAt(mark.atMs), subjects });
 }
 
-/** An alert about several monitors needs the scope for all of them. */
 export function holdsFor(
   token: Person['token'],
   scope: Scope,
+  facts: AlertFacts,
+  snapshot: Snapshot,
+): boolean {
+  const reach = reachOf(token, scope);
+  return reach !== null && isWithin(reach, facts, snapshot);
+}
+
+/** An alert about several monitors needs all of them. */
+export function isWithin(
+  reach: Reach,
   { monitor, about = [], covers, source }: AlertFacts,
   { memberships }: Snapshot,
 ): boolean {
-  const reach = reachOf(token, scope);
-  if (reach === null) return false;
   if (source !== undefined || monitor === null) return reach.has({ teams: monitor?.teams ?? [] });
   const monitors = covers?.length ? covers : [monitor.id, ...about];
   return monitors.every((id) => reach.has({ teams: memberships.get(id) ?? [] }));

@@ -25,6 +25,7 @@ import {
   type Conditions,
 } from '../routing/postgres-store.ts';
 import { selectSubjects } from '../routing/subjects-table.ts';
+import { selectWarningPage, type ListedWarning } from '../warnings/warnings-table.ts';
 import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
 import {
   haveAlertsChanged,
@@ -34,6 +35,7 @@ import {
 } from './snapshot-table.ts';
 
 const POLL_MS = 1_000;
+const MAX_WARNINGS = 100_000;
 /** A change that has no audit entry, such as a new calendar, is read after this many ticks. */
 const READ_EVERY_TICKS = 6;
 /** In a storm of alerts, reading them takes at most a tenth of the time. */
@@ -56,6 +58,8 @@ interface Alerts {
   readonly messages: ReadonlyMap<number, AlertMessage>;
   readonly subjects: RoutingConfig['subjects'];
   readonly conditions: Conditions;
+  /** The open ones. */
+  readonly warnings: readonly ListedWarning[];
   readonly queued: readonly QueuedMessage[];
 }
 
@@ -142,6 +146,7 @@ async function readAlerts(db: Queryable, nowMs: number): Promise<Alerts> {
     messages: await selectAlertMessages(db, [...ids]),
     subjects: await selectSubjects(db, subjectsOf(state, events)),
     conditions: await readConditions(db, state, events),
+    warnings: await selectWarningPage(db, { state: 'open' }, MAX_WARNINGS),
     queued: await readQueued(db, state, nowMs),
   };
 }

@@ -66,7 +66,8 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   readonly #downtime: DowntimeWriter;
   readonly #storing: PlainJob;
   readonly #peers: Peers;
-  readonly #seenAcks = new Set<string>();
+  /** The ids of acknowledgements and of the steps of warnings. */
+  readonly #seen = new Set<string>();
   #episode: Episode | null = null;
   #last: Episode | null = null;
   #duties: Duties | null = null;
@@ -251,6 +252,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     if (!isWritable()) return STEP_MS;
     const handovers = [...unstored.handovers];
     await unstored.store(this.deps);
+    this.readAlerts();
     if (handovers.length > 0) {
       log.info('checks and alerts go on in the database');
       direct.keepsOutages = this.#episode !== null;
@@ -278,9 +280,10 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
       if (!hasArrived) return;
       unstored.pages.set(news.id, news);
       sent.note({ ...news, sentAtMs: clock() });
-    } else if (!this.#seenAcks.has(news.id)) {
-      this.#seenAcks.add(news.id);
-      unstored.acks.set(news.key, news);
+    } else if (!this.#seen.has(news.id)) {
+      this.#seen.add(news.id);
+      if (news.type === 'ack') unstored.acks.set(news.key, news);
+      else unstored.warnings.add(news);
       this.#storing.wake();
     }
   }
@@ -290,6 +293,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     this.#peers.tell([
       ...pages,
       ...(this.#episode?.store.changes ?? []),
+      ...this.deps.unstored.warnings.steps.values(),
       ...this.deps.unstored.acks.values(),
     ]);
   }

@@ -5,10 +5,12 @@ import { selectAcks } from '../../platform/store/incident-notes-table.ts';
 import { acknowledge } from '../incidents/notes.ts';
 import { CARRIED_FOR_MS, selectContinuations } from '../messages/carried-table.ts';
 import { acknowledgeWarnings } from '../warnings/acknowledge.ts';
+import { selectWarningPage } from '../warnings/warnings-table.ts';
 import type { Downtime } from './downtime.ts';
 import { storeHandover, type Handover } from './hand-over.ts';
 import type { Ack, Page } from './news.ts';
 import { upsertPages } from './unstored-table.ts';
+import { storeWarningStep, UnstoredWarnings } from './unstored-warnings.ts';
 
 interface Deps extends TaskDeps {
   readonly apiUrl: string;
@@ -19,17 +21,26 @@ export class Unstored {
   /** By the key of their alert. */
   readonly acks = new Map<string, Ack>();
   readonly pages = new Map<string, Page>();
+  readonly warnings = new UnstoredWarnings();
   readonly downtimes = new Set<Downtime>();
   /** When an outage in memory last went on. Its acknowledgement waits for its incident from then. */
   lastInMemoryMs = 0;
 
   get isEmpty(): boolean {
-    return this.handovers.size + this.acks.size + this.pages.size === 0;
+    return this.handovers.size + this.acks.size + this.pages.size === 0 && this.warnings.isEmpty;
   }
 
-  /** Acknowledgements go first, or the router would end them by the expiry of earlier ones. Throws `postgres.unavailable`. */
+  /** The handover goes last, because the router then goes on, and needs the rest. Throws `postgres.unavailable`. */
   async store(deps: Deps): Promise<void> {
-    const { database, clock } = deps;
+    const { database, clock, apiUrl } = deps;
+    for (const step of this.warnings.steps.values()) {
+      await orGiveUp(
+        database.transaction((tx) => storeWarningStep(tx, step, apiUrl)),
+        'a warning',
+        deps,
+      );
+      this.warnings.markStored(step);
+    }
     for (const [key, ack] of this.acks) {
       const isWaiting = (await orGiveUp(storeAck(ack, deps), 'an acknowledgement', deps)) === false;
       const isRecent = clock() - Math.max(ack.atMs, this.lastInMemoryMs) < CARRIED_FOR_MS;
@@ -55,15 +66,17 @@ function orGiveUp<T>(write: Promise<T>, what: string, { log }: Deps): Promise<T 
   });
 }
 
-/** False while its outage has no incident. */
+/** False while its incident or warning is not stored. */
 async function storeAck(
   { of, actor, note, atMs, untilMs }: Ack,
   { database, apiUrl }: Deps,
 ): Promise<boolean> {
   const ack = { actor, note, atMs, forMs: untilMs === null ? undefined : untilMs - atMs };
   if (of.kind === 'warning') {
-    await acknowledgeWarnings(database, { actor, note, atMs, ids: [of.id] }, apiUrl);
-    return true;
+    const [warning] = await selectWarningPage(database, { id: of.id }, 1);
+    if (!warning?.acknowledged || Date.parse(warning.acknowledged.at) < atMs)
+      await acknowledgeWarnings(database, { ...ack, ids: [of.id] }, apiUrl);
+    return warning !== undefined;
   }
   const id =
     of.kind === 'outage'

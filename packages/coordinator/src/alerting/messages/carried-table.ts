@@ -61,6 +61,18 @@ export async function selectContinuations(
   return rows;
 }
 
+/** The incident that continues the outage with this id. */
+export async function selectContinuation(
+  db: Queryable,
+  outage: string,
+): Promise<Uuid7 | undefined> {
+  const { rows } = await db.query<{ incident: Uuid7 }>(
+    'select incident from carried_alert where key = $1 and incident is not null order by id desc limit 1',
+    [outage],
+  );
+  return rows[0]?.incident;
+}
+
 export async function pruneCarried(db: Queryable, days: number): Promise<void> {
   await db.query('delete from carried_alert where stored_at < now() - make_interval(days => $1)', [
     days,

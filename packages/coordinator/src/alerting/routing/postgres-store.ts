@@ -102,7 +102,7 @@ export class PostgresStore implements RoutingStore {
     const input: RoutingInput = {
       atMs,
       before,
-      events,
+      events: taken?.events ?? events,
       isMore,
       config: { ...config, ...burns, ...conditions },
       burns,

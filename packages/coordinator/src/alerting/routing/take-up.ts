@@ -3,6 +3,7 @@
  *
  *     stored alert ------------------------------------------> goes on from where memory left it
  *     stored alert, recovered in memory -- a round fails ----> pages again; until then it is silent
+ *     warning that opened or got worse in memory ------------> its stored events are no news
  *     outage without an incident -- the incident opens ------> the incident continues its escalation
  *                                -- a round is not down -----> dropped; its notice sends the recovery
  */
@@ -10,6 +11,7 @@ import {
   announceIncident,
   carryInto,
   carryOver,
+  FIRST_MEMORY_EVENT,
   type AlertChange,
   type AlertFacts,
   type AlertState,
@@ -18,7 +20,7 @@ import {
 } from '@trustmonitor/alerting';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectLastRounds, selectRoundPage } from '../../platform/store/rounds/index.ts';
-import { selectAlert } from '../messages/alerts-table.ts';
+import { markRouted, selectAlert } from '../messages/alerts-table.ts';
 import { markTaken, selectCarried, type Carried } from '../messages/carried-table.ts';
 
 /** More than confirm any outage. */
@@ -35,13 +37,14 @@ export async function takeUpCarried(
   tx: Queryable,
   state: RoutingState,
   { events, isMore, config, atMs }: Turn,
-): Promise<{ state: RoutingState; isAnyLeft: boolean }> {
+): Promise<{ state: RoutingState; events: AlertChange[]; isAnyLeft: boolean }> {
   const rows = await selectCarried(tx);
   const alerts = new Map(state.alerts);
   const openings = events.filter(({ step }) => step === 'opened');
   const firing = [...alerts.values()].filter(({ over }) => over === null);
   const incidents = indexIncidents([...firing, ...openings]);
   const taken = new Map<string, string | null>();
+  const routed = new Set(rows.flatMap(({ carried }) => catchUpWarning(alerts, events, carried)));
   for (const { id, carried } of rows) {
     const isOutage = carried.monitor !== null;
     const key = isOutage ? incidents.get(carried.monitor) : carried.state.facts.key;
@@ -64,7 +67,34 @@ export async function takeUpCarried(
     if (alert !== undefined) alerts.set(alert.facts.key, announceIncident(alert, config));
   }
   await markTaken(tx, taken);
-  return { state: { ...state, alerts }, isAnyLeft: taken.size < rows.length };
+  await markRouted(tx, [...routed]);
+  return {
+    state: { ...state, alerts },
+    events: events.filter((event) => !routed.has(event)),
+    isAnyLeft: taken.size < rows.length,
+  };
+}
+
+/** Brings a warning's alert up to the steps that memory has routed, and returns their stored events. */
+function catchUpWarning(
+  alerts: Map<string, AlertState>,
+  events: readonly AlertChange[],
+  carried: Carried,
+): AlertChange[] {
+  const {
+    facts: { kind, key, severity },
+    newest,
+  } = carried.state;
+  if (kind !== 'warning' || newest < FIRST_MEMORY_EVENT) return [];
+  const own = events.filter(({ step, facts }) => facts.key === key && step !== 'acknowledged');
+  const last = own.find(({ facts }) => facts.severity === severity);
+  if (last === undefined) return [];
+  const stored = alerts.get(key);
+  alerts.set(
+    key,
+    stored ? { ...stored, facts: last.facts, newest: last.id } : carryInto(last, carried),
+  );
+  return own.filter(({ id, step }) => id <= last.id && step !== 'resolved');
 }
 
 /** The keys of incidents, by their monitors. */

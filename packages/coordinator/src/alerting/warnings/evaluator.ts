@@ -4,20 +4,14 @@
  */
 import type { Logger } from 'pino';
 import { HOUR_MS, isOneOff, type Monitor, type Result } from '@trustmonitor/protocol';
-import type { LinkSettings } from '../messages/links.ts';
+import { confirmedStateOf } from '@trustmonitor/quorum';
 import type { AgentRoster } from '../../core/agents/roster.ts';
-import type { Registration } from '../../platform/leases/coordinators-table.ts';
-import { lockOwnedShards, type Epochs } from '../../platform/leases/lease-table.ts';
 import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
-import { lock } from '../../platform/store/advisory-locks.ts';
-import type { Database, Queryable } from '../../platform/store/database.ts';
 import { judgeRound, type Known, type Round } from './judge.ts';
 import type { WarningDetails, WarningKind } from './kind.ts';
-import { WARNING_KINDS } from './kinds/index.ts';
-import { selectMemories, upsertMemories } from './memories-table.ts';
-import { reportProblems } from './report.ts';
-import { selectSeenWarnings, type StoredWarning } from './warnings-table.ts';
+import type { WarningStore, WarningWrite } from './store.ts';
+import type { StoredWarning } from './warnings-table.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 const LOAD_AT_ONCE = 1_000;
@@ -31,11 +25,13 @@ const NOTHING: Known = {};
 export interface WarningEvaluatorDeps {
   readonly scheduler: Pick<Scheduler, 'get'>;
   readonly roster: Pick<AgentRoster, 'addresses'>;
-  readonly database: Database;
-  /** Nothing is written for shards that this coordinator does not hold. */
-  readonly ownership: { readonly owned: Epochs };
-  readonly me: Pick<Registration, 'id'>;
-  readonly links: Pick<LinkSettings, 'apiUrl'>;
+  readonly store: WarningStore;
+  /** What was reported past that store. */
+  readonly unstored?: {
+    readonly isEmpty: boolean;
+    /** The monitors whose warnings it has stored since the last call. */
+    takeStored(): readonly string[];
+  };
   readonly log: Logger;
 }
 
@@ -69,6 +65,7 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
   /** Called by the loop after each commit. Only updates memory. */
   observe({ results, rounds, regions }: Pick<Decisions, 'results' | 'rounds' | 'regions'>): void {
     const { scheduler } = this.deps;
+    this.#forgetOutdated();
     for (const { result, counted } of results) {
       const scheduled = scheduler.get(result.monitor);
       if (scheduled?.checkDigest !== result.check) continue;
@@ -87,6 +84,17 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
     if (!this.#isIdle || this.#unloaded.size + this.#changes.size === 0) return;
     this.#isIdle = false;
     this.wake();
+  }
+
+  /** Memory has judged later rounds than these. */
+  #forgetOutdated(): void {
+    const { unstored, scheduler, store } = this.deps;
+    for (const id of unstored?.takeStored() ?? []) {
+      for (const { name, canPage } of store.kinds)
+        if (canPage) this.#changes.delete(`${id}/${name}`);
+      const definition = scheduler.get(id)?.definition;
+      if (definition !== undefined) this.#followed.delete(definition);
+    }
   }
 
   #follow({ definition, checkDigest, shard }: ScheduledMonitor): Followed {
@@ -135,7 +143,7 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
   }
 
   #judge(followed: Followed, seen: Round): void {
-    for (const kind of WARNING_KINDS) {
+    for (const kind of this.deps.store.kinds) {
       const before = followed.kinds[kind.name] ?? NOTHING;
       const after = this.#judgeSafely(kind, seen, before);
       if (after === before) continue;
@@ -162,6 +170,8 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
   async run(): Promise<number> {
     this.#isIdle = this.#unloaded.size + this.#changes.size === 0;
     if (this.#isIdle) return HOUR_MS;
+    if (this.deps.unstored?.isEmpty === false) return GATHER_MS;
+    this.#forgetOutdated();
     // Changes go first, so that an edited monitor loads what its last revision reported.
     while (this.#changes.size > 0) await this.#write();
     if (this.#unloaded.size > 0) await this.#load();
@@ -171,11 +181,7 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
   async #load(): Promise<void> {
     const all = [...this.#unloaded].slice(0, LOAD_AT_ONCE);
     const ids = all.map(({ definition }) => definition.id);
-    const [open, memories] = await this.deps.database.transaction(async (tx) => {
-      // Waits for a review that is resolving one of them.
-      await lock(tx, 'warnings');
-      return [await selectSeenWarnings(tx, ids), await selectMemories(tx, ids)] as const;
-    });
+    const { open, memories } = await this.deps.store.load(ids);
     const current = all.filter((followed) => this.#isCurrent(followed));
     const byId = new Map(current.map((followed) => [followed.definition.id, followed]));
     for (const { monitor, kind, checkDigest, memory } of memories) {
@@ -186,7 +192,13 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
     for (const warning of open) {
       const kinds = byId.get(warning.monitor)?.kinds ?? {};
       const known = kinds[warning.kind];
-      kinds[warning.kind] = { ...known, open: [...(known?.open ?? []), problemOf(warning)] };
+      const state = this.deps.scheduler.get(warning.monitor)?.state;
+      const isAhead = state !== undefined && confirmedStateOf(state) !== 'partial';
+      kinds[warning.kind] = {
+        ...known,
+        isAhead,
+        open: [...(known?.open ?? []), problemOf(warning)],
+      };
     }
     for (const followed of all) this.#unloaded.delete(followed);
     for (const followed of current) {
@@ -195,43 +207,33 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
     }
   }
 
-  #isCurrent({ definition }: Followed): boolean {
-    return this.deps.scheduler.get(definition.id)?.definition === definition;
+  #isCurrent(followed: Followed): boolean {
+    const definition = this.deps.scheduler.get(followed.definition.id)?.definition;
+    return definition !== undefined && this.#followed.get(definition) === followed;
   }
 
   async #write(): Promise<void> {
     const entries = [...this.#changes].slice(0, WRITE_AT_ONCE);
-    const changes = entries.map(([, change]) => change);
-    await this.deps.database.transaction((tx) => this.#writeChanges(tx, changes));
+    await this.deps.store.write(entries.map(([, change]) => describeChange(change)));
     for (const [key, change] of entries) {
       if (this.#changes.get(key) === change) this.#changes.delete(key);
     }
   }
+}
 
-  async #writeChanges(tx: Queryable, changes: readonly Change[]): Promise<void> {
-    const { me, ownership, links } = this.deps;
-    const shards = new Set(changes.map(({ followed }) => followed.shard));
-    const epochs = new Map([...ownership.owned].filter(([shard]) => shards.has(shard)));
-    const held = await lockOwnedShards(tx, me.id, epochs);
-    const mine = changes.filter(({ followed }) => held.has(followed.shard));
-    await upsertMemories(
-      tx,
-      mine
-        .filter(({ kind }) => kind.stored !== undefined)
-        .map(({ followed: { definition, checkDigest, kinds }, kind }) => {
-          const memory = kind.stored?.(kinds[kind.name]?.memory);
-          return { monitor: definition.id, kind: kind.name, checkDigest, memory };
-        }),
-    );
-    for (const { followed, kind, atMs } of mine.filter(({ isReported }) => isReported)) {
-      const { open: problems = [], resolution } = followed.kinds[kind.name] ?? {};
-      await reportProblems(
-        tx,
-        { kind, monitor: followed.definition, problems, resolution, atMs },
-        links.apiUrl,
-      );
-    }
-  }
+function describeChange({ followed, kind, atMs, isReported }: Change): WarningWrite {
+  const { definition: monitor, checkDigest, shard, kinds } = followed;
+  const { open: problems = [], resolution, memory } = kinds[kind.name] ?? {};
+  return {
+    shard,
+    memory: kind.stored && {
+      monitor: monitor.id,
+      kind: kind.name,
+      checkDigest,
+      memory: kind.stored(memory),
+    },
+    report: isReported ? { kind, monitor, problems, resolution, atMs } : undefined,
+  };
 }
 
 function noteFailure(followed: Followed, result: Result): void {

@@ -8,7 +8,7 @@ const CALM_MS = HOUR_MS / 2;
 const NONE: readonly never[] = [];
 
 /** What is known of one kind for one monitor. */
-export interface Known {
+export interface Known extends Pick<SeenRound, 'isAhead'> {
   readonly memory?: unknown;
   /** As last reported. */
   readonly open?: readonly WarningDetails[];
@@ -20,7 +20,7 @@ export interface Known {
   readonly awaySinceMs?: number | undefined;
 }
 
-export type Round = Omit<SeenRound, 'open' | 'limitMs'>;
+export type Round = Omit<SeenRound, 'open' | 'isAhead' | 'limitMs'>;
 
 /** Returns `known` if nothing changed. A new `open` must be reported. */
 export function judgeRound(kind: WarningKind, seen: Round, known: Known): Known {
@@ -29,11 +29,11 @@ export function judgeRound(kind: WarningKind, seen: Round, known: Known): Known 
   if (kind.judge === undefined || limitMs === null) return known;
   if (kind.appliesTo?.(seen.monitor) === false) return known;
   const { monitor, state, round, results, failures, addresses } = seen;
-  const { open = NONE, awaySinceMs } = known;
+  const { open = NONE, awaySinceMs, isAhead } = known;
   // To the kind, a problem that is only kept open is over.
   const shown = awaySinceMs === undefined ? open : NONE;
   const judged = kind.judge(
-    { monitor, state, round, results, failures, addresses, open: shown, limitMs },
+    { monitor, state, round, results, failures, addresses, open: shown, isAhead, limitMs },
     known.memory,
   );
   const now = judged.memory === known.memory ? known : { ...known, memory: judged.memory };
@@ -54,7 +54,7 @@ function withoutProblems(known: Known, atMs: number): Known {
 
 function withProblems(known: Known, problems: readonly WarningDetails[], atMs: number): Known {
   const { open = NONE, openingsMs = NONE, reportedAtMs = 0 } = known;
-  const now = { ...known, awaySinceMs: undefined };
+  const now = { ...known, awaySinceMs: undefined, isAhead: undefined };
   // Words that change in every round, such as a latency, are written once an hour.
   const isSame = identityOf(open) === identityOf(problems) && atMs - reportedAtMs < HOUR_MS;
   if (isSame) return now;

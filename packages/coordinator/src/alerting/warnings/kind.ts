@@ -38,6 +38,8 @@ export interface SeenRound {
   readonly isRepeated?: boolean | undefined;
   /** This kind's open problems, also from before a restart. */
   readonly open: readonly WarningDetails[];
+  /** `open` was loaded while `state` showed no regional failure, as after a time without the database. */
+  readonly isAhead?: boolean | undefined;
   /** The addresses from which agents check. */
   readonly addresses?: (() => readonly string[]) | undefined;
   /** The monitor's setting for this kind. */
@@ -57,6 +59,8 @@ export interface WarningKind<Memory = unknown> {
   readonly name: WarningName;
   /** `outage`: routed like an incident that is down, so it pages. */
   readonly route?: 'outage';
+  /** It can be routed like an outage, so it is also judged without the database. */
+  readonly canPage?: true;
   /** It is also judged when late votes change the regions' states. */
   readonly takesLateVotes?: true;
   /** Null: it is off. Default: the monitor's setting. */

@@ -72,18 +72,43 @@ async function raise(
   const teams = (await selectEverSelectable(tx, [monitor.id]))[0]?.teams ?? [];
   const subject = subjectOf(problem, monitor);
   const known = await selectOpenWarning(tx, { kind: kind.name, subject, teams }, monitor.id);
+  const next = planStep(known, problem, { ...writing, teams });
+  if (next.step !== null) return step(tx, next.step, next.warning, writing);
+  if (next.warning === known) return known;
+  // Reminders and held notifications carry the current words.
+  await upsertWarnings(tx, [next.warning]);
+  await rewordAlerts(tx, [next.warning]);
+  return next.warning;
+}
+
+/** What a problem makes of its open warning. Without a step, nobody is notified. */
+export function planStep(
+  known: StoredWarning | null,
+  problem: WarningDetails,
+  report: Report & Pick<StoredWarning, 'teams'>,
+): { step: 'opened' | 'updated' | null; warning: StoredWarning } {
   const words = wordsOf(problem);
   if (known === null)
-    return step(tx, 'opened', { ...newWarning(problem, writing), ...words, teams }, writing);
-  if (words.stage > known.stage || writing.alert !== undefined) {
+    return {
+      step: 'opened',
+      warning: { ...newWarning(problem, report), ...words, teams: report.teams },
+    };
+  if (words.stage > known.stage || report.alert !== undefined) {
     const severity = problem.route === 'outage' ? 'critical' : known.severity;
-    return step(tx, 'updated', { ...known, ...words, severity, acknowledged: null }, writing);
+    return { step: 'updated', warning: { ...known, ...words, severity, acknowledged: null } };
   }
-  if (words.stage < known.stage) return known;
-  // Reminders and held notifications carry the current words.
-  await upsertWarnings(tx, [{ ...known, ...words }]);
-  await rewordAlerts(tx, [{ ...known, ...words }]);
-  return known;
+  return { step: null, warning: words.stage < known.stage ? known : { ...known, ...words } };
+}
+
+export function asResolved(
+  warning: StoredWarning,
+  { atMs, resolution = 'the problem has ended' }: Pick<Report, 'atMs' | 'resolution'>,
+): StoredWarning {
+  return {
+    ...warning,
+    resolvedAt: new Date(Math.max(atMs, warning.openedAt.getTime())),
+    resolution,
+  };
 }
 
 /** Targets supply parts of the text, and PostgreSQL refuses some characters. */
@@ -97,7 +122,7 @@ function wordsOf({ summary, reason, advice, regions = [], stage = 0 }: WarningDe
   };
 }
 
-function newWarning(problem: WarningDetails, { kind, monitor, atMs, alert }: Writing) {
+function newWarning(problem: WarningDetails, { kind, monitor, atMs, alert }: Report) {
   const id = newRoundId(atMs);
   return {
     id,
@@ -115,11 +140,9 @@ function newWarning(problem: WarningDetails, { kind, monitor, atMs, alert }: Wri
 }
 
 async function leave(tx: Queryable, warning: StoredWarning, writing: Writing): Promise<void> {
-  const { monitor, atMs, resolution = 'the problem has ended' } = writing;
-  await upsertSighting(tx, warning.id, monitor.id, false);
+  await upsertSighting(tx, warning.id, writing.monitor.id, false);
   if (await isStillSeen(tx, warning.id)) return;
-  const resolvedAt = new Date(Math.max(atMs, warning.openedAt.getTime()));
-  await step(tx, 'resolved', { ...warning, resolvedAt, resolution }, writing);
+  await step(tx, 'resolved', asResolved(warning, writing), writing);
 }
 
 /** Stores the warning as it is after the step, with the step's alert event. */

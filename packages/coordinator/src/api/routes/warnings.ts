@@ -19,6 +19,7 @@ import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { BY_UUID, paginate } from '../http/pagination.ts';
 import { ESCALATE_SUMMARY, escalateByHand } from './alerts/escalate.ts';
+import { guardInMemoryToo, orInMemory } from './alerts/in-memory.ts';
 import { showNextStep, showReceiver } from './incidents/show.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { acknowledgeWarnings, unacknowledgeWarning } from '../../alerting/warnings/acknowledge.ts';
@@ -127,19 +128,26 @@ export function warningRoutes(app: Router, context: ApiContext): void {
   });
 }
 
-export function warningAckRoutes(app: Router, { database, clock, settings }: ApiContext): void {
+export function warningAckRoutes(
+  app: Router,
+  { database, alertsInMemory: memory, clock, settings }: ApiContext,
+): void {
   const api = endpoints(app, 'warnings');
   api.post('/v1/warnings/:id/ack', {
     scope: 'incidents:write',
-    teams: ofWholeWarning,
+    teams: guardInMemoryToo(memory, 'warning', ofWholeWarning),
+    config: { outlivesDatabase: true },
     summary:
       'Acknowledge a warning, which stops its reminders until `for` has passed or it gets worse',
     params: Path,
     body: IncidentAckInput,
     response: { 200: WarningResource },
     handler: async ({ params: { id }, body, actor }) => {
-      const acknowledgement = { ids: [id], ...readAckInput(body), actor, atMs: clock() };
-      const [warning] = await acknowledgeWarnings(database, acknowledgement, settings.publicUrl);
+      const ack = { ...readAckInput(body), actor, atMs: clock() };
+      const [warning] = await orInMemory(memory, id, {
+        stored: () => acknowledgeWarnings(database, { ...ack, ids: [id] }, settings.publicUrl),
+        remembered: (alerts) => [alerts.acknowledgeWarning({ ...ack, id })],
+      });
       return showWarning(found(warning, `warning ${id}`));
     },
   });

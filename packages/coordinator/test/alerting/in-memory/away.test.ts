@@ -14,6 +14,7 @@ import { PUBLIC_URL } from '../../support/test-browser.ts';
 let proxy!: PostgresProxy;
 const network = await testNetwork(undefined, {
   databaseUrl: async (url) => (proxy = await startPostgresProxy(url)).url,
+  movesClock: true,
 });
 const receiver = await startReceiver();
 const beat = () =>
@@ -195,4 +196,53 @@ test('while the database only answers reads, changes of channels and monitors ap
   await heard('moved', 'cart', 'monitoring.recovered');
   expect(listAbout('moved', 'new', 'monitoring.recovered')).toEqual([]);
   await sql.rows('drop trigger refuse on batch');
+});
+
+test('a regional outage pages, escalates, is acknowledged and recovers, and is stored without another page', async () => {
+  const all = ['lasts', 'passes', 'grows'];
+  const alerts = [{ notify: 'first' }, { notify: 'boss', after: '10s' }];
+  await callOk(api, 'PUT', '/v1/channels/boss', hook('boss'));
+  for (const id of all) {
+    network.voteAll(id, 'up');
+    await api.create(id, { alerts, quorum: 3 });
+  }
+  for (const id of all) await api.verdict(id, 'up');
+  network.vote('grows', { ap: 'down', eu: 'up', us: 'up' });
+  await heard('first', 'grows', 'warning.opened');
+  await copied();
+  proxy.cut();
+  for (const id of all) network.vote(id, { ap: 'down', eu: 'down', us: 'up' });
+  const listPages = (id: string) =>
+    receiver
+      .of('/hook/first')
+      .filter(({ body }) => String(body['summary']).startsWith(`${id} is down from`));
+  const { body } = await heard('first', 'lasts', 'warning.opened');
+  await network.fastForwardUnstored(60_000);
+  for (const id of all) await until(`the page of ${id}`, () => listPages(id).length);
+  await heard('boss', 'lasts', 'warning.escalated');
+  await callOk(api, 'POST', `/v1/warnings/${String(body['warning'])}/ack`, { note: 'mine' });
+  await heard('first', 'lasts', 'warning.acknowledged');
+  network.voteAll('passes', 'up');
+  await heard('first', 'passes', 'warning.resolved');
+
+  proxy.restore();
+  await until('the handover', () =>
+    sql.count('carried_alert', 'key = $1 and carried is null', [body['key']]),
+  );
+  await api.verdict('lasts', 'partial');
+  await network.stored();
+  expect(
+    await sql.rows(
+      `select subject, severity, resolved_at is null as open, acknowledged ->> 'note' as note
+         from warning where kind = 'region' and subject = any($1) order by 1`,
+      [all],
+    ),
+  ).toEqual([
+    { subject: 'grows', severity: 'critical', open: true, note: null },
+    { subject: 'lasts', severity: 'critical', open: true, note: 'mine' },
+    { subject: 'passes', severity: 'critical', open: false, note: null },
+  ]);
+  for (const id of all) network.voteAll(id, 'up');
+  for (const id of all) await heard('first', id, 'warning.resolved');
+  expect(all.map((id) => listPages(id).length)).toEqual([1, 1, 1]);
 });

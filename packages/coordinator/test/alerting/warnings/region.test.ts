@@ -67,3 +67,22 @@ test('by default, it opens with the round that confirms the failure', () => {
   const open = openAfter(['none', 'eu', 'eu', 'none', 'none'], 'on');
   expect(open.map((problems) => problems?.length ?? 0).join('')).toBe('00110');
 });
+
+test('a warning from memory outlasts the rounds that ask other regions', () => {
+  const monitor = monitorOf('shop');
+  let state = initialState(1, buildEngineConfig(monitor));
+  const problem = { summary: '', reason: '', regions: ['eu'], stage: 2 };
+  let known: Known = { open: [problem], isAhead: true };
+  const open = ['ap', 'us', 'eu'].map((region, i) => {
+    const [at, id] = [T0 + i * 30_000, `r${i}`];
+    const votes = members.map((one) => ({ ...one, agent: 'a', vote: 'up' as const, slow: false }));
+    const asked = step(state, { type: 'round.due', at, round: id, members });
+    const decided = step(asked.state, { type: 'votes', at, round: id, votes });
+    const closed = decided.effects.find((effect) => effect.type === 'round.closed');
+    const round = { ...closed!.round, votes: votes.filter((one) => one.region === region) };
+    state = decided.state;
+    known = judgeRound(REGION, { monitor, state, round, results: [] }, known);
+    return known.open?.length;
+  });
+  expect(open).toEqual([1, 1, 0]);
+});

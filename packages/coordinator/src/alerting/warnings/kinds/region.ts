@@ -31,6 +31,7 @@ const OWN_LINK_MS = 180_000;
 
 export const REGION = warningKind<Suspects>({
   name: 'region',
+  canPage: true,
   takesLateVotes: true,
   stored: beginnings,
   // Turning the warning off does not turn the page off.
@@ -51,6 +52,11 @@ export const REGION = warningKind<Suspects>({
     const shown = look(seen);
     if (shown === undefined) return { memory };
     const [problem] = shown;
+    if (problem === undefined && seen.isAhead && open.some(({ stage = 0 }) => stage > 0)) {
+      // The engine has yet to see this failure, and a steady round may ask only a region that is well.
+      const awaited = judgeLasting(seen, memory, [], { endsAfterRounds: 1 }).memory;
+      if (awaited !== undefined) return { memory: awaited };
+    }
     if (problem === undefined || (limitMs === Infinity && problem.route === undefined)) {
       return { problems: [], resolution: open.length === 0 ? undefined : findResolution(seen) };
     }

@@ -8,6 +8,7 @@ import { describeFailures, failedVotes } from './failures.ts';
 export const UNCONFIRMED = warningKind<Suspects>({
   name: 'unconfirmed',
   route: 'outage',
+  canPage: true,
   judge: (seen, memory) => {
     const { confirmRounds, confirmAfterMs } = seen.monitor.policy;
     return judgeLasting(seen, memory, look(seen), {

@@ -8,7 +8,6 @@ import {
   IncidentResource,
   Strict,
   Uuid7,
-  isTrustMonitorError,
   readAckInput,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
@@ -19,8 +18,10 @@ import { endpoints } from '../../http/endpoints.ts';
 import { acknowledge, addNote, unacknowledge } from '../../../alerting/incidents/notes.ts';
 import { resolveByHand } from '../../../alerting/incidents/resolve.ts';
 import { ESCALATE_SUMMARY, escalateByHand } from '../alerts/escalate.ts';
+import { guardInMemoryToo, orInMemory } from '../alerts/in-memory.ts';
+import { selectContinuation } from '../../../alerting/messages/carried-table.ts';
 import { loadIncident, showUntil } from './show.ts';
-import { ofIncident, redactorFor } from './limits.ts';
+import { ofIncident, ofOutage, redactorFor } from './limits.ts';
 import { reachIn } from '../../http/access/teams.ts';
 
 const Path = Strict({ id: Uuid7 });
@@ -38,7 +39,7 @@ export function incidentAckRoutes(
 
   api.post('/v1/incidents/:id/ack', {
     scope: 'incidents:write',
-    teams: ofIncident,
+    teams: guardInMemoryToo(memory, 'incident', ofOutage),
     config: { outlivesDatabase: true },
     summary:
       'Acknowledge an incident until it gets worse, or `for` (default: the `ackTimeout` of its route) ' +
@@ -54,15 +55,15 @@ export function incidentAckRoutes(
       } = asked;
       const request = { id, ...readAckInput(body), actor, atMs: clock() };
       const group = body.group === true ? reachIn(asked) : undefined;
-      if (memory?.isDatabaseAway === true && memory.has(id))
-        return showNote(memory.acknowledgeIncident(request));
-      try {
-        const peers = group && (await listOpenPeers(database, id, group));
-        return showNote(await acknowledge(database, { ...request, peers }, settings.publicUrl));
-      } catch (error) {
-        if (memory === null || !isTrustMonitorError(error, 'postgres.unavailable')) throw error;
-        return showNote(memory.acknowledgeIncident(request));
-      }
+      const ack = await orInMemory(memory, id, {
+        async stored() {
+          const incident = (await selectContinuation(database, id)) ?? id;
+          const peers = group && (await listOpenPeers(database, incident, group));
+          return acknowledge(database, { ...request, id: incident, peers }, settings.publicUrl);
+        },
+        remembered: (alerts) => alerts.acknowledgeIncident(request),
+      });
+      return showNote(ack);
     },
   });
 

@@ -1,6 +1,7 @@
 /** Limits incidents to a team, and leaves out what they say about the monitors of others. */
 import type { IncidentAlert, TimelineEntry } from '@trustmonitor/protocol';
 import { UNNAMED } from '../../../alerting/causes/around.ts';
+import { selectContinuation } from '../../../alerting/messages/carried-table.ts';
 import { ofOwner } from '../../http/access/teams.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectIncident, type StoredIncident } from '../../../platform/store/incidents.ts';
@@ -9,6 +10,12 @@ import { OTHER_CHANNEL, type Reach } from '../../../platform/teams/index.ts';
 export const ofIncident = ofOwner(
   'incident',
   async (db, id) => (await selectIncident(db, id))?.monitor,
+);
+
+/** The id may also be that of the unrecorded outage which the incident continues. */
+export const ofOutage = ofOwner(
+  'incident',
+  async (db, id) => (await selectIncident(db, (await selectContinuation(db, id)) ?? id))?.monitor,
 );
 
 /** An explanation from before the team existed may name another team's monitor. */
