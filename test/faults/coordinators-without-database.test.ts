@@ -31,7 +31,7 @@ const FAULTS = [
   { database: 'away', loses: 'no' },
 ] as const;
 
-const pair = await startPair();
+const pair = await startPair({ isBundled: true });
 const { world } = pair;
 const { network, truth, sql } = world;
 const { api } = network;

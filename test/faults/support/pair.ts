@@ -9,7 +9,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, onTestFailed } from 'vitest';
 import { selectRounds } from '../../../packages/coordinator/src/platform/store/rounds/index.ts';
 import { showLogsOnFailure, type Replica } from '../../support/network.ts';
-import { COMPILED_COORDINATOR } from '../../support/program.ts';
+import { COMPILED_COORDINATOR, COORDINATOR } from '../../support/program.ts';
 import { promisedMs } from './scale.ts';
 import { REGIONS, startWorld, watch } from './world.ts';
 
@@ -30,8 +30,11 @@ export type Pair = Awaited<ReturnType<typeof startPair>>;
 
 const portOf = ({ api }: Replica): string => new URL(api.url).port;
 
-/** Call at the top level of a test file. It watches the monitors `steady` and `failing`. */
-export async function startPair() {
+/**
+ * Call at the top level of a test file. It watches the monitors `steady` and `failing`. A bundled coordinator
+ * starts faster, but cannot die at a statement.
+ */
+export async function startPair({ isBundled = false } = {}) {
   const { url: databaseUrl } = await createTestDatabase();
   const { hostname, port } = new URL(databaseUrl);
   const ways = new Map<string, Ways>();
@@ -47,7 +50,7 @@ export async function startPair() {
   const dieAt = join(await mkdtemp(join(tmpdir(), 'tm-faults-die-')), 'at.json');
   const world = await startWorld({
     databaseUrl,
-    coordinatorScript: COMPILED_COORDINATOR,
+    coordinatorScript: isBundled ? COORDINATOR : COMPILED_COORDINATOR,
     broker: async (config) => {
       const broker = await testNats(config);
       brokerPort = Number(new URL(broker.url).port);
@@ -61,8 +64,7 @@ export async function startPair() {
       return {
         DATABASE_URL: way.database.through(usual['DATABASE_URL']),
         TM_NATS_URL: way.broker.through(usual['TM_NATS_URL']!),
-        NODE_OPTIONS: `--require ${DIE_AT}`,
-        TM_TEST_DIE_FILE: dieAt,
+        ...(!isBundled && { NODE_OPTIONS: `--require ${DIE_AT}`, TM_TEST_DIE_FILE: dieAt }),
         ...settings,
       };
     },
