@@ -1,9 +1,20 @@
-import { digestOf, logLeafOf, signEnvelope, type TrustedKeyRing } from '@trustmonitor/evidence';
+import {
+  appendLeaves,
+  digestOf,
+  EMPTY_TREE,
+  formatEntries,
+  headOf,
+  logLeafOf,
+  signEnvelope,
+  type TrustedKeyRing,
+} from '@trustmonitor/evidence';
 import { generateSigner } from '@trustmonitor/evidence/node';
 import { BATCH_TYPE, PAYLOAD_TYPES, type Batch, type Envelope } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { BatchChains } from '../../../src/commands/evidence/log/audit/batch-chains.ts';
 import { Documents } from '../../../src/commands/evidence/log/audit/documents.ts';
+import { readLaterLeaves } from '../../../src/commands/evidence/log/audit/later-leaves.ts';
+import { CompactRange, leafHash } from '../../../src/commands/evidence/log/audit/tree.ts';
 import { parseLeaf } from '../../../src/commands/evidence/log/audit/leaf.ts';
 import type { LogClient } from '../../../src/platform/api/log-client.ts';
 import { Findings } from '../../../src/commands/evidence/log/audit/report.ts';
@@ -65,7 +76,7 @@ function overtake(...others: number[]) {
 }
 
 test('only a batch from just before the checkpoint may still be on its way', () => {
-  expect(overtake(4).chains.listInFlight()).toEqual([{ kid: 'key', digest: '2' }]);
+  expect(overtake(4).chains.listInFlight()).toEqual(['2']);
   expect(overtake(4, 5, 6).chains.listInFlight()).toEqual([]);
   expect(overtake(2).chains.listInFlight()).toEqual([]);
 });
@@ -84,47 +95,58 @@ test.each([
   expect(findings.list()[0]).toMatchObject({ ok });
 });
 
-test.each([true, false])(
-  'batches from after the checkpoint close a hole if genuine: %s',
-  async (ok) => {
-    const signer = generateSigner();
-    const { kid, publicKey } = signer;
-    const served = new Map<string, Envelope>();
-    const leaves = [1, 2, 3, 4].map((seq) => {
-      const prev = [...served.keys()].at(-1) ?? null;
-      const batch = {
-        _type: BATCH_TYPE,
-        agent: 'eu',
-        network: 'acme',
-        prev,
-        root: '0'.repeat(64),
-        sealedAt: atMinute(0),
-        seen: null,
-        seq,
-        size: 1,
-      };
-      const payload = Buffer.from(JSON.stringify(batch));
-      const envelope = signEnvelope(PAYLOAD_TYPES.batch, payload, signer);
-      const other = Buffer.from(JSON.stringify({ ...batch, size: 2 })).toString('base64');
-      served.set(digestOf(payload), ok || seq !== 2 ? envelope : { ...envelope, payload: other });
-      return logLeafOf(envelope, [publicKey]);
-    });
-    const key = {
-      kid,
-      publicKey,
-      role: 'agent-vote',
-      region: 'eu',
+test.each([
+  { how: 'are logged', logged: [0, 3, 1, 2], ok: true },
+  { how: 'are only served', logged: [0, 3, 2], ok: false },
+  { how: 'are in tiles that nobody signed', logged: [0, 3, 2, 2], shown: [0, 3, 1, 2], ok: false },
+  { how: 'are in a fork', logged: [3, 0, 1, 2], ok: false },
+  { how: 'are altered', logged: [0, 3, 1, 2], altered: 2, ok: false },
+])('later batches that $how close a hole: $ok', async ({ logged, shown = logged, altered, ok }) => {
+  const signer = generateSigner();
+  const { kid, publicKey } = signer;
+  const served = new Map<string, Envelope>();
+  const leaves = [1, 2, 3, 4].map((seq) => {
+    const prev = [...served.keys()].at(-1) ?? null;
+    const batch = {
+      _type: BATCH_TYPE,
       agent: 'eu',
-      revokedAtLogSize: null,
+      network: 'acme',
+      prev,
+      root: '0'.repeat(64),
+      sealedAt: atMinute(0),
+      seen: null,
+      seq,
+      size: 1,
     };
-    const ring = { previous: null, find: () => key } as unknown as TrustedKeyRing;
-    const client = { payload: (digest: string) => Promise.resolve(served.get(digest)) };
-    const findings = new Findings();
-    const documents = new Documents(client as unknown as LogClient, ring, findings);
-    await documents.take([parseLeaf(0, leaves[0]!), parseLeaf(1, leaves[3]!)]);
-    expect(findings.list()).toEqual([]);
-    await documents.takeInFlight();
-    documents.finish();
-    expect(findings.list().find(({ code }) => code === 'batch.chain')).toMatchObject({ ok });
-  },
-);
+    const payload = Buffer.from(JSON.stringify(batch));
+    const envelope = signEnvelope(PAYLOAD_TYPES.batch, payload, signer);
+    const other = Buffer.from(JSON.stringify({ ...batch, size: 2 })).toString('base64');
+    served.set(digestOf(payload), seq !== altered ? envelope : { ...envelope, payload: other });
+    return logLeafOf(envelope, [publicKey]);
+  });
+  const key = {
+    kid,
+    publicKey,
+    role: 'agent-vote',
+    region: 'eu',
+    agent: 'eu',
+    revokedAtLogSize: null,
+  };
+  const ring = { previous: null, find: () => key } as unknown as TrustedKeyRing;
+  const client = { payload: (digest: string) => Promise.resolve(served.get(digest)) };
+  const findings = new Findings();
+  const documents = new Documents(client as unknown as LogClient, ring, findings);
+  await documents.take([parseLeaf(0, leaves[0]!), parseLeaf(1, leaves[3]!)]);
+  expect(findings.list()).toEqual([]);
+  const range = new CompactRange();
+  for (const at of [0, 3]) range.add(leafHash(leaves[at]!));
+  const { tree } = appendLeaves(
+    EMPTY_TREE,
+    logged.map((at) => leafHash(leaves[at]!)),
+  );
+  const tile = () => Promise.resolve(formatEntries(shown.map((at) => leaves[at]!)));
+  const later = { size: tree.size, root: headOf(tree) };
+  await documents.takeLater(await readLaterLeaves(range, later, { tile }, findings));
+  documents.finish();
+  expect(findings.list().find(({ code }) => code === 'batch.chain')).toMatchObject({ ok });
+});

@@ -22,6 +22,7 @@ import { Documents } from '../../../src/commands/evidence/log/audit/documents.ts
 import { parseLeaf, splitBundle } from '../../../src/commands/evidence/log/audit/leaf.ts';
 import { AUDIT_CHECKS, Findings } from '../../../src/commands/evidence/log/audit/report.ts';
 import {
+  CompactRange,
   computeTree,
   firstDifference,
   leafHash,
@@ -64,6 +65,14 @@ describe('the tree', () => {
       }
     },
   );
+
+  test('grows from its compact range', async () => {
+    const range = new CompactRange();
+    while (range.size < 40) {
+      range.add(leafHash(bodyOf(range.size)));
+      expect(range.root).toEqual((await audited(range.size)).root);
+    }
+  });
 
   test('finds the first hash that differs or is missing', () => {
     const tile = new Uint8Array(96);

@@ -71,15 +71,13 @@ export class BatchChains {
     this.#headOf(kid, agent).gone += 1;
   }
 
-  /** The missing batches that may have been on their way when the checkpoint was signed. Call at its end. */
-  listInFlight(): { kid: string; digest: string }[] {
-    return [...this.#heads].flatMap(([kid, head]) => {
+  /** The digests of missing batches that may have been on their way when the checkpoint was signed. Call at its end. */
+  listInFlight(): string[] {
+    return [...this.#heads.values()].flatMap((head) => {
       while (head.ahead.size > 0 && this.#passGap(head));
       const next = head.ahead.get(Math.min(...head.ahead.keys()));
       if (next === undefined || next.prev === null) return [];
-      return this.#newestMs - parseTimestamp(next.sealedAt) < IN_FLIGHT_MS
-        ? { kid, digest: next.prev }
-        : [];
+      return this.#newestMs - parseTimestamp(next.sealedAt) < IN_FLIGHT_MS ? next.prev : [];
     });
   }
 

@@ -30,7 +30,6 @@ import {
   type Envelope,
   type LogGap,
 } from '@trustmonitor/protocol';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogClient } from '../../../../platform/api/log-client.ts';
 import { BatchChains } from './batch-chains.ts';
 import { IncidentChains, LoggedRings } from './chains.ts';
@@ -42,9 +41,6 @@ import { LoggedRules } from './rules.ts';
 import { openSigned, refused } from './signed.ts';
 
 const CONCURRENT_REQUESTS = 16;
-
-/** An agent sends a batch again if it gets no receipt within seconds. */
-const IN_FLIGHT = { tries: 20, everyMs: 500 };
 
 const batchParser = parserOf(Batch, 'message.malformed');
 
@@ -58,6 +54,8 @@ export class Documents {
   readonly #maintenance: MaintenanceChains;
   readonly #decisions: GateDecisions;
   readonly #rules: LoggedRules;
+  /** From after the checkpoint, by digest. */
+  readonly #later = new Map<string, LoggedLeaf>();
   #count = 0;
   #gone = 0;
   #newestGone = -1;
@@ -87,25 +85,19 @@ export class Documents {
     this.#count += leaves.length;
   }
 
-  /** Completes the chains with the batches that were logged just after the checkpoint. Their successors name their digests. */
-  async takeInFlight(): Promise<void> {
-    const taken = new Set<string>();
-    for (let tries = 0; tries < IN_FLIGHT.tries && this.#findings.list().every(({ ok }) => ok);) {
-      const [wanted] = this.#batches.listInFlight();
-      if (wanted === undefined || taken.has(wanted.digest)) return;
-      const { digest, kid } = wanted;
-      const envelope = await this.#client.payload(digest);
-      if (envelope === null) {
-        tries += 1;
-        await sleep(IN_FLIGHT.everyMs);
-        continue;
-      }
-      taken.add(digest);
-      this.#findings.attempt('batch.chain', () => {
-        const payload = decodeBase64(envelope.payload, 'the payload');
-        if (digestOf(payload) === digest)
-          this.#batches.add(this.#count, digest, kid, batchOf(payload));
-      });
+  /** Whether the audit can still pass with batches that were logged just after the checkpoint. */
+  get awaitsBatches(): boolean {
+    return this.#findings.list().every(({ ok }) => ok) && this.#batches.listInFlight().length > 0;
+  }
+
+  /** Takes those leaves of a later checkpoint that complete a chain. Their successors name their digests. */
+  async takeLater(leaves: readonly LoggedLeaf[]): Promise<void> {
+    for (const leaf of leaves) this.#later.set(leaf.digest, leaf);
+    for (;;) {
+      const found = this.#batches.listInFlight().flatMap((digest) => this.#later.get(digest) ?? []);
+      if (found.length === 0) return;
+      for (const { digest } of found) this.#later.delete(digest);
+      await this.take(found);
     }
   }
 

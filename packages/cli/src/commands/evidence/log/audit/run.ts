@@ -8,6 +8,7 @@
  *
  * A failed check does not stop the remaining ones: the report lists every fault.
  */
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   cosignatureTime,
   formatNote,
@@ -27,11 +28,22 @@ import type { LogClient } from '../../../../platform/api/log-client.ts';
 import { findLostIncidents, lostIncidents } from '../../../../platform/log/lost.ts';
 import { logKeyOf, trustedRing } from '../../../../platform/log/trust.ts';
 import { Documents } from './documents.ts';
+import { readLaterLeaves } from './later-leaves.ts';
 import { parseLeaf, splitBundle } from './leaf.ts';
 import { OneMonitor } from './one-monitor.ts';
 import { Findings, type AuditReport } from './report.ts';
 import { refused } from './signed.ts';
-import { computeTree, firstDifference, leafHash, tilePath, type ComputedTile } from './tree.ts';
+import {
+  CompactRange,
+  computeTree,
+  firstDifference,
+  leafHash,
+  tilePath,
+  type ComputedTile,
+} from './tree.ts';
+
+/** An agent sends a batch again within seconds, and a quiet log gets a checkpoint every ten. */
+const IN_FLIGHT = { tries: 30, everyMs: 1_000 };
 
 type Noted = Checkpoint & { readonly note: SignedNote };
 
@@ -52,7 +64,12 @@ export async function auditLog(
       ? null
       : new OneMonitor(monitor, await client.monitorLog(monitor), ring, findings);
   const documents = one ?? new Documents(client, ring, findings);
-  await auditTree(checkpoint, client, documents, findings, progress);
+  const range = await auditTree(checkpoint, client, documents, findings, progress);
+  if (range !== null) {
+    if (documents instanceof Documents)
+      await awaitBatches(documents, range, client, ring, findings);
+    documents.finish();
+  }
   const checks = findings.list();
   const { origin, size, note } = checkpoint;
   const gaps = await Promise.all(
@@ -87,13 +104,38 @@ async function auditHead(
   const ring = findings.attempt('keyring.chain', () => trustedRing(envelopes, root));
   if (ring === null) return null;
   findings.done('keyring.chain', `${ring.network}: version ${ring.version} from the pinned root`);
+  const checkpoint = await auditCheckpoint(client, ring, findings);
+  return checkpoint && { ring, checkpoint };
+}
 
+async function auditCheckpoint(
+  client: LogClient,
+  ring: TrustedKeyRing,
+  findings: Findings,
+): Promise<Noted | null> {
   const text = await client.checkpoint();
   const checkpoint = findings.attempt('log.signature', () => openCheckpoint(text));
   if (checkpoint === null) return null;
   checkSignature(checkpoint, ring, findings);
   checkWitnesses(checkpoint, ring, findings);
-  return { ring, checkpoint };
+  return checkpoint;
+}
+
+/** A checkpoint can fall between a batch and one that has overtaken it. */
+async function awaitBatches(
+  documents: Documents,
+  range: CompactRange,
+  client: LogClient,
+  ring: TrustedKeyRing,
+  findings: Findings,
+): Promise<void> {
+  for (let tries = 0; tries < IN_FLIGHT.tries && documents.awaitsBatches; tries++) {
+    if (tries > 0) await sleep(IN_FLIGHT.everyMs);
+    const own = new Findings();
+    const later = await auditCheckpoint(client, ring, own);
+    if (later === null || own.list().some(({ ok }) => !ok)) continue;
+    await documents.takeLater(await readLaterLeaves(range, later, client, findings));
+  }
 }
 
 function openCheckpoint(text: string): Noted {
@@ -132,14 +174,15 @@ function checkWitnesses({ note, size }: Noted, ring: TrustedKeyRing, findings: F
 /** A bundle of leaves is missing, so the tree cannot be computed. */
 class NotServed extends Error {}
 
-/** Streams all leaves once, from left to right. */
+/** Streams all leaves once, from left to right. Returns null if some are missing. */
 async function auditTree(
   { size, root }: Checkpoint,
   client: LogClient,
   documents: Documents | OneMonitor,
   findings: Findings,
   progress: (leaves: number, size: number) => void,
-): Promise<void> {
+): Promise<CompactRange | null> {
+  const range = new CompactRange();
   let tiles = 0;
 
   async function readLeaves(start: number, count: number): Promise<Uint8Array[]> {
@@ -157,7 +200,9 @@ async function auditTree(
     });
     await documents.take(leaves);
     progress(start + count, size);
-    return bodies.map(leafHash);
+    const hashes = bodies.map(leafHash);
+    for (const hash of hashes) range.add(hash);
+    return hashes;
   }
 
   async function compareTile({ path, hashes }: ComputedTile): Promise<void> {
@@ -179,7 +224,7 @@ async function auditTree(
   } catch (error) {
     if (!(error instanceof NotServed)) throw error;
     findings.fault('log.entries', error.message);
-    return;
+    return null;
   }
   if (firstDifference(root, computed) !== null) {
     findings.fault(
@@ -191,8 +236,7 @@ async function auditTree(
   findings.done('log.root', base64(root));
   findings.done('log.tiles', `${tiles} tiles`);
   findings.done('log.leaves', `${size} entries of signed documents`);
-  if (documents instanceof Documents) await documents.takeInFlight();
-  documents.finish();
+  return range;
 }
 
 const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('base64');

@@ -7,7 +7,7 @@
  */
 import { createHash } from 'node:crypto';
 
-const TILE_WIDTH = 256;
+export const TILE_WIDTH = 256;
 const HASH_BYTES = 32;
 
 /** A full tile, or the last one of its level. */
@@ -82,6 +82,28 @@ function tileLevelOf(size: number): number {
     if (rest === TILE_WIDTH) return level;
   }
   return 0;
+}
+
+/** The roots of a tree's complete subtrees, largest first, which is all that it needs to grow. */
+export class CompactRange {
+  readonly #roots: Uint8Array[] = [];
+  #size = 0;
+
+  get size(): number {
+    return this.#size;
+  }
+
+  /** Needs a leaf. */
+  get root(): Uint8Array {
+    return this.#roots.reduceRight((right, left) => foldOf([left, right]));
+  }
+
+  add(leaf: Uint8Array): void {
+    this.#roots.push(leaf);
+    this.#size += 1;
+    for (let rest = this.#size; rest % 2 === 0; rest /= 2)
+      this.#roots.push(foldOf(this.#roots.splice(-2)));
+  }
 }
 
 /** The unfinished tile of each level. */
