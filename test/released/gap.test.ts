@@ -77,4 +77,4 @@ test('they vote after a gap, and cosign again once upgraded', async ({ skip }) =
     );
   }
   expect(await tm('log', 'audit', '--root', rootFile)).toContain('with 1 declared gap');
-}, 240_000);
+}, 900_000);

@@ -319,3 +319,17 @@ test('a slow witness that answers a repeated request with 409 raises no alarm', 
   await checkpointer.stop();
   expect(lines).toEqual([]);
 });
+
+test('a reply that comes too late still says where the next request must start', async () => {
+  await grow(1);
+  const { checkpointer, asked } = await startBesideAgent((_request, size) => [
+    { status: 200, size },
+    { status: 409, size: 2, checkpoint: size - 1 },
+  ]);
+  onTestFinished(() => checkpointer.stop());
+  await until('a request from there', async () => {
+    if ((await cosignedSize()) === (await selectLogTree(database)).size) await grow(1);
+    checkpointer.wake();
+    return asked.some(({ oldSize }) => oldSize === 2);
+  });
+});

@@ -89,6 +89,8 @@ export class Checkpointer {
   #public: HttpWitnesses;
   /** Size of the newest tree that each witness is known to have cosigned. */
   readonly #known = new Map<string, number>();
+  /** The same from replies that came too late, for the next head. */
+  readonly #late = new Map<string, number>();
   readonly #missing = new MissingBatches();
   #pending: PendingHead | null = null;
   #newestSize = 0;
@@ -173,6 +175,8 @@ export class Checkpointer {
       enoughAtMs: isEnough(witnessSet, new Set()) ? clock() : null,
     };
     this.#pending = head;
+    for (const [agent, size] of this.#late) this.#known.set(agent, size);
+    this.#late.clear();
     this.#askPublic(head);
     for (const witness of witnessSet.witnesses) await this.#ask(head, witness);
   }
@@ -215,7 +219,12 @@ export class Checkpointer {
     if (firstMissing !== undefined) this.#known.set(reply.agent, reply.size);
     const head = this.#pending;
     const witness = head?.witnessSet.witnesses.find(({ agent }) => agent === reply.agent);
-    if (head === null || witness === undefined || reply.checkpoint !== head.size) return;
+    if (head === null || witness === undefined || reply.checkpoint !== head.size) {
+      // Otherwise a witness that was late once needs two requests for every later head, and stays late.
+      if (reply.status === 200 || reply.status === 409) this.#late.set(reply.agent, reply.size);
+      return;
+    }
+    this.#late.delete(reply.agent);
     // A witness that has seen a larger tree than ours is refusing.
     const isBehind = reply.size <= head.size;
     if (reply.status === 409 && isBehind) {
