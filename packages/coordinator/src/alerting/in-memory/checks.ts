@@ -54,6 +54,8 @@ export class Checks {
   readonly #stopped = new Set<string>();
   /** By monitor, while it fails. */
   readonly #failures = new Map<string, ResultRow[]>();
+  /** Those that the loop over PostgreSQL tries to store again now and then: see `core/loop/refusals.ts`. */
+  #refused: ReadonlySet<string> | null = null;
 
   constructor(deps: ChecksDeps) {
     this.#deps = deps;
@@ -93,6 +95,7 @@ export class Checks {
   follow(shards: ReadonlySet<number>, only: ReadonlySet<string> | null): void {
     const { loop, store } = this.#deps;
     const { monitors } = this.#loop;
+    this.#refused = only;
     const isWanted = ({ shard, definition }: Pick<ScheduledMonitor, 'shard' | 'definition'>) =>
       shards.has(shard) && (only?.has(definition.id) ?? true);
     for (const scheduled of monitors.all()) {
@@ -184,7 +187,14 @@ export class Checks {
     for (const { scheduled } of decisions.rounds) {
       const { streak, round } = decisions.read(scheduled).state;
       if (streak === null && round === null) this.#failures.delete(scheduled.definition.id);
+      this.#yieldToTrial(scheduled.definition.id);
     }
+  }
+
+  /** A trial takes the place of a check. This follows a decided round, so no two in a row are skipped. */
+  #yieldToTrial(monitor: string): void {
+    const trial = this.#refused?.has(monitor) ? this.#deps.loop().monitors.get(monitor) : undefined;
+    if (trial !== undefined) this.#loop.yieldTick(monitor, trial.nextTickAt);
   }
 
   #describe(step: MonitorEffect<IncidentEffect>): Change {

@@ -113,6 +113,16 @@ export class MemoryLoop {
     this.#loop.wake();
   }
 
+  /** Skips the monitor's next tick if another loop checks it at `otherAtMs`, unless a change is pending. */
+  yieldTick(id: string, otherAtMs: number): void {
+    const scheduled = this.#scheduler.get(id);
+    if (scheduled === undefined) return;
+    const { state, nextTickAt, definition } = scheduled;
+    const isIdle = state.round === null && state.streak === null;
+    if (isIdle && Math.abs(otherAtMs - nextTickAt) < definition.intervalMs / 2)
+      this.#scheduler.adopt(id, { ...scheduled, nextTickAt: nextTickAt + definition.intervalMs });
+  }
+
   takeVotes(keepalive: Keepalive): void {
     const { keyRings, clock } = this.#deps;
     const voter = keyRings.ring.voters().find(({ agent }) => agent === keepalive.agent);

@@ -1,4 +1,5 @@
 /** The database keeps refusing the commits of one monitor. */
+import { uuid7Time } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
@@ -34,7 +35,7 @@ const heard = (words: RegExp) =>
 test('it is named and paged, keeps its pace, and gets its incident once the fault is fixed', async () => {
   network.showLogsOnFailure();
   const tables = { shop: 'incident', blog: 'result' };
-  const rounds = { shop: new Set<string>(), blog: new Set<string>() };
+  const rounds = { shop: new Map<string, boolean>(), blog: new Map<string, boolean>() };
   const ids = ['shop', 'blog'] as const;
   for (const id of [...ids, 'bystander']) {
     network.voteAll(id, 'up');
@@ -46,8 +47,8 @@ test('it is named and paged, keeps its pace, and gets its incident once the faul
     await sql.rows(
       `alter table ${tables[id]} add constraint broken check (monitor <> '${id}') not valid`,
     );
-    network.behave(id, ({ round }) => {
-      rounds[id].add(round);
+    network.behave(id, ({ round, unrecorded = false }) => {
+      rounds[id].set(round, unrecorded);
       return 'down';
     });
   }
@@ -57,8 +58,16 @@ test('it is named and paged, keeps its pace, and gets its incident once the faul
   }
   network.voteAll('bystander', 'down');
   await api.incidentOf('bystander', 'open');
-  // One round a second, the trials, and the rounds that confirm the outage.
-  const most = ((performance.now() - since) / 1_000) * (1 + 1 / 8) + 8;
+  await until('a trial with a tick to itself, between two checks from memory', () => {
+    const all = [...rounds.shop].map(([id, isInMemory]) => ({ atMs: uuid7Time(id), isInMemory }));
+    return all.some(
+      ({ atMs, isInMemory }, i) =>
+        !isInMemory &&
+        [all[i - 1], all[i + 1]].every((one) => one?.isInMemory && Math.abs(one.atMs - atMs) > 500),
+    );
+  });
+  // One round a second, and the rounds that confirm the outage.
+  const most = (performance.now() - since) / 1_000 + 8;
   for (const id of ids) expect(rounds[id].size).toBeLessThan(most);
 
   for (const id of ids) await sql.rows(`alter table ${tables[id]} drop constraint broken`);
