@@ -1,6 +1,6 @@
 /**
  * An asynchronous failover loses a seeded stretch of the lives of several incidents, while two coordinators keep
- * running. `TM_FAULTS_SEED` sets the first seed.
+ * running, or one is lost with the primary. `TM_FAULTS_SEED` sets the first seed.
  */
 // @module-tag scenario
 import { readFile } from 'node:fs/promises';
@@ -44,19 +44,20 @@ const soon = <T>(what: string, look: Parameters<typeof until<T>>[1]) =>
 
 test.for(Array.from({ length: SEEDS }, (_, i) => SEED + i))(
   'every outage is paged, escalates and resolves across an asynchronous failover, seed %i',
-  { timeout: 600_000 },
+  { timeout: 1_200_000 },
   async (seed) => {
     const rng = new Rng(seed, 'failover');
     const lostMs = rng.between(200, LOST_MS);
     // Some last long enough for the coordinators to page from memory.
     const readOnlyMs = rng.between(0, seed % 3 === 0 ? 25_000 : 3_000);
     const isPooled = seed % 5 === 0 && hasPooler();
+    const losesLeader = seed % 7 === 0;
     const startedAt = performance.now();
     const scene = await setUp(rng, CUT_AT_MS + lostMs + readOnlyMs / 2, isPooled);
     const { sites, network } = scene;
     const expectFewChecks = countChecks(sites);
 
-    await Promise.all([...sites.map(live), failOver(scene, lostMs, readOnlyMs)]);
+    await Promise.all([...sites.map(live), failOver(scene, lostMs, readOnlyMs, losesLeader)]);
     const failing = sites.filter(({ changesAtMs }) => changesAtMs.length === 1);
     await expectPagedAndEscalated(scene, failing);
     const early = seed % 2 === 0 ? await signGap(scene) : null;
@@ -126,16 +127,22 @@ const rootKeyOf = ({ network }: FailoverWorld): string =>
 const live = ({ target, changesAtMs }: Site) =>
   Promise.all(changesAtMs.map((ms, i) => sleep(ms).then(() => target.fail(i === 0 ? 'all' : []))));
 
-async function failOver(scene: Scene, lostMs: number, readOnlyMs: number): Promise<void> {
+async function failOver(
+  scene: Scene,
+  lostMs: number,
+  readOnlyMs: number,
+  losesLeader: boolean,
+): Promise<void> {
   await sleep(CUT_AT_MS);
   scene.stopReplication();
   await sleep(lostMs);
-  await scene.losePrimary();
+  await Promise.all([scene.losePrimary(), losesLeader && scene.network.coordinator.end('SIGKILL')]);
   await sleep(readOnlyMs);
   const before = (await scene.onStandby.rows<{ id: string }>('select id from coordinator')).map(
     ({ id }) => id,
   );
   await scene.promote();
+  if (losesLeader) await scene.network.startCoordinator();
   await soon(
     'both coordinators to reload',
     async () => (await scene.onStandby.count('coordinator', 'id <> all($1)', [before])) >= 2,

@@ -1,10 +1,10 @@
 /** Composes the way from an alert to a person, and the checks that this way works. */
-import type { Message } from './alerting/channels/registry.ts';
-import { OutboxSender } from './alerting/delivery/outbox-sender.ts';
 import { DependencyAsker } from './alerting/dependencies/asker.ts';
+import { OutboxSender, type Attempt } from './alerting/delivery/outbox-sender.ts';
 import type { SentPages } from './alerting/repair/sent-pages.ts';
 import { escalateAlert as escalate } from './alerting/routing/escalate.ts';
 import { AlertRouter } from './alerting/routing/router.ts';
+import { recallAlerts } from './alerting/in-memory/recall.ts';
 import { readSnapshot } from './alerting/in-memory/snapshot.ts';
 import { StoreSwitch } from './alerting/in-memory/store-switch.ts';
 import type { Unstored } from './alerting/in-memory/unstored.ts';
@@ -66,15 +66,18 @@ export async function openAlerting(
   const database = pool.inLane('notifying');
   const { lasting } = deps;
   await lasting.sent.restore(database, clock());
-  const onSent = (channel: string, { id, payload }: Pick<Message, 'id' | 'payload'>): void =>
-    lasting.sent.note({ id, channel, payload, sentAtMs: clock() });
+  await recallAlerts(database, lasting.unstored, lasting.sent);
   let watch: Pick<Alerting, 'own' | 'stores'> = { own: null, stores: null };
+  const onAttempt = (attempt: Attempt): void => {
+    const sent = { ...attempt, sentAtMs: clock() };
+    if (lasting.sent.note(sent)) watch.stores?.tellSent(sent);
+  };
   const isBehind = (): boolean => watch.stores?.isBehind ?? lasting.unstored.handovers.size > 0;
   const outbox = new OutboxSender({
     database,
     secretBox,
     escalate,
-    onSent,
+    onAttempt,
     isBehind,
     apiUrl,
     clock,

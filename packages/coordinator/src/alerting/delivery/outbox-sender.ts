@@ -75,6 +75,12 @@ const POLL_LATE_MS = 2;
  */
 const MAX_ATTEMPTS_IN_PART = 10;
 
+export interface Attempt extends Pick<Message, 'id' | 'payload'> {
+  readonly channel: string;
+  /** `uncertain`: it may have arrived, or has reached only some. */
+  readonly outcome: 'sending' | 'failed' | 'uncertain' | 'delivered';
+}
+
 interface OutboxSenderDeps {
   readonly database: Database;
   readonly secretBox: SecretBox;
@@ -82,8 +88,8 @@ interface OutboxSenderDeps {
   readonly clock: () => number;
   readonly apiUrl: string;
   readonly escalate: Escalate;
-  /** Called before it is recorded that a message has reached somebody, or may have. */
-  readonly onSent?: (channel: string, message: Pick<Message, 'id' | 'payload'>) => void;
+  /** Called before each attempt, and again before its outcome is recorded. */
+  readonly onAttempt?: (attempt: Attempt) => void;
   /** True while the outbox lacks what was sent from memory. An old alert could then follow its recovery. */
   readonly isBehind?: () => boolean;
 }
@@ -240,11 +246,13 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
 
   async #attempt(row: ClaimedRow, prepared: Prepared): Promise<void> {
     const claim = new ClaimKeeper(this.deps, row, this.stopSignal);
+    const attempt = { id: row.id, channel: row.channel, payload: row.payload as Payload };
+    this.deps.onAttempt?.({ ...attempt, outcome: 'sending' });
     const delivery = await this.#send(row, prepared, claim);
     const hasArrived = delivery.ok || delivery.retry === 'unconfirmed';
-    if (hasArrived || delivery.refusedFor !== undefined || claim.signal.aborted) {
-      this.deps.onSent?.(row.channel, { id: row.id, payload: row.payload as Payload });
-    }
+    const mayHave = hasArrived || delivery.refusedFor !== undefined || claim.signal.aborted;
+    const outcome = delivery.ok ? 'delivered' : mayHave ? 'uncertain' : 'failed';
+    this.deps.onAttempt?.({ ...attempt, outcome });
     await claim.end();
     if (delivery.receipts !== undefined) {
       await insertReceipts(this.deps.database, row.id, delivery.receipts);

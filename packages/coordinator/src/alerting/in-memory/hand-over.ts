@@ -1,7 +1,6 @@
 /** Stores the state of the router in memory, for the router over PostgreSQL to go on from (`routing/take-up.ts`). */
 import { isDeepStrictEqual } from 'node:util';
 import {
-  CALM,
   FIRST_MEMORY_EVENT,
   withStoredEvents,
   type MonitorMemory,
@@ -18,9 +17,6 @@ import { insertCarried, type Carried } from '../messages/carried-table.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import { insertRoutedEvent } from './unstored-table.ts';
 
-/** Until every shard has a coordinator again, and an outage is confirmed by signed votes. */
-const REOPENS_WITHIN_MS = 20_000;
-
 export interface Handover {
   readonly alerts: readonly Carried[];
   /** Those that have changed. */
@@ -30,11 +26,7 @@ export interface Handover {
   readonly messages: ReadonlyMap<number, AlertMessage>;
 }
 
-export async function storeHandover(
-  tx: Queryable,
-  handover: Handover,
-  nowMs: number,
-): Promise<void> {
+export async function storeHandover(tx: Queryable, handover: Handover): Promise<void> {
   await lockAlertTurn(tx);
   const stored = await selectRoutingState(tx);
   const alerts = new Map(stored.alerts);
@@ -48,7 +40,7 @@ export async function storeHandover(
   const state = {
     alerts,
     groups: withoutSent(stored, handover),
-    monitors: mergeMonitors(stored, handover, nowMs),
+    monitors: mergeMonitors(stored, handover),
   };
   await writeChanges(tx, stored, { state, ended: [] });
   await insertCarried(tx, handover.alerts);
@@ -70,11 +62,7 @@ function withoutSent(stored: RoutingState, handover: Handover): RoutingState['gr
   return groups;
 }
 
-function mergeMonitors(
-  stored: RoutingState,
-  handover: Handover,
-  nowMs: number,
-): Map<string, MonitorMemory> {
+function mergeMonitors(stored: RoutingState, handover: Handover): Map<string, MonitorMemory> {
   const monitors = new Map(stored.monitors);
   for (const [id, memory] of handover.monitors) {
     const known = stored.monitors.get(id);
@@ -84,14 +72,6 @@ function mergeMonitors(
     monitors.set(id, {
       ...memory,
       lastTurn: isStored ? memory.lastTurn : (known?.lastTurn ?? null),
-    });
-  }
-  // An outage has no alert until its incident opens. Its dependants wait meanwhile, as they do after a recovery.
-  for (const { monitor, state } of handover.alerts) {
-    if (monitor === null || state.facts.verdict !== 'down') continue;
-    monitors.set(monitor, {
-      ...(monitors.get(monitor) ?? CALM),
-      recoveredAtMs: nowMs + REOPENS_WITHIN_MS,
     });
   }
   return monitors;

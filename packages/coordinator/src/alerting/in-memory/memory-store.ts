@@ -232,9 +232,7 @@ export class MemoryStore implements RoutingStore {
       const knownAck = stored?.acknowledged?.id ?? null;
       if (!this.isUnrecorded(key))
         return state === stored ? [] : [{ state, knownAck, monitor: null }];
-      return state.over === null && monitor !== null
-        ? [{ state, knownAck, monitor: monitor.id }]
-        : [];
+      return monitor !== null ? [{ state, knownAck, monitor: monitor.id }] : [];
     });
     return {
       alerts,

@@ -4,6 +4,7 @@ import type { Monitor, Uuid7 } from '@trustmonitor/protocol';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { IncidentMessage } from '../messages/kinds/incident.ts';
 import type { Message } from '../messages/story.ts';
+import type { SentMessage } from '../repair/sent-pages.ts';
 import type { FiringNotice } from '../self-monitoring/notices/notices.ts';
 import type { StoredWarning } from '../warnings/warnings-table.ts';
 
@@ -59,4 +60,9 @@ export interface Page {
   readonly deliveredAtMs: number | null;
 }
 
-export type News = Change | WarningStep | Ack | Page;
+/** Told at any time, because its sender may be lost together with the database. */
+interface Sent extends SentMessage {
+  readonly type: 'sent';
+}
+
+export type News = Change | WarningStep | Ack | Page | Sent;

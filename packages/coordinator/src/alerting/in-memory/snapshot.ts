@@ -72,6 +72,8 @@ export async function readSnapshot(db: Queryable, nowMs: number): Promise<Snapsh
 export class SnapshotReader extends BackgroundJob<TaskDeps> {
   protected readonly plan: JobPlan;
   current: Snapshot;
+  /** The same, unless `current` was read from a standby that is behind. */
+  furthest: Snapshot;
   readonly #tickMs: number;
   #lookedAt = performance.now();
 
@@ -83,6 +85,7 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
       everyMs: Math.min(POLL_MS, tickMs),
     };
     this.current = first;
+    this.furthest = first;
     this.#tickMs = tickMs;
   }
 
@@ -110,6 +113,7 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
     } else if (queued.some(({ waiting }) => waiting !== null)) {
       this.current = { ...this.current, queued: await readQueued(database, state, clock()) };
     }
+    if (Number(this.current.version) >= Number(this.furthest.version)) this.furthest = this.current;
     const restMs = this.#isStorm ? REST_FACTOR * (performance.now() - beganAt) : 0;
     return Math.max(this.plan.everyMs, Math.min(LONGEST_REST_MS, restMs));
   }

@@ -21,7 +21,7 @@ import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { Database } from '../../platform/store/database.ts';
 import type { CheckingLoop } from '../dependencies/checker.ts';
 import { CARRIED_FOR_MS } from '../messages/carried-table.ts';
-import type { SentPages } from '../repair/sent-pages.ts';
+import type { SentMessage, SentPages } from '../repair/sent-pages.ts';
 import { MemoryAcks } from './acks.ts';
 import { DowntimeWriter } from './downtime.ts';
 import { listShards, planDuties, type Duties } from './duties.ts';
@@ -46,6 +46,7 @@ export interface StoreSwitchDeps extends Omit<
 > {
   readonly loop: () => DecisionLoop;
   readonly sent: Pick<SentPages, 'note'>;
+  readonly guard: { readonly hasRewound: boolean };
   /** For the copies, which must not delay a page. */
   readonly backgroundDatabase: Database;
   readonly isWritable: () => boolean;
@@ -150,6 +151,10 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     this.#snapshots.hurry();
   }
 
+  tellSent(message: SentMessage): void {
+    this.#peers.tell([{ type: 'sent', ...message }]);
+  }
+
   takeVotes(keepalive: Keepalive): void {
     if (this.#episode === null) return;
     this.#episode.checks.takeVotes(keepalive);
@@ -167,6 +172,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     await super.stop();
     this.#peers.stop();
     await this.#end();
+    if (this.deps.guard.hasRewound) this.deps.unstored.beforeRewind = this.#snapshots.furthest;
     const readers = [this.#snapshots.stop(), this.#copies.stop(), this.#downtime.stop()];
     const stored = this.#storing.stop().then(() => this.#store());
     await finishesWithin(STOP_MS, Promise.allSettled([...readers, stored]));
@@ -275,11 +281,12 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   #take(news: News): void {
     const { unstored, sent, clock } = this.deps;
     if (news.type === 'change') this.#episode?.store.addChange(news);
+    else if (news.type === 'sent') sent.note(news);
     else if (news.type === 'page') {
       const hasArrived = this.#episode?.outbox.note(news) ?? news.deliveredAtMs !== null;
       if (!hasArrived) return;
       unstored.pages.set(news.id, news);
-      sent.note({ ...news, sentAtMs: clock() });
+      sent.note({ ...news, sentAtMs: clock(), outcome: 'delivered' });
     } else if (!this.#seen.has(news.id)) {
       this.#seen.add(news.id);
       if (news.type === 'ack') unstored.acks.set(news.key, news);

@@ -9,6 +9,7 @@ import { selectWarningPage } from '../warnings/warnings-table.ts';
 import type { Downtime } from './downtime.ts';
 import { storeHandover, type Handover } from './hand-over.ts';
 import type { Ack, Page } from './news.ts';
+import type { Snapshot } from './snapshot.ts';
 import { upsertPages } from './unstored-table.ts';
 import { storeWarningStep, UnstoredWarnings } from './unstored-warnings.ts';
 
@@ -25,6 +26,8 @@ export class Unstored {
   readonly downtimes = new Set<Downtime>();
   /** When an outage in memory last went on. Its acknowledgement waits for its incident from then. */
   lastInMemoryMs = 0;
+  /** The last copy from before the database went back, until `recall.ts` has taken it. */
+  beforeRewind: Snapshot | null = null;
 
   get isEmpty(): boolean {
     return this.handovers.size + this.acks.size + this.pages.size === 0 && this.warnings.isEmpty;
@@ -50,7 +53,7 @@ export class Unstored {
     await orGiveUp(upsertPages(database, pages), 'messages', deps);
     for (const page of pages) if (this.pages.get(page.id) === page) this.pages.delete(page.id);
     for (const handover of this.handovers) {
-      const stored = database.transaction((tx) => storeHandover(tx, handover, clock()));
+      const stored = database.transaction((tx) => storeHandover(tx, handover));
       await orGiveUp(stored, 'who was notified', deps);
       this.handovers.delete(handover);
     }

@@ -9,6 +9,8 @@ export const CARRIED_FOR_MS = 900_000;
 export interface Carried extends CarriedAlert {
   /** Set for an outage that has no incident. */
   readonly monitor: string | null;
+  /** It had one, until the database went back. */
+  readonly isLost?: true;
 }
 
 export async function insertCarried(tx: Queryable, all: readonly Carried[]): Promise<void> {
@@ -71,6 +73,13 @@ export async function selectContinuation(
     [outage],
   );
   return rows[0]?.incident;
+}
+
+/** People have got its recovery, so the monitor's next incident must page them. */
+export async function dropCarried(tx: Queryable, key: string): Promise<void> {
+  await tx.query('update carried_alert set carried = null where key = $1 and monitor is not null', [
+    key,
+  ]);
 }
 
 export async function pruneCarried(db: Queryable, days: number): Promise<void> {

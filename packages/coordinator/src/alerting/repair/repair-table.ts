@@ -123,3 +123,29 @@ export async function insertDelivered(
   );
   return new Set(rows.map(({ id }) => id));
 }
+
+/** For messages that the outbox has kept, while it has lost their delivery. */
+export async function markDelivered(
+  tx: Queryable,
+  messages: readonly Pick<DeliveredRow, 'id' | 'sentAtMs'>[],
+): Promise<void> {
+  await tx.query(
+    `update outbox o set delivered_at = to_timestamp(ms / 1000), last_error = null, phase = null
+       from unnest($1::uuid[], $2::float8[]) as given (id, ms)
+      where o.id = given.id and delivered_at is null and given_up_at is null`,
+    [messages.map(({ id }) => id), messages.map(({ sentAtMs }) => sentAtMs)],
+  );
+}
+
+/** When each of these alerts was last acknowledged, even if that has ended. */
+export async function selectAckTimes(
+  db: Queryable,
+  keys: readonly string[],
+): Promise<Map<string, number>> {
+  const { rows } = await db.query<{ key: string; at: Date }>(
+    `select key, max((message ->> 'at')::timestamptz) as at from alert_event
+      where key = any($1::text[]) and step = 'acknowledged' group by key`,
+    [keys],
+  );
+  return new Map(rows.map(({ key, at }) => [key, at.getTime()]));
+}

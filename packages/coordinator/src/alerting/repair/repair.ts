@@ -18,6 +18,7 @@ import {
   type AlertState,
 } from '@trustmonitor/alerting';
 import { targetOf, uuid7Time, type Monitor } from '@trustmonitor/protocol';
+import { QUIET_HEAD_EVERY_MS } from '../../history/evidence/log/pace.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -40,6 +41,7 @@ import {
   upsertAlerts,
 } from '../messages/alerts-table.ts';
 import { closingMessageOf, restateIncident } from '../messages/announce.ts';
+import { dropCarried } from '../messages/carried-table.ts';
 import { storedFacts } from '../messages/facts.ts';
 import { readRoutingConfig } from '../routing/config.ts';
 import { listSubjectKeys } from '../routing/subjects-table.ts';
@@ -99,6 +101,7 @@ export class IncidentRepair extends BackgroundJob<RepairDeps> {
 async function pageAgain(tx: Queryable, doubt: Doubt, { apiUrl, clock, log }: RepairDeps) {
   const { incident, monitor } = doubt;
   const stored = await lockIncident(tx, incident);
+  await lockAlertTurn(tx);
   if (stored?.resolvedAtMs !== null || !(await markPaged(tx, incident))) return;
   await endAlertSilently(tx, doubt, clock());
   await retireAck(tx, incident);
@@ -130,8 +133,10 @@ async function endAlertSilently(tx: Queryable, { incident }: Doubt, atMs: number
 
 /** The router notifies the channels that it knows of, or the first step if nothing is known. The rest is sent here. */
 async function sendRecoveries(tx: Queryable, doubt: Doubt, { apiUrl, clock }: RepairDeps) {
+  await lockAlertTurn(tx);
   const pages = await deleteDoubt(tx, doubt.incident);
   if (pages === null) return;
+  await dropCarried(tx, doubt.incident);
   const definition = (await selectMonitor(tx, doubt.monitor))?.definition ?? null;
   const known = (await selectIncident(tx, doubt.incident)) ?? describeLost(doubt, definition);
   const ended = { ...known, resolvedAtMs: clock() };
@@ -148,11 +153,23 @@ async function sendRecoveries(tx: Queryable, doubt: Doubt, { apiUrl, clock }: Re
   const paged = pages.flatMap(({ channel, isRecovery }) =>
     isRecovery || routed.includes(channel) ? [] : channel,
   );
-  if (paged.length === 0) return;
   const config = await readRoutingConfig(tx, clock(), listSubjectKeys(facts));
-  const declining = findReceivers(facts, config).filter(({ onResolve }) => !onResolve);
+  const receivers = findReceivers(facts, config);
+  if (alert === null && pages.length === 0) paged.push(...listLaterSteps(receivers, known));
+  const declining = receivers.filter(({ onResolve }) => !onResolve);
   const channels = paged.filter((id) => !declining.some(({ channel }) => channel === id));
-  await enqueue(tx, channels, message);
+  if (channels.length > 0) await enqueue(tx, channels, message);
+}
+
+/** The steps that became due in an incident which only the witnesses remember. */
+function listLaterSteps(
+  receivers: ReturnType<typeof findReceivers>,
+  { openedAtMs, resolvedAtMs }: StoredIncident,
+): string[] {
+  const lastedMs = resolvedAtMs === null ? 0 : resolvedAtMs - openedAtMs + QUIET_HEAD_EVERY_MS;
+  return receivers.flatMap(({ afterMs, channel }) =>
+    afterMs > 0 && afterMs <= lastedMs ? channel : [],
+  );
 }
 
 const listNotified = (alert: AlertState | null): string[] =>

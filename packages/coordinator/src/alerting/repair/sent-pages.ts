@@ -1,11 +1,12 @@
 /**
- * The recent messages about incidents that this process has sent. A database that goes back cannot unsend them, so
+ * The recent messages about incidents that any coordinator has sent. A database that goes back cannot unsend them, so
  * they outlast the reload. Those that it has lost return to the outbox as delivered, and their incidents are doubted.
  */
 import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertDoubts } from '../../platform/store/doubted-incidents.ts';
 import { prepareMessage } from '../delivery/enqueue.ts';
+import type { Attempt } from '../delivery/outbox-sender.ts';
 import { alertsIn } from '../delivery/team-message.ts';
 import {
   lockAlertTurn,
@@ -14,8 +15,7 @@ import {
   upsertAlerts,
 } from '../messages/alerts-table.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
-import type { Message } from '../messages/story.ts';
-import { insertDelivered, upsertPages, type DoubtedPage } from './repair-table.ts';
+import { insertDelivered, markDelivered, upsertPages, type DoubtedPage } from './repair-table.ts';
 
 /** Shorter than any retention of deliveries, so a message that the outbox lacks was lost. */
 const KEEP_MS = 12 * HOUR_MS;
@@ -23,10 +23,7 @@ const KEEP_MS = 12 * HOUR_MS;
 const MAX_ALERTS = 20_000;
 const RESTORED_AT_ONCE = 200;
 
-interface SentMessage {
-  readonly id: string;
-  readonly channel: string;
-  readonly payload: Message;
+export interface SentMessage extends Attempt {
   readonly sentAtMs: number;
 }
 
@@ -38,13 +35,34 @@ export class SentPages {
   readonly #messages = new Map<string, SentMessage>();
   #alerts = 0;
 
-  /** The message has reached somebody, or may have. */
-  note(message: SentMessage): void {
+  /** One that is left `sending` by a lost coordinator may have arrived. Returns whether this is news. */
+  note(message: SentMessage): boolean {
+    const { id, outcome } = message;
     const { length } = listIncidents(message);
-    if (length === 0 || this.#messages.has(message.id)) return;
-    this.#messages.set(message.id, message);
+    const known = this.#messages.get(id)?.outcome;
+    const isSettled = known === 'delivered' || (known === 'uncertain' && outcome !== 'delivered');
+    if (length === 0 || isSettled) return false;
+    if (this.#messages.delete(id)) this.#alerts -= length;
+    if (outcome === 'failed') return true;
+    this.#messages.set(id, message);
     this.#alerts += length;
     this.#prune(message.sentAtMs);
+    return true;
+  }
+
+  isDelivered(id: string): boolean {
+    return this.#messages.get(id)?.outcome === 'delivered';
+  }
+
+  /** The incidents that some channel takes to be over. */
+  listRecovered(): string[] {
+    const last = new Map<string, IncidentMessage>();
+    for (const message of this.#messages.values()) {
+      for (const one of listIncidents(message)) last.set(`${message.channel} ${one.incident}`, one);
+    }
+    return [...last.values()].flatMap((one) =>
+      one.type === 'incident.resolved' ? one.incident : [],
+    );
   }
 
   /** Repeating it changes nothing. */
@@ -67,8 +85,14 @@ export class SentPages {
 }
 
 async function restoreLost(tx: Queryable, messages: readonly SentMessage[], nowMs: number) {
+  // Every coordinator restores the same rows, each in its own order.
+  await lockAlertTurn(tx);
   const rows = messages.map((one) => ({ ...one, ...prepareMessage([], one.payload) }));
   const lost = await insertDelivered(tx, rows);
+  await markDelivered(
+    tx,
+    messages.filter(({ outcome }) => outcome === 'delivered'),
+  );
   const pages = messages
     .filter(({ id }) => lost.has(id))
     .flatMap((message) =>
@@ -77,22 +101,21 @@ async function restoreLost(tx: Queryable, messages: readonly SentMessage[], nowM
         monitor: monitor.id,
         channel: message.channel,
         sentAtMs: message.sentAtMs,
-        isRecovery: type === 'incident.resolved',
+        needsPage: type === 'incident.resolved',
+        isRecovery: type === 'incident.resolved' && message.outcome !== 'sending',
       })),
     );
-  const doubts = pages.map((page) => ({ ...page, needsPage: page.isRecovery }));
-  await insertDoubts(tx, doubts, nowMs);
+  await insertDoubts(tx, pages, nowMs);
   await upsertPages(tx, pages);
   await holdRecovered(
     tx,
-    pages.filter(({ isRecovery }) => isRecovery),
+    pages.filter(({ needsPage }) => needsPage),
   );
 }
 
 /** An alert whose recovery was lost must not escalate before a round has failed again: see `routing/take-up.ts`. */
 async function holdRecovered(tx: Queryable, recoveries: readonly DoubtedPage[]): Promise<void> {
   if (recoveries.length === 0) return;
-  await lockAlertTurn(tx);
   const { alerts } = await selectRoutingState(tx);
   const times = new Map(recoveries.map(({ incident, sentAtMs }) => [incident, sentAtMs]));
   const held = [...times].flatMap(([incident, recoveredAtMs]) => {

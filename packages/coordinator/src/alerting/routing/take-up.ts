@@ -6,9 +6,11 @@
  *     warning that opened or got worse in memory ------------> its stored events are no news
  *     outage without an incident -- the incident opens ------> the incident continues its escalation
  *                                -- a round is not down -----> dropped; its notice sends the recovery
+ *     outage that ended in memory -- its incident opens late -> as a stored alert that recovered in memory
  */
 import {
   announceIncident,
+  CALM,
   carryInto,
   carryOver,
   FIRST_MEMORY_EVENT,
@@ -18,6 +20,7 @@ import {
   type RoutingConfig,
   type RoutingState,
 } from '@trustmonitor/alerting';
+import { uuid7Time } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectLastRounds, selectRoundPage } from '../../platform/store/rounds/index.ts';
 import { markRouted, selectAlert } from '../messages/alerts-table.ts';
@@ -25,6 +28,7 @@ import { markTaken, selectCarried, type Carried } from '../messages/carried-tabl
 
 /** More than confirm any outage. */
 const RECENT_ROUNDS = 50;
+const HOLD_MS = 10_000;
 
 interface Turn {
   readonly events: readonly AlertChange[];
@@ -49,7 +53,7 @@ export async function takeUpCarried(
     const isOutage = carried.monitor !== null;
     const key = isOutage ? incidents.get(carried.monitor) : carried.state.facts.key;
     if (key === undefined) continue;
-    if (await hasEnded(tx, carried, atMs)) {
+    if (await hasEndedBefore(tx, carried, key, atMs)) {
       taken.set(id, null);
       continue;
     }
@@ -60,16 +64,18 @@ export async function takeUpCarried(
       if (stored !== null) alerts.set(key, carryOver(stored, carried));
       else if (isMore) continue;
     } else alerts.set(key, carryInto(opening, carried));
-    taken.set(id, isOutage ? key : null);
+    taken.set(id, isOutage && carried.state.over === null ? key : null);
   }
   for (const key of new Set(taken.values())) {
     const alert = key === null || state.alerts.has(key) ? undefined : alerts.get(key);
     if (alert !== undefined) alerts.set(alert.facts.key, announceIncident(alert, config));
   }
+  const waiting = rows.flatMap(({ id, carried }) => (taken.has(id) ? [] : carried));
+  const monitors = await holdDependants(tx, state, waiting, atMs);
   await markTaken(tx, taken);
   await markRouted(tx, [...routed]);
   return {
-    state: { ...state, alerts },
+    state: { ...state, alerts, monitors },
     events: events.filter((event) => !routed.has(event)),
     isAnyLeft: taken.size < rows.length,
   };
@@ -106,16 +112,43 @@ function indexIncidents(all: readonly { readonly facts: AlertFacts }[]): Map<str
   );
 }
 
-/** By the rule that ends the outage's notice: see `findLastingOutages`. */
-async function hasEnded(
+/** By the rule that ends the outage's notice: see `findLastingOutages`. A lost incident has none. */
+async function hasEndedBefore(
   tx: Queryable,
-  { monitor, state }: Carried,
+  { monitor, state, isLost }: Carried,
+  incident: string,
   atMs: number,
 ): Promise<boolean> {
   if (monitor === null) return false;
+  // The commit that was under way when the database was lost goes through when it is back.
+  if (state.over !== null) return state.over.atMs < uuid7Time(incident);
   const range = { from: new Date(state.openedAtMs), to: new Date(atMs), before: null };
   const rounds = await selectRoundPage(tx, monitor, range, RECENT_ROUNDS);
-  return rounds.some(({ verdict }) => verdict !== 'down' && verdict !== 'unknown');
+  const lasting = isLost === true ? state.facts.verdict : 'down';
+  return rounds.some(({ verdict }) => verdict !== lasting && verdict !== 'unknown');
+}
+
+/** An outage has no alert until its incident opens. Its dependants wait meanwhile, as they do after a recovery. */
+async function holdDependants(
+  tx: Queryable,
+  { monitors }: RoutingState,
+  waiting: readonly Carried[],
+  atMs: number,
+): Promise<RoutingState['monitors']> {
+  const sinceMs = new Map<string, number>();
+  for (const { monitor, state } of waiting) {
+    if (monitor === null || state.over !== null || state.facts.verdict !== 'down') continue;
+    if ((monitors.get(monitor)?.recoveredAtMs ?? 0) <= atMs) sinceMs.set(monitor, state.openedAtMs);
+  }
+  if (sinceMs.size === 0) return monitors;
+  for (const { monitor, verdict, openedAtMs } of await selectLastRounds(tx, [...sinceMs.keys()])) {
+    const isLater = openedAtMs > (sinceMs.get(monitor) ?? 0);
+    if (isLater && verdict !== 'down' && verdict !== 'unknown') sinceMs.delete(monitor);
+  }
+  const held = new Map(monitors);
+  for (const id of sinceMs.keys())
+    held.set(id, { ...(monitors.get(id) ?? CALM), recoveredAtMs: atMs + HOLD_MS });
+  return held;
 }
 
 /** Lets those alerts notify again that recovered in memory, and whose monitors have failed since. */

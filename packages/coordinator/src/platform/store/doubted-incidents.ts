@@ -27,6 +27,21 @@ export async function insertDoubts(
   );
 }
 
+/** For a lost incident, unless a coordinator has remembered its messages. */
+export async function doubtIfForgotten(
+  db: Queryable,
+  { incident, monitor }: Omit<Doubt, 'needsPage'>,
+  sinceMs: number,
+): Promise<void> {
+  await db.query(
+    `insert into doubted_incident (incident, monitor, since_ms, needs_page)
+     select $1::uuid, $2, $3, false
+      where not exists (select from outbox where incident = $1 or incidents @> array[$1::uuid])
+     on conflict (incident) do nothing`,
+    [incident, monitor, Math.ceil(sinceMs)],
+  );
+}
+
 /** The open incident that has taken the place of a lost one, if any has. */
 export async function selectSuccessor(db: Queryable, incident: Uuid7): Promise<Uuid7 | null> {
   const { rows } = await db.query<{ id: Uuid7 }>(

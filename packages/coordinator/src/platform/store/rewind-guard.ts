@@ -42,6 +42,10 @@ export class RewindGuard implements ConnectionGuard {
     this.#turn = turn;
   }
 
+  get hasRewound(): boolean {
+    return this.#why !== null;
+  }
+
   requireUsable(): void {
     if (this.#why === null) return;
     this.#onRewind(this.#why);

@@ -95,7 +95,7 @@ async function loseDatabase(): Promise<void> {
 /** Two coordinators hand over the same. */
 async function regainDatabase(): Promise<void> {
   const handover = memory!.handOver();
-  for (const _ of [1, 2]) await database.transaction((tx) => storeHandover(tx, handover, nowMs));
+  for (const _ of [1, 2]) await database.transaction((tx) => storeHandover(tx, handover));
   memory = null;
   router = new AlertRouter(deps);
 }
@@ -103,8 +103,9 @@ async function regainDatabase(): Promise<void> {
 async function happen(
   monitor: string,
   step: 'opened' | 'resolved' | 'acknowledged',
+  atMs = nowMs,
 ): Promise<void> {
-  const id = step === 'opened' || memory !== null ? newId() : incidents.get(monitor)!;
+  const id = step === 'opened' || memory !== null ? newId(atMs) : incidents.get(monitor)!;
   const verdict = step === 'resolved' ? 'up' : 'down';
   const facts = incidentFacts(monitorOf(monitor, MONITORS[monitor]), {
     id,
@@ -143,7 +144,8 @@ async function happen(
 /** Lets the seconds pass, then the events happen, as in `db opened`. Returns what is sent. */
 async function after(seconds: number, ...events: string[]): Promise<string[]> {
   nowMs += seconds * 1_000;
-  for (const event of events) await happen(...(event.split(' ') as Parameters<typeof happen>));
+  for (const event of events)
+    await happen(...(event.split(' ') as [string, Parameters<typeof happen>[1]]));
   await router.look();
   const rows = await sql.rows<{ channel: string; payload: Message }>(
     'delete from outbox returning channel, payload',
@@ -229,6 +231,27 @@ test('an outage continues its escalation as an incident, which is news only wher
   expect(await after(5, 'orders opened'), 'a dependant that is confirmed first').toEqual([]);
   expect(await after(15, 'db opened')).toEqual(['web: db updated']);
   expect(await after(10)).toEqual(['boss: db escalated']);
+});
+
+test('dependants wait for the incident of an outage however long it takes, unless it has ended', async () => {
+  await loseDatabase();
+  await after(0, 'db opened', 'orders opened');
+  await regainDatabase();
+  expect([...(await after(5, 'orders opened')), ...(await after(300))]).toEqual([]);
+  await storeRound('db', 'up');
+  expect(await after(300)).toEqual(['ops: orders opened']);
+});
+
+test('an incident that is committed after its outage has ended in memory pages nobody, and counts once', async () => {
+  const decidedAtMs = nowMs;
+  await loseDatabase();
+  await after(5, 'db opened', 'shop opened');
+  await after(5, 'db resolved', 'shop resolved');
+  await regainDatabase();
+  await happen('db', 'opened', decidedAtMs);
+  expect(await after(5, 'shop opened')).toEqual(['ops: shop opened']);
+  expect(await after(5, 'db resolved')).toEqual([]);
+  expect(await after(5, 'db opened')).toEqual(['ops: db opened']);
 });
 
 test('acknowledgements from memory last', async () => {

@@ -1,10 +1,12 @@
 /** The database goes back under a running coordinator, or an earlier release has written over one that did. */
+import type { JobStatus } from '@trustmonitor/protocol';
 import { testPostgres } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { selectOutboxRow } from '../../../src/alerting/channels/outbox-table.ts';
 import { loadToldAlerts } from '../../../src/alerting/delivery/told-alerts.ts';
+import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
 import { Sql } from '../../support/database.ts';
@@ -69,6 +71,14 @@ async function copyDatabase(): Promise<void> {
   await server.rows(`alter database ${DATABASE} allow_connections true`);
 }
 
+async function goBack(whileAway?: () => void): Promise<void> {
+  const starts = countLogs('ready');
+  await server.rows(`drop database ${DATABASE} with (force)`);
+  whileAway?.();
+  await server.rows(`alter database ${DATABASE}_copy rename to ${DATABASE}`);
+  await until('the reload', () => countLogs('ready') > starts);
+}
+
 const countLogs = (text: string): number => network.logs.filter(({ msg }) => msg === text).length;
 
 test('a coordinator reloads when the database goes back, and every page gets its recovery', async () => {
@@ -81,10 +91,7 @@ test('a coordinator reloads when the database goes back, and every page gets its
   for (const id of [ended, relapsed]) await lastStep(id, 'resolved');
   expect(countLogs('ready'), 'lost connections alone cause no reload').toBe(1);
 
-  await server.rows(`drop database ${DATABASE} with (force)`);
-  network.voteAll('relapsed', 'down');
-  await server.rows(`alter database ${DATABASE}_copy rename to ${DATABASE}`);
-  await until('the reload', () => countLogs('ready') === 2);
+  await goBack(() => network.voteAll('relapsed', 'down'));
 
   const successor = await paged('began');
   expect(successor).not.toBe(lost);
@@ -135,4 +142,68 @@ test('states, incidents and alerts that disagree in the stored data are repaired
   for (const id of down) network.voteAll(id, 'up');
   for (const id of [failing, silent, closed, successor]) await lastStep(id, 'resolved');
   await until('no doubts', async () => (await sql.count('doubted_incident')) === 0);
+});
+
+/** Twice, because a run may have begun earlier. */
+async function alertsCopied(): Promise<void> {
+  await network.stored();
+  for (const _ of [1, 2]) {
+    const since = new Date().toISOString();
+    await until('a copy of the alerts', async () => {
+      const { body } = await api.call<{ jobs: JobStatus[] }>('GET', '/v1/system');
+      const job = body.jobs.find(({ name }) => name === 'copy-alerts-to-memory');
+      return (job?.lastSuccessAt ?? '') > since;
+    });
+  }
+}
+
+test('lost acknowledgements and escalations stand, also if their coordinator is lost too', async () => {
+  // The scripted agents do not answer the self-check, so it never leaves its start.
+  const options = { selfCheckTimes: { ...SELF_CHECK_TIMES, tickMs: 1_000, startMs: 3_600_000 } };
+  await network.stop();
+  const leader = await network.start({}, options);
+  await network.start({ httpPort }, options);
+  const second = { id: 'second', type: 'webhook', url: `${receiver.url}/second` };
+  await api.call('PUT', '/v1/channels/second', { body: second });
+  const escalate = [{ after: '1h', notify: ['second'] }];
+  await api.call('PUT', '/v1/routing', {
+    body: { notify: ['ops'], escalate, groupInterval: '0s' },
+  });
+  const act = async (method: 'POST' | 'DELETE', id: string, what: string, step: string) => {
+    const body = method === 'POST' && what === 'ack' ? { body: { note: 'on it' } } : {};
+    await until(
+      `${what} of ${id}`,
+      async () => (await api.call(method, `/v1/incidents/${id}/${what}`, body)).status < 300,
+    );
+    await lastStep(id, step);
+  };
+  const down = ['acked', 'passed', 'dropped'];
+  await Promise.all([watch('fresh', 'up'), ...down.map((id) => watch(id, 'down'))]);
+  const [acked = '', passed = '', dropped = ''] = await Promise.all(down.map(paged));
+  await act('POST', dropped, 'ack', 'acknowledged');
+  await copyDatabase();
+  network.voteAll('fresh', 'down');
+  const lost = await paged('fresh');
+  for (const id of [acked, lost]) await act('POST', id, 'ack', 'acknowledged');
+  await act('POST', passed, 'escalate', 'escalated');
+  await act('DELETE', dropped, 'ack', 'escalated');
+  await until('all deliveries', async () => !(await sql.count('outbox', 'delivered_at is null')));
+  await alertsCopied();
+  await network.stop(leader);
+  await goBack();
+
+  const { id: successor } = await api.incidentOf('fresh', 'open');
+  for (const id of [acked, successor]) {
+    await until('its acknowledgement', () =>
+      sql.count('incident_note', "incident = $1 and kind = 'ack' and note = 'on it'", [id]),
+    );
+  }
+  await network.stored();
+  expect((await api.incidentOf('acked', 'open')).acknowledged).not.toBeNull();
+  expect((await api.incidentOf('dropped', 'open')).acknowledged).toBeNull();
+  const notified = { tracks: [{ channel: 'second', knows: 'open' }] };
+  expect(await sql.count('alert', 'key = $1 and state @> $2', [passed, notified])).toBe(1);
+  for (const id of [...down, 'fresh']) network.voteAll(id, 'up');
+  for (const id of [acked, passed, lost, successor]) await lastStep(id, 'resolved');
+  expect(stepsOf(successor)).not.toContain('opened');
 });

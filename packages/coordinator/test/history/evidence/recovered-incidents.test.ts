@@ -111,6 +111,8 @@ test('one that was open when the server was lost ends when witnesses last saw th
 
   expect((await selectIncident(database, id))?.resolvedAtMs).toBe(from + 100 * MINUTE);
   expect(await readSpans('cart')).toEqual([['down', 100, 200]]);
+  const awaitingRecovery = await database.query('select incident from doubted_incident');
+  expect(awaitingRecovery.rows).toEqual([{ incident: id }]);
 });
 
 test('a long pause between the rounds of a recovery is down, as the records prove', async () => {

@@ -1,7 +1,7 @@
 /**
  * Returns incidents to the history and to uptime, from the records that witnesses gave back. Their
  * votes are lost, so they get no evidence, and signed reports count their downtime as unproven.
- * Nobody is notified.
+ * Nobody is paged, but one that was still open gets its recovery once the monitor is up.
  */
 import { parseStatement, payloadOf, provenDown, type VerdictSpan } from '@trustmonitor/evidence';
 import {
@@ -22,6 +22,7 @@ import { grouped } from '../../../platform/runtime/grouped.ts';
 import { lock } from '../../../platform/store/advisory-locks.ts';
 import { SYSTEM } from '../../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
+import { doubtIfForgotten } from '../../../platform/store/doubted-incidents.ts';
 import { selectIncident, type IncidentSummary } from '../../../platform/store/incidents.ts';
 import { selectMonitor } from '../../../platform/store/monitors.ts';
 import { overwriteSpan } from '../../../platform/store/timeline.ts';
@@ -103,6 +104,7 @@ async function recoverIncident(
       openedAtMs: parseTimestamp(openedAt),
       resolvedAtMs: endMs,
     });
+    if (resolvedAt === null) await doubtIfForgotten(tx, { incident: id, monitor }, endMs);
   }
   const state = resolvedAt === null ? 'still open' : 'resolved';
   const isOverstated =
