@@ -41,12 +41,19 @@ export const stretchOf = ({ from, until }: { from: string; until: string }): Str
 /**
  * What choosing these days means. Where turns change at one time of day, a day runs from that time to the
  * next, so that choosing somebody's week takes all of their turn and nothing of another.
+ * In a rotation with hours, a day stands for the duty that begins on it.
  */
 export function stretchOfDays(
   days: readonly [number, number],
   shifts: readonly ShiftResource[],
   nowMs: number,
 ): Stretch {
+  const [first, last] = [Math.min(...days), Math.max(...days)];
+  const duty = findDuty(
+    { fromMs: timeOfDay(nowMs, first), untilMs: timeOfDay(nowMs, last + 1) },
+    shifts,
+  );
+  if (duty !== null) return { ...duty, fromMs: Math.max(nowMs, duty.fromMs) };
   // An override may begin and end at any time, and the first shift may follow one.
   const handovers = shifts
     .filter((shift, i) => i > 0 && !shift.override && shifts[i - 1]?.override === false)
@@ -59,6 +66,31 @@ export function stretchOfDays(
     const starts = shifts.slice(1).map(({ from }) => Date.parse(from));
     return starts.find((startMs) => Math.abs(startMs - atMs) <= 3_600_000) ?? atMs;
   };
-  const [first, last] = [Math.min(...days), Math.max(...days)];
   return { fromMs: first <= weekdayOf(nowMs) ? nowMs : edge(first), untilMs: edge(last + 1) };
+}
+
+/** From the first duty that begins on these days to the end of the last. Null without off hours, or without such a duty. */
+function findDuty(days: Stretch, shifts: readonly ShiftResource[]): Stretch | null {
+  if (!shifts.some(({ offHours }) => offHours === true)) return null;
+  const chosen = listDuties(shifts).filter(
+    ({ fromMs }) => fromMs >= days.fromMs && fromMs < days.untilMs,
+  );
+  const [first, last] = [chosen[0], chosen.at(-1)];
+  return first && last ? { fromMs: first.fromMs, untilMs: last.untilMs } : null;
+}
+
+/** The times between off hours. One of several days, such as a weekend, is split at the time of day at which it ends. */
+function listDuties(shifts: readonly ShiftResource[]): Stretch[] {
+  const whole: Stretch[] = [];
+  for (const shift of shifts.filter(({ offHours }) => offHours !== true).map(stretchOf)) {
+    const before = whole.at(-1)?.untilMs === shift.fromMs ? whole.pop() : undefined;
+    whole.push({ ...shift, fromMs: (before ?? shift).fromMs });
+  }
+  return whole.flatMap(splitIntoDays);
+}
+
+function splitIntoDays({ fromMs, untilMs }: Stretch): Stretch[] {
+  const cutMs = timeOfDay(fromMs, weekdayOf(fromMs) + 1, minutesOf(untilMs));
+  if (cutMs >= untilMs) return [{ fromMs, untilMs }];
+  return [{ fromMs, untilMs: cutMs }, ...splitIntoDays({ fromMs: cutMs, untilMs })];
 }

@@ -28,6 +28,17 @@ test('days begin at midnight where turns change at several times', () => {
   expect(stretchOfDays([3, 4], twice, NOW)).toEqual({ fromMs: at(7), untilMs: at(9) });
 });
 
+test('with hours, a day is the duty that begins on it', () => {
+  const edges = [at(6, 17), at(7, 9), at(7, 17), at(8, 9), at(8, 17), at(11, 9)];
+  const withOff = (off: number) =>
+    shiftsFrom(...edges).map((shift, i) => ({ ...shift, offHours: i % 2 === off }));
+  const [nights, days] = [withOff(0), withOff(1)];
+  expect(stretchOfDays([3, 3], nights, NOW)).toEqual({ fromMs: at(7, 17), untilMs: at(8, 9) });
+  expect(stretchOfDays([2, 4], nights, NOW)).toEqual({ fromMs: at(6, 17), untilMs: at(9, 9) });
+  expect(stretchOfDays([6, 6], nights, NOW)).toEqual({ fromMs: at(10, 9), untilMs: at(11, 9) });
+  expect(stretchOfDays([2, 3], days, NOW)).toEqual({ fromMs: NOW, untilMs: at(7, 17) });
+});
+
 test('a stretch is split among the weeks that it touches', () => {
   const stretch = { fromMs: at(10, 12), untilMs: at(18) };
   expect([0, 1, 2].map((week) => placeInWeek(stretch, week, NOW))).toEqual([
