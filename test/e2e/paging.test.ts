@@ -13,6 +13,7 @@ import type { Locator } from 'playwright-core';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
+import { unfold } from '../support/first-sight.ts';
 import { startNetwork } from '../support/network.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
@@ -152,6 +153,24 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
     expect((await api.call('GET', '/v1/escalations')).body).toMatchObject({
       data: [{ id: 'shop-at-night', monitors: ['checkout'] }],
     });
+  });
+
+  test('the form picks a dependency, and keeps a selector', async () => {
+    const selector = { monitors: ['check*'] };
+    await api.call('POST', '/v1/monitors', {
+      name: 'Cart',
+      url: target.url,
+      interval: '1h',
+      dependsOn: [selector],
+    });
+    await page.goto('/monitors/cart/edit');
+    await unfold(page, 'Dependencies');
+    await pick('Depends on', 'Checkout');
+    await review(page, 'paging-depends-on');
+    await button('Save changes').click();
+    await page.waitForURL('**/monitors/cart');
+    await page.getByText('check*; Checkout').waitFor({ state: 'attached' });
+    await api.call('DELETE', '/v1/monitors/cart');
   });
 
   test('a change that stops a page asks first, and one button closes the gap', async () => {

@@ -11,6 +11,7 @@ import { Answer, MustContain } from './answer.tsx';
 import { bind, type FormProps, type PartProps } from './bind.ts';
 import { BrowserEditor } from './browser-steps.tsx';
 import { MonitorNotify, Reminders } from './channels.tsx';
+import { DependsOn } from './depends-on.tsx';
 import { HttpOptions } from './http.tsx';
 import {
   Confirmation,
@@ -106,6 +107,9 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
         </Confirmation>
         {isProbed && <WarningFields {...props} of={of} kind={kind} />}
         <TlsSettings key={kind.type} of={of} kind={kind} />
+        <Fold of={of} title="Dependencies" places={['/dependsOn']}>
+          <DependsOn {...of} />
+        </Fold>
         <Reminders {...of} />
       </div>
     </>

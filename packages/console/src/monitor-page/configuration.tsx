@@ -3,8 +3,11 @@ import {
   takesExtraChecks,
   ESCALATION_LABEL,
   checkKindOf,
+  type Dependency,
   type MonitorResource,
 } from '@trustmonitor/protocol';
+import { useMonitorNames } from '../api/overview.ts';
+import { namesOf } from '../model/selector.ts';
 import { plural, duration } from '../model/words.ts';
 import { Facts } from '../parts/basics.tsx';
 import { heartbeatFacts } from './heartbeat.tsx';
@@ -21,7 +24,7 @@ function roundFacts({ intervalMs, mode, regions, policy, check }: MonitorResourc
 }
 
 export function Configuration({ monitor }: { readonly monitor: MonitorResource }) {
-  const { policy, check, owner, labels, runbook } = monitor;
+  const { policy, check, owner, labels, runbook, dependsOn = [] } = monitor;
   const { label, hint } = checkKindOf(check);
   const names = new Map(useRecipients());
   const escalation = useEscalations().find(({ id }) => id === labels[ESCALATION_LABEL])?.name;
@@ -36,12 +39,20 @@ export function Configuration({ monitor }: { readonly monitor: MonitorResource }
           value: `${plural(policy.confirmRounds, 'failed check')} over at least ${duration(policy.confirmAfterMs)}`,
         },
         { name: 'Notifies', value: notified(monitor, names, escalation) },
+        dependsOn.length > 0 && { name: 'Depends on', value: <Dependencies all={dependsOn} /> },
         pairs.length > 0 && { name: 'Labels', value: pairs.join(', ') },
         owner !== null && { name: 'Applied by', value: owner },
         runbook !== null && { name: 'Runbook', value: runbook },
       ]}
     />
   );
+}
+
+function Dependencies({ all }: { readonly all: readonly Dependency[] }) {
+  const nameOf = useMonitorNames();
+  return all
+    .map((one) => (typeof one === 'string' ? nameOf(one) : namesOf(one, nameOf)))
+    .join('; ');
 }
 
 function notified(
