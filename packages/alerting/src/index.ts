@@ -134,7 +134,13 @@ export {
 } from './routing/carry-over.ts';
 export { route } from './routing/route.ts';
 export { withoutPeople } from './rota/without-people.ts';
-export { findAckTimeoutMs, listNamed, ruleOf, findReceivers } from './routing/find-receivers.ts';
+export {
+  findAckTimeoutMs,
+  listNamed,
+  listRoutedSteps,
+  ruleOf,
+  findReceivers,
+} from './routing/find-receivers.ts';
 export {
   NO_ALERTS,
   type AlertFacts,

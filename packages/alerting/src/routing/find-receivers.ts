@@ -277,3 +277,13 @@ export function listNamed(facts: AlertFacts, { tree }: RoutingConfig): string[] 
     .flatMap((found) => readEscalation(facts, found).steps)
     .flatMap(({ notify = [] }) => notify);
 }
+
+/** The steps that the tree has for the alert, as a monitor's own routes. */
+export function listRoutedSteps(facts: AlertFacts, tree: Routing): OwnRoute[] {
+  return leavesFor(facts, asRoot(tree)).flatMap((found) => {
+    const remindEveryMs = found.route.remindEveryMs ?? null;
+    return readEscalation(facts, found).steps.flatMap(({ notify: names = [], afterMs }) =>
+      names.map((notify) => ({ notify, afterMs, remindEveryMs, onResolve: true })),
+    );
+  });
+}

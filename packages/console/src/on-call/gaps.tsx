@@ -121,6 +121,7 @@ function Remedies({
       ids,
       action: 'add-recipient',
       recipient,
+      withEscalation: fix?.withEscalation === true,
       includeOwned: true,
     });
     reloadAll();
@@ -134,7 +135,7 @@ function Remedies({
     <div className="actions">
       {fix && (
         <ActionButton className="primary" confirm={undone} work={() => add(fix.recipient)}>
-          Add {them} to {fix.name}
+          Add {them} to {fix.withEscalation === true ? 'the escalation' : fix.name}
         </ActionButton>
       )}
       {MAY_BE_MEANT.has(kind) && (

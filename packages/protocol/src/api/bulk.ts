@@ -38,6 +38,12 @@ export const BulkInput = Strict({
   channels: Type.Optional(Nullable(Type.Array(Slug, { maxItems: 16 }))),
   /** For `add-recipient`: a channel, a person or a rotation to add to the monitors' own `alerts`. */
   recipient: Type.Optional(RecipientName),
+  withEscalation: Type.Optional(
+    Type.Boolean({
+      description:
+        'For `add-recipient`: where the routing would page somebody for a monitor, add its whole escalation instead.',
+    }),
+  ),
   /** With `channels: null`: the id of a named escalation, or null for none. Absent: unchanged. */
   escalation: Type.Optional(Nullable(writtenText(Type.String({ maxLength: 200 })))),
   includeOwned: Type.Optional(

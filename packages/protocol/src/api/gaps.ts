@@ -35,6 +35,11 @@ export const GapResource = Strict({
     Strict({
       recipient: Type.String({ examples: ['rotation:primary'] }),
       name: Type.String({ examples: ['Primary'] }),
+      withEscalation: Type.Optional(
+        Type.Boolean({
+          description: 'The routing pages others too, so pass this on to the bulk action.',
+        }),
+      ),
     }),
   ),
 });

@@ -4,11 +4,13 @@ import {
   SILENT_LABEL,
   formatSpan,
   type GapResource,
+  type Routing,
   type Selectable,
 } from '@trustmonitor/protocol';
 import { membersOf, nameOf } from '../on-call/schedule.ts';
 import { holds } from '../../platform/teams/index.ts';
 import type { Known } from '../routing/config.ts';
+import { findEscalation } from './escalation-fix.ts';
 
 export interface Problem extends Pick<GapResource, 'id' | 'kind' | 'remedy'> {
   /** Follows the count of its subjects, for one and for several. Absent if it has no subjects. */
@@ -37,12 +39,20 @@ const OR_MARK = `If that is intended, add the label ${SILENT_LABEL.name}=${SILEN
 const NOBODY = ['notifies nobody', 'notify nobody'] as const;
 
 /** The first rotation in which somebody may see the monitor's alerts. */
-export function findRotationFor(monitor: Selectable | null, { rotations, people }: Known) {
+export function findRotationFor(
+  monitor: Selectable | null,
+  { rotations, people }: Known,
+  tree: Routing,
+): Problem['fix'] {
   const claim = { teams: monitor?.teams ?? [] };
   const found = rotations.find((rotation) =>
     membersOf(rotation, people).some(({ token }) => holds(token, 'incidents:read', claim)),
   );
-  return found && { recipient: `rotation:${found.definition.id}`, name: nameOf(found) };
+  if (found === undefined) return undefined;
+  const fix = { recipient: `rotation:${found.definition.id}`, name: nameOf(found) };
+  const withEscalation =
+    monitor !== null && findEscalation(monitor, tree, fix.recipient).length > 0;
+  return withEscalation ? { ...fix, withEscalation } : fix;
 }
 
 /** Whether recipients come from its own `alerts`, where a rotation can be added, or from the routing. */

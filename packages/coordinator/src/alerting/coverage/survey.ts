@@ -164,7 +164,7 @@ class Assessor {
     if (isMeantSilent(facts)) return { problems: ofLabel, pages: false };
     if (!hasChannels(this.#settings)) return { problems: [noChannel, ...ofLabel], pages: false };
     const config = this.#configAt(this.#nowMs);
-    const fix = findRotationFor(facts.monitor, this.#settings.known);
+    const fix = findRotationFor(facts.monitor, this.#settings.known, config.tree);
     const origin: Origin =
       facts.alerts === null ? 'routing' : { fix: subject.section === 'monitors' ? fix : undefined };
     const found = new Map(ofLabel.map((problem) => [problem.id, problem]));

@@ -9,7 +9,10 @@ import {
   type BulkInput,
   type BulkResult,
   type Monitor,
+  type Routing,
 } from '@trustmonitor/protocol';
+import { addEscalation, findEscalation } from '../../alerting/coverage/escalation-fix.ts';
+import { readRoutingConfig } from '../../alerting/routing/config.ts';
 import { listEscalations, requireOwnEscalation } from '../../alerting/routing/escalations.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { requireDependencies, requireUnneeded } from '../../alerting/routing/dependencies.ts';
@@ -36,6 +39,9 @@ import { requireCallees } from '../../alerting/on-call/own-alerts.ts';
 const MAX_ALERTS = 16;
 
 type Changes = BulkResult['monitors'];
+
+/** With the routing, if its escalations are to be added. */
+type Edit = BulkInput & { readonly tree?: Routing };
 
 type Selection = Pick<BulkInput, 'match' | 'ids'>;
 
@@ -74,6 +80,9 @@ export function requireMeant(input: BulkInput): void {
   if (ids === undefined && match.monitors === undefined && isEverything(match)) {
     throw misfit('/match', 'names no monitors', 'Use { "monitors": ["*"] } for all of them.');
   }
+  if (input.withEscalation !== undefined && action !== 'add-recipient') {
+    throw misfit('/withEscalation', 'is only for the action add-recipient', 'Leave it out.');
+  }
   if (input.escalation !== undefined && input.channels !== null) {
     throw misfit(
       '/escalation',
@@ -97,9 +106,10 @@ export function misfit(pointer: string, detail: string, hint: string): TrustMoni
 /** What the change would do, and which status pages would begin to show monitors. */
 export async function previewBulk(
   db: Queryable,
-  input: BulkInput,
+  given: BulkInput,
   reach: Reach,
 ): Promise<Pick<BulkResult, 'monitors' | 'published'>> {
+  const input = await readEdit(db, given, reach);
   const ids = await selectedIds(db, input, reach);
   if (input.action === 'delete') {
     await requireUnneeded(db, { written: [], removed: ids, reach });
@@ -109,7 +119,7 @@ export async function previewBulk(
   const stored: StoredMonitor[] = [];
   for (const part of partsOf(ids)) stored.push(...(await selectMonitors(db, part)));
   requireUnowned(stored, input);
-  const edited = stored.map(({ definition }) => changed(definition, input));
+  const edited = stored.map((one) => changed(one, input));
   const placed = (await placeMonitors(db, reach, edited)).filter((one) => reach.has(one));
   const published = await newlyPublished(db, stored.map(withTeams), placed);
   return {
@@ -139,12 +149,13 @@ export async function changeMonitors(
 
 async function applyBulk(
   tx: Queryable,
-  input: BulkInput,
+  given: BulkInput,
   box: SecretBox,
   { reach, ...by }: Writer & Editor,
 ): Promise<Changes> {
   // Keeps channels and teams as they are meanwhile.
   await shareLock(tx, 'telling');
+  const input = await readEdit(tx, given, reach);
   await requireKnownChannels(tx, input, reach);
   const ids = await selectedIds(tx, input, reach);
   if (input.action === 'move') await requireAcyclic(tx, ids, input, reach);
@@ -173,8 +184,18 @@ async function applyBulk(
   return changes;
 }
 
-const preparedOf = (stored: readonly StoredMonitor[], input: BulkInput) =>
-  stored.map(({ definition }) => ({ definition: changed(definition, input), secrets: {} }));
+async function readEdit(db: Queryable, input: BulkInput, reach: Reach): Promise<Edit> {
+  if (input.withEscalation !== true) return input;
+  if (reach.isLimited) {
+    const hint = 'Add the rotations of your team one by one.';
+    throw misfit('/withEscalation', 'needs a role for all teams, whose people it may name', hint);
+  }
+  // The tree is the same at any time.
+  return { ...input, tree: (await readRoutingConfig(db, 0)).tree };
+}
+
+const preparedOf = (stored: readonly StoredMonitor[], input: Edit) =>
+  stored.map((one) => ({ definition: changed(one, input), secrets: {} }));
 
 /** Dependencies can select by group. */
 async function requireAcyclic(
@@ -186,7 +207,7 @@ async function requireAcyclic(
   const written: Monitor[] = [];
   for (const part of partsOf(ids)) {
     const stored = await selectMonitors(tx, part);
-    written.push(...stored.map(({ definition }) => changed(definition, input)));
+    written.push(...stored.map((one) => changed(one, input)));
   }
   await requireDependencies(tx, { written, removed: [], reach });
 }
@@ -236,15 +257,14 @@ async function requireRecipient(db: Queryable, notify: string, reach: Reach): Pr
 }
 
 /** The owner's next apply would silently undo the change. Released actions do not ask. */
-function requireUnowned(stored: readonly StoredMonitor[], input: BulkInput): void {
+function requireUnowned(stored: readonly StoredMonitor[], input: Edit): void {
   if (
     input.includeOwned === true ||
     !['move', 'set-channels', 'add-recipient'].includes(input.action)
   )
     return;
   const held = stored.find(
-    ({ owner, definition }) =>
-      owner !== null && !isDeepStrictEqual(changed(definition, input), definition),
+    (one) => one.owner !== null && !isDeepStrictEqual(changed(one, input), one.definition),
   );
   if (held === undefined) return;
   const message = `the monitor ${held.definition.id} belongs to the owner "${held.owner}"`;
@@ -253,7 +273,8 @@ function requireUnowned(stored: readonly StoredMonitor[], input: BulkInput): voi
   });
 }
 
-function changed(definition: Monitor, input: BulkInput): Monitor {
+function changed(stored: StoredMonitor, input: Edit): Monitor {
+  const { definition } = stored;
   const { action, labels = {}, group = null, channels = null } = input;
   if (action === 'move') return { ...definition, group };
   if (action === 'set-channels') {
@@ -264,23 +285,27 @@ function changed(definition: Monitor, input: BulkInput): Monitor {
       alerts: channels && alertsTo(channels, definition),
     };
   }
-  if (input.recipient !== undefined) return withRecipient(definition, input.recipient);
+  if (input.recipient !== undefined) return withRecipient(stored, input.recipient, input.tree);
   if (action !== 'label') return { ...definition, enabled: action === 'resume' };
   return withLabels(definition, labels);
 }
 
 /** Giving own recipients to a monitor that follows the routing would take it out of the routing. */
-function withRecipient(definition: Monitor, notify: string): Monitor {
+function withRecipient(stored: StoredMonitor, notify: string, tree: Routing = {}): Monitor {
+  const { definition } = stored;
   const { id, alerts } = definition;
   if (alerts === null) {
     const hint = 'Leave it out, and name the recipient in its routing rule.';
     throw misfit('/recipient', `cannot be added to ${id}, which follows the routing`, hint);
   }
-  if (alerts.some((one) => one.notify === notify)) return definition;
-  if (alerts.length >= MAX_ALERTS) {
+  const steps = findEscalation(withTeams(stored), tree, notify);
+  if (steps.length === 0 && alerts.some((one) => one.notify === notify)) return definition;
+  const next =
+    steps.length > 0 ? addEscalation(alerts, steps) : [...alerts, { notify, onResolve: true }];
+  if (next !== null && next.length > MAX_ALERTS) {
     throw misfit('/recipient', `would give ${id} more than ${MAX_ALERTS} alerts`, 'Remove one.');
   }
-  return { ...definition, alerts: [...alerts, { notify, onResolve: true }] };
+  return { ...definition, alerts: next };
 }
 
 function withLabels(definition: Monitor, labels: NonNullable<BulkInput['labels']>): Monitor {

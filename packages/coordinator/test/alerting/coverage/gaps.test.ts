@@ -114,6 +114,29 @@ test('imported monitors do not page a new rotation, until the fix adds it', asyn
   expect(await gaps()).toEqual([]);
 });
 
+test('the fix adds a whole escalation, and keeps the own channels', async () => {
+  const escalate = [{ after: '5m', notify: ['person:hal@example.com'] }];
+  await write('PUT', '/v1/channels/own', hook('own'));
+  await apply({
+    routing: { notify: ['chat', 'rotation:primary'], escalate },
+    monitors: ['chat', 'own'].map((notify) => idle(`to-${notify}`, { alerts: [{ notify }] })),
+  });
+  const [gap] = await listGaps(api);
+  const { name: _name, ...fix } = gap!.fix!;
+  const body = { action: 'add-recipient', ids: gap!.monitors, includeOwned: true, ...fix };
+  expect(await write('POST', '/v1/bulk', body)).toBe('');
+  expect((await api.monitor('to-chat')).alerts).toBeNull();
+  expect((await api.monitor('to-own')).alerts).toMatchObject([
+    { notify: 'own' },
+    { notify: 'chat' },
+    { notify: 'rotation:primary' },
+    { notify: 'person:hal@example.com', afterMs: 300_000 },
+  ]);
+  for (const path of ['monitors/to-chat', 'monitors/to-own', 'channels/own'])
+    await write('DELETE', `/v1/${path}`);
+  expect([await apply({ routing: ROUTING }), await gaps()]).toEqual([[], []]);
+});
+
 test('an escalation that pages only after hours is a gap, although a chat gets it at once', async () => {
   const escalate = [{ after: '12h', notify: ['rotation:primary'] }];
   expect(await apply({ routing: { notify: ['chat'], escalate } })).toEqual([
