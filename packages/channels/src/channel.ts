@@ -33,8 +33,8 @@ export interface Question {
   readonly reference: string;
 }
 
-/** `over`: no answer can come any more. */
-export type Answer = Act | 'none yet' | 'over';
+/** `over`: no answer can come any more. `expired`: the phone has stopped ringing without one. */
+export type Answer = Act | 'none yet' | 'over' | 'expired';
 
 /**
  * The outcome of a delivery. `slowly` is for failures that usually need a manual fix: an unknown

@@ -16,7 +16,14 @@ export {
 export { SLOW_MS } from './deadlines.ts';
 export { exchange, NoAnswer } from './exchange.ts';
 export { renderMail, renderText, type Letter, type Passage, type Section } from './letter.ts';
-export { askAnswer, askArrival, confirmAnswer, deliver, whyUnreachable } from './registry.ts';
+export {
+  askAnswer,
+  askArrival,
+  confirmAnswer,
+  withdrawQuestion,
+  deliver,
+  whyUnreachable,
+} from './registry.ts';
 export { blameRecipient, submitMail } from './smtp.ts';
 export { isRecovery, markOf, type Fact, type Link, type Story } from './story.ts';
 export { readAlertmanagerKey } from './senders/alertmanager.ts';

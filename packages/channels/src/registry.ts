@@ -21,7 +21,7 @@ import { deliverMatrix } from './senders/matrix.ts';
 import { deliverNtfy } from './senders/ntfy.ts';
 import { deliverOpsgenie } from './senders/opsgenie.ts';
 import { deliverPagerduty } from './senders/pagerduty.ts';
-import { askPushover, deliverPushover } from './senders/pushover.ts';
+import { askPushover, cancelPushover, deliverPushover } from './senders/pushover.ts';
 import { withoutSecrets } from './redact.ts';
 import { deliverSlack } from './senders/slack.ts';
 import { deliverTeams } from './senders/teams.ts';
@@ -100,6 +100,19 @@ export async function askAnswer(
   try {
     if (channel.type === 'twilio') return await askTwilioForReply(channel, question, attempt);
     return channel.type === 'pushover' ? await askPushover(channel, question, attempt) : 'over';
+  } catch (error) {
+    throw new TrustMonitorError('internal', withoutSecrets(errorText(error), channel));
+  }
+}
+
+/** Stops a phone that rings for an answer. Throws a redacted error if the service does not confirm that. */
+export async function withdrawQuestion(
+  channel: OpenedChannel,
+  question: Question,
+  attempt: Pick<Attempt, 'client' | 'signal'>,
+): Promise<void> {
+  try {
+    if (channel.type === 'pushover') await cancelPushover(channel, question, attempt);
   } catch (error) {
     throw new TrustMonitorError('internal', withoutSecrets(errorText(error), channel));
   }

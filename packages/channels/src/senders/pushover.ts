@@ -1,4 +1,9 @@
-/** Pushover: https://pushover.net/api. */
+/**
+ * Pushover: https://pushover.net/api.
+ *
+ * An emergency rings until its receipt is cancelled, which the coordinator does when none of its alerts needs an answer.
+ * That needs the database. So an emergency of a single alert is also tagged, and that alert's end cancels it.
+ */
 import { createHash } from 'node:crypto';
 import { isWorse } from '@trustmonitor/alerting';
 import type { OpenedChannel } from '@trustmonitor/protocol';
@@ -7,13 +12,16 @@ import type { Story } from '../story.ts';
 import { PICTURE } from '../picture.ts';
 import { FORM, formOf, parseObject, postAll, under, type Post } from '../post.ts';
 import { cut, linesOf, oneLine, plainUrl } from '../text.ts';
+import { inTurn } from './pushover-turns.ts';
 
 const API = 'https://api.pushover.net';
 const MAX = { title: 250, message: 1_024, url: 512 };
-/** An emergency repeats every minute until it is confirmed, for at most three hours. */
-const EMERGENCY = { priority: '2', retry: '60', expire: '10800' };
+/** An emergency repeats every minute until it is confirmed. Pushover ends it after 50 repeats. */
+const EMERGENCY = { priority: '2', retry: '60', expire: '3000' };
 
 const MAX_ANSWER_BYTES = 16_384;
+
+type Asking = Pick<Attempt, 'client' | 'signal'>;
 
 export const deliverPushover: Deliver<'pushover'> = async (channel, message, attempt) => {
   const api = channel.apiUrl ?? API;
@@ -25,12 +33,14 @@ export const deliverPushover: Deliver<'pushover'> = async (channel, message, att
     judge({ text }) {
       // Only an emergency has a receipt, and a button.
       const { receipt } = parseObject(text);
-      if (message.answers !== undefined && typeof receipt === 'string' && /^\w{30}$/.test(receipt))
+      if (typeof receipt === 'string' && /^\w{30}$/.test(receipt))
         questions.push({ recipient: 'Pushover', reference: receipt });
       return null;
     },
   };
-  const delivery = await postAll([...silencersOf(message.story, channel, api), request], attempt);
+  const posts = [...silencersOf(message.story, channel, api), request];
+  const turn = { api, isPoll: false, signal: attempt.signal };
+  const delivery = await inTurn(turn, () => postAll(posts, attempt));
   return questions.length === 0 ? delivery : { ...delivery, questions };
 };
 
@@ -38,16 +48,33 @@ export const deliverPushover: Deliver<'pushover'> = async (channel, message, att
 export async function askPushover(
   { apiUrl = API, token }: OpenedChannel<'pushover'>,
   { reference }: Question,
-  { client, signal }: Pick<Attempt, 'client' | 'signal'>,
+  asking: Asking,
 ): Promise<Answer> {
-  const url = under(apiUrl, `/1/receipts/${reference}.json?${formOf({ token })}`);
-  const reply = await client.request(url, { signal });
-  const { acknowledged, expired } = parseObject(String(await reply.start(MAX_ANSWER_BYTES)));
-  // Pushover blocks an address that keeps sending what it refuses.
-  if (reply.status >= 400 && reply.status < 500 && reply.status !== 429) return 'over';
-  if (!reply.ok) throw new Error(`HTTP ${reply.status}`);
-  if (acknowledged === 1) return 'acknowledge';
-  return expired === 1 ? 'over' : 'none yet';
+  const found = await callReceipts(apiUrl, `${reference}.json?${formOf({ token })}`, asking);
+  if (found === null) return 'over';
+  if (found['acknowledged'] === 1) return 'acknowledge';
+  return found['expired'] === 1 ? 'expired' : 'none yet';
+}
+
+/** Throws if Pushover does not answer. */
+export async function cancelPushover(
+  { apiUrl = API, token }: OpenedChannel<'pushover'>,
+  { reference }: Question,
+  asking: Asking,
+): Promise<void> {
+  await callReceipts(apiUrl, `${reference}/cancel.json`, asking, formOf({ token }));
+}
+
+/** Null for a refusal, which must not be repeated: Pushover blocks an address that keeps sending what it refuses. */
+function callReceipts(api: string, path: string, { client, signal }: Asking, body?: string) {
+  return inTurn({ api, isPoll: true, signal }, async () => {
+    const form = body !== undefined && ({ method: 'POST', headers: FORM, body } as const);
+    const reply = await client.request(under(api, `/1/receipts/${path}`), { signal, ...form });
+    const found = parseObject(String(await reply.start(MAX_ANSWER_BYTES)));
+    if (reply.status >= 400 && reply.status < 500 && reply.status !== 429) return null;
+    if (!reply.ok) throw new Error(`HTTP ${reply.status}`);
+    return found;
+  });
 }
 
 /** Cancels emergency repeats once the alert is resolved or acknowledged. */
@@ -62,7 +89,10 @@ function silencersOf(story: Story, channel: OpenedChannel<'pushover'>, api: stri
   }));
 }
 
-function bodyOf({ story, picture, answers }: Outgoing, channel: OpenedChannel<'pushover'>): string {
+function bodyOf(
+  { story, stories, picture, answers }: Outgoing,
+  channel: OpenedChannel<'pushover'>,
+): string {
   // Pushover rejects longer URLs. The link is also in the text.
   const link = story.links.find(({ url }) => plainUrl(url).length <= MAX.url);
   return formOf({
@@ -73,7 +103,7 @@ function bodyOf({ story, picture, answers }: Outgoing, channel: OpenedChannel<'p
     timestamp: String(Math.floor(Date.parse(story.at) / 1_000)),
     ...(link === undefined ? {} : { url: plainUrl(link.url), url_title: link.label }),
     ...(channel.device === undefined ? {} : { device: channel.device }),
-    ...priorityOf(story, channel, answers?.url ?? null),
+    ...priorityOf(story.alert === 'open' ? stories : [], channel, answers?.url ?? null),
     ...(picture && {
       attachment_base64: picture.toString('base64'),
       attachment_type: PICTURE.type,
@@ -82,14 +112,25 @@ function bodyOf({ story, picture, answers }: Outgoing, channel: OpenedChannel<'p
 }
 
 function priorityOf(
-  { alert, severity, keys }: Story,
+  stories: readonly Story[],
   { critical = 'high' }: OpenedChannel<'pushover'>,
   callback: string | null,
 ): Readonly<Record<string, string>> {
-  if (alert !== 'open' || isWorse('error', severity)) return { priority: '0' };
+  // Each alert counts by its last word, so that an acknowledged outage beside a warning rings nobody.
+  const latest = new Map(stories.map((story) => [story.keys.join(), story]));
+  const urgent = [...latest.values()].filter(
+    ({ alert, severity }) => alert === 'open' && !isWorse('error', severity),
+  );
+  if (urgent.length === 0) return { priority: '0' };
   // An `error` pages too, so it passes the phone's quiet hours.
-  if (severity === 'error' || critical === 'high') return { priority: '1' };
-  return { ...EMERGENCY, tags: keys.map(tagOf).join(','), ...(callback !== null && { callback }) };
+  if (critical === 'high' || urgent.every(({ severity }) => severity === 'error'))
+    return { priority: '1' };
+  const [key, ...others] = urgent.flatMap(({ keys }) => keys);
+  return {
+    ...EMERGENCY,
+    ...(key !== undefined && others.length === 0 && { tags: tagOf(key) }),
+    ...(callback !== null && { callback }),
+  };
 }
 
 /** Hashed because a key may contain characters that a tag cannot. */

@@ -19,6 +19,9 @@ export function readReply(text: string, code: string): Act | null {
 export const writeReplyPrompt = (code: string): string =>
   `Reply ${ACTS.map((act) => `${code}${KEYS[act]} to ${act}`).join(', ')}`;
 
+export const writeTestPrompt = (code: string): string =>
+  `Reply ${code}${KEYS.acknowledge} to test that replies arrive`;
+
 /** TwiML. Spoken twice: someone just woken misses the beginning. */
 export function writeKeyPrompt(words: string, url: string): string {
   const prompt = `Press ${ACTS.map((act) => `${KEYS[act]} to ${act}`).join(', or ')}.`;

@@ -1,14 +1,15 @@
 /** Twilio: a text message (Messages) or a call (Calls) to each number. */
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type {
-  Act,
-  AnswerWays,
-  Arrival,
-  Attempt,
-  Deliver,
-  Delivery,
-  Question,
-  Receipt,
+import {
+  failedDelivery,
+  type Act,
+  type AnswerWays,
+  type Arrival,
+  type Attempt,
+  type Deliver,
+  type Delivery,
+  type Question,
+  type Receipt,
 } from '../channel.ts';
 import { sendToEach } from '../each-recipient.ts';
 import type { Story } from '../story.ts';
@@ -23,7 +24,13 @@ import {
   type Judgement,
 } from '../post.ts';
 import { cut, oneLine, plainUrl } from '../text.ts';
-import { readReply, writeKeyPrompt, writeLastWords, writeReplyPrompt } from './twilio-answers.ts';
+import {
+  readReply,
+  writeKeyPrompt,
+  writeLastWords,
+  writeReplyPrompt,
+  writeTestPrompt,
+} from './twilio-answers.ts';
 
 const API = 'https://api.twilio.com';
 /** 1600 characters are billed as ten SMS, so keep it short. */
@@ -37,6 +44,9 @@ const UNREACHABLE: readonly number[] = [21_211, 21_214, 21_610, 21_614];
 const MAX_ANSWER_BYTES = 262_144;
 /** Allows for the difference between Twilio's clock and ours. */
 const SKEW_MS = 60_000;
+
+const ONLY_CARRIES =
+  'it has no number in `to`, and only carries personal SMS and calls; test one of those instead';
 
 /** The statuses of messages and calls; all others are on the way. */
 const STATES: Readonly<Record<string, Arrival['state']>> = {
@@ -54,6 +64,8 @@ const STATES: Readonly<Record<string, Arrival['state']>> = {
 
 export const deliverTwilio: Deliver<'twilio'> = async (channel, message, attempt) => {
   const { story, recipients, answers } = message;
+  const { to = [] } = channel;
+  if (to.length === 0) return failedDelivery('never', ONLY_CARRIES);
   const isCall = channel.by === 'call';
   if (isCall && (story.alert === 'close' || story.alert === 'acknowledge')) return { ok: true };
   const { base, authorization } = resourceOf(channel);
@@ -74,7 +86,7 @@ export const deliverTwilio: Deliver<'twilio'> = async (channel, message, attempt
     const headers = { ...FORM, authorization };
     return post({ url: `${base}.json`, headers, judge: keepReceipt, body }, attempt);
   };
-  const numbers = channel.to.map((name) => ({ name }));
+  const numbers = to.map((name) => ({ name }));
   const delivery = await sendToEach(numbers, recipients, send);
   if (receipts.length === 0) return delivery;
   if (code === undefined) return { ...delivery, receipts };
@@ -166,7 +178,10 @@ function listTitles({ title, otherTitles = [] }: Story): string[] {
 }
 
 function written(story: Story, code: string | undefined): string {
-  const prompt = code === undefined ? [] : [writeReplyPrompt(code)];
+  const prompt =
+    code === undefined
+      ? []
+      : [(story.alert === 'pulse' ? writeTestPrompt : writeReplyPrompt)(code)];
   const title = [...listTitles(story), ...prompt].join('\n');
   const [first] = story.links;
   const url = first === undefined ? '' : plainUrl(first.url);

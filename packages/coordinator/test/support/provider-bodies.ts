@@ -249,7 +249,7 @@ export const pushover = strict({
   device: optional(Type.String({ pattern: '^[A-Za-z0-9_-]{1,25}$' })),
   priority: Type.Enum(['-2', '-1', '0', '1', '2']),
   retry: optional(Type.String({ pattern: '^\\d{2,4}$' })),
-  expire: optional(Type.Enum(['10800'])),
+  expire: optional(Type.Enum(['3000'])),
   tags: optional(text(1_000)),
 });
 

@@ -22,7 +22,13 @@ export const TWILIO = channelKind('twilio', {
         'must be a number such as +4930123456, a messaging service (MG…) or a sender name',
       description: 'A Twilio number; for SMS also a messaging service (MG…) or a sender name.',
     }),
-    to: Type.Array(PhoneNumber, { minItems: 1, maxItems: 20 }),
+    to: Type.Optional(
+      Type.Array(PhoneNumber, {
+        minItems: 1,
+        maxItems: 20,
+        description: 'Without it, the channel only carries personal SMS and calls.',
+      }),
+    ),
     /** `sms` by default. Calls are made for alerts, but not for acknowledgements and recoveries. */
     by: Type.Optional(Type.Enum(['sms', 'call'])),
     /** With an API key (SK…) `authToken` is the secret of that key. */
@@ -40,7 +46,7 @@ export const TWILIO = channelKind('twilio', {
     accountSid: {},
     authToken: {},
     from: {},
-    to: {},
+    to: { isBasic: true },
     by: {
       isBasic: true,
       label: 'Notify by',

@@ -26,6 +26,8 @@ export interface OpenQuestion extends Question {
   readonly sinceMs: number;
   /** False once its alerts have ended, and after 12 hours. */
   readonly isOpen: boolean;
+  /** Whether an alert that it names is firing, and not acknowledged. */
+  readonly isUnacknowledged: boolean;
 }
 
 /** Claims due questions by postponing them: by 5 s, the least that Pushover allows, and later by up to 30. */
@@ -41,7 +43,9 @@ export async function claimQuestions(db: Queryable, limit: number): Promise<Open
      returning q.message, o.channel, q.recipient, q.reference,
                extract(epoch from q.created_at)::float8 * 1000 as "sinceMs",
                q.created_at > now() - interval '12 hours'
-                 and exists (select from alert where key = any(o.keys) and ended_at is null) as "isOpen"`,
+                 and exists (select from alert where key = any(o.keys) and ended_at is null) as "isOpen",
+               exists (select from alert where key = any(o.keys) and state #>> '{facts,kind}' <> 'flapping'
+                          and ended_at is null and state @> '{"over": null, "acknowledged": null}') as "isUnacknowledged"`,
     [limit],
   );
   return rows;
@@ -51,6 +55,35 @@ export async function hurryQuestion(db: Queryable, message: string, reference: s
   await db.query(
     'update outbox_question set check_at = now() where message = $1 and reference = $2',
     [message, reference],
+  );
+}
+
+/** Closes the question of a test, and adds its outcome to the delivery. False if another check has closed it. */
+export async function closeTestQuestion(
+  db: Queryable,
+  { message, recipient }: OpenQuestion,
+  note: string,
+): Promise<boolean> {
+  const { rowCount } = await db.query(
+    `with closed as (delete from outbox_question where message = $1 and recipient = $2 returning message)
+     update outbox set last_error = left(concat_ws('; ', last_error, $2 || ': ' || $3), 1000)
+      where id in (select message from closed)`,
+    [message, recipient, note],
+  );
+  return rowCount === 1;
+}
+
+/** Closes the question, and queues its message again, as for a call that nobody took. */
+export async function askAgain(
+  db: Queryable,
+  { message, recipient, reference }: OpenQuestion,
+): Promise<void> {
+  await db.query(
+    `with closed as (
+       delete from outbox_question where message = $1 and recipient = $2 and reference = $3 returning message)
+     update outbox set delivered_at = null, is_redial = true, next_attempt_at = now()
+      where id in (select message from closed)`,
+    [message, recipient, reference],
   );
 }
 

@@ -1,8 +1,9 @@
 /** Sends a test message to a channel. */
 import { makeUuid7, type ChannelInput, type ChannelTest } from '@trustmonitor/protocol';
-import { randomBytes } from 'node:crypto';
+import { randomBytes, randomInt } from 'node:crypto';
 import { writeTest } from '../messages/kinds/channel-test.ts';
 import { sealChannel, unsealChannel } from './channels.ts';
+import { insertQuestions } from './questions-table.ts';
 import { insertReceipts } from './receipts-table.ts';
 import { deliver } from './registry.ts';
 import { vapidKeysOf } from './vapid.ts';
@@ -28,7 +29,10 @@ async function deliverTest(
   { secretBox, clock }: Deps,
   stored: StoredChannel,
   actor: Actor,
-  name = channelIdOf(stored),
+  {
+    name = channelIdOf(stored),
+    asksForReply = false,
+  }: { name?: string | undefined; asksForReply?: boolean } = {},
 ) {
   const channel = unsealChannel(stored, secretBox);
   const atMs = clock();
@@ -37,9 +41,16 @@ async function deliverTest(
     createdAt: new Date(atMs),
     payload: writeTest(name, actor.name, atMs),
   };
+  const isSms = channel.type === 'twilio' && channel.by !== 'call';
+  // Shorter than the code of any alert, so the reply acknowledges none.
+  const answers = { url: null, code: String(randomInt(10, 100)) };
   const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);
   const sending = { signal, vapid: vapidKeysOf(secretBox), nowMs: atMs, stored };
-  const delivery = await deliver(channel, message, sending);
+  const delivery = await deliver(
+    channel,
+    { ...message, ...(asksForReply && isSms && { answers }) },
+    sending,
+  );
   const limit = signal.aborted ? '. Alerts wait longer than a test does' : '';
   const error = delivery.ok ? null : delivery.error + limit;
   return { message, delivery, error };
@@ -68,13 +79,17 @@ export async function sendTest(
   name?: string,
 ): Promise<StoredDelivery> {
   const id = channelIdOf(stored);
-  const { message, delivery, error } = await deliverTest(deps, stored, actor, name);
+  const { message, delivery, error } = await deliverTest(deps, stored, actor, {
+    name,
+    asksForReply: true,
+  });
   return deps.database.transaction(async (tx) => {
     const done = await insertDone(tx, { ...message, channel: id, error });
     const detail = { delivered: delivery.ok };
     await insertAudit(tx, { actor, action: 'channel.tested', subject: id, detail });
     if (!delivery.ok || delivery.receipts === undefined) return done;
     await insertReceipts(tx, message.id, delivery.receipts);
+    await insertQuestions(tx, message.id, delivery.questions ?? []);
     return { ...done, state: 'pending', endedAt: null };
   });
 }

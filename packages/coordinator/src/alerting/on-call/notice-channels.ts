@@ -3,6 +3,7 @@ import { selectAwaitingChannels } from '../channels/deliveries-table.ts';
 import { PAGING } from '../channels/paging.ts';
 import {
   channelIdOf,
+  isOnlyCarrier,
   selectSealedChannels,
   type StoredChannel,
 } from '../../platform/store/channels.ts';
@@ -25,7 +26,7 @@ export async function readNoticeChannels(
 ): Promise<StoredChannel[]> {
   const isFit = ({ definition }: StoredChannel) => !isQuiet || !PAGING.includes(definition.type);
   const all = await selectSealedChannels(db);
-  const shared = all.filter(isFit);
+  const shared = all.filter((one) => isFit(one) && !isOnlyCarrier(one));
   const teams = shared.length === 0 ? [] : await selectTeams(db);
   const ofTeams = new Set(teams.flatMap(({ channels }) => channels));
   if (shared.some(({ definition }) => !ofTeams.has(definition.id))) return shared;

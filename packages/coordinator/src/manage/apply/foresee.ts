@@ -34,7 +34,11 @@ import { readPersonalChannel } from '../../alerting/on-call/personal-input.ts';
 import type { StoredRotation } from '../../alerting/on-call/rotations-table.ts';
 import { claimSlo } from '../../alerting/slo/write.ts';
 import type { Run } from '../../platform/resources/index.ts';
-import { selectSealedChannels, type StoredChannel } from '../../platform/store/channels.ts';
+import {
+  isOnlyCarrier,
+  selectSealedChannels,
+  type StoredChannel,
+} from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { PersonalRow } from '../../alerting/on-call/people-table.ts';
 
@@ -115,10 +119,12 @@ async function settingsAfter(db: Queryable, was: Settings, plan: Planned): Promi
       ...known,
       people,
       personal: storedChannelsOf(people),
-      channels: shared.map(({ definition: { id, type } }) => {
-        const receiver = known.channels.find((one) => one.id === id)?.receiver ?? null;
-        return { id, type, receiver };
-      }),
+      channels: shared
+        .filter((one) => !isOnlyCarrier(one))
+        .map(({ definition: { id, type } }) => {
+          const receiver = known.channels.find((one) => one.id === id)?.receiver ?? null;
+          return { id, type, receiver };
+        }),
       rotations: overlay(known.rotations, rotations, plan.listIds(ROTATION_KIND), byDefinition),
     },
     routing: routing?.definition ?? was.routing,
@@ -128,12 +134,17 @@ async function settingsAfter(db: Queryable, was: Settings, plan: Planned): Promi
   });
 }
 
-/** Only a channel's id and type affect routing, so the others of its fields are not completed. */
+/** Only a channel's id, its type and whether it has a recipient affect routing, so its other fields are not completed. */
 async function channelsAfter(db: Queryable, plan: Planned): Promise<StoredChannel[]> {
   const stored = await selectSealedChannels(db);
   const planned = (plan.listItems(CHANNEL_KIND) as Channel[]).map(
     (input) =>
-      stored.find(({ definition: { id, type } }) => id === input.id && type === input.type) ?? {
+      stored.find(
+        ({ definition }) =>
+          definition.id === input.id &&
+          definition.type === input.type &&
+          isOnlyCarrier({ definition }) === isOnlyCarrier({ definition: input }),
+      ) ?? {
         definition: input,
         sealedSecrets: {},
       },

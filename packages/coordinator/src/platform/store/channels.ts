@@ -36,9 +36,15 @@ export interface Receiver extends Pick<Channel, 'id' | 'type'> {
   readonly receiver: string | null;
 }
 
+/** An account through which people's own channels send. It has no recipient, so it is notified of nothing. */
+export const isOnlyCarrier = ({ definition }: Pick<StoredChannel, 'definition'>): boolean =>
+  definition.type === 'twilio' && definition.to === undefined;
+
+/** Without those that are only carriers. */
 export async function selectReceivers(db: Queryable): Promise<Receiver[]> {
   const { rows } = await db.query<Receiver>(
-    `select id, definition ->> 'type' as type, receiver from channel order by id`,
+    `select id, definition ->> 'type' as type, receiver from channel
+      where definition ->> 'type' <> 'twilio' or definition ? 'to' order by id`,
   );
   return rows;
 }

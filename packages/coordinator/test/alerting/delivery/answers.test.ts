@@ -72,9 +72,10 @@ await callOk(api, 'PUT', '/v1/routing', { groupInterval: '0s' });
 await addChannel('next', { type: 'webhook', url: `${receiver.url}/next` });
 
 test("a key acknowledges in the person's name, once, and only with Twilio's signature", async () => {
-  const twilio = await addTwilio('a-account', { by: 'call' });
+  const twilio = await addTwilio('a-account', { to: undefined });
   const ada = await joined(api, 'ada@example.com', { role: 'editor' });
   await callOk(ada, 'POST', '/v1/on-call/me/channels', { by: 'call', to: '+4930111111' });
+  expect((await api.call('GET', '/v1/gaps')).text).not.toContain('no_carrier');
   const incident = await fail('keyed', 'person:ada@example.com');
   const call = await twilio.next('keyed is down');
   expect(call.form['Twiml']).toContain('Press 4 to acknowledge, or 8 to escalate.');
@@ -240,6 +241,54 @@ test("Pushover's button acknowledges once its receipt says so, whatever a callba
   seen.acknowledged = 1;
   await soon('the acknowledgement', async () => (await listAcks(incident)).length);
   expect(await listAcks(incident)).toEqual(['siren (Pushover)']);
+});
+
+test('an emergency rings while one of its alerts needs an answer, and again when its repeats end', async () => {
+  const emergencies: { receipt: string; tags: string[]; state: string }[] = [];
+  const titles: string[] = [];
+  const apiUrl = await startService(({ path, bytes }) => {
+    const form = new URLSearchParams(String(bytes));
+    const meant = emergencies.filter(({ receipt, tags }) =>
+      [receipt, ...tags].some((one) => path.includes(one)),
+    );
+    if (path.includes('cancel')) for (const one of meant) one.state = 'cancelled';
+    titles.push(form.get('title') ?? '');
+    if (form.get('priority') !== '2')
+      return { status: 200, body: { status: 1, expired: Number(meant[0]?.state === 'expired') } };
+    const receipt = String(emergencies.length).padStart(30, 'e');
+    emergencies.push({ receipt, tags: form.get('tags')?.split(',') ?? [], state: 'ringing' });
+    return { status: 200, body: { status: 1, receipt } };
+  });
+  const keys = { token: 't'.repeat(30), user: 'v'.repeat(30) };
+  await addChannel('bell', { type: 'pushover', apiUrl, ...keys, critical: 'emergency' });
+  await callOk(api, 'PUT', '/v1/routing', { groupInterval: '1s' });
+  // The router finds all at once.
+  const release = await sql.hold('select from alert_turn for update');
+  const [, taken] = await Promise.all(['brief', 'taken', 'lasting'].map((id) => fail(id, 'bell')));
+  await release();
+  const first = await until('the emergency', () => emergencies[0]);
+  network.voteAll('brief', 'up');
+  await soon('the recovery', () => titles.some((title) => title.includes('brief is up again')));
+  expect(emergencies).toMatchObject([{ state: 'ringing' }]);
+  first.state = 'expired';
+  const second = await soon('another emergency', () => emergencies[1]);
+  await callOk(api, 'POST', `/v1/incidents/${taken}/ack`, {});
+  await soon('the acknowledgement', () => titles.some((title) => /acknowledged/i.test(title)));
+  expect(second.state).toBe('ringing');
+  network.voteAll('lasting', 'up');
+  await soon('silence', () => second.state === 'cancelled');
+  expect(emergencies).toHaveLength(2);
+});
+
+test('a test SMS asks for a reply, and its delivery shows that it came', async () => {
+  const twilio = await addTwilio('trying', {});
+  await callOk(api, 'POST', '/v1/channels/trying/test', {});
+  const sms = await twilio.next('to test that replies arrive');
+  twilio.reply(PHONE, /Reply (\d+)/.exec(sms.form['Body']!)![1]!);
+  await twilio.next('Your reply arrived');
+  expect((await api.call('GET', '/v1/channels/trying/deliveries')).text).toContain(
+    'the reply arrived',
+  );
 });
 
 test("a shared channel's group is acknowledged as a whole, by somebody who is signed in and may", async () => {

@@ -38,7 +38,7 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'database.away': 'The database can be reached again, and decisions are written',
   'region.quarantined': 'Regions left quarantine and vote again',
   'quarantine.withheld': 'Enough regions are available again',
-  'fleet.held': 'The fleet-wide change is over, and incidents open as usual',
+  'fleet.held': 'Incidents open without an extra check again',
   'credential.ending': 'Certificates and keys were renewed',
   'clock.wrong': 'Clocks agree again',
   'log.refused': 'Witnesses cosign the transparency log again',
@@ -146,7 +146,8 @@ export const NOTICE: MessageKind<NoticeMessage> = {
     const { topic, subjects, links } = message;
     const isOver = message.type === 'monitoring.recovered';
     // Visitors can cause the first, and must not be able to wake the team. The second can wait for the day.
-    const isQuiet = topic === 'subscribers.failing' || topic === 'paging.gap';
+    // The third lasts seconds, and its outages page for themselves.
+    const isQuiet = ['subscribers.failing', 'paging.gap', 'fleet.held'].includes(topic);
     return {
       lead: describeSpan(message, isOver, time),
       fields: [

@@ -169,6 +169,8 @@ export async function selectStuckChannels(
 }
 
 export interface GivenUp {
+  /** Each was a call that nobody took, also when it was made again. */
+  readonly isUnanswered: boolean;
   readonly channel: string;
   readonly messages: number;
   /** Why the last of them was given up. */
@@ -182,7 +184,8 @@ export interface GivenUp {
 export async function selectGivenUp(db: Queryable, since: Date): Promise<GivenUp[]> {
   const { rows } = await db.query<GivenUp>(
     `select o.channel, count(*)::int as messages,
-            (array_agg(coalesce(o.last_error, '') order by o.given_up_at desc))[1] as error
+            (array_agg(coalesce(o.last_error, '') order by o.given_up_at desc))[1] as error,
+            bool_and(o.is_redial and o.last_error ~ '(no-answer|busy|took the call \\(.*\\))$') as "isUnanswered"
        from outbox o
       where o.given_up_at >= $1 and coalesce(o.last_error, '') <> all($2::text[])
         and (o.channel in (select id from channel union all select id from personal_channel)

@@ -2,6 +2,7 @@
 import { listSome } from '../../../platform/runtime/text.ts';
 import { selectFailingAuthorities } from '../../../history/evidence/timestamps/timestamps-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { withChannelNames } from '../../on-call/people.ts';
 import { findBackupNotices } from './backup-notices.ts';
 import { findDiscardNotices } from './discard-notices.ts';
 import {
@@ -29,26 +30,40 @@ export async function findSlowNotices(
   known: readonly FiringNotice[],
   nowMs: number,
 ): Promise<Notice[]> {
+  const lost = await selectGivenUp(database, new Date(nowMs - GIVEN_UP_FOR_MS));
+  const stuck = await selectStuckChannels(database, new Date(nowMs - STUCK_AFTER_MS));
   return [
     ...(await findEvidenceNotices(database, timestampUrls)),
     ...(await findFailingPages(database)),
     ...(await findDiscardNotices(database, known, nowMs)),
     ...(await findBackupNotices(database)),
-    ...(await selectGivenUp(database, new Date(nowMs - GIVEN_UP_FOR_MS))).map(lostMessages),
-    ...(await selectStuckChannels(database, new Date(nowMs - STUCK_AFTER_MS))).map(stuckChannel),
+    ...(await withChannelNames(database, lost)).map(lostMessages),
+    ...(await withChannelNames(database, stuck)).map(stuckChannel),
   ];
 }
 
-function stuckChannel({ channel, waiting }: { channel: string; waiting: number }): Notice {
-  const what = waiting === 1 ? '1 message waits' : `${waiting} messages wait`;
-  const detail = `${what} for more than 5 minutes for the channel ${channel}`;
-  return { topic: 'outbox.growing', subject: channel, detail, blinds: false };
+interface Named {
+  readonly channel: string;
+  /** For a personal channel, as in `Ada (call)`. */
+  readonly channelName?: string;
 }
 
-function lostMessages({ channel, messages, error }: GivenUp): Notice {
+const nameChannel = ({ channel, channelName }: Named): string =>
+  channelName ?? `the channel ${channel}`;
+
+function stuckChannel({ waiting, ...named }: Named & { waiting: number }): Notice {
+  const what = waiting === 1 ? '1 message waits' : `${waiting} messages wait`;
+  const detail = `${what} for more than 5 minutes for ${nameChannel(named)}`;
+  return { topic: 'outbox.growing', subject: named.channel, detail, blinds: false };
+}
+
+function lostMessages({ messages, error, isUnanswered, ...named }: Named & GivenUp): Notice {
   const what = messages === 1 ? '1 message' : `${messages} messages`;
-  const detail = `${what} to the channel ${channel} given up within a day, the last as ${error}`;
-  return { topic: 'outbox.given_up', subject: channel, detail, blinds: false };
+  const who = named.channelName?.replace(/ \(call\)$/, '') ?? `A number of ${nameChannel(named)}`;
+  const detail = isUnanswered
+    ? `${who} did not answer three calls${messages === 1 ? '' : `, ${messages} times within a day`}`
+    : `${what} to ${nameChannel(named)} given up within a day, the last as ${error}`;
+  return { topic: 'outbox.given_up', subject: named.channel, detail, blinds: false };
 }
 
 /** Both are about 15 minutes of retries. */

@@ -213,8 +213,8 @@ function heldFleet(
   const changed = total(({ flipped }) => flipped);
   const settled = total((one) => one.settled);
   const detail =
-    `Fleet-wide change held for confirmation: ${changed} of ${settled} monitors fail within a ` +
-    'minute. Incidents open after one more round, before which agents ask their canaries again';
+    `${changed} of ${settled} monitors fail within a minute. Their incidents open after one more ` +
+    'check, which rules out a fault of the agents’ own connections';
   return [{ topic: 'fleet.held', subject: '', detail, blinds: false, isConfirmed: true }];
 }
 

@@ -74,7 +74,8 @@ async function takeKey(request: FastifyRequest<Posted>, context: ApiContext): Pr
     });
   }
   const recipient = form.get('To') ?? '';
-  if (!channel.to.includes(recipient)) return writeLastWords('This number is no longer notified.');
+  if (!(channel.to ?? []).includes(recipient))
+    return writeLastWords('This number is no longer notified.');
   const act = readKey(form.get('Digits'));
   if (act === null) return writeKeyPrompt('That key does nothing.', url);
   const origin = { address: request.address, requestId: request.id };

@@ -1,0 +1,41 @@
+/** What phones get of notices, and what notices say of phones. */
+import { expect, test } from 'vitest';
+import { enqueueForAll } from '../../../src/alerting/delivery/enqueue.ts';
+import { failingMessages } from '../../../src/alerting/messages/kinds/notice.ts';
+import { findSlowNotices } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
+import { testStore } from '../../support/database.ts';
+
+const { database } = await testStore();
+const NOW = Date.now();
+await database.query(`
+  insert into channel (id, definition) values
+    ('phone', '{"id": "phone", "type": "twilio", "to": ["+4930123456"]}'),
+    ('carrier', '{"id": "carrier", "type": "twilio"}')`);
+
+test('a hold texts nobody, and a carrier gets no notice', async () => {
+  const notices = (['fleet.held', 'broker.away'] as const).map((topic) => ({
+    topic,
+    subject: '',
+    detail: topic,
+    sinceMs: NOW,
+  }));
+  for (const message of failingMessages(notices, NOW, 'https://tm.example'))
+    await enqueueForAll(database, message);
+  const { rows } = await database.query('select channel, keys from outbox');
+  expect(rows).toEqual([{ channel: 'phone', keys: ['broker.away'] }]);
+});
+
+test.for(['Twilio says no-answer', 'a mailbox took the call (Twilio says machine_start)'])(
+  '"%s" is reported in plain words',
+  async (error) => {
+    await database.query('delete from outbox');
+    await database.query(
+      `insert into outbox (channel, payload, given_up_at, is_redial, last_error)
+     values ('phone', '{"type": "incident.opened"}', now(), true, $1)`,
+      [`+4930123456: ${error}`],
+    );
+    expect(await findSlowNotices({ database }, [], NOW)).toMatchObject([
+      { detail: 'A number of the channel phone did not answer three calls' },
+    ]);
+  },
+);
