@@ -136,7 +136,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
 const MAX_WARNINGS = 3;
 
 function Open({ id, incidents }: IncidentsProps) {
-  const warnings = useOpenWarnings(id);
+  const warnings = useOpenWarnings({ monitor: id });
   const outage = incidents?.find(({ state, planned }) => state === 'open' && planned !== true);
   return (
     <section className="open-lines" aria-label="Open now">

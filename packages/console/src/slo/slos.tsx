@@ -20,6 +20,7 @@ import { Mark } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
+import { WarningLine, useOpenWarnings } from '../warnings/list.tsx';
 import { budgetSeries, rateWords } from './budget-series.ts';
 import { Budget } from './monitor-slo.tsx';
 import { ChangeSlo, NewSlo } from './form.tsx';
@@ -63,6 +64,7 @@ export function SloPage({ id }: { readonly id: string }) {
   const mayWrite = useMay('monitors:write');
   const slo = useResource(route('/v1/slos/{id}', { id }), { everyMs: 30_000 });
   const past = useResource(route('/v1/slos/{id}/budget', { id }), { everyMs: 30_000 });
+  const burns = useOpenWarnings({ slo: id });
   if (slo.data === null) return <PageState of={slo} />;
   const { name, monitor, indicators, spending, level } = slo.data;
   return (
@@ -79,6 +81,13 @@ export function SloPage({ id }: { readonly id: string }) {
           </p>
         }
       />
+      {burns.length > 0 && (
+        <section className="open-lines" aria-label="Firing alerts">
+          {burns.map((burn) => (
+            <WarningLine key={burn.id} warning={burn} />
+          ))}
+        </section>
+      )}
       {indicators.map((indicator) => (
         <Section key={indicator.sli} title={`${capitalised(indicator.sli)} error budget`}>
           <Budget indicator={indicator} />

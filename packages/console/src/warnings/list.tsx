@@ -24,9 +24,11 @@ const isUrgent = ({ severity }: WarningResource): boolean => PAGING.includes(sev
 export const unacknowledgedFirst = (warnings: readonly WarningResource[]): WarningResource[] =>
   warnings.toSorted((a, b) => Number(a.acknowledged !== null) - Number(b.acknowledged !== null));
 
-/** A monitor's open warnings. Without a monitor, those that do not page. */
-export function useOpenWarnings(monitor?: string): readonly WarningResource[] {
-  const filter = monitor === undefined ? { severity: QUIET } : { monitor };
+/** The open warnings of a monitor or an SLO. Without one, those that do not page. */
+export function useOpenWarnings(
+  of?: { monitor: string } | { slo: string },
+): readonly WarningResource[] {
+  const filter = of ?? { severity: QUIET };
   const path = useMay('incidents:read')
     ? route('/v1/warnings', { state: 'open', limit: MAX_COUNTED, ...filter })
     : null;
@@ -117,7 +119,7 @@ export function AcknowledgeWarning({ warning, onChange, isShort = false }: Ackno
       work={() => acknowledgeWarning(warning).then(onChange)}
       autoFocus={window.location.hash === '#acknowledge'}
     >
-      Acknowledge{!isShort && (warning.inbound ? ' alert' : ' warning')}
+      Acknowledge{!isShort && ((warning.inbound ?? warning.slo) ? ' alert' : ' warning')}
     </ActionButton>
   );
 }

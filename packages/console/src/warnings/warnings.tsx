@@ -126,6 +126,10 @@ function Details({ warning }: { readonly warning: WarningResource }) {
         advice !== null && { name: 'What to do', value: advice },
         ...listInboundFacts(warning),
         !warning.inbound && { name: 'Kind', value: warning.kind },
+        warning.slo !== undefined && {
+          name: 'SLO',
+          value: <Link to={paths.slo(warning.slo)}>View error budget</Link>,
+        },
         !warning.inbound && { name: 'Monitors', value: [links, more] },
         regions.length > 0 && { name: 'Regions', value: regions.join(', ') },
         { name: 'Opened', value: <Moment at={warning.openedAt} /> },

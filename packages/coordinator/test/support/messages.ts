@@ -172,6 +172,7 @@ export const PAYLOADS: readonly Payload[] = [
     type: 'slo.burning',
     at,
     since: at,
+    warning: '01980f5e-0000-7000-8000-5f0e8a6b2d19',
     slo: 'shop',
     name: HOSTILE,
     sli: 'availability',

@@ -27,6 +27,7 @@ export const WarningResource = Strict({
   monitorCount: Type.Integer({ minimum: 0 }),
   regions: Type.Array(Type.String()),
   inbound: Type.Optional(InboundDetails),
+  slo: Type.Optional(Type.String({ description: 'For the kind `burn`: the id of its SLO.' })),
   openedAt: Timestamp,
   resolvedAt: Nullable(Timestamp),
   /** Why it was resolved. */

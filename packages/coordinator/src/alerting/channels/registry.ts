@@ -62,6 +62,9 @@ function withAction(
   const waiting = rankNews(tellEach(payload)).filter(({ message }) => isAcknowledgeable(message));
   if ((waiting.length > 1 || isConsoleAway) && ackPageUrl !== undefined)
     return prepend({ url: ackPageUrl });
+  // The button of an anomaly is on its monitor's page.
   const page = waiting[0]?.story.links[0];
-  return page ? prepend({ url: `${page.url}#acknowledge` }) : story;
+  return page
+    ? prepend({ url: `${page.url.replace(/(\/monitors\/[^/]+)\/baseline$/, '$1')}#acknowledge` })
+    : story;
 }

@@ -8,6 +8,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { Reach, selectTeams } from '../../platform/teams/index.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
 import type { Message, AlertMessage } from '../messages/story.ts';
+import { BURN } from '../messages/as-warning.ts';
 import { groupMessages } from '../messages/message.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
 import { isWarning } from '../messages/kinds/warning.ts';
@@ -83,7 +84,8 @@ async function isWithin(db: Queryable, alert: AlertMessage, reach: Reach, among:
     if (stored === null) return alert.objective === null;
     return reach.hasSelected(db, confine(stored.definition.selector, stored.claim));
   }
-  return isInbound(alert) || among.includes(alert.monitor.id);
+  const hasNoMonitor = isInbound(alert) || (isWarning(alert) && alert.kind === BURN);
+  return hasNoMonitor || among.includes(alert.monitor.id);
 }
 
 /** Never drops anything: what is not theirs arrives without its details. */

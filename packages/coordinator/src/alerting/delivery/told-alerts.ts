@@ -14,10 +14,11 @@ import type { Reach } from '../../platform/teams/index.ts';
 import type { OutboxRow } from '../channels/outbox-table.ts';
 import { acknowledge } from '../incidents/notes.ts';
 import { selectAlertMessages } from '../messages/alerts-table.ts';
+import { findWarningPage } from '../messages/as-warning.ts';
 import { selectContinuations } from '../messages/carried-table.ts';
 import { isFlapping } from '../messages/kinds/flapping.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
-import { isWarning, type WarningMessage } from '../messages/kinds/warning.ts';
+import { hasWarning } from '../messages/kinds/warning.ts';
 import { groupMessages, isAcknowledgeable } from '../messages/message.ts';
 import { buildStory, type AlertMessage, type Message } from '../messages/story.ts';
 import { acknowledgeWarnings } from '../warnings/acknowledge.ts';
@@ -64,7 +65,7 @@ export async function loadToldAlerts(
   const own = seen.flatMap(({ alert, isOwn }) => (isOwn ? [alert] : []));
   const all = [
     ...(await loadIncidents(db, own)),
-    ...(await loadWarnings(db, own.filter(isWarning))),
+    ...(await loadWarnings(db, own.filter(hasWarning))),
   ];
   const names = await selectActorNames(db, [
     ...new Set(all.flatMap((one) => one.acknowledgedBy ?? [])),
@@ -94,7 +95,10 @@ async function listNamed(db: Queryable, payload: Message): Promise<AlertMessage[
   ];
 }
 
-async function loadWarnings(db: Queryable, messages: WarningMessage[]): Promise<Unnamed[]> {
+async function loadWarnings(
+  db: Queryable,
+  messages: (AlertMessage & { warning: Uuid7 })[],
+): Promise<Unnamed[]> {
   const id = messages.map(({ warning }) => warning);
   const stored = new Map(
     (await selectWarningPage(db, { id }, id.length)).map((one) => [one.id, one]),
@@ -106,7 +110,7 @@ async function loadWarnings(db: Queryable, messages: WarningMessage[]): Promise<
       kind: 'warning',
       id: warning.id,
       message,
-      url: message.links.warning,
+      url: findWarningPage(message),
       isResolved: warning.resolvedAt !== null,
       acknowledgedBy: warning.acknowledged?.by ?? null,
     };

@@ -9,8 +9,9 @@ import type { Actor } from '../../platform/store/audit.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import type { AlertsInMemory, LinkedMessage } from '../delivery/ack-link.ts';
 import type { ToldAlert } from '../delivery/told-alerts.ts';
+import { findWarningPage } from '../messages/as-warning.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
-import { isWarning } from '../messages/kinds/warning.ts';
+import { hasWarning } from '../messages/kinds/warning.ts';
 import { pagesOf } from '../messages/links.ts';
 import { buildStory, type AlertMessage } from '../messages/story.ts';
 import type { Person } from '../on-call/people.ts';
@@ -183,8 +184,8 @@ export class MemoryAcks implements AlertsInMemory {
       acknowledgedBy: by,
       acknowledgerName: own?.name ?? routed?.acknowledged?.name ?? by,
     };
-    if (isWarning(message))
-      return [{ ...state, kind: 'warning', id: message.warning, url: message.links.warning }];
+    if (hasWarning(message))
+      return [{ ...state, kind: 'warning', id: message.warning, url: findWarningPage(message) }];
     if (!isIncident(message)) return [];
     const url = this.isUnrecorded(key)
       ? pagesOf(this.#deps.apiUrl).overview

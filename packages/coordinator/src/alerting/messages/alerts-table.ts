@@ -84,6 +84,33 @@ export async function selectLatestNews(
   return new Map(rows.map(({ key, message }) => [key, message]));
 }
 
+/** The event that last opened or updated the alert. */
+export async function selectLatestChange(
+  tx: Queryable,
+  key: string,
+): Promise<NewAlertEvent | null> {
+  const { rows } = await tx.query<NewAlertEvent>(
+    `select step, facts, message from alert_event
+      where key = $1 and step in ('opened', 'updated') order by id desc limit 1`,
+    [key],
+  );
+  return rows[0] ?? null;
+}
+
+/** Names its warning in each alert's latest news, also where an earlier release wrote that. */
+export async function linkWarnings(
+  tx: Queryable,
+  idsByKey: ReadonlyMap<string, string>,
+): Promise<void> {
+  await tx.query(
+    `update alert_event e set message = e.message || jsonb_build_object('warning', given.id)
+       from unnest($1::text[], $2::text[]) as given (key, id)
+      where not e.message ? 'warning'
+        and e.id = (select max(id) from alert_event where key = given.key and step in ('opened', 'updated'))`,
+    [[...idsByKey.keys()], [...idsByKey.values()]],
+  );
+}
+
 /** By alert, the regions that fail according to its current words. */
 export async function selectRegionsDown(
   tx: Queryable,

@@ -16,6 +16,12 @@ export interface MessageKind<Payload extends { readonly type: string }> {
   describe(message: Payload, time: LocalTime): Draft;
 }
 
+/** A kind that passes the router. It can remind and escalate, so people must be able to stop it. */
+export interface AlertKind<Payload extends { readonly type: string }> extends MessageKind<Payload> {
+  /** Whether the message names an incident or a warning that its reader is asked to acknowledge. */
+  isAcknowledgeable(message: Payload): boolean;
+}
+
 export interface NamedMonitor {
   readonly id: string;
   readonly name: string;

@@ -3,11 +3,12 @@ import type { Item } from '@trustmonitor/alerting';
 import { formatTimestamp } from '@trustmonitor/protocol';
 import type { Outage } from '../../history/timeline/outages.ts';
 import { listSome } from '../../platform/runtime/text.ts';
-import { isFlapping } from './kinds/flapping.ts';
+import type { AlertKind } from './kind.ts';
 import { isIncident, type IncidentMessage } from './kinds/incident.ts';
-import { hasLostSight, isWarning } from './kinds/warning.ts';
+import { hasLostSight, hasWarning, isWarning } from './kinds/warning.ts';
+import { asWarning } from './as-warning.ts';
 import { UNOBSERVED } from './regions.ts';
-import { findKind, type AlertMessage, type GroupMessage } from './story.ts';
+import { ALERT_KINDS, findKind, type AlertMessage, type GroupMessage } from './story.ts';
 
 type Grouped = GroupMessage['alerts'][number];
 
@@ -20,6 +21,7 @@ export function messageOf(item: Item, message: AlertMessage, context: ItemContex
   if (isWarning(message)) {
     return { ...message, type: `warning.${item.step}`, ...repeated(item, message, context) };
   }
+  if (item.step === 'acknowledged' && hasWarning(message)) return asWarning(message, item.step);
   if (!isIncident(message)) return { ...message, ...repeated(item, message, context) };
   // An alert about flapping is written from its incident's message as it is.
   if (item.alert !== message.incident) return message;
@@ -114,9 +116,10 @@ function nameOf(message: Grouped): string {
   return 'slo' in message ? message.name : message.monitor.name;
 }
 
-/** Incidents and warnings, in the messages that ask for a response. */
-export const isAcknowledgeable = (message: { readonly type: string }): boolean =>
-  isFlapping(message)
-    ? message.openIncident !== undefined &&
-      (message.verdictNow ?? message.acknowledged) === undefined
-    : /^(?:incident|warning)\.(?:opened|updated|escalated|reminder)$/.test(message.type);
+/** Whether it is the message of an alert that asks for a response. */
+export function isAcknowledgeable(message: { readonly type: string }): boolean {
+  const kind = ALERT_KINDS.find(({ types }) => message.type in types) as
+    | AlertKind<typeof message>
+    | undefined;
+  return kind?.isAcknowledgeable(message) ?? false;
+}

@@ -20,8 +20,8 @@ import { WITHHELD, type WithheldMessage } from './kinds/withheld.ts';
 import { LocalTime } from './local-time.ts';
 
 /** Those that pass the router. */
-const ALERT_KINDS = [INCIDENT, FLAPPING, WARNING, ANOMALY, SLO] as const;
-const KINDS = [
+export const ALERT_KINDS = [INCIDENT, FLAPPING, WARNING, ANOMALY, SLO] as const;
+export const KINDS = [
   ...ALERT_KINDS,
   NOTICE,
   UNKNOWN,

@@ -7,10 +7,11 @@ import {
   type BurnPair,
 } from '@trustmonitor/alerting';
 import { burnFacts, burnKey, commonOf } from '../messages/facts.ts';
-import { insertAlertEvents, type NewAlertEvent } from '../messages/alerts-table.ts';
+import { insertAlertEvents, linkWarnings, type NewAlertEvent } from '../messages/alerts-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectFailingMonitors } from '../../platform/store/monitor-states.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
+import { reportBurns, type OpenBurn } from '../warnings/burn.ts';
 import { storedAfter, type BurnChange } from './burns.ts';
 import { findCauses } from './causes.ts';
 import { replaceBurns, type StoredBurn } from './slo-alerts-table.ts';
@@ -44,6 +45,7 @@ export async function recordBurns(
   const failing = await selectFailingMonitors(tx, monitors);
   const withFailing = new Map([...agesMs, ...[...failing].map((id) => [id, 0] as const)]);
 
+  const open: OpenBurn[] = [];
   const burns = await mapInSlices(changes, (change): StoredBurn => {
     const stored = storedAfter(change, nowMs);
     const { told: pair } = stored.state;
@@ -52,6 +54,7 @@ export async function recordBurns(
     const isNew = nowMs - (stored.sinceMs ?? nowMs) < MAX_CONFIRMATION_MS;
     const causes = findCauses(change, measurement, isNew ? withFailing : agesMs);
     const message = writeNews(change, { type: 'burning', pair }, measurement, evaluation);
+    open.push({ message, members: change.objective?.members ?? [] });
     const { summary, objective, burn, budget } = message;
     const rate = findPresentRate(pair, change.rates);
     const windowMs = change.objective?.level.windowMs;
@@ -73,7 +76,9 @@ export async function recordBurns(
     return [{ step: stepOf(change, news), facts, message }];
   });
   const events = written.flat();
-  if (events.length > 0) await insertAlertEvents(tx, events);
+  const warnings = await reportBurns(tx, open);
+  await insertAlertEvents(tx, events);
+  await linkWarnings(tx, warnings);
   return events.length;
 }
 

@@ -11,8 +11,10 @@ import { found } from '../../platform/runtime/input-errors.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import { endAlertAck } from '../messages/alerts-table.ts';
+import { BURN } from '../messages/as-warning.ts';
 import { warningFacts } from '../messages/facts.ts';
 import { loadAckEnds } from '../on-call/ack-end.ts';
+import { acknowledgeBurn } from './burn.ts';
 import { step } from './report.ts';
 import {
   selectWarningPage,
@@ -61,6 +63,8 @@ export function acknowledgeWarnings(
       if (isFromSource(known)) {
         const acknowledged = write(inboundFacts(known));
         inbound.push({ step: 'acknowledged', warning: { ...known, acknowledged } });
+      } else if (known.kind === BURN) {
+        await acknowledgeBurn(tx, known, write, context);
       } else {
         const monitor = (await selectMonitor(tx, known.monitors[0] ?? ''))?.definition;
         // Its monitor was just deleted, which resolves it.

@@ -155,7 +155,9 @@ export async function step(
   },
 ): Promise<StoredWarning> {
   await upsertWarnings(tx, [warning]);
-  const message = context.alert?.message ?? warningMessage(name, warning, context);
+  const message = context.alert
+    ? { ...context.alert.message, warning: warning.id }
+    : warningMessage(name, warning, context);
   const facts = warningFacts(context.monitor, warning);
   const ackUntil = warning.acknowledged?.until;
   await insertAlertEvents(tx, [{ step: name, facts, message, ackUntil }]);

@@ -29,6 +29,9 @@ export interface StoredWarning {
   readonly acknowledged: WarningResource['acknowledged'];
   /** For the alert of a source, which no monitor sees. */
   readonly inbound: StoredInbound | null;
+  /** For a burn rate alert: its SLO, and the monitors of that. */
+  readonly slo?: string | null;
+  readonly sloMonitors?: readonly string[] | null;
 }
 
 interface StoredInbound extends InboundDetails {
@@ -50,7 +53,7 @@ export const isFromSource = <T extends StoredWarning>(warning: T): warning is T 
 const COLUMNS = `
   w.id, w.kind, w.subject, w.is_shared as "isShared", w.alert_key as "alertKey", w.severity, w.stage,
   w.summary, w.reason, w.advice, w.regions, w.opened_at as "openedAt", w.resolved_at as "resolvedAt",
-  w.resolution, w.inbound, w.teams,
+  w.resolution, w.inbound, w.teams, w.slo, w.slo_monitors as "sloMonitors",
   case when (w.acknowledged ->> 'until')::timestamptz <= coalesce(w.resolved_at, now()) then null
        else w.acknowledged end as acknowledged`;
 
@@ -58,16 +61,19 @@ export async function upsertWarnings(tx: Queryable, warnings: readonly StoredWar
   if (warnings.length === 0) return;
   await tx.query(
     `insert into warning (id, kind, subject, is_shared, alert_key, severity, opened_at, stage, summary,
-                          reason, advice, regions, resolved_at, resolution, acknowledged, teams, inbound)
+                          reason, advice, regions, resolved_at, resolution, acknowledged, teams, inbound,
+                          slo, slo_monitors)
      select * from jsonb_to_recordset($1::jsonb) as given (
               id uuid, kind text, subject text, "isShared" boolean, "alertKey" text, severity text,
               "openedAt" timestamptz, stage integer, summary text, reason text, advice text, regions text[],
-              "resolvedAt" timestamptz, resolution text, acknowledged jsonb, teams text[], inbound jsonb)
+              "resolvedAt" timestamptz, resolution text, acknowledged jsonb, teams text[], inbound jsonb,
+              slo text, "sloMonitors" text[])
      on conflict (id) do update
        set severity = excluded.severity, stage = excluded.stage, summary = excluded.summary,
            reason = excluded.reason, advice = excluded.advice, regions = excluded.regions,
            resolved_at = excluded.resolved_at, resolution = excluded.resolution,
-           acknowledged = excluded.acknowledged, teams = excluded.teams, inbound = excluded.inbound`,
+           acknowledged = excluded.acknowledged, teams = excluded.teams, inbound = excluded.inbound,
+           slo_monitors = excluded.slo_monitors`,
     [
       JSON.stringify(warnings, (_, one: unknown) =>
         typeof one === 'string' ? markUnsafe(one) : one,
@@ -97,6 +103,14 @@ export async function selectInboundOf(db: Queryable, source: string, beforeMs = 
     [source, beforeMs],
   );
   return rows;
+}
+
+/** By alert key. */
+export async function selectOpenBurns(db: Queryable): Promise<Map<string, StoredWarning>> {
+  const { rows } = await db.query<StoredWarning>(
+    `select ${COLUMNS} from warning w where kind = 'burn' and resolved_at is null`,
+  );
+  return new Map(rows.map((row) => [row.alertKey, row]));
 }
 
 /** The open ones that this actor has acknowledged. */
@@ -219,6 +233,7 @@ export interface WarningFilter {
   readonly teams?: readonly { readonly id: string }[] | null;
   readonly id?: Uuid7 | readonly Uuid7[];
   readonly source?: string;
+  readonly slo?: string;
   readonly state?: WarningResource['state'];
   readonly severity?: readonly WarningResource['severity'][];
   readonly kind?: string;
@@ -227,10 +242,15 @@ export interface WarningFilter {
   readonly before?: string | null;
 }
 
+/** An outage burns the budgets of all its monitors, and those alerts are held. They would bury it in a list. */
+const IS_LISTED = `(w.slo is null or w.resolved_at is not null or exists (
+  select from alert a where a.key = w.alert_key and a.ended_at is null
+     and (a.state -> 'tracks' @> '[{"knows": "open"}]' or a.state -> 'tracks' = '[]')))`;
+
 /** Newest first. */
 export async function selectWarningPage(
   db: Queryable,
-  { id, state, kind, monitor, before, among, teams, source, severity }: WarningFilter,
+  { id, state, kind, monitor, before, among, teams, source, severity, slo }: WarningFilter,
   limit: number,
 ): Promise<ListedWarning[]> {
   const { rows } = await db.query<ListedWarning>(
@@ -239,17 +259,22 @@ export async function selectWarningPage(
             $7::text[] is not null and exists (select from warning_monitor
                      where warning = w.id and monitor <> all($7)) as "concernsOthers"
        from warning w,
-            lateral (select array_agg(monitor order by monitor) as ids from warning_monitor
+            lateral (select coalesce(array_agg(monitor order by monitor),
+                              case when $7::text[] is null or w.slo_monitors <@ $7 then w.slo_monitors end) as ids
+                       from warning_monitor
                       where warning = w.id and (is_seen or w.resolved_at is not null)
                         and ($7::text[] is null or monitor = any($7))) seen
       where ($1::uuid[] is null or w.id = any($1))
         and ($7::text[] is null or (seen.ids is not null and ($4::text is null or $4 = any($7)))
              or (w.inbound is not null and w.teams && $8::text[]))
+        and ($1::uuid[] is not null or ${IS_LISTED})
+        and ($11::text is null or w.slo = $11)
         and ($9::text is null or w.inbound ->> 'source' = $9)
         and ($2::text is null or (w.resolved_at is null) = ($2 = 'open'))
         and ($10::text[] is null or w.severity = any($10))
         and ($3::text is null or w.kind = $3)
-        and ($4::text is null or w.id in (select warning from warning_monitor
+        and ($4::text is null or $4 = any(w.slo_monitors)
+                              or w.id in (select warning from warning_monitor
                                            where monitor = $4 and (is_seen or w.resolved_at is not null)))
         and ($5::uuid is null or w.id < $5)
       order by w.id desc limit $6`,
@@ -264,6 +289,7 @@ export async function selectWarningPage(
       teams?.map((team) => team.id),
       source,
       severity,
+      slo,
     ],
   );
   return rows;
@@ -279,7 +305,7 @@ export interface WarningsSince {
   }[];
 }
 
-/** The warnings that were open at any time since `from`. */
+/** The warnings that were open at any time since `from`, without burn rate alerts. */
 export async function selectWarningsSince(
   db: Queryable,
   from: Date,
@@ -287,7 +313,7 @@ export async function selectWarningsSince(
 ): Promise<WarningsSince> {
   const { rows } = await db.query<WarningsSince['some'][number] & { total: number }>(
     `select id, summary, resolved_at is null as "isOpen", (count(*) over ())::int as total
-       from warning where resolved_at is null or resolved_at > $1
+       from warning where slo is null and (resolved_at is null or resolved_at > $1)
       order by 3 desc, id desc limit $2`,
     [from, limit],
   );

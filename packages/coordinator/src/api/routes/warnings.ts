@@ -5,6 +5,7 @@ import {
   IncidentAckInput,
   PageOf,
   PageQuery,
+  SloId,
   Slug,
   Strict,
   Uuid7,
@@ -43,6 +44,7 @@ const ListQuery = Strict({
   kind: Type.Optional(Type.String({ pattern: '^[A-Za-z]{1,32}$', examples: ['certificate'] })),
   monitor: Type.Optional(Slug),
   source: Type.Optional(Slug),
+  slo: Type.Optional(SloId),
   severity: Type.Optional(
     Type.Array(WarningResource.properties.severity, {
       maxItems: 4,
@@ -188,6 +190,7 @@ function showWarning(warning: ListedWarning): WarningResource {
     monitorCount,
     regions: [...regions],
     ...(warning.inbound && { inbound: showInbound(warning.inbound) }),
+    ...(typeof warning.slo === 'string' && { slo: warning.slo }),
     openedAt: openedAt.toISOString(),
     resolvedAt: resolvedAt?.toISOString() ?? null,
     resolution,

@@ -19,6 +19,12 @@ import { insertResults } from '../../../src/platform/store/rounds/index.ts';
 import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
 import { insertTimedRounds } from '../../support/timeline.ts';
 import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';
+import { acknowledgeAll, loadToldAlerts } from '../../../src/alerting/delivery/told-alerts.ts';
+import {
+  selectWarningPage,
+  type WarningFilter,
+} from '../../../src/alerting/warnings/warnings-table.ts';
+import { Reach } from '../../../src/platform/teams/index.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { insertMaintenance, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { monitorOf } from '../../support/scheduled.ts';
@@ -174,6 +180,20 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
     ['slo/monitor:shop/availability'],
   ]);
 
+  // It is open for those who see all of its monitors, and its message acknowledges it.
+  const listOpen = async (filter: WarningFilter) =>
+    (await selectWarningPage(database, { state: 'open', ...filter }, 9))
+      .map(({ slo }) => slo!)
+      .toSorted();
+  expect(await listOpen({ monitor: 'shop' })).toEqual(['monitor:shop', 'web']);
+  expect(await listOpen({ among: ['shop'] })).toEqual(['monitor:shop']);
+  const loadTold = () => loadToldAlerts(database, paged!, Reach.ALL);
+  const actor = { name: 'ada', address: null, requestId: null };
+  await acknowledgeAll(database, await loadTold(), { actor, atMs: now }, 'https://tm.example');
+  expect((await messages()).map(({ payload }) => buildStory(payload))).toMatchObject([
+    { alert: 'acknowledge', keys: story.keys },
+  ]);
+
   // Another coordinator does not repeat the alert, and two at once send one recovery.
   const both = [watch(), watch(await testing.open())];
   await both[0]!.run();
@@ -183,6 +203,7 @@ test('a burning budget is notified once, with the arithmetic, and so is its reco
     await Promise.all(both.map((one) => one.run()));
   }
   const end = await messages();
+  expect(await loadTold()).toMatchObject([{ isResolved: true, acknowledgedBy: 'ada' }]);
   const shop = end.filter(({ payload }) => payload.slo === 'monitor:shop');
   expect(shop.map(({ payload }) => payload.type)).toEqual(['slo.recovered']);
   expect(buildStory(shop[0]!.payload)).toMatchObject({

@@ -7,7 +7,7 @@ import {
   type AnomalyKind,
 } from '@trustmonitor/protocol';
 import { anomalyKey } from '../facts.ts';
-import type { MessageKind, NamedMonitor } from '../kind.ts';
+import type { AlertKind, NamedMonitor } from '../kind.ts';
 import { pagesOf } from '../links.ts';
 import { runbookUrl } from '../runbooks.ts';
 import {
@@ -26,6 +26,8 @@ export interface AnomalyMessage {
   readonly type: 'monitor.anomalous' | 'monitor.normal';
   readonly at: Timestamp;
   readonly since: Timestamp;
+  /** The id of the warning by which it is acknowledged. */
+  readonly warning?: string;
   /** The last three describe user traffic: see docs/traffic.md. */
   readonly kind: AnomalyKind | 'traffic' | 'flood' | 'ban';
   readonly monitor: NamedMonitor;
@@ -151,8 +153,9 @@ const listTrafficWords = (name: string) => ({
   },
 });
 
-export const ANOMALY: MessageKind<AnomalyMessage> = {
+export const ANOMALY: AlertKind<AnomalyMessage> = {
   types: { 'monitor.anomalous': 'anomalous', 'monitor.normal': 'back to normal' },
+  isAcknowledgeable: ({ type, warning }) => type === 'monitor.anomalous' && warning !== undefined,
   describe(message, time) {
     const { kind, monitor, summary, reason, runbook, links } = message;
     const isOver = message.type === 'monitor.normal';

@@ -3,7 +3,7 @@ import { severityOf, type Life } from '@trustmonitor/alerting';
 import type { Story } from '@trustmonitor/channels';
 import { formatTimestamp, type Timestamp, type Uuid7, type Verdict } from '@trustmonitor/protocol';
 import { writeHeadline } from '../headline.ts';
-import type { MessageKind, NamedMonitor } from '../kind.ts';
+import type { AlertKind, NamedMonitor } from '../kind.ts';
 import type { LocalTime } from '../local-time.ts';
 import { describeUnobserved } from '../regions.ts';
 import { runbookUrl } from '../runbooks.ts';
@@ -102,8 +102,10 @@ export function writeFlapping(
 
 type Stored = Omit<FlappingMessage, 'verdict' | 'runbook'> & Partial<FlappingMessage>;
 
-export const FLAPPING: MessageKind<FlappingMessage> = {
+export const FLAPPING: AlertKind<FlappingMessage> = {
   types: { 'monitor.flapping': 'flapping', 'monitor.settled': 'no longer flapping' },
+  isAcknowledgeable: ({ openIncident, verdictNow, acknowledged }) =>
+    openIncident !== undefined && (verdictNow ?? acknowledged) === undefined,
   describe(message: Stored, time) {
     const { monitor, verdict = 'up', verdictNow = verdict, runbook = null, links } = message;
     const isOver = message.type === 'monitor.settled';

@@ -5,7 +5,7 @@ import type { Timestamp, Uuid7, Verdict, SecondOpinionResource } from '@trustmon
 import { listSome } from '../../../platform/runtime/text.ts';
 import type { Dissent } from '../../../platform/store/incidents.ts';
 import { writeHeadline } from '../headline.ts';
-import type { Acknowledgement, MessageKind, NamedMonitor } from '../kind.ts';
+import type { Acknowledgement, AlertKind, NamedMonitor } from '../kind.ts';
 import type { LocalTime } from '../local-time.ts';
 import { nameRegions } from '../regions.ts';
 import {
@@ -107,7 +107,7 @@ export function isIncident(message: object): message is IncidentMessage {
 
 const MAX_ACTOR = 24;
 
-export const INCIDENT: MessageKind<IncidentMessage> = {
+export const INCIDENT: AlertKind<IncidentMessage> = {
   types: {
     'incident.opened': 'opened',
     'incident.escalated': 'not acknowledged',
@@ -116,6 +116,7 @@ export const INCIDENT: MessageKind<IncidentMessage> = {
     'incident.reminder': 'still open',
     'incident.resolved': 'resolved',
   },
+  isAcknowledgeable: ({ type }) => type !== 'incident.acknowledged' && type !== 'incident.resolved',
   describe(message, time) {
     const { type, monitor, links, trace, vendorSays } = message;
     const isOver = type === 'incident.resolved';

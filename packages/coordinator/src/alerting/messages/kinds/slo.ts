@@ -15,7 +15,7 @@ import {
   type SliStatus,
 } from '@trustmonitor/protocol';
 import { burnKey, budgetKey } from '../facts.ts';
-import type { MessageKind } from '../kind.ts';
+import type { AlertKind } from '../kind.ts';
 import { pagesOf } from '../links.ts';
 import { runbookUrl } from '../runbooks.ts';
 import { describeSpan, fact, factIf, linksTo, timeFacts } from '../story-facts.ts';
@@ -27,6 +27,8 @@ export interface SloMessage {
   readonly type: 'slo.burning' | 'slo.recovered';
   readonly at: Timestamp;
   readonly since: Timestamp;
+  /** The id of the warning by which it is acknowledged. */
+  readonly warning?: string;
   readonly slo: string;
   readonly name: string;
   readonly sli: SliStatus['sli'];
@@ -133,8 +135,12 @@ export function projectBurn(
   return { ...message, ...figures, budget, summary: describeBurning(message, words) };
 }
 
-const describeBurning = ({ name, sli }: Pick<SloMessage, 'name' | 'sli'>, words: string): string =>
-  `${name} burns its error budget of ${sli}: ${words}`;
+type Named = Pick<SloMessage, 'name' | 'sli'>;
+
+export const nameBurn = ({ name, sli }: Named): string =>
+  `${name} burns its error budget of ${sli}`;
+
+const describeBurning = (burn: Named, words: string): string => `${nameBurn(burn)}: ${words}`;
 
 export function writeExhausted(news: BudgetNews, apiUrl: string): BudgetMessage {
   const { name, sli, level } = news;
@@ -180,12 +186,13 @@ function summarise(
   );
 }
 
-export const SLO: MessageKind<SloMessage | BudgetMessage> = {
+export const SLO: AlertKind<SloMessage | BudgetMessage> = {
   types: {
     'slo.burning': 'burning',
     'slo.recovered': 'no longer burning',
     'slo.exhausted': 'out of budget',
   },
+  isAcknowledgeable: ({ type, warning }) => type === 'slo.burning' && warning !== undefined,
   describe(message, time) {
     const { slo, sli, name, objective, severity, links } = message;
     const isOver = message.type === 'slo.recovered';

@@ -7,7 +7,7 @@ import {
   type Timestamp,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import type { Acknowledgement, MessageKind, NamedMonitor } from '../kind.ts';
+import type { Acknowledgement, AlertKind, NamedMonitor } from '../kind.ts';
 import { pagesOf } from '../links.ts';
 import { UNOBSERVED } from '../regions.ts';
 import { runbookUrl, type RunbookSubject } from '../runbooks.ts';
@@ -50,6 +50,13 @@ export interface WarningMessage {
 }
 export function isWarning(message: { readonly type: string }): message is WarningMessage {
   return message.type.startsWith('warning.');
+}
+
+/** Also an anomaly and a burn rate alert, whose messages have types of their own. */
+export function hasWarning<T extends object>(
+  message: T,
+): message is T & { readonly warning: Uuid7 } {
+  return 'warning' in message;
 }
 
 interface WarningNews extends Pick<
@@ -122,7 +129,7 @@ function summarise(step: Item['step'], warning: WarningNews): string {
   return `${by} acknowledged: ${summary}${note === null ? '' : ` (${note})`}`;
 }
 
-export const WARNING: MessageKind<WarningMessage> = {
+export const WARNING: AlertKind<WarningMessage> = {
   types: {
     'warning.opened': 'warned',
     'warning.escalated': 'not acknowledged',
@@ -131,6 +138,7 @@ export const WARNING: MessageKind<WarningMessage> = {
     'warning.reminder': 'still open',
     'warning.resolved': 'resolved',
   },
+  isAcknowledgeable: ({ type }) => type !== 'warning.acknowledged' && type !== 'warning.resolved',
   describe(message, time) {
     const { type, monitor, summary, reason, advice, regions, runbook, links } = message;
     const isOver = type === 'warning.resolved';
