@@ -7,7 +7,7 @@ import { nameResponder } from './take-answer.ts';
 /** The numbers for which the message is news; null for all. */
 export function spareAcknowledger(addressee: Addressee, payload: Message): string[] | null {
   const channel = addressee.stored.definition;
-  if (channel.type !== 'twilio') return null;
+  if (channel.type !== 'twilio' || channel.to === undefined) return null;
   const authors = tellEach(payload).map(({ message, story }) =>
     story.alert === 'acknowledge'
       ? (message as { acknowledged?: Acknowledgement }).acknowledged?.by

@@ -282,10 +282,13 @@ test('an emergency rings while one of its alerts needs an answer, and again when
 
 test('a test SMS asks for a reply, and its delivery shows that it came', async () => {
   const twilio = await addTwilio('trying', {});
+  const incident = await fail('beside', 'trying');
+  await twilio.next('beside is down');
   await callOk(api, 'POST', '/v1/channels/trying/test', {});
   const sms = await twilio.next('to test that replies arrive');
   twilio.reply(PHONE, /Reply (\d+)/.exec(sms.form['Body']!)![1]!);
   await twilio.next('Your reply arrived');
+  expect(await listAcks(incident)).toEqual([]);
   expect((await api.call('GET', '/v1/channels/trying/deliveries')).text).toContain(
     'the reply arrived',
   );
