@@ -33,7 +33,10 @@ export interface ChecksDeps extends Omit<
   'exclusions' | 'findOutage' | 'onDecided'
 > {
   /** The loop over PostgreSQL. */
-  readonly loop: () => Pick<DecisionLoop, 'monitors' | 'quarantine' | 'ownedShards'>;
+  readonly loop: () => Pick<
+    DecisionLoop,
+    'monitors' | 'quarantine' | 'ownedShards' | 'takeTrialRound'
+  >;
   readonly copies: Pick<MonitorCopies, 'get'>;
   readonly store: Pick<MemoryStore, 'findOutage' | 'isUnrecorded'>;
   readonly warnings: MemoryWarnings;
@@ -54,8 +57,6 @@ export class Checks {
   readonly #stopped = new Set<string>();
   /** By monitor, while it fails. */
   readonly #failures = new Map<string, ResultRow[]>();
-  /** Those that the loop over PostgreSQL tries to store again now and then: see `core/loop/refusals.ts`. */
-  #refused: ReadonlySet<string> | null = null;
 
   constructor(deps: ChecksDeps) {
     this.#deps = deps;
@@ -95,7 +96,6 @@ export class Checks {
   follow(shards: ReadonlySet<number>, only: ReadonlySet<string> | null): void {
     const { loop, store } = this.#deps;
     const { monitors } = this.#loop;
-    this.#refused = only;
     const isWanted = ({ shard, definition }: Pick<ScheduledMonitor, 'shard' | 'definition'>) =>
       shards.has(shard) && (only?.has(definition.id) ?? true);
     for (const scheduled of monitors.all()) {
@@ -193,8 +193,7 @@ export class Checks {
 
   /** A trial takes the place of a check. This follows a decided round, so no two in a row are skipped. */
   #yieldToTrial(monitor: string): void {
-    const trial = this.#refused?.has(monitor) ? this.#deps.loop().monitors.get(monitor) : undefined;
-    if (trial !== undefined) this.#loop.yieldTick(monitor, trial.nextTickAt);
+    this.#loop.yieldTick(monitor, () => this.#deps.loop().takeTrialRound(monitor));
   }
 
   #describe(step: MonitorEffect<IncidentEffect>): Change {

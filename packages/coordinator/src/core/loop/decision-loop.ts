@@ -113,6 +113,10 @@ export class DecisionLoop {
     return new Set(this.refusals.map(({ monitor }) => monitor));
   }
 
+  takeTrialRound(monitor: string): boolean {
+    return this.#deps.refusals.takeTrialRound(monitor);
+  }
+
   /** Whether its commits and the renewals of its leases reach the database. */
   get canWrite(): boolean {
     return this.isFresh && !this.isDatabaseUnavailable;

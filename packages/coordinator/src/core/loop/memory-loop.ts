@@ -113,13 +113,13 @@ export class MemoryLoop {
     this.#loop.wake();
   }
 
-  /** Skips the monitor's next tick if another loop checks it at `otherAtMs`, unless a change is pending. */
-  yieldTick(id: string, otherAtMs: number): void {
+  /** Skips the monitor's next tick if no change is pending, and `isOwed` says so. */
+  yieldTick(id: string, isOwed: () => boolean): void {
     const scheduled = this.#scheduler.get(id);
     if (scheduled === undefined) return;
     const { state, nextTickAt, definition } = scheduled;
     const isIdle = state.round === null && state.streak === null;
-    if (isIdle && Math.abs(otherAtMs - nextTickAt) < definition.intervalMs / 2)
+    if (isIdle && isOwed())
       this.#scheduler.adopt(id, { ...scheduled, nextTickAt: nextTickAt + definition.intervalMs });
   }
 

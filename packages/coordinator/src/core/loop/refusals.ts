@@ -7,11 +7,13 @@
  *     refused -- a round is stored, and no change is pending ------> stored
  *
  * One refused vote in a round may be its agent's fault, and the others can decide without it.
+ * The loop in memory skips a tick for each round of a trial, so the target is checked no more often than before.
  */
 import { isTrustMonitorError, traceIdOf } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
 import type { Decisions } from '../rounds/decisions.ts';
+import type { Ask, MonitorEffect } from '../rounds/effects.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
 
 const MAX_INTERVALS_BETWEEN_TRIALS = 8;
@@ -34,6 +36,8 @@ export class Refusals {
   readonly #refused = new Map<string, { readonly error: string; readonly intervals: number }>();
   /** By monitor: the one vote that was refused since its last decided round. */
   readonly #votes = new Map<string, string>();
+  /** By monitor: the rounds of its trials for which no tick was skipped yet, and the latest one. */
+  readonly #trials = new Map<string, { readonly latest: string; owed: number }>();
 
   constructor(deps: RefusalDeps) {
     this.#deps = deps;
@@ -45,6 +49,24 @@ export class Refusals {
       const name = this.#deps.scheduler.get(monitor)?.definition.name;
       return name === undefined ? [] : { monitor, name, error, isRepeated: intervals > 1 };
     });
+  }
+
+  noteAsked(asks: readonly MonitorEffect<Ask>[]): void {
+    if (this.#refused.size === 0) return;
+    for (const { scheduled, effect } of asks) {
+      const { id } = scheduled.definition;
+      const { latest, owed = 0 } = this.#trials.get(id) ?? {};
+      if (this.#refused.has(id) && effect.round !== latest)
+        this.#trials.set(id, { latest: effect.round, owed: owed + 1 });
+    }
+  }
+
+  /** True once for each round of a trial. */
+  takeTrialRound(monitor: string): boolean {
+    const trials = this.#trials.get(monitor);
+    if (trials === undefined || trials.owed === 0) return false;
+    trials.owed -= 1;
+    return true;
   }
 
   noteVote(monitor: string, agent: string, error: unknown): void {
@@ -77,7 +99,9 @@ export class Refusals {
       const { id } = scheduled.definition;
       if (effect.round.verdict === 'unknown' && this.#votes.has(id)) continue;
       this.#votes.delete(id);
-      if (decisions.read(scheduled).state.streak === null) this.#refused.delete(id);
+      if (decisions.read(scheduled).state.streak !== null) continue;
+      this.#refused.delete(id);
+      this.#trials.delete(id);
     }
   }
 }

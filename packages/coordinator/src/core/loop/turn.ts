@@ -32,6 +32,7 @@ import {
 } from '../votes/verify-batch.ts';
 import { countTurn, type LoopStats } from './loop-stats.ts';
 import type { Brake, HeartbeatVoter } from './plug-ins.ts';
+import type { Refusals } from './refusals.ts';
 import type { ShardOwnership } from './shard-ownership.ts';
 import type { TurnWriter } from './turn-writer.ts';
 
@@ -62,6 +63,7 @@ export interface TurnDeps {
   readonly secondOpinions: SecondOpinionSource;
   /** Shows a turn's decisions to the features that follow them, once they are in force. */
   readonly onDecided: (decisions: Decisions) => void;
+  readonly refusals?: Pick<Refusals, 'noteAsked'>;
   readonly stats: LoopStats;
   readonly clock: Clock;
   readonly log: Logger;
@@ -81,6 +83,7 @@ export async function decideAndAct(
   const decisions = await deps.writer.decideAndCommit(() => {
     const decided = decide(turn, batches, deps);
     deps.jobs.send(decided.asks.filter(isForAgents), decided);
+    deps.refusals?.noteAsked(decided.asks);
     return decided;
   }, turn.keys.ring);
   adoptStates(decisions, turn, deps);

@@ -58,16 +58,12 @@ test('it is named and paged, keeps its pace, and gets its incident once the faul
   }
   network.voteAll('bystander', 'down');
   await api.incidentOf('bystander', 'open');
-  await until('a trial with a tick to itself, between two checks from memory', () => {
-    const all = [...rounds.shop].map(([id, isInMemory]) => ({ atMs: uuid7Time(id), isInMemory }));
-    return all.some(
-      ({ atMs, isInMemory }, i) =>
-        !isInMemory &&
-        [all[i - 1], all[i + 1]].every((one) => one?.isInMemory && Math.abs(one.atMs - atMs) > 500),
-    );
+  await until('memory to skip a tick for a trial', () => {
+    const times = [...rounds.shop].flatMap(([id, isInMemory]) => (isInMemory ? uuid7Time(id) : []));
+    return times.some((ms, i) => ms - (times[i - 1] ?? ms) > 1_800);
   });
-  // One round a second, and the rounds that confirm the outage.
-  const most = (performance.now() - since) / 1_000 + 8;
+  // One round a second, the trials that are not yet made up for, and the rounds that confirm the outage.
+  const most = ((performance.now() - since) / 1_000) * (1 + 1 / 8) + 8;
   for (const id of ids) expect(rounds[id].size).toBeLessThan(most);
 
   for (const id of ids) await sql.rows(`alter table ${tables[id]} drop constraint broken`);

@@ -157,53 +157,57 @@ async function alertsCopied(): Promise<void> {
   }
 }
 
-test('lost acknowledgements and escalations stand, also if their coordinator is lost too', async () => {
-  // The scripted agents do not answer the self-check, so it never leaves its start.
-  const options = { selfCheckTimes: { ...SELF_CHECK_TIMES, tickMs: 1_000, startMs: 3_600_000 } };
-  await network.stop();
-  const leader = await network.start({}, options);
-  await network.start({ httpPort }, options);
-  const second = { id: 'second', type: 'webhook', url: `${receiver.url}/second` };
-  await api.call('PUT', '/v1/channels/second', { body: second });
-  const escalate = [{ after: '1h', notify: ['second'] }];
-  await api.call('PUT', '/v1/routing', {
-    body: { notify: ['ops'], escalate, groupInterval: '0s' },
-  });
-  const act = async (method: 'POST' | 'DELETE', id: string, what: string, step: string) => {
-    const body = method === 'POST' && what === 'ack' ? { body: { note: 'on it' } } : {};
-    await until(
-      `${what} of ${id}`,
-      async () => (await api.call(method, `/v1/incidents/${id}/${what}`, body)).status < 300,
-    );
-    await lastStep(id, step);
-  };
-  const down = ['acked', 'passed', 'dropped'];
-  await Promise.all([watch('fresh', 'up'), ...down.map((id) => watch(id, 'down'))]);
-  const [acked = '', passed = '', dropped = ''] = await Promise.all(down.map(paged));
-  await act('POST', dropped, 'ack', 'acknowledged');
-  await copyDatabase();
-  network.voteAll('fresh', 'down');
-  const lost = await paged('fresh');
-  for (const id of [acked, lost]) await act('POST', id, 'ack', 'acknowledged');
-  await act('POST', passed, 'escalate', 'escalated');
-  await act('DELETE', dropped, 'ack', 'escalated');
-  await until('all deliveries', async () => !(await sql.count('outbox', 'delivered_at is null')));
-  await alertsCopied();
-  await network.stop(leader);
-  await goBack();
+test(
+  'lost acknowledgements and escalations stand, also if their coordinator is lost too',
+  { tags: 'scenario' },
+  async () => {
+    // The scripted agents do not answer the self-check, so it never leaves its start.
+    const options = { selfCheckTimes: { ...SELF_CHECK_TIMES, tickMs: 1_000, startMs: 3_600_000 } };
+    await network.stop();
+    const leader = await network.start({}, options);
+    await network.start({ httpPort }, options);
+    const second = { id: 'second', type: 'webhook', url: `${receiver.url}/second` };
+    await api.call('PUT', '/v1/channels/second', { body: second });
+    const escalate = [{ after: '1h', notify: ['second'] }];
+    await api.call('PUT', '/v1/routing', {
+      body: { notify: ['ops'], escalate, groupInterval: '0s' },
+    });
+    const act = async (method: 'POST' | 'DELETE', id: string, what: string, step: string) => {
+      const body = method === 'POST' && what === 'ack' ? { body: { note: 'on it' } } : {};
+      await until(
+        `${what} of ${id}`,
+        async () => (await api.call(method, `/v1/incidents/${id}/${what}`, body)).status < 300,
+      );
+      await lastStep(id, step);
+    };
+    const down = ['acked', 'passed', 'dropped'];
+    await Promise.all([watch('fresh', 'up'), ...down.map((id) => watch(id, 'down'))]);
+    const [acked = '', passed = '', dropped = ''] = await Promise.all(down.map(paged));
+    await act('POST', dropped, 'ack', 'acknowledged');
+    await copyDatabase();
+    network.voteAll('fresh', 'down');
+    const lost = await paged('fresh');
+    for (const id of [acked, lost]) await act('POST', id, 'ack', 'acknowledged');
+    await act('POST', passed, 'escalate', 'escalated');
+    await act('DELETE', dropped, 'ack', 'escalated');
+    await until('all deliveries', async () => !(await sql.count('outbox', 'delivered_at is null')));
+    await alertsCopied();
+    await network.stop(leader);
+    await goBack();
 
-  const { id: successor } = await api.incidentOf('fresh', 'open');
-  for (const id of [acked, successor]) {
-    await until('its acknowledgement', () =>
-      sql.count('incident_note', "incident = $1 and kind = 'ack' and note = 'on it'", [id]),
-    );
-  }
-  await network.stored();
-  expect((await api.incidentOf('acked', 'open')).acknowledged).not.toBeNull();
-  expect((await api.incidentOf('dropped', 'open')).acknowledged).toBeNull();
-  const notified = { tracks: [{ channel: 'second', knows: 'open' }] };
-  expect(await sql.count('alert', 'key = $1 and state @> $2', [passed, notified])).toBe(1);
-  for (const id of [...down, 'fresh']) network.voteAll(id, 'up');
-  for (const id of [acked, passed, lost, successor]) await lastStep(id, 'resolved');
-  expect(stepsOf(successor)).not.toContain('opened');
-});
+    const { id: successor } = await api.incidentOf('fresh', 'open');
+    for (const id of [acked, successor]) {
+      await until('its acknowledgement', () =>
+        sql.count('incident_note', "incident = $1 and kind = 'ack' and note = 'on it'", [id]),
+      );
+    }
+    await network.stored();
+    expect((await api.incidentOf('acked', 'open')).acknowledged).not.toBeNull();
+    expect((await api.incidentOf('dropped', 'open')).acknowledged).toBeNull();
+    const notified = { tracks: [{ channel: 'second', knows: 'open' }] };
+    expect(await sql.count('alert', 'key = $1 and state @> $2', [passed, notified])).toBe(1);
+    for (const id of [...down, 'fresh']) network.voteAll(id, 'up');
+    for (const id of [acked, passed, lost, successor]) await lastStep(id, 'resolved');
+    expect(stepsOf(successor)).not.toContain('opened');
+  },
+);
