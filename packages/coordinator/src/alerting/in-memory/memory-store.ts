@@ -119,8 +119,14 @@ export class MemoryStore implements RoutingStore {
       this.#base ??= state;
       this.#aside = null;
     }
-    for (const event of unseen) this.#queue(event);
+    for (const event of unseen) if (!this.#isOvertaken(event)) this.#queue(event);
     if (isNew) for (const change of this.#changes.values()) if (change.isOver) this.#apply(change);
+  }
+
+  /** An incident that is first read after memory has routed its outage. The handover joins the two. */
+  #isOvertaken({ facts: { kind, monitor, key } }: AlertChange): boolean {
+    if (kind !== 'incident' || monitor === null || this.findAlert(key) !== undefined) return false;
+    return this.#changes.has(monitor.id) && this.#outages.get(monitor.id)?.facts.key !== key;
   }
 
   /** Another coordinator routes them again. */

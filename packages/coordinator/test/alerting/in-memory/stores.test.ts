@@ -5,7 +5,7 @@ import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { alertsIn } from '../../../src/alerting/delivery/team-message.ts';
 import { storeHandover } from '../../../src/alerting/in-memory/hand-over.ts';
 import { MemoryStore } from '../../../src/alerting/in-memory/memory-store.ts';
-import { readSnapshot } from '../../../src/alerting/in-memory/snapshot.ts';
+import { readSnapshot, type Snapshot } from '../../../src/alerting/in-memory/snapshot.ts';
 import { insertAlertEvents, upsertRouting } from '../../../src/alerting/messages/alerts-table.ts';
 import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
 import {
@@ -52,6 +52,7 @@ const ESCALATING = { notify: ['ops'], escalate: [{ afterMs: 60_000, notify: ['bo
 const setRouting = (tree: Routing) => upsertRouting(database, { groupIntervalMs: 0, ...tree }, []);
 
 let memory: MemoryStore | null;
+let snapshot: Snapshot;
 let router: AlertRouter;
 const sent: string[] = [];
 const failing: string[] = [];
@@ -78,7 +79,7 @@ const note = (channel: string, message: AlertMessage) =>
   sent.push(`${channel}: ${buildStory(message).subject} ${message.type.replace(/.*\./, '')}`);
 
 async function loseDatabase(): Promise<void> {
-  const snapshot = await readSnapshot(database, nowMs);
+  snapshot = await readSnapshot(database, nowMs);
   memory = new MemoryStore({
     ...deps,
     snapshot: () => snapshot,
@@ -247,8 +248,13 @@ test('an incident that is committed after its outage has ended in memory pages n
   await loseDatabase();
   await after(5, 'db opened', 'shop opened');
   await after(5, 'db resolved', 'shop resolved');
-  await regainDatabase();
+  const store = memory!;
+  memory = null;
   await happen('db', 'opened', decidedAtMs);
+  [memory, snapshot] = [store, await readSnapshot(database, nowMs)];
+  store.takeStoredAlerts();
+  expect(await after(1), 'while the database only answers reads').toEqual([]);
+  await regainDatabase();
   expect(await after(5, 'shop opened')).toEqual(['ops: shop opened']);
   expect(await after(5, 'db resolved')).toEqual([]);
   expect(await after(5, 'db opened')).toEqual(['ops: db opened']);
