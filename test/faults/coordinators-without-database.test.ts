@@ -175,11 +175,13 @@ test.each(runs)(
     for (const id of early) truth.set(id, DOWN);
     await pause(rng.below(STEP_MS));
     await setDatabase(database);
-    for (const id of [...late, child]) truth.set(id, DOWN);
-    if (loses === 'one') {
-      await pause(rng.below(2 * STEP_MS));
-      lost.process.signal('SIGKILL');
-    }
+    for (const id of late) truth.set(id, DOWN);
+    const loss =
+      loses === 'one' && pause(rng.below(2 * STEP_MS)).then(() => lost.process.signal('SIGKILL'));
+    // A dependency that has lost its votes, as on a starved machine, holds no page back.
+    await until('its dependency', () => countPages('first', name('early-lasts')), LIMIT_MS);
+    truth.set(child, DOWN);
+    await loss;
     await expectInBoth('paged', all);
     for (const id of ending) truth.set(id, UP);
     await expectInBoth('resolved', ending);
