@@ -48,6 +48,6 @@ function summaryOf(findings: readonly Finding[]): string {
   if (count('fail') > 0)
     return `${plural(count('fail'), 'thing')} wrong, ${plural(count('warn'), 'warning')}`;
   return count('warn') > 0
-    ? `nothing wrong, ${plural(count('warn'), 'warning')}`
+    ? `${plural(count('warn'), 'warning')} to look into`
     : 'no problems found';
 }

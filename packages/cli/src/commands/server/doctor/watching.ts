@@ -2,14 +2,6 @@
 import type { HealthResource, NoticeResource } from '@trustmonitor/protocol';
 import { fail, ok, warn, type Finding } from './finding.ts';
 
-/** Checks or evidence are being lost now. */
-const FAULTS = new Set<NoticeResource['topic']>([
-  'resource.exhausted',
-  'selfcheck.failing',
-  'rounds.overdue',
-  'log.refused',
-]);
-
 /** Older coordinators have no self-check. Every open notice is a finding too, except those that the list of gaps has. */
 export function examineWatching(
   { checks }: Pick<HealthResource, 'checks'>,
@@ -26,6 +18,8 @@ export function examineWatching(
       ),
     ...notices
       .filter(({ topic }) => topic !== 'paging.gap')
-      .map(({ topic, detail }) => (FAULTS.has(topic) ? fail : warn)(topic, detail, runbook(topic))),
+      .map(({ topic, detail }) =>
+        (topic === 'resource.exhausted' ? fail : warn)(topic, detail, runbook(topic)),
+      ),
   ];
 }
