@@ -1,11 +1,12 @@
 /**
- * Chooses the host and the password of each new connection.
+ * Chooses the host and the password of each new connection, as libpq does.
  *
- *     the current host accepts it         -> that host stays current
- *     it fails, or is of the wrong kind   -> the URL's file is read again, and the first untried host is current
- *     all have been tried                 -> `postgres.unavailable`, with each host's reason
+ *     the current host accepts it                -> that host stays current
+ *     it cannot be reached, or is the wrong kind -> the URL's file is read again, and the first untried host is current
+ *     it refuses the login, or all were tried    -> `postgres.unavailable`, with each host's reason
  *
- * libpq starts at the first host every time. In a pool, each new connection would then wait for a dead primary.
+ * A pool stands for one session of libpq, so it stays with its host. Otherwise each new connection would wait for a
+ * dead primary, and the pool would write to two servers once that is back.
  */
 import { readFile } from 'node:fs/promises';
 import { TrustMonitorError, decodeText } from '@trustmonitor/protocol';
@@ -19,8 +20,6 @@ export interface DatabaseAddress {
   readonly url: string;
   /** The file that `url` was read from. */
   readonly urlFile?: string | null | undefined;
-  /** Of several hosts, a standby is wanted. */
-  readonly isReplica?: boolean;
 }
 
 type Destination = Pick<pg.ClientConfig, 'connectionString' | 'connectionTimeoutMillis'>;
@@ -30,34 +29,53 @@ interface Session {
   readonly isStandby: boolean;
 }
 
-const IS_KIND: Readonly<Record<Exclude<SessionKind, 'any'>, (session: Session) => boolean>> = {
+interface Choice extends Host {
+  readonly kind: Exclude<SessionKind, 'prefer-standby'>;
+}
+
+const CANNOT_CONNECT_NOW = '57P03';
+
+const IS_KIND: Readonly<Record<Exclude<Choice['kind'], 'any'>, (session: Session) => boolean>> = {
   'read-write': ({ isReadOnly }) => !isReadOnly,
   'read-only': ({ isReadOnly }) => isReadOnly,
   primary: ({ isStandby }) => !isStandby,
   standby: ({ isStandby }) => isStandby,
-  // A replica needs no second choice, because its reader falls back on the primary.
-  'prefer-standby': ({ isStandby }) => isStandby,
 };
 
 export class Connector {
   readonly #address: DatabaseAddress;
   readonly #env: Readonly<NodeJS.ProcessEnv>;
   #list: HostList;
-  #current: Host;
+  /** Null while no host is known to work. */
+  #current: Choice | null = null;
 
   /** Throws `config.invalid`. */
   constructor(address: DatabaseAddress, env: Readonly<NodeJS.ProcessEnv> = process.env) {
     this.#address = address;
     this.#env = env;
-    this.#list = listHosts(address.url);
-    [this.#current] = this.#list.hosts;
+    this.#list = listHosts(address.url, 'DATABASE_URL', env);
   }
 
   /** `open` must call `requireKind` on a new connection. Throws what `asFault` returns. */
   async connect<T>(open: (destination: Destination) => Promise<T>): Promise<T> {
     const failures = new Map<string, unknown>();
+    const tried = new Set<string>();
+    let fileProblem: string | null = null;
     for (;;) {
-      const [{ url }, { timeoutMs }] = [this.#current, this.#list];
+      const { hosts, timeoutMs } = this.#list;
+      const isRefused = hosts.some(({ url }) => isRefusal(failures.get(url)));
+      // Another caller may have found a host meanwhile.
+      const next = [this.#current ?? [], listChoices(this.#list)]
+        .flat()
+        .find(({ kind, url }) => !tried.has(`${kind} ${url}`));
+      if (next === undefined || isRefused)
+        throw explain(
+          hosts.filter(({ url }) => failures.has(url)),
+          failures,
+          fileProblem,
+        );
+      const { kind, url } = (this.#current = next);
+      tried.add(`${kind} ${url}`);
       try {
         return await open({
           connectionString: driverUrl(url, this.#env),
@@ -66,11 +84,8 @@ export class Connector {
       } catch (error) {
         failures.set(url, error);
       }
-      const fileProblem = await this.#readAgain();
-      // Another caller may have found a host meanwhile.
-      const next = [this.#current, ...this.#list.hosts].find((host) => !failures.has(host.url));
-      if (next === undefined) throw explain(this.#list.hosts, failures, fileProblem);
-      this.#current = next;
+      if (this.#current === next) this.#current = null;
+      fileProblem = await this.#readAgain();
     }
   }
 
@@ -90,12 +105,11 @@ export class Connector {
     });
   }
 
-  /** Throws unless the session is of the kind that `target_session_attrs` names, or else of the kind that we can use. */
+  /** Throws unless the session is of the kind that `target_session_attrs` names. */
   async requireKind(client: pg.ClientBase): Promise<void> {
     const { wanted } = this.#list;
-    if (wanted === null) return;
-    const usable = this.#address.isReplica === true ? 'standby' : 'read-write';
-    const kind = wanted === 'any' ? usable : wanted;
+    const kind = wanted === 'prefer-standby' ? (this.#current?.kind ?? 'any') : (wanted ?? 'any');
+    if (kind === 'any') return;
     const { rows } = await client.query<Session>(
       `select current_setting('transaction_read_only')::boolean as "isReadOnly", pg_is_in_recovery() as "isStandby"`,
     );
@@ -109,13 +123,27 @@ export class Connector {
     try {
       const url = decodeText(await readFile(urlFile)).trim();
       if (url === '') return 'it is empty';
-      this.#list = listHosts(url);
+      this.#list = listHosts(url, 'DATABASE_URL_FILE', this.#env);
       return null;
     } catch (error) {
       return errorText(error);
     }
   }
 }
+
+/** For `prefer-standby`, all hosts are tried twice. */
+function listChoices({ hosts, wanted, isRandom }: HostList): Choice[] {
+  const ordered = hosts
+    .map((host) => ({ host, place: isRandom ? Math.random() : 0 }))
+    .toSorted((a, b) => a.place - b.place);
+  const kinds: Choice['kind'][] =
+    wanted === 'prefer-standby' ? ['standby', 'any'] : [wanted ?? 'any'];
+  return kinds.flatMap((kind) => ordered.map(({ host }) => ({ ...host, kind })));
+}
+
+/** A server's answer ends the search, unless it is only starting or stopping. */
+const isRefusal = (error: unknown): boolean =>
+  error instanceof pg.DatabaseError && error.code !== CANNOT_CONNECT_NOW;
 
 function explain(
   hosts: readonly Host[],
@@ -124,7 +152,10 @@ function explain(
 ): unknown {
   const errors = hosts.map(({ url }) => failures.get(url));
   // A server's answer says more than a host that is down.
-  const cause = errors.find((error) => error instanceof pg.DatabaseError) ?? errors[0];
+  const cause =
+    errors.find(isRefusal) ??
+    errors.find((error) => error instanceof pg.DatabaseError) ??
+    errors[0];
   if (hosts.length === 1 && fileProblem === null) return asFault(cause);
   const reasons = hosts.map(({ name }, i) => `${name}: ${errorText(errors[i])}`);
   if (fileProblem !== null) reasons.push(`DATABASE_URL_FILE cannot be read again: ${fileProblem}`);

@@ -25,6 +25,8 @@ export interface HostList {
   readonly hosts: readonly [Host, ...Host[]];
   /** `target_session_attrs`; null for a single host, which leaves no choice. */
   readonly wanted: SessionKind | null;
+  /** `load_balance_hosts=random` */
+  readonly isRandom: boolean;
   /** `connect_timeout`, for each of several hosts. */
   readonly timeoutMs: number | null;
 }
@@ -33,7 +35,11 @@ const PARTS = /^(postgres(?:ql)?:\/\/(?:[^/?#]*@)?)([^/?#]*)([^?]*)\??(.*)$/s;
 const ADDRESS = /^(\[[\da-f:.]+\]|[^:[\]\s<>\\^|]*)(?::(\d*))?$/i;
 
 /** Throws `config.invalid`, which never repeats the URL: it holds a password. */
-export function listHosts(url: string, setting: SettingName = 'DATABASE_URL'): HostList {
+export function listHosts(
+  url: string,
+  setting: SettingName = 'DATABASE_URL',
+  env: Readonly<NodeJS.ProcessEnv> = {},
+): HostList {
   const [, start = '', authority = '', path = '', query = ''] = PARTS.exec(url) ?? [];
   const parameters = new URLSearchParams(query);
   const rest = query.split('&').filter((pair) => !/^(?:host=|port=|$)/.test(pair));
@@ -42,16 +48,22 @@ export function listHosts(url: string, setting: SettingName = 'DATABASE_URL'): H
     url: `${start}${name}${path}${rest.length === 0 ? '' : '?'}${rest.join('&')}`,
   }));
   if (first === undefined || others.length === 0) {
-    return { hosts: [{ name: authority, url }], wanted: null, timeoutMs: null };
+    return { hosts: [{ name: authority, url }], wanted: null, isRandom: false, timeoutMs: null };
   }
-  const given = parameters.get('target_session_attrs') ?? 'any';
-  const wanted = SESSION_KINDS.find((kind) => kind === given);
-  if (wanted === undefined) {
-    const choices = SESSION_KINDS.join(', ');
-    throw invalid(setting, `has target_session_attrs=${given}: write one of ${choices}`);
-  }
-  const seconds = Number(parameters.get('connect_timeout'));
-  return { hosts: [first, ...others], wanted, timeoutMs: seconds > 0 ? seconds * 1_000 : null };
+  const choose = <T extends string>(name: string, variable: string, choices: readonly T[]): T => {
+    const given = parameters.get(name) ?? env[variable] ?? choices[0];
+    const chosen = choices.find((one) => one === given);
+    if (chosen !== undefined) return chosen;
+    throw invalid(setting, `has ${name}=${given}: write one of ${choices.join(', ')}`);
+  };
+  const seconds = Number(parameters.get('connect_timeout') ?? env['PGCONNECT_TIMEOUT']);
+  return {
+    hosts: [first, ...others],
+    wanted: choose('target_session_attrs', 'PGTARGETSESSIONATTRS', SESSION_KINDS),
+    isRandom:
+      choose('load_balance_hosts', 'PGLOADBALANCEHOSTS', ['disable', 'random']) === 'random',
+    timeoutMs: seconds > 0 ? seconds * 1_000 : null,
+  };
 }
 
 /** The parameters `host` and `port` replace those before the path. */

@@ -28,7 +28,7 @@ export function hintFor(error: unknown): string {
   if (certificateProblem(error) !== null) return CERTIFICATE_HINT;
   const code = error instanceof pg.DatabaseError ? (error.code ?? '') : '';
   if (code === READ_ONLY) {
-    return 'DATABASE_URL leads to a read-only standby: name the primary, all hosts with commas between them, or a proxy that follows the primary.';
+    return 'DATABASE_URL leads to a read-only standby: name the primary, all hosts with commas between them and ?target_session_attrs=read-write, or a proxy that follows the primary.';
   }
   if (code.startsWith('28')) return 'Check the user and the password in DATABASE_URL.';
   if (code === '3D000') return 'Create the database that DATABASE_URL names: createdb trustmonitor';

@@ -67,7 +67,7 @@ export class ReadReplica implements Queryable {
   async #findProblem(): Promise<string | null> {
     const { database, clock } = this.#deps;
     const time = { clock, settled: clock, isDatabaseOff: false };
-    this.#replica ??= onNetworkTime(await openDatabase({ url: this.#url, isReplica: true }), time);
+    this.#replica ??= onNetworkTime(await openDatabase({ url: this.#url }), time);
     const atMs = clock();
     const primary = await selectPosition(database);
     const replica = await selectPosition(this.#replica);

@@ -1,10 +1,12 @@
 /** New connections: after a change of password, among several hosts, and through a proxy that refuses parameters. */
+import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
@@ -80,27 +82,89 @@ test('a changed password is read from its file, without a failed statement', asy
   await (await openListener(address, () => undefined)).close();
 });
 
-test.each(['?target_session_attrs=read-write', ''])(
-  'of several hosts, the one that takes writes is used, also after a switchover: "%s"',
-  async (query) => {
-    let primary = 'b';
-    const [a, b] = [await startHost('a', () => primary), await startHost('b', () => primary)];
-    const url = urlAt(`127.0.0.1:${await closedPort()},${a},${b}`, query);
-    const database = await open({ url });
-    const which = "select current_setting('test.host') as host";
-    expect((await database.query(which)).rows).toEqual([{ host: 'b' }]);
-    expect((await withSession(url, (client) => client.query(which))).rows).toEqual([{ host: 'b' }]);
+test('of several hosts, the one that takes writes is used, also after a switchover', async () => {
+  let primary = 'b';
+  const [a, b] = [await startHost('a', () => primary), await startHost('b', () => primary)];
+  const url = urlAt(
+    `127.0.0.1:${await closedPort()},${a},${b}`,
+    '?target_session_attrs=read-write',
+  );
+  const database = await open({ url });
+  const which = "select current_setting('test.host') as host";
+  expect((await database.query(which)).rows).toEqual([{ host: 'b' }]);
+  expect((await withSession(url, (client) => client.query(which))).rows).toEqual([{ host: 'b' }]);
 
-    primary = 'none';
-    await database.query('set default_transaction_read_only = on');
-    const write = () => database.transaction((tx) => tx.query('delete from listening'));
-    await expect(write()).rejects.toThrow('read-only');
-    await expect(write()).rejects.toThrow(`${a}: the session is not read-write; ${b}: the session`);
-    primary = 'a';
-    await write();
-    expect((await database.query(which)).rows).toEqual([{ host: 'a' }]);
-  },
-);
+  primary = 'none';
+  await database.query('set default_transaction_read_only = on');
+  const write = () => database.transaction((tx) => tx.query('delete from listening'));
+  await expect(write()).rejects.toThrow('read-only');
+  await expect(write()).rejects.toThrow(`${a}: the session is not read-write; ${b}: the session`);
+  primary = 'a';
+  await write();
+  expect((await database.query(which)).rows).toEqual([{ host: 'a' }]);
+});
+
+const WHICH = "select current_setting('test.host') as host";
+const askOurs = (url: string) =>
+  withSession(url, async (client) => (await client.query<{ host: string }>(WHICH)).rows[0]!.host);
+const psql = async (...args: string[]) => (await promisify(execFile)('psql', args)).stdout.trim();
+
+const startRefusing = (code: string) =>
+  startRelay((_message, client) => {
+    client.end(
+      Buffer.concat([Buffer.from('E'), withLength(Buffer.from(`SFATAL\0C${code}\0MNo.\0\0`))]),
+    );
+    return null;
+  });
+
+/** The hosts, `target_session_attrs`, and the host that is chosen. */
+const CHOICES = [
+  ['dead,reader,writer', '', 'reader'],
+  ['reader,writer', 'any', 'reader'],
+  ['reader,writer', 'read-write', 'writer'],
+  ['writer,reader', 'read-only', 'reader'],
+  ['reader,writer', 'primary', 'reader'],
+  ['reader,writer', 'standby', 'none'],
+  ['dead,writer,reader', 'prefer-standby', 'writer'],
+  ['starting,writer', '', 'writer'],
+  ['refusing,writer', '', 'none'],
+] as const;
+
+async function listChosen(ask: (url: string) => Promise<string>) {
+  const addresses: Record<string, string> = {
+    dead: `127.0.0.1:${await closedPort()}`,
+    reader: await startHost('reader', () => 'writer'),
+    writer: await startHost('writer', () => 'writer'),
+    starting: await startRefusing('57P03'),
+    refusing: await startRefusing('28P01'),
+  };
+  const chosen = [];
+  for (const [hosts, kind] of CHOICES) {
+    const query = `?sslmode=disable${kind && `&target_session_attrs=${kind}`}`;
+    const url = urlAt(
+      hosts.replace(/\w+/g, (name) => addresses[name]!),
+      query,
+    );
+    chosen.push([hosts, kind, await ask(url).catch(() => 'none')]);
+  }
+  return chosen;
+}
+
+test('a host is chosen by the rules of libpq', async () => {
+  expect(await listChosen(askOurs)).toEqual(CHOICES);
+});
+
+test('psql chooses the same', { tags: 'scenario' }, async ({ skip }) => {
+  await psql('--version').catch(() => skip('psql is not installed'));
+  expect(await listChosen((url) => psql('-XAtc', WHICH, url))).toEqual(CHOICES);
+});
+
+test('load_balance_hosts=random uses every host', async () => {
+  const hosts = [await startHost('a', () => 'a'), await startHost('b', () => 'b')];
+  const url = urlAt(hosts.join(), '?load_balance_hosts=random');
+  const seen = new Set<string>();
+  await until('both hosts', async () => seen.add(await askOurs(url)).size === 2);
+});
 
 test('a host that never answers is given up after connect_timeout', async () => {
   const url = urlAt(`${await startRelay(() => null)},${real.host}`, '?connect_timeout=1');
