@@ -43,7 +43,7 @@ const PLAN = {
   /** A busy log gets one head a second at most (`pace.ts`). */
   everyMs: 1_000,
 } as const;
-/** Once the policy is met, the slower witnesses get this long. */
+/** Once the policy is met and all were asked, the slower witnesses get this long. */
 const LINGER_MS = 300;
 /** A head without a quorum is replaced after this time. */
 const COSIGN_TIMEOUT_MS = 5_000;
@@ -73,7 +73,8 @@ interface PendingHead {
   readonly witnessSet: WitnessSet;
   readonly size: number;
   readonly note: string;
-  readonly askedAtMs: number;
+  /** When the last witness was asked. Reading each one's proofs can take longer than the first need to reply. */
+  askedAtMs: number;
   /** Signature lines by the key that made them. */
   readonly lines: Map<string, string>;
   /** Agents that cosigned or refused. */
@@ -150,7 +151,7 @@ export class Checkpointer {
       return false;
     }
     const all = head.answered.size === head.witnessSet.witnesses.length;
-    return all || now - head.enoughAtMs >= LINGER_MS;
+    return all || now - Math.max(head.enoughAtMs, head.askedAtMs) >= LINGER_MS;
   }
 
   async #askAboutNewest(): Promise<void> {
@@ -179,6 +180,7 @@ export class Checkpointer {
     this.#late.clear();
     this.#askPublic(head);
     for (const witness of witnessSet.witnesses) await this.#ask(head, witness);
+    head.askedAtMs = clock();
   }
 
   #askPublic(head: PendingHead): void {
