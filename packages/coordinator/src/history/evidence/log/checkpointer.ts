@@ -94,6 +94,7 @@ export class Checkpointer {
   readonly #late = new Map<string, number>();
   readonly #missing = new MissingBatches();
   #pending: PendingHead | null = null;
+  #published: PendingHead | null = null;
   #newestSize = 0;
   #publishedAtMs = -Infinity;
   #subscription: { unsubscribe(): void } | null = null;
@@ -222,8 +223,7 @@ export class Checkpointer {
     const head = this.#pending;
     const witness = head?.witnessSet.witnesses.find(({ agent }) => agent === reply.agent);
     if (head === null || witness === undefined || reply.checkpoint !== head.size) {
-      // Otherwise a witness that was late once needs two requests for every later head, and stays late.
-      if (reply.status === 200 || reply.status === 409) this.#late.set(reply.agent, reply.size);
+      this.#takeLate(reply);
       return;
     }
     this.#late.delete(reply.agent);
@@ -249,6 +249,17 @@ export class Checkpointer {
       if (reply.status !== WITNESS_FAILED) this.#noteRefusal(head, witness);
     }
     this.#job.wake();
+  }
+
+  #takeLate({ agent, status, size, checkpoint, missing }: WitnessReply): void {
+    // Otherwise a witness that was late once needs two requests for every later head, and stays late.
+    if (status === 200 || status === 409) this.#late.set(agent, size);
+    // It is shown a gap only in answer to a refusal.
+    const head = this.#published;
+    const isRefusal = size > checkpoint || (status === NOT_CONSISTENT && missing.length === 0);
+    if (head?.size !== checkpoint || !isRefusal) return;
+    const witness = head.witnessSet.witnesses.find((one) => one.agent === agent);
+    if (witness !== undefined) this.#noteRefusal(head, witness);
   }
 
   #noteRefusal({ note }: PendingHead, witness: Witness): void {
@@ -323,6 +334,7 @@ export class Checkpointer {
     });
     const from = this.#newestSize;
     this.#newestSize = head.size;
+    this.#published = head;
     this.#publishedAtMs = clock();
     this.#pending = null;
     // Otherwise another coordinator has already sent its checkpoint.
