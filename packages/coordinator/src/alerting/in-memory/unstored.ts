@@ -35,6 +35,8 @@ export class Unstored {
 
   /** The handover goes last, because the router then goes on, and needs the rest. Throws `postgres.unavailable`. */
   async store(deps: Deps): Promise<void> {
+    // One that is added meanwhile waits for the next call: its pages go first, and the caller acts on its end.
+    const handovers = [...this.handovers];
     const { database, clock, apiUrl } = deps;
     for (const step of this.warnings.steps.values()) {
       await orGiveUp(
@@ -52,7 +54,7 @@ export class Unstored {
     const pages = [...this.pages.values()];
     await orGiveUp(upsertPages(database, pages), 'messages', deps);
     for (const page of pages) if (this.pages.get(page.id) === page) this.pages.delete(page.id);
-    for (const handover of this.handovers) {
+    for (const handover of handovers) {
       const stored = database.transaction((tx) => storeHandover(tx, handover));
       await orGiveUp(stored, 'who was notified', deps);
       this.handovers.delete(handover);

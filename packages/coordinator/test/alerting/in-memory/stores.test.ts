@@ -6,6 +6,7 @@ import { alertsIn } from '../../../src/alerting/delivery/team-message.ts';
 import { storeHandover } from '../../../src/alerting/in-memory/hand-over.ts';
 import { MemoryStore } from '../../../src/alerting/in-memory/memory-store.ts';
 import { readSnapshot, type Snapshot } from '../../../src/alerting/in-memory/snapshot.ts';
+import { Unstored } from '../../../src/alerting/in-memory/unstored.ts';
 import { insertAlertEvents, upsertRouting } from '../../../src/alerting/messages/alerts-table.ts';
 import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
 import {
@@ -258,6 +259,15 @@ test('an incident that is committed after its outage has ended in memory pages n
   expect(await after(5, 'shop opened')).toEqual(['ops: shop opened']);
   expect(await after(5, 'db resolved')).toEqual([]);
   expect(await after(5, 'db opened')).toEqual(['ops: db opened']);
+});
+
+test('a handover that comes during a write waits for the next, whose caller knows of it', async () => {
+  await loseDatabase();
+  const unstored = new Unstored();
+  const writing = unstored.store(deps);
+  unstored.handovers.add(memory!.handOver());
+  await writing;
+  expect(unstored.handovers.size).toBe(1);
 });
 
 test('acknowledgements from memory last', async () => {
