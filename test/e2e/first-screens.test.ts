@@ -18,8 +18,13 @@ const BROKEN = ['cart', 'checkout', 'search'];
 describe.skipIf(because('it needs chromium', chromium === null))('first screens', async () => {
   if (chromium === null) return;
   const { api } = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
-  const servers = await Promise.all([startTarget(), startTarget(), startReceiver()]);
-  const [healthy, broken, receiver] = servers;
+  const servers = await Promise.all([
+    startTarget(),
+    startReceiver(),
+    ...BROKEN.map(() => startTarget()),
+  ]);
+  // Each on its own server, so that their outages are no group.
+  const [healthy, receiver, ...broken] = servers;
   // The refusal of an assertion which is none, and a server that a starved machine holds up.
   const expected = /status of (?:4\d\d .*\/v1\/monitors\)$|503)/;
   const browser = await startChromium(chromium, { isStrict: true, expected });
@@ -47,7 +52,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
       labels: { service: 'shop' },
     };
     const monitors = [
-      ...BROKEN.map((name) => ({ name, group: 'Shop', url: broken.url, ...quick })),
+      ...BROKEN.map((name, i) => ({ name, group: 'Shop', url: broken[i]!.url, ...quick })),
       ...Array.from({ length: 17 }, (_, i) => ({
         name: `Service ${i}`,
         group: `Team ${i % 4}`,
@@ -62,7 +67,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await page.goto('about:blank');
     await page.goto(`/#sign-in=${body.code}`);
     for (const id of BROKEN) await page.locator(`[data-monitor=${id}].tone-up`).waitFor();
-    broken.fail('all');
+    for (const one of broken) one.fail('all');
 
     for (const name of BROKEN) {
       const line = page.getByRole('article', { name });
@@ -93,7 +98,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
 
   test('after its recovery, a monitor shows the outage before anything else', async () => {
     await create('deployments', { service: 'shop', version: 'v2.14' });
-    broken.fail([]);
+    for (const one of broken) one.fail([]);
     await until('the recovery', async () => (await api.incidents('checkout')).data[0]?.resolvedAt);
     // So that its first checks stay on the page, however slow this machine is.
     await api.call('PATCH', '/v1/monitors/checkout', { interval: '1m' }, { 'if-match': '*' });

@@ -48,6 +48,7 @@ const DeploymentsPage = lazyPage(
   async () => (await import('./deployments/deployments.tsx')).DeploymentsPage,
 );
 const EvidencePage = lazyPage(async () => (await import('./evidence/evidence.tsx')).EvidencePage);
+const GroupPage = lazyPage(async () => (await import('./incidents/group.tsx')).GroupPage);
 const IncidentPage = lazyPage(async () => (await import('./incidents/incident.tsx')).IncidentPage);
 const MaintenancePage = lazyPage(
   async () => (await import('./maintenance/maintenance.tsx')).MaintenancePage,
@@ -75,6 +76,7 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   declare: DeclarePage,
   declared: DeclaredPage,
   incident: IncidentPage,
+  group: GroupPage,
   evidence: EvidencePage,
   warnings: WarningsPage,
   warning: WarningPage,

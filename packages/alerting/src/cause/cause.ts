@@ -6,7 +6,7 @@ import { blameBehindGateway, quoteAnswer } from './rules/gateway.ts';
 import { blameNamedPart } from './rules/named-part.ts';
 import { blameNames, blameNewAddress } from './rules/names.ts';
 import { blameRegionalFault } from './rules/one-region.ts';
-import { blameDependency, blameNetwork, blameServer } from './rules/others.ts';
+import { blameDependency, blameServer } from './rules/others.ts';
 import { blamePathEnd, blameRoute } from './rules/path.ts';
 import { blameDeployment, blameMaintenance, newestDeployment } from './rules/planned.ts';
 import { blameRateLimit, blameErrorText } from './rules/error-text.ts';
@@ -28,7 +28,6 @@ const RULES: readonly Rule[] = [
   blameServer,
   blameDeployment,
   blamePathEnd,
-  blameNetwork,
   blameBehindGateway,
   quoteAnswer,
 ];

@@ -18,12 +18,12 @@ export interface RegionFinding extends Finding {
   readonly region: string;
 }
 
-/** Another monitor with an incident. */
+/** Another member of the incident's group. */
 export interface Neighbour {
   readonly name: string;
-  /** A dependency of this monitor, or at the same address or network. */
-  readonly shares: 'dependency' | 'address' | 'network';
-  /** The shared address or network; null for a dependency. */
+  /** A dependency of this monitor, or at the same address. */
+  readonly shares: 'dependency' | 'address';
+  /** The shared address; null for a dependency. */
   readonly place: string | null;
   readonly failedAtMs: number;
   readonly reason: string;

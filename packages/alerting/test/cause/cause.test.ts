@@ -79,18 +79,6 @@ const ROUTE: readonly Case[] = [
     { all: e500, found: path('192.0.2.7') },
     null,
   ],
-  [
-    'network of a data centre',
-    {
-      all: timeout,
-      others: [
-        ['Blog', 'network'],
-        ['Mail', 'network'],
-      ],
-    },
-    'Likely the network 203.0.113.0/24: "Blog" and "Mail" there failed in the same minute',
-  ],
-  ['trap: one neighbour in the network', { all: timeout, others: [['Blog', 'network']] }, null],
   ['trap: nothing but a timeout', { all: timeout, deployed: 60 }, null],
 ];
 

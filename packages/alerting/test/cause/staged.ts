@@ -101,7 +101,7 @@ export function sceneOf(staged: Staged): Scene {
     witnesses,
     findings: findingsOf(staged, witnesses),
     neighbours: others.map(([name, shares, later = 10]) => {
-      const place = { dependency: null, address: '203.0.113.8', network: '203.0.113.0/24' }[shares];
+      const place = { dependency: null, address: '203.0.113.8' }[shares];
       return { name, shares, place, failedAtMs: FAILED_AT + later * 1_000, reason: 'HTTP 500' };
     }),
     deployments: deployed === undefined ? [] : [{ service: 'shop', version: '1.4', deployedAtMs }],

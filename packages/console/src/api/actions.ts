@@ -7,6 +7,7 @@ import type {
   SilenceResource,
   WarningResource,
 } from '@trustmonitor/protocol';
+import { nameGroup } from '../model/incident-group.ts';
 import { selectorBatches } from '../model/selector.ts';
 import { clockOf, plural } from '../model/words.ts';
 import { remove, write } from './client.ts';
@@ -26,9 +27,10 @@ export const subjectOf = (monitors: readonly { monitor: string; name: string }[]
   words: monitors.length === 1 ? (monitors[0]?.name ?? '') : plural(monitors.length, 'monitor'),
 });
 
-export async function acknowledge({ id, monitorName }: IncidentResource): Promise<void> {
-  await write('POST', route('/v1/incidents/{id}/ack', { id }), {});
-  showToast(`Acknowledged ${monitorName}. Reminders stop.`);
+/** With its whole group, and those that join it later. */
+export async function acknowledge(incident: IncidentResource): Promise<void> {
+  await write('POST', route('/v1/incidents/{id}/ack', { id: incident.id }), { group: true });
+  showToast(`Acknowledged ${nameGroup(incident)}. Reminders stop.`);
 }
 
 export async function acknowledgeWarning({ id, inbound }: WarningResource): Promise<void> {

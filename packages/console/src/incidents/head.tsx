@@ -23,6 +23,7 @@ import { useMay } from '../session.tsx';
 import { PostUpdate } from '../status-pages/post-update.tsx';
 import { showToast } from '../model/toast.ts';
 import { channelNameOf } from '../model/channel-name.ts';
+import { groupOf, labelAcknowledge, nameGroup } from '../model/incident-group.ts';
 import { isFailing } from '../parts/notified.tsx';
 import { Lasted, Unobserved, toneOf } from './outage.tsx';
 
@@ -60,6 +61,7 @@ export function IncidentHead({ incident, onDone }: HeadProps) {
             <Mark tone={tone} label={incident.state} size={20} /> <bdi>{incident.monitorName}</bdi>
           </h1>
           <Summary incident={incident} />
+          <PartOf incident={incident} />
           <Undelivered incident={incident} />
         </div>
         {mayWrite && <Actions incident={incident} action={action} onDone={onDone} />}
@@ -88,7 +90,7 @@ export function IncidentHead({ incident, onDone }: HeadProps) {
 }
 
 /** The buttons stay on the screen while the page scrolls, so their form may open far from it. */
-function Opened({ children }: { readonly children: ReactNode }) {
+export function Opened({ children }: { readonly children: ReactNode }) {
   const frame = useRef<HTMLDivElement>(null);
   useEffect(() => {
     window.scrollTo(0, 0);
@@ -100,6 +102,18 @@ function Opened({ children }: { readonly children: ReactNode }) {
     <div ref={frame} className="incident-form" tabIndex={-1}>
       {children}
     </div>
+  );
+}
+
+function PartOf({ incident }: Pick<HeadProps, 'incident'>) {
+  if (groupOf(incident) === null) return null;
+  return (
+    <p>
+      Part of the group{' '}
+      <Link to={paths.group(incident.id)}>
+        <bdi>{nameGroup(incident)}</bdi>
+      </Link>
+    </p>
   );
 }
 
@@ -166,7 +180,7 @@ function Actions({ incident, action, onDone }: ActionsProps) {
           autoFocus={window.location.hash === '#acknowledge'}
           work={() => acknowledge(incident).then(onDone)}
         >
-          Acknowledge
+          {labelAcknowledge(incident)}
         </ActionButton>
       )}
       {isOpen && (
@@ -214,7 +228,7 @@ const FORMS = {
   },
 };
 
-function TextForm({ action, id, onDone, onCancel }: FormProps) {
+export function TextForm({ action, id, onDone, onCancel }: FormProps) {
   const [text, setText] = useState('');
   const form = FORMS[action];
   const submit = async (): Promise<void> => {

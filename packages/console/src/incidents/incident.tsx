@@ -28,7 +28,7 @@ import { MAX_ROUNDS, useRounds } from './rounds.ts';
 import { RelayedVotes, SecondOpinion } from './second-opinion.tsx';
 import { VoteMatrix } from './vote-matrix.tsx';
 
-const MeasuredUpdates = lazyPart(
+export const MeasuredUpdates = lazyPart(
   async () => (await import('../status-pages/updates.tsx')).MeasuredUpdates,
   null,
 );
@@ -182,7 +182,7 @@ function Decision({ records, incident }: ShownProps) {
   );
 }
 
-function Timeline({ events }: { readonly events: readonly TimelineEvent[] }) {
+export function Timeline({ events }: { readonly events: readonly TimelineEvent[] }) {
   if (events.length === 0) return <Empty>No data retained</Empty>;
   return (
     <ol className="timeline">

@@ -13,6 +13,9 @@ import { DeclareButton, DeclaredList } from '../status-pages/declared-list.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { MonitorLink } from '../parts/monitor-link.tsx';
 import { FiringAlerts } from '../warnings/firing.tsx';
+import { groupOf, nameGroup } from '../model/incident-group.ts';
+import { useMay } from '../session.tsx';
+import { MergeForm } from './merge.tsx';
 import { Lasted, toneOf } from './outage.tsx';
 
 const PAGE_SIZE = 100;
@@ -24,11 +27,18 @@ export function IncidentsPage() {
   const asked = query.get('state');
   const shown: Shown = asked === 'open' || asked === 'resolved' ? asked : 'all';
   const monitor = query.get('monitor');
-  const filter = { state: shown === 'all' ? undefined : shown, monitor: monitor ?? undefined };
+  const filter = {
+    state: shown === 'all' ? undefined : shown,
+    monitor: monitor ?? undefined,
+    grouped: monitor === null,
+  };
   const incidents = useList(route('/v1/incidents', filter), PAGE_SIZE, {
     on: ({ type }) => type.startsWith('incident.'),
     everyMs: 30_000,
   });
+  const mayMerge =
+    useMay('incidents:write') && monitor === null && (incidents.data?.length ?? 0) > 1;
+  const merging = mayMerge ? query.get('merge') : null;
   return (
     <>
       <PageHead
@@ -56,6 +66,11 @@ export function IncidentsPage() {
               ]}
               onValue={(chosen) => setQuery({ state: chosen === 'all' ? null : chosen })}
             />
+            {mayMerge && merging === null && (
+              <button type="button" onClick={() => setQuery({ merge: 'any' })}>
+                Merge incidents
+              </button>
+            )}
             <DeclareButton />
           </>
         }
@@ -63,7 +78,12 @@ export function IncidentsPage() {
       {monitor === null && shown !== 'resolved' && <FiringAlerts />}
       {monitor === null && <DeclaredList state={filter.state} />}
       <LoadState of={incidents} />
-      {incidents.data !== null && <IncidentList incidents={incidents.data} />}
+      {incidents.data !== null &&
+        (merging === null ? (
+          <IncidentList incidents={incidents.data} isGrouped={filter.grouped} />
+        ) : (
+          <MergeForm incidents={incidents.data} group={merging} />
+        ))}
       <More list={incidents} what="incidents" />
     </>
   );
@@ -71,44 +91,74 @@ export function IncidentsPage() {
 
 interface ListProps {
   readonly incidents: readonly IncidentResource[];
+  /** Each stands for its group. */
+  readonly isGrouped?: boolean;
   readonly hasProofLinks?: boolean;
 }
 
-export function IncidentList({ incidents, hasProofLinks = false }: ListProps) {
+export function IncidentList({ incidents, isGrouped = false, hasProofLinks = false }: ListProps) {
   const nameOf = useNameOf();
   if (incidents.length === 0) return <Empty>No incidents</Empty>;
   return (
     <ul className="rows">
-      {incidents.map((incident) => (
-        <li key={incident.id} className="incident-row">
-          <Mark tone={toneOf(incident)} label={incident.state} />
-          <div className="grow">
-            <Link to={paths.incident(incident.id)} className="name">
-              <bdi>{incident.monitorName}</bdi>
-            </Link>{' '}
-            <span className="reason">{shortReason(incident.reason)}</span>
-            <p className="muted">
-              <Moment at={outageStart(incident)} /> ·{' '}
-              {regionShare(incident.regionsDown.length, incident.regions.length)}
-              {incident.acknowledged !== null && (
-                <>
-                  {' '}
-                  · Acknowledged by <bdi>{nameOf(incident.acknowledged.by)}</bdi>
-                </>
-              )}
-            </p>
-          </div>
-          <span className={`lasting ${incident.planned === true ? '' : incident.state}`}>
-            {incident.planned === true ? 'maintenance, ' : incident.state === 'open' && 'open for '}
-            <Lasted incident={incident} />
-          </span>
-          {hasProofLinks && (
-            <Link to={paths.evidence(incident.id)} className="button">
-              View proof
-            </Link>
-          )}
-        </li>
-      ))}
+      {incidents.map((incident) =>
+        isGrouped && groupOf(incident) !== null ? (
+          <GroupRow key={incident.id} incident={incident} />
+        ) : (
+          <li key={incident.id} className="incident-row">
+            <Mark tone={toneOf(incident)} label={incident.state} />
+            <div className="grow">
+              <Link to={paths.incident(incident.id)} className="name">
+                <bdi>{incident.monitorName}</bdi>
+              </Link>{' '}
+              <span className="reason">{shortReason(incident.reason)}</span>
+              <p className="muted">
+                <Moment at={outageStart(incident)} /> ·{' '}
+                {regionShare(incident.regionsDown.length, incident.regions.length)}
+                {incident.acknowledged !== null && (
+                  <>
+                    {' '}
+                    · Acknowledged by <bdi>{nameOf(incident.acknowledged.by)}</bdi>
+                  </>
+                )}
+              </p>
+            </div>
+            <span className={`lasting ${incident.planned === true ? '' : incident.state}`}>
+              {incident.planned === true
+                ? 'maintenance, '
+                : incident.state === 'open' && 'open for '}
+              <Lasted incident={incident} />
+            </span>
+            {hasProofLinks && (
+              <Link to={paths.evidence(incident.id)} className="button">
+                View proof
+              </Link>
+            )}
+          </li>
+        ),
+      )}
     </ul>
+  );
+}
+
+function GroupRow({ incident }: { readonly incident: IncidentResource }) {
+  const { size = 1, open = 0 } = incident.group ?? {};
+  const state = open > 0 ? 'open' : 'resolved';
+  return (
+    <li className="incident-row">
+      <Mark tone={open > 0 ? incident.kind : 'up'} label={state} />
+      <div className="grow">
+        <Link to={paths.group(incident.id)} className="name">
+          <bdi>{nameGroup(incident)}</bdi>
+        </Link>{' '}
+        <span className="reason">{shortReason(incident.reason)}</span>
+        <p className="muted">
+          <Moment at={outageStart(incident)} />
+        </p>
+      </div>
+      <span className={`lasting ${state}`}>
+        {open > 0 ? `${open} of ${size} open` : `all ${size} resolved`}
+      </span>
+    </li>
   );
 }

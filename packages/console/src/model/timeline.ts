@@ -155,7 +155,7 @@ const MESSAGES: Readonly<Record<string, string>> = {
   'alerts.grouped': 'with other alerts',
 };
 
-function eventsOfEntry(entry: TimelineEntry, nameOf = (actor: string) => actor): Bare[] {
+export function eventsOfEntry(entry: TimelineEntry, nameOf = (actor: string) => actor): Bare[] {
   switch (entry.type) {
     case 'recorded':
       // Shown from the record itself, which has more detail.

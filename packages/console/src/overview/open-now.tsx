@@ -4,6 +4,14 @@ import { outageStart, type DeclaredIncident, type IncidentResource } from '@trus
 import { useContext, useState } from 'react';
 import { acknowledge } from '../api/actions.ts';
 import { reloadAll, useFirstPage, useResource } from '../api/resource.ts';
+import { INCIDENTS_REFRESH, MAX_OPEN, OPEN_GROUPS } from '../api/overview.ts';
+import {
+  groupKey,
+  groupOf,
+  labelAcknowledge,
+  nameGroup,
+  needsAnswer,
+} from '../model/incident-group.ts';
 import { shortReason } from '../model/reason.ts';
 import { MAX_COUNTED, regionShare } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
@@ -26,7 +34,7 @@ export function OpenNow({ incidents }: { readonly incidents: readonly IncidentRe
   const warnings = useOpenWarnings();
   const path = route('/v1/declared-incidents', { state: 'open', limit: MAX_COUNTED });
   const declared = useFirstPage(path, SLOWLY).data ?? [];
-  const paging = [...incidents.filter(({ planned }) => planned !== true), ...alerts].toSorted(
+  const paging = [...useGroups(incidents), ...alerts].toSorted(
     (a, b) =>
       Number(a.acknowledged !== null) - Number(b.acknowledged !== null) ||
       b.openedAt.localeCompare(a.openedAt),
@@ -54,21 +62,35 @@ export function OpenNow({ incidents }: { readonly incidents: readonly IncidentRe
   );
 }
 
+/** One incident for each group: its oldest that needs an answer, or else its oldest. */
+function useGroups(incidents: readonly IncidentResource[]): IncidentResource[] {
+  // A large group must not push an older outage out of the list.
+  const others = useFirstPage(incidents.length < MAX_OPEN ? null : OPEN_GROUPS, INCIDENTS_REFRESH);
+  const ranked = [...incidents, ...(others.data ?? [])]
+    .filter(({ planned }) => planned !== true)
+    .sort(
+      (a, b) =>
+        Number(needsAnswer(a)) - Number(needsAnswer(b)) || b.openedAt.localeCompare(a.openedAt),
+    );
+  return [...new Map(ranked.map((one) => [groupKey(one), one])).values()];
+}
+
 interface IncidentProps {
   readonly incident: IncidentResource;
-  /** Instead of the monitor's. */
+  /** Instead of its group's. The line then leads to the incident itself. */
   readonly name?: string;
 }
 
-export function IncidentLine({ incident, name = incident.monitorName }: IncidentProps) {
+export function IncidentLine({ incident, name }: IncidentProps) {
   const mayWrite = useMay('incidents:write');
   const [isPosting, setPosting] = useState(false);
   const { id, reason, regionsDown, regions, acknowledged } = incident;
+  const group = name === undefined ? groupOf(incident) : null;
   const isEverywhere = regionsDown.length === regions.length;
   const action =
     acknowledged === null ? (
       <ActionButton className="primary" work={() => acknowledge(incident).then(reloadAll)}>
-        Acknowledge
+        {labelAcknowledge(incident)}
       </ActionButton>
     ) : (
       <button type="button" aria-expanded={isPosting} onClick={() => setPosting(!isPosting)}>
@@ -78,9 +100,10 @@ export function IncidentLine({ incident, name = incident.monitorName }: Incident
   return (
     <OpenLine
       tone={incident.verdict}
-      name={name}
-      to={paths.incident(id)}
+      name={name ?? nameGroup(incident)}
+      to={group === null ? paths.incident(id) : paths.group(id)}
       what={
+        (group !== null && group.open < group.size ? `${group.open} still down: ` : '') +
         shortReason(reason) +
         (isEverywhere ? '' : `, in ${regionShare(regionsDown.length, regions.length)}`)
       }

@@ -29,14 +29,15 @@ interface Props {
 export function AckControls({ kind, alert: { id, state, acknowledged }, onChange }: Props) {
   const act = useAction();
   if (state !== 'open' || acknowledged === null) return null;
-  const path = route(`/v1/${kind}/{id}/ack`, { id });
+  const path = route('/v1/warnings/{id}/ack', { id });
   const limit = async (length: string): Promise<void> => {
-    await write('POST', path, { for: length });
+    if (kind === 'warnings') await write('POST', path, { for: length });
+    else await write('POST', route('/v1/incidents/{id}/ack', { id }), { for: length, group: true });
     onChange();
     showToast(`Acknowledged for ${length}.`);
   };
   const takeBack = async (): Promise<void> => {
-    await remove(path);
+    await remove(kind === 'warnings' ? path : route('/v1/incidents/{id}/ack', { id, group: true }));
     onChange();
     showToast('No longer acknowledged. Notifications start again.');
   };

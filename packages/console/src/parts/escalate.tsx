@@ -14,7 +14,11 @@ interface Props {
 export function EscalateButton({ kind, alert: { id, state, hasNextStep }, onChange }: Props) {
   if (state !== 'open' || hasNextStep !== true) return null;
   const escalate = async (): Promise<void> => {
-    const { to } = await write('POST', route(`/v1/${kind}/{id}/escalate`, { id }), undefined);
+    const path =
+      kind === 'warnings'
+        ? route('/v1/warnings/{id}/escalate', { id })
+        : route('/v1/incidents/{id}/escalate', { id, group: true });
+    const { to } = await write('POST', path, undefined);
     onChange();
     showToast(`Escalated to ${to.join(', ')}.`);
   };

@@ -1,17 +1,15 @@
 /** How many incidents and alerts page now, on every page. */
-import { route } from '@trustmonitor/client';
 import { useContext } from 'react';
-import { INCIDENTS_REFRESH } from '../api/overview.ts';
+import { INCIDENTS_REFRESH, OPEN_GROUPS } from '../api/overview.ts';
 import { useFirstPage } from '../api/resource.ts';
-import { MAX_COUNTED, cappedCount } from '../model/words.ts';
+import { cappedCount } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { Firing } from '../warnings/firing.tsx';
 
 export function useOngoingCount(): number {
-  const path = route('/v1/incidents', { state: 'open', limit: MAX_COUNTED });
-  const { data } = useFirstPage(useMay('incidents:read') ? path : null, INCIDENTS_REFRESH);
+  const { data } = useFirstPage(useMay('incidents:read') ? OPEN_GROUPS : null, INCIDENTS_REFRESH);
   const outages = data?.filter(({ planned }) => planned !== true) ?? [];
   return outages.length + useContext(Firing).alerts.length;
 }

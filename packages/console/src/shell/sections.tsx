@@ -36,7 +36,7 @@ const SECTIONS: readonly Section[] = [
       [paths.warnings, 'Alerts & warnings'],
       [paths.maintenance, 'Maintenance'],
     ],
-    details: ['incident', 'evidence', 'declare', 'declared', 'warning'],
+    details: ['incident', 'group', 'evidence', 'declare', 'declared', 'warning'],
   },
   {
     title: 'On call',

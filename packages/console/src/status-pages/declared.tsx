@@ -5,6 +5,7 @@ import { useState } from 'react';
 import { remove, write } from '../api/client.ts';
 import { useResource } from '../api/resource.ts';
 import { PostUpdate } from './post-update.tsx';
+import { nameGroup } from '../model/incident-group.ts';
 import { plural } from '../model/words.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
@@ -75,6 +76,7 @@ function Shown({ incident, reload }: ShownProps) {
         <PostUpdate
           key={action}
           incident={id}
+          isDeclared
           phase={action === 'resolve' ? 'resolved' : phase}
           onDone={done}
         />
@@ -86,7 +88,10 @@ function Shown({ incident, reload }: ShownProps) {
         reload={reload}
       />
       {incident.incidents.length > 0 && (
-        <Section title="Measured incidents" aside="shown to customers as this one">
+        <Section
+          title="Measured incidents"
+          aside="shown to customers as this one, with their times"
+        >
           <ul className="rows">
             {incident.incidents.map((one) => (
               <MeasuredRow key={one} id={one} />
@@ -113,10 +118,10 @@ function MeasuredRow({ id }: { readonly id: string }) {
   const { data } = useResource(route('/v1/incidents/{id}', { id }));
   return (
     <li>
-      <Link to={paths.incident(id)} className="grow">
-        <bdi>{data?.monitorName ?? id}</bdi>
+      <Link to={paths.group(id)} className="grow">
+        <bdi>{data === null ? id : nameGroup(data)}</bdi>
       </Link>
-      {data?.state}
+      {(data?.group?.open ?? 0) > 0 ? 'open' : data?.state}
     </li>
   );
 }

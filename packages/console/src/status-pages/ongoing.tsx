@@ -50,7 +50,16 @@ function Row({
   incident,
   onPosted,
 }: Pick<Props, 'onPosted'> & { readonly incident: OngoingIncident }) {
-  const { id, declared, title, impact, phase, openedAt, beganAt = openedAt } = incident;
+  const {
+    id,
+    declared,
+    title,
+    impact,
+    phase,
+    openedAt,
+    beganAt = openedAt,
+    outages = 1,
+  } = incident;
   const mayPost = useMay('incidents:write');
   const [isPosting, setPosting] = useState(false);
   const close = (): void => {
@@ -61,7 +70,10 @@ function Row({
     <li>
       <Mark tone={impact === 'none' ? 'up' : impact} label={IMPACTS[impact]} />
       <div className="grow">
-        <Link to={declared ? paths.declared(id) : paths.incident(id)} className="name">
+        <Link
+          to={declared ? paths.declared(id) : paths[outages > 1 ? 'group' : 'incident'](id)}
+          className="name"
+        >
           <bdi>{title}</bdi>
         </Link>
         <p className="muted">
@@ -73,7 +85,14 @@ function Row({
           Post update
         </button>
       )}
-      {isPosting && <PostUpdate incident={id} {...(phase === null && { phase })} onDone={close} />}
+      {isPosting && (
+        <PostUpdate
+          incident={id}
+          isDeclared={declared}
+          {...(phase === null && { phase })}
+          onDone={close}
+        />
+      )}
     </li>
   );
 }

@@ -1,6 +1,6 @@
 /** Posts a status update on a measured or declared incident, starting from a template. */
 import { route } from '@trustmonitor/client';
-import type { UpdatePhase } from '@trustmonitor/protocol';
+import type { OngoingIncident, UpdatePhase } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { useFirstPage, useResource } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
@@ -8,6 +8,7 @@ import { Choice } from '../parts/basics.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { paths } from '../routes.ts';
+import { useEntries } from './entries.ts';
 import { PROGRESS } from './labels.ts';
 import { MarkdownArea } from './markdown.tsx';
 import { showToast } from '../model/toast.ts';
@@ -21,12 +22,14 @@ const TEMPLATES: Readonly<Partial<Record<UpdatePhase, string>>> = {
 
 interface PostProps {
   readonly incident: string;
+  /** A declared incident is always on its page. */
+  readonly isDeclared?: boolean;
   /** The phase to begin with, instead of the current one. Null is for an announcement, which has none. */
   readonly phase?: UpdatePhase | null;
   readonly onDone: () => void;
 }
 
-export function PostUpdate({ incident, phase: first, onDone }: PostProps) {
+export function PostUpdate({ incident, isDeclared = false, phase: first, onDone }: PostProps) {
   const form = useUnsaved<{ text: string | null; phase?: UpdatePhase }>(
     `update ${incident} ${first}`,
     { text: null },
@@ -36,7 +39,7 @@ export function PostUpdate({ incident, phase: first, onDone }: PostProps) {
     form.reset();
     onDone();
   };
-  const { data } = useResource(route('/v1/status-updates', { incident }));
+  const { data } = useResource(route('/v1/status-updates', { incident, group: true }));
   const current = data?.updates.findLast(
     (one) => one.phase !== null && one.phase !== 'postmortem',
   )?.phase;
@@ -45,9 +48,12 @@ export function PostUpdate({ incident, phase: first, onDone }: PostProps) {
   const text = form.values.text ?? template;
   const pages = useFirstPage(route('/v1/status-pages', { limit: 1 }));
   const hasPage = pages.data?.length !== 0;
+  const entries = useEntries(isDeclared ? null : incident).data?.data.filter(
+    ({ draft }) => draft !== true,
+  );
   const submit = async (): Promise<void> => {
     await write('POST', '/v1/status-updates', { incident, text, ...(phase && { phase }) });
-    showToast(hasPage ? 'Update posted.' : 'Update saved.');
+    showToast(hasPage && entries?.length !== 0 ? 'Update posted.' : 'Update saved.');
     close();
   };
   return (
@@ -65,7 +71,7 @@ export function PostUpdate({ incident, phase: first, onDone }: PostProps) {
         label="Status update"
         hint={
           hasPage ? (
-            'Markdown. Shown on status pages without your name. Subscribers get it after two minutes.'
+            describeAudience(entries)
           ) : (
             <>
               There is no status page yet to show it.{' '}
@@ -83,4 +89,14 @@ export function PostUpdate({ incident, phase: first, onDone }: PostProps) {
       </div>
     </ActionForm>
   );
+}
+
+/** `entries` is undefined where they are not known. */
+function describeAudience(entries: readonly OngoingIncident[] | undefined): string {
+  if (entries?.length === 0)
+    return 'None of your status pages shows this incident now. Reports use the update as its cause.';
+  const titles = new Set(
+    entries?.map(({ page, pageTitle = page }) => pageTitle) ?? ['status pages'],
+  );
+  return `Markdown. Shown on ${[...titles].join(', ')} without your name. Subscribers get it after two minutes.`;
 }

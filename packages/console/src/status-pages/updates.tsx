@@ -17,7 +17,8 @@ import { Markdown, MarkdownArea } from './markdown.tsx';
 import { showToast } from '../model/toast.ts';
 
 export function MeasuredUpdates({ id, state }: Pick<IncidentResource, 'id' | 'state'>) {
-  const { data, reload } = useResource(route('/v1/status-updates', { incident: id }), {
+  const { data, reload } = useResource(route('/v1/status-updates', { incident: id, group: true }), {
+    everyMs: 15_000,
     on: (event) => 'incident' in event && event.incident === id,
   });
   const isResolved = state === 'resolved';

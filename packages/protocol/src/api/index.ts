@@ -50,3 +50,4 @@ export * from './users.ts';
 export * from './warnings.ts';
 export { GAP_KINDS, GapResource } from './gaps.ts';
 export { EscalationResource, RoutingPreview, RoutingPreviewInput } from './routing-preview.ts';
+export { explainMember, listGroupChanges, listResponses, spanOfGroup } from './group-story.ts';

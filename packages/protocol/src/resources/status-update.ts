@@ -83,7 +83,8 @@ const DeclaredFields = Strict({
   incidents: Type.Optional(
     Type.Array(Uuid7, {
       maxItems: 200,
-      description: 'Measured incidents that the page and its subscribers get as this one.',
+      description:
+        'Measured incidents. They become one group, which the page and its subscribers get as this incident.',
     }),
   ),
 });
@@ -154,5 +155,9 @@ export const OngoingIncident = Strict({
   openedAt: Timestamp,
   /** As the page shows it: for a measured incident, the start of its outage. */
   beganAt: Type.Optional(Timestamp),
+  pageTitle: Type.Optional(Type.String()),
+  draft: Type.Optional(Type.Boolean({ description: 'Its page is not published yet.' })),
+  outages: Type.Optional(Type.Integer({ description: 'How many measured outages it stands for.' })),
+  updates: Type.Optional(Type.Integer({ description: 'How many status updates it has.' })),
 });
 export type OngoingIncident = Static<typeof OngoingIncident>;

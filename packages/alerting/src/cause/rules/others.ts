@@ -1,6 +1,6 @@
-/** Causes from other failing monitors: dependencies, and those on the same server or network. */
+/** Causes from the incident's group: a dependency, or monitors on the same server. */
 import { listed } from '../agreement.ts';
-import { downOf, isUnconnected, isUnreached, known, upOf, type Rule } from '../rule.ts';
+import { downOf, isUnconnected, known, upOf, type Rule } from '../rule.ts';
 import { clockOf, type Neighbour } from '../scene.ts';
 
 /** Each monitor is checked at its own time. */
@@ -33,12 +33,4 @@ export const blameServer: Rule = (scene) => {
     return null;
   const consensus = known(`${named(others)} there failed in the same minute`);
   return { subject: `the server at ${first.place}`, consensus };
-};
-
-export const blameNetwork: Rule = (scene) => {
-  const others = beside(scene.neighbours, 'network', scene.failedAtMs);
-  const [first] = others;
-  if (first === undefined || others.length < 2 || !downOf(scene).every(isUnreached)) return null;
-  const consensus = known(`${named(others)} there failed in the same minute`);
-  return { subject: `the network ${first.place}`, consensus };
 };

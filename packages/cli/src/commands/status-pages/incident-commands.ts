@@ -36,6 +36,7 @@ interface Options extends ApiDataOptions {
   readonly ended?: string;
   readonly file?: string;
   readonly redact?: boolean;
+  readonly internal?: boolean;
   readonly open?: boolean;
   readonly limit: number;
 }
@@ -212,16 +213,18 @@ Example:
   $ trustmonitor incidents update latest --phase postmortem --file postmortem.md`;
 
 function postmortem(context: Context): Command {
-  return subcommand('postmortem', context, async (api, { json }, [given = '']) => {
-    const at = route('/v1/status-updates/postmortem-draft', {
-      incident: await eitherId(api, given),
-    });
+  return subcommand('postmortem', context, async (api, { json, internal }, [given = '']) => {
+    const at =
+      internal === true
+        ? route('/v1/incidents/{id}/write-up', { id: await resolveIncident(api, given) })
+        : route('/v1/status-updates/postmortem-draft', { incident: await eitherId(api, given) });
     const draft = await api.get(at, PostmortemDraft);
     if (json === true) context.terminal.json(draft);
     else context.terminal.print(draft.text);
   })
     .description('print a draft post-mortem from the public timeline')
     .argument('<id>', INCIDENT_ARGUMENT)
+    .option('--internal', 'write for colleagues: name monitors, notes, and who responded when')
     .addHelpText('after', POSTMORTEM_HELP);
 }
 

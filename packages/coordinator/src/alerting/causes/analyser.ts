@@ -1,6 +1,6 @@
 /**
  * Updates explanations after incidents open, since some findings arrive late: path traces take
- * seconds, and neighbours fail within the minute. The incident page and the next notification use
+ * seconds, and its group forms within the minute. The incident page and the next notification use
  * the latest explanation.
  *
  * Runs outside the decision loop. Nothing waits for it, and a restart loses at most a better
@@ -13,6 +13,7 @@ import type { Decisions } from '../../core/rounds/decisions.ts';
 import { selectLastGood, selectResults } from '../../platform/store/rounds/index.ts';
 import { selectIncident, updateExplanation } from '../../platform/store/incidents.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
+import { selectNeighbours } from './around-table.ts';
 import { lookAround } from './around.ts';
 import { explain } from './explain.ts';
 import { selectLaterRounds } from './findings-table.ts';
@@ -21,8 +22,8 @@ import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** Batches the findings of several regions. */
 const GATHER_MS = 500;
-/** Related failures are confirmed by then. */
-const NEIGHBOURS_MS = [15_000, 75_000];
+/** It has joined a group by the first, and the others have joined it by the last. */
+const NEIGHBOURS_MS = [3_000, 15_000, 75_000];
 const LONGEST_WAIT_MS = 60_000;
 /** In a total outage, incidents beyond this keep their first explanation. */
 const MAX_INCIDENTS = 500;
@@ -96,6 +97,7 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps> {
       monitor: definition,
       good: good.get(definition.id) ?? [],
       votes: votes.map(({ result }) => result),
+      neighbours: await selectNeighbours(database, id),
       later: await selectLaterRounds(database, definition.id, id),
     };
     const around = await lookAround(database, explanation?.failedAtMs ?? incident.openedAtMs);

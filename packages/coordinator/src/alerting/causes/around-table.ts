@@ -1,49 +1,40 @@
-/** Concurrent incidents that may be related. */
-import type { Selectable, Uuid7 } from '@trustmonitor/protocol';
+/** The members of an incident's group that may explain it, and stored explanations. */
+import type { Neighbour } from '@trustmonitor/alerting';
+import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Explanation } from '../../platform/store/incidents.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 
-export interface OtherIncident {
-  readonly monitor: Selectable & { readonly name: string };
-  readonly addresses: readonly string[];
-  readonly failedAtMs: number;
-  readonly reason: string;
+export interface GroupNeighbour extends Neighbour {
+  readonly monitor: string;
 }
 
-interface Row extends Omit<Required<Selectable>, 'teams'> {
-  addresses: string[] | null;
-  failed_at_ms: string | null;
-  opened_at: Date;
-  reason: string;
-}
-
-/** In a total outage, the newest are a sufficient sample. */
+/** In a total outage, the oldest are a sufficient sample. */
 const MAX_ROWS = 200;
 
-/** Incidents that are open or were opened since `sinceMs`, newest first. */
-export async function selectOthers(db: Queryable, sinceMs: number): Promise<OtherIncident[]> {
-  const { rows } = await db.query<Row>(
-    `select i.monitor as id, s."monitorName" as name,
-            r.definition ->> 'group' as "group", coalesce(r.definition -> 'labels', '{}') as labels,
-            s.explanation -> 'addresses' as addresses, s.explanation ->> 'failedAtMs' as failed_at_ms, i.opened_at, s.reason
-       from ((select id from incident where id >= uuid7_floor($1) order by id desc limit $2)
-             union
-             (select id from incident where resolved_at is null order by id desc limit $2)) as wanted,
-       lateral (select * from incident where id = wanted.id offset 0) as i,
+/** Its dependency, or those that the group has for the same address. */
+export async function selectNeighbours(db: Queryable, incident: Uuid7): Promise<GroupNeighbour[]> {
+  const { rows } = await db.query<GroupNeighbour>(
+    `select i.monitor, s."monitorName" as name, s.reason, near.shares, near.place,
+            coalesce((s.explanation ->> 'failedAtMs')::float8, ${epochMs('i.opened_at')}) as "failedAtMs"
+       from (select other.incident, link.reason as shares, case when link.reason = 'address' then link.place end as place
+               from incident_group_member own
+               join incident_group_member other on other.group_id = own.group_id and other.incident <> own.incident
+               join incident i on i.id = other.incident
+               -- The cause has no reason of its own: each member says what it shares with it.
+               join incident_group_member link
+                 on link.incident = case when own.reason = 'cause' then other.incident else own.incident end
+              where own.incident = $1
+                and (own.reason = 'dependency' and own.place = i.monitor
+                     or link.reason = 'address' and (other.reason = 'cause' or other.place = link.place))
+              order by other.incident limit $2) as near
+       join incident i on i.id = near.incident,
        -- Each operator on a summary would decompress it again.
-       jsonb_to_record(i.summary) as s ("monitorName" text, reason text, explanation jsonb),
-       -- With a join, the planner reads all monitors.
-       lateral (select definition from monitor m join monitor_revision on monitor = m.id
-                 where m.id = i.monitor and monitor_revision.revision = m.revision offset 0) as r
-      order by i.id desc`,
-    [new Date(sinceMs), MAX_ROWS],
+       jsonb_to_record(i.summary) as s ("monitorName" text, reason text, explanation jsonb)
+      order by i.id`,
+    [incident, MAX_ROWS],
   );
-  return rows.map(({ id, name, group, labels, ...row }) => ({
-    monitor: { id, name, group, labels },
-    addresses: row.addresses ?? [],
-    failedAtMs: row.failed_at_ms === null ? row.opened_at.getTime() : Number(row.failed_at_ms),
-    reason: row.reason,
-  }));
+  return rows;
 }
 
 /** By incident. Omits those without one. */

@@ -25,6 +25,7 @@ import { selectLastDeployments } from '../../history/deployments/deployments-tab
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Explanation } from '../../platform/store/incidents.ts';
 import { usersFindings } from '../traffic/users.ts';
+import type { GroupNeighbour } from './around-table.ts';
 import { neighboursOf, plannedFor, type Around } from './around.ts';
 import { selectFailedRounds, selectWithFindings } from './findings-table.ts';
 
@@ -44,6 +45,8 @@ export interface Opened {
   readonly votes: readonly Result[];
   /** What regions saw when the monitor was last up. */
   readonly good: readonly Result[];
+  /** From its group, which it gets only after it has opened. */
+  readonly neighbours?: readonly GroupNeighbour[];
   /** The rounds since it opened. */
   readonly later?: readonly Uuid7[];
 }
@@ -82,7 +85,7 @@ async function explainOne(
   const scene: Scene = {
     ...found,
     witnesses: regions.map((region) => witnessOf(region, opened)),
-    neighbours: neighboursOf(monitor, addresses, around),
+    neighbours: neighboursOf(monitor, opened.neighbours ?? [], around),
     deployments: await deploymentsBefore(db, monitor, failedAtMs),
     maintenance: plannedFor(monitor, failedAtMs, around),
   };
@@ -168,8 +171,7 @@ function knownIn({ deployments, neighbours, maintenance }: Scene): IncidentFindi
       finding('maintenance', `maintenance began: ${reason}`, fromMs, { reason }),
     ),
     ...neighbours.slice(0, MAX_NEIGHBOURS).map(({ name, shares, place, reason, failedAtMs }) => {
-      const what = shares === 'dependency' ? 'which this depends on,' : `in ${place}`;
-      const where = shares === 'address' ? `at ${place}` : what;
+      const where = shares === 'dependency' ? 'which this depends on,' : `at ${place}`;
       return finding('neighbour', `${name}, ${where} failed: ${reason}`, failedAtMs, {
         name,
         shares,

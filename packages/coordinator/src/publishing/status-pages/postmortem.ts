@@ -1,58 +1,62 @@
 /** The first draft of a post-mortem. It holds only what is public already, so no internal note leaks. */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import { addOutages } from '../../history/timeline/outages.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectIncident } from '../../platform/store/incidents.ts';
 import { requireStatusPage } from './definitions/directory.ts';
 import { wordsOf, type Words } from './languages/index.ts';
-import { loadIncidents } from './view/load-view.ts';
-import { selectPublicIncidents } from './tables/status-pages-table.ts';
+import { selectMembers } from './tables/groups-table.ts';
+import type { Reach } from '../../platform/teams/index.ts';
+import { hasOutages } from './view/joint.ts';
+import { loadIncidents, loadOutages } from './view/load-view.ts';
 import { measureStory, declaredStory, measuredStory, type Story } from './view/stories.ts';
-import { inOrder, withPhase } from './view/timeline.ts';
-import { pageView } from './view/view.ts';
+import { withPhase } from './view/timeline.ts';
+import { groupOf, pageView } from './view/view.ts';
 import { fill, formatMinutes, formatTime } from './view/words.ts';
 import { selectDeclared } from './tables/declared-table.ts';
 
 /** Throws `not_found`. */
-export async function draftPostmortem(db: Queryable, id: Uuid7, nowMs: number): Promise<string> {
+export async function draftPostmortem(
+  db: Queryable,
+  id: Uuid7,
+  reach: Reach,
+  nowMs: number,
+): Promise<string> {
   const declared = await selectDeclared(db, id);
-  if (declared === null) return draftOfMeasured(db, id, nowMs);
+  if (declared === null) return draftOfMeasured(db, id, reach, nowMs);
   const { page } = await requireStatusPage(db, declared.page);
   const parts = await loadIncidents(db, page, new Date(declared.resolvedAtMs ?? nowMs), nowMs);
   const view = pageView(page, { ...parts, windows: [], past: [] }, nowMs);
   const source = found(view.declared.find((one) => one.id === id) ?? null, `incident ${id}`);
-  const story = declaredStory(source, view.words);
-  const steps = source.measured.flatMap((one) =>
-    measuredStory(one, view.words)
-      .timeline.filter(({ kind }) => kind === 'record')
-      .map((item) => ({ ...item, text: `${one.component.name}: ${item.text}` })),
-  );
-  return draftOf({ ...story, timeline: inOrder([...story.timeline, ...steps]) }, view.words, nowMs);
+  return draftOf(declaredStory(source, view.words), view.words, nowMs);
 }
 
 /** It may be on several pages, under several names, so the draft names no monitor. */
-async function draftOfMeasured(db: Queryable, id: Uuid7, nowMs: number): Promise<string> {
-  const { monitor, openedAtMs, resolvedAtMs } = found(
-    await selectIncident(db, id),
-    `incident ${id}`,
-  );
-  const all = await selectPublicIncidents(
+async function draftOfMeasured(
+  db: Queryable,
+  id: Uuid7,
+  reach: Reach,
+  nowMs: number,
+): Promise<string> {
+  const members = await selectMembers(db, [id]);
+  const monitors = await reach.among(
     db,
-    [monitor],
-    { since: new Date(nowMs), also: [id] },
-    10,
+    members.map(({ monitor }) => monitor),
   );
-  const [own = null] = await addOutages(
-    db,
-    all.filter((one) => one.id === id),
-    nowMs,
-  );
-  const incident = found(own, `incident ${id}`);
+  const which = { since: new Date(nowMs), also: [id] };
+  const { incidents, updates } = await loadOutages(db, [...monitors], which, nowMs);
+  const group = groupOf(found(incidents.find((one) => one.id === id) ?? null, `incident ${id}`));
+  const outages = incidents
+    .filter((one) => one.id === id || (groupOf(one) === group && !one.isPlanned))
+    .map((one) => ({
+      ...one,
+      notes: updates.get(group) ?? [],
+      component: { id: 'service', name: 'The service' },
+      openedAtMs: one.openedAt.getTime(),
+      resolvedAtMs: one.resolvedAt?.getTime() ?? null,
+    }));
   const words = wordsOf({});
-  const component = { id: monitor, name: 'The service' };
   return draftOf(
-    measuredStory({ ...incident, component, openedAtMs, resolvedAtMs }, words),
+    measuredStory(found(hasOutages(outages) ? outages : null, `incident ${id}`), words),
     words,
     nowMs,
   );

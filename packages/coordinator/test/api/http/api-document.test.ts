@@ -121,6 +121,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'GET /v1/incidents/{id}': () => ({ path: `/v1/incidents/${incident}`, status: 200 }),
   ...REPORT_SAMPLES,
   'GET /v1/incidents/{id}/evidence': () => at(`/v1/incidents/${incident}/evidence`)(),
+  'GET /v1/incidents/{id}/write-up': () => at(`/v1/incidents/${incident}/write-up`)(),
   'PUT /v1/incidents/{id}/proof-link': () => ({ path: proofLink(), status: 200 }),
   'DELETE /v1/incidents/{id}/proof-link': () => ({ path: proofLink(), status: 204 }),
   'POST /v1/incidents/{id}/ack': () => ({

@@ -348,14 +348,11 @@ test("a team's token applies the team's file and scrapes its metrics, and the pl
 });
 
 test("the likely cause in a team's messages does not name another's monitor", async () => {
-  const other = { id: 'zebra', name: 'okapi', group: null, labels: {} };
-  const others = [
-    { monitor: other, addresses: ['192.0.2.1'], failedAtMs: 0, reason: 'okapi refused' },
-  ];
+  const other = { monitor: 'zebra', name: 'okapi', reason: 'okapi refused' };
+  const others = [{ ...other, shares: 'address', place: '192.0.2.1', failedAtMs: 0 }] as const;
   const shop = await api.monitor('shop');
   const told = (teams: Record<string, string[]>) =>
-    neighboursOf(shop, ['192.0.2.1'], {
-      others,
+    neighboursOf(shop, others, {
       windows: [],
       memberships: new Map(Object.entries(teams)),
     });

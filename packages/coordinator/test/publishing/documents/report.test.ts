@@ -52,7 +52,7 @@ const OUTAGES: Record<string, ScriptedOutage[]> = {
       minutes: 4,
       cause: 'A faulty load balancer dropped requests until we replaced it.',
     },
-    { at: '2026-05-21T11:03:00Z', minutes: 95, cause: POWER },
+    { at: '2026-05-21T11:03:00Z', minutes: 95 },
   ],
 };
 const NAMES = [
@@ -85,6 +85,11 @@ await script.addMaintenance('may', IDS, '2026-05-17T01:00:00.000Z', '2026-05-17T
 await database.query(
   "update incident set unobserved = int8multirange(int8range($1, $2)) where (opened_at at time zone 'UTC')::date = '2026-05-17'",
   [Date.parse('2026-05-17T01:27:00Z'), Date.parse('2026-05-17T01:33:00Z')],
+);
+await database.query(
+  `insert into incident_group_member (incident, group_id, reason)
+   select id, first_value(id) over (order by id), 'merged' from incident
+    where (opened_at at time zone 'UTC')::date = '2026-05-21'`,
 );
 const logo = `data:image/png;base64,${readFileSync(new URL('logo.png', import.meta.url), 'base64')}`;
 const groups = [{ name: 'Shop', select: { monitors: IDS } }];
@@ -173,7 +178,7 @@ test('the outages of a bad month add up to its downtime, on the days of its time
   ]);
 });
 
-test('an outage of two services is listed once', () => {
+test('an incident group is listed once, with the cause that one member has', () => {
   expect(REPORTS['twenty-bad'].outages.filter(({ cause }) => cause === POWER)).toMatchObject([
     { services: 'Checkout and Orders API', lasted: 'up to 7 h 12 min' },
   ]);

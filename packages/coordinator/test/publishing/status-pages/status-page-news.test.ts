@@ -11,6 +11,11 @@ import {
 } from '../../../src/publishing/status-pages/subscribers/news.ts';
 import { newsMessages } from '../../../src/publishing/status-pages/subscribers/texts.ts';
 import { stripMarkdown } from '../../../src/publishing/status-pages/render/markdown.ts';
+import {
+  measureStory,
+  statusOf,
+  storiesOf,
+} from '../../../src/publishing/status-pages/view/stories.ts';
 import { pageView, type PageParts } from '../../../src/publishing/status-pages/view/view.ts';
 import { INCIDENT, NOTHING, NOW, PAGE, monitorOf } from '../../support/public-page.ts';
 
@@ -217,8 +222,8 @@ test('incidents merged into one are sent as that one, unless they outlast it', (
   const declared = [
     { ...whole, incidents: ['i5', 'i6'], openedAtMs: ms(7), resolvedAtMs: null, notes: [note(7)] },
   ];
-  expect(sent({ incidents, declared })).toEqual(['7: note']);
-  expect(sent({ incidents, declared }, [], ['web'])).toEqual(['7: note']);
+  expect(sent({ incidents, declared })).toEqual(['7: note', '40: end 6']);
+  expect(sent({ incidents, declared }, [], ['web'])).toEqual(['7: note', '40: end 6']);
   const resolved = declared.map((one) => ({ ...one, resolvedAtMs: ms(20) }));
   expect(sent({ incidents, declared: resolved })).toEqual(['6: open 6', '7: note', '40: end 6']);
 });
@@ -279,4 +284,95 @@ test('an update that the recovery overtakes waits for it, and loses its phase', 
   );
   expect(merged.text).toContain('Earlier update: We know why');
   expect(early.text + merged.text).not.toMatch(/investigating/i);
+});
+
+describe('an incident group', () => {
+  const member = (
+    monitor: string,
+    from: number,
+    until: number | null,
+    more: Partial<Incident> = {},
+  ) => outage(from, until, { monitor, group: 'g', ...more });
+  const viewOf = (parts: Partial<PageParts>) =>
+    pageView(
+      PAGE,
+      { ...NOTHING, monitors: [monitorOf('api'), monitorOf('web')], ...parts },
+      ms(60),
+    );
+  const incidents = [member('gateway', 1, 50), member('api', 5, 15), member('web', 9, 30)];
+
+  test('is one entry, with the names and times of what the page shows', () => {
+    expect(storiesOf(viewOf({ incidents }))).toMatchObject([
+      { id: 'i5', title: '2 services were down', beganAtMs: ms(5), endedAtMs: ms(30) },
+    ]);
+  });
+
+  test('does not call down what has recovered', () => {
+    const stories = storiesOf(
+      viewOf({ incidents: [member('api', 5, 15), member('web', 9, null)] }),
+    );
+    expect(stories.map((one) => [one.id, one.title, statusOf(one)])).toEqual([
+      ['i5', 'The web is down', 'investigating'],
+    ]);
+  });
+
+  test('is sent once at each end of the chosen components, and so is an update', () => {
+    const parts = { incidents, updates: new Map([['g', [note(12)]]]) };
+    expect(sent(parts)).toEqual(['5: open 5', '12: note', '30: end 9']);
+    expect(sent(parts, [], ['api'])).toEqual(['5: open 5', '12: note', '15: end 5']);
+    expect(sent(parts, [], ['web'])).toEqual(['9: open 9', '12: note', '30: end 9']);
+    expect(sent(parts, [], ['refunds'])).toEqual([]);
+  });
+
+  test('is sent again if a member fails after all had recovered', () => {
+    const apart = { incidents: [member('api', 5, 15), member('web', 20, 30)] };
+    expect(sent(apart)).toEqual(['5: open 5', '15: end 5', '20: open 20', '30: end 20']);
+    expect(measureStory(storiesOf(viewOf(apart))[0]!, ms(60))).toBe(20 * 60_000);
+  });
+
+  test('of blips is not sent, but a blip may end it', () => {
+    expect(sent({ incidents: [member('api', 5, 6), member('web', 5.5, 6)] })).toEqual([]);
+    expect(sent({ incidents: [member('api', 5, 15), member('web', 14.5, 16)] })).toEqual([
+      '5: open 5',
+      '16: end 14.5',
+    ]);
+  });
+
+  const declared = {
+    id: 'd',
+    title: 'Database',
+    impact: 'down' as const,
+    edits: [],
+    components: ['api'],
+    incidents: ['i5'],
+    groups: ['g'],
+    openedAtMs: ms(29),
+    resolvedAtMs: null,
+    notes: [note(29)],
+  };
+
+  test.each([null, ms(45)])(
+    'gives its times and its recovery to a declaration resolved at %s',
+    (resolvedAtMs) => {
+      const view = viewOf({ incidents, declared: [{ ...declared, resolvedAtMs }] });
+      expect(view.state).toBe('operational');
+      expect(storiesOf(view)).toMatchObject([{ id: 'd', beganAtMs: ms(5), endedAtMs: ms(30) }]);
+      const newsBy = (minute: number) => newsFor(topicsOf(view, []), null, ms(28), ms(minute));
+      expect(isOvertaken(newsBy(29), ms(29))).toBe(true);
+      const [mail] = newsMessages(PAGE, newsBy(30), 'https://tm.example', {
+        kind: 'email',
+        secret: 's',
+      });
+      expect(mail!.letter.subject).toBe('Shop: Resolved: Database');
+      expect(renderText(mail!.letter)).toContain('working again. The outage lasted 25 min');
+    },
+  );
+
+  test.each([
+    ['names more than its outages', { components: ['refunds'] }],
+    ['is reopened', { notes: [{ ...note(35), phase: 'investigating' as const }] }],
+  ])('does not end a declaration that %s', (_, more) => {
+    const view = viewOf({ incidents, declared: [{ ...declared, ...more }] });
+    expect([view.state, statusOf(storiesOf(view)[0]!)]).toEqual(['down', 'investigating']);
+  });
 });

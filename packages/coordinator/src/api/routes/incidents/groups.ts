@@ -3,11 +3,13 @@ import {
   IncidentGroupResource,
   IncidentMergeInput,
   IncidentResource,
+  PostmortemDraft,
   Strict,
   Uuid7,
 } from '@trustmonitor/protocol';
 import { mergeIncidents, splitIncident } from '../../../alerting/routing/regroup.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
+import { draftWriteUp } from '../../../publishing/documents/write-up.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
@@ -26,6 +28,18 @@ export function incidentGroupRoutes(app: Router, { database, clock }: ApiContext
     params: Path,
     response: { 200: IncidentGroupResource },
     handler: (request) => loadGroup(database, request.params.id, clock(), reachIn(request)),
+  });
+
+  api.get('/v1/incidents/:id/write-up', {
+    scope: 'incidents:read',
+    teams: ofIncident,
+    summary: "Draft a write-up of an incident's group for colleagues, with who responded and when",
+    params: Path,
+    response: { 200: PostmortemDraft },
+    handler: async (request) => {
+      const group = await loadGroup(database, request.params.id, clock(), reachIn(request));
+      return { text: draftWriteUp(group, clock()) };
+    },
   });
 
   api.post('/v1/incidents/:id/merge', {

@@ -78,7 +78,9 @@ function writeRoutes(api: Endpoints, context: ApiContext): void {
       if (!(await hasPage(context.database, reachIn(request), body.page))) {
         throw outOfReach('status page', body.page);
       }
-      return reply.status(201).send(await read(await declare(context, body, actor)));
+      return reply
+        .status(201)
+        .send(await read(await declare(context, body, actor, reachIn(request))));
     },
   });
 
@@ -89,9 +91,10 @@ function writeRoutes(api: Endpoints, context: ApiContext): void {
     params: Path,
     body: DeclaredIncidentChanges,
     response: { 200: DeclaredIncident },
-    handler: async ({ params: { id }, body, actor }) => {
-      await changeDeclared(context, id, body, actor);
-      return read(id);
+    handler: async (request) => {
+      const { params, body, actor } = request;
+      await changeDeclared(context, params.id, body, actor, reachIn(request));
+      return read(params.id);
     },
   });
 

@@ -12,6 +12,7 @@ import {
   StatusPage,
   StatusPageFiles,
   Strict,
+  Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import type { ApiContext, Router } from '../../http/context.ts';
@@ -21,7 +22,7 @@ import { reachIn } from '../../http/access/teams.ts';
 import { readCertificate } from '../../../publishing/status-pages/definitions/certificates.ts';
 import { readPlaces } from '../../../publishing/status-pages/definitions/places.ts';
 import { readComponents } from '../../../publishing/status-pages/view/components.ts';
-import { readOngoing } from '../../../publishing/status-pages/view/ongoing.ts';
+import { readEntriesOf, readOngoing } from '../../../publishing/status-pages/view/ongoing.ts';
 import { filesToExport } from '../../../publishing/status-pages/export.ts';
 import { requireStatusPage } from '../../../publishing/status-pages/definitions/directory.ts';
 import { requireOtherHost } from '../../../publishing/status-pages/definitions/write.ts';
@@ -33,6 +34,7 @@ import { hostnameOf } from './domains.ts';
 import { requireSameId } from '../../../platform/runtime/input-errors.ts';
 import { savePage, deletePage } from '../../../publishing/status-pages/definitions/change.ts';
 import { pagesWithin } from '../../../publishing/status-pages/definitions/teams.ts';
+import { requireReach } from './updates.ts';
 import { ofPage } from './teams.ts';
 import { placeMonitors } from '../../../platform/teams/index.ts';
 
@@ -107,12 +109,22 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
     scope: 'pages:read',
     teams: 'filtered',
     summary: `List the ongoing incidents on the first ${MAX_PAGES} status pages, as visitors see them`,
+    querystring: Strict({
+      /** Instead, the entries that an update on this measured incident appears in, also resolved ones. */
+      incident: Type.Optional(Uuid7),
+    }),
     response: { 200: Strict({ data: Type.Array(OngoingIncident) }) },
     handler: async (request) => {
+      const { incident } = request.query;
+      if (incident !== undefined) await requireReach(request, database, incident);
       const among = await pagesWithin(database, reachIn(request));
       const data: OngoingIncident[] = [];
       for (const page of await selectStatusPages(database, '', MAX_PAGES, null, among))
-        data.push(...(await readOngoing(database, page, clock())));
+        data.push(
+          ...(await (incident === undefined
+            ? readOngoing(database, page, clock())
+            : readEntriesOf(database, page, incident, clock()))),
+        );
       return { data };
     },
   });

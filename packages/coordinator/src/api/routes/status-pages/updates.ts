@@ -11,6 +11,8 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
+import Type from 'typebox';
+import { selectMembers } from '../../../publishing/status-pages/tables/groups-table.ts';
 import { outOfReach, reachIn } from '../../http/access/teams.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectIncident } from '../../../platform/store/incidents.ts';
@@ -27,6 +29,12 @@ import { hasPage } from '../../../publishing/status-pages/definitions/teams.ts';
 import { selectDeclared } from '../../../publishing/status-pages/tables/declared-table.ts';
 
 const OfIncident = Strict({ incident: Uuid7 });
+const ListQuery = Strict({
+  ...OfIncident.properties,
+  group: Type.Optional(
+    Type.Boolean({ description: 'Also those of the other incidents in its group.' }),
+  ),
+});
 
 export function updateRoutes(app: Router, context: ApiContext): void {
   const { database, clock } = context;
@@ -36,11 +44,18 @@ export function updateRoutes(app: Router, context: ApiContext): void {
     scope: 'incidents:read',
     teams: 'filtered',
     summary: 'List the status updates of a measured or declared incident, oldest first',
-    querystring: OfIncident,
+    querystring: ListQuery,
     response: { 200: StatusUpdateList },
     handler: async (request) => {
-      await requireReach(request, database, request.query.incident);
-      return { updates: await selectUpdates(database, [request.query.incident]) };
+      const { incident, group } = request.query;
+      await requireReach(request, database, incident);
+      const members = group === true ? await selectMembers(database, [incident]) : [];
+      const own = await reachIn(request).among(
+        database,
+        members.map(({ monitor }) => monitor),
+      );
+      const others = members.filter(({ monitor }) => own.has(monitor)).map(({ id }) => id);
+      return { updates: await selectUpdates(database, [incident, ...others]) };
     },
   });
 
@@ -52,7 +67,9 @@ export function updateRoutes(app: Router, context: ApiContext): void {
     response: { 200: PostmortemDraft },
     handler: async (request) => {
       await requireReach(request, database, request.query.incident);
-      return { text: await draftPostmortem(database, request.query.incident, clock()) };
+      return {
+        text: await draftPostmortem(database, request.query.incident, reachIn(request), clock()),
+      };
     },
   });
 
@@ -94,7 +111,7 @@ export function updateRoutes(app: Router, context: ApiContext): void {
 }
 
 /** A measured incident goes with its monitor, and a declared one with its page. `asked` is the id that the caller gave. */
-async function requireReach(
+export async function requireReach(
   request: Pick<FastifyRequest, 'token'>,
   db: Queryable,
   incident: Uuid7,

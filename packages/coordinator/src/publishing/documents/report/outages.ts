@@ -1,12 +1,13 @@
 /** The list of a report's outages. Its times add up to each service's downtime. */
 import type { Span } from '@trustmonitor/evidence';
+import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { Calendar } from './calendar.ts';
 import type { Outage } from './measure.ts';
 import type { OutageRow } from './model.ts';
 import type { Service } from './service.ts';
 import { listNames, showLength } from './words.ts';
 
-/** Outages of several services at the same time, and in the same words, are one to the reader. */
+/** The outages of an incident group are one to the reader. */
 export interface JointOutage extends Span {
   readonly cause: string;
   readonly isPartial: boolean;
@@ -23,23 +24,24 @@ export function joinOutages(services: readonly Service[]): JointOutage[] {
   const all = services
     .flatMap((service) => service.outages.map((outage) => ({ ...outage, service })))
     .sort((a, b) => a.fromMs - b.fromMs);
-  const joined: JointOutage[] = [];
-  const latest = new Map<string, number>();
-  for (const part of all) {
-    const { fromMs, toMs, isPartial, service, incident } = part;
-    const cause = service.causes.get(incident)?.text ?? '';
-    const key = `${isPartial} ${cause}`;
-    const index = latest.get(key) ?? joined.length;
-    const open = joined[index];
-    if (
-      open === undefined ||
-      open.toMs <= fromMs ||
-      open.parts.some((one) => one.service === service)
-    )
-      latest.set(key, joined.push({ fromMs, toMs, cause, isPartial, parts: [part] }) - 1);
-    else joined[index] = { ...open, toMs: Math.max(open.toMs, toMs), parts: [...open.parts, part] };
-  }
-  return joined;
+  const turns = new Map<string, number>();
+  const rows = grouped(all, ({ service, incident, isPartial }) => {
+    const key = `${isPartial} ${service.causes.get(incident)?.group ?? incident}`;
+    // A row has one length for a service, so its second outage begins another row.
+    const own = `${key} ${service.signed.predicate.monitor}`;
+    turns.set(own, (turns.get(own) ?? 0) + 1);
+    return `${key} ${turns.get(own)}`;
+  });
+  return [...rows.values()].map((parts) => {
+    const causes = parts.flatMap(({ service, incident }) => service.causes.get(incident) ?? []);
+    return {
+      fromMs: Math.min(...parts.map(({ fromMs }) => fromMs)),
+      toMs: Math.max(...parts.map(({ toMs }) => toMs)),
+      cause: (causes.find(({ isStated }) => isStated) ?? causes[0])?.text ?? '',
+      isPartial: parts.every(({ isPartial }) => isPartial),
+      parts,
+    };
+  });
 }
 
 export const longestOf = ({ parts }: JointOutage): number =>

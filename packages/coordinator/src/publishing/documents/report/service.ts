@@ -8,6 +8,8 @@ import { selectSla } from '../../reports/sla-table.ts';
 import { ppmOf } from '../../reports/terms.ts';
 import { stripMarkdown } from '../../status-pages/render/markdown.ts';
 import { selectUpdates } from '../../status-pages/tables/updates-table.ts';
+import { selectDeclaredFor } from '../../status-pages/tables/declared-table.ts';
+import { readGroupUpdates } from '../../status-pages/view/group-updates.ts';
 import { measureReport, type Measures } from './measure.ts';
 import type { SignedReport } from './signed.ts';
 
@@ -28,6 +30,10 @@ export interface Target {
 }
 
 export interface Cause {
+  /** The same for the outages of one incident group. */
+  readonly group: string;
+  /** A person wrote it. */
+  readonly isStated: boolean;
   readonly text: string;
   /** Which locations saw it, where no status update explains it; else empty. */
   readonly seen: string;
@@ -72,15 +78,27 @@ async function findTarget(db: Queryable, { predicate }: SignedReport): Promise<T
 
 async function findCauses(db: Queryable, incidents: readonly Uuid7[]): Promise<Map<Uuid7, Cause>> {
   const causes = new Map<Uuid7, Cause>();
-  const updates = incidents.length === 0 ? [] : await selectUpdates(db, incidents);
+  if (incidents.length === 0) return causes;
+  const { groups, updates } = await readGroupUpdates(db, incidents);
+  const declared = await selectDeclaredFor(db, incidents);
+  const stated = await selectUpdates(
+    db,
+    declared.map(({ id }) => id),
+  );
   for (const id of incidents) {
-    const own = updates.filter(({ incident }) => incident === id);
+    const key = groups.get(id) ?? id;
+    const titles = declared.filter((one) => one.groups.includes(key)).map((one) => one.id);
+    const own = [
+      ...(updates.get(key) ?? []),
+      ...stated.filter(({ incident }) => titles.includes(incident)),
+    ]
+      .filter(({ text }) => text !== '')
+      .sort((a, b) => a.at.localeCompare(b.at));
     // Later updates tend to say only that it is over.
     const text = (own.findLast(({ phase }) => phase === 'identified') ?? own.at(-1))?.text ?? null;
-    causes.set(
-      id,
-      text === null ? await describeChecks(db, id) : { text: shorten(text), seen: '' },
-    );
+    const words = text === null ? await describeChecks(db, id) : { text: shorten(text), seen: '' };
+    // Up to 0.7.0, a declaration merged outages without making them a group.
+    causes.set(id, { ...words, group: titles[0] ?? key, isStated: text !== null });
   }
   return causes;
 }
@@ -93,7 +111,7 @@ function shorten(markdown: string): string {
 }
 
 /** A check's own reason may name hosts and assertions, which mean nothing to a customer. */
-async function describeChecks(db: Queryable, id: Uuid7): Promise<Cause> {
+async function describeChecks(db: Queryable, id: Uuid7): Promise<Pick<Cause, 'text' | 'seen'>> {
   const {
     reason = '',
     regions = [],

@@ -112,6 +112,13 @@ export const AR: Translation = {
     began: 'بدأ في {from}.',
     beganEnded: 'بدأ في {from}، وانتهى في {until}.',
   },
+  several: {
+    isDown: 'عدة خدمات ({count}) متوقفة',
+    wasDown: 'كانت عدة خدمات ({count}) متوقفة',
+    isPartial: 'عدة خدمات ({count}) متوقفة في بعض المناطق',
+    wasPartial: 'كانت عدة خدمات ({count}) متوقفة في بعض المناطق',
+    recovered: 'عادت الخدمات المتأثرة إلى العمل.',
+  },
   proof: {
     verify: 'التحقق من هذا الحادث',
     proof: 'الإثبات',

@@ -115,6 +115,13 @@ export const DE: Translation = {
     began: 'Beginn: {from}.',
     beganEnded: 'Beginn: {from}, Ende: {until}.',
   },
+  several: {
+    isDown: '{count} Dienste sind ausgefallen',
+    wasDown: '{count} Dienste waren ausgefallen',
+    isPartial: '{count} Dienste sind in einigen Regionen ausgefallen',
+    wasPartial: '{count} Dienste waren in einigen Regionen ausgefallen',
+    recovered: 'Die betroffenen Dienste funktionieren wieder.',
+  },
   proof: {
     verify: 'Diese Störung prüfen',
     proof: 'Nachweis',

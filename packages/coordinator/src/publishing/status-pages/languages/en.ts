@@ -112,6 +112,13 @@ export const EN = {
     began: 'Began {from}.',
     beganEnded: 'Began {from}, ended {until}.',
   },
+  several: {
+    isDown: '{count} services are down',
+    wasDown: '{count} services were down',
+    isPartial: '{count} services are down for some regions',
+    wasPartial: '{count} services were down for some regions',
+    recovered: 'The affected services are working again.',
+  },
   proof: {
     verify: 'Verify this incident',
     proof: 'Proof',

@@ -114,6 +114,13 @@ export const ES: Translation = {
     began: 'Inicio: {from}.',
     beganEnded: 'Inicio: {from}, fin: {until}.',
   },
+  several: {
+    isDown: '{count} servicios no están disponibles',
+    wasDown: '{count} servicios no estuvieron disponibles',
+    isPartial: '{count} servicios no están disponibles en algunas regiones',
+    wasPartial: '{count} servicios no estuvieron disponibles en algunas regiones',
+    recovered: 'Los servicios afectados vuelven a funcionar.',
+  },
   proof: {
     verify: 'Verificar este incidente',
     proof: 'Prueba',

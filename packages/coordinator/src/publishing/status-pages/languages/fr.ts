@@ -114,6 +114,13 @@ export const FR: Translation = {
     began: 'Début : {from}.',
     beganEnded: 'Début : {from}, fin : {until}.',
   },
+  several: {
+    isDown: '{count} services sont en panne',
+    wasDown: '{count} services étaient en panne',
+    isPartial: '{count} services sont en panne dans certaines régions',
+    wasPartial: '{count} services étaient en panne dans certaines régions',
+    recovered: 'Les services concernés fonctionnent de nouveau.',
+  },
   proof: {
     verify: 'Vérifier cet incident',
     proof: 'Preuve',

@@ -114,6 +114,13 @@ export const JA: Translation = {
     began: '開始：{from}。',
     beganEnded: '開始：{from}、終了：{until}。',
   },
+  several: {
+    isDown: '{count} 件のサービスが停止しています',
+    wasDown: '{count} 件のサービスが停止していました',
+    isPartial: '{count} 件のサービスが一部の地域で停止しています',
+    wasPartial: '{count} 件のサービスが一部の地域で停止していました',
+    recovered: '影響を受けたサービスは復旧しました。',
+  },
   proof: {
     verify: 'この障害を検証する',
     proof: '証明',

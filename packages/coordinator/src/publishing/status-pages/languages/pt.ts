@@ -114,6 +114,13 @@ export const PT: Translation = {
     began: 'Início: {from}.',
     beganEnded: 'Início: {from}, fim: {until}.',
   },
+  several: {
+    isDown: '{count} serviços estão indisponíveis',
+    wasDown: '{count} serviços ficaram indisponíveis',
+    isPartial: '{count} serviços estão indisponíveis em algumas regiões',
+    wasPartial: '{count} serviços ficaram indisponíveis em algumas regiões',
+    recovered: 'Os serviços afetados voltaram a funcionar.',
+  },
   proof: {
     verify: 'Verificar este incidente',
     proof: 'Prova',

@@ -112,6 +112,13 @@ export const ZH: Translation = {
     began: '开始于 {from}。',
     beganEnded: '开始于 {from}，结束于 {until}。',
   },
+  several: {
+    isDown: '{count} 项服务已中断',
+    wasDown: '{count} 项服务曾中断',
+    isPartial: '{count} 项服务在部分地区中断',
+    wasPartial: '{count} 项服务曾在部分地区中断',
+    recovered: '受影响的服务已恢复正常。',
+  },
   proof: {
     verify: '验证此事件',
     proof: '证明',

@@ -13,7 +13,7 @@ import {
 import { changedAt, isBackfilled, isDeclared, storiesOf, type Story } from '../view/stories.ts';
 import { AHEAD_MS, type PageView } from '../view/view.ts';
 import { fill, isolated, timeOf } from '../view/words.ts';
-import { declaredMark, describeTimes, editedAt, noteOf, titleEdit } from './items.ts';
+import { affected, declaredMark, describeTimes, editedAt, noteOf, titleEdit } from './items.ts';
 
 const MAX_INCIDENTS = 50;
 /** Counted apart, so that a nightly window crowds out no incident. */
@@ -115,6 +115,6 @@ function renderTimeline(story: Story, words: Words): string {
   });
   const mark = isDeclared(source)
     ? markup`<p>${declaredMark(words)}${titleEdit(source, words)}</p>`
-    : markup`<p>${describeTimes(story, words)}</p>${relateToMaintenance(story, words).map((text) => markup`<p>${text}</p>`)}`;
+    : markup`<p>${describeTimes(story, words)}${story.outages.length > 1 ? affected(story, words) : null}</p>${relateToMaintenance(story, words).map((text) => markup`<p>${text}</p>`)}`;
   return markup`<div dir="${words.dir}">${entries}${mark}</div>`.text;
 }

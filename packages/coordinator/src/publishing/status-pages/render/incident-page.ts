@@ -1,5 +1,5 @@
 /** An incident's page: its timeline, and the proof of a measured one. */
-import { firstWithin, markup, said, type Markup } from '../../../platform/runtime/markup.ts';
+import { firstWithin, markup, type Markup } from '../../../platform/runtime/markup.ts';
 import { document } from './document.ts';
 import {
   affected,
@@ -13,8 +13,9 @@ import {
   titleOf,
 } from './items.ts';
 import type { Words } from '../languages/index.ts';
+import { listSteps } from '../view/joint.ts';
 import { relateToMaintenance } from '../view/sentences.ts';
-import { declaredStory, measuredStory, type Story } from '../view/stories.ts';
+import { declaredStory, measuredStory, storiesOf, type Story } from '../view/stories.ts';
 import { describeAgreement, type TimelineItem } from '../view/timeline.ts';
 import type { DeclaredView, IncidentView, PageView } from '../view/view.ts';
 import { fillMarkup, timeOf } from '../view/words.ts';
@@ -26,26 +27,45 @@ export type Proof = 'on request' | 'here' | 'to follow';
 const MAX_TIMELINE_BYTES = 40_000;
 const MAX_EDITS_SHOWN = 5;
 
+/** A group has the address of its first outage, so no link breaks when outages join or leave it. */
 export function incidentPage(view: PageView, incident: IncidentView, proof: Proof): string {
   const { words } = view;
-  const story = measuredStory(incident, words);
-  const whole = view.declared.find(({ measured }) => measured.includes(incident));
-  const title = whole && markup`<a href="${whole.id}.html">${said(whole.title)}</a>`;
+  const story = measuredStory([incident], words);
+  const whole = storiesOf(view).find(({ outages }) => outages.includes(incident)) ?? story;
+  const verify = (own: Markup | null) =>
+    markup`<section id="verify"><h2>${words.proof.verify}</h2>${own}${howToVerify(story.id, proof, words)}</section>`;
+  if (whole.id === story.id && whole.outages.length > 1) {
+    const steps = listSteps(incident, words).map((item) => entryItem(item, words));
+    const own = markup`<h3>${titleOf(story, words)}</h3><ol class="steps">${firstWithin(steps, MAX_TIMELINE_BYTES)}</ol>`;
+    return storyPage(view, whole, {
+      about: markup`<p>${spanOf(whole, view)}${affected(whole, words)}</p>`,
+      basis: markup`${listOutages(whole.outages, view)}${verify(own)}`,
+    });
+  }
+  const title = markup`<a href="${whole.id}.html">${titleOf(whole, words)}</a>`;
   return storyPage(view, story, {
-    about: markup`<p>${spanOf(story, view)}${describeAgreement(incident, words)}.</p>${title === undefined ? null : markup`<p>${fillMarkup(words.incident.partOf, { title })}</p>`}`,
-    basis: markup`<section id="verify"><h2>${words.proof.verify}</h2>${howToVerify(story.id, proof, words)}</section>`,
+    about: markup`<p>${spanOf(story, view)}${describeAgreement(incident, words)}.</p>${whole.id === story.id ? null : markup`<p>${fillMarkup(words.incident.partOf, { title })}</p>`}`,
+    basis: verify(null),
   });
+}
+
+/** Without their updates, which the timeline has. */
+function listOutages(outages: readonly IncidentView[], view: PageView): Markup | null {
+  if (outages.length === 0) return null;
+  const { words } = view;
+  const items = outages.map((one) =>
+    incidentItem(measuredStory([{ ...one, notes: [] }], words), view, '../'),
+  );
+  return markup`<section><h2>${words.incident.measuredOutages}</h2><ul class="incidents">${items}</ul></section>`;
 }
 
 export function declaredPage(view: PageView, declared: DeclaredView): string {
   const { words } = view;
   const { impact, edits, measured } = declared;
   const story = declaredStory(declared, words);
-  const outages = measured.map((one) => incidentItem(measuredStory(one, words), view, '../'));
-  const list = markup`<section><h2>${words.incident.measuredOutages}</h2><ul class="incidents">${outages}</ul></section>`;
   return storyPage(view, story, {
-    about: markup`${editsOf(edits, words)}<p><b class="s-${impact}">${words.impacts[impact]}</b> · ${spanOf(story, view)}${affected(declared, words)}</p>`,
-    basis: markup`<p><small>${declaredMark(words)} ${words.incident.notMeasured}</small></p>${outages.length === 0 ? null : list}`,
+    about: markup`${editsOf(edits, words)}<p><b class="s-${impact}">${words.impacts[impact]}</b> · ${spanOf(story, view)}${affected(story, words)}</p>`,
+    basis: markup`<p><small>${declaredMark(words)} ${words.incident.notMeasured}</small></p>${listOutages(measured, view)}`,
   });
 }
 
@@ -55,7 +75,7 @@ function storyPage(view: PageView, story: Story, parts: { about: Markup; basis: 
   const shown = firstWithin(timeline, MAX_TIMELINE_BYTES).toReversed();
   const earlier = { count: timeline.length - shown.length, json: '../api/v2/incidents.json' };
   return document(view, `${story.title} - ${page.title}`, '../', [
-    markup`<h2>${titleOf(story.source, words)}</h2>`,
+    markup`<h2>${titleOf(story, words)}</h2>`,
     parts.about,
     ...relateToMaintenance(story, words).map((sentence) => markup`<p>${sentence}</p>`),
     earlier.count === 0 ? markup`` : markup`<p>${fillMarkup(words.incident.earlier, earlier)}</p>`,

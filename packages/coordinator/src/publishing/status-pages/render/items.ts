@@ -3,14 +3,14 @@ import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
 import type { Words } from '../languages/index.ts';
 import { renderMarkdown } from './markdown.ts';
 import {
-  describePlaces,
+  composeTitle,
   measureStory,
   isDeclared,
-  titleSentence,
+  listAffectedNow,
   type Story,
 } from '../view/stories.ts';
 import type { TimelineItem } from '../view/timeline.ts';
-import type { DeclaredView, IncidentView, MaintenanceView, PageView, State } from '../view/view.ts';
+import type { MaintenanceView, PageView, State } from '../view/view.ts';
 import { STATE_SIGNS, fill, fillMarkup, formatMinutes, timeOf } from '../view/words.ts';
 
 const MAX_NOTE_CHARACTERS = 300;
@@ -27,10 +27,14 @@ export function incidentItem(story: Story, view: PageView, up = ''): Markup {
   const hasPostmortem = timeline.some(({ phase }) => phase === 'postmortem');
   const postmortem = hasPostmortem ? markup` · ${words.phases.postmortem}` : null;
   const verify = view.page.evidence === true ? proofPath(id) : `incidents/${id}.html#verify`;
+  const proof =
+    story.outages.length > 1
+      ? affected(story, words)
+      : markup` · <a href="${up}${verify}">${words.proof.verify}</a>`;
   const about = isDeclared(source)
-    ? markup`${affected(source, words)} · ${declaredMark(words)}`
-    : markup` · <a href="${up}${verify}">${words.proof.verify}</a>`;
-  return markup`<li>${signOf(story)} <a href="${up}incidents/${id}.html"><b>${titleOf(source, words)}</b></a>${titleEdit(source, words)}${note}<small>${spanOf(story, view)}${postmortem}${about}</small></li>`;
+    ? markup`${affected(story, words)} · ${declaredMark(words)}`
+    : proof;
+  return markup`<li>${signOf(story)} <a href="${up}incidents/${id}.html"><b>${titleOf(story, words)}</b></a>${titleEdit(source, words)}${note}<small>${spanOf(story, view)}${postmortem}${about}</small></li>`;
 }
 
 /** Marks a corrected title. The incident's own page has the earlier ones. */
@@ -48,7 +52,8 @@ function signOf({ impact, resolvedAtMs }: Story): Markup {
 export const declaredMark = (words: Words): Markup =>
   markup`<span class="declared">${words.incident.declared}</span>`;
 
-export function affected({ components }: DeclaredView, words: Words): Markup | null {
+export function affected(story: Story, words: Words): Markup | null {
+  const components = listAffectedNow(story);
   if (components.length === 0) return null;
   const names = listed(components.slice(0, MAX_NAMES).map(({ name }) => name));
   const more = components.length > MAX_NAMES ? ', …' : '';
@@ -119,10 +124,10 @@ export function maintenanceItem(
   return markup`<li><span class="s-maintenance">${sign('maintenance')}</span> <b>${title}</b><br><small>${when}: ${listed(components.map(({ name }) => name))}</small>${listRepeats(repeats, words)}</li>`;
 }
 
-export function titleOf(source: IncidentView | DeclaredView, words: Words): Markup {
+export function titleOf({ source, outages }: Story, words: Words): Markup {
   if (isDeclared(source)) return said(source.title);
-  const title = fillMarkup(titleSentence(source, words), { name: said(source.component.name) });
-  return markup`${title}${describePlaces(source)}`;
+  const { sentence, name, count, places } = composeTitle(outages, words);
+  return markup`${fillMarkup(sentence, { name: said(name), count })}${places}`;
 }
 
 const listed = (names: readonly string[]): Markup =>

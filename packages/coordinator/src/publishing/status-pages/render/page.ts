@@ -66,9 +66,9 @@ function listsOf(view: PageView): Lists {
       next === undefined ? [] : maintenanceItem(next, view.words, later),
     ),
     past: itemsWhere(
-      ({ resolvedAtMs, source }) =>
+      ({ resolvedAtMs, source, outages }) =>
         (resolvedAtMs ?? 0) > view.atMs - RECENT_MS &&
-        (isDeclared(source) || !isHiddenBlip(view.page, source)),
+        (isDeclared(source) || !outages.every((one) => isHiddenBlip(view.page, one))),
     ),
   };
 }

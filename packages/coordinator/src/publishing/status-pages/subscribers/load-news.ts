@@ -1,9 +1,7 @@
 /** Loads what a page's subscribers may have to be notified of. */
 import { DAY_MS, uuid7Time, type StatusPage } from '@trustmonitor/protocol';
-import { addOutages } from '../../../history/timeline/outages.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { loadIncidents } from '../view/load-view.ts';
-import { selectPublicIncidents } from '../tables/status-pages-table.ts';
+import { loadIncidents, loadOutages } from '../view/load-view.ts';
 import { named, pageView } from '../view/view.ts';
 import { selectOccurrencesAround } from './maintenance-table.ts';
 import { NOTICE_MS } from './maintenance-news.ts';
@@ -33,12 +31,8 @@ export async function loadNews(
   const troubled = [...new Set(recent.map(({ monitor }) => monitor))];
   const since = new Date(sinceMs - MEMORY_MS);
   const also = recent.map(({ id }) => id);
-  const remembered =
-    troubled.length === 0
-      ? []
-      : await selectPublicIncidents(db, troubled, { since, also }, MAX_REMEMBERED);
-  const incidents = await addOutages(db, remembered, nowMs);
-  const view = pageView(page, { ...parts, incidents, windows: [], past: [] }, nowMs);
+  const remembered = await loadOutages(db, troubled, { since, also }, nowMs, MAX_REMEMBERED);
+  const view = pageView(page, { ...parts, ...remembered, windows: [], past: [] }, nowMs);
   const shown = view.groups
     .flatMap(({ components }) => components)
     .filter((one) => one.isMonitored);

@@ -5,14 +5,17 @@
  * - An incident that is declared for an earlier time is due at its declaration, unless it is over by then.
  * - An outage is due at once, unless its monitor is flapping: then it waits until it has lasted, like the team's
  *   alert. If it is over by then, neither it nor its recovery is sent. A public update ends the wait.
+ * - Of a group, the first outage and the last recovery are sent, among the components that a subscriber chose.
  * - A planned incident is never sent. One that outlasts its maintenance is due when that ends.
  * - Maintenance is due three days ahead, when it begins and ends, and when it is moved or cancelled.
  */
 import { LASTS_AFTER_MS, flappingChanges } from '@trustmonitor/alerting';
 import { isBackfilled, isDeclared, measuredStory, storiesOf, type Story } from '../view/stories.ts';
-import { changesOf, type TimelineItem } from '../view/timeline.ts';
+import { hasOutages, joinTimelines, pickSteps, splitRuns } from '../view/joint.ts';
+import { changesOf, timelineOf, type TimelineItem } from '../view/timeline.ts';
 import {
   BLIP_MS,
+  hasRecovered,
   isHiddenBlip,
   type DeclaredView,
   type IncidentView,
@@ -26,9 +29,14 @@ import {
   type Stage,
 } from './maintenance-news.ts';
 
-export type Topic =
-  | { readonly story: Story; readonly entries: readonly Due<TimelineItem>[] }
-  | MaintenanceTopic;
+interface StoryTopic {
+  readonly story: Story;
+  readonly entries: readonly Due<TimelineItem>[];
+  /** A group, as the subscribers of some components get it. */
+  readonly narrow?: (chosen: readonly string[]) => StoryTopic[];
+}
+
+export type Topic = StoryTopic | MaintenanceTopic;
 
 export type PageUpdate =
   | { readonly story: Story; readonly entries: readonly TimelineItem[] }
@@ -39,9 +47,10 @@ export function topicsOf(view: PageView, occurrences: readonly Occurrence[]): To
   const flapping = flappingSteps(view.incidents);
   const stories = storiesOf(view)
     .toReversed()
-    .flatMap((story) => {
+    .flatMap((story): StoryTopic[] => {
       const { source, timeline } = story;
       if (isDeclared(source)) return [{ story, entries: scheduleDeclared(source, timeline) }];
+      if (story.outages.length > 1) return [groupTopic(story, view, flapping)];
       if (isHiddenBlip(view.page, source)) return [];
       return [{ story, entries: damped(source, timeline, flapping) }];
     });
@@ -50,12 +59,49 @@ export function topicsOf(view: PageView, occurrences: readonly Occurrence[]): To
 
 const atItsTime = (what: TimelineItem): Due<TimelineItem> => ({ what, dueMs: Date.parse(what.at) });
 
+function groupTopic(
+  whole: Story,
+  { page, words }: PageView,
+  flapping: ReadonlySet<string>,
+): StoryTopic {
+  const dueSteps = new Map(
+    whole.outages.map((one) => {
+      const all = isHiddenBlip(page, one) ? [] : damped(one, timelineOf(one, words), flapping);
+      return [one, all.filter(({ what }) => what.kind === 'record')];
+    }),
+  );
+  const schedule = (story: Story): StoryTopic => {
+    const steps = splitRuns(story.outages).flatMap((run) => {
+      const due = run.flatMap((one) => dueSteps.get(one) ?? []).sort((a, b) => a.dueMs - b.dueMs);
+      if (due.length === 0) return [];
+      const picked = pickSteps(
+        run,
+        due.map(({ what }) => what),
+      );
+      // The last to end may be a blip, of which nothing else is sent.
+      const ends = joinTimelines(run, words).filter(isEnd).map(atItsTime);
+      return [...due.filter(({ what }) => !what.isOver && picked.includes(what)), ...ends];
+    });
+    const notes = story.timeline.filter(({ kind }) => kind === 'note').map(atItsTime);
+    return { story, entries: [...steps, ...notes].sort((a, b) => a.dueMs - b.dueMs) };
+  };
+  return {
+    ...schedule(whole),
+    narrow: (chosen) => {
+      const own = whole.outages.filter(({ component }) => chosen.includes(component.id));
+      return hasOutages(own) ? [schedule({ ...measuredStory(own, words), id: whole.id })] : [];
+    },
+  };
+}
+
+const isEnd = ({ kind, isOver }: TimelineItem): boolean => kind === 'record' && isOver;
+
 /** An incident that proves to be planned only long after its maintenance has been sent as an outage by then. */
 function listLateRecoveries({ incidents, words }: PageView): Topic[] {
   return incidents.flatMap((incident) => {
     const { isPlanned, resolvedAtMs, maintenance } = incident;
     if (!isPlanned || (resolvedAtMs ?? 0) < (maintenance?.toMs ?? Infinity) + BLIP_MS) return [];
-    const story = measuredStory(incident, words);
+    const story = measuredStory([incident], words);
     return { story, entries: story.timeline.filter(({ isOver }) => isOver).map(atItsTime) };
   });
 }
@@ -65,7 +111,10 @@ function scheduleDeclared(
   timeline: readonly TimelineItem[],
 ): Due<TimelineItem>[] {
   const declaredMs = source.backdatedAtMs ?? 0;
-  return timeline.map(atItsTime).flatMap((entry) => {
+  const firstEnd = timeline.findIndex(isEnd);
+  return timeline.map(atItsTime).flatMap((entry, i) => {
+    // The declaration announces the outage. Only a recovery, and a relapse after it, are news.
+    if (entry.what.kind === 'record') return firstEnd !== -1 && i >= firstEnd ? entry : [];
     const isBackdated =
       entry.dueMs <= declaredMs && source.notes.some(({ id }) => id === entry.what.id);
     if (!isBackdated) return entry;
@@ -129,7 +178,10 @@ export function newsFor(
 ): PageUpdate[] {
   const due = <T>(all: readonly Due<T>[]): Due<T>[] =>
     all.filter(({ dueMs }) => dueMs > sinceMs && dueMs <= untilMs);
-  const news = topics.flatMap((topic): Due<PageUpdate>[] => {
+  const narrowed = topics.flatMap((topic): Topic[] =>
+    chosen !== null && 'story' in topic && topic.narrow ? topic.narrow(chosen) : [topic],
+  );
+  const news = narrowed.flatMap((topic): Due<PageUpdate>[] => {
     const { components } = 'story' in topic ? topic.story : topic.occurrence;
     const isForAll = chosen === null || components.length === 0;
     if (!isForAll && !components.some(({ id }) => chosen.includes(id))) return [];
@@ -147,8 +199,10 @@ export function newsFor(
 
 /** The entry that says that it is over, if it is. */
 export function findEnd({ source, timeline, resolvedAtMs }: Story): TimelineItem | undefined {
-  if (!isDeclared(source)) return timeline.find(({ isOver }) => isOver);
-  return resolvedAtMs === null ? undefined : timeline.findLast(({ phase }) => phase === 'resolved');
+  if (resolvedAtMs === null) return undefined;
+  if (isDeclared(source) && !hasRecovered(source))
+    return timeline.findLast(({ phase }) => phase === 'resolved');
+  return timeline[timeline.findLastIndex(({ isOver }) => !isOver) + 1];
 }
 
 /** Whether the news has something that a recovery has overtaken, which is not due by `untilMs`. */

@@ -6,7 +6,13 @@ import { markup } from '../../../platform/runtime/markup.ts';
 import { addressOf } from '../definitions/address.ts';
 import { renderMarkdown, stripMarkdown } from '../render/markdown.ts';
 import { wordsOf, type Words } from '../languages/index.ts';
-import { isDeclared, measureStory, statusOf, type Story } from '../view/stories.ts';
+import {
+  isDeclared,
+  listAffectedNow,
+  measureStory,
+  statusOf,
+  type Story,
+} from '../view/stories.ts';
 import { withPhase, type TimelineItem } from '../view/timeline.ts';
 import {
   describeMaintenance,
@@ -16,12 +22,15 @@ import {
   nameResolution,
   relateToMaintenance,
 } from '../view/sentences.ts';
+import { hasRecovered } from '../view/view.ts';
 import { fill, formatMinutes, formatTime, isolated, leftToRight } from '../view/words.ts';
 import type { Message } from './deliver.ts';
 import type { Occurrence, Stage } from './maintenance-news.ts';
 import { findEnd, type PageUpdate } from './news.ts';
 import { describeSubscription } from './subscription.ts';
 import type { Subscriber } from '../tables/subscribers-table.ts';
+
+const MAX_NAMES = 20;
 
 /** One incident or maintenance in a message. */
 interface Part {
@@ -99,6 +108,31 @@ function describeStep(item: TimelineItem, story: Story, words: Words): string[] 
   ];
 }
 
+/** When the outages of a group began, or how they ended. */
+function describeOutages(story: Story, words: Words): string[] {
+  const { beganAtMs, endedAtMs, outages } = story;
+  const from = showTime(beganAtMs, words);
+  if (endedAtMs === null) return [fill(words.incident.began, { from })];
+  if (isUnobserved(story)) return [words.component.unobserved];
+  const span = formatMinutes(measureStory(story, endedAtMs), words);
+  const isConfirmed = outages.every(({ steps }) => steps.at(-1)?.step === 'resolve');
+  return [
+    ...(isConfirmed ? [words.several.recovered] : []),
+    fill(words.mail.outage, { from, until: showTime(endedAtMs, words), span }),
+  ];
+}
+
+function writeLead(story: Story, entries: readonly TimelineItem[], words: Words): string {
+  const { source, impact, outages } = story;
+  const affected = listAffected(listAffectedNow(story), words, MAX_NAMES);
+  if (isDeclared(source) && !hasRecovered(source))
+    return [words.impacts[impact], ...affected, words.incident.declared].join(' · ');
+  if (isDeclared(source) || outages.length > 1)
+    return [...describeOutages(story, words), ...affected].join(' ');
+  const step = entries.findLast(({ kind }) => kind === 'record');
+  return step === undefined ? '' : describeStep(step, story, words).join(' ');
+}
+
 function incidentPart(
   story: Story,
   entries: readonly TimelineItem[],
@@ -108,14 +142,8 @@ function incidentPart(
   const { id, title, impact, components, source } = story;
   const link = `${url}incidents/${id}.html`;
   const declared = isDeclared(source);
-  const about = [
-    words.impacts[impact],
-    ...listAffected(components, words),
-    words.incident.declared,
-  ];
   // An end that is not due yet gets a message of its own.
   const end = findEnd(story);
-  const step = entries.findLast(({ kind }) => kind === 'record');
   const isOver = isResolved(story) && (end === undefined || entries.some(({ at }) => at >= end.at));
   const component = components[0] ?? null;
   return {
@@ -128,7 +156,7 @@ function incidentPart(
         : impact === 'none'
           ? 'info'
           : 'failing',
-      lead: declared ? about.join(' · ') : (step ? describeStep(step, story, words) : []).join(' '),
+      lead: writeLead(story, entries, words),
       passages: entries
         .filter(({ kind }) => kind === 'note')
         .map((item) => renderUpdate(item, story, words)),

@@ -3,6 +3,7 @@ import type { DeclaredIncident, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { epochMs } from '../../../platform/store/sql-time.ts';
 import type { PublicNote } from './status-pages-table.ts';
+import { groupKey, withMembers } from './groups-table.ts';
 import { publicEdits, publicNotesWhere } from './updates-table.ts';
 
 export type DeclaredFields = Pick<
@@ -20,12 +21,15 @@ export interface StoredDeclared extends DeclaredFields {
 export interface PublicDeclared extends Omit<StoredDeclared, 'page' | 'edits'> {
   readonly edits: PublicNote['edits'];
   readonly notes: readonly PublicNote[];
+  /** The groups of its measured incidents. */
+  readonly groups?: readonly string[];
   /** When it was declared, if that was for an earlier time. */
   readonly backdatedAtMs?: number | null;
 }
 
 const SHARED = `d.id, d.title, d.impact, d.components, d.incidents::text[] as incidents,
                 ${epochMs('d.opened_at')} as "openedAtMs", ${epochMs('d.resolved_at')} as "resolvedAtMs"`;
+const GROUPS = `array(select ${groupKey('named')} from unnest(d.incidents) as named) as groups`;
 const COLUMNS = `${SHARED}, d.page, d.edits`;
 
 export async function insertDeclared(
@@ -85,7 +89,7 @@ export interface DeclaredFilter {
   /** The pages that the caller may see; null for all. */
   readonly among?: readonly string[] | null;
   readonly state?: DeclaredIncident['state'];
-  /** Those that stand for any of these measured incidents. */
+  /** Those that stand for the group of any of these measured incidents. */
   readonly incidents?: readonly Uuid7[];
 }
 
@@ -99,7 +103,7 @@ export async function selectDeclaredList(
   const { rows } = await db.query<StoredDeclared>(
     `select ${COLUMNS} from declared_incident d
       where ($1::text is null or d.page = $1) and ($2::text is null or (d.resolved_at is null) = ($2 = 'open'))
-        and ($3::uuid[] is null or d.incidents && $3) and ($4::uuid is null or d.id < $4)
+        and ($3::uuid[] is null or d.incidents && ${withMembers('$3::uuid[]')}) and ($4::uuid is null or d.id < $4)
         and ($6::text[] is null or d.page = any($6))
       order by d.id desc limit $5`,
     [page ?? null, state ?? null, incidents ?? null, before, limit, among],
@@ -116,15 +120,28 @@ export async function selectPublicDeclared(
 ): Promise<PublicDeclared[]> {
   const { rows } = await db.query<PublicDeclared>(
     `select ${SHARED}, ${publicEdits('d.edits')} as edits, ${publicNotesWhere('n.declared = d.id')} as notes,
-            ${epochMs('d.backdated_at')} as "backdatedAtMs"
+            ${epochMs('d.backdated_at')} as "backdatedAtMs", ${GROUPS}
        from declared_incident d
       where d.page = $1
         and (d.resolved_at is null or d.resolved_at >= $2
              or exists (select from incident_note n where n.declared = d.id and n.at >= $2)
              or exists (select from incident_note n
-                         where n.incident = any(d.incidents) and n.is_public and n.at >= $2))
+                         where n.incident = any(${withMembers('d.incidents')}) and n.is_public and n.at >= $2))
       order by d.resolved_at is null desc, d.id desc limit $3`,
     [page, since, limit],
+  );
+  return rows;
+}
+
+/** Those on published pages that stand for the group of any of these incidents, oldest first. */
+export async function selectDeclaredFor(
+  db: Queryable,
+  incidents: readonly Uuid7[],
+): Promise<{ readonly id: Uuid7; readonly groups: readonly string[] }[]> {
+  const { rows } = await db.query<{ id: Uuid7; groups: string[] }>(
+    `select d.id, ${GROUPS} from declared_incident d join status_page p on p.id = d.page
+      where d.incidents && ${withMembers('$1::uuid[]')} and not p.definition @> '{"draft": true}' order by d.id`,
+    [incidents],
   );
   return rows;
 }

@@ -12,6 +12,7 @@ import {
 import type { Regional } from '@trustmonitor/quorum';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { SHOWN_VERDICT } from '../../../platform/store/monitors.ts';
+import { groupKey, withMembers } from './groups-table.ts';
 import { TIMESTAMP, publicNotesWhere } from './updates-table.ts';
 import { SELECTABLE } from '../../../platform/store/selectable-table.ts';
 import { selectClaimed } from '../../../platform/teams/index.ts';
@@ -207,9 +208,12 @@ export async function selectPublicMonitors(
   return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim));
 }
 
+/** The monitors in the groups of open incidents, measured or declared. */
 export async function selectMonitorsInIncident(db: Queryable): Promise<string[]> {
   const { rows } = await db.query<{ monitor: string }>(
-    'select monitor from incident where resolved_at is null',
+    `with open as (select array(select id from incident where resolved_at is null
+                                union select unnest(incidents) from declared_incident where resolved_at is null) as ids)
+     select distinct monitor from incident where id = any((select ${withMembers('ids')} from open)::uuid[])`,
   );
   return rows.map(({ monitor }) => monitor);
 }
@@ -218,6 +222,8 @@ export async function selectMonitorsInIncident(db: Queryable): Promise<string[]>
 export interface PublicIncident {
   readonly id: Uuid7;
   readonly monitor: string;
+  /** The same for all members of a group. */
+  readonly group?: string;
   readonly kind: 'down' | 'partial';
   readonly openedAt: Date;
   readonly resolvedAt: Date | null;
@@ -255,7 +261,10 @@ export interface PublicNote {
 const VERDICT_OF_RECORD = `convert_from(decode(r.envelope ->> 'payload', 'base64'), 'UTF8')::json
                               -> 'predicate' ->> 'verdict'`;
 
-/** Incidents that are open, or were open or updated after `since`, and those in `also`; newest first. */
+/** However many members the groups have. Open groups come first. */
+const MAX_OUTAGES = 5_000;
+
+/** The incidents of up to `limit` groups that are open, were open or updated after `since`, or have one of `also`; newest first. */
 export async function selectPublicIncidents(
   db: Queryable,
   monitors: readonly string[],
@@ -263,7 +272,25 @@ export async function selectPublicIncidents(
   limit: number,
 ): Promise<PublicIncident[]> {
   const { rows } = await db.query<PublicIncident>(
-    `select i.id, i.monitor, i.kind, i.opened_at as "openedAt", i.resolved_at as "resolvedAt",
+    `with named as materialized (
+       select $4::uuid[] || array(select incident from incident_note
+                                   where is_public and at >= $2 and incident is not null) as ids),
+     recent as materialized (
+       select array(select i.id from incident i
+                     where i.monitor = any($1)
+                       and (i.resolved_at is null or i.resolved_at >= $2
+                            or exists (select from record r where r.incident = i.id and r.recorded_at >= $2)))
+              || ids as ids from named),
+     groups as (
+       select ${groupKey('i.id')} as key, array_agg(i.id order by i.resolved_at desc) as ids,
+              bool_or(i.resolved_at is null) as is_open, max(i.id::text) as newest
+         from incident i
+        where i.monitor = any($1) and i.id in (select unnest(${withMembers('ids')}) from recent)
+        group by 1 order by is_open desc, newest desc limit $3),
+     wanted as (
+       select key, id from groups, unnest(ids) with ordinality as member (id, place)
+        order by is_open desc, (is_open and place = 1) desc, newest desc, place limit ${MAX_OUTAGES})
+     select i.id, i.monitor, wanted.key as "group", i.kind, i.opened_at as "openedAt", i.resolved_at as "resolvedAt",
             jsonb_array_length(i.summary -> 'regionsDown') as "regionsDown",
             jsonb_array_length(i.summary -> 'regions') as regions,
             i.summary -> 'regionsDown' as affected, i.summary ? 'unobserved' as "isUnobserved",
@@ -274,12 +301,7 @@ export async function selectPublicIncidents(
                               order by r.step_number), '[]')
                from record r where r.incident = i.id) as steps,
             ${publicNotesWhere('n.incident = i.id')} as notes
-       from incident i
-      where i.monitor = any($1)
-        and (i.resolved_at is null or i.resolved_at >= $2 or i.id = any($4::uuid[])
-             or exists (select from incident_note n where n.incident = i.id and n.is_public and n.at >= $2)
-             or exists (select from record r where r.incident = i.id and r.recorded_at >= $2))
-      order by i.resolved_at is null desc, i.id desc limit $3`,
+       from wanted join incident i using (id)`,
     [monitors, since, limit, also],
   );
   return rows.toSorted((a, b) => (a.id < b.id ? 1 : -1));

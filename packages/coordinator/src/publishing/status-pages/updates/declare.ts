@@ -12,19 +12,18 @@ import { found, invalidInput } from '../../../platform/runtime/input-errors.ts';
 import { lockById } from '../../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../../platform/store/audit.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { selectIncident } from '../../../platform/store/incidents.ts';
+import type { Reach } from '../../../platform/teams/index.ts';
 import { readComponents } from '../view/components.ts';
-import { selectPublicMonitors, selectStatusPage } from '../tables/status-pages-table.ts';
-import { selectedFor } from '../view/view.ts';
+import { selectStatusPage } from '../tables/status-pages-table.ts';
 import {
   deleteDeclared,
   insertDeclared,
   lockDeclared,
   replaceDeclared,
   selectDeclared,
-  selectDeclaredList,
   type DeclaredFields,
 } from '../tables/declared-table.ts';
+import { groupNamed } from './name-outages.ts';
 import { readPastTimes } from './past-times.ts';
 import { publishing, redacted, resolveByPhase, withEdit, type UpdateDeps } from './post.ts';
 import { insertUpdate } from '../tables/updates-table.ts';
@@ -36,6 +35,7 @@ export function declare(
   deps: UpdateDeps,
   input: DeclaredIncidentInput,
   actor: Actor,
+  reach: Reach,
 ): Promise<Uuid7> {
   const { title, impact = 'degraded', text = '' } = input;
   const opening = impact === 'none' ? null : 'investigating';
@@ -44,6 +44,12 @@ export function declare(
     const page = await lockPage(tx, input.page);
     const empty = { title, impact, edits: [], components: [], incidents: [] };
     const fields = await changed(tx, page, empty, input);
+    await groupNamed(
+      tx,
+      page,
+      { before: [], after: input.incidents ?? [] },
+      { actor, reach, atMs: deps.clock() },
+    );
     const incident = await insertDeclared(tx, page.id, fields, openedAt);
     const update = { incident, isDeclared: true, by: actor.name, text, at: openedAt };
     if (resolvedAt === null) await insertUpdate(tx, { ...update, phase: input.phase ?? opening });
@@ -65,6 +71,7 @@ export function changeDeclared(
   id: Uuid7,
   changes: DeclaredIncidentChanges,
   actor: Actor,
+  reach: Reach,
 ): Promise<void> {
   return publishing(deps, async (tx) => {
     const page = await lockPage(
@@ -79,6 +86,12 @@ export function changeDeclared(
     const fields = { ...next, edits: changes.redact === true ? redacted(all) : all };
     const [before, after] = [digestOfState(stored), digestOfState(fields)];
     if (before === after) return;
+    await groupNamed(
+      tx,
+      page,
+      { id, before: incidents, after: changes.incidents ?? incidents },
+      { actor, reach, atMs: deps.clock() },
+    );
     await replaceDeclared(tx, id, fields);
     const detail = { page: page.id, ...changes };
     await insertAudit(tx, {
@@ -133,7 +146,6 @@ async function changed(
   const ids = components.map((given, i) =>
     before.components.includes(given) ? given : componentId(given, shown, page, `/components/${i}`),
   );
-  await requireMergeable(tx, page, incidents, before.incidents);
   if (impact === 'none' && incidents.length > 0) {
     const hint = 'Choose the impact degraded, partial or down.';
     throw invalidInput('/impact', 'an announcement cannot stand for measured outages', hint);
@@ -169,33 +181,4 @@ function componentId(
   const known = ids.length === 0 ? '' : `Use one such as ${ids.join(', ')}. `;
   const hint = `${known}Add a component without a monitor in the page's editor, or under a group's \`components\`.`;
   throw invalidInput(pointer, `the page ${page.id} has no component "${given}"`, hint);
-}
-
-async function requireMergeable(
-  tx: Queryable,
-  page: StatusPage,
-  incidents: readonly Uuid7[],
-  known: readonly Uuid7[],
-): Promise<void> {
-  const added = [...incidents.entries()].filter(([, id]) => !known.includes(id));
-  if (added.length === 0) return;
-  const monitors = selectedFor(page, await selectPublicMonitors(tx, page.id)).flat();
-  for (const [i, id] of added) {
-    const refuse = (what: string, hint: string) => invalidInput(`/incidents/${i}`, what, hint);
-    const incident = await selectIncident(tx, id);
-    if (incident === null)
-      throw refuse(`there is no measured incident ${id}`, '`trustmonitor incidents` lists them.');
-    if (!monitors.some((one) => one.id === incident.monitor)) {
-      throw refuse(
-        `the page ${page.id} does not show the monitor of incident ${id}`,
-        'Leave it out, or add the monitor to the page.',
-      );
-    }
-    const [other] = await selectDeclaredList(tx, { page: page.id, incidents: [id] }, null, 1);
-    if (other !== undefined)
-      throw refuse(
-        `${id} is part of "${other.title}" already`,
-        `Remove it from ${other.id} first.`,
-      );
-  }
 }

@@ -1,10 +1,15 @@
 /** Loads what pages and subscribers both show: monitors, and measured and declared incidents. */
-import { uuid7Time, confine, type StatusPage } from '@trustmonitor/protocol';
+import { uuid7Time, confine, type StatusPage, type StatusUpdate } from '@trustmonitor/protocol';
 import type { StoredOccurrence } from '../../../history/maintenance/occurrences-table.ts';
 import { addOutages } from '../../../history/timeline/outages.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { selectPublicIncidents, selectPublicMonitors } from '../tables/status-pages-table.ts';
+import {
+  selectPublicIncidents,
+  selectPublicMonitors,
+  type PublicNote,
+} from '../tables/status-pages-table.ts';
 import { selectPublicDeclared } from '../tables/declared-table.ts';
+import { readGroupUpdates } from './group-updates.ts';
 import { selectedFor, type PublicWindow } from './view.ts';
 
 const MAX_INCIDENTS = 500;
@@ -21,9 +26,36 @@ export async function loadIncidents(
   const ids = selectedFor(page, monitors).flatMap((some) => some.map(({ id }) => id));
   const declared = await selectPublicDeclared(db, page.id, since, MAX_INCIDENTS);
   const also = declared.flatMap(({ incidents }) => incidents);
-  const incidents = await selectPublicIncidents(db, ids, { since, also }, MAX_INCIDENTS);
-  return { monitors, ids, declared, incidents: await addOutages(db, incidents, nowMs) };
+  return { monitors, ids, declared, ...(await loadOutages(db, ids, { since, also }, nowMs)) };
 }
+
+/** Whole groups, as far as they have these monitors, with their updates. */
+export async function loadOutages(
+  db: Queryable,
+  monitors: readonly string[],
+  which: Parameters<typeof selectPublicIncidents>[2],
+  nowMs: number,
+  limit = MAX_INCIDENTS,
+) {
+  const stored =
+    monitors.length === 0 ? [] : await selectPublicIncidents(db, monitors, which, limit);
+  const { updates } = await readGroupUpdates(
+    db,
+    stored.map(({ id }) => id),
+  );
+  return {
+    incidents: await addOutages(db, stored, nowMs),
+    updates: new Map([...updates].map(([group, all]) => [group, all.map(withoutAuthors)])),
+  };
+}
+
+const withoutAuthors = ({ id, at, phase, text, edits }: StatusUpdate): PublicNote => ({
+  id,
+  at,
+  phase,
+  text,
+  edits: edits.map((edit) => ({ at: edit.at, before: edit.before })),
+});
 
 export function publicWindow(occurrence: StoredOccurrence): PublicWindow {
   const { id, window, definition, startsAtMs: fromMs, endsAtMs: untilMs, monitors } = occurrence;

@@ -1,8 +1,16 @@
-/** What a page shows as ongoing, for those who post its updates. */
-import { formatTimestamp, type OngoingIncident, type StatusPage } from '@trustmonitor/protocol';
+/** What a page shows of incidents, for those who post its updates. */
+import {
+  formatTimestamp,
+  uuid7Time,
+  type OngoingIncident,
+  type StatusPage,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { selectMembers } from '../tables/groups-table.ts';
+import { wouldExplain } from './group-updates.ts';
 import { loadIncidents } from './load-view.ts';
-import { isDeclared, statusOf, storiesOf } from './stories.ts';
+import { isDeclared, statusOf, storiesOf, type Story } from './stories.ts';
 import { selectMonitorsInIncident } from '../tables/status-pages-table.ts';
 import { pageView } from './view.ts';
 
@@ -17,14 +25,48 @@ export async function readOngoing(
   const shown = await loadIncidents(db, page, new Date(nowMs), nowMs, among);
   return storiesOf(pageView(page, { ...shown, windows: [], past: [] }, nowMs))
     .filter(({ resolvedAtMs }) => resolvedAtMs === null)
-    .map((story) => ({
-      page: page.id,
-      id: story.id,
-      declared: isDeclared(story.source),
-      title: story.title,
-      impact: story.impact,
-      phase: story.impact === 'none' ? null : statusOf(story),
-      openedAt: formatTimestamp(story.source.openedAtMs),
-      beganAt: formatTimestamp(story.beganAtMs),
-    }));
+    .map((story) => showEntry(page, story));
 }
+
+/** The entries that an update on a measured incident appears in, also past ones. */
+export async function readEntriesOf(
+  db: Queryable,
+  page: StatusPage,
+  incident: Uuid7,
+  nowMs: number,
+): Promise<OngoingIncident[]> {
+  const members = await selectMembers(db, [incident]);
+  const ids = new Set(members.map(({ id }) => id));
+  const since = new Date(Math.min(nowMs, ...[...ids].map((id) => uuid7Time(id))));
+  const shown = await loadIncidents(
+    db,
+    page,
+    since,
+    nowMs,
+    members.map(({ monitor }) => monitor),
+  );
+  // An update makes an outage of a planned incident.
+  const incidents = shown.incidents.map((one) =>
+    one.id === incident ? { ...one, isPlanned: false } : one,
+  );
+  const own = incidents.map(({ id }) => id).filter((id) => ids.has(id));
+  if (own.length === 0 || !(await wouldExplain(db, incident, own))) return [];
+  return storiesOf(pageView(page, { ...shown, incidents, windows: [], past: [] }, nowMs))
+    .filter(({ outages }) => outages.some(({ id }) => ids.has(id)))
+    .map((story) => showEntry(page, story));
+}
+
+const showEntry = (page: StatusPage, story: Story): OngoingIncident => ({
+  page: page.id,
+  pageTitle: page.title,
+  ...(page.draft === true && { draft: true }),
+  id: story.id,
+  declared: isDeclared(story.source),
+  title: story.title,
+  impact: story.impact,
+  phase: story.impact === 'none' ? null : statusOf(story),
+  openedAt: formatTimestamp(story.source.openedAtMs),
+  beganAt: formatTimestamp(story.beganAtMs),
+  outages: story.outages.length,
+  updates: story.timeline.filter(({ kind }) => kind === 'note').length,
+});

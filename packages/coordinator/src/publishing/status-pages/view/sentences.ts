@@ -8,8 +8,10 @@ import { fill, formatTime, isolated, leftToRight } from './words.ts';
 export const isResolved = (story: Story): story is Story & { readonly resolvedAtMs: number } =>
   story.resolvedAtMs !== null && story.impact !== 'none';
 
-export const isUnobserved = ({ source }: Story): boolean =>
-  !isDeclared(source) && source.isUnobserved === true;
+/** It ended without a recovery that a check or a person has confirmed. */
+export const isUnobserved = ({ source, outages }: Story): boolean =>
+  (!isDeclared(source) || source.resolvedAtMs === null) &&
+  outages.some((one) => one.isUnobserved === true);
 
 export const nameResolution = (story: Story, words: Words): string =>
   `${isUnobserved(story) ? words.steps.unobserved : words.phases.resolved}: ${story.title}`;
@@ -35,7 +37,12 @@ export function describeMaintenance(
   return [words.maintenance[stage], when, ...listAffected(components, words)];
 }
 
-export function listAffected(components: readonly Named[], words: Words): string[] {
-  const names = components.map(({ name }) => isolated(name)).join(', ');
+export function listAffected(
+  components: readonly Named[],
+  words: Words,
+  most = Infinity,
+): string[] {
+  const shown = components.slice(0, most).map(({ name }) => isolated(name));
+  const names = [...shown, ...(components.length > most ? ['…'] : [])].join(', ');
   return names === '' ? [] : [fill(words.incident.affects, { names })];
 }

@@ -1,10 +1,20 @@
-/** A measured or a declared incident as visitors, feeds and subscribers get it. Pure. */
+/** An incident group or a declared incident as visitors, feeds and subscribers get it. Pure. */
 import type { Impact, UpdatePhase } from '@trustmonitor/protocol';
+import { grouped } from '../../../platform/runtime/grouped.ts';
+import {
+  byAppearance,
+  hasOutages,
+  joinTimelines,
+  joinTimes,
+  measureJoint,
+  type Outages,
+} from './joint.ts';
 import type { Words } from '../languages/index.ts';
 import { inOrder, noteItem, phaseAfter, timelineOf, type TimelineItem } from './timeline.ts';
 import {
+  groupOf,
+  hasRecovered,
   measureOutage,
-  shownFrom,
   type DeclaredView,
   type IncidentView,
   type Named,
@@ -27,6 +37,9 @@ export interface Story {
   readonly resolvedAtMs: number | null;
   /** Oldest first. */
   readonly timeline: readonly TimelineItem[];
+  /** The measured outages that it stands for. */
+  readonly outages: readonly IncidentView[];
+  /** What gives it its id and its address: the declared incident, or else the first outage. */
   readonly source: IncidentView | DeclaredView;
 }
 
@@ -36,74 +49,112 @@ export const isDeclared = (source: Story['source']): source is DeclaredView => '
 export const isBackfilled = (source: Story['source']): boolean =>
   isDeclared(source) && (source.resolvedAtMs ?? Infinity) <= (source.backdatedAtMs ?? 0);
 
-/** Newest first, without planned incidents, and those that a declared one stands for. */
-export function storiesOf({ incidents, declared, words }: PageView): Story[] {
-  const merged = new Set(declared.flatMap(mergedInto).map(({ id }) => id));
-  return [
-    ...declared.map((one) => declaredStory(one, words)),
-    ...incidents
-      .filter(({ id, isPlanned }) => !isPlanned && !merged.has(id))
-      .map((one) => measuredStory(one, words)),
-  ].toSorted((a, b) => b.beganAtMs - a.beganAtMs);
+/** Each of a page's files reads them, and a group may have thousands of outages. */
+const stories = new WeakMap<PageView, readonly Story[]>();
+
+/** One for each incident group and declared incident, newest first. Planned incidents have none. */
+export function storiesOf(view: PageView): readonly Story[] {
+  const all = stories.get(view) ?? listStories(view);
+  stories.set(view, all);
+  return all;
 }
 
-/** An outage that outlasts the declared incident stands alone again: resolving must not hide it. */
-const mergedInto = ({ measured, resolvedAtMs }: DeclaredView): IncidentView[] =>
-  measured.filter((one) => (one.resolvedAtMs ?? Infinity) <= (resolvedAtMs ?? Infinity));
+function listStories({ incidents, declared, words }: PageView): Story[] {
+  const titled = declared.map((one) => declaredStory(one, words));
+  const taken = new Set(titled.flatMap(({ outages }) => outages));
+  const others = incidents.filter((one) => !one.isPlanned && !taken.has(one));
+  const measured = [...grouped(others, groupOf).values()].flatMap((members) => {
+    const outages = members.toSorted(byAppearance);
+    return hasOutages(outages) ? measuredStory(outages, words) : [];
+  });
+  return [...titled, ...measured].toSorted((a, b) => b.beganAtMs - a.beganAtMs);
+}
 
-export function measuredStory(source: IncidentView, words: Words): Story {
-  const { id, kind, component, beganAtMs, endedAtMs, resolvedAtMs } = source;
-  const title =
-    fill(titleSentence(source, words), { name: isolated(component.name) }) + describePlaces(source);
-  const timeline = timelineOf(source, words);
+export function measuredStory(outages: Outages, words: Words): Story {
+  const [source] = outages;
+  const { sentence, name, count, places, impact } = composeTitle(outages, words);
   return {
-    id,
-    title,
-    impact: kind,
-    components: [component],
-    beganAtMs,
-    endedAtMs,
-    openedAtMs: shownFrom(source),
-    resolvedAtMs,
-    timeline,
+    id: source.id,
+    title: fill(sentence, { name: isolated(name), count }) + places,
+    impact,
+    components: listComponents(outages),
+    ...joinTimes(outages),
+    timeline: outages.length === 1 ? timelineOf(source, words) : joinTimelines(outages, words),
+    outages,
     source,
   };
 }
 
-/** ` (Europe)`, to follow the title. */
-export const describePlaces = ({ places = [] }: IncidentView): string =>
-  places.length === 0 ? '' : ` (${places.map((place) => isolated(place)).join(', ')})`;
+const listComponents = (outages: readonly IncidentView[]): Named[] => [
+  ...new Map(outages.map(({ component }) => [component.id, component])).values(),
+];
 
-/** `{name} is down` */
-export function titleSentence(
-  { kind, resolvedAtMs, isPlanned }: IncidentView,
-  { incident, maintenance }: Words,
-): string {
-  if (isPlanned) return fill(maintenance.title, { reason: '{name}' });
-  if (kind === 'down') return resolvedAtMs === null ? incident.isDown : incident.wasDown;
-  return resolvedAtMs === null ? incident.isPartial : incident.wasPartial;
+/** Those that are still open, or all once they have ended. */
+function listCurrent(outages: readonly IncidentView[]): readonly IncidentView[] {
+  const open = outages.filter(({ resolvedAtMs }) => resolvedAtMs === null);
+  return open.length === 0 ? outages : open;
+}
+
+/** While a group is open, it no longer names what has recovered. */
+export const listAffectedNow = ({ source, components, outages }: Story): readonly Named[] =>
+  isDeclared(source) ? components : listComponents(listCurrent(outages));
+
+/** `{name} is down` or `{count} services are down`, with its values. `places`, such as ` (Europe)`, follows it. */
+export function composeTitle(outages: readonly IncidentView[], words: Words) {
+  const current = listCurrent(outages);
+  const impact: Impact = current.some(({ kind }) => kind === 'down') ? 'down' : 'partial';
+  const worst = current.filter(({ kind }) => kind === impact);
+  const components = listComponents(worst);
+  const tense = current.some(({ resolvedAtMs }) => resolvedAtMs === null) ? 'is' : 'was';
+  const sentences = components.length > 1 ? words.several : words.incident;
+  const sentence = outages.every(({ isPlanned }) => isPlanned)
+    ? fill(words.maintenance.title, { reason: '{name}' })
+    : sentences[`${tense}${impact === 'down' ? 'Down' : 'Partial'}`];
+  return {
+    sentence,
+    impact,
+    name: components[0]?.name ?? '',
+    count: components.length,
+    places: describePlaces(worst),
+  };
+}
+
+function describePlaces(outages: readonly IncidentView[]): string {
+  const lists = outages.map(({ places = [] }) => places);
+  if (lists.some(({ length }) => length === 0)) return '';
+  return ` (${[...new Set(lists.flat())].map((place) => isolated(place)).join(', ')})`;
 }
 
 export function declaredStory(source: DeclaredView, words: Words): Story {
   const { id, title, impact, components, openedAtMs, resolvedAtMs } = source;
-  // The phase of one outage is not that of the whole.
-  const theirs = mergedInto(source).flatMap(({ component, notes }) =>
-    notes.map(noteItem).map((item) => {
-      const phase = item.phase === null ? '' : ` (${words.phases[item.phase]})`;
-      return { ...item, phase: null, text: `${component.name}${phase}:\n${item.text}` };
-    }),
+  // An outage that outlasts it stands alone again: resolving must not hide it.
+  const outages = source.measured.filter(
+    (one) => (one.resolvedAtMs ?? Infinity) <= (resolvedAtMs ?? Infinity),
   );
-  const timeline = inOrder([...source.notes.map(noteItem), ...theirs]);
+  const measured = joinTimes(outages);
+  const isRecovered = hasRecovered(source);
+  const endMs = (isRecovered ? measured.resolvedAtMs : null) ?? Infinity;
+  // Until all that it names has recovered, only its own update can call it resolved.
+  const theirs = joinTimelines(outages, words)
+    .filter(
+      ({ kind, isOver }) =>
+        isRecovered || kind === 'note' || !isOver || (source.isMeasured && resolvedAtMs === null),
+    )
+    .map((item) => (item.phase === 'resolved' && !isRecovered ? { ...item, phase: null } : item));
+  const timeline = inOrder([...source.notes.map(noteItem), ...theirs]).map((item) =>
+    item.kind === 'note' ? { ...item, isOver: Date.parse(item.at) >= endMs } : item,
+  );
   return {
     id,
     title: isolated(title),
     impact,
     components,
-    beganAtMs: openedAtMs,
-    endedAtMs: resolvedAtMs,
-    openedAtMs,
-    resolvedAtMs,
+    beganAtMs: Math.min(openedAtMs, measured.beganAtMs),
+    endedAtMs: isRecovered ? measured.endedAtMs : resolvedAtMs,
+    openedAtMs: Math.min(openedAtMs, endMs),
+    resolvedAtMs: isRecovered ? endMs : resolvedAtMs,
     timeline,
+    outages,
     source,
   };
 }
@@ -127,5 +178,8 @@ export function changedAt({ timeline, openedAtMs, source }: Story): string {
 }
 
 /** How long it has lasted, in ms. */
-export const measureStory = (story: Story, nowMs: number): number =>
-  measureOutage(isDeclared(story.source) ? story : story.source, nowMs);
+export function measureStory(story: Story, nowMs: number): number {
+  const { source, outages } = story;
+  if (isDeclared(source)) return measureOutage(story, nowMs);
+  return outages.length === 1 ? measureOutage(source, nowMs) : measureJoint(outages, nowMs);
+}

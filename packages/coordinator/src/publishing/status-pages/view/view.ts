@@ -14,7 +14,7 @@ import {
 } from '@trustmonitor/protocol';
 import { wordsOf, type Words } from '../languages/index.ts';
 import type { ResponseTimes } from '../response-times.ts';
-import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table.ts';
+import type { PublicIncident, PublicMonitor, PublicNote } from '../tables/status-pages-table.ts';
 import type { PublicDeclared } from '../tables/declared-table.ts';
 import type { Outage } from '../../../history/timeline/outages.ts';
 import { measureDays, type MeasuredDays } from './day-view.ts';
@@ -49,10 +49,13 @@ export interface IncidentView
   readonly resolvedAtMs: number | null;
 }
 
-export interface DeclaredView extends Omit<PublicDeclared, 'components' | 'incidents'> {
+export interface DeclaredView extends Omit<PublicDeclared, 'components' | 'incidents' | 'groups'> {
   /** Its own components, and those of its measured incidents. */
   readonly components: readonly Named[];
+  /** The page's outages in the incident groups that it names. */
   readonly measured: readonly IncidentView[];
+  /** It names no component besides those of its outages, so it ends with them. */
+  readonly isMeasured: boolean;
 }
 
 export interface GroupView {
@@ -114,6 +117,8 @@ export interface PageParts {
   /** By monitor. Absent where no figures are shown. */
   readonly days?: ReadonlyMap<string, MeasuredDays>;
   readonly incidents: readonly (PublicIncident & Outage)[];
+  /** By incident group: the updates of its members, also of those that the page does not show. Oldest first. */
+  readonly updates?: ReadonlyMap<string, readonly PublicNote[]>;
   readonly declared?: readonly PublicDeclared[];
   readonly responseTimes?: ReadonlyMap<string, ResponseTimes>;
   /** Running and scheduled occurrences. */
@@ -173,11 +178,16 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
   const partial = new Map(
     shown.flatMap((one) => (one.verdict === 'partial' ? [[one.id, one]] : [])),
   );
-  const incidents = parts.incidents.flatMap((one) =>
-    incidentView(narrowIncident(one, partial.get(one.monitor)), names, page),
-  );
+  const incidents = parts.incidents.flatMap((one) => {
+    const notes = (one.isPlanned ? undefined : parts.updates?.get(groupOf(one))) ?? one.notes;
+    return incidentView(narrowIncident({ ...one, notes }, partial.get(one.monitor)), names, page);
+  });
   const allNames = new Map([...names, ...rows.flat().map(({ id, name }) => [id, name] as const)]);
-  const open = (parts.declared ?? []).filter(({ resolvedAtMs }) => resolvedAtMs === null);
+  const declared = (parts.declared ?? []).map((one) => declaredView(one, allNames, incidents));
+  const recovered = new Set(declared.filter(hasRecovered).map(({ id }) => id));
+  const open = (parts.declared ?? []).filter(
+    ({ id, resolvedAtMs }) => resolvedAtMs === null && !recovered.has(id),
+  );
   const ongoing = new Map(
     incidents.flatMap((one) =>
       one.resolvedAtMs === null ? [[one.component.id, one] as const] : [],
@@ -211,7 +221,7 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
     ...summaryOf([...groups.flatMap(({ components }) => components), ...impacts]),
     groups,
     incidents,
-    declared: (parts.declared ?? []).map((one) => declaredView(one, allNames, incidents)),
+    declared,
     maintenance: comingMaintenance(parts.windows, shown.filter(isActive), page, nowMs),
     past: pastMaintenance(parts.past, names),
     cancelled: (parts.cancelled ?? []).map(({ monitors, ...one }) => ({
@@ -248,13 +258,30 @@ function measuredState(
 }
 
 function declaredView(
-  { components, incidents, ...declared }: PublicDeclared,
+  { components, incidents, groups = [], ...declared }: PublicDeclared,
   names: ReadonlyMap<string, string>,
   shown: readonly IncidentView[],
 ): DeclaredView {
-  const measured = shown.filter(({ id }) => incidents.includes(id));
-  const ids = new Set([...components, ...measured.map(({ component }) => component.id)]);
-  return { ...declared, measured, components: named([...ids], names) };
+  const measured = shown.filter(
+    (one) => incidents.includes(one.id) || (!one.isPlanned && groups.includes(groupOf(one))),
+  );
+  const failed = new Set(measured.map(({ component }) => component.id));
+  return {
+    ...declared,
+    measured,
+    isMeasured: failed.size > 0 && components.every((id) => failed.has(id)),
+    components: named([...new Set([...components, ...failed])], names),
+  };
+}
+
+export const groupOf = ({ id, group }: Pick<PublicIncident, 'id' | 'group'>): string => group ?? id;
+
+/** Its outages have ended it before a person did, and nobody has said since that it is still being investigated. */
+export function hasRecovered({ isMeasured, measured, resolvedAtMs, notes }: DeclaredView): boolean {
+  const endMs = Math.max(...measured.map((one) => one.resolvedAtMs ?? Infinity));
+  if (!isMeasured || endMs === Infinity) return false;
+  if (resolvedAtMs !== null) return endMs <= resolvedAtMs;
+  return !notes.some(({ phase, at }) => phase === 'investigating' && Date.parse(at) > endMs);
 }
 
 /** Omits what the page does not show. */

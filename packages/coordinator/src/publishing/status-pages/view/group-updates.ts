@@ -1,0 +1,57 @@
+/** Which status updates explain an outage: those of any member of its group. */
+import { areApart, type StatusUpdate, type Uuid7 } from '@trustmonitor/protocol';
+import { grouped } from '../../../platform/runtime/grouped.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { selectMemberships, type Memberships } from '../../../platform/teams/index.ts';
+import { selectWithUpdated, type GroupPlace } from '../tables/groups-table.ts';
+import { selectUpdates } from '../tables/updates-table.ts';
+
+interface GroupUpdates {
+  /** By incident. */
+  readonly groups: ReadonlyMap<Uuid7, string>;
+  /** By group, oldest first. */
+  readonly updates: ReadonlyMap<string, readonly StatusUpdate[]>;
+}
+
+export async function readGroupUpdates(
+  db: Queryable,
+  outages: readonly Uuid7[],
+): Promise<GroupUpdates> {
+  if (outages.length === 0) return { groups: new Map(), updates: new Map() };
+  const all = await selectWithUpdated(db, outages);
+  const asked = new Set(outages);
+  const own = grouped(
+    all.filter(({ id }) => asked.has(id)),
+    ({ group }) => group,
+  );
+  const teams: Memberships = all.every(({ id }) => asked.has(id))
+    ? new Map()
+    : await selectMemberships(db);
+  const heard = all.filter(
+    (one) =>
+      asked.has(one.id) || own.get(one.group)?.some((outage) => speaksFor(one, outage, teams)),
+  );
+  const groups = new Map(heard.map(({ id, group }) => [id, group]));
+  const updates = await selectUpdates(db, [...groups.keys()]);
+  return { groups, updates: grouped(updates, ({ incident }) => groups.get(incident) ?? incident) };
+}
+
+/** Whether an update on `incident` would explain one of these outages. */
+export async function wouldExplain(
+  db: Queryable,
+  incident: Uuid7,
+  outages: readonly Uuid7[],
+): Promise<boolean> {
+  if (outages.includes(incident)) return true;
+  const all = await selectWithUpdated(db, [incident, ...outages]);
+  const [member, teams] = [all.find(({ id }) => id === incident), await selectMemberships(db)];
+  return all.some(
+    (one) =>
+      one.group === member?.group && outages.includes(one.id) && speaksFor(member, one, teams),
+  );
+}
+
+/** Sharing an address does not let one team write to the customers of another. */
+const speaksFor = (member: GroupPlace, outage: GroupPlace, teams: Memberships): boolean =>
+  outage.dependency === member.monitor ||
+  !areApart({ teams: teams.get(member.monitor) ?? [] }, { teams: teams.get(outage.monitor) ?? [] });
