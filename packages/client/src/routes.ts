@@ -45,12 +45,13 @@ export type RequestBody<P extends Path, M extends Method> = [
 
 type NamesIn<P> = P extends `${string}{${infer Name}}${infer Rest}` ? Name | NamesIn<Rest> : never;
 
-/** The query parameters of a path's GET. */
-export type QueryOf<P extends Path> = paths[P] extends { get: { parameters: { query?: infer Q } } }
-  ? [NonNullable<Q>] extends [never]
-    ? unknown
-    : Sent<NonNullable<Q>>
-  : unknown;
+type QueryIn<O> = O extends { parameters: { query?: infer Q } } ? NonNullable<Q> : never;
+type SentQuery<Q> = [Q] extends [never] ? unknown : Sent<Q>;
+
+/** The query parameters of a path's GET; without one, those of its other methods. */
+export type QueryOf<P extends Path> = paths[P] extends { get: infer Get }
+  ? SentQuery<QueryIn<Get>>
+  : SentQuery<QueryIn<paths[P][Method]>>;
 
 declare const PATH: unique symbol;
 
