@@ -340,7 +340,16 @@ export class MemoryStore implements RoutingStore {
       else ackEndsMs.set(key, untilMs);
     }
     const config = routing.configAt(atMs, { alerts, failing: this.#deps.listFailing() });
-    return { ...config, ...conditions.burns, failing: conditions.failing, subjects, ackEndsMs };
+    // An event since then has newer regions than the database had.
+    const regionsDown = new Map(
+      [...conditions.regionsDown].filter(
+        ([key]) => (this.findAlert(key)?.newest ?? 0) < FIRST_MEMORY_EVENT,
+      ),
+    );
+    for (const { step, facts } of this.#events)
+      if (step === 'updated') regionsDown.delete(facts.key);
+    const { burns, failing } = conditions;
+    return { ...config, ...burns, failing, subjects, ackEndsMs, regionsDown };
   }
 }
 
