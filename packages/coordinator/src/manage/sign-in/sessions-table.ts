@@ -9,9 +9,10 @@ import {
 } from '../../platform/accounts/permissions-table.ts';
 import { VALID_TOKEN, type UsedToken } from '../../platform/accounts/tokens-table.ts';
 
+const IDLE_END = "session.last_used_at + interval '12 hours'";
 /** Unless its device is trusted, a session also ends when it is idle. */
 export const VALID_SESSION = `session.expires_at > now()
-  and (is_trusted or session.last_used_at > now() - interval '12 hours')`;
+  and (is_trusted or ${IDLE_END} > now())`;
 const STALE = "session.last_used_at < now() - interval '1 minute'";
 
 /** The session with this hash (hex), if it and its token are valid. Records use once a minute. */
@@ -20,7 +21,7 @@ export async function useSession(
   hash: string,
 ): Promise<{ token: StoredToken; expiresAt: Date } | null> {
   const { rows } = await db.query<TokenRow & { expiresAt: Date; isStale: boolean }>(
-    `select ${TOKEN_COLUMNS}, session.expires_at as "expiresAt", ${STALE} as "isStale"
+    `select ${TOKEN_COLUMNS}, least(session.expires_at, token.expires_at) as "expiresAt", ${STALE} as "isStale"
        from session join token on token.id = token_id
       where session.hash = decode($1, 'hex') and ${VALID_SESSION} and ${VALID_TOKEN}`,
     [hash],
@@ -46,7 +47,8 @@ export async function selectValidCallers(
             least(caller.expires_at, token.expires_at) as "expiresAt"
        from (select 'token' as kind, hash, expires_at, id as uses from token where hash is not null
              union all
-             select 'session', hash, expires_at, token_id from session where ${VALID_SESSION}) as caller
+             select 'session', hash, least(expires_at, case when not is_trusted then ${IDLE_END} end), token_id
+               from session where ${VALID_SESSION}) as caller
        join token on token.id = caller.uses
       where ${VALID_TOKEN}`,
   );

@@ -2,7 +2,7 @@
  * Authenticates the routes that work during a database outage. The database is always asked first. If it does not
  * answer, a token or session is accepted that was valid when they were last read. Only hashes are cached.
  */
-import { DAY_MS } from '@trustmonitor/protocol';
+import { HOUR_MS } from '@trustmonitor/protocol';
 import { useToken, type UsedToken } from '../../platform/accounts/tokens-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
@@ -11,7 +11,7 @@ import { orRemembered } from '../../platform/store/or-remembered.ts';
 import { selectValidCallers, useSession } from './sessions-table.ts';
 
 /** A coordinator that alone has lost the database misses revocations, so its memory must end. */
-const TTL_MS = DAY_MS;
+const TTL_MS = HOUR_MS;
 /** Prometheus allows a scrape only ten seconds. */
 const LOOKUP_TIMEOUT_MS = 2_000;
 

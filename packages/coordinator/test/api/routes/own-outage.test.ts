@@ -97,7 +97,9 @@ test('without the database, pages show their last known state to the same people
   ]);
   expect(await statusOf('/status/staff/', ended)).toBe(503);
   expect((await stranger.call('GET', '/status/staff/')).status).toBe(403);
-  expect(await statusOf('/status/draft/')).toBe(404);
+  expect(await statusOf('/status/draft/', session)).toBe(200);
+  for (const path of ['', 'style.css', 'subscribe'])
+    for (const id of ['draft', 'none']) expect(await statusOf(`/status/${id}/${path}`)).toBe(503);
 
   await until('its leases to end', async () =>
     (await (await visit('/readyz')).text()).includes('about nothing'),

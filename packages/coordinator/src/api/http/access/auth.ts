@@ -52,9 +52,11 @@ export function scopeOf(method: string, scope: RouteScope | undefined): RouteSco
 export function requireTokens(app: FastifyInstance, context: ApiContext): void {
   const { tokens } = context;
   runWhileOpen(app, tokens);
-  app.addHook('onResponse', ({ method, token }, _reply, done) => {
-    // It may have been a sign-out or a revocation.
-    if (method === 'DELETE' && token !== null) tokens.wake();
+  app.addHook('onResponse', ({ method, token, routeOptions }, _reply, done) => {
+    // It may have been a sign-out, a revocation, or a change of a password or a role.
+    const scope = scopeOf(method, routeOptions.config.scope);
+    const isOfAccess = method !== 'GET' && (scope === 'admin' || scope === 'token');
+    if (token !== null && (method === 'DELETE' || isOfAccess)) tokens.wake();
     done();
   });
   app.decorateRequest('actor');

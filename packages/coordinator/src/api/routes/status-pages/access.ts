@@ -1,7 +1,6 @@
 /** Access to a private page or a draft: by its password, or by a console session. */
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { hashToken } from '../../../platform/runtime/token.ts';
-import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { NO_ACCESS, passwordForm } from '../../../publishing/status-pages/render/forms.ts';
 import {
   PASS_SECONDS,
@@ -24,12 +23,6 @@ import { reachOf } from '../../../platform/teams/index.ts';
 const nextOf = (path: string): string =>
   /^(?:incidents\/)?[\w-]+(?:\.html)?$/.test(path) ? path : '';
 
-/** Throws `not_found` for a draft, as for a page that does not exist. */
-export function published(stored: StoredPage): StoredPage {
-  if (stored.page.draft === true) throw notFound(`status page ${stored.page.id}`);
-  return stored;
-}
-
 /** False if the visitor was sent to sign in instead. `path` is relative to the page. */
 export async function admit(
   reply: FastifyReply,
@@ -43,7 +36,8 @@ export async function admit(
     const token = await tokenOf(request, context);
     if (mayRead(token, stored)) return true;
   }
-  if (!isPrivate(published(stored).page)) return true;
+  await context.directory.hideDraft(stored);
+  if (!isPrivate(page)) return true;
   if (page.access === 'password') {
     if (knowsPassword(request, stored, context)) return true;
     // Feed readers send a password only when challenged; a browser would hide the form behind its dialog.
@@ -100,7 +94,7 @@ export function unlockRoutes(
   // As a sign-in, wrong passwords count towards a ban.
   const options = { ...PUBLIC_PAGE, config: { ...PUBLIC_PAGE.config, isSignIn: true } };
   app.post<PagePath>('/status/:id/unlock', options, async (request, reply) => {
-    const stored = published(await directory.get(request.params.id));
+    const stored = await directory.hideDraft(await directory.get(request.params.id));
     const form = formOf(request);
     const home = homeOf(request, stored.page);
     const next = nextOf(form.get('next') ?? '');

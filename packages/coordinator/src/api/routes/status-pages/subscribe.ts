@@ -23,7 +23,7 @@ import {
   deleteSubscription,
   selectSubscription,
 } from '../../../publishing/status-pages/tables/subscribers-table.ts';
-import { admit, published } from './access.ts';
+import { admit } from './access.ts';
 import { formOf, sendForm, type PagePath } from './visit.ts';
 import { PUBLIC_PAGE } from '../../http/browser.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
@@ -43,7 +43,7 @@ export function subscribeRoutes(app: Router, context: ApiContext): void {
   });
   app.post<PagePath>('/status/:id/subscribe', PUBLIC_PAGE, async (request, reply) => {
     // Not from the cache: a subscription would outlast the access that has just ended.
-    const stored = published(await requireStatusPage(database, request.params.id));
+    const stored = await directory.hideDraft(await requireStatusPage(database, request.params.id));
     if (!(await admit(reply, stored, 'subscribe', context))) return reply;
     const page = await asOffered(database, stored.page);
     if (isPrivate(page) && (request.headers['sec-fetch-site'] ?? 'same-origin') !== 'same-origin') {
@@ -62,7 +62,9 @@ export function subscribeRoutes(app: Router, context: ApiContext): void {
   // The subscribers of a page that became a draft can still leave.
   const pageFor = async ({ id, secret }: Static<typeof SecretPath>): Promise<StatusPage> => {
     const stored = await directory.get(id);
-    return ((await selectSubscription(database, id, secret)) ? stored : published(stored)).page;
+    return (
+      (await selectSubscription(database, id, secret)) ? stored : await directory.hideDraft(stored)
+    ).page;
   };
   app.get('/status/:id/unsubscribe/:secret', LINK, async ({ params }, reply) =>
     sendForm(reply, await pageFor(params), UNSUBSCRIBE),
@@ -77,7 +79,7 @@ export function subscribeRoutes(app: Router, context: ApiContext): void {
 /** The link that confirms a subscription also chooses its components, then and later. */
 function confirmRoutes(app: Router, { database, directory }: ApiContext): void {
   const read = async ({ id, secret }: Static<typeof SecretPath>) => {
-    const { page } = published(await directory.get(id));
+    const { page } = await directory.hideDraft(await directory.get(id));
     const known = await selectSubscription(database, id, secret);
     return {
       page,

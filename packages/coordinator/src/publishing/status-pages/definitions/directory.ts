@@ -6,7 +6,7 @@ import {
   type KnownPage,
   type StoredPage,
 } from '../tables/status-pages-table.ts';
-import { found } from '../../../platform/runtime/input-errors.ts';
+import { found, notFound } from '../../../platform/runtime/input-errors.ts';
 
 /** A change made at another coordinator takes effect here within this time. */
 export const STALE_MS = 10_000;
@@ -41,6 +41,14 @@ export class PageDirectory {
       await this.refresh();
     }
     return found(this.#pages.get(id) ?? null, `status page ${id}`);
+  }
+
+  /** A draft is answered like a page that does not exist, also by a database that is slow or away. */
+  async hideDraft(stored: StoredPage): Promise<StoredPage> {
+    const { id, draft } = stored.page;
+    if (draft !== true) return stored;
+    await requireStatusPage(this.#db, id);
+    throw notFound(`status page ${id}`);
   }
 
   idAt(hostname: string): string | undefined {
