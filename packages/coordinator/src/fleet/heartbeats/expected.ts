@@ -20,24 +20,43 @@ export interface Gap {
   readonly toMs: number;
   /** It outlasts the retries of jobs. */
   readonly restart: boolean;
+  /** For some of it, no coordinator ran that could have kept a ping in memory. */
+  readonly isUnattended: boolean;
 }
 
-/** After a short gap, a ping that may be lost delays an alert by this much at most. */
+/** A job that pings this often is frequent: waiting for its next ping delays an alert only a little. */
 export const NEXT_PING_MS = 900_000;
 
+export interface Deadline {
+  readonly dueAtMs: number;
+  readonly lastOkAtMs: number | null;
+}
+
 /** The deadline after a gap: see `ping-availability.ts`. */
-export function postpone(
-  expected: Expected,
-  dueAtMs: number,
-  { fromMs, toMs, restart }: Gap,
-): number {
+export function postpone(expected: Expected, deadline: Deadline, gap: Gap): number {
+  const [{ dueAtMs }, { fromMs, toMs, restart }] = [deadline, gap];
   if (dueAtMs <= fromMs) return dueAtMs;
   const laterMs = dueAtMs + toMs - fromMs;
-  const nextMs = dueAfter(expected, toMs);
-  const mayBeLost = dueAtMs - expected.graceMs <= toMs + AHEAD_MS;
-  const isNextSoon = nextMs - expected.graceMs - toMs <= NEXT_PING_MS;
-  return restart || (mayBeLost && isNextSoon) ? Math.max(laterMs, nextMs) : laterMs;
+  const getsNext =
+    restart ||
+    (wasDueIn(expected, deadline, gap) && isNextSoon(expected, gap)) ||
+    isExcused(expected, deadline, gap);
+  return getsNext ? Math.max(laterMs, dueAfter(expected, toMs)) : laterMs;
 }
+
+/** Whether a rare job's ping may have been lost. Never twice in a row, or a nightly restart would hide a dead job. */
+export function isExcused(expected: Expected, deadline: Deadline, gap: Gap): boolean {
+  const { dueAtMs, lastOkAtMs } = deadline;
+  if (!gap.isUnattended || lastOkAtMs === null || !wasDueIn(expected, deadline, gap)) return false;
+  const secondMs = dueAfter(expected, dueAfter(expected, lastOkAtMs) - expected.graceMs);
+  return dueAtMs < secondMs - AHEAD_MS && !isNextSoon(expected, gap);
+}
+
+const wasDueIn = ({ graceMs }: Expected, { dueAtMs }: Deadline, { fromMs, toMs }: Gap): boolean =>
+  dueAtMs > fromMs && dueAtMs - graceMs <= toMs + AHEAD_MS;
+
+const isNextSoon = (expected: Expected, { toMs }: Gap): boolean =>
+  dueAfter(expected, toMs) - expected.graceMs - toMs <= NEXT_PING_MS;
 
 /** The deadline of a schedule that has no further runs. */
 const FAR_AHEAD_MS = Date.UTC(9999, 0, 1);

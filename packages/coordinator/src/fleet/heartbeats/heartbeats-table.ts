@@ -2,7 +2,14 @@
 import type { Span } from '@trustmonitor/evidence';
 import type { Queryable } from '../../platform/store/database.ts';
 import { UNFLUSHED } from '../../platform/store/unflushed.ts';
-import { dueAfter, postpone, type Expected, type Gap } from './expected.ts';
+import {
+  dueAfter,
+  isExcused,
+  postpone,
+  type Deadline,
+  type Expected,
+  type Gap,
+} from './expected.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import type { Ping } from './pings-table.ts';
 import { deleteRuns, postponeRuns } from './runs-table.ts';
@@ -228,11 +235,12 @@ export async function extendListening(
   return rows.length > 0;
 }
 
-/** Postpones the deadlines that had not passed when the gap began. */
-export async function postponeDeadlines(tx: Queryable, gap: Gap): Promise<void> {
+/** Postpones the deadlines that had not passed when the gap began. Returns the rare jobs whose ping is excused. */
+export async function postponeDeadlines(tx: Queryable, gap: Gap): Promise<string[]> {
   const { fromMs, toMs } = gap;
-  const { rows } = await tx.query<{ monitor: string; due_at: Date; expected: Expected }>(
-    `select h.monitor, h.due_at, r.definition -> 'check' -> 'heartbeat' as expected
+  const { rows } = await tx.query<Deadline & { monitor: string; expected: Expected }>(
+    `select h.monitor, ${epochMs('h.due_at')} as "dueAtMs", ${epochMs('h.last_ok_at')} as "lastOkAtMs",
+            r.definition -> 'check' -> 'heartbeat' as expected
        from heartbeat h
        join monitor m on m.id = h.monitor
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
@@ -240,17 +248,17 @@ export async function postponeDeadlines(tx: Queryable, gap: Gap): Promise<void> 
     [new Date(fromMs)],
   );
   const gapMs = toMs - fromMs;
-  const dueAt = rows.map(
-    ({ due_at: due, expected }) => new Date(postpone(expected, due.getTime(), gap)),
-  );
+  const dueAt = rows.map((row) => new Date(postpone(row.expected, row, gap)));
+  const excused = rows.flatMap((row) => (isExcused(row.expected, row, gap) ? row.monitor : []));
   await tx.query(
     `update heartbeat h
         set due_at = given.due_at,
-            run_due_at = case when h.run_due_at > $3 then h.run_due_at + $4 * interval '1 ms'
-                              else h.run_due_at end
+            run_due_at = case when h.run_due_at <= $3 then h.run_due_at
+                              when h.monitor <> all($5) then h.run_due_at + $4 * interval '1 ms' end
        from unnest($1::text[], $2::timestamptz[]) as given (monitor, due_at)
       where h.monitor = given.monitor`,
-    [rows.map(({ monitor }) => monitor), dueAt, new Date(fromMs), gapMs],
+    [rows.map(({ monitor }) => monitor), dueAt, new Date(fromMs), gapMs, excused],
   );
-  await postponeRuns(tx, fromMs, gapMs);
+  await postponeRuns(tx, fromMs, gapMs, excused);
+  return excused;
 }

@@ -3,12 +3,8 @@
  * are not blamed for these.
  *
  *     short gap --> deadlines are postponed by its length; a frequent job whose ping was due gets
- *                   until its next one
+ *                   until its next one, and so does a rare job if no coordinator ran
  *     long gap ---> deadlines restart with a full period
- *
- * A job that retries (`curl --retry 8` does for about four minutes) outlasts a short gap, so a
- * restart delays an alert only by its own length. In a long gap a daily job's ping may be lost, and
- * the next comes a day later.
  */
 import {
   extendListening,
@@ -22,6 +18,7 @@ import { backgroundJob, type PlainJob } from '../../platform/runtime/background-
 const NOTE_EVERY_MS = 5_000;
 /** The margin keeps a slow statement from counting as a gap. */
 const GAP_MS = NOTE_EVERY_MS + 2_000;
+/** `curl --retry 8` gives up after about this time. */
 const LONG_GAP_MS = 240_000;
 const PLAN = {
   name: 'note-ping-availability',
@@ -40,6 +37,9 @@ export class PingAvailability {
   readonly #deps: Deps;
   readonly #job: PlainJob;
   #isListening = false;
+  /** When this process last ran, and since when it has run without a pause. */
+  #ranAtMs = -Infinity;
+  #runsSinceMs = 0;
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -72,14 +72,25 @@ export class PingAvailability {
   async #note(shortestGapMs: number): Promise<void> {
     const { database, clock, log } = this.#deps;
     const toMs = clock();
+    if (toMs - this.#ranAtMs >= GAP_MS) this.#runsSinceMs = toMs;
+    this.#ranAtMs = toMs;
     if (await extendListening(database, toMs - shortestGapMs, toMs)) return;
-    const gapMs = await database.transaction(async (tx) => {
+    const { gapMs, excused } = await database.transaction(async (tx) => {
       const fromMs = await noteListening(tx, toMs);
-      if (toMs - fromMs >= shortestGapMs) {
-        await postponeDeadlines(tx, { fromMs, toMs, restart: toMs - fromMs >= LONG_GAP_MS });
-      }
-      return toMs - fromMs;
+      const lengthMs = toMs - fromMs;
+      const gap = {
+        fromMs,
+        toMs,
+        restart: lengthMs >= LONG_GAP_MS,
+        isUnattended: this.#runsSinceMs > fromMs,
+      };
+      return {
+        gapMs: lengthMs,
+        excused: lengthMs >= shortestGapMs ? await postponeDeadlines(tx, gap) : [],
+      };
     });
     if (gapMs >= GAP_MS) log.warn({ gapMs }, 'pings could not be stored; extending the deadlines');
+    if (excused.length > 0)
+      log.warn({ monitors: excused }, 'a ping may have been lost; waiting for the next one');
   }
 }

@@ -58,10 +58,16 @@ export async function deleteRuns(tx: Queryable, monitor: string): Promise<void> 
   await tx.query('delete from heartbeat_run where monitor = $1', [monitor]);
 }
 
-/** Postpones the deadlines that had not passed at `fromMs`. */
-export async function postponeRuns(tx: Queryable, fromMs: number, gapMs: number): Promise<void> {
+/** Postpones the deadlines that had not passed at `fromMs`. The runs of `excused` monitors may have ended unheard. */
+export async function postponeRuns(
+  tx: Queryable,
+  fromMs: number,
+  gapMs: number,
+  excused: readonly string[],
+): Promise<void> {
   await tx.query(
-    `update heartbeat_run set due_at = due_at + $2 * interval '1 ms' where due_at > $1`,
-    [new Date(fromMs), gapMs],
+    `with ended as (delete from heartbeat_run where due_at > $1 and monitor = any($3))
+     update heartbeat_run set due_at = due_at + $2 * interval '1 ms' where due_at > $1 and monitor <> all($3)`,
+    [new Date(fromMs), gapMs, excused],
   );
 }

@@ -292,21 +292,23 @@ describe('a restart', () => {
     expect((await network.api.incidentOf('kept', 'resolved')).id).toBe(incident.id);
   });
 
-  test('extends deadlines by the downtime, and no more', async () => {
+  test('extends deadlines by the downtime, and waits for the next ping if one was due in it', async () => {
     const settings = { ...QUICK, heartbeat: { period: '1h', grace: '0s' } };
     await ping(pathOf(await write('lucky', settings)));
+    await ping(pathOf(await write('not-due', settings)));
     await write('late-before', settings);
     await network.api.verdict('lucky', 'up');
     await moveDue('late-before', -60_000);
     const incident = await network.api.incidentOf('late-before', 'open');
     await stopFor(30_000);
     await moveDue('lucky', -10_000);
-    const due = await dueAt('lucky');
+    const [due, lost] = [await dueAt('not-due'), await dueAt('lucky')];
     await network.start();
     // The round that is open while the coordinator starts may run out of time.
     expect(await nextVerdicts('lucky', 1)).not.toContain('down');
     expect(new Set(await nextVerdicts('lucky', 2))).toEqual(new Set(['up']));
-    const gained = (await dueAt('lucky')) - due;
+    expect(await dueAt('lucky')).toBeGreaterThan(lost + 3_600_000);
+    const gained = (await dueAt('not-due')) - due;
     expect(gained).toBeGreaterThanOrEqual(30_000);
     expect(gained).toBeLessThan(60_000);
     expect(await nextVerdicts('late-before', 1)).not.toContain('up');

@@ -1,4 +1,4 @@
-/** Deadlines after the coordinator was frozen from second 100 to 130. */
+/** Deadlines after no ping could be stored from second 100 to 130. */
 import { expect, test } from 'vitest';
 import { postpone } from '../../../src/fleet/heartbeats/expected.ts';
 
@@ -8,8 +8,31 @@ test.each([
   ['a daily job gains only the gap', 86_400, 120, 150],
   ['a job that was late stays late', 60, 90, 90],
 ])('%s', (_name, period, due, after) => {
-  const gap = { fromMs: 100_000, toMs: 130_000, restart: false };
-  expect(postpone({ periodMs: period * 1_000, graceMs: 10_000 }, due * 1_000, gap)).toBe(
-    after * 1_000,
-  );
+  const gap = { fromMs: 100_000, toMs: 130_000, restart: false, isUnattended: false };
+  expect(
+    postpone(
+      { periodMs: period * 1_000, graceMs: 10_000 },
+      { dueAtMs: due * 1_000, lastOkAtMs: (due - period - 10) * 1_000 },
+      gap,
+    ),
+  ).toBe(after * 1_000);
 });
+
+const DAY_MS = 86_400_000;
+
+test.each([{ periodMs: DAY_MS }, { cron: '0 0 * * *', timezone: 'UTC' }])(
+  'a daily job that was due while no coordinator ran gets another day, but not twice in a row: %o',
+  (schedule) => {
+    const lastOkAtMs = Date.UTC(2026, 0, 1);
+    const restartOn = (day: number, dueAtMs: number) => {
+      const fromMs = lastOkAtMs + day * DAY_MS;
+      const gap = { fromMs, toMs: fromMs + 30_000, restart: false, isUnattended: true };
+      return postpone({ ...schedule, graceMs: 60_000 }, { dueAtMs, lastOkAtMs }, gap);
+    };
+    const dueAtMs = lastOkAtMs + DAY_MS + 60_000;
+    expect(restartOn(0.5, dueAtMs)).toBe(dueAtMs + 30_000);
+    const excusedMs = restartOn(1, dueAtMs);
+    expect(excusedMs).toBeGreaterThanOrEqual(dueAtMs + DAY_MS);
+    expect(restartOn(2, excusedMs)).toBe(excusedMs + 30_000);
+  },
+);
