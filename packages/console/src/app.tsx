@@ -1,12 +1,13 @@
 /** The root component: the session and the current page. */
 import type { SessionResource } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState, type ReactNode } from 'react';
-import { SIGNED_OUT, getOptional, hasStatus } from './api/client.ts';
+import { SIGNED_OUT, getOptional, hasStatus, ApiProblem } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { asError } from './model/errors.ts';
 import { forgetUnsaved } from './model/unsaved.ts';
 import { navigate, usePath } from './navigation.tsx';
 import { ErrorMessage, Loading } from './parts/basics.tsx';
+import { FiringAlerts } from './parts/firing-alerts.tsx';
 import { Boundary } from './parts/boundary.tsx';
 import { Shell } from './shell/shell.tsx';
 import { PageOf } from './page-of.tsx';
@@ -92,7 +93,14 @@ function Console({ welcome }: { readonly welcome: ReactNode }) {
     case 'asking':
       return <Loading />;
     case 'away':
-      return <ErrorMessage error={state.error} retry={start} />;
+      return (
+        <>
+          {state.error instanceof ApiProblem && state.error.code === 'postgres.unavailable' && (
+            <FiringAlerts />
+          )}
+          <ErrorMessage error={state.error} retry={start} />
+        </>
+      );
     case 'signed-out':
       return (
         <Boundary>

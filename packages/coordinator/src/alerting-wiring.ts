@@ -112,7 +112,7 @@ export async function openAlerting(
     watch = await openWatch(
       common,
       config,
-      { ...deps, direct, router, dependencies, onQueued },
+      { ...deps, direct, outbox, router, dependencies, onQueued },
       times,
     );
   const trust = new TrustScorer({
@@ -148,7 +148,7 @@ async function openWatch(
   common: Common,
   config: CoordinatorConfig,
   deps: Omit<AlertingDeps, 'selfCheckTimes'> &
-    Pick<Alerting, 'direct' | 'router' | 'dependencies' | 'onQueued'>,
+    Pick<Alerting, 'direct' | 'outbox' | 'router' | 'dependencies' | 'onQueued'>,
   times: SelfCheckTimes,
 ): Promise<Pick<Alerting, 'own' | 'stores'>> {
   const { pool, network, me, clock } = common;
@@ -159,7 +159,7 @@ async function openWatch(
     name: me.name,
   };
   const own: SelfMonitoring = new SelfMonitoring(
-    { ...shared, memory: () => stores },
+    { ...shared, memory: () => stores, inMemory: deps.lasting.unstored.watched },
     times,
     config.watchedDisk,
   );
@@ -178,9 +178,10 @@ async function openWatch(
         const monitors = deps.loop().refusedMonitors;
         return monitors.size === 0 ? null : { why: 'the database refuses its checks', monitors };
       },
-      onVotes: () => own.check.noteFallbackVotes(),
+      hearsMostRegions: () => own.hearsMostRegions,
       onStored() {
         deps.router.wake();
+        deps.outbox.readAnswers();
         deps.onQueued();
       },
     },

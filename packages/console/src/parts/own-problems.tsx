@@ -5,6 +5,7 @@ import { useState } from 'react';
 import { useFirstPage, useRead } from '../api/resource.ts';
 import { served } from '../base.ts';
 import { useIsLimited } from '../session.tsx';
+import { FiringAlerts } from './firing-alerts.tsx';
 
 const REFRESH = { everyMs: 15_000 };
 /** Other notices are shown with their regions and channels. */
@@ -28,7 +29,10 @@ export function OwnProblems() {
         <div className="fault own-problems" role="alert">
           {blind !== undefined && (
             <p>
-              <strong>Not watching:</strong> {blind.detail}.
+              <strong>
+                {blind.detail.includes('not recorded') ? 'Not recording' : 'Not watching'}:
+              </strong>{' '}
+              {blind.detail}.
             </p>
           )}
           {shown.map((notice) => (
@@ -36,6 +40,7 @@ export function OwnProblems() {
           ))}
         </div>
       )}
+      {health?.checks?.some(({ name, ok }) => name === 'database' && !ok) && <FiringAlerts />}
       <Forecasts notices={notices.filter(({ topic }) => topic === 'disk.filling')} />
     </>
   );

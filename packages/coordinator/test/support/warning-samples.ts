@@ -15,6 +15,7 @@ export async function warningSamples(sql: Sql) {
   );
   return {
     'GET /v1/domains': () => ({ path: '/v1/domains', status: 200 }),
+    'GET /v1/firing-alerts': () => ({ path: '/v1/firing-alerts', status: 200 }),
     'GET /v1/warnings': () => ({ path: '/v1/warnings?state=open&monitor=shown', status: 200 }),
     'POST /v1/warnings/{id}/ack': () => ({ path: `/v1/warnings/${ID}/ack`, status: 200, body: {} }),
     'DELETE /v1/warnings/{id}/ack': () => ({ path: `/v1/warnings/${ID}/ack`, status: 204 }),

@@ -154,6 +154,18 @@ export const OnCallResource = Strict({
 });
 export type OnCallResource = Static<typeof OnCallResource>;
 
+export const FiringAlert = Strict({
+  kind: Type.Enum(['incident', 'warning'], {
+    description: 'An outage that is not recorded yet counts as an incident.',
+  }),
+  id: Uuid7,
+  monitor: Nullable(Type.String()),
+  summary: Type.String(),
+  since: Timestamp,
+  acknowledgedBy: Nullable(Type.String()),
+});
+export type FiringAlert = Static<typeof FiringAlert>;
+
 export const Escalated = Strict({
   to: Type.Array(Type.String(), { description: 'The people and channels of the step.' }),
 });

@@ -23,6 +23,7 @@ import { mentionSharedMachines } from '../../platform/output/shared-machines.ts'
 import { instant, regionShare, warningText } from '../../platform/output/words.ts';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
 import { ackLengthOption, describeAck } from './acknowledgement.ts';
+import { findToAcknowledge } from './firing.ts';
 import { mentionDeclared, publicCommands } from '../status-pages/incident-commands.ts';
 
 interface ListOptions extends ApiDataOptions {
@@ -81,7 +82,11 @@ function incidentCommand(
     // The parent has options of the same names, and consumes them.
     const options = command.optsWithGlobals<IncidentOptions>();
     const api = await connectApi(options, settings);
-    await run(api, await resolveIncident(api, id), options, ...command.args.slice(1));
+    const found =
+      name === 'ack'
+        ? findToAcknowledge(api, 'incident', id, resolveIncident)
+        : resolveIncident(api, id);
+    await run(api, await found, options, ...command.args.slice(1));
   });
 }
 

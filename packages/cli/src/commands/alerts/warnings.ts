@@ -16,6 +16,7 @@ import type { Context } from '../../platform/context.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Column, Fact } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
+import { findToAcknowledge } from './firing.ts';
 import { printAlerts } from './incidents.ts';
 
 interface ListOptions extends ApiDataOptions {
@@ -88,7 +89,9 @@ function ackCommand({ terminal, settings }: Context): Command {
         const api = await connectApi(options, settings);
         const body = { note: options.note, for: options.for };
         const warning = await api.post(
-          route('/v1/warnings/{id}/ack', { id: await idOf(api, id) }),
+          route('/v1/warnings/{id}/ack', {
+            id: id === 'latest' ? await findToAcknowledge(api, 'warning', id, idOf) : id,
+          }),
           WarningResource,
           body,
         );

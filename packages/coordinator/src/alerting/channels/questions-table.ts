@@ -30,6 +30,9 @@ export interface OpenQuestion extends Question {
   readonly isUnacknowledged: boolean;
 }
 
+/** Whether the message `o` told of an outage of `monitor` that had no incident. An answer waits a minute for that. */
+const WAS_UNRECORDED = `o.payload ->> 'topic' = 'outage.unrecorded' and o.payload -> 'subjects' ? monitor`;
+
 /** Claims due questions by postponing them: by 5 s, the least that Pushover allows, and later by up to 30. */
 export async function claimQuestions(db: Queryable, limit: number): Promise<OpenQuestion[]> {
   const { rows } = await db.query<OpenQuestion>(
@@ -40,10 +43,13 @@ export async function claimQuestions(db: Queryable, limit: number): Promise<Open
       where o.id = q.message and (q.message, q.recipient) in (
               select message, recipient from outbox_question where check_at <= now()
                order by check_at limit $1 for update skip locked)
+        and not exists (select from carried_alert
+                         where carried is not null and stored_at > now() - interval '1 minute' and ${WAS_UNRECORDED})
      returning q.message, o.channel, q.recipient, q.reference,
                extract(epoch from q.created_at)::float8 * 1000 as "sinceMs",
                q.created_at > now() - interval '12 hours'
-                 and exists (select from alert where key = any(o.keys) and ended_at is null) as "isOpen",
+                 and (exists (select from alert where key = any(o.keys) and ended_at is null)
+                      or exists (select from incident where resolved_at is null and ${WAS_UNRECORDED})) as "isOpen",
                exists (select from alert where key = any(o.keys) and state #>> '{facts,kind}' <> 'flapping'
                           and ended_at is null and state @> '{"over": null, "acknowledged": null}') as "isUnacknowledged"`,
     [limit],

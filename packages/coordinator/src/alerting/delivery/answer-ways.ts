@@ -45,17 +45,6 @@ export async function whyNoCallback(
 export const writeAnswerUrl = ({ secretBox, apiUrl }: Deps, type: Answerable['type'], id: string) =>
   `${apiUrl}/answers/${type}/${signId(secretBox, ANSWER_PURPOSE, id)}`;
 
-/** Without the database nobody polls for replies, so only the keys of a call work. */
-export async function findKeyAnswer(
-  deps: Deps,
-  id: string,
-  channel: Channel,
-): Promise<AnswerWays | undefined> {
-  if (channel.type !== 'twilio' || channel.by !== 'call') return undefined;
-  const isReached = (await whyNoCallback(channel, deps.apiUrl)) === null;
-  return isReached ? { url: writeAnswerUrl(deps, 'twilio', id), code: '' } : undefined;
-}
-
 /** Undefined if the channel has no way back, or `payload` asks its recipient for nothing. */
 export async function findAnswerWays(
   deps: Deps,
@@ -66,10 +55,20 @@ export async function findAnswerWays(
   if (channel.type !== 'twilio' && channel.type !== 'pushover') return undefined;
   const isAsked =
     person === null ? alertsIn(payload).some(isAcknowledgeable) : 'acknowledgeUrl' in payload;
-  if (!isAsked) return undefined;
+  return isAsked ? writeAnswerWays(deps, id, Number(number), channel) : undefined;
+}
+
+/** `number` counts the messages. */
+export async function writeAnswerWays(
+  deps: Deps,
+  id: string,
+  number: number,
+  channel: Channel,
+): Promise<AnswerWays | undefined> {
+  if (channel.type !== 'twilio' && channel.type !== 'pushover') return undefined;
   const isReached = (await whyNoCallback(channel, deps.apiUrl)) === null;
   // Counted, so that messages close in time never share one, but from a secret start.
   const start = deps.secretBox.deriveKey('answer code').readUInt32BE();
-  const code = String(100 + ((start + Number(number) * 377) % 900));
+  const code = String(100 + ((start + number * 377) % 900));
   return { url: isReached ? writeAnswerUrl(deps, channel.type, id) : null, code };
 }

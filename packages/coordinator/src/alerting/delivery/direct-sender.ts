@@ -5,6 +5,7 @@ import {
   type Attempt,
   type Delivery,
   type FailedDelivery,
+  type Question,
 } from '@trustmonitor/channels';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
@@ -31,7 +32,7 @@ interface Queued {
   readonly message: Message;
   readonly keys: readonly string[];
   /** Can be called again after a repeat. */
-  readonly onSent: () => void;
+  readonly onSent: (questions: readonly Question[]) => void;
   readonly queuedAtMs: number;
   /** The keys of the later messages that have arrived first. */
   readonly superseded: Set<string>;
@@ -64,7 +65,7 @@ export class DirectSender {
     this.#maxAttempts = maxAttempts;
   }
 
-  enqueue(channel: string, message: Message, onSent: () => void): void {
+  enqueue(channel: string, message: Message, onSent: Queued['onSent']): void {
     const queue = this.#queues.get(channel) ?? new Set();
     const added: Queued = {
       message,
@@ -125,8 +126,10 @@ export class DirectSender {
     queued.startedAtMs = clock();
     queued.yields = null;
     const attempt = new AbortController();
+    const questions: Question[] = [];
     const failure = await sendDirectly(channel, { ...queued.message, payload }, this.#deps, {
       signal: attempt.signal,
+      onAsked: (asked) => questions.push(...asked),
       onWait({ isSent }) {
         const fromMs = clock() + YIELD_AFTER_MS;
         queued.yields = isSent ? { fromMs, untilMs: Infinity } : null;
@@ -138,7 +141,7 @@ export class DirectSender {
     queued.givesWay = null;
     if (failure === null || failure.retry === 'unconfirmed') {
       supersedeEarlier(queued, queue);
-      if (findNews() !== null) queued.onSent();
+      if (findNews() !== null) queued.onSent(questions);
     }
     if (failure === null) this.failing.delete(id);
     if (failure === null || !this.#planRetry(id, queued, failure)) queue.delete(queued);
@@ -205,7 +208,10 @@ export async function sendDirectly(
   stored: StoredChannel,
   message: Message,
   { secretBox, log }: Pick<DirectSenderDeps, 'secretBox' | 'log'>,
-  attempt: Pick<Attempt, 'signal' | 'onWait'>,
+  {
+    onAsked,
+    ...attempt
+  }: Pick<Attempt, 'signal' | 'onWait'> & { readonly onAsked?: Queued['onSent'] },
 ): Promise<FailedDelivery | null> {
   let delivery: Delivery;
   try {
@@ -214,6 +220,7 @@ export async function sendDirectly(
   } catch (error) {
     delivery = failedDelivery('soon', String(error));
   }
+  onAsked?.(delivery.questions ?? []);
   if (delivery.ok) return null;
   const id = channelIdOf(stored);
   log.warn({ channel: id, error: delivery.error }, 'cannot notify of the database outage');

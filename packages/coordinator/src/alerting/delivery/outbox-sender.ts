@@ -133,6 +133,11 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
   }
 
   /** Aborts running deliveries; they are retried after the next start. */
+  /** Call when questions were stored past this sender. */
+  readAnswers(): void {
+    this.#answers.wake();
+  }
+
   override async stop(): Promise<void> {
     await super.stop();
     await this.#receipts.stop();

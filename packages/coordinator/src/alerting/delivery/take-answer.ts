@@ -4,6 +4,7 @@ import type { Actor } from '../../platform/store/audit.ts';
 import { channelIdOf } from '../../platform/store/channels.ts';
 import type { Database } from '../../platform/store/database.ts';
 import type { OutboxRow } from '../channels/outbox-table.ts';
+import type { AlertsInMemory } from './ack-link.ts';
 import { reachToAnswer, type Addressee } from './addressee.ts';
 import { acknowledgeAll, isWaiting, loadToldAlerts, type ToldAlert } from './told-alerts.ts';
 
@@ -48,9 +49,36 @@ interface Outcome {
 /** A repeat of an answer changes nothing. */
 export async function takeAnswer(deps: AnswerDeps, answer: GivenAnswer): Promise<Outcome> {
   const { database, clock, apiUrl, escalate } = deps;
-  const { act, row, addressee, origin } = answer;
+  const { row, addressee } = answer;
   const reach = await reachToAnswer(database, addressee);
   const alerts = reach === null ? [] : await loadToldAlerts(database, row, reach);
+  return applyAnswer(alerts, answer, {
+    acknowledge: (some, actor) => acknowledgeAll(database, some, { actor, atMs: clock() }, apiUrl),
+    escalate: (request) => escalate(database, { ...request, atMs: clock(), channel: row.channel }),
+  });
+}
+
+/** The same without the database. */
+export const takeAnswerInMemory = (
+  memory: AlertsInMemory,
+  alerts: readonly ToldAlert[],
+  answer: Omit<GivenAnswer, 'row'>,
+): Promise<Outcome> =>
+  applyAnswer(alerts, answer, { acknowledge: (some, actor) => memory.acknowledge(some, actor) });
+
+interface Acts {
+  readonly acknowledge: (alerts: readonly ToldAlert[], actor: Actor) => Promise<void> | void;
+  readonly escalate?: (
+    request: Omit<Parameters<Escalate>[1], 'atMs' | 'channel'>,
+  ) => ReturnType<Escalate>;
+}
+
+async function applyAnswer(
+  alerts: readonly ToldAlert[],
+  answer: Omit<GivenAnswer, 'row'>,
+  { acknowledge, escalate }: Acts,
+): Promise<Outcome> {
+  const { act, origin } = answer;
   if (alerts.length === 0)
     return { words: 'Nothing was changed: you may no longer respond to this alert.' };
   const open = alerts.filter(({ isResolved }) => !isResolved);
@@ -62,20 +90,21 @@ export async function takeAnswer(deps: AnswerDeps, answer: GivenAnswer): Promise
     return { words: `It is already acknowledged by ${other.acknowledgerName}.` };
   }
   if (act === 'acknowledge') {
-    await acknowledgeAll(database, waiting, { actor, atMs: clock() }, apiUrl);
+    await acknowledge(waiting, actor);
     return {
       words: open.length === 1 ? 'Acknowledged.' : `Acknowledged ${open.length} alerts.`,
       isAcknowledged: true,
     };
   }
+  if (escalate === undefined)
+    return { words: 'Not escalated: the database is unavailable.', isStillAsked: true };
   const theirs = open.filter(({ acknowledgedBy: by }) => by === null || by === actor.name);
   let isEscalated = false;
   const [incident, ...others] = theirs.filter(({ kind }) => kind === 'incident');
   const warnings = theirs.filter(({ kind }) => kind !== 'incident').slice(0, MAX_ESCALATED);
   for (const { kind, id } of [incident ?? [], warnings].flat()) {
     const peers = kind === 'incident' ? others.map((one) => one.id) : [];
-    const request = { kind, id, peers, actor, atMs: clock(), channel: row.channel };
-    const { outcome } = await escalate(database, request);
+    const { outcome } = await escalate({ kind, id, peers, actor });
     isEscalated ||= outcome === 'escalated' || outcome === 'already_escalated';
   }
   if (isEscalated) return { words: 'Escalated.' };

@@ -1,6 +1,6 @@
 /** Finds and acknowledges alerts without the database, for the links in messages and for the API. */
 import { findAckTimeoutMs, type AlertState } from '@trustmonitor/alerting';
-import { formatTimestamp, TrustMonitorError } from '@trustmonitor/protocol';
+import { formatTimestamp, TrustMonitorError, type FiringAlert } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { AckRequest } from '../incidents/notes.ts';
@@ -56,6 +56,26 @@ export class MemoryAcks implements AlertsInMemory {
   isWithin(id: string, reach: Reach): boolean | undefined {
     const alert = this.#findAlert(id) ?? this.#findAlert(this.#findWarning(id)?.alertKey ?? '');
     return alert && isWithin(reach, alert.facts, this.#deps.snapshot());
+  }
+
+  /** Newest first. */
+  listFiring(reach: Reach): FiringAlert[] {
+    const { episode, isInMemory } = this.#deps;
+    const snapshot = this.#deps.snapshot();
+    const keys = [
+      ...snapshot.state.alerts.keys(),
+      ...((isInMemory() ? episode()?.store.keys : null) ?? []),
+    ];
+    return [...new Set(keys.flatMap((key) => this.#findAlert(key) ?? []))]
+      .filter(({ over, recoveredAtMs }) => over === null && recoveredAtMs === undefined)
+      .filter(({ facts }) => isWithin(reach, facts, snapshot))
+      .flatMap((alert) =>
+        this.#show(alert).map(({ kind, id, message: { summary, since }, acknowledgerName }) => {
+          const monitor = alert.facts.monitor?.id ?? null;
+          return { kind, id, monitor, summary, since, acknowledgedBy: acknowledgerName };
+        }),
+      )
+      .toSorted((a, b) => (a.id < b.id ? 1 : -1));
   }
 
   findMessage(id: string, visitor?: Person['token']): LinkedMessage | null {

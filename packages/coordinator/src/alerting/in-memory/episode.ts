@@ -5,7 +5,8 @@ import { Checks, type ChecksDeps } from './checks.ts';
 import type { Duties } from './duties.ts';
 import { MemoryOutbox } from './memory-outbox.ts';
 import { MemoryStore } from './memory-store.ts';
-import type { News } from './news.ts';
+import type { News, Page } from './news.ts';
+import type { QueuedMessage } from './snapshot-table.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Unstored } from './unstored.ts';
 import { MemoryWarnings } from './warnings.ts';
@@ -74,6 +75,12 @@ export class Episode {
       if (store.hasRouted(ack) && alert && (alert.over !== null || alert.acknowledged === null))
         acks.delete(key);
     }
+  }
+
+  /** The messages about the alerts that it routes. */
+  listSent(): (QueuedMessage | Page)[] {
+    const stored = this.store.hasStoredAlerts ? this.#deps.snapshot().queued : [];
+    return [...stored, ...this.outbox.pages.values()];
   }
 
   /** Routes what is left, without waiting for groups. */

@@ -3,7 +3,7 @@
  * sends at once. The others wait, and send only what they have not heard to be delivered.
  */
 import type { RoutingConfig } from '@trustmonitor/alerting';
-import { findKeyAnswer } from '../delivery/answer-ways.ts';
+import { writeAnswerWays } from '../delivery/answer-ways.ts';
 import { DirectSender } from '../delivery/direct-sender.ts';
 import { withPlainTexts } from '../delivery/enqueue.ts';
 import { writeAckUrl } from '../delivery/personal-message.ts';
@@ -160,10 +160,14 @@ export class MemoryOutbox {
     const addressee = recallAddressee(snapshot(), channel);
     if (addressee === null) return;
     const isPersonal = addressee.person !== null;
-    const answers = isAsking && (await findKeyAnswer(this.#deps, id, addressee.stored.definition));
+    // As the outbox will count, so that no recent message has the same code for replies.
+    const number = snapshot().lastMessage + this.pages.size + 1;
+    const answers =
+      isAsking && (await writeAnswerWays(this.#deps, id, number, addressee.stored.definition));
     const url = writeAckUrl(this.#deps, id);
     const payload = {
       ...withPlainTexts(page.payload),
+      ...(isAsking && this.#nameOutages(page, url)),
       ...(isAsking && isPersonal && { acknowledgeUrl: url }),
     };
     // The console needs the database, so a shared channel's link leads to the page that stands alone.
@@ -177,7 +181,19 @@ export class MemoryOutbox {
       ...link,
       ...(answers && { answers }),
     };
-    this.#sender.enqueue(channel, message, () => onPage({ ...page, deliveredAtMs: clock() }));
+    this.#sender.enqueue(channel, message, (questions) =>
+      onPage({ ...page, questions, deliveredAtMs: clock() }),
+    );
+  }
+
+  /** A notice has no incident by which a program could acknowledge it. */
+  #nameOutages({ payload, keys }: Page, acknowledge: string): object {
+    if (payload.type !== 'monitoring.failing') return {};
+    const outages = keys.map((id) => ({
+      id,
+      monitor: this.#deps.store.findAlert(id)?.facts.monitor?.id,
+    }));
+    return { outages, links: { ...payload.links, acknowledge } };
   }
 
   #noteNotices({ notices, isOver, channel }: Page): void {

@@ -1,5 +1,6 @@
 /** What happens while the database cannot be written. Coordinators tell each other, and may do so twice. */
 import type { AlertFacts } from '@trustmonitor/alerting';
+import type { Question } from '@trustmonitor/channels';
 import type { Monitor, Uuid7 } from '@trustmonitor/protocol';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { IncidentMessage } from '../messages/kinds/incident.ts';
@@ -58,6 +59,8 @@ export interface Page {
   readonly notices: readonly FiringNotice[];
   readonly isOver: boolean;
   readonly deliveredAtMs: number | null;
+  /** For recipients who can answer through its service. */
+  readonly questions?: readonly Question[];
 }
 
 /** Told at any time, because its sender may be lost together with the database. */

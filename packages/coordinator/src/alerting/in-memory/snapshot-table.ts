@@ -1,4 +1,5 @@
 /** What tells whether the copies in memory are current, and the messages that belong to them. */
+import type { Question } from '@trustmonitor/channels';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasRows, polled } from '../../platform/store/has-rows.ts';
 import type { Message } from '../messages/story.ts';
@@ -31,6 +32,14 @@ export interface QueuedMessage {
   readonly atMs: number;
   /** Null once it is delivered or given up. */
   readonly waiting: Message | null;
+  readonly questions: readonly Question[];
+}
+
+export async function selectLastMessageNumber(db: Queryable): Promise<number> {
+  const { rows } = await db.query<{ number: string | null }>(
+    "select pg_sequence_last_value(pg_get_serial_sequence('outbox', 'number')) as number",
+  );
+  return Number(rows[0]?.number ?? 0);
 }
 
 /** The newest messages about these alerts, oldest first. */
@@ -41,7 +50,9 @@ export async function selectQueued(
 ): Promise<QueuedMessage[]> {
   if (keys.length === 0) return [];
   const { rows } = await db.query<QueuedMessage>(
-    `select id, channel, keys, (extract(epoch from created_at) * 1000)::float8 as "atMs", waiting
+    `select id, channel, keys, (extract(epoch from created_at) * 1000)::float8 as "atMs", waiting,
+            array(select jsonb_build_object('recipient', q.recipient, 'reference', q.reference)
+                    from outbox_question q where q.message = recent.id) as questions
        from (select *, payload as waiting from outbox where delivered_at is null and given_up_at is null
              union all
              select *, null from outbox where (delivered_at is not null or given_up_at is not null)

@@ -30,11 +30,14 @@ import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-ta
 import {
   haveAlertsChanged,
   selectAlertVersion,
+  selectLastMessageNumber,
   selectQueued,
   type QueuedMessage,
 } from './snapshot-table.ts';
 
 const POLL_MS = 1_000;
+/** What is not read before the database goes away is not routed meanwhile. */
+const MAX_EVENTS = 5_000;
 const MAX_WARNINGS = 100_000;
 /** A change that has no audit entry, such as a new calendar, is read after this many ticks. */
 const READ_EVERY_TICKS = 6;
@@ -60,6 +63,8 @@ interface Alerts {
   readonly conditions: Conditions;
   /** The open ones. */
   readonly warnings: readonly ListedWarning[];
+  /** The number of the newest message in the outbox. */
+  readonly lastMessage: number;
   readonly queued: readonly QueuedMessage[];
 }
 
@@ -95,7 +100,7 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
   }
 
   get #isStorm(): boolean {
-    return this.current.state.alerts.size > MAX_EVENTS_PER_TURN;
+    return this.current.state.alerts.size + this.current.events.length > MAX_EVENTS_PER_TURN;
   }
 
   async run(): Promise<number> {
@@ -140,7 +145,7 @@ async function readSettings(db: Queryable, nowMs: number): Promise<Settings> {
 /** In this order, a turn in between loses no event, and causes another read. */
 async function readAlerts(db: Queryable, nowMs: number): Promise<Alerts> {
   const version = await selectAlertVersion(db);
-  const events = await selectAlertEvents(db, MAX_EVENTS_PER_TURN);
+  const events = await selectAlertEvents(db, MAX_EVENTS);
   const state = await selectRoutingState(db);
   const ids = new Set([...events.map(({ id }) => id), ...listEventIds(state)]);
   return {
@@ -151,6 +156,7 @@ async function readAlerts(db: Queryable, nowMs: number): Promise<Alerts> {
     subjects: await selectSubjects(db, subjectsOf(state, events)),
     conditions: await readConditions(db, state, events),
     warnings: await selectWarningPage(db, { state: 'open' }, MAX_WARNINGS),
+    lastMessage: await selectLastMessageNumber(db),
     queued: await readQueued(db, state, nowMs),
   };
 }

@@ -23,6 +23,7 @@ import type { CheckingLoop } from '../dependencies/checker.ts';
 import { CARRIED_FOR_MS } from '../messages/carried-table.ts';
 import type { SentMessage, SentPages } from '../repair/sent-pages.ts';
 import { MemoryAcks } from './acks.ts';
+import { MemoryAnswers } from './answers.ts';
 import { DowntimeWriter } from './downtime.ts';
 import { listShards, planDuties, type Duties } from './duties.ts';
 import { Episode, type EpisodeDeps, type Obstacle } from './episode.ts';
@@ -51,8 +52,7 @@ export interface StoreSwitchDeps extends Omit<
   readonly backgroundDatabase: Database;
   readonly isWritable: () => boolean;
   readonly findObstacle: () => Obstacle | null;
-  /** Called when agents vote in memory. */
-  readonly onVotes: () => void;
+  readonly hearsMostRegions: () => boolean;
   /** Called when the database has caught up with memory. */
   readonly onStored: () => void;
 }
@@ -66,6 +66,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   readonly #copies: MonitorCopies;
   readonly #downtime: DowntimeWriter;
   readonly #storing: PlainJob;
+  readonly #answers: MemoryAnswers;
   readonly #peers: Peers;
   /** The ids of acknowledgements and of the steps of warnings. */
   readonly #seen = new Set<string>();
@@ -118,6 +119,14 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
       isInMemory: () => this.#episode !== null,
       publish: (acks) => this.#publish(acks),
     });
+    this.#answers = new MemoryAnswers(
+      {
+        ...deps,
+        acks: this.acks,
+        listSent: () => (this.#duties?.isFirst ? (this.#episode?.listSent() ?? []) : []),
+      },
+      tickMs,
+    );
   }
 
   /** Those for problems of the monitoring itself, as last read. */
@@ -156,20 +165,20 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   }
 
   takeVotes(keepalive: Keepalive): void {
-    if (this.#episode === null) return;
-    this.#episode.checks.takeVotes(keepalive);
-    this.deps.onVotes();
+    this.#episode?.checks.takeVotes(keepalive);
   }
 
   /** Call once the loop runs. */
   override start(): void {
     for (const part of [this.#peers, this.#snapshots, this.#copies, this.#downtime, this.#storing])
       part.start();
+    this.#answers.start();
     super.start();
   }
 
   override async stop(): Promise<void> {
     await super.stop();
+    await this.#answers.stop();
     this.#peers.stop();
     await this.#end();
     if (this.deps.guard.hasRewound) this.deps.unstored.beforeRewind = this.#snapshots.furthest;
@@ -204,6 +213,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     const hasNewShards = duties.shards.size !== this.#duties?.shards.size;
     episode.obstacle = obstacle;
     unstored.lastInMemoryMs = clock();
+    if (obstacle.monitors === null && this.deps.hearsMostRegions()) unstored.noteWatched(clock());
     this.#endingSince = null;
     this.#duties = duties;
     if (hasNewShards || now - this.#followedAt >= this.#tickMs) {

@@ -8,15 +8,17 @@ import type { Page } from './news.ts';
 /** One that is delivered joins the history, and keeps its link valid. Any other is left for the outbox to send. */
 export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promise<void> {
   if (pages.length === 0) return;
-  const rows = pages.map(({ id, channel, payload, atMs, deliveredAtMs }) => ({
+  const rows = pages.map(({ id, channel, payload, atMs, deliveredAtMs, questions }) => ({
     ...prepareMessage([channel], payload),
     id,
     channel,
+    questions,
     at: new Date(atMs),
     delivered: deliveredAtMs === null ? null : new Date(deliveredAtMs),
   }));
   await tx.query(
-    `insert into outbox (id, channel, incident, incidents, keys, payload, created_at, delivered_at, attempts)
+    `with stored as (
+     insert into outbox (id, channel, incident, incidents, keys, payload, created_at, delivered_at, attempts)
      select m.id, channel, case when cardinality(incidents) = 1 then incidents[1] end,
             case when cardinality(incidents) > 1 then incidents end, keys, payload, at, delivered, 1
        from rows from (jsonb_to_recordset($1::jsonb) as (
@@ -25,7 +27,13 @@ export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promis
       order by at, ordinality
      on conflict (id) do update
        set delivered_at = excluded.delivered_at, given_up_at = null, last_error = null, phase = null
-     where outbox.delivered_at is null and excluded.delivered_at is not null`,
+     where outbox.delivered_at is null and excluded.delivered_at is not null
+     returning id)
+     insert into outbox_question (message, recipient, reference, created_at, check_at)
+     select id, recipient, reference, at, now() + interval '5 seconds'
+       from stored join jsonb_to_recordset($1::jsonb) as m (id uuid, at timestamptz, questions jsonb) using (id),
+            jsonb_to_recordset(questions) as q (recipient text, reference text)
+     on conflict do nothing`,
     [JSON.stringify(rows)],
   );
 }

@@ -2,6 +2,7 @@
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { selectAcks } from '../../platform/store/incident-notes-table.ts';
+import { closeQuestion, type OpenQuestion } from '../channels/questions-table.ts';
 import { acknowledge } from '../incidents/notes.ts';
 import { CARRIED_FOR_MS, selectContinuations } from '../messages/carried-table.ts';
 import { acknowledgeWarnings } from '../warnings/acknowledge.ts';
@@ -13,6 +14,9 @@ import type { Snapshot } from './snapshot.ts';
 import { upsertPages } from './unstored-table.ts';
 import { storeWarningStep, UnstoredWarnings } from './unstored-warnings.ts';
 
+const LONGEST_PAUSE_MS = 10_000;
+const MAX_SPANS = 100;
+
 interface Deps extends TaskDeps {
   readonly apiUrl: string;
 }
@@ -23,11 +27,22 @@ export class Unstored {
   readonly acks = new Map<string, Ack>();
   readonly pages = new Map<string, Page>();
   readonly warnings = new UnstoredWarnings();
+  /** Those that need no answer any more. */
+  readonly questions = new Set<OpenQuestion>();
   readonly downtimes = new Set<Downtime>();
   /** When an outage in memory last went on. Its acknowledgement waits for its incident from then. */
   lastInMemoryMs = 0;
   /** The last copy from before the database went back, until `recall.ts` has taken it. */
   beforeRewind: Snapshot | null = null;
+
+  /** When monitors were checked in memory. */
+  readonly watched: { readonly fromMs: number; toMs: number }[] = [];
+
+  noteWatched(atMs: number): void {
+    const last = this.watched.at(-1);
+    if (last !== undefined && atMs - last.toMs < LONGEST_PAUSE_MS) last.toMs = atMs;
+    else if (this.watched.push({ fromMs: atMs, toMs: atMs }) > MAX_SPANS) this.watched.shift();
+  }
 
   get isEmpty(): boolean {
     return this.handovers.size + this.acks.size + this.pages.size === 0 && this.warnings.isEmpty;
@@ -54,6 +69,10 @@ export class Unstored {
     const pages = [...this.pages.values()];
     await orGiveUp(upsertPages(database, pages), 'messages', deps);
     for (const page of pages) if (this.pages.get(page.id) === page) this.pages.delete(page.id);
+    for (const question of this.questions) {
+      await orGiveUp(closeQuestion(database, question), 'an answer', deps);
+      this.questions.delete(question);
+    }
     for (const handover of handovers) {
       const stored = database.transaction((tx) => storeHandover(tx, handover));
       await orGiveUp(stored, 'who was notified', deps);

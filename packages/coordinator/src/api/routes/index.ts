@@ -2,6 +2,7 @@
 import type { ApiContext, Router } from '../http/context.ts';
 import type { Guard } from '../http/defence/guard.ts';
 import { domainRoutes } from './domain-expiry.ts';
+import { firingAlertRoutes } from './alerts/in-memory.ts';
 import { warningAckRoutes, warningRoutes } from './warnings.ts';
 import { auditRoutes } from './audit.ts';
 import { banRoutes } from './api-bans.ts';
@@ -83,6 +84,7 @@ export const URGENT_ROUTES: readonly Routes[] = [
   intakeRoutes,
   incidentAckRoutes,
   warningAckRoutes,
+  firingAlertRoutes,
   ackLinkRoutes,
   answerRoutes,
   brokerGatewayRoutes,

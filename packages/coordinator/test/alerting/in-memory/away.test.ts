@@ -1,4 +1,5 @@
 /** A running coordinator pages and takes acknowledgements while its database is away or read-only. */
+import type { FiringAlert } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, expect, test } from 'vitest';
 import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
@@ -78,7 +79,7 @@ const isAcknowledged = (monitor: string) =>
     [monitor],
   );
 
-test('links, keys and the API acknowledge, and the incidents keep that', async () => {
+test('links, keys, replies and the API acknowledge, and the incidents keep that', async () => {
   const twilio = await startTwilio(toLocal);
   await callOk(api, 'PUT', '/v1/channels/phone', {
     ...twilio.channel,
@@ -86,18 +87,43 @@ test('links, keys and the API acknowledge, and the incidents keep that', async (
     to: ['+4930987654'],
     by: 'call',
   });
-  const all = ['before', 'scripted', 'during', 'later', 'called'];
+  await callOk(api, 'PUT', '/v1/channels/sms', {
+    ...twilio.channel,
+    id: 'sms',
+    to: ['+4930987654'],
+  });
+  await callOk(api, 'PUT', '/v1/teams/web', { selector: { monitors: ['listed', 'hooked'] } });
+  const ben = await joined(api, 'ben@example.com', { role: 'responder', team: 'web' });
+  const texted = ['sms-before', 'sms-during', 'sms-later'];
+  const all = ['before', 'scripted', 'during', 'later', 'called', 'listed', 'hooked', ...texted];
+  const channels: Record<string, string> = {
+    called: 'phone',
+    hooked: 'first',
+    listed: 'second',
+    sms: 'sms',
+  };
+  const findCode = (id: string) =>
+    until(`the SMS about ${id}`, () => {
+      const sms = twilio.sent.find(({ form }) => form['Body']?.includes(id));
+      return /(\d+) to ack/.exec(sms?.form['Body'] ?? '')?.[1];
+    });
+  const listFiring = async (caller: typeof ben) =>
+    (await caller.get<{ data: FiringAlert[] }>('/v1/firing-alerts')).data;
   await Promise.all(
-    all.map((id) => watch(id, { notify: id === 'called' ? 'phone' : 'person:ada@example.com' })),
+    all.map((id) => watch(id, { notify: channels[id.split('-')[0]!] ?? 'person:ada@example.com' })),
   );
-  for (const id of ['before', 'scripted']) network.voteAll(id, 'down');
+  for (const id of ['before', 'scripted', 'sms-before']) network.voteAll(id, 'down');
   const opened = await heard('ada', 'before', 'incident.opened');
   const scripted = await heard('ada', 'scripted', 'incident.opened');
+  await until('the question', () => sql.count('outbox_question'));
+  await Promise.all([ada, ben].map(listFiring));
   await copied();
   // The token is known from this request.
   await api.call('GET', '/metrics');
   proxy.cut();
-  for (const id of all) network.voteAll(id, 'down');
+  // In two waves, so that no two share a message.
+  const fail = (id: string) => network.voteAll(id, 'down');
+  for (const id of ['during', 'called', 'hooked', 'sms-during']) fail(id);
   const press = async ({ body }: typeof opened) =>
     (
       await fetch(toLocal(body['acknowledgeUrl']), {
@@ -121,12 +147,37 @@ test('links, keys and the API acknowledge, and the incidents keep that', async (
   );
   expect(await twilio.press(call, '4', 'another-token')).toMatch(/^403 /);
   expect(await twilio.press(call, '4')).toMatch(/^200 .*>Acknowledged\.</);
+  for (const id of ['sms-before', 'sms-during']) {
+    twilio.reply('+4930987654', await findCode(id));
+    await until(
+      `the reply to ${id}`,
+      async () => (await listFiring(ada)).find(({ monitor }) => monitor === id)?.acknowledgedBy,
+    );
+  }
+  for (const id of ['later', 'listed', 'sms-later']) fail(id);
   const later = await heard('ada', 'later', 'monitoring.failing');
+  const laterCode = await findCode('sms-later');
+  const { body: hooked } = await heard('first', 'hooked', 'monitoring.failing');
+  await heard('second', 'listed', 'monitoring.failing');
+  const [listed, outage, ...others] = await listFiring(ben);
+  expect([listed?.monitor, others]).toEqual(['listed', []]);
+  expect(hooked).toMatchObject({
+    outages: [{ id: outage!.id, monitor: 'hooked' }],
+    links: { acknowledge: expect.stringContaining('/ack/') as string },
+  });
+  await callOk(ben, 'POST', `/v1/incidents/${listed!.id}/ack`, {});
+  expect((await ben.post(`/v1/incidents/${String(opened.body['incident'])}/ack`, {})).status).toBe(
+    404,
+  );
 
   proxy.restore();
   await api.incidentOf('later', 'open');
   await network.stored();
   expect(await press(later)).toContain('<h1>Acknowledged');
+  for (const id of ['hooked', 'sms-later']) await api.incidentOf(id, 'open');
+  await network.stored();
+  await callOk(ben, 'POST', `/v1/incidents/${outage!.id}/ack`, {});
+  twilio.reply('+4930987654', laterCode);
   for (const id of all) await until(`the acknowledgement of ${id}`, () => isAcknowledged(id));
   network.voteAll('during', 'up');
   await heard('ada', 'during', 'incident.resolved');

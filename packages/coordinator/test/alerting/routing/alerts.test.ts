@@ -83,9 +83,9 @@ async function route(router: TestRouter): Promise<void> {
   while (await router.look()) continue;
 }
 
-test('events are notified with their messages, in order, and shown on their incident', async () => {
+test.each(STORES)('over %s, events are notified with their messages, in order', async (name) => {
   const id = await incident();
-  const router = routerOn(database);
+  const router = routerOn(database, name);
   await insertAlertEvents(database, [eventOf(id), eventOf(id, 'resolved')]);
   await route(router);
   expect(await notified()).toMatchObject([
@@ -94,7 +94,7 @@ test('events are notified with their messages, in order, and shown on their inci
   expect((await notified())[0]?.payload).toMatchObject({
     alerts: [eventOf(id).message, eventOf(id, 'resolved').message],
   });
-  expect(await sql.count('alert', 'ended_at is not null')).toBe(1);
+  expect(await sql.count('alert', 'ended_at is not null')).toBe(name === 'memory' ? 0 : 1);
   expect(await router.look()).toBe(false);
 });
 
@@ -154,8 +154,8 @@ test('a router reloads its state after another has routed', async () => {
   ]);
 });
 
-test('a thousand simultaneous incidents fit in a few messages', async () => {
-  const router = routerOn(database);
+test.each(STORES)('over %s, a thousand incidents fit in a few messages', async (name) => {
+  const router = routerOn(database, name);
   const ids = Array.from({ length: 1_000 }, () => newId());
   await sql.rows(
     `insert into incident (id, monitor, kind, verdict, summary, opened_at, resolved_at)
@@ -190,42 +190,48 @@ test.each(['pagerduty', 'opsgenie', 'jsm'])(
   },
 );
 
-test('flapping is notified once, and shown until the monitor is stable', async () => {
-  await sql.rows(`insert into routing (definition) values ('{"groupIntervalMs": 0}')`);
-  const router = routerOn(database);
-  for (let i = 0; i < 10; i++) {
-    const id = await incident();
-    for (const step of ['opened', 'resolved'] as const) {
-      await insertAlertEvents(database, [eventOf(id, step)]);
-      await route(router);
-      nowMs += 45_000;
+test.each(STORES)(
+  'over %s, flapping is notified once, until the monitor is stable',
+  async (name) => {
+    const isStored = name === 'PostgreSQL';
+    await sql.rows(`insert into routing (definition) values ('{"groupIntervalMs": 0}')`);
+    const router = routerOn(database, name);
+    for (let i = 0; i < 10; i++) {
+      const id = await incident();
+      for (const step of ['opened', 'resolved'] as const) {
+        await insertAlertEvents(database, [eventOf(id, step)]);
+        await route(router);
+        nowMs += 45_000;
+      }
     }
-  }
-  expect((await selectMonitor(database, 'checkout'))?.flappingSince).not.toBeNull();
-  const [flapping] = (await notified()).slice(-1);
-  expect(flapping?.payload).toMatchObject({
-    type: 'monitor.flapping',
-    monitor: { id: 'checkout' },
-    summary: expect.stringContaining('is flapping, and is down now') as string,
-    links: { runbook: 'https://tm.example/runbooks/monitor.flapping.md?monitor=checkout' },
-  });
-  expect(await notified()).toHaveLength(5);
-  // Simulate retention pruning the first events.
-  const last = 'select max(id) from alert_event';
-  await sql.rows(`delete from alert_event where id < (${last})`);
-  // Stable for more than half an hour.
-  nowMs += 3_600_000;
-  await route(router);
-  expect((await notified()).slice(-1)[0]?.payload).toMatchObject({
-    type: 'monitor.settled',
-    summary: 'Checkout has stopped flapping: it is up',
-  });
-  expect((await selectMonitor(database, 'checkout'))?.flappingSince).toBeNull();
-  const events = await sql.rows<{ type: string }>(
-    `select e ->> 'type' as type from event, jsonb_array_elements(events) as e order by seq`,
-  );
-  expect(events.map(({ type }) => type)).toEqual(['monitor.flapping', 'monitor.settled']);
-});
+    expect((await selectMonitor(database, 'checkout'))?.flappingSince !== null).toBe(isStored);
+    const [flapping] = (await notified()).slice(-1);
+    expect(flapping?.payload).toMatchObject({
+      type: 'monitor.flapping',
+      monitor: { id: 'checkout' },
+      summary: expect.stringContaining('is flapping, and is down now') as string,
+      links: { runbook: 'https://tm.example/runbooks/monitor.flapping.md?monitor=checkout' },
+    });
+    expect(await notified()).toHaveLength(5);
+    // Simulate retention pruning the first events.
+    const last = 'select max(id) from alert_event';
+    await sql.rows(`delete from alert_event where id < (${last})`);
+    // Stable for more than half an hour.
+    nowMs += 3_600_000;
+    await route(router);
+    expect((await notified()).slice(-1)[0]?.payload).toMatchObject({
+      type: 'monitor.settled',
+      summary: 'Checkout has stopped flapping: it is up',
+    });
+    expect((await selectMonitor(database, 'checkout'))?.flappingSince).toBeNull();
+    const events = await sql.rows<{ type: string }>(
+      `select e ->> 'type' as type from event, jsonb_array_elements(events) as e order by seq`,
+    );
+    expect(events.map(({ type }) => type)).toEqual(
+      isStored ? ['monitor.flapping', 'monitor.settled'] : [],
+    );
+  },
+);
 
 test('acknowledging a lesser incident does not cover a worse one', async () => {
   const id = await incident();

@@ -1,4 +1,5 @@
-/** A time in which an outage would not have been notified. */
+/** A time in which an outage would not have been notified, or not recorded. */
+import type { Span } from '@trustmonitor/evidence';
 import { formatTimestamp, formatDuration, type Timestamp } from '@trustmonitor/protocol';
 import type { MessageKind } from '../kind.ts';
 import { pagesOf } from '../links.ts';
@@ -17,28 +18,39 @@ export interface GapMessage {
   readonly links: { readonly notices: string; readonly runbook: string };
 }
 
-interface GapEnd {
+export interface GapEnd {
   readonly nowMs: number;
-  /** Whether rounds ran that were not recorded. */
-  readonly hadSpareRounds: boolean;
+  /** A shorter time without watching is not notified. */
+  readonly gapMs: number;
+  /** When checks and alerts went on without the database, in order. */
+  readonly inMemory: readonly Span[];
   readonly apiUrl: string;
 }
 
 export function writeGap(sinceMs: number, reason: string | null, now: GapEnd): GapMessage {
   const [since, at] = [formatTimestamp(sinceMs), formatTimestamp(now.nowMs)];
-  const length = formatDuration(Math.round((now.nowMs - sinceMs) / 1_000) * 1_000);
   const why = reason === null ? '' : `: ${reason}`;
-  const meanwhile = now.hadSpareRounds
-    ? '. Outages that agents could confirm meanwhile were notified, but not recorded'
-    : '';
+  const whole = describeSpan({ fromMs: sinceMs, toMs: now.nowMs });
+  const watched = now.inMemory.filter(({ toMs }) => toMs > sinceMs);
+  const blind = [...watched.map(({ fromMs }) => fromMs), now.nowMs]
+    .map((toMs, i) => ({ fromMs: watched[i - 1]?.toMs ?? sinceMs, toMs }))
+    .filter(({ fromMs, toMs }) => toMs - fromMs > now.gapMs);
+  const unrecorded = `Not recording ${whole}${why}. Checks and alerts went on from memory, except for heartbeats`;
+  const unwatched =
+    blind.length === 0 ? '' : `. Not watching ${blind.map(describeSpan).join(' and ')}`;
   return {
     type: GAP,
     at,
     since,
-    summary: `Not watching from ${formatUtc(since)} to ${formatUtc(at)} (${length})${why}${meanwhile}`,
+    summary: watched.length === 0 ? `Not watching ${whole}${why}` : unrecorded + unwatched,
     reason,
     links: { notices: pagesOf(now.apiUrl).overview, runbook: runbookUrl(now.apiUrl, GAP) },
   };
+}
+
+function describeSpan({ fromMs, toMs }: Span): string {
+  const length = formatDuration(Math.round((toMs - fromMs) / 1_000) * 1_000);
+  return `from ${formatUtc(formatTimestamp(fromMs))} to ${formatUtc(formatTimestamp(toMs))} (${length})`;
 }
 
 export const MONITORING_GAP: MessageKind<GapMessage> = {

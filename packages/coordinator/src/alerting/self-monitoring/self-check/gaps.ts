@@ -11,19 +11,13 @@ import {
   upsertLastWatched,
   type LastWatched,
 } from './self-check-table.ts';
-import { GAP, writeGap, type GapMessage } from '../../messages/kinds/gap.ts';
+import { GAP, writeGap, type GapEnd, type GapMessage } from '../../messages/kinds/gap.ts';
 
 const THIS_PROCESS = randomUUID();
 
-export interface Watching {
-  readonly nowMs: number;
-  /** A shorter gap is not notified. */
-  readonly gapMs: number;
+export interface Watching extends GapEnd {
   /** What this process saw fail since it last watched. */
   readonly failure: string | null;
-  /** Whether it ran rounds that were not recorded in that time. */
-  readonly hadSpareRounds: boolean;
-  readonly apiUrl: string;
 }
 
 /** Stores that monitoring works now. Returns the message that it queued, if this ends a gap. */

@@ -12,6 +12,7 @@
  * A restart does not bring back a database, broker or agent, and it would lose the channels that are
  * notified directly. So only the schedule and the outbox can be stuck.
  */
+import type { Span } from '@trustmonitor/evidence';
 import type { Shortage } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { Decisions } from '../../../core/rounds/decisions.ts';
@@ -40,6 +41,8 @@ const STOP_MS = 1_000;
 export interface SelfCheckDeps extends StageDeps {
   readonly apiUrl: string;
   readonly shortages: { readonly current: readonly Shortage[] };
+  /** When checks and alerts went on without the database. */
+  readonly inMemory: readonly Span[];
   /** Of this coordinator and the agents. */
   readonly countFullDisks: () => number;
 }
@@ -56,7 +59,6 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
   #stageSince = 0;
   /** The first confirmed failure since watching was last recorded. */
   #cause: string | null = null;
-  #hasSpareVotes = false;
   #fullDisks = 0;
   #hasNewVerdict = false;
   /** Called once, when the first run passes. */
@@ -87,11 +89,17 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
 
   get health(): { readonly ok: boolean; readonly detail: string } {
     const { failing } = this;
-    const effect = this.isOnlyUnsigned ? 'incidents get no evidence' : 'outages go unnoticed';
-    if (failing !== null) return { ok: false, detail: `${effect}: ${failing}` };
+    if (failing !== null) return { ok: false, detail: `${this.#effect}: ${failing}` };
     if (this.#passedAt === null) return { ok: true, detail: 'starting' };
     const seconds = Math.round((performance.now() - this.#passedAt) / 1_000);
     return { ok: true, detail: `the self-check passed ${seconds}s ago` };
+  }
+
+  get #effect(): string {
+    const { inMemory, clock } = this.deps;
+    if (this.isOnlyUnsigned) return 'incidents get no evidence';
+    const isInMemory = clock() - (inMemory.at(-1)?.toMs ?? 0) < 2 * this.#times.tickMs;
+    return isInMemory ? 'outages are notified but not recorded' : 'outages go unnoticed';
   }
 
   /** Whether only a restart can help. */
@@ -139,11 +147,6 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
     this.#hasNewVerdict ||= rounds.some(({ effect }) => effect.round.verdict !== 'unknown');
   }
 
-  /** Agents have voted in rounds that are not recorded. */
-  noteFallbackVotes(): void {
-    this.#hasSpareVotes = true;
-  }
-
   async run(): Promise<void> {
     const isFresh = performance.now() - (this.#passedAt ?? -Infinity) < this.#times.everyMs;
     const fullDisks = this.deps.countFullDisks();
@@ -185,13 +188,11 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
 
   /** A failed write is repeated by the next tick. */
   async #record(): Promise<void> {
-    const { database, clock, apiUrl, onQueued, log } = this.deps;
+    const { database, clock, apiUrl, onQueued, inMemory, log } = this.deps;
     const now = { nowMs: clock(), gapMs: this.#times.gapMs, failure: this.#cause, apiUrl };
-    const hadSpareRounds = this.#hasSpareVotes;
-    const recorded = recordWatching(database, { ...now, hadSpareRounds }).then(
+    const recorded = recordWatching(database, { ...now, inMemory }).then(
       (gap) => {
         this.#cause = null;
-        this.#hasSpareVotes = false;
         if (gap === null) return;
         log.warn({ since: gap.since, reason: gap.reason }, gap.summary);
         onQueued();

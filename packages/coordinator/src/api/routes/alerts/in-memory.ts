@@ -1,8 +1,29 @@
-/** Lets the routes that acknowledge work without the database. */
-import { isTrustMonitorError } from '@trustmonitor/protocol';
+/** Lets callers find and acknowledge alerts without the database. */
+import { FiringAlert, isTrustMonitorError, PageOf, PageQuery } from '@trustmonitor/protocol';
 import type { MemoryAcks } from '../../../alerting/in-memory/acks.ts';
 import { Reach } from '../../../platform/teams/index.ts';
-import { idIn, outOfReach, type TeamGuard } from '../../http/access/teams.ts';
+import { idIn, outOfReach, reachIn, type TeamGuard } from '../../http/access/teams.ts';
+import type { ApiContext, Router } from '../../http/context.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { BY_UUID, paginate } from '../../http/pagination.ts';
+
+export function firingAlertRoutes(app: Router, { alertsInMemory: memory }: ApiContext): void {
+  endpoints(app, 'incidents').get('/v1/firing-alerts', {
+    scope: 'incidents:read',
+    teams: 'filtered',
+    config: { outlivesDatabase: true },
+    summary: 'List the alerts that can be acknowledged, newest first; works without the database',
+    querystring: PageQuery,
+    response: { 200: PageOf(FiringAlert) },
+    handler(request) {
+      const reach = reachIn(request);
+      const all = memory?.listFiring(reach) ?? [];
+      return paginate(request.query, BY_UUID, (before, limit) =>
+        Promise.resolve(all.filter(({ id }) => before === null || id < before).slice(0, limit)),
+      );
+    },
+  });
+}
 
 /** The database decides about the incident or warning `id`, unless it is away or has yet to get it. */
 export async function orInMemory<T>(

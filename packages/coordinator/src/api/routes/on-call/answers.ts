@@ -8,9 +8,9 @@ import { unsealChannel } from '../../../alerting/channels/channels.ts';
 import { selectOutboxRow } from '../../../alerting/channels/outbox-table.ts';
 import { hurryQuestion } from '../../../alerting/channels/questions-table.ts';
 import { closeReceipt } from '../../../alerting/channels/receipts-table.ts';
-import { acknowledgeLink, findLinked } from '../../../alerting/delivery/ack-link.ts';
+import { findLinked } from '../../../alerting/delivery/ack-link.ts';
 import { ANSWER_PURPOSE, writeAnswerUrl } from '../../../alerting/delivery/answer-ways.ts';
-import { nameResponder, takeAnswer } from '../../../alerting/delivery/take-answer.ts';
+import { takeAnswer, takeAnswerInMemory } from '../../../alerting/delivery/take-answer.ts';
 import { escalateAlert } from '../../../alerting/routing/escalate.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { claimedId, isSigned } from '../../../platform/runtime/signed-id.ts';
@@ -79,23 +79,25 @@ async function takeKey(request: FastifyRequest<Posted>, context: ApiContext): Pr
   const act = readKey(form.get('Digits'));
   if (act === null) return writeKeyPrompt('That key does nothing.', url);
   const origin = { address: request.address, requestId: request.id };
-  if (isFromMemory) {
-    if (alerts.every(({ isResolved }) => isResolved))
-      return writeLastWords('Nothing waits for your answer.');
-    if (act !== 'acknowledge')
-      return writeKeyPrompt('Not escalated: the database is unavailable.', url);
-    const actor = { ...origin, name: nameResponder({ addressee, recipient }) };
-    await acknowledgeLink(context, { alerts, isFromMemory }, actor);
-    return writeLastWords('Acknowledged.');
-  }
+  const respond = ({ words, isStillAsked }: { words: string; isStillAsked?: true | undefined }) =>
+    isStillAsked ? writeKeyPrompt(words, url) : writeLastWords(words);
+  if (isFromMemory && context.alertsInMemory !== null)
+    return respond(
+      await takeAnswerInMemory(context.alertsInMemory, alerts, {
+        act,
+        addressee,
+        recipient,
+        origin,
+      }),
+    );
   const row = found(await selectOutboxRow(database, id), 'such message');
   // A key proves a person, even if Twilio took their voice for a mailbox.
   await closeReceipt(database, { message: row.id, recipient }, { isLost: false, note: null });
   const deps = { database, clock, apiUrl, escalate: escalateAlert };
   const taking = takeAnswer(deps, { act, row, addressee, recipient, origin });
-  const { words, isStillAsked } = await within(RESPOND_WITHIN_MS, taking, () => {
+  const outcome = await within(RESPOND_WITHIN_MS, taking, () => {
     taking.catch((err: unknown) => request.log.error({ err }, 'cannot take the key of a call'));
     return { words: 'Your answer is being applied.', isStillAsked: undefined };
   });
-  return isStillAsked ? writeKeyPrompt(words, url) : writeLastWords(words);
+  return respond(outcome);
 }
