@@ -54,7 +54,9 @@ export function carryInto({ id, facts }: AlertChange, carried: CarriedAlert): Al
 export function announceIncident(alert: AlertState, { channels }: RoutingConfig): AlertState {
   const receivers = receiversOf(alert).map((receiver) => {
     const { isPaging = false, isPersonal = false } = channels.get(receiver.channel) ?? {};
-    return isPaging || isPersonal ? receiver : withLog(receiver, { eventId: null });
+    return isPaging || isPersonal || logOf(receiver).isCovered
+      ? receiver
+      : withLog(receiver, { eventId: null });
   });
   return withReceivers(alert, receivers);
 }

@@ -41,7 +41,10 @@ export function cover(decision: Decision, notifying: Notifying): Decision {
   );
   const [by] = covers;
   if (by === undefined || covers.includes(undefined)) return sent;
-  const { lastNotifiedAtMs } = logOf(by);
+  const theirsMs = logOf(by).lastNotifiedAtMs ?? context.atMs;
+  // A member that joins must not begin with a reminder.
+  const isOld = context.atMs - theirsMs >= (receiver.remindEveryMs ?? Infinity);
+  const lastNotifiedAtMs = isOld ? context.atMs : theirsMs;
   const isCovered = isPending(receiver) || logOf(receiver).isCovered;
   return { receiver: withLog(decision.receiver, { lastNotifiedAtMs, isCovered }), steps: [] };
 }

@@ -95,6 +95,11 @@ export class IncidentGroups {
 
   /** Lets the members page that have outlasted their fault. */
   passTime(atMs: number): void {
+    for (const alert of this.listWaves().flat().filter(isOpen)) {
+      const faultEndedAtMs = this.faultEndedAt(alert);
+      if (faultEndedAtMs !== null && alert.member && alert.member.faultEndedAtMs === undefined)
+        this.#put(alert, { ...alert.member, faultEndedAtMs });
+    }
     const due = this.listWaves()
       .flat()
       .filter((one) => (this.outlastsAt(one) ?? Infinity) <= atMs);
@@ -234,5 +239,6 @@ function findFaultEnd(wave: readonly AlertState[]): number | null {
     (one) => one.over?.atMs ?? one.recoveredAtMs ?? [],
   );
   const needed = causes.length > 0 ? causes.length : Math.max(1, wave.length / 2);
-  return ends.length < needed ? null : ends.reduce((a, b) => Math.max(a, b));
+  if (ends.length >= needed) return ends.reduce((a, b) => Math.max(a, b));
+  return wave.flatMap(({ member }) => member?.faultEndedAtMs ?? [])[0] ?? null;
 }

@@ -69,6 +69,7 @@ export function mergeInto(
       reason,
       place,
       sinceMs,
+      faultEndedAtMs: undefined,
       wave: alert.over === null ? wave : behind,
     };
     return { ...alert, member };

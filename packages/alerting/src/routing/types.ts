@@ -189,6 +189,8 @@ export interface Membership extends Relation {
   readonly wave: number;
   /** The start of the escalation that it has joined. */
   readonly escalatesFromMs?: number | undefined;
+  /** Noted, because the peers that have recovered are not carried over from memory. */
+  readonly faultEndedAtMs?: number | undefined;
   /** It has had an acknowledgement, so it inherits none. */
   readonly wasAcknowledged?: true;
 }

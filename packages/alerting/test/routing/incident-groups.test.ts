@@ -166,3 +166,19 @@ test('merged incidents escalate once', () => {
   bench.wait(HOUR);
   expect(bench.takeSent()).toEqual(['ada opened b', 'bo escalated a']);
 });
+
+test('one that joins an acknowledged group inherits that, and sends no overdue reminder', () => {
+  const bench = start({ remindEveryMs: MINUTE }, 'a');
+  bench.emit(['acknowledged', 'a', ALL]);
+  bench.wait(3 * MINUTE);
+  bench.open('b', SAME);
+  expect([bench.takeSent(), bench.inheritedAcks]).toEqual([[], [{ key: 'b', from: 'a' }]]);
+});
+
+test('a member outlasts a fault whose other members are forgotten', () => {
+  const bench = start({}, 'a', 'b');
+  bench.resolve('a');
+  store(bench, [bench.state.alerts.get('b')!]);
+  bench.wait(HOUR);
+  expect(bench.takeSent()).toEqual(['ada opened b']);
+});
