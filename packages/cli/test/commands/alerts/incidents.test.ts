@@ -158,3 +158,14 @@ describe('incidents', () => {
     expect(again.code).toBe(EXIT.failed);
   });
 });
+
+test.each([
+  [['ack', ID, '--group'], 'ack', { group: true }],
+  [['unack', ID, '--group'], 'ack?group=true', undefined],
+  [['escalate', ID, '--group'], 'escalate?group=true', undefined],
+  [['merge', ID, ID, ID], 'merge', { incidents: [ID, ID] }],
+  [['split', ID], 'split', undefined],
+])('incidents %j acts on the group', async (words, path, body) => {
+  const { asked } = await tmWith(['incidents', ...words], () => page());
+  expect(asked[0]).toMatchObject({ url: `/v1/incidents/${ID}/${path}`, ...(body && { body }) });
+});

@@ -1,11 +1,16 @@
 /** Finds and acknowledges alerts without the database, for the links in messages and for the API. */
-import { findAckTimeoutMs, type AlertState } from '@trustmonitor/alerting';
+import {
+  findAckTimeoutMs,
+  receiversOf,
+  type AlertState,
+  type InheritedAck,
+} from '@trustmonitor/alerting';
 import { formatTimestamp, TrustMonitorError, type FiringAlert } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import type { IncidentNote } from '../../platform/store/incident-notes-table.ts';
 import type { AckRequest } from '../incidents/notes.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import type { Actor } from '../../platform/store/audit.ts';
+import { SYSTEM, type Actor } from '../../platform/store/audit.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import type { AlertsInMemory, LinkedMessage } from '../delivery/ack-link.ts';
 import type { ToldAlert } from '../delivery/told-alerts.ts';
@@ -22,6 +27,7 @@ import { holdsFor, isWithin, mayAnswer, recallAddressee } from './rights.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Unstored } from './unstored.ts';
 import { recallWarnings } from './warnings.ts';
+import { grouped } from '../../platform/runtime/grouped.ts';
 
 interface Deps {
   readonly snapshot: () => Snapshot;
@@ -85,13 +91,15 @@ export class MemoryAcks implements AlertsInMemory {
     const addressee = sent && recallAddressee(snapshot, sent.channel);
     if (!sent || !addressee) return null;
     const token = addressee.person?.token ?? visitor;
-    const alerts = [...new Set(sent.keys)]
-      .flatMap((key) => this.#findAlert(key) ?? [])
-      .filter(({ facts }) =>
-        token === undefined
-          ? mayAnswer(sent.channel, facts, snapshot)
-          : holdsFor(token, 'incidents:write', facts, snapshot),
-      );
+    const named = [...new Set(sent.keys)].flatMap((key) => this.#findAlert(key) ?? []);
+    const peers = this.#listPeers(named).filter((one) =>
+      receiversOf(one).some(({ channel }) => channel === sent.channel),
+    );
+    const alerts = [...named, ...peers].filter(({ facts }) =>
+      token === undefined
+        ? mayAnswer(sent.channel, facts, snapshot)
+        : holdsFor(token, 'incidents:write', facts, snapshot),
+    );
     return { addressee, atMs: sent.atMs, alerts: alerts.flatMap((alert) => this.#show(alert)) };
   }
 
@@ -102,16 +110,24 @@ export class MemoryAcks implements AlertsInMemory {
     publish(
       alerts.map(({ kind, id, message }) => {
         const [key = ''] = kind === 'incident' ? [id] : buildStory(message).keys;
-        return write(key, { kind, id });
+        return { ...write(key, { kind, id }), isForGroup: kind === 'incident' };
       }),
     );
   }
 
   /** As `acknowledge` in `incidents/notes.ts`. The note gets another id when it is stored. */
-  acknowledgeIncident({ id: incident, ...request }: AckRequest): IncidentNote {
+  acknowledgeIncident({ id: incident, ...request }: AckRequest, group?: Reach): IncidentNote {
     const known = request.forMs === undefined ? this.#deps.unstored.acks.get(incident) : undefined;
-    const ack = known ?? this.#prepare(request)(incident, { kind: 'incident', id: incident });
-    this.#deps.publish([ack]);
+    const prepare = this.#prepare(request);
+    const write = (key: string): Ack => ({
+      ...prepare(key, { kind: 'incident', id: key }),
+      isForGroup: group !== undefined,
+    });
+    const ack = known ?? write(incident);
+    const peers = this.#listPeers([this.#findAlert(incident) ?? []].flat())
+      .filter(({ facts }) => group !== undefined && isWithin(group, facts, this.#deps.snapshot()))
+      .filter(({ acknowledged }) => acknowledged === null || request.forMs !== undefined);
+    this.#deps.publish([ack, ...peers.map(({ facts }) => write(facts.key))]);
     const { id, actor, note, atMs, untilMs } = ack;
     const until = untilMs === null ? null : new Date(untilMs);
     return {
@@ -147,6 +163,37 @@ export class MemoryAcks implements AlertsInMemory {
 
   #findWarning(id: string): ListedWarning | undefined {
     return recallWarnings(this.#deps).find((one) => one.id === id);
+  }
+
+  /** As `inheritAcks` in `incidents/notes.ts`. */
+  inherit(all: readonly InheritedAck[]): void {
+    const { unstored, snapshot, clock, publish } = this.#deps;
+    const waiting = all.filter(({ key }) => !unstored.acks.has(key) && this.#findAlert(key));
+    for (const [from, heirs] of grouped(waiting, (one) => one.from)) {
+      const name = this.#findAlert(from)?.acknowledged?.by;
+      if (name === undefined) continue;
+      const stored = { note: null, untilMs: snapshot().conditions.ackEndsMs.get(from) ?? null };
+      const { note, untilMs } = unstored.acks.get(from) ?? stored;
+      const write = this.#prepare({ actor: { ...SYSTEM, name }, note, atMs: clock() });
+      publish(
+        heirs.map(({ key }) => ({
+          ...write(key, { kind: 'incident', id: key }),
+          untilMs,
+          isForGroup: true,
+        })),
+      );
+    }
+  }
+
+  /** The other open members of their incident groups. */
+  #listPeers(alerts: readonly AlertState[]): AlertState[] {
+    const { snapshot, episode } = this.#deps;
+    const groups = new Set(alerts.flatMap(({ member }) => member?.group ?? []));
+    if (groups.size === 0) return [];
+    const keys = [...snapshot().state.alerts.keys(), ...(episode()?.store.alertKeys ?? [])];
+    return [...new Set(keys.flatMap((key) => this.#findAlert(key) ?? []))].filter(
+      (one) => one.over === null && groups.has(one.member?.group ?? '') && !alerts.includes(one),
+    );
   }
 
   #prepare({

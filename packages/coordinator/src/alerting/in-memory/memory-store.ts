@@ -8,6 +8,7 @@ import {
   type AlertChange,
   type AlertFacts,
   type AlertState,
+  type InheritedAck,
   type Routed,
   type RoutingConfig,
   type RoutingState,
@@ -52,6 +53,7 @@ export class MemoryStore implements RoutingStore {
   #events: AlertChange[] = [];
   #nextEvent = FIRST_MEMORY_EVENT;
   #isFlushing = false;
+  #inheritedAcks: readonly InheritedAck[] = [];
   readonly #messages = new Map<number, AlertMessage>();
   /** Also those that were left to another coordinator. */
   readonly #ended = new Map<string, AlertState>();
@@ -87,6 +89,17 @@ export class MemoryStore implements RoutingStore {
 
   findAlert(key: string): AlertState | undefined {
     return this.#state.alerts.get(key) ?? this.#ended.get(key);
+  }
+
+  get alertKeys(): Iterable<string> {
+    return this.#state.alerts.keys();
+  }
+
+  /** Those that the last turn asked for, once. */
+  takeInheritedAcks(): readonly InheritedAck[] {
+    const asked = this.#inheritedAcks;
+    this.#inheritedAcks = [];
+    return asked;
   }
 
   findMessage(event: number): AlertMessage | undefined {
@@ -182,7 +195,7 @@ export class MemoryStore implements RoutingStore {
 
   /** Ignores one that it has had, or whose alert it does not route. */
   addAck(ack: Ack): void {
-    const { key, actor, name, note, atMs, untilMs } = ack;
+    const { key, actor, name, note, atMs, untilMs, isForGroup = false } = ack;
     const alert = this.#state.alerts.get(key);
     const latest = alert && this.#messages.get(alert.newest);
     if (!alert || !latest || atMs <= (this.#acks.get(key)?.atMs ?? 0)) return;
@@ -196,7 +209,11 @@ export class MemoryStore implements RoutingStore {
       summary: `${name} acknowledged${what}`,
       acknowledged: { by: actor.name, name, note, ...until },
     };
-    this.#add('acknowledged', alert.facts, { ...latest, ...words });
+    this.#add(
+      'acknowledged',
+      { ...alert.facts, ack: { by: actor.name, isForGroup } },
+      { ...latest, ...words },
+    );
   }
 
   /** The next turn sends what waits for its group. */
@@ -254,7 +271,8 @@ export class MemoryStore implements RoutingStore {
     };
   }
 
-  #keep({ state, ended }: Routed, routedEvents: number): void {
+  #keep({ state, ended, inheritedAcks }: Routed, routedEvents: number): void {
+    this.#inheritedAcks = inheritedAcks;
     this.#state = state;
     this.#events.splice(0, routedEvents);
     this.#isFlushing = false;

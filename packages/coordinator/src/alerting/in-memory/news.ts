@@ -42,6 +42,8 @@ export interface Ack {
   readonly note: string | null;
   readonly atMs: number;
   readonly untilMs: number | null;
+  /** Incidents that join its group inherit it. */
+  readonly isForGroup?: boolean;
 }
 
 /** A message that goes past the outbox. */

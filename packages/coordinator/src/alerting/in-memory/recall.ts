@@ -155,7 +155,7 @@ function listAcks({ state, events, messages, conditions }: Snapshot) {
     ),
     ...events.flatMap((one) => (one.step === 'acknowledged' ? { ...one, isRouted: false } : [])),
   ];
-  return all.flatMap(({ id, facts: { key }, isRouted }): (Ack & { isRouted: boolean })[] => {
+  return all.flatMap(({ id, facts: { key, ack }, isRouted }): (Ack & { isRouted: boolean })[] => {
     const message = messages.get(id);
     if (!message || !(isIncident(message) || isWarning(message)) || !message.acknowledged)
       return [];
@@ -165,8 +165,21 @@ function listAcks({ state, events, messages, conditions }: Snapshot) {
       ? { kind: 'incident', id: message.incident }
       : { kind: 'warning', id: message.warning };
     const [actor, untilMs] = [{ ...SYSTEM, name: by }, conditions.ackEndsMs.get(key) ?? null];
+    const { isForGroup = false } = ack ?? state.alerts.get(key)?.acknowledged ?? {};
     return [
-      { type: 'ack', id: newRoundId(atMs), key, of, actor, name, note, atMs, untilMs, isRouted },
+      {
+        type: 'ack',
+        id: newRoundId(atMs),
+        key,
+        of,
+        actor,
+        name,
+        note,
+        atMs,
+        untilMs,
+        isForGroup,
+        isRouted,
+      },
     ];
   });
 }

@@ -221,6 +221,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
       episode.checks.follow(duties.shards, obstacle.monitors);
     }
     await episode.route(duties);
+    this.acks.inherit(episode.store.takeInheritedAcks());
     await this.#send(episode);
   }
 

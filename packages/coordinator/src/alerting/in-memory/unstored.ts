@@ -92,7 +92,7 @@ function orGiveUp<T>(write: Promise<T>, what: string, { log }: Deps): Promise<T 
 
 /** False while its incident or warning is not stored. */
 async function storeAck(
-  { of, actor, note, atMs, untilMs }: Ack,
+  { of, actor, note, atMs, untilMs, isForGroup }: Ack,
   { database, apiUrl }: Deps,
 ): Promise<boolean> {
   const ack = { actor, note, atMs, forMs: untilMs === null ? undefined : untilMs - atMs };
@@ -110,6 +110,6 @@ async function storeAck(
   // Every coordinator stores it.
   const known = (await selectAcks(database, [id])).get(id);
   if (known === undefined || known.at.getTime() < atMs)
-    await acknowledge(database, { ...ack, id }, apiUrl);
+    await acknowledge(database, { ...ack, id, ...(isForGroup && { peers: [] }) }, apiUrl);
   return true;
 }

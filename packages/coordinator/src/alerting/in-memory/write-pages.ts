@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { maySee, receiversOf, type AlertState, type RoutingConfig } from '@trustmonitor/alerting';
 import { listSome } from '../../platform/runtime/text.ts';
 import { reachOf } from '../../platform/teams/index.ts';
-import { describeVerdict, isIncident } from '../messages/kinds/incident.ts';
+import { countOthers, describeVerdict, isIncident } from '../messages/kinds/incident.ts';
 import { failingMessages, recoveredMessages } from '../messages/kinds/notice.ts';
 import { groupMessages, isAcknowledgeable } from '../messages/message.ts';
 import type { AlertMessage, Message } from '../messages/story.ts';
@@ -119,8 +119,8 @@ const wantsRecovery = ({ alert }: Line, channel: string): boolean =>
 
 function toNotice({ alert, message }: Line): FiringNotice[] {
   if (!isIncident(message)) return [];
-  const { monitor, verdict, reason } = message;
-  const detail = `${monitor.name} is ${describeVerdict(verdict)}${reason === '' ? '' : ` (${reason})`}`;
+  const { monitor, verdict, reason, others } = message;
+  const detail = `${monitor.name} is ${describeVerdict(verdict)}${countOthers(others?.down)}${reason === '' ? '' : ` (${reason})`}`;
   const sinceMs = alert.openedAtMs;
   return [
     {

@@ -4,6 +4,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, expect, test } from 'vitest';
 import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
 import { listJobs } from '../../../src/platform/runtime/background-job.ts';
+import { failAt } from '../../support/fail-at.ts';
 import { testNetwork } from '../../support/network.ts';
 import { Browser, joined } from '../../support/people.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
@@ -78,6 +79,42 @@ const isAcknowledged = (monitor: string) =>
     `i.monitor = $1 and n.kind = 'ack'`,
     [monitor],
   );
+
+test('one fault is one call, whose key also answers for a monitor that joins later', async () => {
+  const twilio = await startTwilio(toLocal);
+  await callOk(api, 'PUT', '/v1/channels/desk', {
+    ...twilio.channel,
+    id: 'desk',
+    to: ['+4930987654'],
+    by: 'call',
+  });
+  const all = ['rack-1', 'rack-2', 'rack-3'];
+  await Promise.all(all.map((id) => watch(id, { notify: 'desk' }, { notify: 'first' })));
+  const listCalls = () =>
+    twilio.sent.filter(({ form }) => /rack-\d is down/.test(form['Twiml'] ?? ''));
+  const fail = (id: string) => {
+    network.behave(id, failAt('192.0.2.7'));
+    return until(`the outage of ${id}`, () =>
+      receiver
+        .of('/hook/first')
+        .some(({ body }) => String(body['summary']).includes(`${id} is down`)),
+    );
+  };
+  await copied();
+  proxy.cut();
+  await Promise.all([fail('rack-1'), fail('rack-2')]);
+  expect(await twilio.press(await until('the call', () => listCalls()[0]), '4')).toContain(
+    'Acknowledged',
+  );
+  await fail('rack-3');
+  proxy.restore();
+  for (const id of all) await until(`the acknowledgement of ${id}`, () => isAcknowledged(id));
+  await network.stored();
+  expect((await api.incidentOf('rack-3', 'open')).group).toMatchObject({ size: 3 });
+  expect(listCalls()).toHaveLength(1);
+  for (const id of all) await callOk(api, 'DELETE', `/v1/monitors/${id}`);
+  await callOk(api, 'DELETE', '/v1/channels/desk');
+});
 
 test('links, keys, replies and the API acknowledge, and the incidents keep that', async () => {
   const twilio = await startTwilio(toLocal);

@@ -61,7 +61,7 @@ export function incidentAckRoutes(
           const peers = group && (await listOpenPeers(database, incident, group));
           return acknowledge(database, { ...request, id: incident, peers }, settings.publicUrl);
         },
-        remembered: (alerts) => alerts.acknowledgeIncident(request),
+        remembered: (alerts) => alerts.acknowledgeIncident(request, group),
       });
       return showNote(ack);
     },
