@@ -159,6 +159,8 @@ function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>)
   if (names.length === 0 || /^\/(?:readyz|ping\/)/.test(base.path)) return;
   // Up to 0.4.0 it had no parameters, and so ignored any.
   if (base.method === 'DELETE' && base.path.startsWith('/v1/slos/')) return;
+  // The same up to 0.7.0.
+  if (/^\/v1\/incidents\/.*\/(?:ack|escalate)$/.test(base.path)) return;
   yield { ...base, what: 'an unknown parameter', path: `${base.path}?nonsense=1`, status: 422 };
 }
 
@@ -194,6 +196,7 @@ const STORED = [
   `(select * from audit where actor <> 'system')`,
   'incident',
   'incident_note',
+  'incident_group_member',
   'declared_incident',
   // Ignore self-monitoring notifications.
   `(select * from outbox where payload ->> 'type' not like 'monitoring.%')`,

@@ -25,7 +25,8 @@ import { ofIncident, ofOutage, redactorFor } from './limits.ts';
 import { reachIn } from '../../http/access/teams.ts';
 
 const Path = Strict({ id: Uuid7 });
-const GroupQuery = Strict({
+/** Not strict, because earlier releases ignored every parameter here. */
+const GroupQuery = Type.Object({
   group: Type.Optional(
     Type.Boolean({ description: 'Also the other open incidents of its group.' }),
   ),
