@@ -41,17 +41,10 @@ import { currentChannel, messagesOf, withItem } from './groups.ts';
 import { allowForFlapping, findExplanation } from './explained.ts';
 import { suppressAlert, type RoutingContext } from './suppression.ts';
 import { currentFacts, settingsOf, upToDate } from './settings.ts';
-import { reminderAt, decide } from './decide.ts';
+import { decide } from './decide.ts';
+import { listTimers } from './timers.ts';
 import { findReceivers } from './find-receivers.ts';
-import {
-  isFiring,
-  isPending,
-  isUnrouted,
-  logOf,
-  receiversOf,
-  withLog,
-  withReceivers,
-} from './receiver.ts';
+import { isFiring, isPending, logOf, receiversOf, withLog, withReceivers } from './receiver.ts';
 import type {
   AlertFacts,
   AlertState,
@@ -395,15 +388,7 @@ class Turn {
       ...[...this.#groups.values()].map(({ readyAtMs }) => readyAtMs),
       ...[...this.#monitors.values()].map(calmAt),
       ...[...this.#monitors.values()].map(stableAt).filter((ms) => (ms ?? 0) > this.#context.atMs),
-      ...[...this.#alerts.values()].map((alert) => ackEndsAt(alert, this.#context.config)),
-      ...[...this.#alerts.values()].flatMap((alert) =>
-        receiversOf(alert)
-          .filter((receiver) => mayBeNotified(alert, receiver))
-          .flatMap((receiver) => [
-            logOf(receiver).suppression?.untilMs ?? null,
-            nextReminder(alert, receiver),
-          ]),
-      ),
+      ...[...this.#alerts.values()].flatMap((alert) => listTimers(alert, this.#context.config)),
     ];
     const next = times.reduce((a: number, b) => Math.min(a, b ?? Infinity), Infinity);
     return next === Infinity ? null : next;
@@ -420,18 +405,4 @@ const wasNotified = (receiver: Receiver): boolean => logOf(receiver).firstNotifi
 
 function isDown({ facts: { verdict }, over }: AlertState): boolean {
   return over === null && verdict === 'down';
-}
-
-/** A receiver that missed the whole alert is never notified, so the end of its suppression needs no wake-up. */
-function mayBeNotified({ over }: AlertState, receiver: Receiver): boolean {
-  return over === null || isFiring(receiver);
-}
-
-function nextReminder(alert: AlertState, receiver: Receiver): number | null {
-  const { over, acknowledged } = alert;
-  const isReminded = over === null && acknowledged === null && isFiring(receiver);
-  // A suppressed reminder is overdue already, so the end of the suppression sets the next wake-up instead.
-  return isReminded && logOf(receiver).suppression === null && !isUnrouted(receiver)
-    ? reminderAt(alert, receiver)
-    : null;
 }

@@ -4,7 +4,6 @@ import {
   describeGroupReason,
   Escalated,
   formatSpan,
-  IncidentGroupResource,
   IncidentNoteResource,
   IncidentResource,
   outageEnd,
@@ -15,15 +14,15 @@ import {
   type IncidentDetail,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
+import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Fact } from '../../platform/output/table.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
 import { instant, regionShare, warningText } from '../../platform/output/words.ts';
-import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
+import { incidentCommand } from './incident-command.ts';
+import { groupCommand, mergeCommand, splitCommand } from './incident-groups.ts';
 import { ackLengthOption, describeAck } from './acknowledgement.ts';
-import { findToAcknowledge } from './firing.ts';
 import { mentionDeclared, publicCommands } from '../status-pages/incident-commands.ts';
 
 interface ListOptions extends ApiDataOptions {
@@ -60,34 +59,6 @@ export function command(context: Context): Command {
     .addCommand(resolveCommand(context));
   for (const one of publicCommands(context)) incidents.addCommand(one);
   return incidents;
-}
-
-interface IncidentOptions extends ApiDataOptions {
-  readonly note?: string;
-  readonly for?: string;
-  readonly group?: true;
-  readonly public?: boolean;
-  readonly stop?: boolean;
-  readonly reason?: string;
-}
-
-/** A subcommand whose first argument is an incident. */
-function incidentCommand(
-  name: string,
-  { settings }: Context,
-  run: (api: ApiClient, id: string, options: IncidentOptions, ...rest: string[]) => Promise<void>,
-): Command {
-  const command = withApiData(new Command(name));
-  return command.argument('<id>', INCIDENT_ARGUMENT).action(async (id: string) => {
-    // The parent has options of the same names, and consumes them.
-    const options = command.optsWithGlobals<IncidentOptions>();
-    const api = await connectApi(options, settings);
-    const found =
-      name === 'ack'
-        ? findToAcknowledge(api, 'incident', id, resolveIncident)
-        : resolveIncident(api, id);
-    await run(api, await found, options, ...command.args.slice(1));
-  });
 }
 
 function showCommand(context: Context): Command {
@@ -150,53 +121,6 @@ function escalateCommand(context: Context): Command {
   })
     .description('page the next step of the escalation now')
     .option('--group', GROUP_HELP);
-}
-
-function groupCommand(context: Context): Command {
-  return incidentCommand('group', context, async (api, id, { json }) => {
-    const group = await api.get(route('/v1/incidents/{id}/group', { id }), IncidentGroupResource);
-    if (json === true) context.terminal.json(group);
-    else printGroup(group, context);
-  }).description('list the incidents of the same fault, and why each belongs to it');
-}
-
-function mergeCommand(context: Context): Command {
-  return incidentCommand('merge', context, async (api, id, { json }, ...others) => {
-    const incidents: string[] = [];
-    for (const other of others) incidents.push(await resolveIncident(api, other));
-    const group = await api.post(route('/v1/incidents/{id}/merge', { id }), IncidentGroupResource, {
-      incidents,
-    });
-    if (json === true) context.terminal.json(group);
-    else printGroup(group, context);
-  })
-    .description('merge incidents into one group')
-    .argument('<others...>', 'the incidents to add, each with its own group');
-}
-
-function splitCommand(context: Context): Command {
-  return incidentCommand('split', context, async (api, id, { json }) => {
-    const incident = await api.post(
-      route('/v1/incidents/{id}/split', { id }),
-      IncidentResource,
-      undefined,
-    );
-    if (json === true) context.terminal.json(incident);
-    else context.terminal.say(`Incident ${id} of ${incident.monitor} is in no group now.`);
-  }).description('take an incident out of its group; it then pages for itself');
-}
-
-function printGroup({ members }: IncidentGroupResource, { terminal }: Context): void {
-  terminal.table(members, [
-    { title: 'INCIDENT', cell: ({ id }) => id },
-    { title: 'MONITOR', cell: ({ monitor }) => monitor },
-    {
-      title: 'STATE',
-      cell: ({ state, acknowledged }) =>
-        state === 'open' && acknowledged ? 'acknowledged' : state,
-    },
-    { title: 'WHY', cell: ({ group }) => (group ? describeGroupReason(group) : 'it is alone') },
-  ]);
 }
 
 function noteCommand(context: Context): Command {

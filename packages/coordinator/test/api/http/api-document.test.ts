@@ -130,11 +130,8 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
     body: {},
   }),
   'DELETE /v1/incidents/{id}/ack': () => ({ path: `/v1/incidents/${incident}/ack`, status: 204 }),
-  'POST /v1/incidents/{id}/merge': () => ({
-    path: `/v1/incidents/${incident}/merge`,
-    status: 200,
-    body: { incidents: [stuck] },
-  }),
+  'POST /v1/incidents/{id}/merge': () =>
+    at(`/v1/incidents/${incident}/merge`, 200, { incidents: [stuck] })(),
   'GET /v1/incidents/{id}/group': () => ({ path: `/v1/incidents/${incident}/group`, status: 200 }),
   'POST /v1/incidents/{id}/split': () => ({ path: `/v1/incidents/${stuck}/split`, status: 200 }),
   'POST /v1/incidents/{id}/notes': () => ({

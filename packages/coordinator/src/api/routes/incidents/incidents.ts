@@ -122,9 +122,8 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
     response: { 200: evidenceResponse('The bundle file', BUNDLE_MEDIA_TYPES) },
     handler: async ({ params, query }, reply) => {
       const { format = 'bundle' } = query;
-      if (format !== 'bundle' && format !== 'pdf') {
+      if (format !== 'bundle' && format !== 'pdf')
         return sendForeign(reply, params.id, format, context);
-      }
       const bundle = await bundleOf(database, params.id, keyRings);
       if (bundle === null) throw await noEvidence(database, params.id);
       if (format === 'pdf') {

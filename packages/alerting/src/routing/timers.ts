@@ -1,0 +1,29 @@
+/** When an alert needs the router again, without an event. */
+import { ackEndsAt } from './acknowledgement.ts';
+import { reminderAt } from './decide.ts';
+import { isFiring, isUnrouted, logOf, receiversOf } from './receiver.ts';
+import type { AlertState, Receiver, RoutingConfig } from './types.ts';
+
+export function listTimers(alert: AlertState, config: RoutingConfig): (number | null)[] {
+  const ofReceivers = receiversOf(alert)
+    .filter((receiver) => mayBeNotified(alert, receiver))
+    .flatMap((receiver) => [
+      logOf(receiver).suppression?.untilMs ?? null,
+      nextReminder(alert, receiver),
+    ]);
+  return [ackEndsAt(alert, config), ...ofReceivers];
+}
+
+/** A receiver that missed the whole alert is never notified, so the end of its suppression needs no wake-up. */
+function mayBeNotified({ over }: AlertState, receiver: Receiver): boolean {
+  return over === null || isFiring(receiver);
+}
+
+function nextReminder(alert: AlertState, receiver: Receiver): number | null {
+  const { over, acknowledged } = alert;
+  const isReminded = over === null && acknowledged === null && isFiring(receiver);
+  // A suppressed reminder is overdue already, so the end of the suppression sets the next wake-up instead.
+  return isReminded && logOf(receiver).suppression === null && !isUnrouted(receiver)
+    ? reminderAt(alert, receiver)
+    : null;
+}

@@ -1,0 +1,35 @@
+/** What the subcommands of `trustmonitor incidents` share. */
+import { Command } from 'commander';
+import { connectApi, type ApiClient } from '../../platform/api/client.ts';
+import type { Context } from '../../platform/context.ts';
+import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
+import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { findToAcknowledge } from './firing.ts';
+
+interface IncidentOptions extends ApiDataOptions {
+  readonly note?: string;
+  readonly for?: string;
+  readonly group?: true;
+  readonly public?: boolean;
+  readonly stop?: boolean;
+  readonly reason?: string;
+}
+
+/** A subcommand whose first argument is an incident. */
+export function incidentCommand(
+  name: string,
+  { settings }: Context,
+  run: (api: ApiClient, id: string, options: IncidentOptions, ...rest: string[]) => Promise<void>,
+): Command {
+  const command = withApiData(new Command(name));
+  return command.argument('<id>', INCIDENT_ARGUMENT).action(async (id: string) => {
+    // The parent has options of the same names, and consumes them.
+    const options = command.optsWithGlobals<IncidentOptions>();
+    const api = await connectApi(options, settings);
+    const found =
+      name === 'ack'
+        ? findToAcknowledge(api, 'incident', id, resolveIncident)
+        : resolveIncident(api, id);
+    await run(api, await found, options, ...command.args.slice(1));
+  });
+}
