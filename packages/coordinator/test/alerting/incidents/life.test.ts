@@ -47,6 +47,34 @@ async function closedWith(incident: string): Promise<string | undefined> {
 const stepsOf = async (incident: string) =>
   (await network.api.incident(incident)).records.map(({ step }) => step);
 
+/** One round an hour, and one at once for each revision: no other round gets in between. */
+const ONE_VOTE = {
+  regions: ['eu'],
+  interval: '1h',
+  timeout: '30s',
+  confirm: { rounds: 1, after: '0s' },
+};
+
+/** Lets an incident be decided, and stops its commit at the first write, until the returned function is called. */
+async function holdOpening(id: string): Promise<() => Promise<void>> {
+  const eu = network.agent('eu-1');
+  await put(id, ONE_VOTE);
+  eu.answer(await eu.nextJob(id), 'up');
+  await network.api.verdict(id, 'up');
+  await put(id, { ...ONE_VOTE, name: 'Revised' });
+  const job = await eu.nextJob(id);
+  await network.stored();
+  const release = await sql.hold('select from turn for update');
+  eu.answer(job, 'down');
+  await until('the commit to wait', () =>
+    sql.count(
+      'pg_stat_activity',
+      "datname = current_database() and wait_event_type = 'Lock' and query like '%_turn(%'",
+    ),
+  );
+  return release;
+}
+
 describe('a restart', () => {
   test('continues an open incident', async () => {
     const incident = await opened('restarted');
@@ -197,22 +225,8 @@ describe('an edit', () => {
   });
 
   test('that pauses a monitor while its incident is being opened opens none', async () => {
-    const settings = { interval: '1h', confirm: { rounds: 1, after: '0s' } };
-    network.voteAll('overtaken', 'up');
-    await put('overtaken', settings);
-    await network.api.verdict('overtaken', 'up');
-    const release = await sql.hold(
-      "select * from monitor_state where monitor = 'overtaken' for update",
-    );
-    network.voteAll('overtaken', 'down');
-    await put('overtaken', { ...settings, name: 'Revised' });
-    await until('the commit to wait', () =>
-      sql.count(
-        'pg_stat_activity',
-        "wait_event_type = 'Lock' and query like '%insert into monitor_state%'",
-      ),
-    );
-    await put('overtaken', { ...settings, enabled: false });
+    const release = await holdOpening('overtaken');
+    await put('overtaken', { ...ONE_VOTE, enabled: false });
     await release();
     network.voteAll('bystander', 'up');
     await put('bystander');
@@ -233,23 +247,7 @@ describe('a deleted monitor', () => {
   });
 
   test('opens no incident that is being decided at the same time', async () => {
-    // One round an hour, and one at once for each revision: no other round gets in between.
-    const settings = { interval: '1h', timeout: '30s', confirm: { rounds: 1, after: '0s' } };
-    network.voteAll('raced', 'up');
-    await put('raced', settings);
-    await network.api.verdict('raced', 'up');
-    const release = await sql.hold(
-      "select * from monitor_state where monitor = 'raced' for update",
-    );
-    network.voteAll('raced', 'down');
-    await put('raced', { ...settings, name: 'Revised' });
-    // The incident is decided and waits at the state; the deletion overtakes it.
-    await until('the commit to wait', () =>
-      sql.count(
-        'pg_stat_activity',
-        "wait_event_type = 'Lock' and query like '%insert into monitor_state%'",
-      ),
-    );
+    const release = await holdOpening('raced');
     const deleted = network.api.call('DELETE', '/v1/monitors/raced');
     expect((await deleted).status).toBe(204);
     await release();
