@@ -30,6 +30,8 @@ export const THREE: readonly AgentSpec[] = ['ap', 'eu', 'us'].map((region) => ({
   group: `group-${region}`,
 }));
 
+const MOST_FORWARDED_S = 600;
+
 export interface LogLine {
   readonly level: number;
   readonly msg: string;
@@ -173,6 +175,16 @@ export class TestNetwork {
       await agent.beat({ unrecorded: [] }).catch(() => undefined);
     };
     await this.#clock.advance(ms, () => Promise.all(this.agents.map(answer)));
+  }
+
+  /** Like `until`, but a second passes after each look. For what takes a grace, a retry or a slow job's next run. */
+  async fastForwardUntil<T>(what: string, look: Parameters<typeof until<T>>[1]): Promise<T> {
+    for (let seconds = 0; seconds < MOST_FORWARDED_S; seconds += 1) {
+      const found = await look();
+      if (found) return found;
+      await this.fastForward(1_000);
+    }
+    throw new Error(`moved the clock by ${MOST_FORWARDED_S} s in vain for: ${what}`);
   }
 
   async token(): Promise<string> {

@@ -3,9 +3,9 @@ import type { Job, RegionResource, Result } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, expect, test } from 'vitest';
 import type { HandAgent } from '../../support/hand-agent.ts';
-import { testNetwork } from '../../support/network.ts';
+import { THREE, testNetwork } from '../../support/network.ts';
 
-const network = await testNetwork();
+const network = await testNetwork(THREE, { movesClock: true });
 await network.start();
 const { sql } = network;
 beforeEach(() => network.showLogsOnFailure());
@@ -51,7 +51,7 @@ test('a region without a network is quarantined in two rounds, proves itself, an
   });
   expect(asked).toMatchObject({ verdict: 'up', required: 2 });
   expect(asked.members.map(({ region }) => region)).toEqual(['ap', 'eu', 'us']);
-  const shadow = await until('a result of probation', async () => {
+  const shadow = await network.fastForwardUntil('a result of probation', async () => {
     const [row] = await sql.rows<{ round: string; counted: boolean }>(
       `select round, counted from any_result where region = 'eu'
         and round not in (select id from any_round) order by round desc limit 1`,
@@ -66,7 +66,10 @@ test('a region without a network is quarantined in two rounds, proves itself, an
   isBroken = false;
   expect((await regionOf('eu')).quarantine).toMatchObject({ reason: 'canaries' });
   await sql.rows(`update quarantine set agreeing = 4, agreeing_since = now() - interval '1 hour'`);
-  await until('eu votes again', async () => (await regionOf('eu')).quarantine === null);
+  await network.fastForwardUntil(
+    'eu votes again',
+    async () => (await regionOf('eu')).quarantine === null,
+  );
   await until('a round with its vote', async () => {
     const { data } = await network.api.rounds('shop');
     return data[0]?.votes.some(({ region, vote }) => region === 'eu' && vote === 'up');
