@@ -15,9 +15,9 @@ const DOCUMENTS = [...filesIn('.', false), ...filesIn('docs', true)].filter((pat
   path.endsWith('.md'),
 );
 
-/** As GitHub derives them from headings. */
+/** Explicit ones, and those that GitHub derives from headings. */
 const listAnchors = (text: string): string[] =>
-  [...text.matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
+  [...text.matchAll(/(?:^#+ |<a id=")((?<=id=")[^"]*|.*)/gm)].map(([, heading = '']) =>
     heading
       .toLowerCase()
       .replaceAll(/[^\w -]/g, '')
@@ -68,7 +68,7 @@ test('docs/README.md lists every guide and reference page', () => {
   expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual(['README.md']);
 });
 
-test('docs/monitors.md keeps the headings that 0.6.0 had, for links from elsewhere', ({ skip }) => {
+test('docs/monitors.md keeps the anchors that 0.6.0 had, for links from elsewhere', ({ skip }) => {
   const shown = spawnSync('git', ['show', '5f71ff84:docs/monitors.md'], {
     cwd: ROOT,
     encoding: 'utf8',
