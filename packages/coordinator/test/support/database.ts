@@ -121,6 +121,14 @@ export class Sql {
     };
   }
 
+  /** How many statements wait for a lock in this database. The server's views also show those of other test files. */
+  countBlocked(condition = 'true'): Promise<number> {
+    return this.count(
+      'pg_locks join pg_stat_activity using (pid)',
+      `not granted and datname = current_database() and ${condition}`,
+    );
+  }
+
   /** Process ids of the connections of the system under test. */
   async others(): Promise<number[]> {
     const rows = await this.rows<{ pid: number }>(

@@ -66,12 +66,7 @@ async function holdOpening(id: string): Promise<() => Promise<void>> {
   await network.stored();
   const release = await sql.hold('select from turn for update');
   eu.answer(job, 'down');
-  await until('the commit to wait', () =>
-    sql.count(
-      'pg_stat_activity',
-      "datname = current_database() and wait_event_type = 'Lock' and query like '%_turn(%'",
-    ),
-  );
+  await until('the commit to wait', () => sql.countBlocked("query like '%_turn(%'"));
   return release;
 }
 

@@ -126,7 +126,9 @@ onLinux.each(Object.keys(LOSSES))(
 
     for (const { text } of streams) await until('the stream', () => text().includes('retry:'));
     await until('the check', () => check.text().includes('check.started'));
-    await until('the change to wait', () => sql.count('pg_locks', 'not granted'));
+    await until('the change to wait', () =>
+      sql.countBlocked("relation = 'monitor_revision'::regclass"),
+    );
     await lose();
 
     for (const { text } of streams) {

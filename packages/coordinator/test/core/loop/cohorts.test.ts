@@ -313,8 +313,8 @@ test('a commit that meets the registration of an earlier release waits for it', 
   });
   await registered.promise;
   const checking = fleet.check();
-  const isWaiting = "relation = 'monitor_state'::regclass and not granted";
-  await expect.poll(() => sql.count('pg_locks', isWaiting)).toBeGreaterThan(0);
+  const isWaiting = "relation = 'monitor_state'::regclass";
+  await expect.poll(() => sql.countBlocked(isWaiting)).toBeGreaterThan(0);
   done.resolve();
   await Promise.all([registering, checking]);
   expect(await selectStored(id)).toEqual(await selectStored(`${id}-twin`));

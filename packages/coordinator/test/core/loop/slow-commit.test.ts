@@ -21,10 +21,7 @@ test('the other regions are asked while the vote that saw a failure is still bei
   try {
     // The others stay silent, so that the round stays open.
     network.behave('shop', ({ phase }) => (phase === 'primary' ? 'down' : null));
-    await until(
-      'the commit to wait',
-      async () => (await sql.count('pg_locks', "relation = 'gate'::regclass and not granted")) > 0,
-    );
+    await until('the commit to wait', () => sql.countBlocked("relation = 'gate'::regclass"));
     const rounds = () => new Set(agents.map((agent) => agent.lastJob('shop')?.round));
     await until('all regions to have the round', () => rounds().size === 1);
     const asked = agents.find((agent) => agent.lastJob('shop')?.phase === 'verify')!;

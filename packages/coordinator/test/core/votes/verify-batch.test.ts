@@ -36,12 +36,7 @@ describe('a receipt', () => {
     const release = await sql.lock('result');
     const sealed = eu.answer(job, 'up');
     // The transaction waits for the lock: the batch is processed but not committed.
-    await until('the commit to wait', () =>
-      sql.count(
-        'pg_stat_activity',
-        "wait_event_type = 'Lock' and query like '%insert into result%'",
-      ),
-    );
+    await until('the commit to wait', () => sql.countBlocked("query like '%insert into result%'"));
     // Messages are handled in order, so after this reply no receipt can still be in flight.
     await eu.beat();
     expect(eu.receiptsOf(sealed.digest)).toEqual([]);
@@ -172,9 +167,7 @@ describe('rejected with a reason and not stored', () => {
       stolen.resultOf(job),
       stolen.resultOf(job, { monitor: 'poison', attempt: 2 }),
     );
-    await until('the first part to wait', () =>
-      sql.count('pg_locks', 'objid = 52 and not granted'),
-    );
+    await until('the first part to wait', () => sql.countBlocked('objid = 52'));
     expect((await api.call('POST', '/v1/agents/stolen-1/revoke')).status).toBe(200);
     await release();
     expect(await refusal(sealed.digest, stolen)).toContain('revoked');
