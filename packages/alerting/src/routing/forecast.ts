@@ -3,6 +3,7 @@
  * the list of gaps, the review of a change and imports all ask here, and know no rule of routing themselves.
  */
 import { reaches } from './callees.ts';
+import { askDependencies, dependentsOf } from './dependencies.ts';
 import { route } from './route.ts';
 import { listNamed } from './find-receivers.ts';
 import { receiversOf } from './receiver.ts';
@@ -39,7 +40,10 @@ export function forecast(
   { alerts = NO_ALERTS.alerts, failing = [] }: ForecastOptions = {},
 ): Forecast {
   const news = [{ id: 0, step: 'opened', facts } as const];
-  const { state } = route({ ...NO_ALERTS, alerts }, { atMs, news }, config);
+  // A dependency without an open alert would pass its check.
+  const questions = dependentsOf(facts, config).flatMap((one) => askDependencies(one, atMs));
+  const answers = new Map(questions.map(({ key }) => [key, { checkedAtMs: atMs, failing: [] }]));
+  const { state } = route({ ...NO_ALERTS, alerts }, { atMs, news }, { ...config, answers });
   const receivers = receiversOf(state.alerts.get(facts.key));
   const reached = receivers
     .map(({ channel }) => channel)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { listDependencyQuestions, type DependencyAnswer } from '../../src/index.ts';
+import { forecast, listDependencyQuestions, type DependencyAnswer } from '../../src/index.ts';
 import { Bench, HOUR, SECOND, T0 } from './bench.ts';
 
 const FAILED_AT = T0 - 5 * SECOND;
@@ -34,6 +34,13 @@ test('a thousand dependents ask one question, and wait for a slow confirmation',
   bench.wait(60 * SECOND);
   expect(bench.takeSent()).toEqual(['ops opened gateway']);
   expect(listDependencyQuestions(bench.state, bench.config, bench.atMs)).toEqual([]);
+});
+
+test('a forecast does not wait for a healthy dependency', () => {
+  const bench = newBench({});
+  bench.open('shop', shop);
+  const { facts } = bench.state.alerts.get('shop')!;
+  expect(forecast(facts, bench.config, T0).receivers).toMatchObject([{ held: null }]);
 });
 
 describe('a regional failure of a dependency', () => {
