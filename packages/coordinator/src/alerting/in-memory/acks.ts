@@ -70,7 +70,7 @@ export class MemoryAcks implements AlertsInMemory {
     const snapshot = this.#deps.snapshot();
     const keys = [
       ...snapshot.state.alerts.keys(),
-      ...((isInMemory() ? episode()?.store.keys : null) ?? []),
+      ...((isInMemory() ? episode()?.store.alertKeys : null) ?? []),
     ];
     return [...new Set(keys.flatMap((key) => this.#findAlert(key) ?? []))]
       .filter(({ over, recoveredAtMs }) => over === null && recoveredAtMs === undefined)

@@ -75,10 +75,6 @@ export class MemoryStore implements RoutingStore {
     return this.#base !== null;
   }
 
-  get keys(): Iterable<string> {
-    return this.#state.alerts.keys();
-  }
-
   get changes(): Iterable<Change> {
     return this.#changes.values();
   }

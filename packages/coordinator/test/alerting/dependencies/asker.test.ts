@@ -13,7 +13,8 @@ const network = await testNetwork(undefined, {
   databaseUrl: async (url) => (proxy = await startPostgresProxy(url)).url,
 });
 const receiver = await startReceiver();
-const beat = () => Promise.allSettled(network.agents.map((agent) => agent.beat({ unrecorded: [] })));
+const beat = () =>
+  Promise.allSettled(network.agents.map((agent) => agent.beat({ unrecorded: [] })));
 const beating = setInterval(() => void beat(), 2_000);
 afterAll(async () => {
   clearInterval(beating);
@@ -24,15 +25,23 @@ afterAll(async () => {
 const OPTIONS = { selfCheckTimes: { ...SELF_CHECK_TIMES, tickMs: 1_000, startMs: 3_600_000 } };
 await network.start({}, OPTIONS);
 const { api, sql } = network;
-await callOk(api, 'PUT', '/v1/channels/ops', { id: 'ops', type: 'webhook', url: `${receiver.url}/ops` });
+await callOk(api, 'PUT', '/v1/channels/ops', {
+  id: 'ops',
+  type: 'webhook',
+  url: `${receiver.url}/ops`,
+});
 await network.start({}, OPTIONS);
 await beat();
-const halves = await until('both to have half of the shards', async () => {
-  const rows = await sql.rows<{ ids: number[] }>(
-    'select array_agg(id) as ids from shard where owner is not null group by owner having count(*) = 8 order by min(id)',
-  );
-  return rows.length === 2 && rows;
-}, 60_000);
+const halves = await until(
+  'both to have half of the shards',
+  async () => {
+    const rows = await sql.rows<{ ids: number[] }>(
+      'select array_agg(id) as ids from shard where owner is not null group by owner having count(*) = 8 order by min(id)',
+    );
+    return rows.length === 2 && rows;
+  },
+  60_000,
+);
 beforeEach(() => network.showLogsOnFailure());
 afterEach(async () => {
   proxy.restore();
@@ -53,15 +62,24 @@ async function watch(name: string, coordinator: 0 | 1, settings: object): Promis
 }
 
 const isPaged = (id: string) =>
-  receiver.messages.some(({ body }) => new RegExp(`${id} (is down|fails)`).test(JSON.stringify(body)));
+  receiver.messages.some(({ body }) =>
+    new RegExp(`${id} (is down|fails)`).test(JSON.stringify(body)),
+  );
 const heldBy = (id: string, cause: string) =>
   until(`${cause} to hold ${id}`, () =>
-    sql.count('alert', `state #>> '{facts,monitor,id}' = $1 and state #>> '{tracks,0,held,by}' = $2`, [id, cause]),
+    sql.count(
+      'alert',
+      `state #>> '{facts,monitor,id}' = $1 and state #>> '{tracks,0,held,by}' = $2`,
+      [id, cause],
+    ),
   );
 
 test('a chain is followed to its end, and only that pages', async () => {
   const host = await watch('host', 0, { ...RARELY, labels: { kind: 'host' } });
-  const gateway = await watch('gateway', 1, { ...RARELY, dependsOn: [{ labels: { kind: 'host' } }] });
+  const gateway = await watch('gateway', 1, {
+    ...RARELY,
+    dependsOn: [{ labels: { kind: 'host' } }],
+  });
   const shop = await watch('shop', 0, { dependsOn: [gateway] });
   for (const id of [host, gateway, shop]) network.voteAll(id, 'down');
   await heldBy(shop, gateway);
@@ -74,7 +92,9 @@ test('dependents share the checks of a healthy dependency, and wait for none tha
   const healthy = await watch('healthy', 1, RARELY);
   await api.create('paused', { enabled: false });
   const names = Array.from({ length: 8 }, (_, i) => `service${i}`);
-  const ids = await Promise.all(names.map((name) => watch(name, 0, { dependsOn: [healthy, 'paused'] })));
+  const ids = await Promise.all(
+    names.map((name) => watch(name, 0, { dependsOn: [healthy, 'paused'] })),
+  );
   const countChecks = async () => (await api.rounds(healthy)).data.length;
   const [before, beganAtMs] = [await countChecks(), Date.now()];
   for (const id of ids) network.voteAll(id, 'down');
