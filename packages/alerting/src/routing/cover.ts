@@ -99,9 +99,10 @@ function coverRecovery(decision: Decision, notifying: Notifying): Decision | nul
   const willSend = (peer: AlertState): boolean => {
     const theirs = findReceiver(peer, receiver.channel);
     if (theirs?.onResolve !== true || logOf(theirs).isCovered) return false;
-    return isFiring(theirs) || logOf(theirs).lastNotifiedAtMs === context.atMs;
+    // Of several that paged, as before a merge, the first to send stands for the others.
+    return isFiring(theirs) ? isCovered : logOf(theirs).lastNotifiedAtMs === context.atMs;
   };
-  if (isCovered && groups.findPeer(alert, willSend) !== undefined)
+  if (groups.findPeer(alert, willSend) !== undefined)
     return { receiver: withLog(decision.receiver, { lastNotifiedAtMs }), steps: [] };
   // A monitor with a long interval must not put off the news that the fault has ended.
   const endedAtMs = groups.faultEndedAt(alert);

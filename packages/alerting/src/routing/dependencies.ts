@@ -122,7 +122,8 @@ export function inhibition(
   alert: AlertState,
   context: Context,
 ): Suppression | null {
-  if (one.dependsOn.length === 0) return null;
+  // Whoever splits an incident off says that it has a fault of its own.
+  if (one.dependsOn.length === 0 || alert.member === null) return null;
   const { atMs, causes } = context;
   const {
     facts: { settleMs },

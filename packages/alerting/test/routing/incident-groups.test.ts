@@ -153,7 +153,16 @@ test.each([
   expect(bench.takeSent()).toEqual([`ada opened ${paged}`]);
 });
 
-test('merged incidents escalate once', () => {
+test('a dependent that is split off pages while its dependency is down', () => {
+  const bench = start({}, 'gateway');
+  bench.open('a', { dependsOn: ['gateway'] });
+  expect(bench.takeSent()).toEqual([]);
+  const { alerts } = bench.state;
+  store(bench, splitOff(alerts.get('a')!, [alerts.get('gateway')!], bench.atMs));
+  expect(bench.takeSent()).toEqual(['ada opened a']);
+});
+
+test('merged incidents escalate once, and recover once', () => {
   const bench = start({ escalate: [{ afterMs: 3 * MINUTE, notify: ['bo'] }] }, 'a');
   bench.open('b');
   store(
@@ -165,6 +174,8 @@ test('merged incidents escalate once', () => {
   );
   bench.wait(HOUR);
   expect(bench.takeSent()).toEqual(['ada opened b', 'bo escalated a']);
+  for (const key of ['a', 'b']) bench.resolve(key);
+  expect(bench.takeSent().toSorted()).toEqual(['ada resolved b', 'bo resolved a']);
 });
 
 test('one that joins an acknowledged group inherits that, and sends no overdue reminder', () => {

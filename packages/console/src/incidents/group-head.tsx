@@ -30,6 +30,8 @@ interface HeadProps {
   readonly lead: IncidentResource;
 }
 
+const MAX_NAMED = 3;
+
 type Action = 'update' | 'note' | 'write-up';
 
 export function GroupHead({ group, lead }: HeadProps) {
@@ -117,10 +119,17 @@ function Title({
   );
 }
 
+function nameSome(members: readonly IncidentResource[]): string {
+  const names = members.slice(0, MAX_NAMED).map(({ monitorName }) => monitorName);
+  const more = members.length - names.length;
+  return names.join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
 function Summary({ group: { members }, lead }: HeadProps) {
   const { beganAt, endedAt } = spanOfGroup(members);
   const { reason, regionsDown, regions } = lead;
-  const acknowledged = members.some(needsAnswer) ? null : lead.acknowledged;
+  const { acknowledged } = lead;
+  const waiting = members.filter(needsAnswer);
   const { sentence } = tellCause(lead);
   return (
     <>
@@ -137,6 +146,7 @@ function Summary({ group: { members }, lead }: HeadProps) {
           <>
             {' · '}Acknowledged by <Person actor={acknowledged.by} />
             <AckUntil alert={lead} />
+            {waiting.length > 0 && <bdi>, except {nameSome(waiting)}</bdi>}
           </>
         )}
       </p>

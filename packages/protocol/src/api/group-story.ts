@@ -47,7 +47,13 @@ function listWaves(members: Members, isEnd: boolean): GroupChange[] {
   }
   return waves.map(({ at, lastAt, name, count }) => {
     const what = count === 1 ? `Outage of ${name}` : `${count} ${isEnd ? '' : 'more '}outages`;
-    return { at: isEnd ? lastAt : at, isEnd, text: `${what} ${isEnd ? 'resolved' : 'confirmed'}` };
+    const seconds = Math.ceil((Date.parse(lastAt) - Date.parse(at)) / 1_000);
+    const within = seconds > 1 ? ` within ${seconds} s` : '';
+    return {
+      at: isEnd ? lastAt : at,
+      isEnd,
+      text: `${what} ${isEnd ? 'resolved' : 'confirmed'}${within}`,
+    };
   });
 }
 

@@ -243,11 +243,10 @@ function describeEnd(message: IncidentMessage, time: LocalTime): Words {
   // No round has ended it: a person has, or a change of its monitor.
   if (trace === null && verdict !== 'up')
     return { title: summary, lead, facts: [fact('Lasted', length)] };
+  const { recovered = 0, down = 0 } = message.others ?? {};
+  const rest = down === 0 ? '' : `; ${down} more ${down === 1 ? 'is' : 'are'} not up yet`;
   return {
-    ...writeHeadline(
-      monitor.name,
-      `is up again after ${length}${countOthers(message.others?.recovered)}`,
-    ),
+    ...writeHeadline(monitor.name, `is up again after ${length}${countOthers(recovered)}${rest}`),
     lead,
   };
 }
