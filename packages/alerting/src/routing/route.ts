@@ -30,6 +30,7 @@ import { LIVES } from '../monitor-lifecycle/life.ts';
 import { ackEndsAt, acknowledge, expireAck } from './acknowledgement.ts';
 import { cover } from './cover.ts';
 import { listInheritedAcks } from './group-acks.ts';
+import { suppressSharedFlapping } from './group-flapping.ts';
 import { planSummaries, withGroup } from './group-news.ts';
 import { IncidentGroups } from './incident-groups.ts';
 import { rerouted } from './reroute.ts';
@@ -283,19 +284,12 @@ class Turn {
     this.#alerts.set(key, alert);
     const suppression = alert.over === null ? suppressAlert(alert, this.#context) : null;
     const explained = suppression ?? findExplanation(alert, this.#context);
+    const turn = { alerts: this.#alerts, groups: this.#incidentGroups, context: this.#context };
     const receivers = receiversOf(alert).map((receiver) => {
-      const alone = decide(
-        alert,
-        receiver,
-        receiver.sendExplained ? suppression : explained,
-        this.#context,
-      );
-      const decision = cover(alone, {
-        alert,
-        receiver,
-        groups: this.#incidentGroups,
-        context: this.#context,
-      });
+      const own = receiver.sendExplained ? suppression : explained;
+      const held = suppressSharedFlapping(alert, receiver, turn) ?? own;
+      const alone = decide(alert, receiver, held, this.#context);
+      const decision = cover(alone, { ...turn, alert, receiver });
       for (const step of decision.steps) this.#queue(alert, decision.receiver, step);
       return decision.receiver;
     });

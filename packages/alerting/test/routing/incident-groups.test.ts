@@ -193,3 +193,29 @@ test('a member outlasts a fault whose other members are forgotten', () => {
   bench.wait(HOUR);
   expect(bench.takeSent()).toEqual(['ada opened b']);
 });
+
+test('a fault that flaps tells each person once, and pages once if it lasts', () => {
+  const bench = start({ routes: [{ match: { monitors: ['theirs'] }, notify: ['bo'] }] });
+  const ids = ['a', 'b', 'c', 'theirs'];
+  const fail = (nth: number, forMs: number) => {
+    for (const id of ids) bench.open(`${id}${nth}`, { ...SAME, monitor: { id } });
+    bench.wait(forMs);
+    for (const id of ids) bench.resolve(`${id}${nth}`, { monitor: { id } });
+    bench.wait(3 * MINUTE);
+    return bench.takeSent();
+  };
+  for (const nth of [1, 2]) fail(nth, MINUTE);
+  expect(fail(3, MINUTE)).toEqual([
+    'ada opened flapping/a',
+    'bo opened flapping/theirs',
+    'ada updated flapping/a',
+    'bo updated flapping/theirs',
+  ]);
+  expect(fail(4, 10 * MINUTE).filter((sent) => sent.includes('opened'))).toEqual([
+    'ada opened b4',
+    'bo opened theirs4',
+  ]);
+  bench.wait(HOUR);
+  expect(bench.takeSent()).toEqual(['ada resolved flapping/a', 'bo resolved flapping/theirs']);
+  expect(bench.state.alerts.size).toBe(0);
+});
