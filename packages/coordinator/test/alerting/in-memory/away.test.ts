@@ -112,6 +112,10 @@ test('one fault is one call, whose key also answers for a monitor that joins lat
   await network.stored();
   expect((await api.incidentOf('rack-3', 'open')).group).toMatchObject({ size: 3 });
   expect(listCalls()).toHaveLength(1);
+  for (const id of all) network.voteAll(id, 'up');
+  for (const id of all) await heard('first', id, 'monitoring.recovered');
+  const isSecondRecovery = `channel = 'desk' and payload @> '{"type": "monitoring.recovered", "topic": "outage.unrecorded"}'`;
+  expect(await sql.count('outbox', isSecondRecovery)).toBe(0);
   for (const id of all) await callOk(api, 'DELETE', `/v1/monitors/${id}`);
   await callOk(api, 'DELETE', '/v1/channels/desk');
 });

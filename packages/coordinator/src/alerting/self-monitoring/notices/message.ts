@@ -10,7 +10,7 @@ import {
   type Unknowns,
 } from '../../messages/kinds/unknown.ts';
 import { isCutOff } from './lost-notices.ts';
-import { UNKNOWN_MONITORS, type Evaluation, type FiringNotice } from './notices.ts';
+import { UNKNOWN_MONITORS, type Evaluation } from './notices.ts';
 
 /** For all channels: one message for each topic that started to fail, and one for each that recovered. */
 export function messagesOf(
@@ -35,15 +35,4 @@ export function messagesOf(
       ? [monitoringMessageOf({ ...unknown, isCutOff: pending.some(isCutOff) }, nowMs, apiUrl)]
       : []),
   ];
-}
-
-/** The recoveries of the notices that the channel got past the outbox. */
-export function recoveriesFor(
-  channel: string,
-  ended: readonly FiringNotice[],
-  nowMs: number,
-  apiUrl: string,
-): NoticeMessage[] {
-  const known = ended.filter(({ channels }) => channels?.includes(channel) === true);
-  return recoveredMessages(known, nowMs, apiUrl);
 }

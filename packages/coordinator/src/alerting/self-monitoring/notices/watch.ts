@@ -8,12 +8,14 @@ import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import { enqueue, enqueueForAll } from '../../delivery/enqueue.ts';
+import { recoveredMessages } from '../../messages/kinds/notice.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { polled } from '../../../platform/store/has-rows.ts';
 import { DatabaseAwayNotice, type DirectDeps } from './database-away.ts';
 import { Reconnection } from './lost-notices.ts';
-import { messagesOf, recoveriesFor } from './message.ts';
+import { messagesOf } from './message.ts';
+import { findOwedRecoveries } from './owed-recoveries.ts';
 import {
   endNotices,
   isStored,
@@ -247,7 +249,11 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     for (const message of messages) await enqueueForAll(tx, message);
     // Also personal channels, which are notified of unrecorded outages.
     for (const id of new Set(after.ended.flatMap(({ channels = [] }) => channels))) {
-      const recoveries = recoveriesFor(id, after.ended, nowMs, apiUrl);
+      const recoveries = recoveredMessages(
+        await findOwedRecoveries(tx, id, after.ended),
+        nowMs,
+        apiUrl,
+      );
       for (const message of recoveries) await enqueue(tx, [id], message);
       messages.push(...recoveries);
     }

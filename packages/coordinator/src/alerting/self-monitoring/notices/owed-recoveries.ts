@@ -1,0 +1,25 @@
+/** Which of the notices that have ended still need a recovery in a channel. */
+import type { Queryable } from '../../../platform/store/database.ts';
+import { PER_GROUP } from '../../channels/per-group.ts';
+import { findAddressee } from '../../delivery/addressee.ts';
+import { selectContinuations } from '../../messages/carried-table.ts';
+import type { FiringNotice } from './notices.ts';
+
+/** If an incident has continued an outage, its recovery is enough for a phone. Other channels may track the notice by its key. */
+export async function findOwedRecoveries(
+  db: Queryable,
+  channel: string,
+  ended: readonly FiringNotice[],
+): Promise<FiringNotice[]> {
+  const known = ended.filter(({ channels }) => channels?.includes(channel) === true);
+  const addressee = await findAddressee(db, channel);
+  if (addressee === null || PER_GROUP[addressee.stored.definition.type] !== 'page') return known;
+  const owed: FiringNotice[] = [];
+  for (const notice of known) {
+    const { topic, subject, sinceMs } = notice;
+    const incidents =
+      topic === 'outage.unrecorded' ? await selectContinuations(db, [subject], sinceMs) : [];
+    if (incidents.length === 0) owed.push(notice);
+  }
+  return owed;
+}
