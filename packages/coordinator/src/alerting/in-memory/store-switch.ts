@@ -34,6 +34,8 @@ import { SnapshotReader, type Snapshot } from './snapshot.ts';
 
 const STEP_MS = 500;
 const STOP_MS = 1_000;
+/** Longer than the wait between two renewals of a lease. */
+const RENEWAL_MS = 5_000;
 /** As long as a lease lasts. */
 const SILENT_TICKS = 2;
 /** A busy peer is not taken for lost, however short the ticks are. */
@@ -196,7 +198,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     if (obstacle === null || (this.#episode?.store.hasStoredAlerts === true && isWritable())) {
       this.#blockedSince = null;
       await this.#windDown(now);
-    } else if (now - (this.#blockedSince ??= now) >= this.#tickMs || this.#episode !== null) {
+    } else if (now - (this.#blockedSince ??= now) >= this.#patienceMs || this.#episode !== null) {
       await this.#step(obstacle, peers, now);
     }
     if (clock() - unstored.lastInMemoryMs > CARRIED_FOR_MS) this.#last = null;
@@ -204,6 +206,12 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     else this.#peers.tell();
     const isCalm = obstacle === null && this.#episode === null;
     return Math.min(this.plan.everyMs, isCalm ? Infinity : STEP_MS);
+  }
+
+  /** A lease can run out between the database's return and its next renewal. Starting again for that would page twice. */
+  get #patienceMs(): number {
+    const { isFresh, isDatabaseUnavailable } = this.deps.loop();
+    return isFresh || isDatabaseUnavailable ? this.#tickMs : Math.max(this.#tickMs, RENEWAL_MS);
   }
 
   async #step(obstacle: Obstacle, peers: readonly Presence[], now: number): Promise<void> {
