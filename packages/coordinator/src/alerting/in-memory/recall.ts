@@ -22,7 +22,7 @@ import { selectIncidents } from '../../platform/store/incidents.ts';
 import { selectRoutingState } from '../messages/alerts-table.ts';
 import type { Carried } from '../messages/carried-table.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
-import { hasWarning } from '../messages/kinds/warning.ts';
+import { isWarning } from '../messages/kinds/warning.ts';
 import { selectAckTimes } from '../repair/repair-table.ts';
 import type { SentPages } from '../repair/sent-pages.ts';
 import type { Handover } from './hand-over.ts';
@@ -157,7 +157,7 @@ function listAcks({ state, events, messages, conditions }: Snapshot) {
   ];
   return all.flatMap(({ id, facts: { key, ack }, isRouted }): (Ack & { isRouted: boolean })[] => {
     const message = messages.get(id);
-    if (!message || !(isIncident(message) || hasWarning(message)) || !message.acknowledged)
+    if (!message || !(isIncident(message) || isWarning(message)) || !message.acknowledged)
       return [];
     const { by, name = by, note } = message.acknowledged;
     const atMs = parseTimestamp(message.at);
