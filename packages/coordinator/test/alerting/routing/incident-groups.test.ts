@@ -111,7 +111,7 @@ test('one SMS, one call and one recovery, also over a restart', async () => {
     twilio.sent.filter(({ form }) => form['To'] === to && form[field]?.includes('shop-'));
   const alerts = [{ notify: 'person:ada@example.com' }, { notify: 'hook' }];
   const first = await fail('shop-1', '192.0.2.7', { alerts });
-  const [, unrelated] = await Promise.all([
+  const [second, unrelated] = await Promise.all([
     fail('shop-2', '192.0.2.7', { alerts }),
     fail('blog', '192.0.2.8', { alerts }),
   ]);
@@ -125,6 +125,13 @@ test('one SMS, one call and one recovery, also over a restart', async () => {
     );
   await network.stored();
   await delivered();
+  const listPaged = async (id: string) =>
+    (await network.api.incident(id)).timeline
+      .flatMap((one) =>
+        one.type === 'notified' && one.message === 'incident.opened' ? one.channel : [],
+      )
+      .toSorted();
+  expect(await listPaged(second)).toEqual(await listPaged(first));
 
   await network.restart();
   const last = await fail('shop-3', '192.0.2.7', { alerts });
