@@ -42,16 +42,13 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
   });
   const ntfyPort = await freePort();
   await once(ntfy.listen(ntfyPort, '127.0.0.1'), 'listening');
-  const [target, browser, meter] = [
-    await startTarget(),
-    await startChromium(chromium),
-    new TaskMeter(),
-  ];
+  const [browser, meter] = [await startChromium(chromium), new TaskMeter()];
+  const targets: Awaited<ReturnType<typeof startTarget>>[] = [];
   const faults: string[] = [];
   afterAll(async () => {
     process.stdout.write(meter.table);
     await browser.close();
-    await target.close();
+    for (const target of targets) await target.close();
     ntfy.close();
   });
 
@@ -81,6 +78,10 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
   const ada = await device();
 
   async function alertOf(name: string): Promise<Published['actions'][number]> {
+    // Each on its own server, so that their outages are no group.
+    const target = await startTarget();
+    targets.push(target);
+    target.fail('all');
     await api.call('POST', '/v1/monitors', { name, url: target.url, interval: '5s' });
     const alert = await until(`an alert of ${name}`, () =>
       published.find(({ title }) => title.includes(name)),
@@ -137,7 +138,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
   });
 
   test("a scanner's browser acknowledges nothing; the recipient's does, signed out, with the tap on the link", async () => {
-    target.fail('all');
     const link = pathOf((await alertOf('Checkout')).url);
     const scanner = await device();
     const refused = scanner.waitForResponse((one) => one.url().endsWith('/session'));

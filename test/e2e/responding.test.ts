@@ -179,9 +179,10 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     await page.waitForURL(/\/incidents\/[\w-]+$/);
     incident = page.url();
     const steps = page.getByRole('list', { name: 'Steps since' }).getByRole('listitem');
-    for (const name of [/^Notified\+/, /^Evidence sealed\+/])
+    // The group's page may have left before this member failed.
+    for (const name of [/^Notified[+−]/, /^Evidence sealed\+/])
       await steps.filter({ hasText: name }).waitFor();
-    await button('Acknowledge').click();
+    await button('Acknowledge all 2').click();
     await page.getByText('Not needed: acknowledged').waitFor();
     for (const viewport of [PHONE, DESKTOP]) {
       await page.setViewportSize(viewport);
