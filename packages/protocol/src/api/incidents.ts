@@ -229,13 +229,10 @@ const Note = writtenText(Type.String({ minLength: 1, maxLength: 4_000 }), 'lines
 export const IncidentAckInput = Strict({
   note: Type.Optional(Note),
   for: Type.Optional(DurationInput),
-});
-
-export const GroupAckInput = Strict({
-  ...IncidentAckInput.properties,
   group: Type.Optional(
     Type.Boolean({
-      description: 'Also the other open incidents of its group, and those that join it later.',
+      description:
+        'Also the other open incidents of its group, and those that join it later. A warning has no group.',
     }),
   ),
 });

@@ -1,7 +1,7 @@
 /** Actions on an incident: acknowledge, escalate, add a note, resolve manually. */
 import {
   Escalated,
-  GroupAckInput,
+  IncidentAckInput,
   IncidentResolveInput,
   IncidentNoteInput,
   IncidentNoteResource,
@@ -46,7 +46,7 @@ export function incidentAckRoutes(
       'Acknowledge an incident until it gets worse, or `for` (default: the `ackTimeout` of its route) ' +
       'has passed. Only an acknowledgement with `for` replaces another',
     params: Path,
-    body: GroupAckInput,
+    body: IncidentAckInput,
     response: { 200: IncidentNoteResource },
     handler: async (asked) => {
       const {
