@@ -329,7 +329,7 @@ describe('a restart', () => {
   });
 });
 
-test('a ping that cannot be stored is answered 503, and the address is not logged', async () => {
+test('a ping that cannot be stored is answered 503 and counts later, and the address is not logged', async () => {
   const path = pathOf(await write('away', DAILY));
   await ping(path);
   await network.api.verdict('away', 'up');
@@ -339,11 +339,11 @@ test('a ping that cannot be stored is answered 503, and the address is not logge
   expect(network.logs.some((line) => line.msg === 'request failed')).toBe(true);
   expect(network.logs.filter((line) => JSON.stringify(line).includes(secret))).toEqual([]);
   proxy.restore();
+  await network.api.incidentOf('away', 'open');
   await until('a ping to be stored', async () => (await ping(path)) === 200);
+  await network.api.incidentOf('away', 'resolved');
   const pings = await network.api.get<{ data: PingResource[] }>('/v1/monitors/away/pings');
-  expect(new Set(pings.data.map(({ kind }) => kind))).toEqual(new Set(['ok']));
-  const { data: rounds } = await network.api.rounds('away');
-  expect(rounds.map(({ verdict }) => verdict)).not.toContain('down');
+  expect(pings.data.map(({ kind }) => kind).join(' ')).toMatch(/^(ok )+fail ok$/);
 });
 
 test('a token that may only read does not see the address', async () => {
