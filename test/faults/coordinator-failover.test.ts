@@ -213,6 +213,10 @@ async function signGap(scene: Scene): Promise<boolean> {
 async function expectEvidence(scene: Scene, hasGap: boolean): Promise<void> {
   const { api, rootFile } = scene.network;
   const root = JSON.parse(await readFile(rootFile, 'utf8')) as RootFile;
+  // Few seeds put such a vote into an incident, so all batches are judged.
+  const namesLostNote = `seen not in (select note_digest from checkpoint where cosigned is not null
+                                      union select digest from recovered_note)`;
+  expect(await scene.onStandby.count('batch', namesLostNote)).toBe(0);
   const incidents = await scene.onStandby.rows<{ id: string }>(
     "select id from incident where not summary ? 'isRecovered'",
   );

@@ -37,6 +37,7 @@ export {
   onJob,
   onReceipt,
   onSeen,
+  onSeenCopy,
   onTraffic,
   onTailAnswer,
   onWitnessReply,

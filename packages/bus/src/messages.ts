@@ -21,6 +21,7 @@ import {
   receiptSubject,
   resultSubject,
   resultsOfShard,
+  seenCopySubject,
   seenNoticeParser,
   seenSubject,
   shortJobParser,
@@ -271,7 +272,9 @@ export function onWitnessReply(
 
 /** Broadcasts a cosigned checkpoint to all agents. */
 export function sendSeen(bus: Bus, notice: SeenNotice): boolean {
-  return bus.publish(seenSubject, encode(notice));
+  const data = encode(notice);
+  bus.publish(seenCopySubject, data);
+  return bus.publish(seenSubject, data);
 }
 
 export function onSeen(
@@ -280,6 +283,15 @@ export function onSeen(
   onMalformed: OnMalformed,
 ): Subscription {
   return listen(bus, seenSubject, seenNoticeParser, onMalformed, (notice) => handle(notice));
+}
+
+/** For coordinators, the sender included. */
+export function onSeenCopy(
+  bus: Bus,
+  handle: (notice: SeenNotice) => void,
+  onMalformed: OnMalformed,
+): Subscription {
+  return listen(bus, seenCopySubject, seenNoticeParser, onMalformed, (notice) => handle(notice));
 }
 
 function listen<T>(

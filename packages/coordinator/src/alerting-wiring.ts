@@ -29,6 +29,8 @@ import type { Closing } from './platform/runtime/closing.ts';
 /** What has happened outside the database, and so outlasts a reload of the coordinator's parts. */
 export interface Lasting {
   readonly pings: HeldPings;
+  /** The newest cosigned checkpoints. */
+  readonly citedNotes: string[];
   readonly sent: SentPages;
   readonly unstored: Unstored;
   /** Those that still need their recovery. */

@@ -16,6 +16,7 @@ import type { LeaseTimes } from './platform/leases/lease-manager.ts';
 import { HistoryThread } from './platform/offload/history-thread.ts';
 import { NewestResults } from './publishing/metrics/newest-results.ts';
 import { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.ts';
+import { keepCitedNotes } from './history/evidence/log/cited-notes.ts';
 import { takeCaptures } from './history/screenshots/index.ts';
 import { CauseAnalyser } from './alerting/causes/analyser.ts';
 import { SentPages } from './alerting/repair/sent-pages.ts';
@@ -61,6 +62,7 @@ export async function startCoordinator(
   let own: SelfMonitoring | null = null;
   const lasting: Lasting = {
     pings: new Map(),
+    citedNotes: [],
     sent: new SentPages(),
     unstored: new Unstored(),
     notices: new Map(),
@@ -83,6 +85,7 @@ async function start(
 ): Promise<{ url: string; own: SelfMonitoring | null }> {
   const { closing } = run;
   const common = await openCommon(config, log, run, statementTimeoutMs);
+  closing.add(await keepCitedNotes(common, lasting.citedNotes));
   const { database, bus, keyRings, retention, isOnTrial, clock, settled } = common;
   // The loop is built last, and earlier parts reach it through functions.
   const lagMs = (): number => loop.lagMs;

@@ -59,6 +59,9 @@ export const inboxOf = (client: string): string => `${inboxPrefix(client)}.>`;
 /** Pings that one coordinator cannot store, for the others. An empty request asks only whether one could. */
 export const passedPingSubject = `${inboxPrefix('coordinator')}.pings`;
 
+/** A copy of `seenSubject`, to which coordinators may not subscribe. */
+export const seenCopySubject = `${inboxPrefix('coordinator')}.seen`;
+
 /** Jobs for one agent, which no other can read. */
 export const directJobSubject = (agent: string): string => `${inboxPrefix(agent)}.job`;
 

@@ -153,6 +153,18 @@ export async function selectCheckpointPage(
   return rows.map(toCosigned);
 }
 
+/** Stores those of these cosigned notes that no checkpoint has. */
+export async function insertRecoveredNotes(db: Queryable, notes: readonly string[]): Promise<void> {
+  await db.query(
+    `insert into recovered_note (digest, note)
+     select digest, note from unnest($1::text[]) as note, sha256(convert_to(note, 'utf8')) as digest
+      where not exists (select from checkpoint where note_digest = digest)
+      order by digest
+     on conflict do nothing`,
+    [notes],
+  );
+}
+
 /** Cosigned notes by their digests in hex. */
 export async function selectNotes(
   db: Queryable,
@@ -160,7 +172,10 @@ export async function selectNotes(
 ): Promise<Map<string, string>> {
   const { rows } = await db.query<{ digest: string; cosigned: string }>(
     `select encode(note_digest, 'hex') as digest, cosigned from checkpoint
-      where note_digest = any (select decode(d, 'hex') from unnest($1::text[]) as d)`,
+      where note_digest = any (select decode(d, 'hex') from unnest($1::text[]) as d)
+     union all
+     select encode(digest, 'hex'), note from recovered_note
+      where digest = any (select decode(d, 'hex') from unnest($1::text[]) as d)`,
     [digests],
   );
   return new Map(rows.map(({ digest, cosigned }) => [digest, cosigned]));
