@@ -48,7 +48,8 @@ afterEach(async () => {
   await until('the pause', () => api.pauseAll().then(() => true));
 });
 
-const RARELY = { interval: '24h', mode: 'rotate' };
+/** A check that times out on a starved machine has no verdict, and holds no dependent. */
+const RARELY = { interval: '24h', timeout: '30s', mode: 'rotate' };
 
 /** Returns its id. The first coordinator runs the router. */
 async function watch(name: string, coordinator: 0 | 1, settings: object): Promise<string> {

@@ -195,10 +195,10 @@ test('links, keys, replies and the API acknowledge, and the incidents keep that'
       async () => (await listFiring(ada)).find(({ monitor }) => monitor === id)?.acknowledgedBy,
     );
   }
+  const { body: hooked } = await heard('first', 'hooked', 'monitoring.failing');
   for (const id of ['later', 'listed', 'sms-later']) fail(id);
   const later = await heard('ada', 'later', 'monitoring.failing');
   const laterCode = await findCode('sms-later');
-  const { body: hooked } = await heard('first', 'hooked', 'monitoring.failing');
   await heard('second', 'listed', 'monitoring.failing');
   const [listed, outage, ...others] = await listFiring(ben);
   expect([listed?.monitor, others]).toEqual(['listed', []]);
