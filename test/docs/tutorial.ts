@@ -60,9 +60,10 @@ export function shell(
   });
 }
 
+export const follow = (name: string, reader: Reader) => followPage(pageOf(name), reader);
+
 /** Returns how many commands it ran. */
-export async function follow(name: string, reader: Reader): Promise<number> {
-  const page = pageOf(name);
+export async function followPage(page: string, reader: Reader): Promise<number> {
   for (const [file, text] of filesIn(page)) await writeFile(join(reader.folder, file), text);
   const commands = commandsIn(page);
   for (const command of commands) {
@@ -73,7 +74,7 @@ export async function follow(name: string, reader: Reader): Promise<number> {
 }
 
 /** Commands that only look, and that a reader repeats until the change shows. */
-const LOOKS = /^trustmonitor (monitors|incidents|regions|check .*)( --open)?$/;
+const LOOKS = /^trustmonitor (agents|monitors|incidents|regions|check .*)( --open)?$/;
 const LOOK_EVERY_MS = 2_000;
 
 async function run({ line, prints }: Command, reader: Reader): Promise<string> {
