@@ -297,6 +297,15 @@ describe('the console', async () => {
     await heading('All monitors up');
   });
 
+  test('the overview does not say that all is up while the monitors cannot be read', async () => {
+    await page.route(/\/v1\/uptime\?/, (route) => route.abort());
+    server.tell(RELEASED);
+    await heading('Disconnected: this may be out of date');
+    await page.unroute(/\/v1\/uptime\?/);
+    server.tell(RELEASED);
+    await heading('All monitors up');
+  });
+
   test('the wall is not green while firing alerts cannot be read', async () => {
     const wall = new URL('/wall', page.url()).href;
     await page.route(/\/v1\/warnings\?/, (route) =>

@@ -11,6 +11,8 @@ interface Headline {
   readonly words: string;
 }
 
+export const STALE: Headline = { tone: 'unknown', words: 'Disconnected: this may be out of date' };
+
 export function headlineOf(counts: ReadonlyMap<ShownState, number>, firing = 0): Headline {
   const count = (...states: ShownState[]): number =>
     states.reduce((all, state) => all + (counts.get(state) ?? 0), 0);

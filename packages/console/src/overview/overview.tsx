@@ -12,7 +12,7 @@ import {
   type Hold,
   type ShownState,
 } from '../model/monitor-filter-and-sort.ts';
-import { headlineOf } from './headline.ts';
+import { headlineOf, STALE } from './headline.ts';
 import { regionShare, plural } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';
 import { Empty, ErrorMessage, LoadState, PageHead } from '../parts/basics.tsx';
@@ -61,7 +61,7 @@ export function OverviewPage() {
       <ErrorMessage error={error} retry={reload} />
       {data.some(({ monitor }) => monitor === DEMO_SHOP) && <TourStart />}
       {data.every(({ monitor }) => DEMO.has(monitor)) && <FirstRun regions={regions} />}
-      <Shown monitors={data} regions={regions} reload={reload} />
+      <Shown monitors={data} regions={regions} reload={reload} isStale={error !== null} />
     </>
   );
 }
@@ -73,9 +73,10 @@ interface ShownProps {
   readonly monitors: readonly MonitorUptime[];
   readonly regions: readonly RegionResource[];
   readonly reload: () => void;
+  readonly isStale: boolean;
 }
 
-function Shown({ monitors, regions, reload }: ShownProps) {
+function Shown({ monitors, regions, reload, isStale }: ShownProps) {
   const query = useQuery().toString();
   const filters = useMemo(() => readFilters(new URLSearchParams(query)), [query]);
   const hold = readHold(new URLSearchParams(query));
@@ -101,7 +102,7 @@ function Shown({ monitors, regions, reload }: ShownProps) {
   };
   return (
     <>
-      <Head counts={counts} held={held} regions={regions} total={monitors.length} />
+      <Head counts={counts} held={held} regions={regions} isStale={isStale} />
       <OpenNow incidents={incidents.data ?? NONE} />
       <Advice regions={regions} />
       <FilterBar filters={filters} counts={counts} hold={hold} held={held}>
@@ -160,12 +161,14 @@ interface HeadProps {
   readonly held: Held;
   readonly counts: ReadonlyMap<ShownState, number>;
   readonly regions: readonly RegionResource[];
-  readonly total: number;
+  readonly isStale: boolean;
 }
 
-function Head({ counts, held, regions, total }: HeadProps) {
+function Head({ counts, held, regions, isStale }: HeadProps) {
   const mayWrite = useMay('monitors:write');
-  const { tone, words } = headlineOf(counts, useContext(Firing).alerts.length);
+  const firing = useContext(Firing).alerts.length;
+  const { tone, words } = isStale ? STALE : headlineOf(counts, firing);
+  const total = [...counts.values()].reduce((all, count) => all + count, 0);
   const online = regions.filter((region) => region.alive > 0).length;
   return (
     <PageHead

@@ -11,7 +11,7 @@ import {
   readFilters,
   shownState,
 } from '../model/monitor-filter-and-sort.ts';
-import { headlineOf } from './headline.ts';
+import { headlineOf, STALE } from './headline.ts';
 import { shortReason } from '../model/reason.ts';
 import { capitalised, clockOf, latency, percent } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';
@@ -22,7 +22,6 @@ import { Firing } from '../warnings/firing.tsx';
 import { useNow } from '../model/now.ts';
 
 const MAX_TILES = 48;
-const STALE = { tone: 'unknown', words: 'Disconnected: this may be out of date' } as const;
 
 export function WallPage() {
   const query = useQuery();
