@@ -44,7 +44,8 @@ test('a region without a network is quarantined in two rounds, proves itself, an
   // It stays a member but gets only probation jobs, whose results are stored and not counted.
   const asked = await until('rounds without it', async () => {
     const { data } = await network.api.rounds('shop');
-    const [newest] = data;
+    // On a busy machine, all votes can miss their round's deadline.
+    const newest = data.find(({ verdict }) => verdict !== 'unknown');
     return newest !== undefined && newest.votes.every(({ region }) => region !== 'eu')
       ? newest
       : null;
