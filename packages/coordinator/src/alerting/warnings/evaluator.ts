@@ -142,8 +142,8 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
     else followed.waiting = [...followed.waiting, seen].slice(-MAX_WAITING_ROUNDS);
   }
 
-  #judge(followed: Followed, seen: Round): void {
-    for (const kind of this.deps.store.kinds) {
+  #judge(followed: Followed, seen: Round, kinds = this.deps.store.kinds): void {
+    for (const kind of kinds) {
       const before = followed.kinds[kind.name] ?? NOTHING;
       const after = this.#judgeSafely(kind, seen, before);
       if (after === before) continue;
@@ -201,10 +201,19 @@ export class WarningEvaluator extends BackgroundJob<WarningEvaluatorDeps> {
       };
     }
     for (const followed of all) this.#unloaded.delete(followed);
-    for (const followed of current) {
-      for (const seen of followed.waiting ?? []) this.#judge(followed, seen);
-      followed.waiting = null;
+    const openings = new Map(open.map((one) => [`${one.monitor}/${one.kind}`, one.openedAt]));
+    for (const followed of current) this.#judgeWaiting(followed, openings);
+  }
+
+  /** A round that waited for the database must not resolve what memory has paged for since. */
+  #judgeWaiting(followed: Followed, openings: ReadonlyMap<string, Date>): void {
+    for (const seen of followed.waiting ?? []) {
+      const isNews = ({ name, canPage }: WarningKind): boolean =>
+        !canPage ||
+        seen.round.openedAt >= (openings.get(`${seen.monitor.id}/${name}`)?.getTime() ?? 0);
+      this.#judge(followed, seen, this.deps.store.kinds.filter(isNews));
     }
+    followed.waiting = null;
   }
 
   #isCurrent(followed: Followed): boolean {

@@ -1,7 +1,9 @@
 /** The warning for a region that alone fails, over rounds of the real engine. */
 import { initialState, step } from '@trustmonitor/quorum';
+import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import { buildEngineConfig } from '../../../src/core/rounds/engine-config.ts';
+import { WarningEvaluator } from '../../../src/alerting/warnings/evaluator.ts';
 import { judgeRound, type Known } from '../../../src/alerting/warnings/judge.ts';
 import { REGION } from '../../../src/alerting/warnings/kinds/region.ts';
 import { resultOf } from '../../support/rows.ts';
@@ -85,4 +87,34 @@ test('a warning from memory outlasts the rounds that ask other regions', () => {
     return known.open?.length;
   });
   expect(open).toEqual([1, 1, 0]);
+});
+
+test.for([
+  { at: T0 - 5_000, writes: 0 },
+  { at: T0 + 5_000, writes: 1 },
+])('only a later round resolves a warning from memory: $writes writes', async ({ at, writes }) => {
+  const definition = monitorOf('shop');
+  const votes = members.map((one) => ({ ...one, agent: 'a', vote: 'up' as const, slow: false }));
+  const first = initialState(1, buildEngineConfig(definition));
+  const asked = step(first, { type: 'round.due', at, round: 'r', members });
+  const { state, effects } = step(asked.state, { type: 'votes', at, round: 'r', votes });
+  const effect = effects.find(({ type }) => type === 'round.closed');
+  const scheduled = { definition, state };
+  const warning = { monitor: 'shop', kind: 'region', regions: ['eu'], stage: 2 };
+  const written: unknown[] = [];
+  const evaluator = new WarningEvaluator({
+    scheduler: { get: () => scheduled },
+    roster: { addresses: () => [] },
+    store: {
+      kinds: [REGION],
+      load: () => Promise.resolve({ open: [{ ...warning, openedAt: new Date(T0) }], memories: [] }),
+      write: (all: unknown[]) => Promise.resolve(void written.push(...all)),
+    },
+    log: pino({ level: 'silent' }),
+  } as never);
+  evaluator.observe({ results: [], rounds: [{ scheduled, effect }], regions: [] } as never);
+  // The first run loads and judges, and the second writes.
+  await evaluator.run();
+  await evaluator.run();
+  expect(written).toHaveLength(writes);
 });
