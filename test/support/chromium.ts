@@ -6,6 +6,8 @@ import { chromium, type Browser, type BrowserContext, type Page } from 'playwrig
 const FULL_BROWSERS = ['chromium', 'chromium-browser', 'google-chrome'];
 /** The same engine without a browser's windows, tabs and services, which cost more than most pages. */
 const HEADLESS_SHELL = 'chromium-headless-shell';
+/** On a busy machine, the API's reference takes longer to draw than Playwright's 30 s. */
+const PATIENCE_MS = 120_000;
 
 /** The folder for screenshots, which CI keeps by default. Empty if they are disabled. */
 export const SCREENSHOTS =
@@ -73,6 +75,7 @@ export async function startChromium(
   // `newPage` also calls `newContext`.
   browser.newContext = async (options) => {
     const context = await newContext({ reducedMotion: 'reduce', ...options });
+    context.setDefaultTimeout(PATIENCE_MS);
     watchErrors(context, errors, isStrict);
     return context;
   };
