@@ -3,6 +3,7 @@
  * from the loop in memory and from acknowledgements. An outage that has no incident is an alert like any other here.
  */
 import {
+  CALM,
   FIRST_MEMORY_EVENT,
   NO_ALERTS,
   type AlertChange,
@@ -157,7 +158,8 @@ export class MemoryStore implements RoutingStore {
 
   /** Stops routing the unrecorded outages whose end nobody would report here. They are still handed over. */
   leaveOutages(isChecked: (monitor: string) => boolean): void {
-    const alerts = new Map(this.#state.alerts);
+    const [alerts, monitors] = [new Map(this.#state.alerts), new Map(this.#state.monitors)];
+    const recoveredAtMs = this.#deps.clock();
     for (const [monitor, { facts }] of this.#outages) {
       const alert = alerts.get(facts.key);
       if (alert === undefined || !this.isUnrecorded(facts.key) || isChecked(monitor)) continue;
@@ -165,8 +167,11 @@ export class MemoryStore implements RoutingStore {
       this.#outages.delete(monitor);
       this.#changes.delete(monitor);
       this.#ended.set(facts.key, alert);
+      // Its dependants wait as after a recovery, by when the database has both outages.
+      if (facts.verdict === 'down')
+        monitors.set(monitor, { ...(monitors.get(monitor) ?? CALM), recoveredAtMs });
     }
-    this.#state = { ...this.#state, alerts };
+    this.#state = { ...this.#state, alerts, monitors };
   }
 
   /** Ignores one that is no newer than the monitor's last. */

@@ -348,6 +348,17 @@ test('an outage that is left to another coordinator stops escalating here, and i
   expect(await after(1, 'shop opened')).toEqual(['boss: shop escalated']);
 });
 
+test('a dependant stays silent when its dependency is left to another coordinator', async () => {
+  await setRouting({ notify: ['ops'] });
+  await loseDatabase();
+  expect(await after(0, 'db opened', 'orders opened')).toEqual(['ops: db opened']);
+  await after(300);
+  memory!.leaveOutages((monitor) => monitor === 'orders');
+  expect(await after(8)).toEqual([]);
+  await regainDatabase();
+  expect(await after(1, 'orders opened', 'db opened')).not.toContain('ops: orders opened');
+});
+
 test('flapping that began in memory ends in the database', async () => {
   await setRouting({ notify: ['ops'] });
   await loseDatabase();
