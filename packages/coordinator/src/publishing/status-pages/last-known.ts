@@ -8,8 +8,8 @@ import type { StoredPage } from './tables/status-pages-table.ts';
 import type { PageView } from './view/view.ts';
 
 const EVERY_MS = 30_000;
-/** Many or large pages are read less often, so that this takes a hundredth of the time. */
-const REST_FACTOR = 100;
+/** Many or large pages are read less often, so that this takes a thirtieth of the time. */
+const REST_FACTOR = 30;
 const LONGEST_REST_MS = 600_000;
 
 interface Deps extends TaskDeps {
@@ -24,6 +24,7 @@ export class LastKnownViews extends BackgroundJob<Deps> {
     everyMs: EVERY_MS,
   } as const;
   readonly #views = new Map<string, { readonly version: string; readonly view: PageView }>();
+  #lastTookMs = 0;
 
   /** Never of an earlier definition, which may have shown more, to fewer people. */
   get({ page, version }: StoredPage): PageView | undefined {
@@ -49,7 +50,10 @@ export class LastKnownViews extends BackgroundJob<Deps> {
       if (clock() - (this.get(stored)?.atMs ?? 0) < EVERY_MS / 2) continue;
       await this.load(stored, database).catch((error: unknown) => this.fail(error));
     }
-    const restMs = (performance.now() - beganMs) * REST_FACTOR;
+    const tookMs = performance.now() - beganMs;
+    // One slow run, as after a start or the database's return, says nothing about the pages' size.
+    const restMs = Math.min(tookMs, this.#lastTookMs) * REST_FACTOR;
+    this.#lastTookMs = tookMs;
     return Math.min(Math.max(EVERY_MS, restMs), LONGEST_REST_MS);
   }
 }
