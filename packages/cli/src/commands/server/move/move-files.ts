@@ -11,6 +11,7 @@ import { renderTrust } from '@trustmonitor/servers';
 import { quoted } from '../../../platform/data-folder/env-file.ts';
 import { writeAtomically } from '../../../platform/data-folder/files.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
+import { COMMAND_SETTINGS } from '../../../platform/setting-list.ts';
 import type { Installation } from '../../../supervisor/backup/installation.ts';
 import { asLibpqReads } from '../../../supervisor/server/database-url.ts';
 import { enrolledAmong } from '../../../supervisor/stack/key-ring.ts';
@@ -111,7 +112,8 @@ async function writeAgentSettings(
   if (existsSync(authorities))
     await cp(authorities, join(dataDirectory, 'server-ca.pem'), { dereference: true });
   await writeSettings(join(dataDirectory, 'agent.env'), {
-    ...(agent === OWN_AGENT.agent && { TM_ALLOW_TARGETS: OWN_TARGETS }),
+    TM_ALLOW_TARGETS:
+      agent === OWN_AGENT.agent ? OWN_TARGETS : COMMAND_SETTINGS.up.TM_ALLOW_TARGETS.fallback,
     ...keepSettings(
       Object.values(AGENT_SETTINGS).map(({ name }) => name),
       from,
