@@ -38,7 +38,9 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
           <SectionTabs page={route.page} />
           <OwnProblems />
           {firing.hasFailed && ['overview', 'incidents'].includes(route.page) && (
-            <p className="duty-warning">Firing alerts may be missing here: reading them failed.</p>
+            <p className="duty-warning unread-alerts">
+              Firing alerts may be missing here: reading them failed.
+            </p>
           )}
           {children}
         </main>
