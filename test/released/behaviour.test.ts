@@ -95,7 +95,11 @@ function judgeTarget(api: ApiClient, id: string): Promise<string> {
 
 async function ping(api: ApiClient, id: string, rest: string): Promise<string> {
   const { pathname } = new URL((await api.monitor(id)).pingUrl!);
-  const { status, body } = await api.call<{ recorded?: string }>('GET', pathname + rest);
+  const { status, body } = await until(`an answer to the ping of ${id}`, async () => {
+    const answer = await api.call<{ recorded?: string }>('GET', pathname + rest);
+    // A busy server tells a job to retry.
+    return answer.status !== 503 && answer;
+  });
   return body.recorded ?? String(status);
 }
 
