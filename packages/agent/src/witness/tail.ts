@@ -35,6 +35,8 @@ export class Tail {
   readonly #records: StoredRecord[];
   readonly #restored: Restored | null;
   #times: Times;
+  /** The time of the last cosignature, as the file has it. */
+  #writtenMs: number;
 
   private constructor(
     folder: string,
@@ -47,6 +49,7 @@ export class Tail {
     this.#folder = folder;
     this.#records = records;
     this.#times = times;
+    this.#writtenMs = times.cosignedAtMs;
   }
 
   /** Throws `message.malformed` if the times are damaged. Writes nothing: the disk may be full. */
@@ -92,8 +95,9 @@ export class Tail {
       await ensureFolder(this.#folder);
       await writeDurably(join(this.#folder, 'first'), String(Math.floor(nowMs)));
     }
-    if (Math.abs(nowMs - this.#times.cosignedAtMs) < TIME_PRECISION_MS) return;
-    await this.#write({ ...this.#times, cosignedAtMs: Math.floor(nowMs) });
+    const times = { ...this.#times, cosignedAtMs: Math.floor(nowMs) };
+    if (Math.abs(nowMs - this.#writtenMs) < TIME_PRECISION_MS) this.#times = times;
+    else await this.#write(times);
   }
 
   noteCrossed(untilMs: number): Promise<void> {
@@ -138,5 +142,6 @@ export class Tail {
     await ensureFolder(this.#folder);
     await rewriteJson(join(this.#folder, 'times.json'), times);
     this.#times = times;
+    this.#writtenMs = times.cosignedAtMs;
   }
 }

@@ -15,8 +15,8 @@ import { selectIncident } from '../../../src/platform/store/incidents.ts';
 import { END_RESTORED_OUTAGES, insertChanges } from '../../../src/platform/store/timeline.ts';
 import { testStore } from '../../support/database.ts';
 import { monitorOf } from '../../support/scheduled.ts';
-import { insertMonitor, newId } from '../../support/rows.ts';
-import { insertSpans } from '../../support/timeline.ts';
+import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
+import { insertSpans, insertTimedRounds } from '../../support/timeline.ts';
 
 const { database } = await testStore();
 const MINUTE = 60_000;
@@ -113,6 +113,28 @@ test('one that was open when the server was lost ends when witnesses last saw th
   expect(await readSpans('cart')).toEqual([['down', 100, 200]]);
   const awaitingRecovery = await database.query('select incident from doubted_incident');
   expect(awaitingRecovery.rows).toEqual([{ incident: id }]);
+});
+
+test('it is not up again before a check says so, although the last verdict still stood', async () => {
+  await insertMonitor(database, 'till');
+  const beganMs = Date.now() - 4_000;
+  const rounds = [beganMs, beganMs + 3_000].map((ms) =>
+    roundRow({ id: newId(ms), monitor: 'till', verdict: 'up', openedAtMs: ms, closedAtMs: ms }),
+  );
+  await insertTimedRounds(database, rounds);
+  await database.query(
+    "update monitor_state set last_round_at = $1, traced_at = $1 where monitor = 'till'",
+    [new Date(beganMs + 3_000)],
+  );
+  const opening = step('till', newId(beganMs + 1_000), beganMs + 1_000);
+  await recoverIncidents(database, [{ ...opening, witnessedUntilMs: beganMs + 2_000 }]);
+
+  const at = (seconds: number) => (beganMs + seconds * 1_000 - MIDNIGHT) / MINUTE;
+  expect(await readSpans('till')).toEqual([
+    ['up', at(0), at(1)],
+    ['down', at(1), at(2)],
+    ['up', at(3), expect.any(Number)],
+  ]);
 });
 
 test('a long pause between the rounds of a recovery is down, as the records prove', async () => {

@@ -27,7 +27,7 @@ import { selectIncident, type IncidentSummary } from '../../../platform/store/in
 import { selectMonitor } from '../../../platform/store/monitors.ts';
 import { overwriteSpan } from '../../../platform/store/timeline.ts';
 import { insertEndedIncident } from '../log/gap-table.ts';
-import { bridgeBackup, listUnmeasured } from './restored-outage.ts';
+import { bridgeBackup, expireLastVerdict, listUnmeasured } from './restored-outage.ts';
 
 const REASON = 'recovered from the witnesses after a restore; its checks are lost';
 
@@ -117,7 +117,11 @@ async function recoverIncident(
     note,
     isPublic: false,
   });
-  if (restored === null) return outages;
+  if (restored === null)
+    return [
+      ...outages,
+      ...(resolvedAt === null ? await expireLastVerdict(tx, monitor, endMs) : []),
+    ];
   const lastMs = Math.max(findStart(last.statement.predicate), ...outages.map(({ toMs }) => toMs));
   return [
     ...(await bridgeBackup(tx, restored, findStart(first.statement.predicate))),
