@@ -60,16 +60,9 @@ const failing: string[] = [];
 /** The latest stored incident of each monitor. */
 const incidents = new Map<string, Uuid7>();
 
+const STATE = ['alert_event', 'alert', 'alert_group', 'alert_monitor', 'carried_alert', 'silence'];
 beforeEach(async () => {
-  for (const table of [
-    'alert_event',
-    'alert',
-    'alert_group',
-    'alert_monitor',
-    'carried_alert',
-    'silence',
-  ])
-    await sql.rows(`delete from ${table}`);
+  for (const table of STATE) await sql.rows(`delete from ${table}`);
   await setRouting(ESCALATING);
   nowMs += 1_000;
   memory = null;
@@ -109,11 +102,8 @@ async function happen(
 ): Promise<void> {
   const id = step === 'opened' || memory !== null ? newId(atMs) : incidents.get(monitor)!;
   const verdict = step === 'resolved' ? 'up' : 'down';
-  const facts = incidentFacts(monitorOf(monitor, MONITORS[monitor]), {
-    id,
-    verdict,
-    regionsDown: [],
-  });
+  const definition = monitorOf(monitor, MONITORS[monitor]);
+  const facts = incidentFacts(definition, { id, verdict, regionsDown: [] });
   const about = { incident: id, monitor: { id: monitor, name: monitor, target: '' } };
   const message = incidentMessage({
     ...about,
