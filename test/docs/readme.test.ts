@@ -12,7 +12,8 @@ test('the README verifies a proof, calls the API, and adds an agent in another r
   skip,
 }) => {
   const tools = { folder: '.', env: { PATH: process.env['PATH'] ?? '' } };
-  if (!(await shell('command -v curl && command -v jq', tools)).ok) skip('curl or jq is missing');
+  if (!(await shell('command -v curl && command -v jq && command -v ps', tools)).ok)
+    skip('curl, jq or ps is missing');
   const stack = await startStack('readme');
   onTestFinished(() => stack.end());
   await mkdir(stack.at('bin'));
@@ -21,7 +22,14 @@ test('the README verifies a proof, calls the API, and adds an agent in another r
   const reader = { folder: stack.at(), env: { PATH: `${stack.at('bin')}:${tools.env.PATH}` } };
   const startInBackground = async (line: string): Promise<string> => {
     const { output } = await shell(`exec 3>&1 >agent.log 2>&1; 3>&- ${line} echo $! >&3`, reader);
-    onTestFinished(() => void process.kill(Number.parseInt(output), 'SIGKILL'));
+    onTestFinished(async () => {
+      const pid = Number.parseInt(output);
+      // The command passes this signal on to the agent, and ends after it.
+      process.kill(pid, 'SIGTERM');
+      await until('the agent to end', async () =>
+        /^\s*(Z|$)/.test((await shell(`ps -o stat= -p ${pid}`, reader)).output),
+      );
+    });
     return '';
   };
   const instead: Reader['instead'] = (line) =>
