@@ -1,5 +1,11 @@
 /** Signers whose private key is a node:crypto KeyObject. */
-import { createPublicKey, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
+import {
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  sign,
+  type KeyObject,
+} from 'node:crypto';
 import { keyIdOf } from '../ed25519/public-key.ts';
 import { plainBytes } from './bytes.ts';
 import type { Signer } from '../ed25519/types.ts';
@@ -10,7 +16,14 @@ export interface NodeSigner extends Signer {
 }
 
 /** A signer with a new key from the operating system's randomness. */
-export const generateSigner = (): NodeSigner => signerOf(generateKeyPairSync('ed25519').privateKey);
+export function generateSigner(): NodeSigner {
+  // A generated key object shares a lock with its job. Node 20 deadlocks if it collects that job during an export as JWK.
+  const { privateKey } = generateKeyPairSync('ed25519', {
+    publicKeyEncoding: { type: 'spki', format: 'pem' },
+    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+  });
+  return signerOf(createPrivateKey(privateKey));
+}
 
 export function signerOf(privateKey: KeyObject): NodeSigner {
   const { x = '' } = createPublicKey(privateKey).export({ format: 'jwk' });
