@@ -93,7 +93,8 @@ describe('on one machine', () => {
     const alerted = (pattern: RegExp) =>
       until(`a message with ${pattern}`, () => messages.some((one) => pattern.test(one)) || null);
     const after: Reader['after'] = async (line, output) => {
-      if (line === 'trustmonitor incidents --open') await alerted(/My shop.*503/s);
+      // The demo's monitors are in the same group, whose one page names the first that failed.
+      if (line === 'trustmonitor incidents --open') await alerted(/(My shop|demo).*503/is);
       if (line !== 'trustmonitor console') return;
       const { output: open } = await shell('trustmonitor incidents --open', reader);
       await photograph(
@@ -105,7 +106,7 @@ describe('on one machine', () => {
     const instead = (line: string) => (line === 'trustmonitor up' ? running() : undefined);
 
     expect(await follow('first-monitor', { ...reader, instead, after })).toBeGreaterThan(9);
-    await alerted(/My shop.*(recovered|is up|resolved)/is);
+    await alerted(/(My shop|demo).*(recovered|is up|resolved)/is);
   });
 
   test('proving an outage to a customer', async () => {
