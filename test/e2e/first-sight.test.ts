@@ -109,6 +109,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     expect(entries.map((one) => one.replace(/\d.*/s, '').trim())).toEqual([
       'Monitors',
       'Incidents',
+      'Regions',
       'On call',
       'Status pages',
       'Reports',

@@ -201,7 +201,6 @@ test.skipIf(because('Chromium is not installed', executablePath === null))(
       const page = await browser.newPage();
       page.setDefaultTimeout(60_000);
       await page.goto(`${api.url}/#sign-in=${body.code}`);
-      await page.getByRole('link', { name: 'Settings', exact: true }).click();
       await page.getByRole('link', { name: 'Regions', exact: true }).click();
       await page
         .getByRole('region', { name: 'Add agent' })

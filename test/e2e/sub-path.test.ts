@@ -66,7 +66,6 @@ describe.skipIf(because('it needs chromium, nginx and caddy', isMissing))('/upti
     await page.goto(`${base}/monitors/${name}#sign-in=${code}`);
     await page.getByRole('heading', { level: 1, name }).waitFor();
     expect(await context.cookies()).toMatchObject([{ name: 'tm_session', path: '/uptime/' }]);
-    await page.getByRole('link', { name: 'Settings', exact: true }).click();
     await page.getByRole('link', { name: 'Regions', exact: true }).first().click();
     await page.getByRole('heading', { level: 1, name: 'Regions' }).waitFor();
     expect(page.url()).toBe(`${base}/regions`);

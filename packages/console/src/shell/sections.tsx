@@ -1,4 +1,4 @@
-/** The navigation: six sections in the rail, and the pages of the current one as tabs. */
+/** The navigation: the sections in the rail, and the pages of the current one as tabs. */
 import type { Scope } from '@trustmonitor/protocol';
 import { cappedCount } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
@@ -38,6 +38,7 @@ const SECTIONS: readonly Section[] = [
     ],
     details: ['incident', 'group', 'evidence', 'declare', 'declared', 'warning'],
   },
+  { title: 'Regions', icon: 'regions', tabs: [[paths.regions, 'Regions']] },
   {
     title: 'On call',
     icon: 'phone',
@@ -69,7 +70,6 @@ const SECTIONS: readonly Section[] = [
     icon: 'settings',
     tabs: [
       [paths.people, 'People'],
-      [paths.regions, 'Regions'],
       [paths.settings, 'Server and tokens'],
       [paths.diagnostics, 'Diagnostics'],
       [paths.audit, 'Audit log', 'audit:read'],
