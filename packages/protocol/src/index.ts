@@ -45,6 +45,7 @@ export * from './messages/self-tests.ts';
 export * from './values/percent.ts';
 export * from './values/pointer.ts';
 export * from './votes/own-region.ts';
+export * from './regions/private.ts';
 export * from './regions/push.ts';
 export * from './votes/required-votes.ts';
 export * from './regions/region-pattern.ts';

@@ -1,6 +1,7 @@
 /** One version of a network's key ring, after its signatures were checked. */
 import {
   parseTimestamp,
+  isMarkedPrivate,
   type KeyRing,
   type KeyRole,
   type Member,
@@ -36,6 +37,7 @@ export class TrustedKeyRing implements KeySource {
 
   #policy: WitnessPolicy | null | undefined;
   #regions: ReadonlyMap<string, string> | undefined;
+  #privateRegions: ReadonlySet<string> | undefined;
   #voters: readonly Voter[] | undefined;
   #setAside: ReadonlySet<string> | undefined;
 
@@ -130,6 +132,20 @@ export class TrustedKeyRing implements KeySource {
   regionOf(name: string): string | null {
     this.#regions ??= new Map(this.voters().map(({ agent, region }) => [agent, region]));
     return this.#regions.get(name) ?? null;
+  }
+
+  /** Those that check only the monitors that name them, with or without agents. */
+  get privateRegions(): ReadonlySet<string> {
+    this.#privateRegions ??= new Set(
+      [...(this.document.delegation?.regions ?? []), ...this.trustedKeysOf('agent-vote')]
+        .filter(isMarkedPrivate)
+        .flatMap(({ region }) => region ?? []),
+    );
+    return this.#privateRegions;
+  }
+
+  isPrivate(region: string): boolean {
+    return this.privateRegions.has(region);
   }
 
   /** Agents that may vote. */

@@ -5,6 +5,7 @@ import {
   type IncidentPredicate,
   type Member,
   type RulePredicate,
+  type EnrolledRegion,
 } from '@trustmonitor/protocol';
 import { decideRound, requiredOf } from '@trustmonitor/quorum';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
@@ -46,11 +47,11 @@ export function regionsMissed(
 }
 
 /** Keys that are set aside count: the coordinator can set them aside by itself. */
-function enrolledAt(ring: TrustedKeyRing, at: string): Member[] {
+function enrolledAt(ring: TrustedKeyRing, at: string): EnrolledRegion[] {
   const groups = new Map<string, string>();
   for (const key of ring.keysOf('agent-vote')) {
     if (key.revokedAtLogSize !== null || isPush(key) || !wasValid(key, at)) continue;
     if (key.region !== null && key.group !== null) groups.set(key.region, key.group);
   }
-  return [...groups].map(([region, group]) => ({ region, group }));
+  return [...groups].map(([region, group]) => ({ region, group, private: ring.isPrivate(region) }));
 }

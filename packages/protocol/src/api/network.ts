@@ -57,6 +57,10 @@ export type RegionLocationInput = Static<typeof RegionLocationInput>;
 export const RegionResource = Strict({
   region: Slug,
   group: Slug,
+  /** It checks only the monitors that name it. Absent for other regions. */
+  private: Type.Optional(Type.Boolean()),
+  /** The only team that may use this private region. */
+  team: Type.Optional(Slug),
   agents: Type.Integer(),
   alive: Type.Integer(),
   /** How many of its agents are flagged. */

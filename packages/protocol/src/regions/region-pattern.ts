@@ -1,15 +1,16 @@
 /** Region patterns: a name, or a name with `*` for any run of characters. A leading `!` leaves the matches out. */
-import type { Member } from '../evidence-schemas/incident-record.ts';
+import type { EnrolledRegion } from './private.ts';
 
-/** The members of `all` that any of `patterns` names and none leaves out, in order of region name. */
-export function matchRegions<T extends Pick<Member, 'region'>>(
+/** The members of `all` that any of `patterns` names and none leaves out, in order of region name. No `*` names a private region. */
+export function matchRegions<T extends Pick<EnrolledRegion, 'region' | 'private'>>(
   patterns: readonly string[],
   all: readonly T[],
 ): T[] {
   const [named, leftOut] = [dropExclusions(patterns), listExclusions(patterns)];
   const [isNamed, isLeftOut] = [compile(named), compile(leftOut)];
   return all
-    .filter(({ region }) => isNamed(region) && !isLeftOut(region))
+    .filter((one) => (one.private === true ? named.includes(one.region) : isNamed(one.region)))
+    .filter(({ region }) => !isLeftOut(region))
     .toSorted((a, b) => (a.region < b.region ? -1 : 1));
 }
 

@@ -23,7 +23,7 @@ import {
   isFunction,
   isPush,
   parserOf,
-  type Member,
+  type EnrolledRegion,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import type { Database, Queryable } from '../../platform/store/database.ts';
@@ -44,7 +44,7 @@ export interface KeyRingSnapshot {
   /** Every version as it was signed, oldest first. */
   readonly envelopes: readonly Envelope[];
   /** Enrolled regions, without functions. Includes `push` only if this coordinator has its key. */
-  readonly members: readonly Member[];
+  readonly members: readonly EnrolledRegion[];
 }
 
 /** A decision used an outdated key ring, and must be retried. */
@@ -86,7 +86,7 @@ export class KeyRings implements KeyRingSnapshot {
   ) {
     this.#root = root;
     this.#rootFile = rootFile;
-    this.#current = { ring, envelopes, members: ownRegions(ring, ring.members()) };
+    this.#current = { ring, envelopes, members: listRegions(ring) };
   }
 
   get root(): RootFile {
@@ -119,7 +119,7 @@ export class KeyRings implements KeyRingSnapshot {
     return this.#current.envelopes;
   }
 
-  get members(): readonly Member[] {
+  get members(): readonly EnrolledRegion[] {
     return this.#current.members;
   }
 
@@ -148,9 +148,15 @@ export class KeyRings implements KeyRingSnapshot {
   }
 
   #set(ring: TrustedKeyRing, envelopes: readonly Envelope[]): void {
-    const members = ring.members().filter((member) => this.#hasPushKey || !isPush(member));
-    this.#current = { ring, envelopes, members: ownRegions(ring, members) };
+    const members = listRegions(ring).filter((member) => this.#hasPushKey || !isPush(member));
+    this.#current = { ring, envelopes, members };
   }
+}
+
+function listRegions(ring: TrustedKeyRing): EnrolledRegion[] {
+  return ownRegions(ring, ring.members()).map((member) =>
+    ring.isPrivate(member.region) ? { ...member, private: true } : member,
+  );
 }
 
 /** Serverless agents take no jobs from the broker and send no keepalives: see `fleet/second-opinions/`. */

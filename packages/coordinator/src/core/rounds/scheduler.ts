@@ -8,6 +8,7 @@ import {
   type Member,
   type Monitor,
   type Secrets,
+  type EnrolledRegion,
 } from '@trustmonitor/protocol';
 import {
   hasConfirmedState,
@@ -339,11 +340,15 @@ function dueAt({ nextTickAt, state, opinion }: ScheduledMonitor, slotMs: number)
  */
 export function listMembers(
   { check, regions }: Pick<Monitor, 'check' | 'regions'>,
-  enrolled: readonly Member[],
+  enrolled: readonly EnrolledRegion[],
 ): Member[] {
   const isPushed = !isProbed(check);
-  return matchRegions(
+  const named = matchRegions(
     regions,
     enrolled.filter((member) => isPush(member) === isPushed),
+  );
+  // Members are signed, in a format that has no other fields.
+  return named.map((one) =>
+    one.private === true ? { region: one.region, group: one.group } : one,
   );
 }

@@ -177,6 +177,7 @@ export function regionsOf(
     return {
       region,
       group,
+      ...(context.keyRings.ring.isPrivate(region) && { private: true }),
       agents: here.length,
       alive: here.filter(({ state }) => state === 'alive').length,
       flagged: here.filter((agent) => agent.flagged).length,

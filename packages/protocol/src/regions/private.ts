@@ -1,0 +1,17 @@
+/**
+ * A private region checks only the monitors that name it. The key ring says so, under the root's signature: a
+ * coordinator that could make a region private could drop it from every quorum.
+ */
+import type { Member } from '../evidence-schemas/incident-record.ts';
+import type { RingKey } from '../evidence-schemas/keyring.ts';
+
+/** The `operator` by which a key ring marks a private region and its keys. Released verifiers refuse a new field. */
+export const PRIVATE_OPERATOR = 'trustmonitor-private';
+
+export const isMarkedPrivate = ({ operator }: Pick<RingKey, 'operator'>): boolean =>
+  operator === PRIVATE_OPERATOR;
+
+/** A region that monitors can be checked from. */
+export interface EnrolledRegion extends Member {
+  readonly private?: boolean;
+}
