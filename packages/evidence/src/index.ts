@@ -177,6 +177,7 @@ export {
   MAX_BUNDLE_CONTAINERS,
   MAX_BUNDLE_VALUES,
   MAX_LEAF_BYTES,
+  MAX_ROOT_FILE_BYTES,
 } from './limits.ts';
 
 export {

@@ -32,3 +32,15 @@ export const MAX_BUNDLE_VALUES = 1_500_000;
 
 /** Levels of nesting in any document. */
 export const MAX_DEPTH = 16;
+
+/** A PDF or a ZIP archive, as it was sent. */
+export const MAX_CONTAINER_BYTES = 256 * 1024 * 1024;
+
+/** All that one verification reads and unpacks. */
+export const MAX_TOTAL_BYTES = 512 * 1024 * 1024;
+
+/** Files in one verification, attachments included: a year of a group's reports has 2,400. */
+export const MAX_FILES = 5_000;
+
+/** A root file. */
+export const MAX_ROOT_FILE_BYTES = 64 * 1024;

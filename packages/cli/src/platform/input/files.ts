@@ -1,5 +1,5 @@
 /** Reads untrusted files with a size limit. */
-import { MAX_BUNDLE_BYTES } from '@trustmonitor/evidence';
+import { MAX_BUNDLE_BYTES, MAX_ROOT_FILE_BYTES } from '@trustmonitor/evidence';
 import {
   asWritten,
   decodeText,
@@ -8,8 +8,6 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { readWithin } from '../read-within.ts';
-
-const MAX_ROOT_FILE_BYTES = 64 * 1024;
 
 const rootFileParser = parserOf(RootFile, 'input.malformed');
 
