@@ -99,7 +99,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     expect.soft(await jargonIn(page, /raw-id/), what).toEqual([]);
   }
 
-  test('six entries lead everywhere, also to proofs', async () => {
+  test('seven entries lead everywhere, also to proofs', async () => {
     await page.goto('/reports');
     await page.getByRole('link', { name: 'Proofs' }).click();
     const entries = await page

@@ -6,7 +6,7 @@ export interface Link {
   readonly bus: Bus;
   /** Calls `listener` after each reconnect. */
   onBack(listener: () => void): void;
-  /** Reconnects with the newest credential. */
+  /** Reconnects with the newest credential. Never rejects. */
   renew(): Promise<void>;
 }
 

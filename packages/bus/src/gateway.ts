@@ -9,12 +9,15 @@ import type { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { connectTcp } from '@trustmonitor/outbound';
 import { GATEWAY, TrustMonitorError } from '@trustmonitor/protocol';
+import { PING_INTERVAL_MS } from './reconnecting-connection.ts';
 import { MAX_FRAME_BYTES, streamOf } from './websocket.ts';
 
 const NATS_PORT = 4_222;
 /** For each step with one broker. The agent waits four seconds for its answer. */
 const STEP_LIMIT_MS = 2_000;
 const MAX_GREETING_BYTES = 65_536;
+/** Agents of every release give a connection up after three. */
+const MAX_SILENT_PINGS = 4;
 
 /** A request to switch protocols, as Node.js hands it over. */
 export interface Upgrade {
@@ -24,7 +27,7 @@ export interface Upgrade {
 }
 
 export interface BrokerLine {
-  /** Answers the request, and copies until either side closes. `address` is the agent's. */
+  /** Answers the request, and copies until either side closes or the agent goes silent. `address` is the agent's. */
   carry(upgrade: Upgrade, address: string): void;
 }
 
@@ -40,6 +43,8 @@ export async function openBrokerLine(urls: string): Promise<BrokerLine> {
       server.on('headers', (headers) => headers.push(`${GATEWAY.addressHeader}: ${address}`));
       server.handleUpgrade(request, socket, head, (webSocket) => {
         const agent = streamOf(webSocket);
+        // Until then it has no subscriptions, and the broker limits the time to sign in.
+        webSocket.once('message', () => destroyWhenSilent(socket));
         agent.write(greeting);
         agent.pipe(broker).pipe(agent);
         if (broker.destroyed) agent.end();
@@ -47,6 +52,20 @@ export async function openBrokerLine(urls: string): Promise<BrokerLine> {
       });
     },
   };
+}
+
+/**
+ * The broker would go on sending a share of the region's jobs into a connection that a NAT has forgotten. Any byte counts,
+ * because a frame takes long on a slow link. It counts ticks, so that a pause of this process is not taken for silence.
+ */
+function destroyWhenSilent(socket: Duplex): void {
+  let silentTicks = 0;
+  socket.on('data', () => (silentTicks = 0));
+  const timer = setInterval(() => {
+    silentTicks += 1;
+    if (silentTicks > MAX_SILENT_PINGS) socket.destroy();
+    if (socket.destroyed) clearInterval(timer);
+  }, PING_INTERVAL_MS).unref();
 }
 
 async function firstGreeting(urls: string) {

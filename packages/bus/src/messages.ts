@@ -167,11 +167,10 @@ export function onTraffic(
   bus: Bus,
   handle: (agent: string, message: Uint8Array) => Promise<TrafficReceipt | null>,
 ): Subscription {
-  return bus.subscribe(allTraffic, (delivery) => {
+  return bus.subscribe(allTraffic, async (delivery) => {
     const { subject, data } = delivery;
-    void handle(subject.slice(subject.lastIndexOf('.') + 1), data).then((receipt) => {
-      if (receipt !== null) delivery.respond(encode(receipt));
-    });
+    const receipt = await handle(subject.slice(subject.lastIndexOf('.') + 1), data);
+    if (receipt !== null) delivery.respond(encode(receipt));
   });
 }
 
@@ -191,11 +190,10 @@ export function onCapture(
   handle: (agent: string, capture: Capture) => Promise<boolean>,
   onMalformed: OnMalformed,
 ): Subscription {
-  return listen(bus, allCaptures, captureParser, onMalformed, (capture, delivery) => {
+  return listen(bus, allCaptures, captureParser, onMalformed, async (capture, delivery) => {
     const { subject } = delivery;
-    void handle(subject.slice(subject.lastIndexOf('.') + 1), capture).then((isDone) => {
-      if (isDone) delivery.respond(new Uint8Array());
-    });
+    const isDone = await handle(subject.slice(subject.lastIndexOf('.') + 1), capture);
+    if (isDone) delivery.respond(new Uint8Array());
   });
 }
 
@@ -226,7 +224,7 @@ export function sendWitnessRequest(bus: Bus, agent: string, request: WitnessRequ
 export function onWitnessRequest(
   bus: Bus,
   agent: string,
-  handle: (request: WitnessRequest) => void,
+  handle: (request: WitnessRequest) => unknown,
   onMalformed: OnMalformed,
   handleTail?: (request: TailRequest) => void,
 ): Subscription {
@@ -299,11 +297,11 @@ function listen<T>(
   subject: string,
   parser: Parser<T>,
   onMalformed: OnMalformed,
-  handle: (message: T, delivery: Delivery) => void,
+  handle: (message: T, delivery: Delivery) => unknown,
 ): Subscription {
   return bus.subscribe(subject, (delivery) => {
     const message = decode(delivery.subject, delivery.data, parser, onMalformed);
-    if (message !== null) handle(message, delivery);
+    return message === null ? undefined : handle(message, delivery);
   });
 }
 

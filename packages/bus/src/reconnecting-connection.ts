@@ -5,7 +5,13 @@ import {
   inboxPrefix,
   isGatewayUrl,
 } from '@trustmonitor/protocol';
-import type { Authenticator, ConnectionOptions, NatsConnection } from '@nats-io/transport-node';
+import type {
+  Authenticator,
+  ConnectionOptions,
+  Msg,
+  NatsConnection,
+} from '@nats-io/transport-node';
+import { errors } from '@nats-io/transport-node/lib/nats-base-client.js';
 import { finishesWithin, stretchIfStarved } from '@trustmonitor/timeouts';
 import { keyPairOf } from './nkeys.ts';
 import { tlsOptionsFor } from './tls.ts';
@@ -55,21 +61,21 @@ export interface Bus {
   publish(subject: string, data: Uint8Array, replyTo?: string): boolean;
   /** Rejects with `nats.unavailable` when no answer came in time. */
   request(subject: string, data: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
-  /** Calls `handle` for each message. The subscription outlives reconnections. */
+  /** Calls `handle` for each message, and reports its failures to `onStatus`. The subscription outlives reconnections. */
   subscribe(
     subject: string,
-    handle: (delivery: Delivery) => void,
+    handle: (delivery: Delivery) => unknown,
     options?: { readonly queue?: string },
   ): { unsubscribe(): void };
   /** Resolves when the broker has everything published so far. */
   flush(): Promise<void>;
-  /** Flushes, then reconnects with the newest credential. */
+  /** Flushes, then reconnects with the newest credential. Never rejects. */
   reconnect(): Promise<void>;
   /** Drains and closes the connection. */
   close(): Promise<void>;
 }
 
-const PING_INTERVAL_MS = 3_000;
+export const PING_INTERVAL_MS = 3_000;
 const RECONNECT_WAIT_MS = 500;
 const CLOSE_LIMIT_MS = 2_000;
 /** Per attempt. With the default of 20 s, a dead host delays trying the others. */
@@ -221,9 +227,7 @@ function wrap(connection: NatsConnection, refusals: Refusals, options: Dialling)
     },
     publish(subject, data, replyTo) {
       // The client would buffer, and deliver jobs and receipts long after they made sense.
-      if (!connected || connection.isClosed()) return false;
-      connection.publish(subject, data, replyTo === undefined ? undefined : { reply: replyTo });
-      return true;
+      return connected && !connection.isClosed() && send(connection, subject, data, replyTo);
     },
     async request(subject, data, timeoutMs) {
       if (!connected) throw unavailable(connection.getServer(), undefined);
@@ -237,16 +241,19 @@ function wrap(connection: NatsConnection, refusals: Refusals, options: Dialling)
       return connection.subscribe(subject, {
         ...(queue !== undefined && { queue }),
         callback(error, message) {
-          if (error !== null) return;
-          const respond = (data: Uint8Array): void => void message.respond(data);
-          handle({ subject: message.subject, data: message.data, respond });
+          if (error === null) deliver(message, handle, onStatus);
         },
       });
     },
     flush: () => connection.flush(),
     async reconnect() {
       if (!connected || connection.isClosed()) return;
-      await connection.flush();
+      // A connection that is lost meanwhile comes back with the newest credential anyway.
+      const isLost = await connection.flush().then(
+        () => false,
+        () => true,
+      );
+      if (isLost || connection.isDraining() || connection.isClosed()) return;
       // Block publishing until reconnected: messages would be lost with the old connection.
       connected = false;
       await connection.reconnect();
@@ -259,6 +266,42 @@ function wrap(connection: NatsConnection, refusals: Refusals, options: Dialling)
       if (!isDrained) await connection.close();
     },
   };
+}
+
+/** False in the last moments of a connection that is being closed. */
+function send(
+  connection: NatsConnection,
+  subject: string,
+  data: Uint8Array,
+  reply?: string,
+): boolean {
+  try {
+    connection.publish(subject, data, reply === undefined ? undefined : { reply });
+    return true;
+  } catch (error) {
+    if (error instanceof errors.DrainingConnectionError) return false;
+    throw error;
+  }
+}
+
+/** A handler that throws would end the client's reading, and one that rejects would end the process. */
+function deliver(
+  message: Msg,
+  handle: (delivery: Delivery) => unknown,
+  onStatus: (status: BusStatus) => void,
+): void {
+  const { subject, data } = message;
+  const report = (cause: unknown): void =>
+    onStatus({
+      type: 'error',
+      error: new Error(`cannot handle a message on ${subject}`, { cause }),
+    });
+  try {
+    const handled = handle({ subject, data, respond: (reply) => void message.respond(reply) });
+    if (handled instanceof Promise) handled.catch(report);
+  } catch (error) {
+    report(error);
+  }
 }
 
 async function watch(

@@ -1,6 +1,6 @@
 /**
- * The NATS client with our connection racing and the gateway. It has no option for a dialer, so this replaces one
- * method of its transport; the client's version is pinned for that reason.
+ * The NATS client with our connection racing and the gateway. It has no option for a dialer, so this replaces
+ * methods of its transport; the client's version is pinned for that reason.
  */
 import { isIP, type Socket } from 'node:net';
 import type { ConnectionOptions, NatsConnection } from '@nats-io/transport-node';
@@ -33,6 +33,17 @@ class RacingTransport extends NodeTransport {
     // The socket knows only its address, so the certificate's name must be stated.
     if (isIP(host) === 0) this.tlsName = host;
     return connectTcp({ host, port, shuffle: true });
+  }
+
+  /** The client's own waits for a last write, which never ends while a dead link keeps the send buffer full. */
+  override disconnect(): void {
+    void this.close();
+  }
+
+  /** The client's own leaves the socket of an unfinished handshake open. */
+  override close(error?: Error): Promise<void> {
+    if (!this.connected) this.discard();
+    return super.close(error);
   }
 }
 

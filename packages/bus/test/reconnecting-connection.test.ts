@@ -1,6 +1,7 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
-import { afterEach, describe, expect, test } from 'vitest';
+import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
 import { connectBus, type Bus, type BusStatus, type Delivery } from '@trustmonitor/bus';
 import { testBroker } from './broker.ts';
 import { agentClient, coordinatorClient, type TestClient } from './clients.ts';
@@ -169,6 +170,52 @@ describe('permissions', () => {
     expect(bus.connected).toBe(true);
     await broker.reload({ users });
     await expect.poll(() => bus.connected).toBe(false);
+  });
+});
+
+test('a handler that throws or rejects is reported, and gets the next message', async () => {
+  const statuses: BusStatus[] = [];
+  const agentBus = await connectAs(agent, statuses);
+  const coordinatorBus = await connectAs(coordinator);
+  agentBus.subscribe('tm.v1.job.eu', ({ data }) => {
+    if (text(data) === 'throws') throw new Error('throws');
+    return Promise.reject(new Error('rejects'));
+  });
+  await agentBus.flush();
+  for (const job of ['throws', 'rejects']) coordinatorBus.publish('tm.v1.job.eu', bytes(job));
+  await expect
+    .poll(() => statuses.flatMap((one) => (one.type === 'error' ? one.error.cause : [])))
+    .toEqual([new Error('throws'), new Error('rejects')]);
+});
+
+describe('a link that goes silent', () => {
+  async function connectByProxy() {
+    const { hostname: host, port } = new URL(broker.url);
+    const proxy = await startFaultProxy({ host, port: Number(port) });
+    onTestFinished(() => proxy.close());
+    const bus = await connectBus({ url: proxy.through(broker.url), ...agent });
+    open.push(bus);
+    return { proxy, bus };
+  }
+
+  test('does not fail the reconnect for a new credential', async () => {
+    const { proxy, bus } = await connectByProxy();
+    proxy.inject({ timeout: { timeoutMs: 0 } });
+    const reconnecting = bus.reconnect();
+    proxy.down();
+    await expect(reconnecting).resolves.toBeUndefined();
+    proxy.heal();
+    proxy.up();
+    await until('the connection', () => bus.connected);
+  });
+
+  test('is given up although the send buffer is full', { tags: 'scenario' }, async () => {
+    const { proxy, bus } = await connectByProxy();
+    proxy.inject({ timeout: { timeoutMs: 0 } });
+    for (let i = 0; i < 40; i++) bus.publish('tm.v1.result.0.eu-1', new Uint8Array(1_000_000));
+    await expect.poll(() => proxy.accepted).toBeGreaterThan(1);
+    proxy.heal();
+    await until('the connection', () => bus.connected);
   });
 });
 

@@ -27,7 +27,19 @@ export interface Fleet {
 }
 
 export async function openFleet(
-  { database, bus, me, keyRings, credentials, enrolment, secretBox, apiUrl, clock, log }: Common,
+  {
+    database,
+    bus,
+    me,
+    keyRings,
+    credentials,
+    connectionCounts,
+    enrolment,
+    secretBox,
+    apiUrl,
+    clock,
+    log,
+  }: Common,
   { formerHosts = [], natsAdvertise: natsUrl }: CoordinatorConfig,
   { time, restart, closing }: Run,
 ): Promise<Fleet> {
@@ -37,7 +49,7 @@ export async function openFleet(
   const revocations = new Revocations({ database, keyRings, clock, log });
   const writer = await launch(new StatusWriter({ database, log }), closing);
   const known = await selectAgentStatuses(database);
-  const roster = new AgentRoster(known, { keyRings, revocations, writer, clock });
+  const roster = new AgentRoster(known, { keyRings, revocations, connectionCounts, writer, clock });
   const witnesses = new NewWitnesses({
     keyRings,
     enrolment,

@@ -72,6 +72,8 @@ export interface Foundations {
   readonly enrolment: Enrolment;
   /** Issues agents' broker credentials; null if the broker has a static user list. */
   readonly credentials: Credentials | null;
+  /** Each agent's connections at the broker; empty if that has a static user list. */
+  readonly connectionCounts: ReadonlyMap<string, number>;
   /** Certificates and keys that expire. */
   readonly expiries: Expiries;
   readonly bus: Bus;
@@ -126,7 +128,7 @@ export async function openFoundations(
   const enrolment = new Enrolment({ ...parts, signer: enrolmentKey });
   const { bus, brokerLink } = await openBus(config, log);
   closing.add(() => bus.close());
-  const { leaves, credentials } = await guardBroker(config, { ...parts, bus }, closing);
+  const { leaves, ...brokerAccess } = await guardBroker(config, { ...parts, bus }, closing);
   const authoritiesFile = config.authoritiesFile ?? undefined;
   const expiries = new Expiries({ ...parts, leaves, settings: config, authoritiesFile });
   await launch(expiries, closing);
@@ -148,7 +150,7 @@ export async function openFoundations(
     secretBox,
     pings,
     enrolment,
-    credentials,
+    ...brokerAccess,
     expiries,
     bus,
     brokerLink,
@@ -173,17 +175,19 @@ async function openPool(
   };
 }
 
-/** Returns the broker's leaf servers, and the issuer of credentials. Does nothing if the broker has a static user list. */
+/** Returns the broker's connections, and the issuer of credentials. Does nothing if the broker has a static user list. */
 async function guardBroker(
   { natsUrl, natsAccountSeed: account, natsRevocationSeeds: seeds, network }: CoordinatorConfig,
   parts: Pick<Foundations, 'bus' | 'keyRings' | 'database'> & { clock: Clock; log: Logger },
   closing: Closing,
-): Promise<Pick<ExpiriesDeps, 'leaves'> & Pick<Foundations, 'credentials'>> {
-  if (account === null) return { leaves: new Map(), credentials: null };
+): Promise<Pick<ExpiriesDeps, 'leaves'> & Pick<Foundations, 'credentials' | 'connectionCounts'>> {
+  if (account === null)
+    return { leaves: new Map(), connectionCounts: new Map(), credentials: null };
   const revoker = seeds ? new Revoker(natsUrl, { ...seeds, account }, network) : null;
   const access = await launch(new BrokerAccess({ ...parts, client: CLIENT, revoker }), closing);
   const credentials = new Credentials({ ...parts, accountSeed: account, broker: access });
-  return { leaves: access.connections.leaves, credentials };
+  const { leaves, counts } = access.connections;
+  return { leaves, connectionCounts: counts, credentials };
 }
 
 /** Uses a separate connection with a separate timeout. Then sets the clock by what is stored, and returns the server's timeline. */

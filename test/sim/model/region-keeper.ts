@@ -5,7 +5,7 @@
 import type { Member, Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
 import type { MonitorEffect, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
-import { settled } from '../../../packages/coordinator/src/fleet/quarantine/plan.ts';
+import { findReturns, settled } from '../../../packages/coordinator/src/fleet/quarantine/plan.ts';
 import {
   ASK_EVERY_MS,
   Probation,
@@ -103,7 +103,10 @@ export class RegionKeeper {
   }
 
   #judge(rows: RegionRows, nowMs: number): RegionJudgement | null {
-    const looked = settled(this.#candidates(rows, nowMs), this.#regions, this.#suspected);
+    const unreliable = this.#candidates(rows, nowMs);
+    const alive = rows.heard.filter(({ atMs }) => atMs >= nowMs - LOST_AFTER_MS);
+    this.#answers.push(...findReturns(rows.records, alive, unreliable));
+    const looked = settled(unreliable, this.#regions, this.#suspected);
     this.#suspected = looked.suspected;
     const answers = this.#answers.filter(({ region }) => this.#regions.has(region));
     this.#answers = [];

@@ -138,7 +138,8 @@ function askMajority(canaries: readonly Canary[]): Promise<CanaryReport> {
       else if (passed + errors.length === tested)
         resolve({ state: 'failed', detail: errors.toSorted().join('; ') });
     };
-    for (const canary of canaries) void canary(signal).then(count);
+    for (const canary of canaries)
+      canary(signal).then(count, (error: unknown) => count(messageOf(error)));
   });
 }
 

@@ -50,7 +50,7 @@ export async function startWitness(deps: WitnessDeps): Promise<RunningWitness> {
   const requests = onWitnessRequest(
     bus,
     agent,
-    (request) => void witness.answer(request).then((reply) => sendWitnessReply(bus, reply)),
+    async (request) => sendWitnessReply(bus, await witness.answer(request)),
     onMalformed,
     tailHandler({ ...deps, witness, tail, seen, ownKey }),
   );

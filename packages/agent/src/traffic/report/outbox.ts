@@ -105,7 +105,10 @@ export class Outbox {
 
   async #remove(seq: number): Promise<void> {
     this.#seqs = this.#seqs.filter((other) => other !== seq);
-    await rm(this.#pathOf(seq), { force: true });
+    const path = this.#pathOf(seq);
+    await rm(path, { force: true }).catch((error: unknown) => {
+      this.#log.warn({ err: error, path }, 'cannot remove a saved traffic report');
+    });
   }
 
   #pathOf(seq: number): string {

@@ -28,6 +28,7 @@ const NONE: ReadonlySet<string> = new Set();
 interface RosterDeps {
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly revocations: Pick<Revocations, 'isExposed'>;
+  readonly connectionCounts: ReadonlyMap<string, number>;
   readonly writer: Pick<StatusWriter, 'add'>;
   readonly clock: Clock;
 }
@@ -43,6 +44,8 @@ export class AgentRoster {
   readonly #full = new Set<string>();
   /** Agents that have announced every ability. Usually all, which keeps `unaware` cheap. */
   readonly #upToDate = new Set<string>();
+  /** Regions with a dead connection at the broker, as of the last keepalive. */
+  #withDeadConnection = NONE;
 
   constructor(known: Map<string, AgentStatus>, deps: RosterDeps) {
     this.#deps = deps;
@@ -74,6 +77,25 @@ export class AgentRoster {
     if (keepalive.shortages?.some(({ kind }) => kind === 'disk') === true)
       this.#full.add(keepalive.agent);
     else this.#full.delete(keepalive.agent);
+    this.#withDeadConnection = this.#findDeadConnections();
+  }
+
+  /**
+   * An agent's second connection is dead, and so is that of a lost agent. nats-server 2.9 takes its own deliveries for
+   * signs of life, so it gives such a connection a share of the region's jobs until TCP gives up.
+   */
+  #findDeadConnections(): ReadonlySet<string> {
+    const regions = new Set<string>();
+    for (const [agent, count] of this.#deps.connectionCounts) {
+      const region = this.#statuses.get(agent)?.region;
+      if (region !== undefined && (count > 1 || !this.isAlive(agent))) regions.add(region);
+    }
+    return regions;
+  }
+
+  /** Whether a job on the region's subject could go to a revoked agent, or into a dead connection. */
+  #isExposed(region: string): boolean {
+    return this.#withDeadConnection.has(region) || this.#deps.revocations.isExposed(region);
   }
 
   status(agent: string): AgentStatus | undefined {
@@ -97,11 +119,11 @@ export class AgentRoster {
   }
 
   /**
-   * Picks one agent for a job while a revoked agent could read the region's subject, or if only some
+   * Picks one agent for a job while the region's subject is exposed, or if only some
    * can run it and store its result; null lets the broker choose. Agents of release 0.1.0 are reachable only through the region.
    */
   chooseAgent({ region, round, issuedAt, check: { definition } }: Job): string | null {
-    const isExposed = this.#deps.revocations.isExposed(region);
+    const isExposed = this.#isExposed(region);
     if (!isExposed && !needsProgram(definition) && this.#full.size === 0) return null;
     const agents = this.#deps.keyRings.ring
       .voters()
@@ -123,7 +145,7 @@ export class AgentRoster {
    * jobs.
    */
   keepsChecksSince(region: string): number {
-    if (this.#deps.revocations.isExposed(region)) return Infinity;
+    if (this.#isExposed(region)) return Infinity;
     const starts = [...this.#statuses.values()]
       .filter((status) => status.region === region && this.isAlive(status.agent))
       .map(({ agent, startedAtMs }) =>

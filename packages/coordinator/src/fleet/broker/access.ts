@@ -16,6 +16,8 @@ import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 
 /** The interval without recent revocations. */
 const IDLE_EVERY_MS = 30_000;
+/** The list also shows dead connections, which jobs must avoid. */
+const LIST_EVERY_MS = 10_000;
 const NO_KEYS =
   'nats-operator.nk and nats-system.nk are not beside TM_NATS_ACCOUNT_SEED_FILE (see docs/keys.md)';
 
@@ -42,6 +44,7 @@ export class BrokerAccess extends BackgroundJob<Deps> {
   #revoked: ReadonlyMap<string, number> = new Map();
   #isListAtBroker = false;
   #loaded = { version: 0, atMs: 0 };
+  #listedAtMs = 0;
   /** The last problem logged. */
   #problem: string | null = null;
 
@@ -62,9 +65,13 @@ export class BrokerAccess extends BackgroundJob<Deps> {
 
   async run(): Promise<void> {
     const { clock, log } = this.deps;
-    if (!this.#isDue()) return;
-    this.connections.beginListing(clock());
-    this.#askServers();
+    const isDue = this.#isDue();
+    if (isDue || Math.abs(clock() - this.#listedAtMs) >= LIST_EVERY_MS) {
+      this.#listedAtMs = clock();
+      this.connections.beginListing(this.#listedAtMs);
+      this.#askServers();
+    }
+    if (!isDue) return;
     // If the database is down, keep the previous list.
     await this.#load().catch((err: unknown) => log.debug({ err }, 'revocations cannot be read'));
     const problem = await this.#publish().catch((error: unknown) => String(error));

@@ -14,10 +14,17 @@ export class BrokerConnections {
   readonly #agents = new Map<string, BrokerConnection>();
   /** By name, which the leaf servers of a region share. */
   readonly #leaves = new Map<string, Leaf>();
+  readonly #counts = new Map<string, number>();
   #listedAtMs = 0;
+  #isAnswered = false;
 
   get agents(): BrokerConnection[] {
     return [...this.#agents.values()];
+  }
+
+  /** How many connections each agent had in the latest listing. */
+  get counts(): ReadonlyMap<string, number> {
+    return this.#counts;
   }
 
   /** When the first credential of each name expires. */
@@ -28,6 +35,7 @@ export class BrokerConnections {
   /** Call it before the servers are asked. */
   beginListing(nowMs: number): void {
     this.#listedAtMs = nowMs;
+    this.#isAnswered = false;
     for (const [nkey, { expiresAtMs }] of this.#agents) {
       if (expiresAtMs < nowMs) this.#agents.delete(nkey);
     }
@@ -38,10 +46,17 @@ export class BrokerConnections {
 
   /** One server's answer. */
   note(connections: readonly BrokerConnection[]): void {
+    if (!this.#isAnswered) this.#counts.clear();
+    this.#isAnswered = true;
     for (const connection of connections) {
       if (connection.isLeaf) this.#noteLeaf(connection);
-      else this.#agents.set(connection.nkey, connection);
+      else this.#noteAgent(connection);
     }
+  }
+
+  #noteAgent(connection: BrokerConnection): void {
+    this.#agents.set(connection.nkey, connection);
+    this.#counts.set(connection.name, (this.#counts.get(connection.name) ?? 0) + 1);
   }
 
   #noteLeaf({ name, expiresAtMs }: BrokerConnection): void {

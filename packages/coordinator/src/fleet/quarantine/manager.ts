@@ -31,13 +31,15 @@ import { NO_VOTE_AFTER_MS } from '../../core/agents/lost.ts';
 import { findLostRegions, mayHaveLostRegions } from './lost-regions.ts';
 import {
   changedRecords,
+  findReturns,
   settled,
   quarantinedIn,
+  type Answer,
   type Candidate,
   type RegionRecord,
 } from './plan.ts';
 import { ASK_EARLY_MS, ASK_EVERY_MS, Probation, type ProbationAnswer } from './probation.ts';
-import { CanaryWatch, candidatesOf } from './symptoms.ts';
+import { CanaryWatch, candidatesOf, type Signs } from './symptoms.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 
@@ -58,6 +60,7 @@ export interface QuarantineDeps extends TaskDeps {
 }
 
 interface Polled {
+  readonly records: ReadonlyMap<string, RegionRecord>;
   readonly flagged: Map<string, StoredTrust>;
   readonly mayHaveLost: boolean;
 }
@@ -145,21 +148,28 @@ export class QuarantineManager {
         this.#probation.forget();
         return;
       }
-      await this.#judge(now, { flagged, mayHaveLost });
+      await this.#judge(now, { records, flagged, mayHaveLost });
       this.#ask(now);
     } catch (error) {
       this.#job.fail(error);
     }
   }
 
-  async #judge(nowMs: number, signs: Polled): Promise<void> {
+  async #judge(nowMs: number, known: Polled): Promise<void> {
     const { database } = this.#deps;
     this.#answers.push(...this.#probation.take([], nowMs));
-    const looked = settled(await this.#candidates(nowMs, signs), this.#regions, this.#suspected);
+    const signs = await this.#readSigns(nowMs, known);
+    const unreliable = candidatesOf(signs, this.#members()).filter(
+      ({ region }) => !this.drained.has(region),
+    );
+    const looked = settled(unreliable, this.#regions, this.#suspected);
     const { candidates } = looked;
     this.#suspected = looked.suspected;
-    const answers = this.#answers.filter(
-      ({ region }) => this.#regions.has(region) && !this.drained.has(region),
+    const returns = findReturns(known.records, signs.alive, unreliable);
+    // Answers from before a release must not count in the next quarantine.
+    this.#answers = this.#answers.filter(({ region }) => this.#regions.has(region));
+    const answers = [...this.#answers, ...returns].filter(
+      ({ region }) => !this.drained.has(region),
     );
     const isNew = candidates.some(({ region }) => !this.#regions.has(region));
     if (!isNew && answers.length === 0) return;
@@ -167,20 +177,20 @@ export class QuarantineManager {
     this.#answers = this.#answers.filter((answer) => !answers.includes(answer));
   }
 
-  async #candidates(nowMs: number, { flagged, mayHaveLost }: Polled): Promise<Candidate[]> {
+  async #readSigns(nowMs: number, { flagged, mayHaveLost }: Polled): Promise<Signs> {
     const { database, keyRings } = this.#deps;
     const isConnectionStable = nowMs - (this.#connectedSinceMs ?? nowMs) >= NO_VOTE_AFTER_MS;
     const aliveSince = new Date(nowMs - NO_VOTE_AFTER_MS);
-    const signs = {
+    const isAllWell = flagged.size + this.#regions.size === 0;
+    return {
       offline: this.#canaries.offline(nowMs),
       lost:
         isConnectionStable && mayHaveLost
           ? await findLostRegions(database, keyRings, NO_VOTE_AFTER_MS, nowMs)
           : [],
-      alive: flagged.size === 0 ? [] : await selectAliveAgents(database, aliveSince),
+      alive: isAllWell ? [] : await selectAliveAgents(database, aliveSince),
       flagged,
     };
-    return candidatesOf(signs, this.#members()).filter(({ region }) => !this.drained.has(region));
   }
 
   #members(): Member[] {
@@ -190,7 +200,7 @@ export class QuarantineManager {
   async #write(
     tx: Queryable,
     candidates: readonly Candidate[],
-    answers: readonly ProbationAnswer[],
+    answers: readonly Answer[],
     nowMs: number,
   ): Promise<Map<string, RegionRecord>> {
     const records = await lockQuarantine(tx);

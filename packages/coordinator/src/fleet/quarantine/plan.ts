@@ -4,6 +4,7 @@
  *     voting      -- unreliable, and the rest have a majority -------> quarantined
  *     voting      -- unreliable, and the rest have none -------------> voting, with a notice
  *     quarantined -- AGREEING votes in a row over its probation -----> voting
+ *     quarantined -- was only lost, and is back ---------------------> voting
  *
  * A quarantined region stays a member of every round and abstains, so k is unchanged. It gets only
  * probation jobs (see `probation.ts`). The probation period doubles each time it
@@ -100,10 +101,29 @@ function entered(
 /** How often a withheld quarantine is refreshed. */
 const NOTE_AGAIN_MS = 10_000;
 
+/** A result of probation, or the return of a region that was lost. */
+export interface Answer {
+  readonly region: string;
+  readonly passes: boolean;
+  readonly isReturn?: true;
+}
+
+/** Silence casts no doubt on a region's votes, so one that is back without a symptom needs no probation. */
+export function findReturns(
+  records: ReadonlyMap<string, RegionRecord>,
+  alive: readonly { readonly region: string }[],
+  candidates: readonly Candidate[],
+): Answer[] {
+  return quarantinedIn(records)
+    .filter(({ region, reason }) => reason === 'lost' && alive.some((one) => one.region === region))
+    .filter(({ region }) => candidates.every((one) => one.region !== region))
+    .map(({ region }) => ({ region, passes: true, isReturn: true }));
+}
+
 /** The records that one evaluation changes, by region. */
 export function changedRecords(
   candidates: readonly Candidate[],
-  answers: readonly { readonly region: string; readonly passes: boolean }[],
+  answers: readonly Answer[],
   records: ReadonlyMap<string, RegionRecord>,
   members: readonly Member[],
   nowMs: number,
@@ -115,9 +135,11 @@ export function changedRecords(
     const notedAtMs = records.get(record.region)?.withheldAtMs ?? -Infinity;
     if (nowMs - notedAtMs >= NOTE_AGAIN_MS) changed.set(record.region, record);
   }
-  for (const { region, passes } of answers) {
+  for (const { region, passes, isReturn } of answers) {
     const before = changed.get(region) ?? records.get(region);
-    if (before !== undefined) changed.set(region, afterAnswer(before, passes, nowMs));
+    if (before === undefined) continue;
+    const isBack = isReturn === true && before.reason === 'lost';
+    changed.set(region, isBack ? release(before, nowMs) : afterAnswer(before, passes, nowMs));
   }
   return changed;
 }
@@ -149,6 +171,9 @@ export function afterAnswer(before: RegionRecord, passes: boolean, nowMs: number
   const agreeingSinceMs = before.agreeingSinceMs ?? nowMs;
   const agreeing = before.agreeing + 1;
   const isOver = agreeing >= AGREEING && nowMs - agreeingSinceMs >= probationMs(before);
-  if (!isOver) return { ...before, agreeing, agreeingSinceMs };
+  return isOver ? release(before, nowMs) : { ...before, agreeing, agreeingSinceMs };
+}
+
+function release(before: RegionRecord, nowMs: number): RegionRecord {
   return { ...before, ...NEVER, offence: before.offence, releasedAtMs: nowMs };
 }

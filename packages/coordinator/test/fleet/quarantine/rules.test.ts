@@ -4,6 +4,8 @@ import { expect, test } from 'vitest';
 import {
   AGREEING,
   afterAnswer,
+  changedRecords,
+  findReturns,
   planEntries,
   probationMs,
   type RegionRecord,
@@ -80,6 +82,17 @@ test('a region is released after its probation, which grows with each offence', 
   expect(probationMs({ offence: 50 })).toBe(3_600_000);
   const released = { ...again, sinceMs: null, releasedAtMs: T0 };
   expect(enter('ap', recordsOf(released), T0 + 86_400_000).offence).toBe(1);
+});
+
+test('a region that was only lost is released as soon as it is back', () => {
+  const ap = [{ region: 'ap' }];
+  const record = { ...enter('ap'), offence: 5 };
+  const records = recordsOf(record);
+  const changed = changedRecords([], findReturns(records, ap, []), records, MEMBERS, T0 + 1);
+  expect(changed.get('ap')).toMatchObject({ sinceMs: null, releasedAtMs: T0 + 1 });
+  expect(findReturns(records, [{ region: 'eu' }], [])).toEqual([]);
+  expect(findReturns(records, ap, [{ region: 'ap', reason: 'flagged' }])).toEqual([]);
+  expect(findReturns(recordsOf({ ...record, reason: 'canaries' }), ap, [])).toEqual([]);
 });
 
 test('two rounds of failing canaries count, unless another agent of the region is healthy', () => {
