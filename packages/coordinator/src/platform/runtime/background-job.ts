@@ -13,6 +13,8 @@ export const DONE = Number.MAX_SAFE_INTEGER;
 /** Longer than a restart of the database or the broker. */
 const FAILING_AFTER_MS = 60_000;
 const MAX_ERROR_CHARS = 300;
+/** Dozens of jobs fail every second while the database is away, which would bury the pages in the log. */
+const LOG_AGAIN_MS = 60_000;
 
 export interface JobPlan {
   /** What it does, as in `route-alerts`. Unique in a coordinator. */
@@ -63,6 +65,7 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
     dueAtMs: null,
   };
   readonly #overlapping = new Set<Promise<unknown>>();
+  #logged: Failure | null = null;
   #stop = new AbortController();
   #repeating: Promise<void> = Promise.resolve();
 
@@ -106,17 +109,28 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
   }
 
   /** Logs an error after which the run goes on, and counts the run as failed. */
-  fail(error: unknown, words = this.plan.failure, fields: object = { err: error }): void {
+  fail(error: unknown, words = this.plan.failure, fields?: object): void {
     const { name, level = 'warn' } = this.plan;
     const failure = words ?? `cannot ${name.replaceAll('-', ' ')}`;
-    this.deps.log[level](fields, failure);
     // PostgreSQL stores neither NUL nor half a surrogate pair in JSON.
     const text = errorText(error)
       .slice(0, MAX_ERROR_CHARS)
       .replace(/[\p{Cc}\p{Cs}]+/gu, ' ');
     const atMs = Date.now();
-    this.#outcomes.failed = { atMs, failure: failure.replace(/; retrying.*/, ''), error: text };
+    const failed = { atMs, failure: failure.replace(/; retrying.*/, ''), error: text };
+    if (fields !== undefined || !this.#isLogged(failed)) {
+      this.deps.log[level](fields ?? { err: error }, failure);
+      this.#logged = failed;
+    }
+    this.#outcomes.failed = failed;
     this.#outcomes.failingSinceMs ??= atMs;
+  }
+
+  #isLogged({ atMs, failure, error }: Failure): boolean {
+    const last = this.#outcomes.failingSinceMs === null ? null : this.#logged;
+    return (
+      last?.failure === failure && last.error === error && Math.abs(atMs - last.atMs) < LOG_AGAIN_MS
+    );
   }
 
   async #repeat(firstInMs: number): Promise<void> {

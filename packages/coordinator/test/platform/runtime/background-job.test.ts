@@ -37,6 +37,24 @@ class Sweeper extends BackgroundJob<{ log: Logger }> {
   }
 }
 
+test('a failure that repeats is logged once a minute, and a new one at once', async () => {
+  const lines: string[] = [];
+  const log = pino({}, { write: (line) => lines.push(JSON.parse(line).err.message) });
+  const now = vi.spyOn(Date, 'now').mockReturnValue(0);
+  onTestFinished(() => now.mockRestore());
+  const sweeper = new Sweeper({ log });
+  onTestFinished(() => sweeper.stop());
+  sweeper.error = null;
+  sweeper.start();
+  const steps = [[0, 'a'], [59, 'a'], [60, 'a'], [61, 'b'], [62, null], [63, 'b']] as const;
+  for (const [seconds, error] of steps) {
+    now.mockReturnValue(seconds * 1_000);
+    sweeper.error = error === null ? null : new Error(error);
+    await sweeper.ranAgain();
+  }
+  expect(lines).toEqual(['a', 'a', 'b', 'b']);
+});
+
 test('a job is listed after a minute of failures, until it succeeds or stops', async () => {
   const [log, other] = [pino({ level: 'silent' }), pino({ level: 'silent' })];
   const startMs = Date.UTC(2030, 0, 1);
