@@ -183,7 +183,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     await this.#answers.stop();
     this.#peers.stop();
     await this.#end();
-    if (this.deps.guard.hasRewound) this.deps.unstored.beforeRewind = this.#snapshots.furthest;
+    if (this.deps.guard.hasRewound) this.deps.unstored.noteRewind(this.#snapshots.furthest);
     const readers = [this.#snapshots.stop(), this.#copies.stop(), this.#downtime.stop()];
     const stored = this.#storing.stop().then(() => this.#store());
     await finishesWithin(STOP_MS, Promise.allSettled([...readers, stored]));
@@ -205,6 +205,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     if (now - this.#repeatedAt >= REPEAT_TICKS * this.#tickMs) this.#repeat();
     else this.#peers.tell();
     const isCalm = obstacle === null && this.#episode === null;
+    if (isCalm && this.deps.hearsMostRegions()) unstored.noteWatched(clock(), 'database');
     return Math.min(this.plan.everyMs, isCalm ? Infinity : STEP_MS);
   }
 
@@ -221,7 +222,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     const hasNewShards = duties.shards.size !== this.#duties?.shards.size;
     episode.obstacle = obstacle;
     unstored.lastInMemoryMs = clock();
-    if (obstacle.monitors === null && this.deps.hearsMostRegions()) unstored.noteWatched(clock());
+    if (obstacle.monitors === null && this.deps.hearsMostRegions()) unstored.noteWatched(clock(), 'memory');
     this.#endingSince = null;
     this.#duties = duties;
     if (hasNewShards || now - this.#followedAt >= this.#tickMs) {

@@ -21,6 +21,11 @@ interface Deps extends TaskDeps {
   readonly apiUrl: string;
 }
 
+interface OpenSpan {
+  readonly fromMs: number;
+  toMs: number;
+}
+
 export class Unstored {
   readonly handovers = new Set<Handover>();
   /** By the key of their alert. */
@@ -35,13 +40,19 @@ export class Unstored {
   /** The last copy from before the database went back, until `recall.ts` has taken it. */
   beforeRewind: Snapshot | null = null;
 
-  /** When monitors were checked in memory. */
-  readonly watched: { readonly fromMs: number; toMs: number }[] = [];
+  /** When monitors were checked, and the database has no record of it. */
+  readonly watched: OpenSpan[] = [];
+  readonly #allWatched: OpenSpan[] = [];
 
-  noteWatched(atMs: number): void {
-    const last = this.watched.at(-1);
-    if (last !== undefined && atMs - last.toMs < LONGEST_PAUSE_MS) last.toMs = atMs;
-    else if (this.watched.push({ fromMs: atMs, toMs: atMs }) > MAX_SPANS) this.watched.shift();
+  noteWatched(atMs: number, store: 'memory' | 'database'): void {
+    extendSpans(this.#allWatched, atMs);
+    if (store === 'memory') extendSpans(this.watched, atMs);
+  }
+
+  /** The stretch that the database has lost was watched all the same. */
+  noteRewind(lastCopy: Snapshot): void {
+    this.beforeRewind = lastCopy;
+    this.watched.splice(0, Infinity, ...structuredClone(this.#allWatched));
   }
 
   get isEmpty(): boolean {
@@ -79,6 +90,12 @@ export class Unstored {
       this.handovers.delete(handover);
     }
   }
+}
+
+function extendSpans(spans: OpenSpan[], atMs: number): void {
+  const last = spans.at(-1);
+  if (last !== undefined && atMs - last.toMs < LONGEST_PAUSE_MS) last.toMs = atMs;
+  else if (spans.push({ fromMs: atMs, toMs: atMs }) > MAX_SPANS) spans.shift();
 }
 
 /** The router waits for these writes, so one that can never succeed must not be repeated. */

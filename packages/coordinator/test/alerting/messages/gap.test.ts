@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import type { Snapshot } from '../../../src/alerting/in-memory/snapshot.ts';
+import { Unstored } from '../../../src/alerting/in-memory/unstored.ts';
 import { writeGap } from '../../../src/alerting/messages/kinds/gap.ts';
 
 test.each([
@@ -13,4 +15,14 @@ test.each([
     inMemory: [{ fromMs, toMs }],
   };
   expect(writeGap(0, 'why', now).summary).toMatch(summary);
+});
+
+test('the stretch that a failover lost was watched', () => {
+  const unstored = new Unstored();
+  for (let atMs = 0; atMs <= 200_000; atMs += 5_000)
+    unstored.noteWatched(atMs, atMs < 150_000 ? 'database' : 'memory');
+  const now = { nowMs: 200_000, gapMs: 60_000, inMemory: unstored.watched, apiUrl: 'http://tm' };
+  expect(writeGap(10_000, null, now).summary).toContain('Not watching');
+  unstored.noteRewind({} as Snapshot);
+  expect(writeGap(10_000, null, now).summary).toMatch(/^Not recording .* except for heartbeats$/);
 });
