@@ -17,8 +17,8 @@ const LARGE =
   /^packages\/(agent\/|bus\/|coordinator\/|servers\/|import\/dist\/index)|@modelcontextprotocol\//;
 /** Libraries that would otherwise share a chunk with the module that imports them. */
 const RARELY_USED = ['css-select'];
-/** `completion` loads all other commands, `coordinator` imports a program, and `verify` has its own bundle. */
-const APART = ['completion', 'coordinator', 'verify'];
+/** `check` can run every probe, `completion` loads all other commands, `coordinator` imports a program, and `verify` has its own bundle. */
+const APART = ['check', 'completion', 'coordinator', 'verify'];
 
 export async function buildClientBundle(folder) {
   const { build } = await import('esbuild');

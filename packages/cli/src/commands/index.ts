@@ -89,7 +89,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   'Look:': [
     [
       'check [options] [url]',
-      'run a check once from several regions',
+      'run a check once, from several regions or from this machine',
       () => import('./monitors/check/check.ts'),
     ],
     [
@@ -97,7 +97,11 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       'follow checks and incidents live',
       () => import('./monitors/watch/watch.ts'),
     ],
-    ['monitors [options]', 'list the monitors', () => import('./monitors/monitors.ts')],
+    [
+      'monitors [options]',
+      'list, add, pause and delete monitors',
+      () => import('./monitors/monitors.ts'),
+    ],
     [
       'rounds [options] <monitor>',
       'show how the regions voted',
@@ -145,6 +149,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       'manage teams, which limit roles to some monitors',
       () => import('./people/teams.ts'),
     ],
+    ['tokens', 'create, list and revoke API tokens', () => import('./people/tokens.ts')],
     ['on-call', 'show who is on call, and override it', () => import('./alerts/on-call.ts')],
     [
       'history',

@@ -18,12 +18,12 @@ export async function runProcess(
   // A closed terminal must not prevent `up` from shutting down cleanly.
   process.stderr.on('error', () => undefined);
 
+  const args = process.argv.slice(2);
   const context: Context = {
     terminal: terminalOn(process.stdout, process.stderr, process.env),
-    settings: readSettings(process.env, version, process.argv[1] ?? '', serverData),
+    settings: readSettings(process.env, version, process.argv[1] ?? '', serverData, args),
     exitCode: EXIT.ok,
   };
-  const args = process.argv.slice(2);
   process.exitCode = await runProgram(await programOf(context, args), args, context);
 }
 

@@ -1,10 +1,12 @@
 /** The command's settings: the only file of this process that reads the environment. */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { COMMAND_SETTINGS } from './setting-list.ts';
+import { parseArgs } from 'node:util';
+import { quoted } from './quoted.ts';
 
-export const DEFAULT_DATA_DIRECTORY = '.trustmonitor';
+const DEFAULT_DATA_DIRECTORY = '.trustmonitor';
 const { up } = COMMAND_SETTINGS;
 
 export type Settings = Readonly<ReturnType<typeof readSettings>>;
@@ -15,15 +17,19 @@ export function readSettings(
   version: string,
   script: string,
   serverData?: string,
+  args: readonly string[] = [],
 ) {
   const usualData = existsSync(DEFAULT_DATA_DIRECTORY) ? undefined : serverData;
+  const dataDirectory = resolve(given(env['TM_DATA_DIR']) ?? usualData ?? DEFAULT_DATA_DIRECTORY);
   return {
     version,
     /** How the user invokes this command, for hints. Launchers of archives and packages set it. */
-    commandName: given(env['TM_COMMAND_NAME']) ?? commandNameOf(script, process.cwd()),
+    commandName:
+      given(env['TM_COMMAND_NAME']) ??
+      commandNameOf(script, resolve(findDataFlag(args) ?? dataDirectory)),
     /** In one of our images, where hints differ. */
     isInContainer: given(env['TM_CONTAINER_IMAGE']) !== null,
-    dataDirectory: resolve(given(env['TM_DATA_DIR']) ?? usualData ?? DEFAULT_DATA_DIRECTORY),
+    dataDirectory,
     /** Downloads shared by all data folders. */
     cacheDirectory: cacheDirectoryOf(env),
     /** Null to use the local stack. */
@@ -59,23 +65,24 @@ function given(value: string | undefined): string | null {
   return value || null;
 }
 
-/** `script` is what Node was started with: a link on PATH, or a file in a checkout. */
-export function commandNameOf(script: string, cwd: string): string {
+/**
+ * `script` is what Node was started with: a link on PATH, or a file in a checkout. The latter works from any folder
+ * only with whole paths. npx would ask the public registry for a name that is not ours.
+ */
+export function commandNameOf(script: string, dataDirectory: string): string {
   const name = basename(script);
   const isLink = name === 'trustmonitor' || name === 'tm';
   if (isLink && !script.includes('/node_modules/')) return name;
   // An installed server or service has a command on PATH that runs this file.
   if (script.includes('/opt/trustmonitor/')) return 'trustmonitor';
-  if (hasNpxCommand(cwd)) return 'npx trustmonitor';
-  const path = relative(cwd, script);
-  return `node ${path.startsWith('..') ? script : path}`;
+  const command = `node ${quoted(resolve(script))}`;
+  return process.platform === 'win32' ? command : `TM_DATA_DIR=${quoted(dataDirectory)} ${command}`;
 }
 
-/** Searches parent folders as npx does. Without a match, npx would query the public registry. */
-function hasNpxCommand(folder: string): boolean {
-  if (existsSync(join(folder, 'node_modules', '.bin', 'trustmonitor'))) return true;
-  const parent = dirname(folder);
-  return parent !== folder && hasNpxCommand(parent);
+function findDataFlag(args: readonly string[]): string | undefined {
+  const options = { data: { type: 'string' } } as const;
+  const { data } = parseArgs({ args: [...args], options, strict: false }).values;
+  return typeof data === 'string' ? data : undefined;
 }
 
 /** Falls back to `/`, as container engines do: Node.js throws for a user without a home. */

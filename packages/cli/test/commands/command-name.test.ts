@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
+import { execSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { commandNameOf } from '../../src/platform/settings.ts';
-import { scratchFolder } from '../support/harness.ts';
+import { join, relative } from 'node:path';
+import { commandNameOf, readSettings } from '../../src/platform/settings.ts';
+import { scratchFolder, tm } from '../support/harness.ts';
 
 test('a command on PATH is called by its name', async () => {
   const here = await scratchFolder();
@@ -12,16 +13,32 @@ test('a command on PATH is called by its name', async () => {
   expect(commandNameOf(installed, here)).toBe('trustmonitor');
 });
 
-test('npx is suggested only where it finds the command', async () => {
-  const checkout = await scratchFolder();
-  const script = join(checkout, 'packages', 'cli', 'dist', 'main.js');
-  expect(commandNameOf(script, checkout)).toBe('node packages/cli/dist/main.js');
-  const cached = '/home/ada/.npm/_npx/3e9c/node_modules/.bin/trustmonitor';
-  expect(commandNameOf(cached, checkout)).toBe(`node ${cached}`);
-  const bin = join(checkout, 'node_modules', '.bin');
-  await mkdir(bin, { recursive: true });
-  await writeFile(join(bin, 'trustmonitor'), '');
-  expect(commandNameOf(script, checkout)).toBe('npx trustmonitor');
-  expect(commandNameOf(join(bin, 'tm'), join(checkout, 'docs'))).toBe('npx trustmonitor');
-  expect(commandNameOf(script, '/')).toBe(`node ${script}`.replace('node /', 'node '));
+test("a checkout's command works in a new shell, in another folder", async () => {
+  const checkout = join(await scratchFolder(), "Ada's $HOME projects");
+  const [script, data] = [join(checkout, 'main.js'), join(checkout, 'my data')];
+  await mkdir(checkout);
+  await writeFile(script, 'console.log(process.env.TM_DATA_DIR, process.argv[2])');
+  const { commandName } = readSettings({}, '0', script, undefined, [
+    'up',
+    '--no-demo',
+    '--data',
+    relative('.', data),
+  ]);
+  expect(String(execSync(`${commandName} status`, { cwd: '/' }))).toBe(`${data} status\n`);
+});
+
+test('git is offered nothing of a data folder', async () => {
+  const cwd = await scratchFolder();
+  const { stderr } = await tm([
+    'keys',
+    'init',
+    '--data',
+    join(cwd, 'mine'),
+    '--network',
+    'acme',
+    '--region',
+    'eu=a',
+  ]);
+  const status = execSync('git init -q && git status --short --ignored', { cwd });
+  expect(String(status), stderr).toBe('!! mine/\n');
 });

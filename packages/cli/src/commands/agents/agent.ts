@@ -8,6 +8,8 @@ import { resolve } from 'node:path';
 import type { Context } from '../../platform/context.ts';
 import { askOrRead, firstLineOf } from '../../platform/input/secrets.ts';
 import { agentScript, runScript } from '../../supervisor/stack/scripts.ts';
+import { hideFromGit } from '../../platform/data-folder/files.ts';
+import { quoted } from '../../platform/quoted.ts';
 
 const DEFAULT_DATA = 'trustmonitor-agent';
 /** The data folder of the packaged service, used if one of `UNITS` exists. */
@@ -66,6 +68,7 @@ function joinCommand(context: Context): Command {
           `${kept.agent} has joined ${kept.region} before: it keeps its keys, and the token is not used.`,
         );
       }
+      await hideFromGit(dataDirectory);
       if (settings.isInContainer) {
         terminal.say(
           `Its keys are in ${dataDirectory}. Its container needs this volume, and runs:`,
@@ -74,7 +77,7 @@ function joinCommand(context: Context): Command {
       terminal.print(
         dataDirectory === SERVICE_DATA
           ? 'systemctl enable --now trustmonitor-agent'
-          : `${settings.commandName} agent --data ${dataDirectory}`,
+          : `${settings.commandName} agent --data ${quoted(dataDirectory)}`,
       );
     });
 }

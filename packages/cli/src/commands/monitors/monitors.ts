@@ -15,17 +15,20 @@ import { mentionSharedMachines } from '../../platform/output/shared-machines.ts'
 import { printable } from '../../platform/output/printable.ts';
 import type { Cell, Fact } from '../../platform/output/table.ts';
 import { ago, verdictCell, warningText } from '../../platform/output/words.ts';
+import { editCommands } from './edit.ts';
 
 export function command(context: Context): Command {
-  return withApiData(new Command('monitors'))
+  const list = withApiData(new Command('monitors'))
     .action(async (options: ApiDataOptions) => {
       const monitors = await (await connectApi(options, context.settings)).monitors();
       const { terminal, settings } = context;
       if (options.json === true) terminal.json(monitors);
       else if (monitors.length > 0) printMonitors(monitors, context);
-      else terminal.say(`No monitors yet. Write one, then: ${settings.commandName} apply FILE`);
+      else terminal.say(`No monitors yet. Add one: ${settings.commandName} monitors add URL`);
     })
     .addCommand(showCommand(context));
+  for (const edit of editCommands(context)) list.addCommand(edit);
+  return list;
 }
 
 function showCommand(context: Context): Command {

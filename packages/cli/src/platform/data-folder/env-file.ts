@@ -2,6 +2,7 @@
  * The syntax of `server.env`: that of `EnvironmentFile=` in systemd.exec(5). It is not a shell's:
  * `&`, `$`, `#` and spaces in a value are text. Pure.
  */
+import { quoted } from '../quoted.ts';
 
 const SINGLE_QUOTED = String.raw`'[^']*(?:'|$)`;
 const DOUBLE_QUOTED = String.raw`"(?:[^"\\]|\\[^]?)*(?:"|$)`;
@@ -60,8 +61,3 @@ export const withoutExport = (text: string): string =>
   text.replaceAll(STATEMENT, (statement) =>
     statement.replace(/^export[ \t]+(?:(?=\w+=)|[\w \t]+$)/, ''),
   );
-
-/** Quotes one word for `sh`, or for systemd's `EnvironmentFile`. */
-export function quoted(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `"${text.replaceAll(/["$\\`]/g, '\\$&')}"`;
-}

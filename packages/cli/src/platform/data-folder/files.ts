@@ -1,8 +1,9 @@
 /** File helpers for the data folder, with actionable errors. */
 import { adviseOnAccess } from '@trustmonitor/locks';
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { existsSync } from 'node:fs';
 import { mkdir, open, readFile, rename, rm, stat } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 
 export async function readIfExists(path: string): Promise<string | null> {
   try {
@@ -50,6 +51,13 @@ export async function ensurePrivateFolder(path: string): Promise<void> {
       },
     );
   }
+}
+
+/** A data folder holds keys, which `git add` must not take. The root of a repository is left to its owner. */
+export async function hideFromGit(folder: string): Promise<void> {
+  const file = join(folder, '.gitignore');
+  if (!existsSync(file) && !existsSync(join(folder, '.git')))
+    await writeAtomically(file, '*\n', 0o600);
 }
 
 /** Writes a file, since permission bits do not reveal a read-only or full file system. */

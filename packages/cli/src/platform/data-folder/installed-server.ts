@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { homeFolder } from '../settings.ts';
-import { quoted } from './env-file.ts';
+import { quoted } from '../quoted.ts';
 
 export interface Places {
   /** `folder`: below `--root`, without a service manager. */

@@ -28,7 +28,7 @@ export function reportError(
   return EXIT.failed;
 }
 
-/** Rewrites commands in hints to match the installation, such as `npx trustmonitor up`. */
+/** Rewrites commands in hints to match the installation. */
 export function asInstalled(
   text: string,
   { commandName, dataDirectory, isInContainer }: Installation,

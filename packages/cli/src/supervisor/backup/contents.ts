@@ -34,7 +34,7 @@ export interface Manifest {
 
 /** In the data folder: what a start makes again, what the database holds, and other backups. */
 const LEFT_OUT =
-  /^(postgres|backups|backup\.(stamp|members)|channels\.json|database\.state|logs|run|restoring|replaced-[^/]*|stack\.(json|lock)|server\.log|nats\/(?!port$).*)$|\.new$/;
+  /^(\.gitignore|postgres|backups|backup\.(stamp|members)|channels\.json|database\.state|logs|run|restoring|replaced-[^/]*|stack\.(json|lock)|server\.log|nats\/(?!port$).*)$|\.new$/;
 const MAX_FILE_BYTES = 64 << 20;
 const PIECE_BYTES = 8 << 20;
 const UNPACKING = { chunkSize: 256 << 10 };

@@ -5,7 +5,8 @@ import { readIfExists, writeAtomically } from '../../platform/data-folder/files.
 import { hasOwnAgent } from '../stack/own-agent.ts';
 import { pathsOf } from '../../platform/data-folder/paths.ts';
 import { certificateFiles } from './certificate.ts';
-import { parseEnvFile, quoted, withValues } from '../../platform/data-folder/env-file.ts';
+import { parseEnvFile, withValues } from '../../platform/data-folder/env-file.ts';
+import { quoted } from '../../platform/quoted.ts';
 import type { Places } from '../../platform/data-folder/installed-server.ts';
 import { addressOf, type Plan } from './plan.ts';
 

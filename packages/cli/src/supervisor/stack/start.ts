@@ -13,7 +13,7 @@ import {
 } from './coordinator.ts';
 import { requireStartable } from './database-state.ts';
 import { hasRunDemo, startDemoTarget, waitForDemoTarget } from './demo.ts';
-import { ensurePrivateFolder } from '../../platform/data-folder/files.ts';
+import { hideFromGit, ensurePrivateFolder } from '../../platform/data-folder/files.ts';
 import { urlOf, type HttpAddress } from './http-address.ts';
 import { lockFolder } from '../../platform/data-folder/lock.ts';
 import type { Member } from './members.ts';
@@ -90,6 +90,7 @@ export async function openDataFolder(runtime: Runtime): Promise<Outcome<void>> {
   await requireStartable(paths);
   await stopOrphans(paths.recordsFolder, note);
   await ensurePrivateFolder(paths.keysFolder);
+  await hideFromGit(paths.root);
   await ensurePrivateFolder(paths.logsFolder);
   return done(paths.root);
 }

@@ -1,11 +1,12 @@
 /** The next steps printed once the stack is running. */
 import { relative } from 'node:path';
 import type { Paint } from '../../platform/output/paint.ts';
-import { DEFAULT_DATA_DIRECTORY, type Settings } from '../../platform/settings.ts';
+import type { Settings } from '../../platform/settings.ts';
 import { DEMO_MONITOR_ID } from './demo.ts';
 import { secondOpinionLine } from './own-agent.ts';
 import type { StackPaths } from '../../platform/data-folder/paths.ts';
 import type { StartedStack } from './start.ts';
+import { quoted } from '../../platform/quoted.ts';
 
 export function renderTour(
   stack: StartedStack,
@@ -15,9 +16,11 @@ export function renderTour(
 ): string {
   const here = relative('.', paths.root) || '.';
   const folder = isInContainer || here.startsWith('..') ? paths.root : here;
-  const preparation = isInContainer
-    ? "  alias trustmonitor='docker exec -i CONTAINER trustmonitor'"
-    : `  export TM_DATA_DIR=${paths.root}`;
+  const isOnPath = !commandName.includes(' ');
+  const name = isOnPath ? commandName : 'trustmonitor';
+  const preparation = isOnPath
+    ? `export TM_DATA_DIR=${quoted(paths.root)}`
+    : `trustmonitor() { ${commandName} "$@"; }`;
   const lines = [
     '',
     `${paint('bold', 'TrustMonitor is running.')} ${isInContainer ? '`docker stop`' : 'Ctrl-C'} stops it; the next start resumes.`,
@@ -30,15 +33,15 @@ export function renderTour(
     '',
     ...(stack.demo === null ? [] : ['In the console, choose "Break the shop" for a tour.', '']),
     paint('bold', 'In another terminal:'),
-    ...(folder === DEFAULT_DATA_DIRECTORY ? [] : [preparation]),
+    `  ${isInContainer ? "alias trustmonitor='docker exec -i CONTAINER trustmonitor'" : preparation}`,
   ];
   const file = isInContainer ? '- < monitors.yaml' : 'monitors.yaml';
   const suggestions = stack.demo === null ? suggestForOwnMonitors(file) : DEMO;
   const width = Math.max(...suggestions.map(([command]) => command.length));
   const typed = suggestions.map(
-    ([command, what]) => `  ${commandName} ${command.padEnd(width)}  ${paint('dim', `# ${what}`)}`,
+    ([command, what]) => `  ${name} ${command.padEnd(width)}  ${paint('dim', `# ${what}`)}`,
   );
-  const advice = stack.isAlone ? ['', secondOpinionLine(commandName)] : [];
+  const advice = stack.isAlone ? ['', secondOpinionLine(name)] : [];
   const browser = stack.noBrowser === null ? [] : ['', paint('dim', stack.noBrowser)];
   return [...lines, ...typed, ...browser, ...advice].join('\n');
 }
@@ -58,6 +61,7 @@ const DEMO: readonly Suggestion[] = [
 ];
 
 const suggestForOwnMonitors = (file: string): readonly Suggestion[] => [
+  ['monitors add https://example.com/', 'watch a site'],
   ['monitors', 'list monitors and their status'],
   ['incidents --open', 'what is down now'],
   ['warnings', 'what needs attention soon'],

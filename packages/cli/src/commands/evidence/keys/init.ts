@@ -14,6 +14,7 @@ import {
   type NewRegion,
 } from '../../../platform/input/options.ts';
 import {
+  hideFromGit,
   ensurePrivateFolder,
   readIfExists,
   writeAtomically,
@@ -99,6 +100,7 @@ export async function holdCeremony(options: CeremonyOptions) {
     });
   }
   await ensurePrivateFolder(paths.keysFolder);
+  await hideFromGit(paths.root);
   if ((await readIfExists(paths.rootFile)) !== null) {
     throw new TrustMonitorError('key.invalid', `${paths.root} belongs to a network already`, {
       where: paths.rootFile,

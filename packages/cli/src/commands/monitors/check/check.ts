@@ -3,18 +3,20 @@ import {
   CHECK_KINDS,
   MONITOR_FIELDS,
   TrustMonitorError,
+  isTrustMonitorError,
+  type CheckEvent,
   type CheckInput,
   type Verdict,
 } from '@trustmonitor/protocol';
-import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../../platform/api/client.ts';
+import { Command, Option } from 'commander';
+import { connectApi } from '../../../platform/api/client.ts';
 import type { Context } from '../../../platform/context.ts';
 import { EXIT, type ExitCode } from '../../../platform/exit.ts';
 import { collect, withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
 import { mentionSharedMachines } from '../../../platform/output/shared-machines.ts';
 import { CheckPrinter } from './print.ts';
 import {
-  checkFrom,
+  checksFrom,
   regionFiltersFrom,
   requireRegions,
   targetFrom,
@@ -23,6 +25,7 @@ import {
 
 interface Options extends ApiDataOptions {
   readonly file?: string;
+  readonly local?: boolean;
   readonly from: readonly string[];
   readonly assert: readonly string[];
   readonly timing?: boolean;
@@ -41,6 +44,8 @@ const EXIT_OF_VERDICT: Readonly<Record<Verdict, ExitCode>> = {
 
 const HELP = `
 Examples:
+  trustmonitor check https://shop.example/ --local            from this machine, without a server
+  trustmonitor check --file monitors.yaml --local             all monitors of a file
   trustmonitor check https://shop.example/                    from every region
   trustmonitor check https://shop.example/ --from eu,us --timing
   trustmonitor check https://shop.example/health --timeout 5s \\
@@ -60,6 +65,13 @@ export function command(context: Context): Command {
     .argument('[url]', 'what to check; with --file the id of a monitor')
     .option('-f, --file <path>', 'check a monitor of a monitors file, without storing it')
     .option('--from <regions>', 'regions to check from, separated by commas', collect, [])
+    .addOption(
+      new Option('--local', 'check from this machine, without a server').conflicts([
+        'from',
+        'quorum',
+        'url',
+      ]),
+    )
     .option('--timing', 'show how long each phase took')
     .option(
       '--timeout <duration>',
@@ -74,34 +86,61 @@ export function command(context: Context): Command {
     .option('--quorum <rule>', 'how many must agree: majority, all, any, 2, 2/3, 60%')
     .addHelpText('after', HELP)
     .action(async (url: string | undefined, options: Options) => {
-      const target = await targetOf(url, options, context);
+      const targets = await listTargets(url, options, context);
       const filters = regionFiltersFrom(options.from);
-      const body: CheckInput = {
+      const bodies = targets.map((target): CheckInput => ({
         ...target,
         ...(filters.length === 0 ? {} : { regions: filters.flatMap(({ patterns }) => patterns) }),
         ...(options.timeout === undefined ? {} : { timeout: options.timeout }),
         ...(options.assert.length === 0 ? {} : { assertions: [...options.assert] }),
         ...(options.quorum === undefined ? {} : { quorum: options.quorum }),
-      };
-      const api = await connectApi(options, context.settings);
-      context.exitCode = await follow(api, body, filters, options, context);
+      }));
+      const checker = await (options.local === true
+        ? openLocal(context)
+        : openRemote(options, context));
+      for (const body of bodies) {
+        const code = await follow(checker, body, filters, options, context);
+        if (code !== EXIT.ok && context.exitCode !== EXIT.failed) context.exitCode = code;
+      }
     });
 }
 
-async function targetOf(
+interface Checker {
+  readonly check: (body: CheckInput) => AsyncIterable<CheckEvent>;
+  readonly afterVerdict?: (regions: readonly string[]) => Promise<void>;
+}
+
+async function openLocal({ settings }: Context): Promise<Checker> {
+  const { checkLocally } = await import('./local.ts');
+  return { check: (body) => checkLocally(body, settings) };
+}
+
+async function openRemote(options: Options, { settings, terminal }: Context): Promise<Checker> {
+  const api = await connectApi(options, settings).catch((cause: unknown) => {
+    if (!isTrustMonitorError(cause, 'stack.not_running')) throw cause;
+    const hint = `add --local to check from this machine alone; for regions, ${cause.hint ?? ''}`;
+    throw new TrustMonitorError(cause.code, cause.message, { hint, cause });
+  });
+  return {
+    check: (body) => api.check(body),
+    afterVerdict: (regions) => mentionSharedMachines(api, terminal, regions),
+  };
+}
+
+async function listTargets(
   url: string | undefined,
-  { file }: Options,
+  { file, local = false }: Options,
   context: Context,
-): Promise<CheckInput> {
-  if (file !== undefined) return checkFrom(file, url, context);
-  if (url !== undefined) return targetFrom(url);
+): Promise<CheckInput[]> {
+  if (file !== undefined) return checksFrom(file, { id: url, takesAll: local }, context);
+  if (url !== undefined) return [targetFrom(url)];
   throw new TrustMonitorError('input.malformed', 'no target was given', {
     hint: 'write a URL, or --file with a monitors file',
   });
 }
 
 async function follow(
-  api: ApiClient,
+  checker: Checker,
   body: CheckInput,
   filters: readonly RegionFilter[],
   { json, timing }: Options,
@@ -109,7 +148,7 @@ async function follow(
 ): Promise<ExitCode> {
   const printer = new CheckPrinter(terminal.paint, timing === true);
   let shown: readonly string[] = [];
-  for await (const event of api.check(body)) {
+  for await (const event of checker.check(body)) {
     if (event.type === 'check.started') {
       requireRegions(filters, event.members);
       shown = event.members.map(({ region }) => region);
@@ -118,7 +157,7 @@ async function follow(
     if (json !== true && event.type === 'check.started') terminal.say(line);
     else terminal.print(line);
     if (event.type !== 'check.verdict') continue;
-    if (json !== true) await mentionSharedMachines(api, terminal, shown);
+    if (json !== true) await checker.afterVerdict?.(shown);
     return EXIT_OF_VERDICT[event.verdict];
   }
   throw new TrustMonitorError('api.unreachable', 'the check was interrupted before its verdict', {

@@ -1,6 +1,7 @@
 /** Turns command-line arguments into the check to run. */
 import {
   CHECK_KINDS,
+  checkKindOf,
   connectionAdviceFor,
   DEFAULT_CHECK_TYPE,
   maskAddress,
@@ -67,14 +68,23 @@ export function requireRegions(filters: readonly RegionFilter[], members: readon
   });
 }
 
-/** Turns a monitor of a file into a one-off check. `id` selects one of several monitors. */
-export async function checkFrom(
+/** Turns monitors of a file into one-off checks: the one with the `id`, or else all that an agent would run. */
+export async function checksFrom(
   path: string,
-  id: string | undefined,
+  { id, takesAll }: { readonly id: string | undefined; readonly takesAll: boolean },
   context: Context,
-): Promise<CheckInput> {
+): Promise<CheckInput[]> {
   const { monitors, defaults } = (await loadOrReport(path, context)).body;
   const named = monitors.map((monitor) => ({ id: monitorIdOf(monitor), monitor }));
+  const probed = named.filter(
+    ({ monitor }) => monitor.enabled !== false && !checkKindOf(monitor).isPushed,
+  );
+  if (takesAll && id === undefined && probed.length > 0) {
+    const others = named.filter((one) => !probed.includes(one)).map((one) => one.id);
+    if (others.length > 0)
+      context.terminal.say(`Left out, as paused or not probed: ${others.join(', ')}`);
+    return probed.map(({ monitor }) => testRunOf(monitor, defaults));
+  }
   const found = id === undefined ? named : named.filter((one) => one.id === id);
   const [first, second] = found;
   if (first === undefined || second !== undefined) {
@@ -85,5 +95,5 @@ export async function checkFrom(
       hint: `name one of them: ${named.map((one) => one.id).join(', ')}`,
     });
   }
-  return testRunOf(first.monitor, defaults);
+  return [testRunOf(first.monitor, defaults)];
 }

@@ -7,7 +7,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Context } from '../../../platform/context.ts';
 import { megabytes } from '../../../platform/output/words.ts';
 import { serverCommand, type Places } from '../../../platform/data-folder/installed-server.ts';
-import { quoted } from '../../../platform/data-folder/env-file.ts';
+import { quoted } from '../../../platform/quoted.ts';
 import { regularDestination } from '../../../supervisor/backup/daily.ts';
 import {
   findInstallation,

@@ -14,7 +14,7 @@ import type { Backup } from '../../../supervisor/backup/source.ts';
 
 /** They belong to the machine. The key stays too, for a restore that is interrupted. */
 const STAYS =
-  /^(backups|backup\.key|logs|server\.log|nats|run|restoring|replaced-.*|stack\.lock|database\.state|lost\+found)$/;
+  /^(\.gitignore|backups|backup\.key|logs|server\.log|nats|run|restoring|replaced-.*|stack\.lock|database\.state|lost\+found)$/;
 
 /** `others` are named by their full paths. Leaves the state `restoring`. */
 export async function swapFiles(

@@ -17,7 +17,8 @@ import type { Context } from '../../../platform/context.ts';
 import { asInstalled } from '../../../platform/output/report-error.ts';
 import { instant } from '../../../platform/output/words.ts';
 import { writeCommand } from '../install/command-file.ts';
-import { parseEnvFile, quoted } from '../../../platform/data-folder/env-file.ts';
+import { parseEnvFile } from '../../../platform/data-folder/env-file.ts';
+import { quoted } from '../../../platform/quoted.ts';
 import {
   placesOf,
   serverAround,
@@ -27,7 +28,7 @@ import { addRelease, currentRelease, switchTo } from '../../../supervisor/server
 import { restartServer } from '../../../supervisor/server/restart.ts';
 import { serviceOf } from '../../../supervisor/server/service/choose.ts';
 import { readDatabaseState, writeDatabaseState } from '../../../supervisor/stack/database-state.ts';
-import { ensurePrivateFolder } from '../../../platform/data-folder/files.ts';
+import { hideFromGit, ensurePrivateFolder } from '../../../platform/data-folder/files.ts';
 import { lockFolder } from '../../../platform/data-folder/lock.ts';
 import { pathsOf, type StackPaths } from '../../../platform/data-folder/paths.ts';
 import type { WhereOptions } from '../../../supervisor/backup/installation.ts';
@@ -104,6 +105,7 @@ async function restoreStack(
 ): Promise<void> {
   const note = (line: string): void => terminal.say(line);
   await ensurePrivateFolder(paths.root);
+  await hideFromGit(paths.root);
   const unlock = await lockFolder(paths);
   try {
     const environment = {

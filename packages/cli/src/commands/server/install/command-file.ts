@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { readIfExists } from '../../../platform/data-folder/files.ts';
-import { quoted } from '../../../platform/data-folder/env-file.ts';
+import { quoted } from '../../../platform/quoted.ts';
 import type { Places } from '../../../platform/data-folder/installed-server.ts';
 import { programOf, writeWithFolder } from '../../../supervisor/server/service/service.ts';
 

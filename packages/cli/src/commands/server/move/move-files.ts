@@ -8,7 +8,7 @@ import { COORDINATOR_SETTINGS } from '@trustmonitor/coordinator';
 import { formatVkey } from '@trustmonitor/evidence';
 import { gatewayUrlOf } from '@trustmonitor/protocol';
 import { renderTrust } from '@trustmonitor/servers';
-import { quoted } from '../../../platform/data-folder/env-file.ts';
+import { quoted } from '../../../platform/quoted.ts';
 import { writeAtomically } from '../../../platform/data-folder/files.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
 import { COMMAND_SETTINGS } from '../../../platform/setting-list.ts';

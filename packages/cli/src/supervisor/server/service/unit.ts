@@ -1,7 +1,7 @@
 /** The server's unit for systemd. */
 import { hasOwnAgent } from '../../stack/own-agent.ts';
 import { pathsOf } from '../../../platform/data-folder/paths.ts';
-import { quoted } from '../../../platform/data-folder/env-file.ts';
+import { quoted } from '../../../platform/quoted.ts';
 import type { Places } from '../../../platform/data-folder/installed-server.ts';
 import { programOf } from './service.ts';
 

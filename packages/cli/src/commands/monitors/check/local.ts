@@ -1,0 +1,142 @@
+/** Runs a check in this process, as an agent would, and reports it as the only region of a one-off check. */
+import { randomBytes } from 'node:crypto';
+import { checkDigest, isSlow } from '@trustmonitor/evidence';
+import { Browsers, findBrowser, runCheck, type Attempt } from '@trustmonitor/probes';
+import { validateMonitor } from '@trustmonitor/probes/validate';
+import {
+  ONE_OFF,
+  TrustMonitorError,
+  formatTimestamp,
+  makeUuid7,
+  monitorInputParser,
+  targetOf,
+  type CheckEvent,
+  type CheckInput,
+  type Monitor,
+  type ResultV2,
+  type Secrets,
+} from '@trustmonitor/protocol';
+import type { Settings } from '../../../platform/settings.ts';
+
+const HERE = 'local';
+const BROWSER_LIMITS = { concurrency: 1, memoryBytes: 2 ** 30 };
+/** Lets a check time out by itself, which a deadline would turn into an abstention. */
+const SLACK_MS = 60_000;
+const VERDICT_OF_VOTE = { up: 'up', down: 'down', abstain: 'unknown' } as const;
+
+export async function* checkLocally(
+  body: CheckInput,
+  settings: Settings,
+): AsyncGenerator<CheckEvent> {
+  const input = { ...body, id: ONE_OFF, name: 'One-off check', interval: '1d' };
+  const { monitor, secrets } = validateMonitor(monitorInputParser.parse(input, 'the check'), {});
+  const [{ check }, id] = [monitor, makeUuid7(Date.now(), randomBytes(10))];
+  const stamp = () => ({ id, at: formatTimestamp(Date.now()), required: 1 });
+  const members = [{ region: HERE, group: HERE }];
+  yield {
+    type: 'check.started',
+    ...stamp(),
+    target: targetOf(check),
+    members,
+    timeoutMs: check.timeoutMs,
+  };
+  const attempts = await probe(monitor, secrets, settings);
+  for (const [i, attempt] of attempts.entries()) {
+    const final = i === attempts.length - 1;
+    const result = toResult(attempt, {
+      check: checkDigest(check),
+      round: id,
+      attempt: i + 1,
+      final,
+    });
+    const { outcome } = result;
+    yield {
+      type: 'check.result',
+      id,
+      region: HERE,
+      agent: HERE,
+      vote: final ? outcome : null,
+      result,
+    };
+    if (!final) continue;
+    const verdict =
+      outcome === 'up' && isSlow(result, check) ? 'degraded' : VERDICT_OF_VOTE[outcome];
+    const voted = (vote: string): string[] => (vote === outcome ? [HERE] : []);
+    yield {
+      type: 'check.verdict',
+      ...stamp(),
+      verdict,
+      up: voted('up'),
+      down: voted('down'),
+      abstained: voted('abstain'),
+    };
+  }
+}
+
+async function probe(
+  { check, warn = [], lenient }: Monitor,
+  secrets: Secrets,
+  settings: Settings,
+): Promise<Attempt[]> {
+  const browsers = check.type === 'browser' ? await openBrowsers(settings) : undefined;
+  try {
+    return await runCheck(check, {
+      deadlineAt: performance.now() + check.timeoutMs + SLACK_MS,
+      signal: new AbortController().signal,
+      // Like curl, it reaches whatever its user can.
+      guard: { refusal: () => null },
+      userAgent: `TrustMonitor/${settings.version.replace(/\+.*/, '')} (region ${HERE})`,
+      containerSockets: settings.environment['TM_CONTAINER_SOCKETS']?.split(',') ?? [],
+      secrets,
+      warn,
+      lenient,
+      ...(browsers && { browsers }),
+    });
+  } finally {
+    browsers?.close();
+  }
+}
+
+async function openBrowsers({ environment, dataDirectory }: Settings): Promise<Browsers> {
+  const found = await findBrowser({
+    browser: environment['TM_BROWSER'] ?? 'auto',
+    isIsolated: environment['TM_BROWSER_ISOLATION'] !== 'off',
+    hidden: dataDirectory,
+    searchPath: environment['PATH'] ?? '',
+  });
+  if ('launch' in found) return new Browsers(found.launch, BROWSER_LIMITS);
+  throw new TrustMonitorError('config.invalid', 'this machine cannot run browser checks', {
+    hint: found.missing,
+  });
+}
+
+function toResult(
+  attempt: Attempt,
+  place: Pick<ResultV2, 'check' | 'round' | 'attempt' | 'final'>,
+): ResultV2 {
+  const {
+    startedAtMs,
+    warnings,
+    steps,
+    findings,
+    measurements,
+    clues: _clues,
+    capture: _capture,
+    ...seen
+  } = attempt;
+  return {
+    v: 2,
+    network: HERE,
+    agent: HERE,
+    region: HERE,
+    monitor: ONE_OFF,
+    ...place,
+    ...seen,
+    startedAt: formatTimestamp(startedAtMs),
+    selfCheck: { canaries: null, loopDelayUs: 0, queued: 0 },
+    warnings: [...warnings],
+    ...(steps && { steps: [...steps] }),
+    ...(findings && { findings: [...findings] }),
+    ...(measurements && { measurements: [...measurements] }),
+  };
+}

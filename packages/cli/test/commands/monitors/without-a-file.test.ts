@@ -1,0 +1,68 @@
+/** What a newcomer does first: a check without a server, then one monitor and one token. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { CheckEvent } from '@trustmonitor/protocol';
+import { closedPort } from '@trustmonitor/testkit/targets';
+import { Value } from 'typebox/value';
+import { expect, test } from 'vitest';
+import { testNetwork } from '../../../../coordinator/test/support/network.ts';
+import { EXIT } from '../../../src/platform/exit.ts';
+import { scratchFolder, tm } from '../../support/harness.ts';
+
+const network = await testNetwork();
+await network.start();
+const { api } = network;
+const env = { TM_URL: api.url, TM_TOKEN: await network.token() };
+const run = (...args: string[]) => tm(args, { env });
+const url = `${api.url}/healthz`;
+
+test('a check runs on this machine, and is suggested without a server', async () => {
+  expect((await tm(['check', url])).stderr).toContain('add --local');
+  const up = await tm(['check', url, '--local', '--json']);
+  const events = up.stdout
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  expect(events.filter((event) => !Value.Check(CheckEvent, event))).toEqual([]);
+  expect([up.code, events[1].result.response.status]).toEqual([EXIT.ok, 200]);
+  expect((await tm(['check', url, '--local', '--assert', 'status == 204'])).code).toBe(EXIT.failed);
+  expect((await tm(['check', url, '--local', '--from', 'eu'])).code).toBe(EXIT.usage);
+});
+
+test('a file is checked whole, and fails if one monitor does', async () => {
+  const file = join(await scratchFolder(), 'monitors.yaml');
+  const monitors = [
+    { name: 'closed', type: 'tcp', host: '127.0.0.1', port: await closedPort(), retries: 0 },
+    { name: 'job', type: 'heartbeat', heartbeat: { period: '1h' } },
+    { name: 'open', url },
+  ];
+  await writeFile(file, JSON.stringify({ monitors }));
+  const { code, stdout, stderr } = await tm(['check', '--file', file, '--local']);
+  expect([code, stdout.match(/^\w+(?=:)/gm)], stderr).toEqual([EXIT.failed, ['down', 'up']]);
+  expect(stderr).toContain('not probed: job');
+  expect((await tm(['check', '--file', file, '--local', 'open'])).code).toBe(EXIT.ok);
+});
+
+test('a monitor is added, paused, resumed and deleted', async () => {
+  const added = await run('monitors', 'add', 'shop.example', '--interval', '1h', '--label', 'a=b');
+  expect(added.stdout, added.stderr).toBe('Added shop-example, checked every 1h.\n');
+  expect((await run('monitors', 'pause', 'shop-example', 'typo')).stderr).toContain('typo');
+  expect(await api.monitor('shop-example')).toMatchObject({ enabled: true, labels: { a: 'b' } });
+  for (const action of ['pause', 'resume']) {
+    await run('monitors', action, 'shop-example');
+    expect((await api.monitor('shop-example')).enabled).toBe(action === 'resume');
+  }
+  await run('monitors', 'delete', 'shop-example');
+  expect((await api.call('GET', '/v1/monitors/shop-example')).status).toBe(404);
+});
+
+test('a token only reads by default, and ends when it is revoked', async () => {
+  const reader = api.as((await run('tokens', 'create', 'ci', '--expires', '90d')).stdout.trim());
+  expect((await reader.call('GET', '/v1/monitors')).status).toBe(200);
+  expect((await reader.call('DELETE', '/v1/monitors/any')).status).toBe(403);
+  await run('tokens', 'revoke', 'ci');
+  expect((await reader.call('GET', '/v1/monitors')).status).toBe(401);
+  for (const _ of [1, 2]) await run('tokens', 'create', 'twin', '--scope', 'gate:ask,checks:run');
+  expect((await run('tokens', 'revoke', 'twin')).stderr).toContain('2 tokens have that name');
+  expect((await run('tokens')).stdout.match(/twin +active +gate:ask, checks:run/g)).toHaveLength(2);
+});
