@@ -22,6 +22,7 @@ export const ERROR_CATALOGUE = {
   'channel.busy': { title: 'Channel in use', http: 409 },
   'gap.opened': { title: 'The change would open a gap in who is notified', http: 409 },
   'channel.exists': { title: 'A channel with this id already exists', http: 409 },
+  'resource.exists': { title: 'A resource with this id already exists', http: 409 },
   'maintenance.exists': { title: 'A maintenance window with this id already exists', http: 409 },
   'maintenance.begun': { title: 'The maintenance has started and is locked', http: 409 },
   'maintenance.idle': { title: 'No maintenance is running', http: 409 },

@@ -3,7 +3,8 @@ import { execSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { commandNameOf, readSettings } from '../../src/platform/settings.ts';
-import { scratchFolder, tm } from '../support/harness.ts';
+import { scratchFolder } from '../support/harness.ts';
+import { hideFromGit } from '../../src/platform/data-folder/files.ts';
 
 test('a command on PATH is called by its name', async () => {
   const here = await scratchFolder();
@@ -29,16 +30,9 @@ test("a checkout's command works in a new shell, in another folder", async () =>
 
 test('git is offered nothing of a data folder', async () => {
   const cwd = await scratchFolder();
-  const { stderr } = await tm([
-    'keys',
-    'init',
-    '--data',
-    join(cwd, 'mine'),
-    '--network',
-    'acme',
-    '--region',
-    'eu=a',
-  ]);
-  const status = execSync('git init -q && git status --short --ignored', { cwd });
-  expect(String(status), stderr).toBe('!! mine/\n');
+  await mkdir(join(cwd, 'mine'));
+  for (const file of ['monitors.yaml', 'mine/admin.token']) await writeFile(join(cwd, file), '');
+  execSync('git init -q', { cwd });
+  for (const folder of [cwd, join(cwd, 'mine')]) await hideFromGit(folder);
+  expect(String(execSync('git status --short -uall', { cwd }))).toBe('?? monitors.yaml\n');
 });

@@ -28,3 +28,11 @@ func (n *Nullable[T]) UnmarshalJSON(data []byte) error {
 	*n = Null[T]()
 	return json.Unmarshal(data, &(*n)[0])
 }
+
+// only returns the parameters of a call, which may have none.
+func only[T any](given []T) (params T) {
+	if len(given) > 0 {
+		params = given[0]
+	}
+	return params
+}

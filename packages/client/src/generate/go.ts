@@ -127,16 +127,21 @@ function methodOf(operation: Operation, types: GoTypes): string {
   const name = exported(operation.name);
   const at = (place: Parameter['place']) => parameters.filter((one) => one.place === place);
   const fields = [...at('query'), ...at('header')];
+  // So that calls go on compiling when an operation gains its first parameter.
+  const isOptional = fields.every(({ isRequired }) => !isRequired);
+  const params = isOptional ? 'only(params)' : 'params';
   const signature = [
     'ctx context.Context',
     ...at('path').map((one) => `${one.name} ${types.of(one.type)}`),
     ...(body === null ? [] : [`body ${types.of(body)}`]),
     ...(fields.length === 0
       ? []
-      : [`params ${types.of({ kind: 'struct', name: `${name}Params`, fields })}`]),
+      : [
+          `params ${isOptional ? '...' : ''}${types.of({ kind: 'struct', name: `${name}Params`, fields })}`,
+        ]),
   ];
   const entry = (one: Parameter): string =>
-    `"${one.name}": ${one.place === 'path' ? one.name : `params.${exported(one.name)}`}`;
+    `"${one.name}": ${one.place === 'path' ? one.name : `${params}.${exported(one.name)}`}`;
   const values = (['path', 'query', 'header'] as const).map(
     (place) => `values{${at(place).map(entry).join(', ')}}`,
   );

@@ -25,6 +25,8 @@ import { supportReleasedCli } from './http/released/clients.ts';
 import { ROUTES, URGENT_ROUTES } from './routes/index.ts';
 import { routeUpgrades } from './http/upgrades.ts';
 import { validatorOf } from './http/validate.ts';
+import { installDryRuns } from './http/dry-run.ts';
+import { reportIgnored } from './http/ignored.ts';
 
 export type Api = FastifyInstance;
 
@@ -70,6 +72,7 @@ export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>)
   admitRequests(app, context);
   requireTokens(app, context);
   guardTokens(app, guard, apiLimits);
+  reportIgnored(app);
   installIdempotency(app, context);
   address.install(app, (request) => pageAtDomain(request, context) !== undefined);
   routeUpgrades(app);
@@ -77,7 +80,7 @@ export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>)
   supportReleasedCli(app);
   startHousekeeping(app, context);
   await guard.run();
-  const review = new GapReview(context);
+  const review = new GapReview({ ...context, database: installDryRuns(app, context.database) });
   review.install(app);
   await addRoutes(app, { ...context, database: review.database }, guard);
   return app;

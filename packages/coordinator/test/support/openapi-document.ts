@@ -8,7 +8,7 @@ export interface Operation {
   readonly tags?: readonly string[];
   readonly security?: readonly unknown[];
   readonly parameters?: readonly { in: string; name: string; schema: TSchema }[];
-  readonly requestBody?: { content: Record<string, { schema: TSchema }> };
+  readonly requestBody?: { content: Record<string, { schema: TSchema; example?: object }> };
   readonly responses: Record<
     string,
     { description?: string; content?: Record<string, { schema: TSchema }> }
@@ -24,10 +24,15 @@ export interface Document {
 /** The document with all references resolved. */
 export async function readDocument<T = Document>(api: ApiClient): Promise<T> {
   const document = await api.get<Record<string, unknown>>('/openapi.json');
+  const resolved = new Map<unknown, unknown>();
   const resolve = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(resolve);
     if (typeof value !== 'object' || value === null) return value;
-    if ('$ref' in value) return resolve(named(document, String(value.$ref)));
+    if ('$ref' in value) {
+      if (!resolved.has(value.$ref))
+        resolved.set(value.$ref, resolve(named(document, String(value.$ref))));
+      return resolved.get(value.$ref);
+    }
     return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, resolve(member)]));
   };
   return resolve(document) as T;
@@ -39,3 +44,9 @@ function named(document: unknown, reference: string): unknown {
   if (found === undefined) throw new Error(`${reference} names nothing`);
   return found;
 }
+
+/** The paths of what follows the contract of resources. `list` is null where there is only one. */
+export const listResources = ({ paths }: Document) =>
+  Object.keys(paths)
+    .filter((path) => paths[path]!['put']?.parameters?.some(({ name }) => name === 'dryRun'))
+    .map((one) => ({ one, list: one.endsWith('/{id}') ? one.replace('/{id}', '') : null }));

@@ -1,9 +1,10 @@
 /** Bulk changes to monitors. */
 import Type, { type Static } from 'typebox';
-import { Count, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { Count, Nullable, Slug, Strict, Uuid7 } from '../schema.ts';
 import { Selector } from '../selectors/selector.ts';
 import { writtenText } from '../parsing/text.ts';
 import { RecipientName } from '../resources/recipient.ts';
+import { RequestTime } from './request-time.ts';
 
 export const BulkInput = Strict({
   /** `{ "monitors": ["*"] }` selects all monitors. */
@@ -53,7 +54,7 @@ export const BulkInput = Strict({
     }),
   ),
   /** For `silence`. */
-  until: Type.Optional(Timestamp),
+  until: Type.Optional(RequestTime()),
   reason: Type.Optional(writtenText(Type.String({ minLength: 1, maxLength: 1_000 }))),
   dryRun: Type.Optional(
     Type.Boolean({ description: 'Preview the changes without applying them.' }),

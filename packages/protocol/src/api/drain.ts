@@ -2,6 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { Strict, Timestamp } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
+import { RequestTime } from './request-time.ts';
 
 const Reason = Type.String({ maxLength: 300, examples: ['kernel updates'] });
 
@@ -11,7 +12,7 @@ export const DrainInput = Strict({
   /** Drain even if the rest cannot reach a quorum; affected monitors become `unknown`. */
   force: Type.Optional(Type.Boolean()),
   /** Read-only fields, accepted and ignored. */
-  since: Type.Optional(Timestamp),
+  since: Type.Optional(RequestTime()),
   by: Type.Optional(Type.String()),
   confirmed: Type.Optional(Type.Boolean()),
 });

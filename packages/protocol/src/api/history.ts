@@ -1,5 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { Code, Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
+import { RequestTime } from './request-time.ts';
 
 /**
  * The latency of all answers, also those that failed the check. Quantiles are within 2 % of the exact
@@ -93,8 +94,8 @@ export const History = Strict({
 export type History = Static<typeof History>;
 
 export const HistoryQuery = Strict({
-  from: Type.Optional(Timestamp),
-  to: Type.Optional(Timestamp),
+  from: Type.Optional(RequestTime()),
+  to: Type.Optional(RequestTime()),
   step: Type.Optional(Type.Enum(['auto', ...STEPS])),
   region: Type.Optional(Slug),
 });
@@ -161,7 +162,7 @@ export const ImportedHistoryInput = Strict({
   days: Days,
   /** Ignored, so that an answer can be sent back. */
   monitor: Type.Optional(Slug),
-  importedAt: Type.Optional(Nullable(Timestamp)),
+  importedAt: Type.Optional(Nullable(RequestTime())),
 });
 export type ImportedHistoryInput = Static<typeof ImportedHistoryInput>;
 

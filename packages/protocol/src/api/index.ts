@@ -24,6 +24,8 @@ export * from './log.ts';
 export * from './maintenance.ts';
 export * from './monitor-log.ts';
 export * from './monitors.ts';
+export { PatchOf } from './patch.ts';
+export { RequestTime } from './request-time.ts';
 export * from './network.ts';
 export * from './notices.ts';
 export * from './page.ts';

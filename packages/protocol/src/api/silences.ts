@@ -2,14 +2,15 @@ import Type, { type Static } from 'typebox';
 import { Nullable, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { Selector, OwningTeams } from '../selectors/selector.ts';
 import { writtenText } from '../parsing/text.ts';
+import { RequestTime } from './request-time.ts';
 
 export const SilenceInput = Strict({
   match: Selector,
   all: Type.Optional(
     Type.Boolean({ description: 'Confirms an empty `match`, which silences every monitor.' }),
   ),
-  from: Type.Optional(Type.Union([Timestamp], { description: 'Default: now.' })),
-  until: Timestamp,
+  from: Type.Optional(RequestTime('Default: now.')),
+  until: RequestTime(),
   reason: writtenText(Type.String({ minLength: 1, maxLength: 1_000 })),
 });
 export type SilenceInput = Static<typeof SilenceInput>;

@@ -1,6 +1,7 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
+import { RequestTime } from './request-time.ts';
 
 /**
  * What a token may do. `x:write` includes `x:read`; `read` includes every `:read` except those of
@@ -71,7 +72,7 @@ export const TokenInput = Strict({
     Type.With(Slug, { description: 'Limits the scopes to the monitors of this team.' }),
   ),
   expiresAt: Type.Optional(
-    Type.Union([Timestamp, Type.Null()], { description: 'null: it never expires.' }),
+    Type.Union([RequestTime(), Type.Null()], { description: 'null: it never expires.' }),
   ),
 });
 export type TokenInput = Static<typeof TokenInput>;

@@ -5,6 +5,7 @@ import { TrafficBan } from '../messages/traffic.ts';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { ServiceName } from '../selectors/service.ts';
 import { LatencySummary } from './history.ts';
+import { RequestTime } from './request-time.ts';
 
 /** The four golden signals of a period. */
 export const TrafficFigures = Strict({
@@ -41,8 +42,8 @@ export const Traffic = Strict({
 export type Traffic = Static<typeof Traffic>;
 
 export const TrafficQuery = Strict({
-  from: Type.Optional(Timestamp),
-  to: Type.Optional(Timestamp),
+  from: Type.Optional(RequestTime()),
+  to: Type.Optional(RequestTime()),
   step: Type.Optional(Type.Enum(['auto', ...STEPS])),
 });
 export type TrafficQuery = Static<typeof TrafficQuery>;

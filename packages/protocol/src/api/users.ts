@@ -86,6 +86,7 @@ export const UserLink = Strict({
 export type UserLink = Static<typeof UserLink>;
 
 export const TeamInput = Strict({
+  id: Type.Optional(Slug),
   name: Type.Optional(PersonName),
   selector: Selector,
   channels: Type.Optional(

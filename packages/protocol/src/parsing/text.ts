@@ -14,8 +14,13 @@ const MARK = '~text';
 
 /** Marks a schema as user text, without changing its documentation. */
 export function writtenText<S extends TSchema>(schema: S, kind: TextKind = 'line'): S {
+  return cleanedBy(schema, (text) => cleanText(text, kind));
+}
+
+/** Has `inputParserOf` rewrite a string of this schema before it is validated. */
+export function cleanedBy<S extends TSchema>(schema: S, clean: (text: string) => string): S {
   const properties = Object.getOwnPropertyDescriptors(schema) as PropertyDescriptorMap;
-  const mark = { value: kind, enumerable: false, configurable: true };
+  const mark = { value: clean, enumerable: false, configurable: true };
   return Object.defineProperties({}, { ...properties, [MARK]: mark }) as S;
 }
 
@@ -58,7 +63,7 @@ export function inputParserOf<S extends TSchema>(schema: S): Parser<Static<S>> {
 type Cleaner = (value: unknown) => unknown;
 
 interface Node {
-  readonly [MARK]?: TextKind;
+  readonly [MARK]?: (text: string) => string;
   readonly const?: unknown;
   readonly anyOf?: readonly Node[];
   readonly items?: Node;
@@ -68,9 +73,9 @@ interface Node {
 
 /** Null if the schema contains no user text. */
 function cleanerOf(schema: Node): Cleaner | null {
-  const kind = schema[MARK];
-  if (kind !== undefined) {
-    return (value) => (typeof value === 'string' ? cleanText(value, kind) : value);
+  const rewrite = schema[MARK];
+  if (rewrite !== undefined) {
+    return (value) => (typeof value === 'string' ? rewrite(value) : value);
   }
   if (schema.anyOf !== undefined) return cleanerOfUnion(schema.anyOf);
   if (schema.items !== undefined) {

@@ -8,10 +8,10 @@ import type { Timestamp } from '../schema.ts';
  */
 export const Instant = (description = 'RFC 3339, with Z or an offset.') =>
   Type.String({
-    maxLength: 40,
-    pattern: String.raw`^\d{4}-\d{2}-\d{2}[Tt ]\d{2}:\d{2}(:\d{2}([.,]\d{1,9})?)? ?([Zz]|UTC|[+-]\d{2}(:?\d{2})?)$`,
+    maxLength: 64,
+    pattern: String.raw`^\d{4}-\d{2}-\d{2}[Tt ]\d{2}:\d{2}(:\d{2}([.,]\d+)?)? ?([Zz]|UTC|[+-]\d{2}(:?\d{2})?)$`,
     patternErrorMessage:
-      'must be a day and a time with its zone, such as 2026-12-01T01:00:00Z or 2026-12-01 01:00 +01:00',
+      'must be a real day and time with its zone, such as 2026-12-01T01:00:00Z or 2026-12-01 01:00 +01:00',
     description,
     examples: ['2026-12-01T01:00:00Z'],
   });
@@ -42,7 +42,8 @@ export function parseTimestamp(text: Timestamp): number {
   return Date.parse(text);
 }
 
-const PARTS = /^(\d{4}-\d{2}-(\d{2}))[Tt ](\d{2}:\d{2})(:\d{2})?(?:[.,](\d+))? ?(.+)$/;
+const PARTS =
+  /^(\d{4}-\d{2}-(\d{2}))[Tt ](\d{2}:\d{2})(:\d{2})?(?:[.,](\d+))? ?([Zz]|UTC|[+-]\d{2}(?::?\d{2})?)$/;
 
 /** Milliseconds since the epoch; null for an impossible date or time. */
 export function parseInstant(text: string): number | null {
@@ -51,7 +52,10 @@ export function parseInstant(text: string): number | null {
   const [, date = '', day, time = '', seconds = ':00', fraction = '0', zone = ''] = match;
   const offset = /^[+-]/.test(zone) ? zone.replace(':', '').padEnd(5, '0') : '+0000';
   const isoZone = `${offset.slice(0, 3)}:${offset.slice(3)}`;
-  const ms = Date.parse(`${date}T${time}${seconds}.${fraction.slice(0, 3)}${isoZone}`);
+  // Unix time has no leap second.
+  const inMinute = seconds === ':60' ? ':59.999' : `${seconds}.${fraction.slice(0, 3)}`;
+  const ms = Date.parse(`${date}T${time}${inMinute}${isoZone}`);
+  if (seconds === ':60' && (ms + 1) % 86_400_000 !== 0) return null;
   // The 31st of a shorter month would be taken for a day of the next.
   const isDay = new Date(`${date}T00:00:00Z`).getUTCDate() === Number(day);
   return Number.isNaN(ms) || !isDay ? null : ms;

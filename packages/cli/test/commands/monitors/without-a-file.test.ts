@@ -36,7 +36,7 @@ test('a file is checked whole, and fails if one monitor does', async () => {
     { name: 'job', type: 'heartbeat', heartbeat: { period: '1h' } },
     { name: 'open', url },
   ];
-  await writeFile(file, JSON.stringify({ monitors }));
+  await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors }));
   const { code, stdout, stderr } = await tm(['check', '--file', file, '--local']);
   expect([code, stdout.match(/^\w+(?=:)/gm)], stderr).toEqual([EXIT.failed, ['down', 'up']]);
   expect(stderr).toContain('not probed: job');

@@ -244,7 +244,9 @@ export class MemoryAcks implements AlertsInMemory {
     const routed =
       acknowledged &&
       (this.#findEvent(acknowledged.id) as Pick<IncidentMessage, 'acknowledged'> | undefined);
-    const by = own?.actor.name ?? (acknowledged && (acknowledged.by ?? routed?.acknowledged?.by ?? 'a responder'));
+    const by =
+      own?.actor.name ??
+      (acknowledged && (acknowledged.by ?? routed?.acknowledged?.by ?? 'a responder'));
     const state = {
       message,
       isResolved: over !== null,

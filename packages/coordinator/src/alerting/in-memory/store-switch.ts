@@ -222,7 +222,8 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     const hasNewShards = duties.shards.size !== this.#duties?.shards.size;
     episode.obstacle = obstacle;
     unstored.lastInMemoryMs = clock();
-    if (obstacle.monitors === null && this.deps.hearsMostRegions()) unstored.noteWatched(clock(), 'memory');
+    if (obstacle.monitors === null && this.deps.hearsMostRegions())
+      unstored.noteWatched(clock(), 'memory');
     this.#endingSince = null;
     this.#duties = duties;
     if (hasNewShards || now - this.#followedAt >= this.#tickMs) {

@@ -18,7 +18,7 @@ import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
-import type { Database, Queryable } from '../../platform/store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import {
   deleteFiledChannel,
   insertPersonalChannel,
@@ -31,7 +31,7 @@ import { noAccount } from './rotations.ts';
 
 type Shown = View<FiledPersonalChannel>;
 
-interface Filed extends Shown {
+export interface Filed extends Shown {
   readonly owner: OwnerName | null;
   readonly row: PersonalRow;
 }
@@ -85,14 +85,6 @@ async function dropFiled(tx: Queryable, stored: Filed, actor: Actor): Promise<vo
   await audit(tx, actor, stored.definition.id, stored, null);
 }
 
-export function removeFiled(database: Database, id: string, actor: Actor): Promise<void> {
-  return database.transaction(async (tx) => {
-    await lock(tx, 'telling');
-    const stored = (await selectFiled(tx)).find(({ definition }) => definition.id === id);
-    await dropFiled(tx, found(stored, `personal channel ${id}`), actor);
-  });
-}
-
 export const PERSONAL_CHANNELS: Resource<FiledPersonalChannel, FiledPersonalChannel, Filed> = {
   kind: PERSONAL_CHANNEL_KIND,
   prepare: (input) => ({ ...input, person: input.person.toLowerCase() }),
@@ -127,6 +119,7 @@ export const PERSONAL_CHANNELS: Resource<FiledPersonalChannel, FiledPersonalChan
     viewOf(item.id, item.person, readPersonalChannel(item, stored?.row ?? null, box, channels)),
   guesses: ({ channel }) => (channel === undefined ? [] : ['channel']),
 
+  locksRecipients: true,
   lock: (tx) => lock(tx, 'telling'),
   async write(tx, changed, run, { actor }) {
     const people = await selectPeople(tx);

@@ -41,6 +41,7 @@ export const ROTATIONS: Resource<Rotation, Rotation, StoredRotation> = {
   after: ({ item }) => viewOf(item),
   guesses: ({ ical }) => (ical === undefined ? [] : ['ical']),
 
+  locksRecipients: true,
   lock: (tx) => lock(tx, 'telling'),
   async write(tx, changed, run, { actor }) {
     for (const { item, stored } of changed) {

@@ -23,7 +23,6 @@ import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
-import { selectChannels } from '../../platform/store/channels.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import type { NamedCallee } from './callees.ts';
 import {
@@ -154,33 +153,6 @@ export async function requireUnrouted(
 interface Deps {
   readonly database: Database;
   readonly clock: () => number;
-}
-
-/** `check` sees the stored one under its lock, and throws to refuse. */
-export function saveRotation(
-  { database, clock }: Deps,
-  rotation: Rotation,
-  actor: Actor,
-  check: (stored: Rotation | null) => void,
-): Promise<void> {
-  checkRotation(rotation);
-  return database.transaction(async (tx) => {
-    await lock(tx, 'telling');
-    const [stored = null] = await selectRotations(tx, [rotation.id]);
-    check(stored?.definition ?? null);
-    const channels = await selectChannels(tx);
-    requireNoFaults(await unknownIn(tx, rotation, { channels, nowMs: clock() }));
-    await writeRotation(tx, rotation, stored, stored?.owner ?? null, actor);
-  });
-}
-
-export function removeRotation({ database }: Deps, id: string, actor: Actor): Promise<void> {
-  return database.transaction(async (tx) => {
-    await lock(tx, 'telling');
-    const stored = await requireRotation(tx, id);
-    await requireUnrouted(tx, [id]);
-    await dropRotation(tx, stored, actor);
-  });
 }
 
 export function addOverride(

@@ -14,7 +14,7 @@ import { loadPeople, type Person } from '../on-call/people.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';
 import { isColleague, listUnreached } from '../on-call/unreached.ts';
 import { readRouting } from '../routing/config.ts';
-import { requireRecipients } from '../routing/replace-routing.ts';
+import { requireRecipients } from '../routing/routing.ts';
 import { imagineAlert } from './imagine.ts';
 
 export async function previewRouting(

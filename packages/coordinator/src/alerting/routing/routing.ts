@@ -8,7 +8,7 @@ import {
   type Routing,
   type RoutingInput,
 } from '@trustmonitor/protocol';
-import { auditedFields, type Resource } from '../../platform/resources/index.ts';
+import { auditedFields, type Resource, requireNoFaults } from '../../platform/resources/index.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
@@ -18,6 +18,8 @@ import { rotationsAfter } from '../on-call/resource.ts';
 import { unknownCallees } from '../on-call/rotations.ts';
 import { loadPeople } from '../on-call/people.ts';
 import { calleesIn, everybodyAmong } from '../on-call/callees.ts';
+import { selectChannels } from '../../platform/store/channels.ts';
+import { selectRotations } from '../on-call/rotations-table.ts';
 
 export const ROUTING: Resource<
   RoutingInput,
@@ -34,6 +36,7 @@ export const ROUTING: Resource<
     unknownCallees(db, calleesIn(item?.input ?? {}), await rotationsAfter(db, run)),
   before: ({ definition }) => ({ definition }),
   after: ({ item: { definition } }) => ({ definition }),
+  locksRecipients: true,
   lock: (tx) => lock(tx, 'telling'),
   async write(tx, changed, _run, { actor }) {
     for (const { item } of changed) await writeRouting(tx, item.definition, actor);
@@ -68,4 +71,11 @@ export function requireNamedChannels(
     where: first.pointer,
     hint: 'Create it first: PUT /v1/channels/ID, or `notifications` of the same file.',
   });
+}
+
+/** Throws `input.invalid` for a channel, a person or a rotation that does not exist. */
+export async function requireRecipients(db: Queryable, input: RoutingInput): Promise<void> {
+  requireNamedChannels(input, await selectChannels(db));
+  const rotations = (await selectRotations(db)).map(({ definition }) => definition.id);
+  requireNoFaults(await unknownCallees(db, calleesIn(input), rotations));
 }

@@ -1,11 +1,15 @@
 /** Starts and ends silences. */
-import type { SilenceInput, Uuid7 } from '@trustmonitor/protocol';
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import {
+  type SilenceInput,
+  type Uuid7,
+  TrustMonitorError,
+  parseTimestamp,
+} from '@trustmonitor/protocol';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable, Database } from '../../platform/store/database.ts';
 import { endSilence, insertSilence, selectSilence, type StoredSilence } from './silences-table.ts';
-import { found, requireInstant } from '../../platform/runtime/input-errors.ts';
+import { found } from '../../platform/runtime/input-errors.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import { decideClaim, type Reach } from '../../platform/teams/index.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
@@ -53,8 +57,8 @@ export function stopSilence(database: Database, id: Uuid7, actor: Actor): Promis
 
 /** Throws `input.invalid` unless the end is after both the start and the present. */
 function timeOf({ from, until }: SilenceInput, nowMs: number): { startsAt: Date; endsAt: Date } {
-  const startsAtMs = from === undefined ? nowMs : requireInstant(from, '/from').getTime();
-  const endsAtMs = requireInstant(until, '/until').getTime();
+  const startsAtMs = from === undefined ? nowMs : parseTimestamp(from);
+  const endsAtMs = parseTimestamp(until);
   if (endsAtMs <= Math.max(nowMs, startsAtMs)) {
     const detail = endsAtMs <= nowMs ? 'is over already' : 'is not after from';
     throw new TrustMonitorError('input.invalid', `/until ${detail}`, {

@@ -1,32 +1,12 @@
-/** Saves and deletes one SLO that spans several monitors. */
-import type { Slo } from '@trustmonitor/protocol';
-import { TrustMonitorError } from '@trustmonitor/protocol';
-import { removeSlo, requireSloChannels, writeSlo, claimSlo } from './write.ts';
-import { shareLock } from '../../platform/store/advisory-locks.ts';
+/** Why an SLO that spans several monitors cannot be written alone. */
+import { type Slo, TrustMonitorError } from '@trustmonitor/protocol';
+import { requireSloChannels, claimSlo } from './write.ts';
 import { selectChannels } from '../../platform/store/channels.ts';
-import { lockSlos, selectSlo, type StoredSlo } from './slos-table.ts';
+import type { StoredSlo } from './slos-table.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
-import type { Actor } from '../../platform/store/audit.ts';
-import type { Database, Queryable } from '../../platform/store/database.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 import { requireOwnChannels, type Reach } from '../../platform/teams/index.ts';
 import { requireCallees } from '../on-call/own-alerts.ts';
-
-/** `check` sees the stored one under its lock, and throws to refuse. */
-export function saveSlo(
-  database: Database,
-  definition: Slo,
-  { actor, reach }: { readonly actor: Actor; readonly reach: Reach },
-  check: (stored: StoredSlo | null) => void,
-): Promise<void> {
-  return database.transaction(async (tx) => {
-    await shareLock(tx, 'telling');
-    await lockSlos(tx);
-    const stored = await selectSlo(tx, definition.id);
-    const claim = await admitSlo(tx, reach, definition, stored);
-    check(stored);
-    await writeSlo(tx, { definition, owner: null, claim }, stored, actor);
-  });
-}
 
 /** Returns its teams. Throws for monitors or recipients that the caller cannot choose. */
 export async function admitSlo(db: Queryable, reach: Reach, slo: Slo, stored: StoredSlo | null) {
@@ -35,21 +15,6 @@ export async function admitSlo(db: Queryable, reach: Reach, slo: Slo, stored: St
   requireSloChannels(slo, await selectChannels(db));
   await requireCallees(db, reach, slo.alerts, stored?.definition.alerts);
   return claim;
-}
-
-export function deleteSlo(
-  database: Database,
-  id: string,
-  actor: Actor,
-  owner?: string,
-): Promise<void> {
-  return database.transaction(async (tx) => {
-    await lockSlos(tx);
-    const stored = await selectSlo(tx, id);
-    if (stored === null) throw noSlo(id);
-    if (stored.owner !== owner) requireUnowned(stored);
-    await removeSlo(tx, stored, actor);
-  });
 }
 
 /** The next apply would undo a change to an SLO from a file. */

@@ -9,7 +9,7 @@ import {
 import { ownerAfter, type Resource } from '../../platform/resources/index.ts';
 import { lockSlos, selectSlos, updateSloOwners, type StoredSlo } from './slos-table.ts';
 import { removeSlo, requireSloChannels, writeSlo, claimSlo } from './write.ts';
-import { requireColleagues, unknownInSection } from '../on-call/own-alerts.ts';
+import { requireCallees, requireColleagues, unknownInSection } from '../on-call/own-alerts.ts';
 import { rotationsAfter } from '../on-call/resource.ts';
 import { requireOwnChannels } from '../../platform/teams/index.ts';
 
@@ -35,6 +35,8 @@ export const SLOS: Resource<SloInput, Slo, StoredSlo> = {
       items.map(({ alerts }) => alerts),
       () => rotationsAfter(db, run),
     ),
+  validateAlone: (db, { item, stored }, { reach }) =>
+    requireCallees(db, reach, item.alerts, stored?.definition.alerts),
   teams: {
     readClaim: ({ claim }) => claim,
     async requireWithin(db, { item, stored }, reach) {

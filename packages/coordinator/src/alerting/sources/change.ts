@@ -2,7 +2,6 @@
 import {
   SOURCE_KIND,
   completeSource,
-  parseSource,
   type OwnerName,
   type Source,
   type Uuid7,
@@ -11,7 +10,6 @@ import { selectActorNames } from '../../platform/accounts/accounts-table.ts';
 import { auditedFields } from '../../platform/resources/index.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
-import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { storeSteps, type StepContext } from '../warnings/inbound.ts';
@@ -70,29 +68,6 @@ export async function dropSource(tx: Queryable, { definition }: StoredSource, ac
   const detail = auditedFields(SOURCE_KIND, { definition }, null);
   const before = digestOfState(definition);
   await insertAudit(tx, { actor, action: 'source.deleted', subject: id, detail, before });
-}
-
-/** `check` sees the stored one under its lock, and throws to refuse. */
-export function saveSource(
-  database: Database,
-  written: Source,
-  actor: Actor,
-  check: (stored: Source | null) => void,
-): Promise<void> {
-  const source = parseSource(written);
-  return database.transaction(async (tx) => {
-    await lock(tx, 'sources');
-    const stored = await lockSource(tx, { id: source.id });
-    check(stored?.definition ?? null);
-    await writeSource(tx, source, stored, stored?.owner ?? null, actor);
-  });
-}
-
-export function removeSource(database: Database, id: string, acting: Acting): Promise<void> {
-  return database.transaction(async (tx) => {
-    await lock(tx, 'sources');
-    await dropSource(tx, requireFound(await lockSource(tx, { id }), id), acting);
-  });
 }
 
 export function rotateKey(database: Database, id: string, actor: Actor): Promise<void> {

@@ -3,7 +3,12 @@ import { SOURCE_KIND, completeSource, parseSource, type Source } from '@trustmon
 import { ownerAfter, type Applying, type Resource } from '../../platform/resources/index.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import { dropSource, writeSource } from './change.ts';
-import { selectSources, updateSourceOwners, type StoredSource } from './sources-table.ts';
+import {
+  lockSource,
+  selectSources,
+  updateSourceOwners,
+  type StoredSource,
+} from './sources-table.ts';
 
 export const SOURCES: Resource<
   Source,
@@ -25,7 +30,10 @@ export const SOURCES: Resource<
   before: ({ definition }) => ({ definition }),
   after: ({ item, stored }) => ({ definition: completeSource(item, stored?.definition ?? null) }),
 
-  lock: (tx) => lock(tx, 'sources'),
+  async lock(tx, { ids, pruned }) {
+    await lock(tx, 'sources');
+    for (const id of [...ids, ...pruned].toSorted()) await lockSource(tx, { id });
+  },
   async write(tx, changed, run, { actor }) {
     for (const { item, stored } of changed) {
       const owner = ownerAfter(run, SOURCE_KIND, stored?.owner ?? null);

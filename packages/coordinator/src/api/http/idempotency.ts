@@ -26,6 +26,7 @@ import {
 } from './idempotency-table.ts';
 import { databaseFor } from './admission.ts';
 import type { ApiContext } from './context.ts';
+import { isDryRun } from './dry-run.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
@@ -50,7 +51,7 @@ export function installIdempotency(app: FastifyInstance, shared: ApiContext): vo
   app.decorateRequest('claimed', null);
   const claim: preHandlerAsyncHookHandler = async (request, reply) => {
     const header = request.headers['idempotency-key'];
-    if (header === undefined || request.token === null) return;
+    if (header === undefined || request.token === null || isDryRun(request)) return;
     if (typeof header !== 'string' || !KEY_PATTERN.test(header)) {
       throw new TrustMonitorError('input.invalid', 'Idempotency-Key must be 1 to 200 characters');
     }

@@ -8,6 +8,7 @@ import {
   type ListCursor,
 } from '../../platform/store/monitor-lists.ts';
 import { readCursor, invalidCursor } from './pagination.ts';
+import { requireStorable } from './storable.ts';
 
 export const MonitorSelection = {
   group: Type.Optional(writtenText(Type.String({ maxLength: 200 }))),
@@ -86,6 +87,7 @@ function placeOf(text: string): ListCursor {
   if (!text.startsWith('[')) return { key: text, id: text };
   try {
     const [key, id] = JSON.parse(text) as readonly unknown[];
+    requireStorable([key, id]);
     if (typeof key === 'string' && typeof id === 'string') return { key, id };
   } catch {
     // Rejected below, like any other invalid cursor.

@@ -1,6 +1,6 @@
 /** Pagination and time filters. A cursor is opaque to callers, and encodes a page's last key. */
-import { UUID7_PATTERN, type PageQuery } from '@trustmonitor/protocol';
-import { invalidInput, requireInstant } from '../../platform/runtime/input-errors.ts';
+import { UUID7_PATTERN, type PageQuery, type Timestamp, RequestTime } from '@trustmonitor/protocol';
+import { invalidInput } from '../../platform/runtime/input-errors.ts';
 import Type, { type Static } from 'typebox';
 
 const DEFAULT_LIMIT = 50;
@@ -19,7 +19,7 @@ export const limitOf = (query: { limit?: number }): number => query.limit ?? DEF
 export function readCursor(cursor: string | undefined, pattern: RegExp): string | null {
   if (cursor === undefined) return null;
   const id = Buffer.from(cursor, 'base64url').toString('utf8');
-  if (!pattern.test(id)) throw invalidCursor();
+  if (!pattern.test(id) || id.includes('\0')) throw invalidCursor();
   return id;
 }
 
@@ -44,27 +44,18 @@ export async function paginate<Key extends string, T extends Record<Key, string 
   return pageOf(rows, limit, (row) => String(row[key]));
 }
 
-/** A time in a query: RFC 3339 in UTC, with or without fractions of a second. */
-export const Instant = (description: string) =>
-  Type.String({
-    pattern: '^\\d{4}-\\d{2}-\\d{2}T\\d{2}:\\d{2}:\\d{2}(?:\\.\\d{1,9})?Z$',
-    description,
-  });
-
 /** The query parameters `from` and `to`. `event` is what they filter by, such as "Opened". */
 export const TimeRange = (event: string) => ({
-  from: Type.Optional(Instant(`${event} at this time or later.`)),
-  to: Type.Optional(Instant(`${event} before this time.`)),
+  from: Type.Optional(RequestTime(`${event} at this time or later.`)),
+  to: Type.Optional(RequestTime(`${event} before this time.`)),
 });
 
 export function timeRangeOf({ from, to }: { from?: string; to?: string }) {
-  return { from: instantOf(from, '/from'), to: instantOf(to, '/to') };
+  return { from: instantOf(from), to: instantOf(to) };
 }
 
-/** Null if absent. Throws `input.invalid` for a date that does not exist. */
-export function instantOf(text: string | undefined, pointer: string): Date | null {
-  return text === undefined ? null : requireInstant(text, pointer);
-}
+export const instantOf = (time: Timestamp | undefined): Date | null =>
+  time === undefined ? null : new Date(time);
 
 /** Makes a `select` for `paginate` that skips rows, and reads on until the page is full. */
 export function keeping<T>(

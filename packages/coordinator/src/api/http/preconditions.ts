@@ -1,6 +1,8 @@
 /** `If-Match` and `If-None-Match` (RFC 9110 section 13), which prevent lost updates. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import Type, { type Static } from 'typebox';
+import Type from 'typebox';
+import type { IncomingHttpHeaders } from 'node:http';
+import { digestOfState } from '../../platform/runtime/state-digest.ts';
 
 /** For `schema.headers` of routes that write. Other headers are allowed. */
 export const PreconditionHeaders = Type.Object({
@@ -9,13 +11,12 @@ export const PreconditionHeaders = Type.Object({
     Type.String({ pattern: '^\\*$', description: '`*`: only if it does not exist yet.' }),
   ),
 });
-export type PreconditionHeaders = Static<typeof PreconditionHeaders>;
 
-export const etagOfDigest = (digest: string): string => `"${digest.slice(0, 32)}"`;
+export const etagOfState = (state: unknown): string => `"${digestOfState(state).slice(0, 32)}"`;
 
 /** Throws `conflict` (412) if a precondition fails. `etag` is null for a missing resource. */
 export function requireUnchanged(
-  headers: PreconditionHeaders,
+  headers: IncomingHttpHeaders,
   etag: string | null,
   what: string,
 ): void {
@@ -31,7 +32,7 @@ export function requireUnchanged(
 }
 
 /** A partial update needs `If-Match`, with an ETag or `*`. */
-export function requireCondition(headers: PreconditionHeaders): void {
+export function requireCondition(headers: IncomingHttpHeaders): void {
   if (headers['if-match'] !== undefined) return;
   throw new TrustMonitorError('precondition.required', 'If-Match is missing', {
     hint: 'Send the ETag that you read, or "If-Match: *" to update unconditionally.',

@@ -73,3 +73,6 @@ export class PublicAddress {
 function scopedTo(basePath: string, cookie: string): string {
   return cookie.startsWith('__Host-') ? cookie : cookie.replace('; Path=/', `; Path=${basePath}/`);
 }
+
+export const hostnameOf = ({ headers }: Pick<IncomingMessage, 'headers'>): string =>
+  (headers.host ?? '').toLowerCase().replace(/\.?(?::\d*)?$/, '');

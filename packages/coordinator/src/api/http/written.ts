@@ -3,65 +3,66 @@
  * input form, which PUT takes and PATCH changes. PUT also accepts the whole response, and uses
  * whichever form was changed.
  */
-import { TrustMonitorError, parserOf } from '@trustmonitor/protocol';
+import { TrustMonitorError, parserOf, pickBy, type Parser } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { isDeepStrictEqual } from 'node:util';
-import type { Static, TObject, TProperties } from 'typebox';
-import { invalidInput } from '../../platform/runtime/input-errors.ts';
+import Type, { type TObject, type TSchema } from 'typebox';
+import { validatorOf } from './validate.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-type Request = Pick<FastifyRequest, 'body' | 'params'>;
 
 const isFields = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** The `preValidation` of a PUT whose GET returns the resource only as `spec`. */
-export function acceptSpec(request: Request, _reply: unknown, done: () => void): void {
+export function acceptSpec(
+  request: Pick<FastifyRequest, 'body'>,
+  _reply: unknown,
+  done: () => void,
+): void {
   const { body } = request;
   if (isFields(body) && isFields(body['spec'])) request.body = body['spec'];
   done();
 }
 
-/** The `preValidation` of a PUT whose GET returns the input form beside fields that cannot be written. */
-export function dropReadOnly(shown: TProperties, input: TProperties) {
-  const isReadOnly = (name: string) => Object.hasOwn(shown, name) && !Object.hasOwn(input, name);
-  return (request: Request, _reply: unknown, done: () => void): void => {
-    const { body } = request;
-    if (isFields(body))
-      request.body = Object.fromEntries(Object.entries(body).filter(([name]) => !isReadOnly(name)));
-    done();
-  };
+interface Forms {
+  readonly input: TSchema;
+  readonly shown: TSchema;
+  /** What a response has beside `spec`, without the read-only fields. */
+  readonly complete: TObject | undefined;
+  written(definition: unknown): object;
+  load(): Promise<unknown>;
 }
 
-/**
- * The `preValidation` of a PUT: converts the body to the input form. `complete` is the form that a
- * GET returns, without the read-only fields. Throws `input.invalid`.
- */
-export function acceptEitherForm<P extends TProperties>(
-  complete: TObject<P>,
-  written: (complete: Static<TObject<P>>) => object,
-  load: (id: string) => Promise<Static<TObject<P>> | null | undefined>,
-) {
-  const parser = parserOf(complete);
-  const inputOf = async (body: Fields, spec: Fields, id: string): Promise<object> => {
-    const topLevel = Object.entries(body).filter(([name]) =>
-      Object.hasOwn(complete.properties, name),
-    );
-    if (topLevel.length === 0) return spec;
-    const shown = parser.parse(Object.fromEntries(topLevel));
-    const before = await load(id);
-    if (!before || isDeepStrictEqual(shown, before)) return spec;
-    const converted = written(shown);
-    if (isDeepStrictEqual(converted, spec) || isDeepStrictEqual(written(before), spec))
-      return converted;
-    throw changedTwice(shown as Fields, before as Fields);
-  };
-  return async (request: Request): Promise<void> => {
-    const { body, params } = request;
-    // The route's schema validates it next.
-    if (!isFields(body) || !isFields(body['spec'])) return;
-    request.body = await inputOf(body, body['spec'], (params as { id: string }).id);
-  };
+/** Converts the body of a PUT, which the route's schema validates next. Throws `input.invalid`. */
+export async function toInputForm(body: unknown, defaults: object, forms: Forms): Promise<unknown> {
+  if (!isFields(body)) return body;
+  if (!hasField(forms.shown, 'spec')) {
+    const isWritable = (name: string) =>
+      !hasField(forms.shown, name) || hasField(forms.input, name);
+    return { ...defaults, ...pickBy(body, (_value, name) => isWritable(name)) };
+  }
+  const { spec } = body;
+  return { ...defaults, ...(isFields(spec) ? await pickChanged(body, spec, forms) : body) };
+}
+
+const hasField = (schema: TSchema | undefined, name: string): boolean =>
+  Type.IsObject(schema) && Object.hasOwn(schema.properties, name);
+
+const parsers = new WeakMap<TObject, Parser<unknown>>();
+
+async function pickChanged(body: Fields, spec: Fields, forms: Forms): Promise<object> {
+  const { complete } = forms;
+  const topLevel = pickBy(body, (_value, name) => hasField(complete, name));
+  if (complete === undefined || Object.keys(topLevel).length === 0) return spec;
+  const parser = parsers.get(complete) ?? parserOf(complete);
+  parsers.set(complete, parser);
+  const [shown, before] = [parser.parse(topLevel), await forms.load()];
+  if (before === undefined || isDeepStrictEqual(shown, before)) return spec;
+  const converted = forms.written(shown);
+  if (isDeepStrictEqual(converted, spec) || isDeepStrictEqual(forms.written(before), spec))
+    return converted;
+  throw changedTwice(shown as Fields, before as Fields);
 }
 
 function changedTwice(shown: Fields, before: Fields): TrustMonitorError {
@@ -90,8 +91,4 @@ export function merged(target: unknown, patch: unknown): unknown {
 }
 
 /** Accepts any object: the patched result is validated instead. */
-export function anyPatch(body: unknown): { value: unknown } | { error: Error } {
-  return isFields(body)
-    ? { value: body }
-    : { error: invalidInput('/', 'the body must be an object') };
-}
+export const anyPatch = validatorOf(Type.Object({}), 'body');

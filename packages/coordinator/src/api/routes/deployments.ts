@@ -11,6 +11,7 @@ import {
   Strict,
   Uuid7,
   parseDuration,
+  RequestTime,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { doraMetricsOf, type DoraRequest } from '../../history/deployments/metrics.ts';
@@ -21,14 +22,7 @@ import {
 } from '../../history/deployments/deployments-table.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import {
-  Instant,
-  instantOf,
-  paginate,
-  BY_UUID,
-  TimeRange,
-  timeRangeOf,
-} from '../http/pagination.ts';
+import { instantOf, paginate, BY_UUID, TimeRange, timeRangeOf } from '../http/pagination.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { finishDeployment, recordDeployment } from '../../history/deployments/record.ts';
 
@@ -45,8 +39,8 @@ const ListQuery = Strict({
 
 const DoraQuery = Strict({
   service: ServiceName,
-  from: Type.Optional(Instant('Start of the period. Default: 30 days before its end.')),
-  to: Type.Optional(Instant('End of the period, exclusive. Default: now.')),
+  from: Type.Optional(RequestTime('Start of the period. Default: 30 days before its end.')),
+  to: Type.Optional(RequestTime('End of the period, exclusive. Default: now.')),
   window: Type.Optional(
     Type.String({
       maxLength: 20,
@@ -114,8 +108,8 @@ function doraRoute(app: Router, { database, clock }: ApiContext): void {
     response: { 200: DoraMetrics },
     handler: async ({ query }) => {
       const nowMs = clock();
-      const toMs = instantOf(query.to, '/to')?.getTime() ?? nowMs;
-      const fromMs = instantOf(query.from, '/from')?.getTime() ?? toMs - DEFAULT_PERIOD_MS;
+      const toMs = instantOf(query.to)?.getTime() ?? nowMs;
+      const fromMs = instantOf(query.from)?.getTime() ?? toMs - DEFAULT_PERIOD_MS;
       const windowMs = parseDuration(query.window ?? DEFAULT_WINDOW);
       const request = { service: query.service, fromMs, toMs, windowMs };
       requireValidPeriod(request);

@@ -30,7 +30,7 @@ import { incidentRoutes } from './incidents/incidents.ts';
 import { installRoutes } from './fleet/install.ts';
 import { keyRoutes } from './evidence/keys.ts';
 import { logRoutes } from './evidence/log.ts';
-import { maintenanceRoutes } from './maintenance/routes.ts';
+import { maintenanceRoutes } from './maintenance.ts';
 import { metricsRoutes } from './metrics.ts';
 import { monitorLogRoutes } from './evidence/monitor-log.ts';
 import { monitorRoutes } from './monitors/monitors.ts';

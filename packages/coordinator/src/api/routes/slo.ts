@@ -7,14 +7,10 @@ import {
   SloBudgetHistory,
   SloDetail,
   SloId,
-  SloInput,
   SloResource,
   Slug,
   Strict,
-  TrustMonitorError,
-  completeSlo,
-  requireSloRegions,
-  writtenSlo,
+  SLO_KIND,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { budgetHistory } from '../../alerting/slo/budget-history.ts';
@@ -26,14 +22,15 @@ import { selectSlo } from '../../alerting/slo/slos-table.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints, type Endpoints } from '../http/endpoints.ts';
 import { paginate } from '../http/pagination.ts';
-import { acceptEitherForm } from '../http/written.ts';
-import { requireSameId } from '../../platform/runtime/input-errors.ts';
-import { saveSlo, deleteSlo, requireUnowned, noSlo } from '../../alerting/slo/change.ts';
-import { idIn, ofClaimed, reachIn, type TeamGuard } from '../http/access/teams.ts';
-import { takenId, listOwn, type Reach } from '../../platform/teams/index.ts';
+import { requireUnowned, noSlo } from '../../alerting/slo/change.ts';
+import { reachIn } from '../http/access/teams.ts';
+import { listOwn, type Reach } from '../../platform/teams/index.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { readSuppressions } from '../../alerting/slo/suppressions.ts';
 import { CHANGES_SETTINGS } from '../http/gap-review.ts';
+import { ResourceRoutes } from '../http/resources/routes.ts';
+import { etagOfState } from '../http/preconditions.ts';
+import { SLOS } from '../../alerting/slo/resource.ts';
 
 const BY_ID = { key: 'id', pattern: /^[a-z0-9:-]{1,80}$/ } as const;
 
@@ -48,7 +45,22 @@ export function sloRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'service levels');
   readRoutes(api, context);
   budgetRoute(api, context);
-  writeRoutes(api, context);
+  new ResourceRoutes(api, context, {
+    kind: SLO_KIND,
+    storage: SLOS,
+    show: ({ definition }) => definition,
+    answer: Slo,
+    complete: Slo,
+    config: CHANGES_SETTINGS,
+    notes: { delete: 'To delete one that was applied, name its `owner`.' },
+    deleteQuery: { owner: Type.Optional(OwnerName) },
+    requireChangeable(stored, { method, query }) {
+      if (method !== 'DELETE' || stored.owner !== (query as { owner?: string }).owner)
+        requireUnowned(stored);
+    },
+    missing: noSlo,
+    existsCode: 'conflict',
+  }).addWrites();
 }
 
 async function loadWithin(db: Queryable, selection: SloSelection, reach: Reach) {
@@ -59,12 +71,6 @@ async function loadWithin(db: Queryable, selection: SloSelection, reach: Reach) 
       : (own?.includes(id) ?? true),
   );
 }
-
-const ofOwnOrNewSlo: TeamGuard = async (request, reach, db) => {
-  const stored = await selectSlo(db, idIn(request));
-  if (stored === null || reach.has(stored.claim)) return;
-  throw takenId(idIn(request));
-};
 
 function readRoutes(api: Endpoints, { database, clock, settings }: ApiContext): void {
   api.get('/v1/slos', {
@@ -92,8 +98,10 @@ function readRoutes(api: Endpoints, { database, clock, settings }: ApiContext): 
     summary: 'Show an SLO and the incidents that used its budget',
     params: Strict({ id: SloId }),
     response: { 200: SloDetail },
-    handler: async (request) => {
+    handler: async (request, reply) => {
       const { id } = request.params;
+      // First, so that the ETag is never newer than the body.
+      const stored = await selectSlo(database, id);
       const [objective] = await loadWithin(database, { id }, reachIn(request));
       if (objective === undefined) throw noSlo(id);
       const nowMs = clock();
@@ -106,6 +114,7 @@ function readRoutes(api: Endpoints, { database, clock, settings }: ApiContext): 
         totalMs: availability.budget.totalMs,
         fromMs: Date.parse(availability.from),
       });
+      if (stored !== null) reply.header('etag', etagOfState(stored.definition));
       return { ...status, ...(await readSuppressions(database, status)), spending };
     },
   });
@@ -125,61 +134,5 @@ function budgetRoute(api: Endpoints, { database, reader, clock }: ApiContext): v
       if (objective === undefined) throw noSlo(id);
       return budgetHistory(reader, objective, clock());
     },
-  });
-}
-
-function writeRoutes(api: Endpoints, { database, keyRings }: ApiContext): void {
-  const load = async (id: string) => (await selectSlo(database, id))?.definition;
-
-  api.post('/v1/slos', {
-    config: CHANGES_SETTINGS,
-    scope: 'monitors:write',
-    teams: 'filtered',
-    summary: 'Create an SLO for several monitors',
-    body: SloInput,
-    response: { 201: Slo },
-    handler: async (request, reply) => {
-      const { body, actor } = request;
-      const definition = completeSlo(body);
-      requireSloRegions(definition.level, keyRings.members);
-      const { id } = definition;
-      await saveSlo(database, definition, { actor, reach: reachIn(request) }, (stored) => {
-        if (stored === null) return;
-        throw new TrustMonitorError('conflict', `there is an objective ${id} already`, {
-          where: '/id',
-          hint: 'Replace it with PUT, or choose another id.',
-        });
-      });
-      return reply.status(201).header('location', `/v1/slos/${id}`).send(definition);
-    },
-  });
-
-  api.put('/v1/slos/:id', {
-    config: CHANGES_SETTINGS,
-    scope: 'monitors:write',
-    teams: ofOwnOrNewSlo,
-    summary: 'Create or replace an SLO for several monitors',
-    params: Strict({ id: Slug }),
-    body: SloInput,
-    response: { 200: Slo },
-    preValidation: acceptEitherForm(Slo, writtenSlo, load),
-    handler: async (request) => {
-      const [{ id }, { body, actor }] = [request.params, request];
-      const definition = completeSlo({ id, ...body });
-      requireSloRegions(definition.level, keyRings.members);
-      requireSameId(definition.id, id);
-      await saveSlo(database, definition, { actor, reach: reachIn(request) }, requireUnowned);
-      return definition;
-    },
-  });
-
-  api.delete('/v1/slos/:id', {
-    scope: 'monitors:write',
-    teams: ofClaimed('objective', 'slo'),
-    summary: 'Delete an SLO for several monitors',
-    params: Strict({ id: Slug }),
-    description: 'To delete one that was applied, name its `owner`.',
-    querystring: Type.Object({ owner: Type.Optional(OwnerName) }),
-    handler: ({ params: { id }, query, actor }) => deleteSlo(database, id, actor, query.owner),
   });
 }

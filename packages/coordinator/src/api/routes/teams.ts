@@ -1,8 +1,6 @@
 /** Teams, and moves between them. Only an admin of everything changes a team, since its selector takes monitors in. */
 import {
   PageOf,
-  Slug,
-  Strict,
   TeamInput,
   TeamResource,
   MoveInput,
@@ -10,56 +8,82 @@ import {
   RESOURCE_KINDS,
   MONITOR_KIND,
   type Team,
+  PageQuery,
 } from '@trustmonitor/protocol';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
-import { reachIn } from '../http/access/teams.ts';
+import { reachIn, idIn, outOfReach, type TeamGuard } from '../http/access/teams.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import { removeTeam, saveTeam } from '../../platform/teams/change.ts';
 import { selectTeams } from '../../platform/teams/teams-table.ts';
 import { Reach, listOwn } from '../../platform/teams/index.ts';
 import { moveToTeams } from '../../platform/teams/move.ts';
 import { reachFor } from '../http/access/auth.ts';
 import { CHANGES_TEAMS } from '../http/gap-review.ts';
+import { ResourceRoutes } from '../http/resources/routes.ts';
+import Type from 'typebox';
+import { TEAMS } from '../../platform/resources/teams.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import type { ServedKind } from '../http/resources/served.ts';
+import { BY_SLUG, pageOf, readCursor } from '../http/pagination.ts';
 
-const Path = Strict({ id: Slug });
+const TEAM_KIND: ServedKind<Team> = {
+  singular: 'team',
+  plural: 'teams',
+  path: '/v1/teams',
+  ownership: 'none',
+  scopes: { read: 'users:read', write: 'admin' },
+  input: TeamInput,
+  shown: TeamResource,
+  written: (team) => team,
+};
 
-export function teamRoutes(app: Router, { database, directory }: ApiContext): void {
-  const api = endpoints(app, 'users');
-  const showing = async () => {
-    const all = await selectSelectable(database);
-    return async (team: Team): Promise<TeamResource> => ({
+async function showTeams(db: Queryable, teams: readonly Team[]): Promise<TeamResource[]> {
+  const all = await selectSelectable(db);
+  const shown: TeamResource[] = [];
+  for (const team of teams) {
+    shown.push({
       ...team,
-      monitors: all.filter(({ teams }) => teams.includes(team.id)).length,
-      slos: (await listOwn(database, new Reach([team]), 'slo')) ?? [],
-      statusPages: (await listOwn(database, new Reach([team]), 'status_page')) ?? [],
+      monitors: all.filter((one) => one.teams.includes(team.id)).length,
+      slos: (await listOwn(db, new Reach([team]), 'slo')) ?? [],
+      statusPages: (await listOwn(db, new Reach([team]), 'status_page')) ?? [],
     });
-  };
+  }
+  return shown;
+}
+
+const ofTeam: TeamGuard = (request, reach) =>
+  reach.teams?.some(({ id }) => id === idIn(request)) === true
+    ? Promise.resolve()
+    : Promise.reject(outOfReach('team', idIn(request)));
+
+export function teamRoutes(app: Router, context: ApiContext): void {
+  const { database, directory } = context;
+  const api = endpoints(app, 'users');
 
   api.get('/v1/teams', {
     scope: 'users:read',
     teams: 'filtered',
-    summary: 'List teams, by id',
+    summary: 'List teams, by id; without `limit`, all of them',
+    querystring: Type.Object(PageQuery.properties),
     response: { 200: PageOf(TeamResource) },
     handler: async (request) => {
       const teams = reachIn(request).teams ?? (await selectTeams(database));
-      return { data: await Promise.all(teams.map(await showing())), nextCursor: null };
+      const after = readCursor(request.query.cursor, BY_SLUG.pattern) ?? '';
+      const rest = teams.filter(({ id }) => id > after).toSorted((a, b) => (a.id < b.id ? -1 : 1));
+      const page = pageOf(rest, request.query.limit ?? Infinity, ({ id }) => id);
+      return { ...page, data: await showTeams(database, page.data) };
     },
   });
 
-  api.put('/v1/teams/:id', {
+  new ResourceRoutes(api, context, {
+    kind: TEAM_KIND,
+    storage: TEAMS,
+    show: async ({ definition }, _request, db) => (await showTeams(db, [definition]))[0],
     config: CHANGES_TEAMS,
-    scope: 'admin',
-    summary: 'Create or replace a team',
-    params: Path,
-    body: TeamInput,
-    response: { 200: TeamResource },
-    handler: async ({ params, body, actor }) => {
-      // Saved first, so that the count includes the monitors that the selector takes in.
-      const team = await saveTeam(database, params.id, body, actor);
-      return (await showing())(team);
-    },
-  });
+    notes: { delete: 'It must have no members. Its monitors stay.' },
+  })
+    .addGet({ teams: ofTeam })
+    .addWrites();
 
   api.post('/v1/moves', {
     config: CHANGES_TEAMS,
@@ -80,13 +104,5 @@ export function teamRoutes(app: Router, { database, directory }: ApiContext): vo
       await directory.refresh();
       return result;
     },
-  });
-
-  api.delete('/v1/teams/:id', {
-    config: CHANGES_TEAMS,
-    scope: 'admin',
-    summary: 'Delete a team that has no members; its monitors stay',
-    params: Path,
-    handler: ({ params, actor }) => removeTeam(database, params.id, actor),
   });
 }

@@ -33,7 +33,7 @@ import {
 import { readPersonalChannel } from '../../alerting/on-call/personal-input.ts';
 import type { StoredRotation } from '../../alerting/on-call/rotations-table.ts';
 import { claimSlo } from '../../alerting/slo/write.ts';
-import type { Run } from '../../platform/resources/index.ts';
+import type { PlanRun } from '../../platform/resources/index.ts';
 import {
   isOnlyCarrier,
   selectSealedChannels,
@@ -44,7 +44,7 @@ import type { PersonalRow } from '../../alerting/on-call/people-table.ts';
 
 /** A prepared file. */
 interface Planned {
-  readonly run: Run;
+  readonly run: PlanRun;
   /** The file's monitors, with the teams that they get. */
   readonly monitors: readonly Omit<RoutedMonitor, 'owner'>[];
   listItems(kind: ResourceKind): readonly unknown[];
@@ -178,7 +178,7 @@ function personAfter(
 function rotationAfter(
   definition: Rotation,
   all: readonly StoredRotation[],
-  { owner }: Run,
+  { owner }: PlanRun,
 ): StoredRotation {
   const stored = all.find((one) => one.definition.id === definition.id);
   const unread = { events: [], skipped: [], error: null };

@@ -33,7 +33,7 @@ import {
   requireNoFaults,
   type AnyResource,
   type Applying,
-  type Run,
+  type PlanRun,
 } from '../../platform/resources/index.ts';
 import { SLOS } from '../../alerting/slo/resource.ts';
 import { lock, shareLock } from '../../platform/store/advisory-locks.ts';
@@ -81,13 +81,13 @@ export function scopesToApply(body: PlanInput): Scope[] {
 }
 
 export class Plan {
-  #run: Run;
+  #run: PlanRun;
   #offers: Offer[] = [];
   /** The file's monitors, with the teams that they get. */
   #placed: readonly TeamMonitor[] = [];
   readonly #sections: readonly Section<By>[];
 
-  private constructor(run: Run) {
+  private constructor(run: PlanRun) {
     this.#run = run;
     const present = RESOURCES.filter(({ kind }) => run.body[kind.planKey] !== undefined);
     this.#sections = present.map((resource) => new Section(resource));
@@ -97,7 +97,7 @@ export class Plan {
   static async prepare(
     db: Queryable,
     written: PlanInput,
-    parts: Omit<Run, 'body' | 'owner' | 'channels'>,
+    parts: Omit<PlanRun, 'body' | 'owner' | 'channels'>,
     onChecked = ignore,
   ): Promise<Plan> {
     const body = await withKeptJudgements(db, await withEarlierIds(db, written));
@@ -138,9 +138,9 @@ export class Plan {
   /** Roll back after any error. */
   async apply(tx: Queryable, by: By, onWritten: Progress): Promise<PlanResult> {
     // Keeps the channels that the plan names from being deleted, and pruned ones from being named.
-    const { routing, rotations, personalChannels } = this.#run.body;
     const isExclusive =
-      (routing ?? rotations ?? personalChannels) !== undefined || prunes(this.#run, CHANNEL_KIND);
+      RESOURCES.some((one) => one.locksRecipients && this.#sectionOf(one.kind)) ||
+      prunes(this.#run, CHANNEL_KIND);
     await (isExclusive ? lock : shareLock)(tx, 'telling');
     const run = { ...this.#run, channels: await channelsAfter(tx, this.#run) };
     const published = await this.#published(tx);
@@ -234,8 +234,8 @@ function withoutKind({ kind: _kind, fields, ...change }: ResourceChange): Monito
 
 async function channelsAfter(
   db: Queryable,
-  plan: Pick<Run, 'body' | 'owner'>,
-): Promise<Run['channels']> {
+  plan: Pick<PlanRun, 'body' | 'owner'>,
+): Promise<PlanRun['channels']> {
   const listed = plan.body.channels ?? [];
   const ids = listed.map(({ id }) => id);
   const pruned = prunes(plan, CHANNEL_KIND) ? await selectChannelsOwned(db, plan.owner, ids) : [];

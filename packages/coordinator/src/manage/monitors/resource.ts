@@ -20,7 +20,11 @@ import {
   type Writer,
 } from './monitors.ts';
 import { selectOwnedBeside, selectRevisionNumbers, updateOwners } from './ownership-table.ts';
-import { requireColleagues, unknownInSection } from '../../alerting/on-call/own-alerts.ts';
+import {
+  requireCallees,
+  requireColleagues,
+  unknownInSection,
+} from '../../alerting/on-call/own-alerts.ts';
 import { rotationsAfter } from '../../alerting/on-call/resource.ts';
 import { requireWritable, type Reach } from '../../platform/teams/index.ts';
 
@@ -49,6 +53,8 @@ export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Ap
       })),
     );
   },
+  validateAlone: (db, { item, stored }, { reach }) =>
+    requireCallees(db, reach, item.definition.alerts, stored?.definition.alerts),
   requireUnused: (db, listed, _settles, reach) =>
     requireUnneeded(db, dependencyChange(listed, reach)),
   teams: {
@@ -78,7 +84,8 @@ export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Ap
       locked: await selectRevisionNumbers(tx, ids),
     });
   },
-  remove: (tx, pruned, { owner }, by) => removeMonitors(tx, pruned, by, { prunedBy: owner }),
+  remove: (tx, pruned, { owner }, by) =>
+    removeMonitors(tx, pruned, by, owner === null ? {} : { prunedBy: owner }),
   updateOwners,
   finish: ({ closings }) => closings.settle(),
 };

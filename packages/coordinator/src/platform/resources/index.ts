@@ -2,5 +2,14 @@
 export { auditedFields, type View } from './difference.ts';
 export { attempt, requireNoFaults } from './faults.ts';
 export { mayWrite, ownerAfter, ownerOf, prunes, type Ownership } from './ownership.ts';
-export type { AnyResource, Applying, Resource, Run } from './resource.ts';
+export type {
+  AnyResource,
+  AnyStored,
+  Applying,
+  PlanRun,
+  Resource,
+  Run,
+  Storage,
+} from './resource.ts';
 export { Section } from './section.ts';
+export { removeOne, selectOne, writeOne } from './single.ts';

@@ -13,7 +13,8 @@ import {
 } from '@trustmonitor/protocol';
 
 export interface Ownership {
-  readonly owner: OwnerName;
+  /** Null for the write of one resource, which keeps its owner. */
+  readonly owner: OwnerName | null;
   readonly body: PlanInput;
 }
 

@@ -1,10 +1,9 @@
-/** How the coordinator stores one kind of resource. `section.ts` plans and applies from this. */
+/** How the coordinator stores one kind of resource. `section.ts` applies a file's from this, and `single.ts` writes one alone. */
 import type {
   Channel,
   FieldError,
   Member,
   OwnerName,
-  PlanInput,
   ResourceKind,
   Scope,
   TrustMonitorError,
@@ -17,9 +16,8 @@ import type { View } from './difference.ts';
 import type { Ownership } from './ownership.ts';
 import type { Reach } from '../teams/index.ts';
 
-/** One plan or apply. */
+/** One plan or apply, or the write of one resource. */
 export interface Run extends Ownership {
-  readonly body: PlanInput;
   readonly box: SecretBox;
   readonly members: readonly Member[];
   readonly nowMs: number;
@@ -33,6 +31,10 @@ export interface Run extends Ownership {
   readonly may: (scope: Scope) => boolean;
   /** Whether the caller is an admin of everything. */
   readonly isAdmin: boolean;
+}
+
+export interface PlanRun extends Run {
+  readonly owner: OwnerName;
 }
 
 /** What only an apply has. */
@@ -73,6 +75,8 @@ export interface Resource<
   readonly kind: ResourceKind<Stored['definition']>;
   /** There can be so many that a new one is listed without its fields. */
   readonly isNumerous?: true;
+  /** Its `lock` takes the lock on recipients for itself. Writers of other kinds share that lock. */
+  readonly locksRecipients?: true;
 
   /** Completes and validates what needs nothing stored. */
   prepare(input: Input, run: Run): Item;
@@ -89,6 +93,8 @@ export interface Resource<
   validate?(writing: Writing<Item, Stored>, run: Run): void;
   /** The errors of the section as a whole. Pointers are relative to the section. */
   validateAll?(db: Queryable, listed: Listed<Item>, run: Run): Promise<FieldError[]>;
+  /** In place of `validateAll`, for one that is written alone. */
+  validateAlone?(db: Queryable, writing: Writing<Item, Stored>, run: Run): Promise<void>;
   /** Throws what `write` would throw for an update, so that a plan reports it too. */
   requireChangeable?(db: Queryable, writing: Writing<Item, Stored>, run: Run): Promise<void>;
   /** Throws if a pruned one is still needed. `settles`: whether the plan writes or prunes that user. */
@@ -115,13 +121,19 @@ export interface Resource<
 
   /** Blocks other writers of these ids until the transaction ends. */
   lock(tx: Queryable, listed: Listed<Item>, by: By, reach: Reach): Promise<void>;
-  /** Writes those that change, with their audit entries. */
+  /** Writes them with their audit entries. One that is written alone may be unchanged. */
   write(tx: Queryable, changed: readonly Writing<Item, Stored>[], run: Run, by: By): Promise<void>;
   remove?(tx: Queryable, pruned: readonly Stored[], run: Run, by: By): Promise<void>;
   updateOwners?(tx: Queryable, ids: readonly string[], owner: OwnerName): Promise<void>;
   /** Runs after the section's last write. */
   finish?(by: By): Promise<void>;
 }
+
+/** What it takes to write one alone, also of a kind that no file holds. */
+export type Storage<Input, Item, Stored extends AnyStored, By extends Applying = Applying> = Omit<
+  Resource<Input, Item, Stored, By>,
+  'kind' | 'before' | 'after'
+>;
 
 /** Any description with these types; for the code that is written once over all of them. */
 export type AnyResource<By extends Applying> = Resource<unknown, unknown, Held<unknown>, By>;

@@ -21,7 +21,7 @@ import type { Queryable } from '../store/database.ts';
 import { differenceOf } from './difference.ts';
 import { attempt, requireNoFaults } from './faults.ts';
 import { mayWrite, ownerAfter, prunes, refusalOf } from './ownership.ts';
-import type { AnyResource, AnyStored, Applying, Run, Writing } from './resource.ts';
+import type { AnyResource, AnyStored, Applying, PlanRun, Writing } from './resource.ts';
 import { takenId, type Reach } from '../teams/index.ts';
 import { mapInSlices } from '../runtime/yield.ts';
 
@@ -70,7 +70,7 @@ export class Section<By extends Applying> {
   }
 
   /** Returns every error of the section. */
-  async prepare(db: Queryable, run: Run, onChecked: Progress): Promise<FieldError[]> {
+  async prepare(db: Queryable, run: PlanRun, onChecked: Progress): Promise<FieldError[]> {
     const { planKey, isSingle = false } = this.kind;
     const inputs = [run.body[planKey] ?? []].flat();
     const faults: FieldError[] = [];
@@ -107,7 +107,7 @@ export class Section<By extends Applying> {
   }
 
   /** Throws `auth.forbidden` if it lists or prunes anything beyond the caller's teams. */
-  async requireWithin(db: Queryable, { reach, body, owner }: Run): Promise<void> {
+  async requireWithin(db: Queryable, { reach, body, owner }: PlanRun): Promise<void> {
     const { teams, kind } = this.#resource;
     const isEmpty = [body[kind.planKey] ?? []].flat().length + this.#pruned.length === 0;
     if (!reach.isLimited || isEmpty) return;
@@ -140,7 +140,7 @@ export class Section<By extends Applying> {
   }
 
   /** Changes in the order of the file, then deletions by id. */
-  async plan(db: Queryable, run: Run): Promise<ResourceChange[]> {
+  async plan(db: Queryable, run: PlanRun): Promise<ResourceChange[]> {
     const changes: ResourceChange[] = [];
     for (const part of partsOf(this.#entries)) {
       changes.push(...(await this.#compare(db, part, run)).map(({ change }) => change));
@@ -149,7 +149,7 @@ export class Section<By extends Applying> {
   }
 
   /** Returns the same as `plan`. Roll back after any error. */
-  async apply(tx: Queryable, run: Run, by: By, onWritten: Progress): Promise<ResourceChange[]> {
+  async apply(tx: Queryable, run: PlanRun, by: By, onWritten: Progress): Promise<ResourceChange[]> {
     const resource = this.#resource;
     // Serialises plans of one owner, so that neither prunes what the other adds.
     if (this.kind.ownership === 'exclusive') await lockById(tx, 'owner', run.owner);
@@ -173,7 +173,7 @@ export class Section<By extends Applying> {
     return [...changes, ...deletions];
   }
 
-  #complete(input: unknown, ids: Set<string>, run: Run): { id: string; item: unknown } {
+  #complete(input: unknown, ids: Set<string>, run: PlanRun): { id: string; item: unknown } {
     const item = this.#resource.prepare(input, run);
     const id = this.#resource.idOf(item);
     if (ids.has(id)) {
@@ -184,7 +184,7 @@ export class Section<By extends Applying> {
     return { id, item };
   }
 
-  async #selectPruned(db: Queryable, run: Run): Promise<string[]> {
+  async #selectPruned(db: Queryable, run: PlanRun): Promise<string[]> {
     if (!prunes(run, this.kind)) return [];
     const ids = (await this.#resource.selectOwned?.(db, run.owner, this.#listed.ids)) ?? [];
     const { teams } = this.#resource;
@@ -199,7 +199,7 @@ export class Section<By extends Applying> {
   }
 
   /** Reads what is stored for the entries, and validates them against it. */
-  async #read(db: Queryable, entries: readonly Entry[], run: Run, faults: FieldError[]) {
+  async #read(db: Queryable, entries: readonly Entry[], run: PlanRun, faults: FieldError[]) {
     const resource = this.#resource;
     const ids = entries.map(({ id }) => id);
     const rows = await resource.select(db, ids);
@@ -212,7 +212,7 @@ export class Section<By extends Applying> {
     return found.flat();
   }
 
-  #foreignOf(read: readonly Read[], run: Run): Read[] {
+  #foreignOf(read: readonly Read[], run: PlanRun): Read[] {
     return read.filter(({ stored }) => !mayWrite(run, this.kind, stored?.owner ?? null));
   }
 
@@ -227,7 +227,7 @@ export class Section<By extends Applying> {
     throw this.#resource.refusal?.(first.id, first.pointer, first.owner) ?? refusalOf(held);
   }
 
-  async #compare(db: Queryable, entries: readonly Entry[], run: Run) {
+  async #compare(db: Queryable, entries: readonly Entry[], run: PlanRun) {
     const faults: FieldError[] = [];
     const read = await this.#read(db, entries, run, faults);
     requireNoFaults(faults);
@@ -242,7 +242,7 @@ export class Section<By extends Applying> {
     return compared;
   }
 
-  #changeOf(read: Read, run: Run): ResourceChange {
+  #changeOf(read: Read, run: PlanRun): ResourceChange {
     const { id, stored } = read;
     const resource = this.#resource;
     const { kind } = resource;
@@ -262,12 +262,12 @@ export class Section<By extends Applying> {
     return { ...change, action: fields.length === 0 ? 'unchanged' : 'update', fields };
   }
 
-  #deletion(id: string, { owner }: Run): ResourceChange {
+  #deletion(id: string, { owner }: PlanRun): ResourceChange {
     return { kind: this.kind.name, id, action: 'delete', previousOwner: owner, fields: [] };
   }
 
   /** Skips what was deleted or taken over before it was locked. */
-  async #prune(tx: Queryable, run: Run, by: By): Promise<ResourceChange[]> {
+  async #prune(tx: Queryable, run: PlanRun, by: By): Promise<ResourceChange[]> {
     const deletions: ResourceChange[] = [];
     for (const part of partsOf(this.#pruned)) {
       const rows = await this.#resource.select(tx, part);
@@ -279,7 +279,7 @@ export class Section<By extends Applying> {
     return deletions;
   }
 
-  async #adopt(tx: Queryable, changes: readonly ResourceChange[], run: Run, { actor }: By) {
+  async #adopt(tx: Queryable, changes: readonly ResourceChange[], run: PlanRun, { actor }: By) {
     const isMoved = (current: OwnerName | null) => ownerAfter(run, this.kind, current) !== current;
     const moved = changes.filter(({ previousOwner }) => isMoved(previousOwner));
     if (moved.length === 0) return;

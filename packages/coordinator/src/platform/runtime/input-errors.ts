@@ -14,16 +14,8 @@ export function found<T>(value: T | null | undefined, what: string, hint?: strin
 export const invalidInput = (where: string, message: string, hint?: string) =>
   new TrustMonitorError('input.invalid', message, { where, hint });
 
-export function requireSameId(inBody: string | undefined, inPath: string, hint?: string): void {
+export function requireSameId(inBody: string | undefined, inPath: string): void {
   if (inBody === undefined || inBody === inPath) return;
+  const hint = 'An id cannot be changed: create a new one and delete the old one.';
   throw invalidInput('/id', `/id is ${inBody}, the path says ${inPath}`, hint);
-}
-
-export function requireInstant(text: string, pointer: string): Date {
-  const date = new Date(text);
-  // 31 February would be taken for 3 March.
-  if (!Number.isNaN(date.getTime()) && date.toISOString().startsWith(text.slice(0, 19))) {
-    return date;
-  }
-  throw invalidInput(pointer, `${pointer} ${text} is not a time`);
 }

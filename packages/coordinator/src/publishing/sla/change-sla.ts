@@ -1,57 +1,67 @@
-/** Sets or deletes a monitor's SLA: one transaction each, with its audit entry. */
+/** How a monitor's SLA is stored. No file holds it. */
 import { isDeepStrictEqual } from 'node:util';
 import { requireTimezone, TrustMonitorError, type Sla } from '@trustmonitor/protocol';
-import type { Clock } from '../../platform/runtime/clock.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
-import { insertAudit, type Actor } from '../../platform/store/audit.ts';
-import type { Database, Queryable } from '../../platform/store/database.ts';
-import { selectMonitor } from '../../platform/store/monitors.ts';
+import { insertAudit } from '../../platform/store/audit.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectMonitor, lockMonitors } from '../../platform/store/monitors.ts';
 import { requireSender } from '../documents/report/sender.ts';
 import { selectRevisionsNumbered } from '../reports/history-table.ts';
 import { startOfMonthIn } from '../reports/period.ts';
 import { deleteSla, selectSla, upsertSla, type StoredSla } from '../reports/sla-table.ts';
 import { requireEmailChannel } from '../../platform/store/channels.ts';
+import type { Applying, Run, Storage } from '../../platform/resources/index.ts';
 
-/** Called only if the recipients change, with the new ones. Throws if the caller may not do that. */
-export type EmailGuard = (email: Sla['email']) => void;
+type HeldSla = StoredSla & { readonly owner: null };
 
-export async function writeSla(
-  { database, clock }: { readonly database: Database; readonly clock: Clock },
-  id: string,
-  sla: Sla,
-  actor: Actor,
-  guard: EmailGuard,
-): Promise<void> {
-  requireTimezone(sla.timezone, '/timezone');
-  await database.transaction(async (tx) => {
-    if ((await selectMonitor(tx, id)) === null) throw notFound(`monitor ${id}`);
-    const stored = await selectSla(tx, id);
-    if (!isDeepStrictEqual(stored?.definition.email, sla.email)) guard(sla.email);
-    await requireEmailChannel(tx, sla.email?.channel, '/email/channel');
-    await requireRevisions(tx, id, sla.agreedRevisions ?? []);
-    if (sla.statusPage !== stored?.definition.statusPage)
-      await requireSender(tx, [id], sla.statusPage);
-    const [before, after] = [stored && digestOfState(stored.definition), digestOfState(sla)];
-    if (before === after) return;
-    await upsertSla(tx, id, sla, startOfMonthIn(clock(), sla.timezone));
-    await insertAudit(tx, { actor, action: 'sla.updated', subject: id, before, after });
-  });
-}
+export const SLAS: Storage<Sla, { readonly id: string; readonly sla: Sla }, HeldSla> = {
+  // The route knows the monitor.
+  prepare: (sla) => ({ id: '', sla }),
+  idOf: ({ id }) => id,
+  async select(db, [id = '']) {
+    const stored = await selectSla(db, id);
+    return new Map(stored === null ? [] : [[id, { ...stored, owner: null }]]);
+  },
 
-export function removeSla(
-  database: Database,
-  id: string,
-  actor: Actor,
-  guard: EmailGuard,
-): Promise<void> {
-  return database.transaction(async (tx) => {
-    const { definition } = await requireSla(tx, id);
-    if (definition.email !== undefined) guard(undefined);
-    const before = digestOfState(definition);
-    await deleteSla(tx, id);
-    await insertAudit(tx, { actor, action: 'sla.deleted', subject: id, before });
-  });
+  lock: (tx, { ids, pruned }) => lockMonitors(tx, [...ids, ...pruned]).then(() => undefined),
+  async write(tx, changed, run, by) {
+    for (const {
+      item: { id, sla },
+      stored,
+    } of changed) {
+      requireTimezone(sla.timezone, '/timezone');
+      if ((await selectMonitor(tx, id)) === null) throw notFound(`monitor ${id}`);
+      requireMailer(stored?.definition.email, sla.email, run, by);
+      await requireEmailChannel(tx, sla.email?.channel, '/email/channel');
+      await requireRevisions(tx, id, sla.agreedRevisions ?? []);
+      if (sla.statusPage !== stored?.definition.statusPage)
+        await requireSender(tx, [id], sla.statusPage);
+      const [before, after] = [stored && digestOfState(stored.definition), digestOfState(sla)];
+      if (before === after) continue;
+      await upsertSla(tx, id, sla, startOfMonthIn(run.nowMs, sla.timezone));
+      await insertAudit(tx, { actor: by.actor, action: 'sla.updated', subject: id, before, after });
+    }
+  },
+  async remove(tx, pruned, run, by) {
+    for (const { monitor, definition } of pruned) {
+      requireMailer(definition.email, undefined, run, by);
+      await deleteSla(tx, monitor);
+      const before = digestOfState(definition);
+      await insertAudit(tx, { actor: by.actor, action: 'sla.deleted', subject: monitor, before });
+    }
+  },
+};
+
+/** Ending the emails also needs a role for everything, since a team could not set them again. */
+function requireMailer(
+  before: Sla['email'],
+  after: Sla['email'],
+  { reach }: Run,
+  by: Applying,
+): void {
+  if (!isDeepStrictEqual(before, after) && (after !== undefined || reach.isLimited))
+    by.requireScope('channels:write');
 }
 
 async function requireRevisions(
@@ -68,10 +78,8 @@ async function requireRevisions(
   });
 }
 
-export async function requireSla(db: Queryable, id: string): Promise<StoredSla> {
-  const stored = await selectSla(db, id);
-  if (stored !== null) return stored;
-  throw new TrustMonitorError('not_found', `${id} has no SLA`, {
+export function noSla(id: string): TrustMonitorError {
+  return new TrustMonitorError('not_found', `${id} has no SLA`, {
     hint: `Set one: trustmonitor sla set ${id} --credit 99.9=10`,
   });
 }

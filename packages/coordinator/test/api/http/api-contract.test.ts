@@ -157,10 +157,9 @@ function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>)
   }
   // Other tools call these with parameters of their own, which every release has ignored.
   if (names.length === 0 || /^\/(?:readyz|ping\/)/.test(base.path)) return;
-  // Up to 0.4.0 it had no parameters, and so ignored any.
-  if (base.method === 'DELETE' && base.path.startsWith('/v1/slos/')) return;
-  // The same up to 0.7.0.
-  if (/^\/v1\/incidents\/.*\/(?:ack|escalate)$/.test(base.path)) return;
+  // Up to 0.7.0 these had no parameters, and so ignored any.
+  if (names.some(({ name }) => name === 'dryRun')) return;
+  if (/^\/v1\/(?:teams|incidents\/.*\/(?:ack|escalate))$/.test(base.path)) return;
   yield { ...base, what: 'an unknown parameter', path: `${base.path}?nonsense=1`, status: 422 };
 }
 

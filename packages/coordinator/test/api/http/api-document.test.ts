@@ -17,7 +17,7 @@ import { REPORT_SAMPLES } from '../../support/report-samples.ts';
 import { peopleSamples, PERSONAL, sessionSamples } from '../../support/session-samples.ts';
 import { warningSamples } from '../../support/warning-samples.ts';
 import { testNetwork } from '../../support/network.ts';
-import { readDocument } from '../../support/openapi-document.ts';
+import { listResources, readDocument } from '../../support/openapi-document.ts';
 import { expectKept } from '../../support/replayed.ts';
 import { expectVerified } from '../../support/verify.ts';
 import { sourceSamples } from '../../support/sources.ts';
@@ -263,13 +263,14 @@ describe('the document', () => {
   });
 
   test('has request and response schemas that compile', () => {
+    const schemas = new Set<object>();
     for (const { operation } of operations) {
       const contents = [operation.requestBody, ...Object.values(operation.responses)].flatMap(
         (part) => Object.values(part?.content ?? {}),
       );
-      for (const { schema } of contents) Compile(schema);
-      for (const { schema } of operation.parameters ?? []) Compile(schema);
+      for (const { schema } of [...contents, ...(operation.parameters ?? [])]) schemas.add(schema);
     }
+    for (const schema of schemas) Compile(schema);
   });
 
   test('marks the routes that need no token', async () => {
@@ -281,7 +282,10 @@ describe('the document', () => {
   });
 
   test('has no route that is not exercised here', () => {
-    expect(here.map(({ name }) => name).toSorted()).toEqual(Object.keys(SAMPLES).toSorted());
+    // resource-contract.test.ts walks those of resources.
+    const walked = listResources(document).flatMap(({ list, one }) => [list, one]);
+    const rest = here.filter(({ name, path }) => name in SAMPLES || !walked.includes(path));
+    expect(rest.map(({ name }) => name).toSorted()).toEqual(Object.keys(SAMPLES).toSorted());
   });
 
   test.each(Object.keys(SAMPLES))('%s responds as documented', async (name) => {

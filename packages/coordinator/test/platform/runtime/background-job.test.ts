@@ -46,7 +46,14 @@ test('a failure that repeats is logged once a minute, and a new one at once', as
   onTestFinished(() => sweeper.stop());
   sweeper.error = null;
   sweeper.start();
-  const steps = [[0, 'a'], [59, 'a'], [60, 'a'], [61, 'b'], [62, null], [63, 'b']] as const;
+  const steps = [
+    [0, 'a'],
+    [59, 'a'],
+    [60, 'a'],
+    [61, 'b'],
+    [62, null],
+    [63, 'b'],
+  ] as const;
   for (const [seconds, error] of steps) {
     now.mockReturnValue(seconds * 1_000);
     sweeper.error = error === null ? null : new Error(error);

@@ -69,7 +69,10 @@ export class DatabaseAwayNotice {
 
   #describe(sinceMs: number, disk?: string): FiringNotice {
     const { name } = this.#deps;
-    const cause = disk === undefined ? 'reach the database, or it is read-only' : `write to the database, and ${disk}`;
+    const cause =
+      disk === undefined
+        ? 'reach the database, or it is read-only'
+        : `write to the database, and ${disk}`;
     const detail =
       `The coordinator ${name} cannot ${cause}. Unless another coordinator takes over, ` +
       'outages are notified but not recorded, and heartbeats are not watched';

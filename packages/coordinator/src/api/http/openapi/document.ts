@@ -9,6 +9,8 @@ import { operationIdOf } from './operation-id.ts';
 import type { Operation, Response } from './operation.ts';
 import { SharedSchemas } from './shared-schemas.ts';
 import { mapInSlices, startSlices } from '../../../platform/runtime/yield.ts';
+import { describeError, listErrors } from './errors.ts';
+import { findRequestExample } from './request-examples.ts';
 
 interface Document {
   readonly components: Record<string, unknown>;
@@ -30,7 +32,13 @@ const call: { from: number; seen: number; document?: unknown } = { from: 0, seen
 export const SWAGGER: FastifyDynamicSwaggerOptions = {
   openapi: {
     openapi: '3.1.0',
-    info: { title: 'TrustMonitor', version: COORDINATOR_VERSION, description: DESCRIPTION },
+    info: {
+      title: 'TrustMonitor',
+      version: COORDINATOR_VERSION,
+      description: DESCRIPTION,
+      license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
+    },
+    servers: [{ url: '/' }],
     components: { securitySchemes: { token: { type: 'http', scheme: 'bearer' } } },
     security: [{ token: [] }],
   },
@@ -90,11 +98,12 @@ const PROBLEM = { $ref: '#/components/responses/Problem' };
 export async function documentOf(app: FastifyInstance): Promise<object> {
   const { components, paths, ...head } = await collectRoutes(app);
   const shared = await SharedSchemas.ofProtocol();
+  const statuses = new Set<number>();
   let problem: unknown;
   const described = await mapInSlices(Object.entries(paths), ([path, methods]) => {
     const isList = isListed(methods['get']?.responses['200'] as Response | undefined);
     for (const [method, operation] of Object.entries(methods)) {
-      addExamples(operation);
+      addExamples(operation, findRequestExample(method, path));
       // OpenAPI needs a name for the router's wildcard.
       for (const parameter of operation.parameters ?? []) {
         if (parameter.name === '*') parameter.name = 'path';
@@ -105,12 +114,20 @@ export async function documentOf(app: FastifyInstance): Promise<object> {
         response.headers = headersOf({ path, method, status, paths });
         if (response.description === 'Default Response') response.description = 'Success';
       }
+      const errors = listErrors(method, operation).filter((status) => !(status in successes));
+      for (const status of errors) {
+        statuses.add(status);
+        successes[status] = { $ref: PROBLEM.$ref + String(status) };
+      }
       operation.responses = { ...successes, default: PROBLEM };
       operation.operationId ??= operationIdOf({ method, path, isList });
     }
     return [path.replace('{*}', '{path}'), shared.refer(methods)] as const;
   });
-  const responses = { Problem: shared.refer({ ...(problem as object), headers: headersOf(null) }) };
+  const anyError = shared.refer({ ...(problem as object), headers: headersOf(null) }) as object;
+  const responses: Record<string, object> = { Problem: anyError };
+  for (const status of statuses)
+    responses[`Problem${status}`] = { ...anyError, description: describeError(status) };
   return {
     ...head,
     paths: Object.fromEntries(described),
@@ -125,7 +142,9 @@ function isListed(response: Response | undefined): boolean {
   return schema?.type === 'array' || 'nextCursor' in (schema?.properties ?? {});
 }
 
-function addExamples({ requestBody, responses }: Operation): void {
+function addExamples({ requestBody, responses }: Operation, request?: object): void {
+  for (const media of Object.values(requestBody?.content ?? {}))
+    media.example = request ?? media.example;
   const bodies = [requestBody, ...(Object.values(responses) as Response[])];
   for (const media of bodies.flatMap((body) => Object.values(body?.content ?? {}))) {
     if (media.schema === undefined || media.example !== undefined) continue;

@@ -1,5 +1,6 @@
 /** Response headers in the OpenAPI document. */
 import type { Operation } from './operation.ts';
+import { IGNORED_HEADER } from '../ignored.ts';
 
 const text = (description: string) => ({ description, schema: { type: 'string' } });
 const count = (description: string) => ({ description, schema: { type: 'integer', minimum: 0 } });
@@ -12,6 +13,7 @@ export const HEADERS = {
   'X-TrustMonitor-Gaps': text(
     'The gaps in who is notified that the write has opened, percent-encoded beyond ASCII.',
   ),
+  [IGNORED_HEADER]: text('The parameters of the request that the operation does not know.'),
   'RateLimit-Limit': count('Requests that are allowed in the current window.'),
   'RateLimit-Remaining': count('Requests remaining in the current window.'),
   'RateLimit-Reset': count('Seconds until the next window.'),
@@ -52,6 +54,7 @@ function namesOf({ path, method, status, paths }: ResponseSite): Header[] {
     ...(path === '/v1/events' ? (['Last-Event-ID'] as const) : []),
     ...(method === 'post' ? (['Idempotency-Replayed'] as const) : []),
     ...(method === 'get' ? [] : (['X-TrustMonitor-Gaps'] as const)),
+    ...(path.startsWith('/v1/') ? ([IGNORED_HEADER] as const) : []),
     ...ALWAYS,
   ];
 }

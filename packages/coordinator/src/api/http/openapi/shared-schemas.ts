@@ -74,7 +74,8 @@ export class SharedSchemas {
   #inside(value: object): Record<string, unknown> {
     return Object.fromEntries(
       Object.entries(value).map(([key, member]) => [
-        key,
+        // Editors know this keyword, and OpenAPI does not.
+        key === 'patternErrorMessage' ? 'x-pattern-message' : key,
         // An example can look like anything.
         key === 'example' || key === 'examples' ? member : this.refer(member),
       ]),

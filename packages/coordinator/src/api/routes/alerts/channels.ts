@@ -2,33 +2,23 @@
 import {
   Channel,
   ChannelApproval,
-  ChannelInput,
-  PageOf,
-  PageQuery,
   Slug,
   Strict,
-  TrustMonitorError,
   concealAddresses,
   covers,
   WebPushKey,
+  CHANNEL_KIND,
 } from '@trustmonitor/protocol';
-import type { FastifyReply } from 'fastify';
-import { digestOfChannel } from '../../../alerting/channels/channels.ts';
-import { selectChannelPage, type StoredChannel } from '../../../platform/store/channels.ts';
+import { selectChannelPage } from '../../../platform/store/channels.ts';
 import type { StoredToken } from '../../../platform/accounts/tokens-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
-import { endpoints, type Endpoints } from '../../http/endpoints.ts';
-import { keeping, paginate, BY_SLUG } from '../../http/pagination.ts';
-import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../http/preconditions.ts';
-import { requireSameId } from '../../../platform/runtime/input-errors.ts';
+import { endpoints } from '../../http/endpoints.ts';
+import { keeping } from '../../http/pagination.ts';
+import { etagOfState } from '../../http/preconditions.ts';
 import { vapidKeysOf } from '../../../alerting/channels/vapid.ts';
-import {
-  isApproved,
-  requireChannel,
-  saveChannel,
-  deleteChannel,
-} from '../../../alerting/channels/change-channel.ts';
-import { reachIn } from '../../http/access/teams.ts';
+import { isApproved, requireDeletable } from '../../../alerting/channels/change-channel.ts';
+import { ResourceRoutes } from '../../http/resources/routes.ts';
+import { CHANNELS } from '../../../alerting/channels/resource.ts';
 
 const Path = Strict({ id: Slug });
 
@@ -36,34 +26,30 @@ export function channelRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
   const api = endpoints(app, 'channels');
 
-  api.get('/v1/channels', {
-    scope: 'channels:read',
-    teams: 'filtered',
-    summary: 'List notification channels, by id',
-    querystring: PageQuery,
-    response: { 200: PageOf(Channel) },
-    handler: (request) => {
-      const reach = reachIn(request);
-      const select = keeping(
-        (after, limit) => selectChannelPage(database, after ?? '', limit),
-        ({ id }) => id,
-        (rows) =>
-          rows.filter(({ id }) => reach.hasChannel(id)).map((one) => shown(one, request.token)),
-      );
-      return paginate(request.query, BY_SLUG, select);
+  new ResourceRoutes(api, context, {
+    kind: { ...CHANNEL_KIND, written: concealAddresses },
+    storage: {
+      ...CHANNELS,
+      requireUnused: (db, { pruned: [id = ''] }) => requireDeletable(db, id),
     },
-  });
-
-  api.get('/v1/channels/:id', {
-    scope: 'channels:read',
-    summary: 'Show a channel',
-    params: Path,
-    response: { 200: Channel },
-    handler: async ({ params, token }, reply) => {
-      const channel = await requireChannel(database, params.id);
-      return shown(sendChannel(reply, channel), token);
-    },
-  });
+    show: ({ definition }, { token }) => shown(definition, token),
+    etagOf: ({ definition, sealedSecrets }) => etagOfState({ definition, sealedSecrets }),
+    existsCode: 'channel.exists',
+  })
+    .addList({
+      teams: 'filtered',
+      select: async (after, limit, reach) => {
+        const select = keeping(
+          (last) => selectChannelPage(database, last ?? '', limit),
+          ({ id }) => id,
+          (rows) => rows.filter(({ id }) => reach.hasChannel(id)),
+        );
+        return (await select(after, limit)).map((definition) => ({ definition }));
+      },
+      show: ({ definition }, { token }) => shown(definition, token),
+    })
+    .addGet()
+    .addWrites();
 
   api.get('/v1/channels/:id/approval', {
     scope: 'channels:read',
@@ -73,8 +59,6 @@ export function channelRoutes(app: Router, context: ApiContext): void {
     handler: async ({ params }) => ({ approved: await isApproved(database, params.id) }),
   });
 
-  writeRoutes(api, context);
-
   // Each Web Push subscription is a channel.
   api.get('/v1/web-push/key', {
     scope: 'channels:read',
@@ -83,59 +67,6 @@ export function channelRoutes(app: Router, context: ApiContext): void {
     response: { 200: WebPushKey },
     handler: () => ({ publicKey: vapidKeysOf(context.secretBox).publicKey }),
   });
-}
-
-function writeRoutes(api: Endpoints, context: ApiContext): void {
-  api.post('/v1/channels', {
-    scope: 'channels:write',
-    summary: 'Create a channel',
-    body: ChannelInput,
-    response: { 201: Channel },
-    handler: async ({ body, actor }, reply) => {
-      const written = await saveChannel(context, body, actor, (stored) => {
-        if (stored === null) return;
-        throw new TrustMonitorError('channel.exists', `there is a channel ${body.id} already`, {
-          where: '/id',
-        });
-      });
-      reply.status(201).header('location', `/v1/channels/${body.id}`);
-      return sendChannel(reply, written);
-    },
-  });
-
-  api.put('/v1/channels/:id', {
-    scope: 'channels:write',
-    summary: 'Create or replace a channel',
-    params: Path,
-    headers: PreconditionHeaders,
-    body: ChannelInput,
-    response: { 200: Channel },
-    handler: async ({ params: { id }, body, actor, headers }, reply) => {
-      requireSameId(body.id, id);
-      const written = await saveChannel(context, body, actor, (stored) =>
-        requireUnchanged(headers, stored && etagOf(stored), id),
-      );
-      return sendChannel(reply, written);
-    },
-  });
-
-  api.delete('/v1/channels/:id', {
-    scope: 'channels:write',
-    summary: 'Delete a channel',
-    params: Path,
-    headers: PreconditionHeaders,
-    handler: ({ params: { id }, actor, headers }) =>
-      deleteChannel(context.database, id, actor, (stored) =>
-        requireUnchanged(headers, etagOf(stored), id),
-      ),
-  });
-}
-
-const etagOf = (channel: StoredChannel): string => etagOfDigest(digestOfChannel(channel));
-
-function sendChannel(reply: FastifyReply, channel: StoredChannel): Channel {
-  reply.header('etag', etagOf(channel));
-  return concealAddresses(channel.definition);
 }
 
 /**

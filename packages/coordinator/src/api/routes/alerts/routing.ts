@@ -3,54 +3,38 @@ import {
   EscalationResource,
   PageOf,
   Routing,
-  RoutingInput,
   RoutingPreview,
   RoutingPreviewInput,
-  RoutingResource,
   TrustMonitorError,
   writtenRouting,
+  ROUTING_KIND,
 } from '@trustmonitor/protocol';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { calleesIn } from '../../../alerting/on-call/callees.ts';
-import { digestOfState } from '../../../platform/runtime/state-digest.ts';
-import { selectRouting } from '../../../alerting/messages/alerts-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../http/preconditions.ts';
 import { releaseOf } from '../../http/released/clients.ts';
-import { acceptEitherForm } from '../../http/written.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { listEscalations } from '../../../alerting/routing/escalations.ts';
 import { previewRouting } from '../../../alerting/preview/preview-routing.ts';
-import { replaceRouting } from '../../../alerting/routing/replace-routing.ts';
+import { ResourceRoutes } from '../../http/resources/routes.ts';
+import { ROUTING } from '../../../alerting/routing/routing.ts';
 
-export function routingRoutes(app: Router, { database, clock }: ApiContext): void {
+export function routingRoutes(app: Router, context: ApiContext): void {
+  const { database, clock } = context;
   const api = endpoints(app, 'routing');
-  api.get('/v1/routing', {
-    scope: 'channels:read',
-    summary: 'Show alert routing; empty: every channel gets every alert',
-    response: { 200: RoutingResource },
-    handler: async (request, reply) => {
-      const routing: Routing = (await selectRouting(database)) ?? {};
-      requireReadable(request, routing);
-      return sendRouting(reply, routing);
+  new ResourceRoutes(api, context, {
+    kind: ROUTING_KIND,
+    storage: ROUTING,
+    show({ definition }, request) {
+      if (request.method === 'GET') requireReadable(request, definition);
+      return { ...definition, spec: writtenRouting(definition) };
     },
-  });
-
-  api.put('/v1/routing', {
-    scope: 'channels:write',
-    summary: 'Replace alert routing',
-    headers: PreconditionHeaders,
-    body: RoutingInput,
-    response: { 200: RoutingResource },
-    preValidation: acceptEitherForm(Routing, writtenRouting, () => selectRouting(database)),
-    handler: async ({ body, actor, headers }, reply) => {
-      const routing = await replaceRouting(database, body, actor, (stored) =>
-        requireUnchanged(headers, etagOf(stored), 'the routing'),
-      );
-      return sendRouting(reply, routing);
-    },
-  });
+    complete: Routing,
+    notes: { write: 'With an empty routing, every channel gets every alert.' },
+  })
+    .addGet()
+    .addWrites();
 
   api.post('/v1/routing/preview', {
     scope: 'channels:read',
@@ -83,10 +67,3 @@ function requireReadable(request: FastifyRequest, routing: Routing): void {
     hint: 'Upgrade the command line, or export without --notifications.',
   });
 }
-
-function sendRouting(reply: FastifyReply, routing: Routing): RoutingResource {
-  reply.header('etag', etagOf(routing));
-  return { ...routing, spec: writtenRouting(routing) };
-}
-
-const etagOf = (routing: Routing): string => etagOfDigest(digestOfState(routing));

@@ -8,18 +8,17 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { partsOf } from '../../../platform/runtime/parts.ts';
-import { callerIn, isAdminIn, requireScope } from '../../http/access/auth.ts';
+import { requireScope } from '../../http/access/auth.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { problemOfError } from '../../http/problems.ts';
 import { OutStream } from '../../http/stream.ts';
-import { hostnameOf } from '../status-pages/domains.ts';
 import { readPlans, requireWithin, validateInSlices } from './body.ts';
 import { applyPlan } from '../../../manage/apply/apply.ts';
 import { Plan, scopesToApply } from '../../../manage/apply/plan.ts';
 import { reachIn } from '../../http/access/teams.ts';
-import { reachOf } from '../../../platform/teams/index.ts';
 import { refusesGaps, requireNoGaps, showTo } from '../../http/gap-review.ts';
+import { describeRun, holdsThroughout } from '../../http/resources/run.ts';
 
 const NDJSON = 'application/x-ndjson';
 const AS_LINES =
@@ -55,6 +54,7 @@ export function planRoutes(app: Router, context: ApiContext): void {
   });
 
   api.post('/v1/apply', {
+    config: { dryRunHint: 'Send the same body to POST /v1/plan.' },
     scope: 'monitors:write',
     teams: 'filtered',
     summary: 'Apply a monitors file atomically',
@@ -111,11 +111,6 @@ type PlanRequest = Pick<FastifyRequest, 'actor' | 'token' | 'permission' | 'head
   body: PlanInput;
 };
 
-/** Whether the caller has the scope wherever the route's own scope reaches. */
-function holdsThroughout(request: PlanRequest, scope: Scope): boolean {
-  return reachOf(callerIn(request), scope)?.covers(reachIn(request)) === true;
-}
-
 /** A role in a team never stands in for `admin`, which custom domains need. */
 function requireToApply(request: PlanRequest, scope: Scope): void {
   const isTeams =
@@ -125,24 +120,11 @@ function requireToApply(request: PlanRequest, scope: Scope): void {
 
 function prepare(
   request: PlanRequest,
-  { database, secretBox, keyRings, settings, clock }: ApiContext,
+  context: ApiContext,
   onChecked?: (done: number) => void,
 ): Promise<Plan> {
-  requireWithin(request.body, settings.apiLimits);
-  return Plan.prepare(
-    database,
-    request.body,
-    {
-      box: secretBox,
-      members: keyRings.members,
-      nowMs: clock(),
-      hostnames: [hostnameOf(request), new URL(settings.publicUrl).hostname],
-      reach: reachIn(request),
-      may: (scope) => holdsThroughout(request, scope),
-      isAdmin: isAdminIn(request),
-    },
-    onChecked,
-  );
+  requireWithin(request.body, context.settings.apiLimits);
+  return Plan.prepare(context.database, request.body, describeRun(request, context), onChecked);
 }
 
 /** `onProgress`: how many monitors were checked or written so far. */

@@ -9,12 +9,13 @@ import {
   Slug,
   Strict,
   TrustMonitorError,
+  RequestTime,
+  parseTimestamp,
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { Instant } from '../../http/pagination.ts';
-import { found, requireInstant } from '../../../platform/runtime/input-errors.ts';
+import { found } from '../../../platform/runtime/input-errors.ts';
 import { loadReport, type DocumentDeps } from '../../../publishing/documents/report/load.ts';
 import { listSenders, requireSender } from '../../../publishing/documents/report/sender.ts';
 import { cosignBundleOf } from '../../../history/evidence/sigstore/export.ts';
@@ -49,8 +50,8 @@ const PERIOD = {
         'Instead of `from` and `to`: a month of `timezone`, or as much of it as has passed.',
     }),
   ),
-  from: Type.Optional(Instant('Start of the period.')),
-  to: Type.Optional(Instant('End of the period, exclusive. It must be in the past.')),
+  from: Type.Optional(RequestTime('Start of the period.')),
+  to: Type.Optional(RequestTime('End of the period, exclusive. It must be in the past.')),
   ...ReportPresentation.properties,
 };
 
@@ -70,8 +71,8 @@ function requestedPeriod(
     return periodOfMonth(month, nowMs, timezone);
   if (month === undefined && from !== undefined && to !== undefined) {
     return {
-      fromMs: requireInstant(from, '/from').getTime(),
-      toMs: requireInstant(to, '/to').getTime(),
+      fromMs: parseTimestamp(from),
+      toMs: parseTimestamp(to),
     };
   }
   throw new TrustMonitorError('input.invalid', 'name either a month, or both from and to', {

@@ -1,72 +1,47 @@
 /** A monitor's SLA: its credits, and the recipients of its monthly report. */
-import { formatTimestamp, Sla, SlaResource, Slug, Strict } from '@trustmonitor/protocol';
-import type { FastifyRequest } from 'fastify';
+import { formatTimestamp, Sla, SlaResource } from '@trustmonitor/protocol';
 import { selectReportDeliveries } from '../../../publishing/sla/deliveries-table.ts';
-import {
-  removeSla,
-  requireSla,
-  writeSla,
-  type EmailGuard,
-} from '../../../publishing/sla/change-sla.ts';
+import { noSla, SLAS } from '../../../publishing/sla/change-sla.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { reachFor, requireScope } from '../../http/access/auth.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { acceptSpec } from '../../http/written.ts';
 import { ofMonitor } from '../../http/access/teams.ts';
+import { ResourceRoutes } from '../../http/resources/routes.ts';
+import type { StoredSla } from '../../../publishing/reports/sla-table.ts';
 
-const PATH = '/v1/monitors/:id/sla';
-const params = Strict({ id: Slug });
 const DELIVERIES_SHOWN = 100;
 
 export function slaRoutes(app: Router, context: ApiContext): void {
-  const api = endpoints(app, 'reports');
-  const { database } = context;
-
-  api.get(PATH, {
-    config: { absentStatus: 404 },
-    scope: 'monitors:read',
-    teams: ofMonitor,
-    summary: "Show a monitor's SLA and the emails of its monthly reports",
-    params,
-    response: { 200: SlaResource },
-    handler: ({ params: { id } }) => showSla(database, id),
-  });
-
-  api.put(PATH, {
-    scope: 'monitors:write',
-    teams: ofMonitor,
-    summary: "Set a monitor's SLA: a signed report each month. `email` needs channels:write",
-    params,
-    body: Sla,
-    response: { 200: SlaResource },
-    preValidation: acceptSpec,
-    handler: async (request) => {
-      await writeSla(context, request.params.id, request.body, request.actor, guardOf(request));
-      return showSla(database, request.params.id);
+  new ResourceRoutes(endpoints(app, 'reports'), context, {
+    kind: {
+      singular: 'SLA of a monitor',
+      plural: 'SLAs',
+      path: '/v1/monitors/:id/sla',
+      isSingle: true,
+      ownership: 'none',
+      scopes: { read: 'monitors:read', write: 'monitors:write' },
+      input: Sla,
+      shown: SlaResource,
+      written: (sla: Sla) => sla,
     },
-  });
-
-  api.delete(PATH, {
-    scope: 'monitors:write',
-    teams: ofMonitor,
-    summary: "Delete a monitor's SLA; signed reports are kept",
-    params,
-    handler: (request) => removeSla(database, request.params.id, request.actor, guardOf(request)),
-  });
+    storage: SLAS,
+    guard: ofMonitor,
+    prepare: (sla, id) => ({ id, sla }),
+    show: (stored, _request, db) => showSla(db, stored),
+    notes: {
+      write: 'It gets a signed report each month. `email` needs `channels:write`.',
+      delete: 'Signed reports are kept.',
+    },
+    missing: noSla,
+  })
+    .addGet({ config: { absentStatus: 404 } })
+    .addWrites();
 }
 
-/** Ending the emails also needs a role for everything, since a team could not set them again. */
-function guardOf(request: Pick<FastifyRequest, 'token' | 'permission'>): EmailGuard {
-  return (email) => {
-    if (email !== undefined || reachFor(request, 'monitors:write').isLimited) {
-      requireScope(request, 'channels:write');
-    }
-  };
-}
-
-async function showSla(db: Queryable, id: string): Promise<SlaResource> {
-  const { definition, next, error } = await requireSla(db, id);
+async function showSla(
+  db: Queryable,
+  { monitor: id, definition, next, error }: StoredSla,
+): Promise<SlaResource> {
   return {
     spec: definition,
     next: { from: formatTimestamp(next.fromMs), to: formatTimestamp(next.toMs), error },

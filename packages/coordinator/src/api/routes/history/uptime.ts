@@ -6,6 +6,7 @@ import {
   TrustMonitorError,
   UptimeOverview,
   formatTimestamp,
+  RequestTime,
 } from '@trustmonitor/protocol';
 import { listRegionsIn } from '@trustmonitor/quorum';
 import Type from 'typebox';
@@ -16,14 +17,14 @@ import { selectMonitorRows, type MonitorRow } from '../../../platform/store/moni
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { MonitorSelection, filterOf } from '../../http/monitor-selection.ts';
-import { Instant, instantOf } from '../../http/pagination.ts';
+import { instantOf } from '../../http/pagination.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { showTeams } from '../../../platform/teams/index.ts';
 
 const Query = Strict({
   ...MonitorSelection,
-  from: Type.Optional(Instant('Start of the period. Default: a day before its end.')),
-  to: Type.Optional(Instant('End of the period, exclusive. Default: now.')),
+  from: Type.Optional(RequestTime('Start of the period. Default: a day before its end.')),
+  to: Type.Optional(RequestTime('End of the period, exclusive. Default: now.')),
 });
 
 export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContext): void {
@@ -38,8 +39,8 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
     handler: async (request): Promise<UptimeOverview> => {
       const { query } = request;
       const nowMs = clock();
-      const toMs = Math.min(instantOf(query.to, '/to')?.getTime() ?? nowMs, nowMs);
-      const fromMs = instantOf(query.from, '/from')?.getTime() ?? toMs - DAY_MS;
+      const toMs = Math.min(instantOf(query.to)?.getTime() ?? nowMs, nowMs);
+      const fromMs = instantOf(query.from)?.getTime() ?? toMs - DAY_MS;
       if (fromMs >= toMs) {
         throw new TrustMonitorError('input.invalid', '/from must be before to', { where: '/from' });
       }

@@ -20,7 +20,10 @@ type Caller = Pick<FastifyRequest, 'token' | 'permission' | 'actor'>;
 
 export function bulkRoutes(app: Router, context: ApiContext): void {
   endpoints(app, 'monitors').post('/v1/bulk', {
-    config: { changes: ({ body }) => findChanges(body as BulkInput) },
+    config: {
+      changes: ({ body }) => findChanges(body as BulkInput),
+      dryRunHint: 'Put "dryRun": true in the body.',
+    },
     scope: 'monitors:read',
     teams: 'filtered',
     operationId: 'changeMonitors',

@@ -13,12 +13,9 @@ import {
   type MonitorResource,
   type MonitorRevisionResource,
 } from '@trustmonitor/protocol';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyRequest } from 'fastify';
 import { showUnconfirmed } from '../../../alerting/messages/second-opinion.ts';
-import {
-  readMaintenanceState,
-  type MaintenanceState,
-} from '../../../history/uptime/maintenance-state.ts';
+import type { MaintenanceState } from '../../../history/uptime/maintenance-state.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { withTeams, type StoredMonitor } from '../../../platform/store/monitors.ts';
 import type { StoredRevision } from '../../../platform/store/revisions.ts';
@@ -44,22 +41,15 @@ function specOf({ definition, revision }: StoredRevision | StoredMonitor, db: Qu
   return spec;
 }
 
-export const etagOf = ({ revision }: Pick<StoredMonitor, 'revision'>): string => `"${revision}"`;
-
-/** Also sets the `ETag`. */
-export async function sendMonitor(
-  reply: FastifyReply,
-  stored: StoredMonitor,
-  context: ApiContext,
-): Promise<MonitorResource> {
-  const maintenance = await readMaintenanceState(context.database, context.clock());
-  reply.header('etag', etagOf(stored));
-  return showMonitor(stored, context, reply.request, maintenance);
-}
-
 export function showMonitor(
   stored: StoredMonitor,
-  { keyRings, pings, database, roster, borrowed }: ApiContext,
+  {
+    keyRings,
+    pings,
+    database,
+    roster,
+    borrowed,
+  }: Omit<ApiContext, 'database'> & { readonly database: Queryable },
   { token }: Pick<FastifyRequest, 'token'>,
   maintenance: MaintenanceState,
 ): MonitorResource {

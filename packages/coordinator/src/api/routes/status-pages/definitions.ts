@@ -13,11 +13,11 @@ import {
   StatusPageFiles,
   Strict,
   Uuid7,
+  STATUS_PAGE_KIND,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints, type Endpoints } from '../../http/endpoints.ts';
-import { digestOfState } from '../../../platform/runtime/state-digest.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { readCertificate } from '../../../publishing/status-pages/definitions/certificates.ts';
 import { readPlaces } from '../../../publishing/status-pages/definitions/places.ts';
@@ -25,18 +25,15 @@ import { readComponents } from '../../../publishing/status-pages/view/components
 import { readEntriesOf, readOngoing } from '../../../publishing/status-pages/view/ongoing.ts';
 import { filesToExport } from '../../../publishing/status-pages/export.ts';
 import { requireStatusPage } from '../../../publishing/status-pages/definitions/directory.ts';
-import { requireOtherHost } from '../../../publishing/status-pages/definitions/write.ts';
 import { selectStatusPages } from '../../../publishing/status-pages/tables/status-pages-table.ts';
-import { requireScope } from '../../http/access/auth.ts';
 import { paginate, BY_SLUG } from '../../http/pagination.ts';
-import { PreconditionHeaders, requireUnchanged, etagOfDigest } from '../../http/preconditions.ts';
-import { hostnameOf } from './domains.ts';
-import { requireSameId } from '../../../platform/runtime/input-errors.ts';
-import { savePage, deletePage } from '../../../publishing/status-pages/definitions/change.ts';
+import { etagOfState } from '../../http/preconditions.ts';
 import { pagesWithin } from '../../../publishing/status-pages/definitions/teams.ts';
 import { requireReach } from './updates.ts';
 import { ofPage } from './teams.ts';
 import { placeMonitors } from '../../../platform/teams/index.ts';
+import { ResourceRoutes } from '../../http/resources/routes.ts';
+import { STATUS_PAGES } from '../../../publishing/status-pages/definitions/resource.ts';
 
 const MAX_PAGES = 500;
 const Path = Strict({ id: Slug });
@@ -60,18 +57,16 @@ export function definitionRoutes(app: Router, context: ApiContext): void {
     },
   });
 
-  api.get('/v1/status-pages/:id', {
-    scope: 'pages:read',
-    teams: ofPage,
-    summary: 'Show the definition of a status page',
-    params: Path,
-    response: { 200: StatusPage },
-    handler: async ({ params }, reply) => {
-      const { page } = await requireStatusPage(database, params.id);
-      reply.header('etag', etagOf(page));
-      return page;
-    },
-  });
+  new ResourceRoutes(api, context, {
+    kind: STATUS_PAGE_KIND,
+    storage: STATUS_PAGES,
+    show: ({ definition }) => definition,
+    etagOf: ({ definition, passwordDigest }) =>
+      etagOfState(passwordDigest === null ? definition : [definition, passwordDigest]),
+    onChanged: () => context.directory.refresh(),
+  })
+    .addGet()
+    .addWrites();
 
   api.get('/v1/status-pages/:id/files', {
     config: { isLong: true },
@@ -86,7 +81,6 @@ export function definitionRoutes(app: Router, context: ApiContext): void {
   });
 
   contentRoutes(api, context);
-  writeRoutes(api, context);
 }
 
 function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext): void {
@@ -156,45 +150,3 @@ function contentRoutes(api: Endpoints, { database, settings, clock }: ApiContext
     },
   });
 }
-
-function writeRoutes(api: Endpoints, context: ApiContext): void {
-  api.put('/v1/status-pages/:id', {
-    scope: 'pages:write',
-    teams: 'filtered',
-    summary: 'Create or replace a status page',
-    params: Path,
-    headers: PreconditionHeaders,
-    body: StatusPage,
-    response: { 200: StatusPage },
-    handler: async (request, reply) => {
-      const { body, actor, headers } = request;
-      const { id } = request.params;
-      requireSameId(body.id, id);
-      const page = await savePage(context, body, { actor, reach: reachIn(request) }, (stored) => {
-        requireUnchanged(headers, stored && etagOf(stored), id);
-        if (body.domain !== undefined && body.domain !== stored?.domain) {
-          // A custom domain hides the console and the API on that host.
-          requireScope(request, 'admin');
-          requireOtherHost(body.domain, [
-            hostnameOf(request),
-            new URL(context.settings.publicUrl).hostname,
-          ]);
-        }
-      });
-      reply.header('etag', etagOf(page));
-      return page;
-    },
-  });
-
-  api.delete('/v1/status-pages/:id', {
-    scope: 'pages:write',
-    teams: ofPage,
-    summary: 'Delete a status page',
-    params: Path,
-    headers: PreconditionHeaders,
-    handler: ({ params: { id }, actor, headers }) =>
-      deletePage(context, id, actor, (stored) => requireUnchanged(headers, etagOf(stored), id)),
-  });
-}
-
-const etagOf = (page: StatusPage): string => etagOfDigest(digestOfState(page));

@@ -5,6 +5,7 @@ import { STALE_MS } from '../../../publishing/status-pages/definitions/directory
 import { type ApiContext, type Router } from '../../http/context.ts';
 import { backgroundJob } from '../../../platform/runtime/background-job.ts';
 import { runWhileOpen } from '../../http/run-while-open.ts';
+import { hostnameOf } from '../../http/public-address.ts';
 
 const PLAN = {
   name: 'read-page-domains',
@@ -13,9 +14,6 @@ const PLAN = {
   firstInMs: STALE_MS,
   mayOverlap: true,
 } as const;
-
-export const hostnameOf = ({ headers }: Pick<IncomingMessage, 'headers'>): string =>
-  (headers.host ?? '').toLowerCase().replace(/\.?(?::\d*)?$/, '');
 
 /** The id of the page whose domain the request came to. */
 export function pageAtDomain(

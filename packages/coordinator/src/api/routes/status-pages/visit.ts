@@ -2,7 +2,7 @@
 import type { StatusPage } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { formDocument, type Form } from '../../../publishing/status-pages/render/forms.ts';
-import { hostnameOf } from './domains.ts';
+import { hostnameOf } from '../../http/public-address.ts';
 import { secured } from '../../http/browser.ts';
 import type { Router } from '../../http/context.ts';
 

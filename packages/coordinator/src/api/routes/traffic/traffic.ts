@@ -29,8 +29,8 @@ export function trafficRoutes(app: Router, { reader, clock }: ApiContext): void 
     querystring: TrafficQuery,
     response: { 200: Traffic },
     handler: ({ params: { service }, query: { from, to, step } }) => {
-      const fromMs = instantOf(from, '/from')?.getTime() ?? null;
-      const toMs = instantOf(to, '/to')?.getTime() ?? null;
+      const fromMs = instantOf(from)?.getTime() ?? null;
+      const toMs = instantOf(to)?.getTime() ?? null;
       return trafficOf(reader, service, { fromMs, toMs, ...(step && { step }) }, clock());
     },
   });

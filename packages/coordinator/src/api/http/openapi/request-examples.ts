@@ -1,0 +1,57 @@
+/** Bodies whose smallest valid value the server would refuse, or which would teach nothing. A test sends every example. */
+const selector = { monitors: ['checkout'] };
+const night = { from: '2099-01-31T01:00:00Z', until: '2099-01-31T03:00:00Z' };
+const reason = 'Database upgrade';
+const report = { monitor: 'checkout', month: '2026-11' };
+const person = 'ada@example.com';
+
+/** By path, which for a resource is that of its list. The second is for PATCH. */
+const BY_PATH: Readonly<Record<string, readonly [object, object?]>> = {
+  '/v1/monitors': [
+    { id: 'checkout', name: 'Checkout', url: 'https://shop.example/health' },
+    { interval: '1m' },
+  ],
+  '/v1/monitors/{id}/sla': [
+    { credits: [{ below: 99.9, credit: 10 }] },
+    { timezone: 'Europe/Berlin' },
+  ],
+  '/v1/channels': [
+    { id: 'hook', type: 'webhook', url: 'https://hooks.example/alerts' },
+    { url: 'https://hooks.example/pages' },
+  ],
+  '/v1/personal-channels': [{ id: 'ada-mail', person, by: 'mail', to: person }, { after: '5m' }],
+  '/v1/rotations': [
+    {
+      id: 'primary',
+      timezone: 'Europe/Berlin',
+      people: [person],
+      start: '2026-01-05T09:00',
+      every: '7d',
+    },
+    { name: 'First line' },
+  ],
+  '/v1/rotations/{id}/overrides': [{ person, from: '2099-03-01T09:00', until: '2099-03-02T09:00' }],
+  '/v1/routing': [{ notify: ['ops'] }, { remindEvery: '1h' }],
+  '/v1/routing/preview': [{ monitor: 'checkout' }],
+  '/v1/sources': [{ id: 'prometheus', type: 'alertmanager' }, { labels: { team: 'payments' } }],
+  '/v1/slos': [{ id: 'checkout', name: 'Checkout', selector, target: 99.9 }, { target: 99.5 }],
+  '/v1/maintenance': [{ id: 'upgrade', selector, ...night, reason }, { reason: 'Network upgrade' }],
+  '/v1/status-pages': [
+    { id: 'checkout', title: 'Acme', groups: [{ name: 'Shop', select: selector }] },
+    { title: 'Acme status' },
+  ],
+  '/v1/teams': [
+    { id: 'payments', selector: { labels: { team: 'payments' } } },
+    { name: 'Payments' },
+  ],
+  '/v1/moves': [{ ids: ['checkout'], teams: ['payments'] }],
+  '/v1/silences': [{ match: selector, ...night, reason }],
+  '/v1/bulk': [{ action: 'pause', match: selector }],
+  '/v1/report-links': [report],
+  '/v1/report-emails': [{ ...report, email: { channel: 'ops', to: ['billing@example.com'] } }],
+  '/v1/globalping': [{ enabled: false }],
+  '/v1/on-call/me/order': [{ channels: [{ id: 'ada-mail', after: '5m' }] }],
+};
+
+export const findRequestExample = (method: string, path: string): object | undefined =>
+  BY_PATH[path.replace(/\/\{id\}$/, '')]?.[method === 'patch' ? 1 : 0];

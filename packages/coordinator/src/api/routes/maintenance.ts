@@ -1,0 +1,79 @@
+/** Maintenance windows, which are announced in the transparency log. */
+import {
+  type MaintenanceInput,
+  MaintenanceResource,
+  MaintenanceWindow,
+  Slug,
+  Strict,
+  MAINTENANCE_KIND,
+} from '@trustmonitor/protocol';
+import { showWindow } from '../../history/maintenance/show.ts';
+import { selectWindow, selectWindowPage } from '../../history/maintenance/maintenance-table.ts';
+import type { ApiContext, Router } from '../http/context.ts';
+import { endpoints } from '../http/endpoints.ts';
+import { keeping } from '../http/pagination.ts';
+import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
+import { outOfReach } from '../http/access/teams.ts';
+import { ResourceRoutes } from '../http/resources/routes.ts';
+import { WINDOWS } from '../../history/maintenance/resource.ts';
+import { endWindow, exists, isPast, prepareWindow } from '../../history/maintenance/windows.ts';
+import { changeSigned } from '../../alerting/incidents/signed-change.ts';
+import { lockById, shareLock } from '../../platform/store/advisory-locks.ts';
+
+export function maintenanceRoutes(app: Router, context: ApiContext): void {
+  const { database, clock } = context;
+  const api = endpoints(app, 'maintenance');
+
+  const { operations } = new ResourceRoutes(api, context, {
+    kind: { ...MAINTENANCE_KIND, singular: 'maintenance window' },
+    storage: {
+      ...WINDOWS,
+      prepare: (input, { nowMs }) => prepareUpcoming(input, nowMs),
+    } satisfies typeof WINDOWS,
+    show: (stored, _request, db) => showWindow(db, stored, clock()),
+    complete: MaintenanceWindow,
+    notes: {
+      write:
+        'Occurrences within a day are announced at once. One that has started stays as announced.',
+      delete: 'This ends its running occurrence, and cancels announced ones.',
+    },
+    existsCode: 'maintenance.exists',
+    taken: (id, { method }) =>
+      method === 'POST' ? exists(id, '/id', null) : outOfReach('window', id),
+  })
+    .addList({
+      teams: 'filtered',
+      select: (after, limit, reach) =>
+        keeping(
+          (last) => selectWindowPage(database, last ?? '', limit),
+          ({ definition }) => definition.id,
+          (rows) => rows.filter(({ claim }) => reach.has(claim)),
+        )(after, limit),
+      show: (stored) => showWindow(database, stored, clock()),
+    })
+    .addGet()
+    .addWrites();
+
+  api.post('/v1/maintenance/:id/end', {
+    scope: 'maintenance:write',
+    teams: (request) => operations.guard(request),
+    summary: 'End the running occurrence of a window, or cancel a one-off window',
+    params: Strict({ id: Slug }),
+    response: { 200: MaintenanceResource },
+    handler: async ({ params: { id }, actor }, reply) => {
+      await changeSigned(context, actor, async (tx, change) => {
+        await shareLock(tx, 'telling');
+        await lockById(tx, 'window', id);
+        await endWindow(tx, found(await selectWindow(tx, id), `window ${id}`), change);
+      });
+      return (await operations.get(reply)) as MaintenanceResource;
+    },
+  });
+}
+
+function prepareUpcoming(input: MaintenanceInput, nowMs: number): MaintenanceWindow {
+  const window = prepareWindow(input, nowMs);
+  if (!isPast(window, nowMs)) return window;
+  const hint = 'Maintenance is excluded from uptime only if it is announced in advance.';
+  throw invalidInput('/until', 'the window is over already', hint);
+}
