@@ -7,7 +7,7 @@ import { AlertRouter } from './alerting/routing/router.ts';
 import { recallAlerts } from './alerting/in-memory/recall.ts';
 import { readSnapshot } from './alerting/in-memory/snapshot.ts';
 import { StoreSwitch } from './alerting/in-memory/store-switch.ts';
-import type { Unstored } from './alerting/in-memory/unstored.ts';
+import { type Unstored, orGiveUp } from './alerting/in-memory/unstored.ts';
 import { linksOf } from './alerting/messages/links.ts';
 import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
 import { DeadMan } from './alerting/self-monitoring/dead-man.ts';
@@ -67,8 +67,8 @@ export async function openAlerting(
   // A page must not wait for other work, so these connections are reserved for it.
   const database = pool.inLane('notifying');
   const { lasting } = deps;
-  await lasting.sent.restore(database, clock());
-  await recallAlerts(database, lasting.unstored, lasting.sent);
+  await orGiveUp(lasting.sent.restore(database, clock()), 'sent messages', common);
+  await orGiveUp(recallAlerts(database, lasting.unstored, lasting.sent), 'alerts', common);
   let watch: Pick<Alerting, 'own' | 'stores'> = { own: null, stores: null };
   const onAttempt = (attempt: Attempt): void => {
     const sent = { ...attempt, sentAtMs: clock() };

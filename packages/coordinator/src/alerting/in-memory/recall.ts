@@ -157,8 +157,9 @@ function listAcks({ state, events, messages, conditions }: Snapshot) {
   ];
   return all.flatMap(({ id, facts: { key, ack }, isRouted }): (Ack & { isRouted: boolean })[] => {
     const message = messages.get(id);
-    if (!message || !(isIncident(message) || isWarning(message)) || !message.acknowledged)
-      return [];
+    // The self-check's event has an empty message.
+    if (!message || !('acknowledged' in message)) return [];
+    if (!(isIncident(message) || isWarning(message)) || !message.acknowledged) return [];
     const { by, name = by, note } = message.acknowledged;
     const atMs = parseTimestamp(message.at);
     const of: Ack['of'] = isIncident(message)

@@ -99,7 +99,11 @@ function extendSpans(spans: OpenSpan[], atMs: number): void {
 }
 
 /** The router waits for these writes, so one that can never succeed must not be repeated. */
-function orGiveUp<T>(write: Promise<T>, what: string, { log }: Deps): Promise<T | null> {
+export function orGiveUp<T>(
+  write: Promise<T>,
+  what: string,
+  { log }: Pick<Deps, 'log'>,
+): Promise<T | null> {
   return write.catch((err: unknown) => {
     if (isTrustMonitorError(err, 'postgres.unavailable')) throw err;
     log.error({ err }, `cannot store ${what} from the time without the database; pages may repeat`);
