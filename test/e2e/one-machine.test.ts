@@ -178,6 +178,8 @@ describe.skipIf(because('it needs root, chromium, nginx and tinyproxy', isMissin
         await page.getByLabel('New region').fill('eu-west');
         await page.getByLabel('Provider').fill('hetzner');
         await page.getByRole('button', { name: 'Add region' }).click();
+        await page.getByText('from 1 of 1 to 2 of 2').waitFor();
+        await page.getByRole('button', { name: 'Add eu-west' }).click();
         line = await page.getByText('| sudo sh').innerText();
       } finally {
         await browser.close();

@@ -40,7 +40,8 @@ export async function startStack(
     await stack.end('SIGINT');
     await rm(folder, { recursive: true, force: true });
   };
-  const verdict = (): true | null => (/first verdict \S+ is /.test(stack.log) ? true : null);
+  const verdict = (): true | null =>
+    /first verdict (\S+|no monitor) is /.test(stack.log) ? true : null;
   await until('the first verdict', verdict).catch(async (error: unknown) => {
     process.stderr.write(stack.log);
     await end();

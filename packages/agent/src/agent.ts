@@ -19,6 +19,7 @@ import { readSources } from './traffic/settings.ts';
 import { AGENT_VERSION } from './version.ts';
 import { OwnClock } from './vitals/own-clock.ts';
 import { startPipeline } from './pipeline.ts';
+import { ProbeGuard } from './membership/probe-guard.ts';
 
 export interface RunningAgent {
   readonly identity: AgentIdentity;
@@ -95,6 +96,7 @@ export async function startAgent(
     const stop = await startPipeline({
       ...parts,
       onMove,
+      guard: new ProbeGuard(config, log),
       runCheck,
       keepaliveMs: KEEPALIVE_MS,
       ...options,

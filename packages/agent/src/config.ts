@@ -56,7 +56,7 @@ export const AGENT_SETTINGS = {
   },
   allowTargets: {
     name: 'TM_ALLOW_TARGETS',
-    what: 'Private targets this agent may probe: CIDRs, addresses, names or *.name, comma-separated.',
+    what: 'Private targets this agent may probe: CIDRs, addresses, names or *.name, comma-separated. Default: none, or its own network in a private region.',
     fallback: '',
     parse: allowList,
   },

@@ -17,6 +17,7 @@ import type { Unrecorded } from './report/unrecorded.ts';
 import type { Drained } from './jobs/drained.ts';
 import type { LastResort } from './last-resort/last-resort.ts';
 import type { Credential } from './membership/credential.ts';
+import type { ProbeGuard } from './membership/probe-guard.ts';
 import { AGENT_VERSION } from './version.ts';
 import type { NetworkClock } from './vitals/clock.ts';
 import type { OwnClock } from './vitals/own-clock.ts';
@@ -36,6 +37,7 @@ export interface KeepaliveOptions {
   readonly noBrowser: string | null;
   readonly credential: Pick<Credential, 'claims' | 'take' | 'noteAnswered'>;
   readonly drained: Pick<Drained, 'now' | 'update'>;
+  readonly guard: Pick<ProbeGuard, 'follow'>;
   readonly lastResort: Pick<LastResort, 'report' | 'noteAnswer'>;
   /** Called when a coordinator answers after none did. */
   readonly onCoordinatorBack: () => void;
@@ -75,6 +77,7 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
       options.drained.update(reply.drained);
       if (reply.move !== undefined) options.onMove?.(reply.move);
       if (reply.credential !== undefined) await options.credential.take(reply.credential);
+      await options.guard.follow(reply.private === true);
     } catch {
       // No coordinator, no broker, or a malformed reply.
       report(false);

@@ -3,7 +3,7 @@
  * and the stages are wired together only here.
  */
 import { machineId } from '@trustmonitor/bus';
-import { createGuard, whyNoPing } from '@trustmonitor/probes';
+import { whyNoPing } from '@trustmonitor/probes';
 import {
   SELF_CHECK_HOST,
   type Keepalive,
@@ -27,6 +27,7 @@ import type { Link } from './broker-events.ts';
 import type { Credential } from './membership/credential.ts';
 import type { followMoves } from './membership/move.ts';
 import type { AgentMetrics, AgentState } from './metrics/metrics.ts';
+import type { ProbeGuard } from './membership/probe-guard.ts';
 import { findPlugins, listPlugins } from './plugins.ts';
 import { captureSender } from './report/captures.ts';
 import { collectUnrecorded } from './report/unrecorded.ts';
@@ -61,6 +62,7 @@ interface Deps {
   readonly keys: AgentKeys;
   readonly spool: Spool;
   readonly credential: Credential;
+  readonly guard: ProbeGuard;
   readonly link: Link;
   readonly lastResort: LastResort;
   readonly tracing: Tracing;
@@ -254,7 +256,7 @@ function resultsTo(
 
 /** job -> queue -> probe -> results, followed by the investigation of failures */
 function assembleProbing(
-  { config, link, tracing, log, runCheck, ownClock }: Deps,
+  { config, link, tracing, log, runCheck, ownClock, guard }: Deps,
   sinks: { readonly onResults: OnResults; readonly onFound: OnResults },
   loopDelay: LoopDelay,
   programs: Pick<RunnerOptions, 'pluginHost' | 'browsers'>,
@@ -263,7 +265,6 @@ function assembleProbing(
   const reporter = { network, agent, region, machine: machineId() };
   const onResults: OnResults = (job, results) => sinks.onResults(job, ownClock.correct(results));
   const onFound: OnResults = (job, results) => sinks.onFound(job, ownClock.correct(results));
-  const guard = createGuard({ allow: config.allowTargets });
   const investigations = new Investigations({ guard, reporter, onFound, log });
   const selfTests = new SelfTests(createTests(config));
   const vitals = createVitals({

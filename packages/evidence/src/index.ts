@@ -43,6 +43,7 @@ export {
   type NewAgent,
   type Witnesses,
 } from './keyring/amend.ts';
+export { withPrivacy, withoutJoining } from './keyring/regions.ts';
 export { joinMessage, openJoin, signJoin, type JoinKeys } from './keyring/join.ts';
 export {
   isFingerprint,

@@ -1,4 +1,4 @@
-/** An agent's requests to the coordinator's API, while it cannot use the broker. */
+/** An agent's requests to the coordinator's API. */
 import { OutboundClient, type ClientOptions } from '@trustmonitor/outbound';
 import {
   ERROR_CATALOGUE,
@@ -15,6 +15,10 @@ const POST_TIMEOUT_MS = 15_000;
 /** For connecting, and for a public file: a join that cannot work says so within ten seconds. */
 const QUICK_TIMEOUT_MS = 6_000;
 const MAX_RESPONSE_BYTES = 262_144;
+/** For all versions of a key ring. */
+const LARGE = { maxBytes: 64 * 2 ** 20, timeoutMs: 60_000 };
+
+type Options = ClientOptions & Partial<typeof LARGE>;
 
 const HEADERS = { 'content-type': 'application/json', [GATEWAY.abilityHeader]: '1' };
 
@@ -27,28 +31,36 @@ export async function post<T>(url: URL, body: unknown, parser: Parser<T>, ca?: s
   return parser.parseJson(await fetchText(url, { ca }, JSON.stringify(body)), url.href);
 }
 
+export async function getLarge<T>(url: URL, parser: Parser<T>, ca?: string): Promise<T> {
+  return parser.parseJson(await fetchText(url, { ca, ...LARGE }, null), url.href);
+}
+
 /** Accepts any certificate: only for a public file whose digest the caller checks. */
 export function getUnverified(url: URL): Promise<string> {
   return fetchText(url, { insecure: true }, null);
 }
 
 /** Follows no redirect: a token must not be carried elsewhere. */
-async function fetchText(url: URL, options: ClientOptions, body: string | null): Promise<string> {
+async function fetchText(url: URL, options: Options, body: string | null): Promise<string> {
   const { status, text } = await send(url, options, body);
   if (status < 200 || status > 299) throw refusalOf(url, status, text);
   return text;
 }
 
-async function send(url: URL, options: ClientOptions, body: string | null) {
+async function send(
+  url: URL,
+  { maxBytes = MAX_RESPONSE_BYTES, timeoutMs = QUICK_TIMEOUT_MS, ...options }: Options,
+  body: string | null,
+) {
   const client = new OutboundClient({ ...options, connectTimeoutMs: QUICK_TIMEOUT_MS });
   try {
     const response = await client.request(url, {
       ...(body !== null && { method: 'POST', headers: HEADERS }),
       body,
-      signal: AbortSignal.timeout(body === null ? QUICK_TIMEOUT_MS : POST_TIMEOUT_MS),
+      signal: AbortSignal.timeout(body === null ? timeoutMs : POST_TIMEOUT_MS),
     });
-    const bytes = await response.bytes(MAX_RESPONSE_BYTES);
-    if (bytes === null) throw new Error(`the response exceeds ${MAX_RESPONSE_BYTES} bytes`);
+    const bytes = await response.bytes(maxBytes);
+    if (bytes === null) throw new Error(`the response exceeds ${maxBytes} bytes`);
     return { status: response.status, text: bytes.toString() };
   } catch (cause) {
     const problem = certificateProblem(cause);

@@ -2,7 +2,8 @@
 import { slugOf, type RootKeyState } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { Field } from '../parts/field.tsx';
-import { ActionForm, Submit, useFields } from '../parts/form.tsx';
+import { useFields } from '../parts/form.tsx';
+import { AccessFields, PlannedChange, writeAccess } from './region-plan.tsx';
 
 interface Props {
   readonly rootKey: RootKeyState;
@@ -10,45 +11,37 @@ interface Props {
 }
 
 export function AddRegion({ rootKey, onAdded }: Props) {
-  const { values, field, reset } = useFields({ region: '', group: '', passphrase: '' });
+  const { values, field, reset } = useFields({ region: '', group: '', kind: 'public', team: '' });
   if (rootKey === 'offline') {
     return (
       <p className="muted">
         To add a region, run <code>trustmonitor regions add NAME --root-key FILE</code> on the
-        server.
+        server. Add <code>--private</code> for one that checks only the monitors that name it.
       </p>
     );
   }
-  const submit = async (): Promise<void> => {
-    const region = slugOf(values.region);
-    const group = values.group.trim() && slugOf(values.group);
-    await write('POST', '/v1/regions', {
-      region,
-      ...(group !== '' && { group }),
-      ...(rootKey === 'locked' && { passphrase: values.passphrase }),
-    });
-    reset();
-    await onAdded(region);
-  };
+  const region = slugOf(values.region);
+  const group = values.group.trim() && slugOf(values.group);
+  const wanted = { ...(group !== '' && { group }), ...writeAccess(values) };
   return (
-    <ActionForm className="form-row" work={submit} hasErrorBelow>
-      <Field
-        label="New region"
-        placeholder="eu-west"
-        hint="checks every monitor that names no regions"
-        required
-        {...field('region')}
-      />
+    <PlannedChange
+      region={region}
+      change={{ action: 'add', ...wanted }}
+      labels={['Add region', `Add ${region}`]}
+      apply={async (signing) => {
+        await write('POST', '/v1/regions', { region, ...wanted, ...signing });
+        reset();
+        await onAdded(region);
+      }}
+    >
+      <Field label="New region" placeholder="eu-west" required {...field('region')} />
       <Field
         label="Provider"
         placeholder="hetzner"
         hint="regions at one provider share a vote"
         {...field('group')}
       />
-      {rootKey === 'locked' && (
-        <Field label="Root key passphrase" type="password" required {...field('passphrase')} />
-      )}
-      <Submit>Add region</Submit>
-    </ActionForm>
+      <AccessFields field={field} />
+    </PlannedChange>
   );
 }

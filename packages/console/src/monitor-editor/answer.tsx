@@ -17,6 +17,7 @@ import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import type { FormProps, PartProps } from './bind.ts';
 import { useQuickCheck } from './quick-check.ts';
+import { ReachingRegions } from './reaching-regions.tsx';
 
 /** The result of a region that agrees with the verdict. */
 function resultOf({ regions, verdict }: CheckRun): Result | undefined {
@@ -43,7 +44,10 @@ export function Answer({
   if (result !== undefined && kept?.result !== result) setKept({ subject, result });
   const mayOffer = kept?.subject === subject && !keepsObjects(written['assertions']);
   const offers = mayOffer ? offersOf(kept.result, kind.subjects) : [];
-  if (checking === null) return null;
+  const reaching = (
+    <ReachingRegions draft={draft} written={written} onChange={onChange} run={checking?.run} />
+  );
+  if (checking === null) return reaching;
   const tone = verdict?.verdict ?? (checking.isRunning ? 'pending' : 'unknown');
   return (
     <div className={`answer tone-${tone}`} role="group" aria-label="Answer">
@@ -58,6 +62,7 @@ export function Answer({
           </>
         )}
       </p>
+      {reaching}
       {offers.length > 0 && <Offers offers={offers} draft={draft} onChange={onChange} />}
     </div>
   );

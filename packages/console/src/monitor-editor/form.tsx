@@ -275,11 +275,15 @@ function Grouping({ kind, ...props }: FormProps & Pick<KindProps, 'kind'>) {
 
 export function Regions(props: PartProps) {
   const { value, onValue, fault } = bind(props, 'regions');
+  const known = useRegions();
   return (
     <Picker
       label="Regions"
-      placeholder="all regions"
-      options={useRegions().map(({ region }) => [region, region])}
+      placeholder={known.some((one) => one.private) ? 'all public regions' : 'all regions'}
+      options={known.map((one) => [
+        one.region,
+        one.private === true ? `${one.region} (private)` : one.region,
+      ])}
       value={value.split(', ').filter(Boolean)}
       onValue={(regions) => onValue(regions.join(', '))}
       fault={fault}

@@ -87,15 +87,6 @@ export function credentialRequestText(network: string, agent: string, at: string
   return `trustmonitor credential\n${network}\n${agent}\n${at}\n`;
 }
 
-export const RegionInput = Strict({
-  region: Slug,
-  /** Its provider or network: one group has one vote. Default: the region's name. */
-  group: Type.Optional(Slug),
-  /** Of the root key, if it is locked. */
-  passphrase: Type.Optional(Type.String({ maxLength: 1_024 })),
-});
-export type RegionInput = Static<typeof RegionInput>;
-
 /** Whether the server can sign a new region: at once, with a passphrase, or not at all. */
 export const RootKeyState = Type.Enum(['here', 'locked', 'offline']);
 export type RootKeyState = Static<typeof RootKeyState>;

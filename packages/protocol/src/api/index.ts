@@ -27,6 +27,7 @@ export * from './monitors.ts';
 export { PatchOf } from './patch.ts';
 export { RequestTime } from './request-time.ts';
 export * from './network.ts';
+export * from './regions.ts';
 export * from './notices.ts';
 export * from './page.ts';
 export * from './owner.ts';

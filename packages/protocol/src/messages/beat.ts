@@ -90,6 +90,8 @@ export type Keepalive = Beat;
 
 export const BeatReply = Strict({
   v: Type.Literal(1),
+  /** The agent's region is private. The agent confirms that from the key ring. */
+  private: Type.Optional(Type.Boolean()),
   receivedAt: Timestamp,
   /** The coordinator whose clock gave `receivedAt`. */
   coordinator: Type.Optional(CoordinatorId),

@@ -15,3 +15,6 @@ export const isMarkedPrivate = ({ operator }: Pick<RingKey, 'operator'>): boolea
 export interface EnrolledRegion extends Member {
   readonly private?: boolean;
 }
+
+/** An agent's machine and its private networks (RFC 1918). Not the ranges where clouds serve credentials. */
+export const OWN_TARGETS = '127.0.0.0/8,::1/128,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16';

@@ -1,28 +1,36 @@
 /** `trustmonitor regions add`: has the root sign a new region, and prints the line for its first agent. */
-import { existsSync } from 'node:fs';
-import { OWN_REGION, parserOf, Slug, TrustMonitorError } from '@trustmonitor/protocol';
+import { route } from '@trustmonitor/client';
+import {
+  KeyRingResource,
+  OWN_REGION,
+  PRIVATE_OPERATOR,
+  parserOf,
+  Slug,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
-import { localPaths } from '../../platform/api/locate.ts';
+import { announcePlan } from '../../platform/api/region-plan.ts';
 import type { Context } from '../../platform/context.ts';
-import { withApi } from '../../platform/input/options.ts';
-import { readIfExists } from '../../platform/data-folder/files.ts';
-import type { ChangeOptions } from '../evidence/keys/options.ts';
+import { dryRunOption, findRootKey, withSigning, type RegionOptions } from './regions-options.ts';
 
-interface Options extends ChangeOptions {
+interface Options extends RegionOptions {
   readonly group?: string;
+  readonly private?: boolean;
+  readonly team?: string;
 }
 
 export function addRegionCommand(context: Context): Command {
-  return withApi(new Command('add'))
+  return withSigning(new Command('add'))
     .description('add a region, and print the command that joins its first agent')
     .argument('<region>', 'its name, such as eu-west')
     .option(
       '--group <name>',
       'its provider or network; one provider has one vote (default: its name)',
     )
-    .option('--root-key <file...>', 'root key files (default: the one on this machine)')
-    .option('--passphrase-file <file>', 'file whose first line is the root key’s passphrase')
+    .option('--private', 'check only the monitors that name it, also in its own network')
+    .option('--team <id>', 'the only team that may use this private region')
+    .option(...dryRunOption)
     .action((region: string, _own: unknown, command: Command) =>
       add(region, command.optsWithGlobals<Options>(), context),
     );
@@ -30,14 +38,22 @@ export function addRegionCommand(context: Context): Command {
 
 async function add(region: string, options: Options, context: Context): Promise<void> {
   const { terminal, settings } = context;
-  const { group = region } = options;
+  const { group = region, private: isPrivate = false, team } = options;
   requireName(region, 'the region');
   requireName(group, '--group');
   // First, so that nothing is signed if no line can follow.
   const api = await connectApi(options, settings);
+  const access = { private: isPrivate, ...(team !== undefined && { team }) };
+  await announcePlan(api, region, { action: 'add', group, ...access }, (line) =>
+    terminal.say(line),
+  );
+  if (options.dryRun === true) return;
   const { addRegion } = await import('../evidence/keys/region.ts');
-  const signing = { ...(await installedRootKey(options, context)), ...options };
-  const ring = await addRegion({ region, group, operator: null }, signing, context);
+  const signing = await findRootKey(options, context);
+  const operator = isPrivate ? PRIVATE_OPERATOR : null;
+  const ring = await addRegion({ region, group, operator }, signing, context);
+  if (isPrivate)
+    await api.patch(route('/v1/regions/{region}', { region }), KeyRingResource, access);
   const { install, command, container } = await api.invite({ region });
   terminal.say(`\nRun this on a machine in ${region}, within an hour:`);
   terminal.print(install ?? command);
@@ -48,18 +64,14 @@ async function add(region: string, options: Options, context: Context): Promise<
         `and run \`agents invite --region ${region}\`.`,
     );
   }
-  if (ring.keys.some(({ region: name }) => name === OWN_REGION)) {
+  if (isPrivate) {
+    terminal.say(`To check a target from there, give its monitor \`regions: [${region}]\`.`);
+  } else if (ring.keys.some(({ region: name }) => name === OWN_REGION)) {
     terminal.say(`Targets that only this network reaches stay with ${OWN_REGION}.`);
   }
   if (ring.succession === 'witnessed' && ring.delegation?.voters !== 'any') {
     terminal.say(`Then have the root vouch for its agent: ${settings.commandName} keys vouch`);
   }
-}
-
-/** Where `server install` left it, if it is still there. */
-async function installedRootKey(options: Options, { settings }: Context) {
-  const file = await readIfExists(localPaths(options, settings).rootKeyNoteFile);
-  return file !== null && existsSync(file) ? { rootKey: [file] } : {};
 }
 
 function requireName(name: string, where: string): void {

@@ -1,4 +1,4 @@
-/** `trustmonitor regions`, `regions add`, `regions drain`, `regions undrain` */
+/** `trustmonitor regions` and its subcommands */
 import type { RegionResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
@@ -7,6 +7,7 @@ import { withApiData, type ApiDataOptions } from '../../platform/input/options.t
 import type { Cell, Column } from '../../platform/output/table.ts';
 import { addRegionCommand } from './regions-add.ts';
 import { drainCommand, undrainCommand } from './drains.ts';
+import { removeRegionCommand, setRegionCommand } from './regions-change.ts';
 
 export function command(context: Context): Command {
   const command = withApiData(new Command('regions')).action(async (options: ApiDataOptions) => {
@@ -15,6 +16,8 @@ export function command(context: Context): Command {
     else context.terminal.table(regions, COLUMNS);
   });
   command.addCommand(addRegionCommand(context));
+  command.addCommand(setRegionCommand(context));
+  command.addCommand(removeRegionCommand(context));
   command.addCommand(drainCommand(context, 'region'));
   command.addCommand(undrainCommand(context, 'region'));
   return command;
@@ -51,5 +54,10 @@ const COLUMNS: Column<RegionResource>[] = [
   {
     title: 'ON ONE MACHINE WITH',
     cell: ({ sharesMachineWith = [] }) => sharesMachineWith.join(', ') || '-',
+  },
+  {
+    title: 'PRIVATE',
+    cell: ({ private: isPrivate, team }) =>
+      team === undefined ? (isPrivate === true ? 'yes' : '-') : `team ${team}`,
   },
 ];

@@ -4,12 +4,11 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { parserOf, Slug, TrustMonitorError } from '@trustmonitor/protocol';
+import { parserOf, Slug, TrustMonitorError, OWN_TARGETS } from '@trustmonitor/protocol';
 import { parse } from 'tldts';
 import { type NewRegion } from '../../platform/input/options.ts';
 import type { Settings } from '../../platform/settings.ts';
 import { DEFAULT_HTTP_ADDRESS, parseHttpAddress } from '../stack/http-address.ts';
-import { OWN_TARGETS } from '../stack/own-agent.ts';
 
 const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
 

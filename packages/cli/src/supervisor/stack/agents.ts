@@ -2,10 +2,11 @@
 import type { Settings } from '../../platform/settings.ts';
 import type { Chores } from './chores/open.ts';
 import type { Member } from './members.ts';
-import { OWN_AGENT, OWN_TARGETS } from './own-agent.ts';
+import { OWN_AGENT } from './own-agent.ts';
 import { processGroup } from './parts.ts';
 import { environmentWithout, type Runtime } from './runtime.ts';
 import { agentScript } from './scripts.ts';
+import { OWN_TARGETS } from '@trustmonitor/protocol';
 
 /** Agents do not need these, so they are not given the chance to leak them. */
 const NOT_FOR_AGENTS = [

@@ -15,6 +15,7 @@ import {
   KEYRING_TYPE,
   parseTimestamp,
   PUSH,
+  PRIVATE_OPERATOR,
   type Delegation,
   type KeyRing,
   type RingKey,
@@ -130,7 +131,7 @@ function wantedOf(
   keys: StackKeys,
   members: readonly Member[],
 ): Wanted {
-  const own = keysOf(keys, members).map((key) => revokedIn(newest, key) ?? key);
+  const own = keysOf(keys, members, newest).map((key) => revokedIn(newest, key) ?? key);
   const names = new Set(own.map(({ agent }) => agent));
   const kids = new Set(own.map(({ kid }) => kid));
   const others = (newest?.document.keys ?? []).filter(
@@ -141,14 +142,25 @@ function wantedOf(
       return isRetired || (agent !== null && !names.has(agent));
     },
   );
-  const local = members.map(({ region, group }) => ({ region, group, operator: LOCAL_OPERATOR }));
+  const local = members.map(({ region, group }) => ({
+    region,
+    group,
+    operator: chooseOperator(newest, region),
+  }));
   const given = (newest?.ring.delegation?.regions ?? []).filter(
     ({ region }) => !local.some((member) => member.region === region),
   );
   return { keys: [...own, ...others], regions: [...local, ...given] };
 }
 
-function keysOf({ report, log, push }: StackKeys, members: readonly Member[]): WantedKey[] {
+const chooseOperator = (newest: TrustedKeyRing | null, region: string): string =>
+  newest?.isPrivate(region) === true ? PRIVATE_OPERATOR : LOCAL_OPERATOR;
+
+function keysOf(
+  { report, log, push }: StackKeys,
+  members: readonly Member[],
+  newest: TrustedKeyRing | null,
+): WantedKey[] {
   const operator = LOCAL_OPERATOR;
   const nowhere = { agent: null, region: null, group: null, operator };
   return [
@@ -156,11 +168,10 @@ function keysOf({ report, log, push }: StackKeys, members: readonly Member[]): W
     { ...jwkOf(log.publicKey), ...nowhere, role: 'log' },
     { ...jwkOf(push.publicKey), ...PUSH, operator, role: 'agent-vote' },
     ...members.flatMap(({ agent, region, group, identity }): WantedKey[] => {
-      const place = { agent, region, group, operator };
-      return [
-        { ...identity.voteKey, ...place, role: 'agent-vote' },
-        { ...identity.witnessKey, ...place, role: 'agent-witness' },
-      ];
+      const place = { agent, region, group, operator: chooseOperator(newest, region) };
+      const vote: WantedKey = { ...identity.voteKey, ...place, role: 'agent-vote' };
+      if (place.operator === PRIVATE_OPERATOR) return [vote];
+      return [vote, { ...identity.witnessKey, ...place, role: 'agent-witness' }];
     }),
   ];
 }

@@ -6,9 +6,6 @@ import type { StackPaths } from '../../platform/data-folder/paths.ts';
 
 export const OWN_AGENT = { agent: 'local-1', region: OWN_REGION, group: 'local' } as const;
 
-/** This machine and its private networks (RFC 1918). Not the ranges where clouds serve credentials. */
-export const OWN_TARGETS = '127.0.0.0/8,::1/128,10.0.0.0/8,172.16.0.0/12,192.168.0.0/16';
-
 export const hasOwnAgent = ({ agentsFolder }: StackPaths): boolean =>
   existsSync(join(agentsFolder, OWN_AGENT.agent));
 

@@ -6,7 +6,7 @@
  */
 import { PUSH, isTrustMonitorError } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
-import { enqueueForAll } from '../delivery/enqueue.ts';
+import { enqueueForAll, enqueue } from '../delivery/enqueue.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockTrust, upsertTrust, type StoredTrust } from '../../fleet/trust/trust-table.ts';
@@ -17,6 +17,8 @@ import { grouped } from '../../platform/runtime/grouped.ts';
 import { auditFlags, isFlagged } from '../../fleet/trust/flags.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { selectRegionTeams } from '../../platform/store/private-regions.ts';
+import { readTeamChannels } from '../on-call/notice-channels.ts';
 
 /** Bounds the buffer while the database is down; the oldest are dropped. */
 const MAX_WAITING = 100_000;
@@ -108,8 +110,15 @@ export class TrustScorer extends BackgroundJob<TrustScorerDeps> {
     const flipped = changes.filter(({ trust, wasFlagged }) => isFlagged(trust) !== wasFlagged);
     const trusts = flipped.map(({ trust }) => trust);
     await insertEvents(tx, await auditFlags(tx, trusts, nowMs));
-    if (notified.length > 0)
-      await enqueueForAll(tx, writeFlags(summariseFlags(notified), nowMs, apiUrl));
+    if (notified.length === 0) return [];
+    const teams = await selectRegionTeams(tx);
+    const { ring } = this.deps.keyRings;
+    const byTeam = grouped(notified, ({ agent }) => teams.get(ring.regionOf(agent) ?? '') ?? '');
+    for (const [team, flagged] of byTeam) {
+      const message = writeFlags(summariseFlags(flagged), nowMs, apiUrl);
+      if (team === '') await enqueueForAll(tx, message);
+      else await enqueue(tx, await readTeamChannels(tx, team), message);
+    }
     return notified;
   }
 }

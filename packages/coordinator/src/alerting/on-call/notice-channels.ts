@@ -39,6 +39,20 @@ export async function readNoticeChannels(
   return [...shared, ...storedChannelsOf([...new Set([...admins, ...onCall])]).filter(isFit)];
 }
 
+/** For a problem of the team's private region. If it has no channel: those outside all teams, or else the admins'. */
+export async function readTeamChannels(db: Queryable, team: string): Promise<string[]> {
+  const all = await selectSealedChannels(db);
+  const shared = all.filter((one) => !isOnlyCarrier(one)).map(channelIdOf);
+  const teams = await selectTeams(db);
+  const own = shared.filter((id) =>
+    teams.some((one) => one.id === team && one.channels.includes(id)),
+  );
+  if (own.length > 0) return own;
+  const outside = shared.filter((id) => !teams.some(({ channels }) => channels.includes(id)));
+  if (outside.length > 0) return outside;
+  return storedChannelsOf(adminsAmong(await loadPeople(db, all))).map(channelIdOf);
+}
+
 /** The channels that wait for the recovery of these notices, whether or not they would get them now. */
 export async function readAwaitingChannels(
   db: Queryable,

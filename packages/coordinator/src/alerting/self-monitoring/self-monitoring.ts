@@ -58,7 +58,9 @@ export class SelfMonitoring implements OwnState {
 
   get hearsMostRegions(): boolean {
     const { keyRings, roster } = this.#deps;
-    const voters = keyRings.ring.voters().filter((voter) => !isPush(voter));
+    const voters = keyRings.ring
+      .voters()
+      .filter((voter) => !isPush(voter) && !keyRings.ring.isPrivate(voter.region));
     const count = (some: typeof voters): number => new Set(some.map(({ region }) => region)).size;
     return 2 * count(voters.filter(({ agent }) => roster.isAlive(agent))) > count(voters);
   }

@@ -20,6 +20,7 @@ import {
 } from '../../manage/test-runs/run.ts';
 import { outOfReach } from '../http/access/teams.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { listHiddenRegions } from '../../platform/teams/index.ts';
 
 const SSE = 'text/event-stream';
 const NDJSON = 'application/x-ndjson';
@@ -94,14 +95,16 @@ async function prepare(
   const limits = settings.apiLimits;
   // The interval only has to exceed any valid timeout.
   const input = { ...body, id: ONE_OFF, name: 'One-off check', interval: '1d' };
-  const prepared = prepareCheck(input, {}, keyRings.members);
+  const hidden = await listHiddenRegions(database, reachFor(caller, 'checks:run'));
+  const enrolled = keyRings.members.filter(({ region }) => !hidden.has(region));
+  const prepared = prepareCheck(input, {}, enrolled);
   const { check } = prepared.definition;
   if (check.timeoutMs > limits['check-seconds'] * 1_000) {
     throw limitExceeded('check-seconds', limits, 'input.invalid', '/timeout');
   }
   const stored = secretsOf === undefined ? null : await secretsOwner(database, caller, secretsOf);
   const secrets = openSecrets(prepared, stored, { box: secretBox, isAdmin: isAdminIn(caller) });
-  const named = listMembers(prepared.definition, keyRings.members);
+  const named = listMembers(prepared.definition, enrolled);
   const unable = roster.unable(check);
   const able = named.filter(({ region }) => !unable.has(region));
   // As in rounds: if no region supports the check, all get a job and report that.

@@ -67,6 +67,7 @@ function answer(keepalive: Keepalive, deps: KeepaliveDeps): BeatReply {
     // Unless it is drained, it takes its region's jobs all the same.
     drained: status === 'revoked' || !isInRing || drains.agents.has(agent),
     ...(status === 'enrolled' && answerEnrolled(keepalive, nowMs, deps)),
+    ...(keyRings.ring.isPrivate(keepalive.region) && { private: true }),
     ...(move && laterChecks.includes(MOVE_ABILITY) && { move }),
   };
 }

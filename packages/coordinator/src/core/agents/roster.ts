@@ -207,7 +207,13 @@ export class AgentRoster {
     if (preferredAbility === undefined) return this.#lacking(required);
     const older = this.#lacking([...required, preferredAbility]);
     if (older.size === 0) return NONE;
-    const hasNewer = matchRegions(monitor.regions, [...this.#keepalives.values()]).some(
+    const { ring } = this.#deps.keyRings;
+    const agents = [...this.#keepalives.values()].map(({ agent, region }) => ({
+      agent,
+      region,
+      private: ring.isPrivate(region),
+    }));
+    const hasNewer = matchRegions(monitor.regions, agents).some(
       ({ agent, region }) =>
         !older.has(region) && this.isAlive(agent) && !this.hasConfirmedDrain(agent),
     );

@@ -9,6 +9,7 @@ import type { KeyRings } from './keyrings.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { polled } from '../../platform/store/has-rows.ts';
+import { followPrivateRegions } from '../../platform/store/private-regions.ts';
 
 /** A connection that fails silently hangs for half a minute. The next poll then uses another. */
 const POLL_LIMIT_MS = 1_000;
@@ -29,6 +30,8 @@ export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
   };
   /** The version that the file holds, as far as we know. */
   #written = 0;
+  /** The version whose private regions the database has. */
+  #followed = 0;
   /** The last logged state of the report key. */
   #reported = '';
 
@@ -37,10 +40,14 @@ export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
     this.#reloadReportKey();
     await finishesWithin(POLL_LIMIT_MS, keyRings.refresh(polled(database)));
     const { ring, envelopes } = keyRings.current;
-    if (ring.version === this.#written) return;
-    this.#written = ring.version;
-    log.info({ version: ring.version }, 'key ring in force');
-    await this.#write(JSON.stringify(envelopes));
+    if (ring.version !== this.#written) {
+      this.#written = ring.version;
+      log.info({ version: ring.version }, 'key ring in force');
+      await this.#write(JSON.stringify(envelopes));
+    }
+    if (ring.version === this.#followed) return;
+    await followPrivateRegions(database, ring);
+    this.#followed = ring.version;
   }
 
   #reloadReportKey(): void {

@@ -20,11 +20,17 @@ export interface ComparedClocks {
 export function clockSentences(
   { wrong, unconfirmedMs }: ComparedClocks,
   nowMs: number,
-): { subject: string; detail: string }[] {
+): { subject: string; detail: string; isShared?: true }[] {
   const found = wrong.flatMap((clock) => {
     const alike = wrong.filter(({ offsetMs }) => clocksAgree(offsetMs, clock.offsetMs));
     if (alike[0] !== clock) return [];
-    return [{ subject: nameOf(clock), detail: sentence(alike, clock.offsetMs) }];
+    return [
+      {
+        subject: nameOf(clock),
+        detail: sentence(alike, clock.offsetMs),
+        ...(alike.length > 1 && { isShared: true as const }),
+      },
+    ];
   });
   if (unconfirmedMs < SUSPECT_GAP_MS) return found;
   const today = new Date(nowMs).toISOString().slice(0, 10);

@@ -156,8 +156,12 @@ export class QuarantineManager {
   }
 
   async #judge(nowMs: number, known: Polled): Promise<void> {
-    const { database } = this.#deps;
+    const { database, keyRings } = this.#deps;
     this.#answers.push(...this.#probation.take([], nowMs));
+    // One that became private in quarantine gets no probation jobs, and only waits out the period.
+    for (const region of this.#regions) {
+      if (keyRings.ring.isPrivate(region)) this.#answers.push({ region, passes: true });
+    }
     const signs = await this.#readSigns(nowMs, known);
     const unreliable = candidatesOf(signs, this.#members()).filter(
       ({ region }) => !this.drained.has(region),
@@ -193,8 +197,9 @@ export class QuarantineManager {
     };
   }
 
+  /** No other region can stand in for a private one, and it makes no majority for them. */
   #members(): Member[] {
-    return this.#deps.keyRings.members.filter((member) => !isPush(member));
+    return this.#deps.keyRings.members.filter((one) => !isPush(one) && one.private !== true);
   }
 
   async #write(

@@ -49,7 +49,7 @@ import {
   selectPageRules,
   confinePage,
 } from '../../publishing/status-pages/tables/status-pages-table.ts';
-import { placeMonitors } from '../../platform/teams/index.ts';
+import { placeMonitors, requireOwnRegions } from '../../platform/teams/index.ts';
 import { claimPage } from '../../publishing/status-pages/definitions/teams.ts';
 import { SOURCES } from '../../alerting/sources/resource.ts';
 import type { Opened } from '../../alerting/coverage/review.ts';
@@ -113,11 +113,13 @@ export class Plan {
     const listed = plan
       .#listItems<PreparedMonitor>(MONITOR_KIND)
       .map(({ definition }) => definition);
-    plan.#placed = await placeMonitors(db, run.reach, listed);
+    const placed = await placeMonitors(db, run.reach, listed);
+    plan.#placed = placed;
     plan.#run = { ...run, reach: run.reach.withPlanned(plan.#placed) };
     // Before the faults, which may say something about what is stored.
     for (const section of plan.#sections) await section.requireWithin(db, plan.#run);
     requireNoFaults(faults);
+    await requireOwnRegions(db, run.reach, placed);
     for (const section of plan.#sections) section.requireOwn();
     plan.#offers = listOffers(written, listed);
     return plan;

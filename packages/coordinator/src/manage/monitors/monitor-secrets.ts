@@ -22,6 +22,8 @@ export interface PreparedMonitor {
   readonly definition: Monitor;
   /** New values only, not those kept from the previous revision. */
   readonly secrets: Secrets;
+  /** Those that it names. */
+  readonly privateRegions?: readonly string[];
 }
 
 export interface Keeping {
@@ -121,12 +123,14 @@ export function requireKept(
 
 /** Another secret counts too: it may be an address, or a header that picks the receiver. */
 function findChange(
-  { definition, secrets }: PreparedMonitor,
+  { definition, secrets, privateRegions = [] }: PreparedMonitor,
   { definition: before, sealedSecrets }: StoredMonitor,
   box: SecretBox | undefined,
 ): string | null {
   const pointer = findBoundChange(before, definition);
   if (pointer !== null) return writtenAt(pointer);
+  // The editor may be able to read what the agent in their office gets.
+  if (privateRegions.some((region) => !before.regions.includes(region))) return '/regions';
   if (box === undefined) return null;
   const replaced = Object.entries(secrets).find(
     ([name, value]) => !isSealedValue(box, before.id, name, sealedSecrets[name] ?? '', value),

@@ -12,7 +12,7 @@ import {
   requireSloRegions,
   requiredVotes,
   isProbed,
-  type Member,
+  type EnrolledRegion,
   type Monitor,
   type MonitorDefaults,
   type MonitorInput,
@@ -43,7 +43,12 @@ import { insertRevisions, type NewRevision } from '../../platform/store/revision
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { listMembers } from '../../core/rounds/scheduler.ts';
 import { countGroups } from '../../fleet/drains/rule.ts';
-import { placeMonitors, storePlaces, type Reach } from '../../platform/teams/index.ts';
+import {
+  placeMonitors,
+  storePlaces,
+  requireOwnRegions,
+  type Reach,
+} from '../../platform/teams/index.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 
 export type Change = 'create' | 'update' | 'unchanged';
@@ -55,7 +60,7 @@ export type Change = 'create' | 'update' | 'unchanged';
 export function prepareMonitor(
   input: MonitorInput,
   defaults: MonitorDefaults,
-  enrolled: readonly Member[],
+  enrolled: readonly EnrolledRegion[],
 ): PreparedMonitor {
   const prepared = prepareCheck(input, defaults, enrolled);
   requireSloRegions(prepared.definition.slo, listMembers(prepared.definition, enrolled), '/slo');
@@ -72,14 +77,17 @@ export function prepareMonitor(
 export function prepareCheck(
   input: MonitorInput,
   defaults: MonitorDefaults,
-  enrolled: readonly Member[],
+  enrolled: readonly EnrolledRegion[],
 ): PreparedMonitor {
   const { monitor, secrets } = validateMonitor(input, defaults);
   requirePushKey(monitor, enrolled);
   requireDirectHttp2(monitor);
   requireExpectable(monitor.check, Date.now());
   requireReachableQuorum(monitor, enrolled);
-  return { definition: monitor, secrets };
+  const privateRegions = monitor.regions.filter((name) =>
+    enrolled.some((one) => one.private === true && one.region === name),
+  );
+  return { definition: monitor, secrets, ...(privateRegions.length > 0 && { privateRegions }) };
 }
 
 /** A reference to a missing channel would lose alerts silently. */
@@ -98,7 +106,7 @@ export function requireChannels(
 }
 
 /** Only the coordinator sees pings, and it needs a key to vote. */
-function requirePushKey({ check }: Monitor, enrolled: readonly Member[]): void {
+function requirePushKey({ check }: Monitor, enrolled: readonly EnrolledRegion[]): void {
   if (isProbed(check) || enrolled.some(isPush)) return;
   throw new TrustMonitorError(
     'input.invalid',
@@ -126,16 +134,20 @@ function requireDirectHttp2(monitor: Monitor): void {
   );
 }
 
-function requireReachableQuorum(monitor: Monitor, enrolled: readonly Member[]): void {
+function requireReachableQuorum(monitor: Monitor, enrolled: readonly EnrolledRegion[]): void {
   const members = listMembers(monitor, enrolled);
   if (members.length === 0) {
-    const probing = enrolled.filter((member) => !isPush(member));
+    const probing = enrolled.filter((member) => !isPush(member) && member.private !== true);
+    // They may be another team's, so they are not listed.
+    const more = enrolled.some((one) => one.private)
+      ? ' A private region needs its exact name.'
+      : '';
     throw new TrustMonitorError(
       'monitor.unknown_region',
       `no enrolled region matches ${monitor.regions.join(', ')}`,
       {
         where: '/regions',
-        hint: `Enrolled regions: ${probing.map(({ region }) => region).join(', ') || 'none'}.`,
+        hint: `Enrolled regions: ${probing.map(({ region }) => region).join(', ') || 'none'}.${more}`,
       },
     );
   }
@@ -241,6 +253,7 @@ export async function writeRevisions(
   }));
   const definitions = revisions.map(({ definition }) => definition);
   const placed = await placeMonitors(tx, writing.reach, definitions);
+  await requireOwnRegions(tx, writing.reach, placed);
   await insertRevisions(tx, revisions);
   await storePlaces(tx, placed, writing);
   const before = new Map(

@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { escapePointer, type Monitor } from '@trustmonitor/protocol';
 
-/** Agents never get these, or they only say when and where a check runs: all regions are the network's own. */
+/** Agents never get these, or they only say when and where a check runs. `monitor-secrets.ts` makes an exception of private regions. */
 const HARMLESS_FIELDS: readonly (keyof Monitor)[] = [
   ...(['id', 'name', 'group', 'labels', 'enabled', 'intervalMs', 'mode', 'regions'] as const),
   ...(['policy', 'alerts', 'pingMethod', 'publicFields', 'dependsOn', 'runbook'] as const),

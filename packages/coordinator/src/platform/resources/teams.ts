@@ -11,6 +11,7 @@ import {
   upsertTeam,
 } from '../teams/teams-table.ts';
 import type { Storage } from './resource.ts';
+import { keepingRegions, requireNoRegion } from '../teams/regions.ts';
 
 interface StoredTeam {
   readonly definition: Team;
@@ -57,7 +58,7 @@ export const TEAMS: Storage<TeamInput, TeamInput & { readonly id: string }, Stor
       const [{ id, name, selector, channels = [] }, before] = [item, stored?.definition ?? null];
       const after = { id, name: name ?? before?.name ?? id, selector, channels };
       await upsertTeam(tx, after);
-      await followTeams(tx);
+      await keepingRegions(tx, () => followTeams(tx));
       await insertAudit(tx, {
         actor,
         action: 'team.written',
@@ -68,6 +69,7 @@ export const TEAMS: Storage<TeamInput, TeamInput & { readonly id: string }, Stor
   },
   async remove(tx, pruned, _run, { actor }) {
     for (const { definition: before } of pruned) {
+      await requireNoRegion(tx, before.id);
       await deleteTeam(tx, before.id);
       await followTeams(tx);
       await insertAudit(tx, {

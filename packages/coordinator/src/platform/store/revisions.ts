@@ -3,10 +3,11 @@ import {
   dropExclusions,
   listExclusions,
   shardOfMonitor,
-  type Monitor,
   JUDGEMENT_NAMES,
   isStrictAbout,
   withLenience,
+  PRIVATE_OPERATOR,
+  type Monitor,
 } from '@trustmonitor/protocol';
 import { textArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
@@ -28,10 +29,16 @@ export interface DefinitionRow {
   readonly regions: string[] | null;
 }
 
+/** Without the exclusions of private regions that the database adds for 0.7.0 (migration 0208). */
+export function asWritten(regions: string[]): string[] {
+  const mark = regions.indexOf(`!${PRIVATE_OPERATOR}`);
+  return mark < 0 ? regions : regions.slice(0, mark);
+}
+
 /** A judgement that the revision's writer did not know is off. */
 export const readDefinition = ({ definition, judgements, regions }: DefinitionRow): Monitor =>
   withLenience(
-    regions === null ? definition : { ...definition, regions },
+    regions === null ? definition : { ...definition, regions: asWritten(regions) },
     JUDGEMENT_NAMES.filter((name) => !judgements.includes(name)),
   );
 

@@ -4,6 +4,7 @@ export { selectClaimed, updateClaim, type ClaimedKind } from './claims-table.ts'
 export { selectEverSelectable, selectMemberships, type Memberships } from './members-table.ts';
 export { placeMonitors, storePlaces } from './membership.ts';
 export { OTHER_CHANNEL, Reach, holds, reachOf } from './reach.ts';
+export { listHiddenRegions, requireOwnRegions } from './regions.ts';
 export { confineRoutes } from './routes.ts';
 export { lockTeam, selectTeams } from './teams-table.ts';
 export { requireOwnChannel, requireOwnChannels, requireWritable } from './writable.ts';

@@ -24,6 +24,7 @@ import type { Reach } from './reach.ts';
 import { lockClaims, namesAny, reclaim, reviewClaims } from './review.ts';
 import { addEnclosing, claimAmong, touches } from './rules.ts';
 import { selectTeams } from './teams-table.ts';
+import { keepingRegions } from './regions.ts';
 
 interface Mover {
   readonly actor: Actor;
@@ -86,7 +87,7 @@ async function moveMonitors(tx: Queryable, ids: readonly string[], move: Move): 
   for (const monitor of stored) requireNoChannelLeft(monitor, move);
   await requireNoDependencyLeft(tx, new Set(ids), teams, move.reach);
   const placed = stored.map(({ definition, teams: from }) => ({ ...definition, teams, from }));
-  const moved = await recordMoves(tx, placed, move.actor);
+  const moved = await keepingRegions(tx, () => recordMoves(tx, placed, move.actor));
   await reviewClaims(tx, (one) => move.reach.has(one.claim) && namesAny(one, moved), followOrStay);
   return [...moved];
 }

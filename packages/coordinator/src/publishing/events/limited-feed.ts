@@ -1,6 +1,6 @@
-/** The events that a team may see: those of its monitors, and those of regions. */
+/** The events that a team may see: those of its monitors, and those of the regions that it may use. */
 import type { Queryable } from '../../platform/store/database.ts';
-import type { Reach } from '../../platform/teams/index.ts';
+import { listHiddenRegions, type Reach } from '../../platform/teams/index.ts';
 import type { EventSource, NumberedEvent } from './feed.ts';
 
 /**
@@ -16,8 +16,12 @@ export function limitedFeed(
   const within = async (events: readonly NumberedEvent[]): Promise<NumberedEvent[]> => {
     const named = events.flatMap(({ event }) => ('monitor' in event ? event.monitor : []));
     const own = await reach.among(db, [...new Set(named)]);
+    const isAnyRegional = events.some(({ event }) => event.type.startsWith('region.'));
+    const hidden = isAnyRegional ? await listHiddenRegions(db, reach) : new Set();
     return events.filter(({ event }) =>
-      'monitor' in event ? own.has(event.monitor) : event.type.startsWith('region.'),
+      'monitor' in event
+        ? own.has(event.monitor)
+        : event.type.startsWith('region.') && 'region' in event && !hidden.has(event.region),
     );
   };
   return {

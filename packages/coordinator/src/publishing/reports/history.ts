@@ -113,6 +113,16 @@ const DRAIN_ACTIONS = [
   'agent.revoked',
 ];
 
+/** Whether no version of the key ring since the period began has it as a public region. */
+function isPrivateThroughout(ring: TrustedKeyRing | null, region: string, period: Span): boolean {
+  if (ring === null) return true;
+  if (!ring.isPrivate(region) && ring.voters().some((one) => one.region === region)) return false;
+  return (
+    Date.parse(ring.document.issuedAt) <= period.fromMs ||
+    isPrivateThroughout(ring.previous, region, period)
+  );
+}
+
 /** Of the regions that the monitor was checked from, and of their agents. */
 async function drainsWithin(
   db: Queryable,
@@ -123,7 +133,9 @@ async function drainsWithin(
   const probed = rows.filter(({ definition }) => isProbed(definition.check));
   const patterns = [...new Set(probed.flatMap(({ definition }) => definition.regions))];
   const agents = ring.document.keys.flatMap(({ agent, region }) =>
-    agent === null || region === null ? [] : [{ agent, region }],
+    agent === null || region === null
+      ? []
+      : [{ agent, region, private: isPrivateThroughout(ring, region, period) }],
   );
   const members = matchRegions(patterns, agents);
   const names = members.flatMap(({ agent, region }) => [agent, region]);

@@ -213,6 +213,7 @@ const STORED = [
   'sign_in_code',
   'person',
   'region_location',
+  'private_region',
   'drain',
 ]
   .map(

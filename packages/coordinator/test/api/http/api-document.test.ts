@@ -220,8 +220,10 @@ const ELSEWHERE = [
   '/v1/agents/{agent}/credential',
   '/v1/agents/{agent}/revoke',
   '/v1/keyrings',
-  // Needs the root key: add-region.test.ts.
+  // Needs the root key: regions.test.ts.
   'POST /v1/regions',
+  'PATCH /v1/regions/{region}',
+  ...['plan', 'remove', 'revoke'].map((verb) => `/v1/regions/{region}/${verb}`),
   ...['/v1/events', '/v1/checks'],
   ...['/v1/borrowed-places', '/v1/globalping', '/v1/functions/{agent}'],
   // Need the demo's shop: test/e2e/responding.test.ts.

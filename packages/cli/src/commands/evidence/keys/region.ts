@@ -1,16 +1,26 @@
 /** `trustmonitor keys region add|remove`: manages the regions that agents can join. */
-import { jwkOf } from '@trustmonitor/evidence';
+import { jwkOf, withoutJoining } from '@trustmonitor/evidence';
 import { loadOrCreateSigner } from '@trustmonitor/evidence/node';
-import { TrustMonitorError, type Delegation, type KeyRing } from '@trustmonitor/protocol';
-import { Command } from 'commander';
+import {
+  TrustMonitorError,
+  PRIVATE_OPERATOR,
+  isMarkedPrivate,
+  type Delegation,
+  type KeyRing,
+} from '@trustmonitor/protocol';
+import { Command, Option } from 'commander';
 import type { Context } from '../../../platform/context.ts';
 import { MAX_AGENTS_PER_REGION } from '../../../supervisor/stack/key-ring.ts';
+import type { Chain } from './chain.ts';
 import { changeRing } from './change.ts';
 import { withRoot, type ChangeOptions } from './options.ts';
+import { connectApi } from '../../../platform/api/client.ts';
+import { announcePlan } from '../../../platform/api/region-plan.ts';
 
 interface AddOptions extends ChangeOptions {
   readonly group: string;
   readonly operator?: string;
+  readonly private?: boolean;
 }
 
 export function regionCommand(context: Context): Command {
@@ -26,9 +36,17 @@ function addCommand(context: Context): Command {
     .argument('<region>', 'its name')
     .requiredOption('--group <name>', 'its provider or network; one provider has one vote')
     .option('--operator <name>', 'who runs agents there')
+    .addOption(
+      new Option('--private', 'check only the monitors that name it').conflicts('operator'),
+    )
     .action(async (region: string, options: AddOptions) => {
-      const { group, operator = null } = options;
-      await addRegion({ region, group, operator }, options, context);
+      const { group, operator = options.private === true ? PRIVATE_OPERATOR : null } = options;
+      const change = { action: 'add', group, private: isMarkedPrivate({ operator }) } as const;
+      const say = (line: string): void => context.terminal.say(line);
+      await addRegion({ region, group, operator }, options, context, async ({ isServed }) => {
+        if (isServed)
+          await announcePlan(await connectApi(options, context.settings), region, change, say);
+      });
       context.terminal.say(
         `Agents may join ${region}: ${context.settings.commandName} agents invite --region ${region}`,
       );
@@ -49,8 +67,11 @@ export function addRegion(
   region: Region,
   options: ChangeOptions,
   context: Context,
+  beforeSigning?: (chain: Chain) => Promise<void>,
 ): Promise<KeyRing> {
-  return changeRing(options, context, ({ paths, ring: { ring } }) => {
+  return changeRing(options, context, async (chain) => {
+    const { paths } = chain;
+    const ring = chain.ring.document;
     const delegation: Delegation = ring.delegation ?? {
       key: jwkOf(loadOrCreateSigner(paths.enrolmentKeyFile).publicKey),
       regions: [],
@@ -62,6 +83,7 @@ export function addRegion(
         hint: 'its group and operator are not changed in place: votes refer to them',
       });
     }
+    await beforeSigning?.(chain);
     const regions = [...delegation.regions, region];
     return { ring: { ...ring, delegation: { ...delegation, regions } } };
   });
@@ -69,12 +91,11 @@ export function addRegion(
 
 /** Throws `not_found`. */
 async function removeRegion(name: string, options: ChangeOptions, context: Context): Promise<void> {
-  await changeRing(options, context, ({ ring: { ring } }) => {
-    const { delegation } = ring;
-    const regions = delegation?.regions.filter(({ region }) => region !== name) ?? [];
-    if (delegation === undefined || regions.length === delegation.regions.length) {
+  await changeRing(options, context, ({ ring }) => {
+    if (ring.document.delegation?.regions.some(({ region }) => region === name) !== true) {
       throw new TrustMonitorError('not_found', `agents cannot join ${name} anyway`);
     }
-    return { ring: { ...ring, delegation: { ...delegation, regions } } };
+    context.terminal.say(`No quorum changes: the agents of ${name} go on checking its monitors.`);
+    return { ring: withoutJoining(ring, name) };
   });
 }

@@ -1,6 +1,6 @@
 /** What the root's holder signs with a version of the key ring, in sentences. */
 import { gapInWords, type TrustedKeyRing } from '@trustmonitor/evidence';
-import type { KeyRing, RingKey } from '@trustmonitor/protocol';
+import { isMarkedPrivate, type KeyRing, type RingKey } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 
 export function changesInWords(before: TrustedKeyRing, next: KeyRing): string[] {
@@ -33,6 +33,7 @@ export function changesInWords(before: TrustedKeyRing, next: KeyRing): string[] 
     ...(hasChanged(({ delegation }) => ({ ...delegation, expires: null }))
       ? ['The enrolment key, or the regions that agents may join, change.']
       : []),
+    ...describePrivacy(before, next),
     ...gaps.map((gap) => `The root declares a gap: ${gapInWords(gap)}.`),
     ...covers.map(
       ({ version, until }) => `The root accepts evidence under version ${version} until ${until}.`,
@@ -43,8 +44,21 @@ export function changesInWords(before: TrustedKeyRing, next: KeyRing): string[] 
   ];
 }
 
+function describePrivacy(before: TrustedKeyRing, { delegation, keys }: KeyRing): string[] {
+  const places = [
+    ...(delegation?.regions ?? []),
+    ...keys.filter((key) => key.revokedAtLogSize === null),
+  ];
+  const sentences = places.flatMap(({ region, operator }) => {
+    const isPrivate = isMarkedPrivate({ operator });
+    if (region === null || isPrivate === before.isPrivate(region)) return [];
+    return `The region ${region} becomes ${isPrivate ? 'private' : 'public'}.`;
+  });
+  return [...new Set(sentences)];
+}
+
 function describeKey({ role, agent, region, operator, kid }: RingKey): string {
   if (agent === null) return `the ${role} key ${kid}`;
-  const by = operator === null ? '' : `, run by ${operator}`;
+  const by = operator === null || isMarkedPrivate({ operator }) ? '' : `, run by ${operator}`;
   return `${agent} in ${region ?? '-'}${by}: key ${kid}`;
 }

@@ -6,7 +6,7 @@ import { AGENT_SETTINGS, writeJoined } from '@trustmonitor/agent';
 import { brokerTrustOf } from '@trustmonitor/bus';
 import { COORDINATOR_SETTINGS } from '@trustmonitor/coordinator';
 import { formatVkey } from '@trustmonitor/evidence';
-import { gatewayUrlOf } from '@trustmonitor/protocol';
+import { gatewayUrlOf, OWN_TARGETS } from '@trustmonitor/protocol';
 import { renderTrust } from '@trustmonitor/servers';
 import { quoted } from '../../../platform/quoted.ts';
 import { writeAtomically } from '../../../platform/data-folder/files.ts';
@@ -17,7 +17,7 @@ import { asLibpqReads } from '../../../supervisor/server/database-url.ts';
 import { enrolledAmong } from '../../../supervisor/stack/key-ring.ts';
 import { ensureKeys, rootFileParser } from '../../../supervisor/stack/keys.ts';
 import { ensureMembers, type Member } from '../../../supervisor/stack/members.ts';
-import { OWN_AGENT, OWN_TARGETS } from '../../../supervisor/stack/own-agent.ts';
+import { OWN_AGENT } from '../../../supervisor/stack/own-agent.ts';
 
 export interface Destination {
   readonly paths: StackPaths;

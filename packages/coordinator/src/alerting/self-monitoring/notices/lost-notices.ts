@@ -1,5 +1,5 @@
 /** Regions without agents: a notice for each, or one for the server if they all vanish together. */
-import { OWN_REGION, isPush, type Member } from '@trustmonitor/protocol';
+import { OWN_REGION, isPush, type EnrolledRegion } from '@trustmonitor/protocol';
 import { CUT_OFF } from '../../messages/kinds/unknown.ts';
 import { HOLD_MS, type FiringNotice, type Notice } from './notices.ts';
 
@@ -14,11 +14,13 @@ export const isCutOff = (notice: Pick<Notice, 'topic' | 'subject'>): boolean =>
   notice.topic === topic && notice.subject === '';
 
 export function lostRegionNotices(
-  members: readonly Member[],
+  members: readonly EnrolledRegion[],
   { lost, drained }: Absent,
   open: readonly FiringNotice[],
 ): Notice[] {
-  const regions = members.filter((member) => !isPush(member)).map(({ region }) => region);
+  const regions = members
+    .filter((one) => !isPush(one) && one.private !== true)
+    .map(({ region }) => region);
   const voting = regions.filter((region) => !drained.has(region));
   const blinds = voting.every((region) => lost.includes(region));
   const each = lost
@@ -30,6 +32,11 @@ export function lostRegionNotices(
           : `No agent in ${subject} is connected, so the region has no vote`;
       return { topic, subject, detail, blinds };
     });
+  for (const { region: subject, private: isPrivate } of members) {
+    if (isPrivate !== true || !lost.includes(subject)) continue;
+    const detail = `The site ${subject} is offline: no agent is connected, so nothing is checked from there`;
+    each.push({ topic, subject, detail, blinds: false });
+  }
   // The server's own agent needs no network to stay connected.
   const remote = voting.filter((region) => region !== OWN_REGION);
   const wasLost = (region: string): boolean =>

@@ -35,6 +35,8 @@ export interface Notice extends Key {
   readonly isConfirmed?: boolean;
   /** Shown but not notified, because another notification covers it. */
   readonly isQuiet?: boolean;
+  /** It is also about other machines than its subject. */
+  readonly isShared?: boolean;
   /** Earlier subjects of the same problem, whose end is no recovery. */
   readonly replaces?: readonly string[];
   /** How many monitors are affected. */
@@ -52,7 +54,7 @@ export interface Pending extends Key {
 export interface FiringNotice extends Notice {
   readonly sinceMs: number;
   readonly isNotified: boolean;
-  /** Those that were notified past the outbox, and so get the recovery. Absent: all. */
+  /** Those that were notified past the outbox or as a team, and so get the recovery. Absent: all. */
   readonly channels?: readonly string[];
   /** Only for problems with a `size`. */
   readonly lastNotified?: { readonly size: number; readonly atMs: number };

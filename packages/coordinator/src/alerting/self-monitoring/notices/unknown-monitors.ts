@@ -9,7 +9,7 @@
  *
  * A monitor that had a verdict after the notice was sent is no part of that notice, so an old problem
  * never hides a new one. One that its target turns away has a warning that does not page, and counts here
- * only once that has lasted.
+ * only once that has lasted. Those of a private region concern only their owners, however many they are.
  */
 import { HOLD_MS, UNKNOWN_MONITORS, type Notice } from './notices.ts';
 import { OUR_FAULT } from './unknown-reason.ts';
@@ -28,6 +28,8 @@ export interface UnknownMonitor {
   readonly cause: string | null;
   readonly reason: string | null;
   readonly announced: 'named' | 'quietly' | 'together' | 'before_upgrade' | null;
+  /** Set if it names a private region. */
+  readonly atSite?: { readonly regions: readonly string[]; readonly quorum: string } | null;
 }
 
 export interface Scene {
@@ -66,19 +68,22 @@ export function planAnnouncements(unknown: readonly UnknownMonitor[], scene: Sce
     ({ announced }) => announced === 'together' || announced === 'before_upgrade',
   );
   const fresh = all.filter(({ announced }) => announced === null);
-  const causes = new Set(fresh.flatMap(({ cause }) => cause ?? []));
+  const isApart = ({ atSite }: UnknownMonitor) => Boolean(atSite) && scene.blindSinceMs === null;
+  const shared = fresh.filter((one) => !isApart(one));
+  const apart = fresh.filter((one) => isApart(one) && one.cause !== null && isDue(one, scene));
+  const causes = new Set(shared.flatMap(({ cause }) => cause ?? []));
   const plans = [...causes].map((cause) => {
-    const same = fresh.filter((one) => one.cause === cause);
+    const same = shared.filter((one) => one.cause === cause);
     const hasNotice = before.some((one) => one.announced === 'together' && one.cause === cause);
     return planCause(cause, same, hasNotice, scene);
   });
   const joined = plans.flatMap((plan) => plan.together);
   // The rounds of thousands are read a part at a time, and the notice counts them all.
-  const unread = joined.length === 0 ? [] : fresh.filter(({ cause }) => cause === null);
+  const unread = joined.length === 0 ? [] : shared.filter(({ cause }) => cause === null);
   const covered = [...joined, ...unread, ...before];
   const isRenewed = plans.some((plan) => plan.isNewFault);
   return {
-    named: plans.flatMap((plan) => plan.named).map(({ id }) => id),
+    named: [...plans.flatMap((plan) => plan.named), ...apart].map(({ id }) => id),
     quietly: fresh.filter((one) => isNeverChecked(one, scene)).map(({ id }) => id),
     together: [...joined, ...unread].map(({ id }) => id),
     covered,
@@ -93,6 +98,11 @@ function isLastingRefusal(monitor: UnknownMonitor): boolean {
   const holdMs = cause === 'rate_limited' ? RATE_LIMIT_HOLD_MS : HOLD_MS;
   return hadVerdict && lastRoundAtMs - seenAtMs >= holdMs;
 }
+
+const isDue = (
+  { hadVerdict, seenAtMs }: UnknownMonitor,
+  { nowMs, isSettling }: Pick<Scene, 'nowMs' | 'isSettling'>,
+): boolean => hadVerdict && !isSettling && nowMs - seenAtMs >= HOLD_MS;
 
 function isNeverChecked(
   { hadVerdict, cause, seenAtMs }: UnknownMonitor,
@@ -118,9 +128,11 @@ function planCause(
   const [late, others] = [counted.filter(isLate), counted.filter((one) => !isLate(one))];
   const least = isExplained ? 1 : !isOurs ? MANY.other : isHalf ? 2 : MANY.ours;
   if (others.length < least) {
-    const isDue = ({ hadVerdict, seenAtMs }: UnknownMonitor) =>
-      hadVerdict && !isSettling && nowMs - seenAtMs >= HOLD_MS;
-    return { together: late, named: others.filter(isDue), isNewFault: false };
+    return {
+      together: late,
+      named: others.filter((one) => isDue(one, { nowMs, isSettling })),
+      isNewFault: false,
+    };
   }
   const mustWait = notifiedAtMs !== null && (isSettling || nowMs - notifiedAtMs < REPEAT_AFTER_MS);
   return { together: mustWait ? late : counted, named: [], isNewFault: !mustWait };

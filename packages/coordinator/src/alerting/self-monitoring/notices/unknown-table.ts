@@ -7,6 +7,7 @@ import type { Announcements, UnknownMonitor } from './unknown-monitors.ts';
 import { OUR_FAULT, explainUnknown, type UnknownReason } from './unknown-reason.ts';
 import { selectLastRounds, selectResults } from '../../../platform/store/rounds/index.ts';
 import { hasRows } from '../../../platform/store/has-rows.ts';
+import { NAMES_PRIVATE_REGION } from '../../../platform/store/private-regions.ts';
 
 /** How many monitors' last rounds are read at a time. */
 const SAMPLE_SIZE = 200;
@@ -28,10 +29,11 @@ const UNKNOWN = `
   join monitor_revision r on r.monitor = m.id and r.revision = m.revision
  where s.verdict = 'unknown' and (r.definition ->> 'enabled')::boolean`;
 
-/** Without those that their target turns away: the monitoring works for them. */
+/** Without those that their target turns away, for which the monitoring works, and those of private regions. */
 export async function countUndecided(db: Queryable): Promise<number> {
   const { rows } = await db.query<{ count: number }>(
-    `select count(*)::int as count ${UNKNOWN} and s.state -> 'unknown' -> 'alerted' = 'true'::jsonb`,
+    `select count(*)::int as count ${UNKNOWN} and s.state -> 'unknown' -> 'alerted' = 'true'::jsonb
+        and not ${NAMES_PRIVATE_REGION}`,
   );
   return rows[0]?.count ?? 0;
 }
@@ -138,7 +140,7 @@ async function updateReasons(
 export async function selectUnknownMonitors(db: Queryable): Promise<UnknownMonitor[]> {
   const { rows } = await db.query<UnknownMonitor>(
     `select u.monitor as id, u.cause, u.reason, u.announced, ${epochMs('u.seen_at')} as "seenAtMs",
-            known."intervalMs", known."lastRoundAtMs", known."isTurnedAway",
+            known."intervalMs", known."lastRoundAtMs", known."isTurnedAway", known."atSite",
             -- Each round that is turned away begins a new episode.
             least(known."sinceMs", ${epochMs('u.seen_at')}) as "sinceMs",
             -- An edit forgets the confirmed state, and retention the timeline.
@@ -150,6 +152,9 @@ export async function selectUnknownMonitors(db: Queryable): Promise<UnknownMonit
                     (s.state -> 'unknown' ->> 'since')::float8 as "sinceMs",
                     ${epochMs('s.last_round_at')} as "lastRoundAtMs",
                     s.state -> 'unknown' ->> 'turnedAway' is not distinct from 'true' as "isTurnedAway",
+                    case when ${NAMES_PRIVATE_REGION} then jsonb_build_object(
+                      'regions', coalesce(r.regions, r.definition -> 'regions'),
+                      'quorum', r.definition -> 'policy' -> 'quorum') end as "atSite",
                     s.state ->> 'standing' is not null as is_confirmed
                ${UNKNOWN} and ${LACKS_VERDICT}) as known on known.monitor = u.monitor
       order by u.monitor`,

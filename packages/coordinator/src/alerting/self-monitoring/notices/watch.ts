@@ -8,13 +8,12 @@ import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import { enqueue, enqueueForAll } from '../../delivery/enqueue.ts';
-import { recoveredMessages } from '../../messages/kinds/notice.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { polled } from '../../../platform/store/has-rows.ts';
 import { DatabaseAwayNotice, type DirectDeps } from './database-away.ts';
 import { Reconnection } from './lost-notices.ts';
-import { messagesOf } from './message.ts';
+import { messagesOf, writeRecoveries } from './message.ts';
 import { findOwedRecoveries } from './owed-recoveries.ts';
 import {
   endNotices,
@@ -50,6 +49,8 @@ import { findLastingOutages } from './unrecorded-table.ts';
 import { OverdueRounds } from './overdue-rounds.ts';
 import { PagingGaps } from './paging-gaps.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
+import { LostSites } from './lost-sites.ts';
+import { notifyTeams } from './team-notices.ts';
 
 const CHECK_EVERY_MS = 5_000;
 /** How often problems that arise slowly are looked for, while no problem is pending or open. */
@@ -82,6 +83,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
   readonly #gaps: PagingGaps;
   readonly #overdue: OverdueRounds;
   readonly #reconnection = new Reconnection();
+  readonly #sites = new LostSites();
   #pending: readonly Pending[] = [];
   #nextCheckAt = 0;
   #slowAtMs = -Infinity;
@@ -217,7 +219,9 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     stored: readonly FiringNotice[],
     nowMs: number,
   ): Promise<Announcements> {
-    const all = this.#hadUnknown ? await selectUnknownMonitors(db) : [];
+    this.#sites.note([...problems, ...stored], nowMs);
+    const unknown = this.#hadUnknown ? await selectUnknownMonitors(db) : [];
+    const all = unknown.filter((one) => !this.#sites.explains(one, this.deps.keyRings.members));
     const ours = all.filter(({ cause, announced }) => cause === OUR_FAULT && announced === null);
     const known = [...stored, ...this.#pending];
     const blindSince = problems
@@ -243,14 +247,16 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
       ...(await findLastingOutages(tx, before.failing)),
       ...unknown.notices,
     ];
-    const after = evaluate(all, before, nowMs);
+    const setting = { voters: keyRings.voters, nowMs, apiUrl };
+    const { rest: after, queued } = await notifyTeams(tx, evaluate(all, before, nowMs), setting);
     const covered = { ...(await describeCovered(tx, unknown)), isAnyLeft: await hasUnknown(tx) };
     const messages = messagesOf(after, { ...covered, members: keyRings.members }, nowMs, apiUrl);
     for (const message of messages) await enqueueForAll(tx, message);
     // Also personal channels, which are notified of unrecorded outages.
     for (const id of new Set(after.ended.flatMap(({ channels = [] }) => channels))) {
-      const recoveries = recoveredMessages(
+      const recoveries = writeRecoveries(
         await findOwedRecoveries(tx, id, after.ended),
+        keyRings.members,
         nowMs,
         apiUrl,
       );
@@ -260,7 +266,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     await endNotices(tx, after.ended, new Date(nowMs));
     await upsertNotices(tx, after.failing);
     await markAnnounced(tx, unknown);
-    return messages;
+    return [...queued, ...messages];
   }
 }
 

@@ -9,6 +9,7 @@ import {
   isProbed,
   type Monitor,
   type Result,
+  type EnrolledRegion,
 } from '@trustmonitor/protocol';
 import { finishesWithin, within } from '@trustmonitor/timeouts';
 import { listSome } from '../../../platform/runtime/text.ts';
@@ -125,7 +126,7 @@ export class Stages {
   /** Broker, agents, verification, commit and quorum. */
   async #quorum(): Promise<Failure | null> {
     const { loop, keyRings, clock, bus, roster, network, me } = this.#deps;
-    const monitors = sampleOf(loop());
+    const monitors = sampleOf(loop(), keyRings.members);
     if (monitors.length === 0) return null;
     if (keyRings.members.every((member) => isPush(member))) {
       return { stage: 'quorum', detail: 'no agent has joined yet' };
@@ -140,7 +141,8 @@ export class Stages {
     for (const job of outage.jobs(sender, clock())) sendJob(bus, job, roster.chooseAgent(job));
     const isConfirmed = await finishesWithin(this.#limitMs, confirmed);
     this.#onResult = null;
-    const isAlone = keyRings.members.filter((member) => !isPush(member)).length === 1;
+    const isAlone =
+      keyRings.members.filter((one) => !isPush(one) && one.private !== true).length === 1;
     const detail = isAlone
       ? 'no checks get through the agent'
       : `too few regions vote to confirm an outage; no vote from ${listSome(outage.missing)}`;
@@ -206,8 +208,13 @@ export class Stages {
 }
 
 /** Spread evenly over this coordinator's monitors that agents check. */
-function sampleOf({ monitors }: DecisionLoop): Monitor[] {
-  const all = [...monitors.all()].filter(({ definition }) => isProbed(definition.check));
+function sampleOf({ monitors }: DecisionLoop, enrolled: readonly EnrolledRegion[]): Monitor[] {
+  // The line of a site says nothing about the monitoring as a whole.
+  const sites = new Set(enrolled.flatMap((one) => (one.private === true ? one.region : [])));
+  const all = [...monitors.all()].filter(
+    ({ definition }) =>
+      isProbed(definition.check) && !definition.regions.some((name) => sites.has(name)),
+  );
   const step = Math.ceil(all.length / SAMPLE_SIZE);
   return all.filter((_, index) => index % step === 0).map(({ definition }) => definition);
 }

@@ -13,7 +13,6 @@ import {
   KeyRingInput,
   KeyRingResource,
   MAX_JOIN_TOKEN_SECONDS,
-  RegionInput,
   RootKeyState,
   Slug,
   Strict,
@@ -29,7 +28,7 @@ import { newJoinToken } from '../../../fleet/enrolment/token.ts';
 import type { Actor } from '../../../platform/store/audit.ts';
 import { selectEnrolledNkey } from '../../../core/agents/enrolment-table.ts';
 import { hasJoined } from '../../../core/agents/revocations.ts';
-import { addRegion, rootKeyState } from '../../../fleet/regions/add-region.ts';
+import { rootKeyState } from '../../../fleet/regions/root-key.ts';
 import { claimsFor, installLine, writeContainerLine } from '../../../manage/installer/line.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
@@ -108,17 +107,6 @@ export function credentialRoutes(app: Router, context: ApiContext): void {
 function joinRegionRoutes(app: Router, context: ApiContext): void {
   const { enrolment } = context;
   const api = endpoints(app, 'agents');
-
-  api.post('/v1/regions', {
-    scope: 'keys:write',
-    operationId: 'addRegion',
-    summary: 'Add a region that agents can join',
-    description: 'Signed by the root, so its key must be on the server.',
-    body: RegionInput,
-    response: { 201: KeyRingResource },
-    handler: async ({ body, actor }, reply) =>
-      reply.status(201).send({ version: await addRegion(body, actor, context) }),
-  });
 
   api.get('/v1/join-regions', {
     scope: 'agents:read',

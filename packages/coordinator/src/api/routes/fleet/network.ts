@@ -33,13 +33,21 @@ import { networkGrade } from '../../../fleet/regions/grade.ts';
 import { drainRoutes, showDrain } from './drains.ts';
 import { regionLocationRoutes } from './region-location.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
+import { reachIn } from '../../http/access/teams.ts';
+import { regionRoutes, fitToTeams } from './regions.ts';
+import type { Reach } from '../../../platform/teams/index.ts';
 
 export function networkRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'network');
   const { database } = context;
   const loadAgents = async () => agentsOf(context, await selectFleetState(database));
-  const loadRegions = async () =>
-    regionsOf(context, await selectFleetState(database), await selectRegionLocations(database));
+  const loadRegions = async (reach: Reach) =>
+    fitToTeams(
+      database,
+      reach,
+      regionsOf(context, await selectFleetState(database), await selectRegionLocations(database)),
+    );
+  regionRoutes(app, context);
   regionLocationRoutes(app, context);
   drainRoutes(app, context);
   api.get('/v1/agents', {
@@ -60,19 +68,20 @@ export function networkRoutes(app: Router, context: ApiContext): void {
   });
   api.get('/v1/regions', {
     scope: 'agents:read',
-    teams: 'shared',
+    teams: 'filtered',
     summary: 'List regions',
     response: { 200: PageOf(RegionResource) },
-    handler: async () => ({ data: await loadRegions(), nextCursor: null }),
+    handler: async (request) => ({ data: await loadRegions(reachIn(request)), nextCursor: null }),
   });
   api.get('/v1/regions/:region', {
     scope: 'agents:read',
-    teams: 'shared',
+    teams: 'filtered',
     summary: 'Show a region',
     params: Strict({ region: Slug }),
     response: { 200: RegionResource },
-    handler: async ({ params: { region } }) => {
-      const match = (await loadRegions()).find((one) => one.region === region);
+    handler: async (request) => {
+      const { region } = request.params;
+      const match = (await loadRegions(reachIn(request))).find((one) => one.region === region);
       return found(match, `region ${region}`);
     },
   });

@@ -11,7 +11,7 @@ import { endpoints } from '../../http/endpoints.ts';
 import { healthOf } from './health.ts';
 import { agentsOf, regionsOf } from '../fleet/network.ts';
 import { reachIn } from '../../http/access/teams.ts';
-import type { Reach } from '../../../platform/teams/index.ts';
+import { listHiddenRegions, type Reach } from '../../../platform/teams/index.ts';
 
 export function statusRoutes(app: Router, context: ApiContext): void {
   endpoints(app, 'health').get('/v1/status', {
@@ -29,8 +29,9 @@ async function statusOf(context: ApiContext, reach: Reach): Promise<StatusResour
   const quarantine = await selectQuarantine(database);
   const drains = await selectDrains(database);
   const fleet = { trust: new Map(), quarantine, drains };
-  const agents = agentsOf(context, fleet);
-  const regions = regionsOf(context, fleet);
+  const hidden = await listHiddenRegions(database, reach);
+  const agents = agentsOf(context, fleet).filter(({ region }) => !hidden.has(region));
+  const regions = regionsOf(context, fleet).filter(({ region }) => !hidden.has(region));
   const { ring } = keyRings;
   return {
     network: ring.network,

@@ -1,0 +1,108 @@
+/** `trustmonitor regions set` and `regions remove` */
+import { route } from '@trustmonitor/client';
+import { KeyRingResource, TrustMonitorError } from '@trustmonitor/protocol';
+import { Command, Option } from 'commander';
+import { connectApi } from '../../platform/api/client.ts';
+import { announcePlan } from '../../platform/api/region-plan.ts';
+import type { Context } from '../../platform/context.ts';
+import { isDeferred, withRoot } from '../evidence/keys/options.ts';
+import { dryRunOption, findRootKey, withSigning, type RegionOptions } from './regions-options.ts';
+
+interface SetOptions extends RegionOptions {
+  readonly private?: true;
+  readonly public?: true;
+  readonly team?: string | false;
+}
+
+interface RemoveOptions extends RegionOptions {
+  readonly yes?: true;
+}
+
+export function setRegionCommand(context: Context): Command {
+  return withRoot(new Command('set'))
+    .description('make a region private or public, or give it to a team')
+    .argument('<region>', 'its name')
+    .option('--private', 'check only the monitors that name it, also in its own network')
+    .addOption(
+      new Option('--public', 'also check the monitors that name no regions').conflicts('private'),
+    )
+    .addOption(
+      new Option('--team <id>', 'the only team that may use this private region').conflicts([
+        'draft',
+        'request',
+      ]),
+    )
+    .option('--no-team', 'let all teams use it')
+    .option(...dryRunOption)
+    .action((region: string, _own: unknown, command: Command) =>
+      set(region, command.optsWithGlobals<SetOptions>(), context),
+    );
+}
+
+export function removeRegionCommand(context: Context): Command {
+  return withSigning(new Command('remove'))
+    .description('remove a region, and revoke its agents')
+    .argument('<region>', 'its name')
+    .option('--yes', 'confirm the removal')
+    .option(...dryRunOption)
+    .action((region: string, _own: unknown, command: Command) =>
+      remove(region, command.optsWithGlobals<RemoveOptions>(), context),
+    );
+}
+
+async function set(region: string, options: SetOptions, context: Context): Promise<void> {
+  const { terminal, settings } = context;
+  const { team, private: isPrivate = false } = options;
+  const access = {
+    ...((isPrivate || options.public) && { private: isPrivate }),
+    ...(team !== undefined && { team: team === false ? null : team }),
+  };
+  if (Object.keys(access).length === 0) {
+    throw new TrustMonitorError('config.invalid', 'there is nothing to change', {
+      hint: 'add --private, --public, --team ID or --no-team',
+    });
+  }
+  const api = await connectApi(options, settings);
+  const plan = await announcePlan(api, region, { action: 'change', ...access }, (line) =>
+    terminal.say(line),
+  );
+  if (options.dryRun === true) return;
+  if (plan?.needsRoot === true) {
+    const { changeRing } = await import('../evidence/keys/change.ts');
+    const { withPrivacy } = await import('@trustmonitor/evidence');
+    await changeRing(await findRootKey(options, context), context, ({ ring }) => ({
+      ring: withPrivacy(ring, region, isPrivate),
+    }));
+    if (isDeferred(options)) return;
+  }
+  await api.patch(route('/v1/regions/{region}', { region }), KeyRingResource, access);
+  terminal.say(`Changed ${region}.`);
+}
+
+/** The steps of the coordinator's `fleet/regions/change.ts`, with a root key that the server need not have. */
+async function remove(region: string, options: RemoveOptions, context: Context): Promise<void> {
+  const { terminal, settings } = context;
+  const api = await connectApi(options, settings);
+  await announcePlan(api, region, { action: 'remove' }, (line) => terminal.say(line));
+  if (options.dryRun === true) return;
+  if (options.yes !== true) {
+    throw new TrustMonitorError('config.invalid', `${region} was not removed`, {
+      hint: 'to remove it, repeat the command with --yes',
+    });
+  }
+  const { openChain } = await import('../evidence/keys/chain.ts');
+  const { changeRing, rootSigners } = await import('../evidence/keys/change.ts');
+  const { withPrivacy, withoutJoining } = await import('@trustmonitor/evidence');
+  const chain = await openChain(options, settings);
+  const signers = await rootSigners(
+    await findRootKey(options, context),
+    chain,
+    chain.ring.document.root.keys,
+  );
+  const signing = { ...options, signers };
+  if (!chain.ring.isPrivate(region))
+    await changeRing(signing, context, ({ ring }) => ({ ring: withPrivacy(ring, region, true) }));
+  await api.post(route('/v1/regions/{region}/revoke', { region }), KeyRingResource);
+  await changeRing(signing, context, ({ ring }) => ({ ring: withoutJoining(ring, region) }));
+  terminal.say(`Removed ${region}.`);
+}

@@ -1,0 +1,42 @@
+/** Whether a monitor's address is private, and how to find out who reaches it. */
+import { completeMonitor, monitorInputParser, serviceEndpointsOf } from '@trustmonitor/protocol';
+import type { CheckRun } from './check-run.ts';
+import { attempt } from './errors.ts';
+import type { Fields } from './fields.ts';
+
+const PRIVATE_IP =
+  /^(?:(?:10|127)\.\d+|192\.168|172\.(?:1[6-9]|2\d|3[01]))\.\d+\.\d+$|^f[cd][\da-f]{2}:/i;
+const PRIVATE_NAME = /\.(?:lan|local|localdomain|internal|home|corp|home\.arpa)\.?$/i;
+
+interface Knock extends Fields {
+  readonly host: string;
+}
+
+/** A check that only connects to the target or pings it: no path, header or password leaves for another site. */
+export function buildKnock(written: Fields): Knock | null {
+  const knock = attempt((): Knock | null => {
+    const { check } = completeMonitor(monitorInputParser.parse({ ...written, name: 'Test run' }));
+    if ('url' in check) {
+      const { hostname, port, protocol } = new URL(check.url);
+      const usual = ['https:', 'wss:'].includes(protocol) ? 443 : 80;
+      return { type: 'tcp', host: hostname.replace(/^\[|\]$/g, ''), port: Number(port) || usual };
+    }
+    const target = 'host' in check ? check : serviceEndpointsOf(check)[0];
+    if (target === undefined) return null;
+    const { host } = target;
+    return 'port' in target
+      ? { type: 'tcp', host, port: target.port }
+      : { type: written['type'], host };
+  });
+  return knock instanceof Error ? null : knock;
+}
+
+/** By its looks, or because a region may not check it or cannot resolve it. */
+export function seemsPrivate(host: string, run: CheckRun | undefined): boolean {
+  const failures = run?.regions.map(({ attempts }) => attempts.at(-1)?.result.failure?.class) ?? [];
+  return (
+    PRIVATE_IP.test(host) ||
+    PRIVATE_NAME.test(host) ||
+    failures.some((one) => one === 'blocked_target' || one === 'dns_nxdomain')
+  );
+}

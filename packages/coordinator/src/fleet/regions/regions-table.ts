@@ -1,0 +1,33 @@
+/** What a change of a region reads and deletes. */
+import { PUSHED_CHECK_TYPES } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+import { asWritten } from '../../platform/store/revisions.ts';
+import { TEAMS } from '../../platform/store/selectable-table.ts';
+import type { AlikeMonitors } from './effects.ts';
+
+/** All monitors that agents check, including paused ones. */
+export async function selectAlikeMonitors(db: Queryable): Promise<AlikeMonitors[]> {
+  const { rows } = await db.query<AlikeMonitors>(
+    `select coalesce(r.regions, r.definition -> 'regions') as regions, r.definition -> 'policy' ->> 'quorum' as quorum,
+            coalesce(s.state -> 'outside' -> 'regions', '[]') as outside, ${TEAMS},
+            (r.definition ->> 'enabled')::boolean as enabled, array_agg(m.id) as ids
+       from monitor m
+       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+       left join monitor_state s on s.monitor = m.id
+      where m.deleted_at is null and r.definition -> 'check' ->> 'type' <> all($1::text[])
+      group by 1, 2, 3, 4, 5 order by min(m.id)`,
+    [PUSHED_CHECK_TYPES],
+  );
+  return rows.map((row) => ({ ...row, regions: asWritten(row.regions) }));
+}
+
+/** So that it raises no more notices, and a later region of its name inherits nothing. */
+export async function forgetRegion(tx: Queryable, region: string): Promise<void> {
+  await tx.query(
+    `with drains as (delete from drain where kind = 'region' and name = $1),
+          quarantines as (delete from quarantine where region = $1),
+          locations as (delete from region_location where region = $1)
+     delete from agent_status where region = $1`,
+    [region],
+  );
+}

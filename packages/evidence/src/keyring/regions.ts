@@ -1,0 +1,45 @@
+/** The root's changes to a region. Each returns the ring to sign, without a new version or new times. */
+import { PRIVATE_OPERATOR, isMarkedPrivate, type KeyRing } from '@trustmonitor/protocol';
+import { vouchedRing } from './amend.ts';
+import { policyAfter } from './delegation.ts';
+import type { TrustedKeyRing } from './ring.ts';
+
+/**
+ * The agents of a private region are no witnesses. Their witness keys are dropped and not revoked, because the
+ * version that drops them may need their cosignatures. Throws `keyring.invalid` if no witness would be left.
+ */
+export function withPrivacy(previous: TrustedKeyRing, region: string, isPrivate: boolean): KeyRing {
+  const before = previous.document;
+  const operator = isPrivate ? PRIVATE_OPERATOR : findOperator(previous, region);
+  const mark = <T extends { readonly region: string | null }>(one: T): T =>
+    one.region === region ? { ...one, operator } : one;
+  const dropped = previous
+    .trustedKeysOf('agent-witness')
+    .filter((key) => isPrivate && key.region === region);
+  const keys = before.keys.filter((key) => !dropped.includes(key)).map(mark);
+  const { delegation } = before;
+  const ring = {
+    ...before,
+    keys,
+    policy: policyAfter(before, keys),
+    ...(delegation && { delegation: { ...delegation, regions: delegation.regions.map(mark) } }),
+  };
+  return previous.isWitnessed ? vouchedRing(ring, { before }) : ring;
+}
+
+/** Who ran the region before it was private. */
+function findOperator(ring: TrustedKeyRing | null, region: string): string | null {
+  if (ring === null) return null;
+  const { delegation, keys } = ring.document;
+  const place = [...(delegation?.regions ?? []), ...keys].find((one) => one.region === region);
+  if (place === undefined) return null;
+  return isMarkedPrivate(place) ? findOperator(ring.previous, region) : place.operator;
+}
+
+/** No more agents can join the region. */
+export function withoutJoining({ document: ring }: TrustedKeyRing, region: string): KeyRing {
+  const { delegation } = ring;
+  if (delegation === undefined) return ring;
+  const regions = delegation.regions.filter((one) => one.region !== region);
+  return { ...ring, delegation: { ...delegation, regions } };
+}
