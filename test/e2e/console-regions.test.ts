@@ -7,6 +7,7 @@ import { promisedMs } from '../faults/support/scale.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { Outages } from '../support/outages.ts';
 import { startReceiver } from '../support/receiver.ts';
+import { review } from '../support/review-page.ts';
 import { sharedNetwork } from '../support/shared.ts';
 
 const network = await sharedNetwork();
@@ -88,3 +89,43 @@ test(
     expect((await api.monitor(id)).regions).toEqual(['*', '!ap-south']);
   },
 );
+
+test('the Regions page shows where a monitor fails, before the others', async ({ skip }) => {
+  const page = await signIn(skip);
+  const settings = { interval: '3s', timeout: '3s', mode: 'all' };
+  await using _healthy = await outages.watch('a-healthy-one', settings);
+  await using target = await outages.watch('one-region', settings);
+  await outages.verdictOf('one-region', 'up');
+  target.fail(['eu-west'], 503);
+  await page.getByRole('link', { name: 'Regions', exact: true }).click();
+  await page.getByRole('heading', { level: 1, name: /Down from .*eu-west/ }).waitFor();
+  const table = page.getByRole('region', { name: 'Monitors by region' });
+  const cells = () =>
+    table
+      .getByRole('row', { name: /^one-region / })
+      .getByRole('cell')
+      .allInnerTexts();
+  const time = expect.stringMatching(/\d.m?s/);
+  await expect.poll(cells).toEqual([time, 'HTTP 503', time]);
+  expect(await table.getByRole('rowheader').first().innerText()).not.toBe('a-healthy-one');
+  await page
+    .getByRole('row', { name: /Settings of eu-west/ })
+    .getByText('Healthy')
+    .waitFor();
+
+  await table.getByRole('button', { name: 'Availability, 30 d' }).click();
+  const afterReload = async (): Promise<string[]> => {
+    await page.reload();
+    await table.getByRole('rowheader').first().waitFor();
+    return cells();
+  };
+  const [always, less] = [expect.stringMatching(/^100/), expect.stringMatching(/^\d\d?\D/)];
+  await expect.poll(afterReload, { interval: 5_000 }).toEqual([always, less, always]);
+  await table.getByRole('button', { name: 'p95, 24 h' }).click();
+  await expect.poll(afterReload, { interval: 5_000 }).toEqual([time, time, time]);
+
+  await table.getByRole('button', { name: 'Now' }).click();
+  await page.getByRole('button', { name: 'Show addresses' }).click();
+  await page.getByRole('button', { name: 'Settings of us-east' }).click();
+  await review(page, 'regions-differ');
+});

@@ -141,7 +141,7 @@ describe('the console', async () => {
 
   test('admits only authorised users through cross-site OIDC sign-in', async () => {
     for (const [email, heading] of [
-      ['ada@example.com', 'Regions and agents'],
+      ['ada@example.com', 'Monitors by region'],
       ['eve@example.com', 'Sign in'],
     ] as const) {
       provider.become(email, { email, email_verified: true });
@@ -272,7 +272,8 @@ describe('the console', async () => {
 
   test('drains a region for planned work, and undrains it', async () => {
     await page.goto(`${api.url}/regions`);
-    const card = page.locator('.region-cards .card', { hasText: 'eu-west' });
+    await page.getByRole('button', { name: 'Settings of eu-west' }).click();
+    const card = page.getByRole('group', { name: 'eu-west', exact: true });
     await card.getByText('Drain for maintenance').click();
     await card.getByLabel('Reason').fill('new switches');
     await card.getByRole('button', { name: 'Drain' }).click();

@@ -67,7 +67,7 @@ describe.skipIf(because('it needs chromium, nginx and caddy', isMissing))('/upti
     await page.getByRole('heading', { level: 1, name }).waitFor();
     expect(await context.cookies()).toMatchObject([{ name: 'tm_session', path: '/uptime/' }]);
     await page.getByRole('link', { name: 'Regions', exact: true }).first().click();
-    await page.getByRole('heading', { level: 1, name: 'Regions' }).waitFor();
+    await page.getByRole('heading', { name: 'Monitors by region' }).waitFor();
     expect(page.url()).toBe(`${base}/regions`);
     const links = await page.evaluate<string[]>('[...document.links].map(({ href }) => href)');
     expect(links.filter((href) => !href.startsWith(`${base}/`))).toEqual([]);

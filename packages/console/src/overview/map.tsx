@@ -9,7 +9,7 @@ import { Mark, type Tone } from '../parts/mark.tsx';
 import { useWidth } from '../parts/width.ts';
 import { HEIGHT, WIDTH, WorldMap, pointOf } from './world-map.tsx';
 import { paths } from '../routes.ts';
-import { toneOf } from '../fleet/region-tone.ts';
+import { toneOf } from './region-tone.ts';
 import { useNow } from '../model/now.ts';
 
 const MARK_PX = 18;
@@ -36,7 +36,7 @@ export function OverviewMap({ regions, monitors }: MapProps) {
   const unplaced = shown.filter(({ region }) => region.location === null);
   return (
     <section className="map-card" aria-label="Regions">
-      <Marks placed={placed} hovered={hovered} />
+      <RegionMarks placed={placed} hovered={hovered} />
       <div className="map-list">
         <RegionList shown={placed} onPoint={setHovered} />
         {unplaced.length > 0 && (
@@ -54,11 +54,11 @@ export function OverviewMap({ regions, monitors }: MapProps) {
 }
 
 interface MarksProps {
-  readonly placed: readonly Shown[];
+  readonly placed: readonly Pick<Shown, 'region' | 'tone' | 'lastMs'>[];
   readonly hovered: string | null;
 }
 
-function Marks({ placed, hovered }: MarksProps) {
+export function RegionMarks({ placed, hovered }: MarksProps) {
   const frame = useRef<HTMLDivElement>(null);
   const width = useWidth(frame);
   const scale = width / WIDTH;

@@ -63,7 +63,7 @@ export function OpenNow({ incidents }: { readonly incidents: readonly IncidentRe
 }
 
 /** One incident for each group: its oldest that needs an answer, or else its oldest. */
-function useGroups(incidents: readonly IncidentResource[]): IncidentResource[] {
+export function useGroups(incidents: readonly IncidentResource[]): IncidentResource[] {
   // A large group must not push an older outage out of the list.
   const others = useFirstPage(incidents.length < MAX_OPEN ? null : OPEN_GROUPS, INCIDENTS_REFRESH);
   const ranked = [...incidents, ...(others.data ?? [])]

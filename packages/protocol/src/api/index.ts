@@ -49,6 +49,7 @@ export * from './tokens.ts';
 export * from './traffic.ts';
 export { PingResource } from './pings.ts';
 export * from './uptime.ts';
+export * from './region-comparison.ts';
 export * from './users.ts';
 export * from './warnings.ts';
 export { GAP_KINDS, GapResource } from './gaps.ts';

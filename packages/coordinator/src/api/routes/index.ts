@@ -61,6 +61,7 @@ import { tokenRoutes } from './sign-in/tokens.ts';
 import { trafficBanRoutes } from './traffic/bans.ts';
 import { trafficRoutes } from './traffic/traffic.ts';
 import { importedHistoryRoutes } from './history/imported.ts';
+import { regionComparisonRoutes } from './history/region-comparison.ts';
 import { uptimeRoutes } from './history/uptime.ts';
 import { teamRoutes } from './teams.ts';
 import { userRoutes } from './people.ts';
@@ -106,6 +107,7 @@ export const ROUTES: readonly Routes[] = [
   historyRoutes,
   importedHistoryRoutes,
   uptimeRoutes,
+  regionComparisonRoutes,
   trafficRoutes,
   trafficBanRoutes,
   baselineRoutes,

@@ -96,6 +96,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
     headers: { 'if-match': '*' },
   }),
   'POST /v1/bulk': at('/v1/bulk', 200, { match: { monitors: ['shown'] }, action: 'resume' }),
+  'GET /v1/region-comparison': at('/v1/region-comparison'),
   'GET /v1/uptime': at('/v1/uptime'),
   'GET /v1/traffic': at('/v1/traffic'),
   'GET /v1/traffic/{service}': at('/v1/traffic/shop'),

@@ -4,6 +4,7 @@ import type {
   IncidentResource,
   MonitorResource,
   Problem,
+  RegionComparison,
   UptimeOverview,
 } from '@trustmonitor/protocol';
 import { beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -62,6 +63,20 @@ test('incidents are found by the monitor’s group, labels and text, sorted and 
   expect((await list('group=Inside&total=true')).total).toBe(0);
   expect((await list('q=APPLE&sort=openedAt')).data).toMatchObject([{ monitor: 'search' }]);
   expect((await list('q=nonsense')).data).toEqual([]);
+});
+
+test('the comparison shows what each region sees, and no vote of one without an agent', async () => {
+  const compare = async (query: string): Promise<string[]> => {
+    for (const name of ['eu-1', 'us-1']) await network.agent(name).beat();
+    const { data } = await api.get<RegionComparison>(`/v1/region-comparison?${query}`);
+    return data.map(
+      ({ monitor, regions }) => `${monitor}: ${regions.map(({ state }) => state).join()}`,
+    );
+  };
+  await expect
+    .poll(() => compare('view=now'))
+    .toEqual(['cart: unknown,up,up', 'search: unknown,down,down']);
+  expect(await compare('group=Inside')).toEqual([]);
 });
 
 test('the overview shows state, uptime and last latency', async () => {
