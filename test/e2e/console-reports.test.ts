@@ -156,7 +156,7 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   await review(visitor, 'report-link');
   const root = JSON.parse(await readFile(rootFile, 'utf8')) as RootFile;
   await visitor.getByLabel('Fingerprint that you were given').fill(rootFingerprint(root));
-  await visitor.getByText('Verified with the key that you know').waitFor();
+  await visitor.getByText('The key is the right one').waitFor();
   await visitor.getByText('Signed files', { exact: true }).click();
   const file = await downloaded(visitor, 'link', 'uptime-invoices');
   const { checks, statement } = verifyReport(file, root, {

@@ -292,7 +292,7 @@ describe('tasks in the console', { tags: 'long' }, async () => {
     await until('the recovery', async () => (await api.incident(incident)).resolvedAt);
     await api.evidence(incident);
     await page.goto(`/incidents/${incident}/evidence`);
-    await shows(/^Lasted \d/);
+    await shows(/ was down for \d/);
   });
 
   test('an agent joins', async () => {

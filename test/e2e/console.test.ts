@@ -240,8 +240,10 @@ describe('the console', async () => {
     await page.locator('.proof > summary').click();
     await page.getByRole('link', { name: 'View proof' }).click();
     await page.locator('[data-verdict="caution"]').waitFor();
-    await page.getByLabel('Root file').fill(await readFile(network.rootFile, 'utf8'));
-    await page.getByRole('button', { name: 'Trust this key' }).click();
+    await page
+      .getByLabel('Fingerprint or root file')
+      .fill(await readFile(network.rootFile, 'utf8'));
+    await page.getByRole('button', { name: 'Compare' }).click();
     await page.locator('[data-verdict="good"]').waitFor();
     expect(await page.locator('.checks li.pass').count()).toBeGreaterThan(18);
     for (const [lie, code] of [

@@ -67,7 +67,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))('
     answers.set('evidence', bytes).set('root', JSON.stringify(root));
     answers.set('about', JSON.stringify(about)).set('places', JSON.stringify(PLACES));
     await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/proof/${id}`);
-    await page.locator('#grade, #notice.fail').waitFor();
+    await page.locator('.grade, #notice.fail').waitFor();
   }
   const textOf = (selector: string) => page.locator(selector).innerText();
 
@@ -99,13 +99,13 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))('
     expect(await page.locator('.map .pin').count()).toBe(2);
     expect(await textOf('figcaption')).toContain('Not signed');
     const { grade } = verifyBundle(named, world.root, { verifier: nodeVerifier });
-    expect(await textOf('#grade .sentence')).toBe(grade!.trust);
+    expect(await textOf('.grade .sentence')).toBe(grade!.trust);
     expect(await textOf('#limits')).toContain('Only the start and the end of the outage');
     const unfolded = await page.locator('.summary, .worth, #limits, #timeline').allInnerTexts();
     expect(unfolded.join()).not.toMatch(/key ring|witness|checkpoint|\broot\b|forge/i);
-    await page.click('#grade summary');
+    await page.click('.grade summary');
     for (const words of [grade!.sentence, grade!.raise]) {
-      expect(await textOf('#grade.blue')).toContain(words);
+      expect(await textOf('.grade.blue')).toContain(words);
     }
     await review('proof');
   });
@@ -114,30 +114,31 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))('
     const strict = WORLDS[5]();
     await open(bundleIn(strict, backdated(new Outage(strict))), strict.root);
     expect(await textOf('#headline')).toBe('Checkout counts as down for 1 h 16 min');
-    expect(await textOf('#grade.amber')).toContain("in between rest on the operator's word");
+    expect(await textOf('.grade.amber')).toContain("in between rest on the operator's word");
     await review('proof-backdated');
   });
 
   test('is amber until the reader names the key, and red for another key', async () => {
     await open(named, world.root);
-    expect(await textOf('#verdict.warn')).toContain('a key from this site');
+    expect(await textOf('.key[data-mark=warn]')).toContain('One step left');
+    expect(await textOf('.integrity')).toContain('The file is intact');
     await page.fill('#fingerprint', rootFingerprint(world.root).toLowerCase().replaceAll('-', ' '));
-    expect(await textOf('#verdict.pass')).toContain('the key that you know');
+    expect(await textOf('.key[data-mark=pass]')).toContain('the key that you know');
     await page.fill('#fingerprint', rootFingerprint({ ...world.root, network: 'other' }));
-    expect(await textOf('#verdict.fail')).toContain('another key');
-    expect(await page.locator('#grade').isVisible()).toBe(false);
+    expect(await textOf('.key[data-mark=fail]')).toContain('another key');
+    expect(await page.locator('.grade, #headline').count()).toBe(0);
+    expect(await page.evaluate('document.activeElement.id')).toBe('fingerprint');
   });
 
-  test('stays amber if the site adds a pin that the fingerprint does not cover', async () => {
+  test('drops a pin that the site adds, unless the fingerprint covers it', async () => {
     const { keyrings } = JSON.parse(Buffer.from(named).toString()) as Bundle;
     const digest = digestOf(Buffer.from(keyrings.at(-1)!.payload, 'base64'));
     const pinned = { ...world.root, keyring: { version: keyrings.length, digest } };
     await open(named, pinned);
     await page.fill('#fingerprint', rootFingerprint(world.root));
-    expect(await textOf('.vouching .state.warn')).toContain('does not cover');
-    expect(await page.locator('#verdict.warn').count()).toBe(1);
+    expect(await textOf('.key[data-mark=pass] code')).toBe(rootFingerprint(world.root));
     await page.fill('#fingerprint', rootFingerprint(pinned));
-    expect(await textOf('#verdict.pass')).toContain('the key that you know');
+    expect(await textOf('.key[data-mark=pass] code')).toBe(rootFingerprint(pinned));
   });
 
   test('refuses evidence from the reader’s future, and allows for a slow clock', async () => {
@@ -148,7 +149,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))('
     const readAt = async (nowMs: number): Promise<string> => {
       await reader.clock.setFixedTime(nowMs);
       await reader.goto(page.url());
-      await reader.locator('#grade, #notice.fail').waitFor();
+      await reader.locator('.grade, #notice.fail').waitFor();
       return reader.locator('body').innerText();
     };
     expect(await readAt(firstMs - 300_000)).toContain('was down for 1 min');
@@ -168,8 +169,8 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))('
     }));
     const names = { checkout: `<img src=x> ${'Kundenzufriedenheitsumfrage'.repeat(2)}` };
     await open(bundleOf(net, steps.slice(0, 1)), net.root, { names });
-    expect(await textOf('#headline')).toContain(`${names.checkout} has been down since 12:00:10`);
-    expect(await textOf('#grade.amber')).toContain('All 3 agents run on one machine');
+    expect(await textOf('#headline')).toContain(`${names.checkout} has been down since 12:00:00`);
+    expect(await textOf('.grade.amber')).toContain('All 3 agents run on one machine');
     expect(await textOf('.when')).toContain('seen from one machine only');
     expect(await page.locator('.shared').count()).toBe(3);
     expect(await page.locator('.map, img').count()).toBe(0);
@@ -187,7 +188,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))('
     for (const [bytes, id] of cases) {
       await open(bytes, old.net.root, ABOUT, id);
       expect(await textOf('#state')).toContain('Not verified');
-      expect(await page.locator('#headline, #grade, img').count()).toBe(0);
+      expect(await page.locator('#headline, .grade, img').count()).toBe(0);
     }
     await review('proof-forged');
   });

@@ -39,6 +39,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
   const errors: string[] = [];
   page.on('pageerror', ({ message }) => errors.push(message));
   page.on('console', (one) => {
+    // The proof's page asks again until the witnesses have cosigned the recovery.
+    if (one.text().includes('409') && one.location().url.endsWith('/evidence')) return;
     if (one.type() === 'error') errors.push(`${one.text()} ${one.location().url}`);
   });
   afterEach(() => expect(errors.splice(0)).toEqual([]));
@@ -230,9 +232,11 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
   test('the tour leads on to the proof, and restores the shop', async () => {
     await link('Verify the proof').click();
     await page.locator('.checks li.pass').first().waitFor({ state: 'attached' });
-    await page.goBack();
+    await page.getByText('The file is intact').waitFor();
+    await review(page, 'responding-proof');
     await button('Restore the shop').click();
     await page.getByText('The shop is back').waitFor();
+    await page.getByRole('heading', { name: / was down for / }).waitFor();
   });
 
   test('one button breaks the shop for one region, which is a warning', async () => {

@@ -6,6 +6,8 @@ import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { rootFingerprint } from '@trustmonitor/evidence';
+import { zipSync } from 'fflate';
 import { PPM } from '@trustmonitor/protocol';
 import {
   readProofPage,
@@ -25,6 +27,7 @@ import {
 import { AGENTS } from '../../packages/evidence/test/fixture/network.ts';
 import { World } from '../../packages/evidence/test/fixture/world.ts';
 import { incidentFixture } from '../../packages/evidence/test/fixture/incident.ts';
+import { pdfWith } from '../../packages/evidence/test/fixture/pdf.ts';
 import { reportFile } from '../../packages/evidence/test/fixture/uptime.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 
@@ -50,6 +53,7 @@ const IMPROVED = asFile(
     })),
   ),
 );
+const UNCOMPARED = 'Intact, but the key is not compared yet';
 const RUBBISH = asFile('rubbish.json', Buffer.from('no bundle at all'));
 
 describe.skipIf(because('Chromium is not installed', executablePath === null))(
@@ -103,7 +107,9 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       expect(await page.locator('.checks .skip').count()).toBe(7);
       expect(await failedIn(page)).toEqual([]);
       const text = (await page.locator('#result').textContent()) ?? '';
-      expect(text).toMatch(/What it says.*Target.*https:\/\/shop\.example\/checkout/);
+      expect(text).toMatch(
+        /^Verifiedhttps:\/\/shop\.example\/checkout was down for 1 min.*got 503/,
+      );
       expect(text).toContain('that the agents told the truth');
       expect(await page.evaluate('document.activeElement.id')).toBe('verdict');
     });
@@ -115,7 +121,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
       const text = (await page.locator('#result').textContent()) ?? '';
       expect(text).toMatch(
-        /Uptime\d+\.\d{4} % over the [\w ]+ measured \(\d+\.\d{4} % of the period\)/,
+        /Uptime of checkout: \d+\.\d{4} % over the [\w ]+ measured \(\d+\.\d{4} % of the period\)/,
       );
       expect(text).toContain('What this takes on trust');
       await page.setInputFiles('#bundle-file', IMPROVED);
@@ -140,7 +146,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await expect.poll(() => titleOf(page), PATIENT).toBe('Not verified');
       expect(await failedIn(page)).toEqual([expect.stringMatching(/^votes\./)]);
       expect(await page.locator('.checks .skip').count()).toBeGreaterThan(0);
-      expect(await page.locator('#result').textContent()).not.toContain('What it says');
+      expect(await page.locator('#result').textContent()).not.toMatch(/was down|Seen by/);
       // A valid bundle then replaces the previous result.
       await page.setInputFiles('#bundle-file', GOOD);
       await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
@@ -153,7 +159,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
         .poll(() => page.locator('#root-state').textContent(), PATIENT)
         .toContain('Not a root file');
       await page.setInputFiles('#bundle-file', GOOD);
-      expect(await page.locator('#result').isVisible()).toBe(false);
+      await expect.poll(() => titleOf(page), PATIENT).toBe(UNCOMPARED);
       await page.setInputFiles('#root-file', ROOT);
       await page.setInputFiles('#bundle-file', RUBBISH);
       await expect.poll(() => titleOf(page), PATIENT).toBe('Not an evidence bundle');
@@ -183,6 +189,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await page.setViewportSize({ width: 360, height: 740 });
       await page.setInputFiles('#root-file', ROOT);
       await page.setInputFiles('#bundle-file', GOOD);
+      await page.locator('.sightings').waitFor(PATIENT);
       const grounds: unknown[] = [];
       for (const colorScheme of ['light', 'dark'] as const) {
         await page.emulateMedia({ colorScheme });
@@ -210,25 +217,41 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
     });
 
-    test('treats a root fetched from the server as unverified', async () => {
+    test('trusts no root file that came along, until a fingerprint names it', async () => {
       const html = await readVerifyPage();
-      const server = createServer((request, response) => {
-        if (request.url === '/v1/keys/root') response.end(rootText);
-        else response.setHeader('content-type', 'text/html; charset=utf-8').end(html);
-      });
+      const server = createServer((_, response) =>
+        response.setHeader('content-type', 'text/html; charset=utf-8').end(html),
+      );
       server.listen(0, '127.0.0.1');
       await once(server, 'listening');
       const page = await open(`http://127.0.0.1:${(server.address() as AddressInfo).port}/verify`);
-      await page.click('#server-root summary');
-      await page.click('#root-server');
-      await page.setInputFiles('#bundle-file', GOOD);
-      await page.locator('#verdict').waitFor();
-      await expect
-        .poll(() => titleOf(page), PATIENT)
-        .toBe('Consistent, but nobody you trust vouches for it');
-      expect(await page.locator('.banner.pass').count()).toBe(0);
-      server.closeAllConnections();
-      server.close();
+      server.close().closeAllConnections();
+      await page.setInputFiles('#bundle-file', [GOOD, ROOT]);
+      await expect.poll(() => titleOf(page), PATIENT).toBe(UNCOMPARED);
+      await page.fill('#fingerprint', rootFingerprint(net.root));
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Verified');
+      await page.fill('#fingerprint', rootFingerprint({ ...net.root, network: 'other' }));
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Not verified');
+      expect(await page.locator('.card b').allTextContents()).toEqual([
+        'The file is intact',
+        'Signed by another key',
+      ]);
+    });
+
+    test('takes a PDF, a folder and an archive, and never vouches for pages', async () => {
+      const page = await open();
+      const pdf = pdfWith({ 'report.json': REPORT.buffer });
+      await page.fill('#fingerprint', rootFingerprint(net.root));
+      await page.setInputFiles('#bundle-file', asFile('report.pdf', pdf));
+      await expect.poll(() => titleOf(page), PATIENT).toMatch(/The pages of a PDF are not$/);
+      expect(await page.locator('.headline').textContent()).toContain('88.6792 %');
+      await writeFile(
+        join(folder, 'all.zip'),
+        zipSync({ 'a.pdf': pdf, 'b.json': TAMPERED.buffer }),
+      );
+      await page.setInputFiles('#bundle-folder', folder);
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Not verified: 1 of 2 files');
+      expect(await page.locator('#result').innerText()).toMatch(/Skipped.*verify\.html/);
     });
 
     test(

@@ -89,6 +89,15 @@ export {
   type ProvableBatch,
 } from './bundle/prove.ts';
 export { dayOf, storyOf, timeOf, type Story, type Witnessing } from './bundle/story.ts';
+export { PDF_PAGES_UNSIGNED, outageFacts, reportDetails } from './reading/answer.ts';
+export { findKey, type Assessment, type KeyAssessment, type Trust } from './reading/key.ts';
+export {
+  SIGHTING_COLUMNS,
+  describeOutage,
+  sightingInWords,
+  type Outage,
+} from './reading/outage.ts';
+export { readProof, type Proof } from './reading/read-proof.ts';
 export { statementsBefore } from './bundle/older.ts';
 export { mediaTypeIn } from './bundle/media-type.ts';
 export { placesNeeded, type Placed, type PlacedBatch } from './bundle/places.ts';

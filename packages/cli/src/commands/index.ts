@@ -175,7 +175,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
     ['report [options]', 'download a signed uptime report', () => import('./evidence/report.ts')],
     ['sla', 'manage monthly reports and SLA credits', () => import('./evidence/sla.ts')],
     [
-      'verify [options] [file]',
+      'verify [options] [file...]',
       'verify a proof offline',
       () => import('./evidence/verify/verify.ts'),
     ],

@@ -91,21 +91,48 @@ function TourPartial() {
   );
 }
 
+interface OutageProps {
+  readonly incident: IncidentResource;
+}
+
 /** For the page of an incident of the demo's shop. */
-export function TourIncident({ incident }: { readonly incident: IncidentResource }) {
-  const [isRestored, setRestored] = useState(false);
-  const mayRestore = useMay('monitors:write') && incident.state === 'open';
-  const restore = () => write('POST', '/v1/demo/restore', undefined).then(() => setRestored(true));
-  const open = isRestored
-    ? RECOVERING
-    : 'The regions agree, so this alert fired. They signed what they saw, and anyone can verify it.';
+export function TourIncident({ incident }: OutageProps) {
+  const text =
+    'The regions agree, so this alert fired. They signed what they saw, and anyone can verify it.';
   return (
-    <Step text={incident.state === 'open' ? open : 'The shop is back. The recovery is signed too.'}>
+    <OutageStep incident={incident} text={text}>
       <Link to={paths.evidence(incident.id)} className="button primary">
         <Icon name="seal" /> Verify the proof
       </Link>
+    </OutageStep>
+  );
+}
+
+/** For the page of its proof, where the tour ends. */
+export function TourEnd({ incident }: OutageProps) {
+  const text =
+    'This is the proof that a customer would get. Try to forge it, and then end the outage.';
+  return <OutageStep incident={incident} text={text} />;
+}
+
+function OutageStep({
+  incident,
+  text,
+  children,
+}: OutageProps & { readonly text: string; readonly children?: ReactNode }) {
+  const [isRestored, setRestored] = useState(false);
+  const mayRestore = useMay('monitors:write') && incident.state === 'open';
+  const restore = () => write('POST', '/v1/demo/restore', undefined).then(() => setRestored(true));
+  const open = isRestored ? RECOVERING : text;
+  return (
+    <Step text={incident.state === 'open' ? open : 'The shop is back. The recovery is signed too.'}>
+      {children}
       {mayRestore && (
-        <ActionButton disabled={isRestored} work={restore}>
+        <ActionButton
+          className={children === undefined ? 'primary' : ''}
+          disabled={isRestored}
+          work={restore}
+        >
           Restore the shop
         </ActionButton>
       )}

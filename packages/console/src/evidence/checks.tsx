@@ -1,47 +1,69 @@
 /** The result of a verification, check by check. */
-import type { IncidentPredicate } from '@trustmonitor/protocol';
+import type { Assessment } from '@trustmonitor/evidence';
+import type { ReactNode } from 'react';
 import type { ShownCheck, Verified } from './verifier.ts';
 import type { Tampered } from './tamper.ts';
-import { duration, shortDigest } from '../model/words.ts';
-import { Facts } from '../parts/basics.tsx';
+import { shortDigest } from '../model/words.ts';
 import { Moment } from '../parts/time.tsx';
-import type { Trust } from './trust.tsx';
 
 interface VerdictProps {
   readonly verified: Verified;
-  readonly trust: Trust;
   /** The change made by the tamper test. */
   readonly forgery: Tampered | null;
+  /** Where the reader names a key. */
+  readonly children: ReactNode;
 }
 
-export function Verdict({ verified, trust, forgery }: VerdictProps) {
-  const failed = verified.checks.find(({ state }) => state === 'fail');
-  const summary = summaryOf(verified, trust);
+const TONES = { pass: 'good', warn: 'caution', fail: 'bad' } as const;
+
+export function Verdict({ verified, forgery, children }: VerdictProps) {
+  const { passed, integrity, key, checks, asOf, digest } = verified;
+  const failed = checks.find(({ state }) => state === 'fail');
   return (
-    <>
-      <div className={`banner ${summary.tone}`} role="status" data-verdict={summary.tone}>
-        <CheckMark
-          state={summary.tone === 'good' ? 'pass' : summary.tone === 'bad' ? 'fail' : 'skip'}
-          size={28}
-        />
-        <div>
-          <h2>{summary.title}</h2>
-          {failed === undefined ? (
-            <p>{summary.text}</p>
-          ) : (
-            <p>This check fails: “{failed.title}”.</p>
-          )}
-          {forgery !== null && (
-            <p className="lie">
-              You changed <code>{forgery.where}</code> from <del>{forgery.before}</del> to{' '}
-              <ins>{forgery.after}</ins>.
+    <div data-verdict={passed && key !== null ? TONES[key.mark] : 'bad'}>
+      <Banner {...integrity}>
+        {failed !== undefined && key?.state !== 'other' && (
+          <p>This check fails: “{failed.title}”.</p>
+        )}
+        {forgery !== null && (
+          <p className="lie">
+            You changed <code>{forgery.where}</code> from <del>{forgery.before}</del> to{' '}
+            <ins>{forgery.after}</ins>.
+          </p>
+        )}
+        {asOf !== null && (
+          <p>
+            As of <Moment at={asOf} show="full" />,{' '}
+            <code title={digest}>sha256 {shortDigest(digest)}</code>
+          </p>
+        )}
+      </Banner>
+      {key !== null && forgery === null && (
+        <Banner {...key}>
+          {key.state !== 'other' && (
+            <p>
+              Fingerprint of this file’s key: <code>{key.fingerprint}</code>
             </p>
           )}
-          <StatementFacts verified={verified} />
-        </div>
-      </div>
+          {children}
+        </Banner>
+      )}
+      {key === null && forgery === null && children}
       <GradeCard grade={verified.grade} />
-    </>
+    </div>
+  );
+}
+
+function Banner({ mark, title, text, children }: Assessment & { readonly children: ReactNode }) {
+  return (
+    <div className={`banner ${TONES[mark]}`}>
+      <CheckMark state={mark === 'warn' ? 'skip' : mark} size={22} />
+      <div>
+        <h2 aria-live="polite">{title}</h2>
+        <p>{text}</p>
+        {children}
+      </div>
+    </div>
   );
 }
 
@@ -50,74 +72,16 @@ function GradeCard({ grade }: Pick<Verified, 'grade'>) {
   const { level, colour, sentence, trust, notes, raise } = grade;
   return (
     <div className={`grade ${colour}`}>
-      <h2>
-        Grade {level} of 3: {sentence}
-      </h2>
+      <h2>{trust} </h2>
       <ul className="plain">
-        {[trust, ...notes, ...(raise === null ? [] : [raise])].map((line) => (
-          <li key={line}>{line.replaceAll('`', '')}</li>
-        ))}
+        {[`Grade ${level} of 3: ${sentence}`, ...notes, ...(raise === null ? [] : [raise])].map(
+          (line) => (
+            <li key={line}>{line.replaceAll('`', '')}</li>
+          ),
+        )}
       </ul>
     </div>
   );
-}
-
-interface Summary {
-  readonly tone: 'good' | 'caution' | 'bad';
-  readonly title: string;
-  readonly text: string;
-}
-
-function summaryOf({ passed, checks }: Verified, trust: Trust): Summary {
-  if (!passed) return { tone: 'bad', title: 'Not verified', text: 'Rely on nothing in this file.' };
-  const held = checks.filter(({ state }) => state === 'pass').length;
-  if (trust === 'pinned') {
-    return {
-      tone: 'good',
-      title: 'Verified',
-      text: `All ${held} checks hold, from the root that you pinned.`,
-    };
-  }
-  return {
-    tone: 'caution',
-    title: 'Proof is valid (using this server’s key)',
-    text: `All ${held} checks hold against the root that this server offers. Anyone who forges evidence can offer a forged root: pin one that you got another way.`,
-  };
-}
-
-function StatementFacts({
-  verified: { statement, asOf, digest },
-}: {
-  readonly verified: Verified;
-}) {
-  if (statement === null) return null;
-  const { predicate, subject } = statement;
-  const down = new Set(predicate.votes.filter(({ vote }) => vote === 'down').map((v) => v.region));
-  return (
-    <Facts
-      facts={[
-        { name: 'Target', value: subject.map(({ name }) => name).join(', ') },
-        { name: 'Outage', value: outageOf(predicate) },
-        { name: 'Opened', value: <Moment at={predicate.openedAt} show="full" /> },
-        predicate.resolvedAt !== null && {
-          name: 'Resolved',
-          value: <Moment at={predicate.resolvedAt} show="full" />,
-        },
-        down.size > 0 && { name: 'Down from', value: [...down].toSorted().join(', ') },
-        asOf !== null && { name: 'As of', value: <Moment at={asOf} show="full" /> },
-        { name: 'File', value: <code title={digest}>sha256 {shortDigest(digest)}</code> },
-      ]}
-    />
-  );
-}
-
-/** The verdict of a resolved incident's last record is `up`, which is not what it proves. */
-function outageOf({ openedAt, resolvedAt, verdict }: IncidentPredicate): string {
-  if (resolvedAt === null) return `Ongoing when signed: ${verdict}`;
-  const lasted = duration(Date.parse(resolvedAt) - Date.parse(openedAt));
-  return verdict === 'up'
-    ? `Lasted ${lasted}`
-    : `Lasted at least ${lasted}: closed without being seen up again`;
 }
 
 const SPOKEN: Readonly<Record<ShownCheck['state'], string>> = {

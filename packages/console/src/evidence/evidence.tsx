@@ -3,7 +3,9 @@ import { route } from '@trustmonitor/client';
 import type { Bundle } from '@trustmonitor/protocol';
 import { useEffect, useMemo, useState } from 'react';
 import { hasStatus } from '../api/client.ts';
-import { usePart, useText } from '../api/resource.ts';
+import { usePart, useResource, useText } from '../api/resource.ts';
+import { DEMO_SHOP, TourEnd } from '../demo/tour.tsx';
+import { Answer } from './answer.tsx';
 import { pinnedRoot } from './pinned-root.ts';
 import { attempt } from '../model/errors.ts';
 import { FORGERIES, textOfBundle, type Tampered } from './tamper.ts';
@@ -21,13 +23,17 @@ import { Icon } from '../parts/icon.tsx';
 import { paths } from '../routes.ts';
 import { useSession } from '../session.tsx';
 import { CheckList, Verdict } from './checks.tsx';
-import { TrustChoice, type Trust } from './trust.tsx';
+import { TrustChoice } from './trust.tsx';
+import type { Verified } from './verifier.ts';
 import { served as onServer } from '../base.ts';
 
 export function EvidencePage({ id }: { readonly id: string }) {
   const evidence = useText(route('/v1/incidents/{id}/evidence', { id }), {
     on: (event) => 'incident' in event && event.incident === id,
   });
+  const incident = useResource(route('/v1/incidents/{id}', { id }), {
+    on: (event) => 'incident' in event && event.incident === id,
+  }).data;
   const { error, reload } = evidence;
   const isPending = hasStatus(error, 409);
   useEffect(() => {
@@ -45,8 +51,9 @@ export function EvidencePage({ id }: { readonly id: string }) {
           </>
         }
         title="Evidence"
-        lead="One file and one public root key are enough to check, offline and without trusting this server, that regions really reported the failure."
+        lead="One file and the key’s fingerprint are enough to check, offline and without trusting this server, that regions really reported the failure."
       />
+      {incident?.monitor === DEMO_SHOP && <TourEnd incident={incident} />}
       {isPending && (
         <p className="loading" role="status">
           The agents have not cosigned the log yet; this takes a moment …
@@ -70,53 +77,50 @@ function Verification({ id, text }: VerificationProps) {
   const [pinned, setPinned] = useState(() => pinnedRoot(network));
   const served = useText('/v1/keys/root');
   const [forgery, setForgery] = useState<Tampered | null>(null);
-  const root = pinned ?? served.data;
-  const trust: Trust = pinned !== null ? 'pinned' : 'served';
+  const isWaiting = served.data === null && served.error === null;
   const shown = forgery === null ? text : textOfBundle(forgery.bundle);
   // Verification is slow, so it runs once per input.
   const outcome = useMemo(
     () =>
-      verifier === null || root === null
+      verifier === null || isWaiting
         ? null
-        : attempt(() => verifier.verify(shown, verifier.readRoot(root))),
-    [verifier, shown, root],
+        : attempt(() => verifier.verify(shown, pinned, served.data)),
+    [verifier, shown, pinned, served.data, isWaiting],
   );
   const bundle = useMemo(() => attempt(() => JSON.parse(text) as Bundle), [text]);
+  const choice = verifier !== null && (
+    <TrustChoice
+      network={network}
+      isPinned={pinned !== null}
+      verifier={verifier}
+      onPinned={setPinned}
+    />
+  );
   return (
     <div className="columns evidence">
       <div>
         {loadError !== null ? (
           <ReloadError error={loadError} />
-        ) : outcome === null ? (
+        ) : outcome === null || verifier === null ? (
           <Loading />
         ) : outcome instanceof Error ? (
-          <ErrorMessage error={outcome} />
+          <>
+            <ErrorMessage error={outcome} />
+            {choice}
+          </>
         ) : (
           <>
-            <Verdict verified={outcome} trust={trust} forgery={forgery} />
-            <Section
-              title="Checks"
-              aside={`in this browser, ${Math.max(1, Math.round(outcome.tookMs))} ms, no network`}
-            >
-              <details>
-                <summary>All {outcome.checks.length} checks in detail</summary>
-                <CheckList checks={outcome.checks} />
-              </details>
-            </Section>
-            {outcome.passed && (
-              <Section title="Limits of this proof">
-                <ul className="plain">
-                  {outcome.notProven.map((what) => (
-                    <li key={what}>{what}</li>
-                  ))}
-                </ul>
-              </Section>
-            )}
+            {outcome.answer?.outages.map((outage) => (
+              <Answer key={outage.incident} outage={outage} verifier={verifier} />
+            ))}
+            <Verdict verified={outcome} forgery={forgery}>
+              {choice}
+            </Verdict>
+            <Details verified={outcome} />
           </>
         )}
       </div>
       <div>
-        <TrustChoice network={network} trust={trust} verifier={verifier} onPinned={setPinned} />
         {bundle instanceof Error ? (
           <ErrorMessage error={new Error(`The evidence of ${id} is not JSON: ${bundle.message}`)} />
         ) : (
@@ -125,6 +129,32 @@ function Verification({ id, text }: VerificationProps) {
         <Downloads id={id} />
       </div>
     </div>
+  );
+}
+
+function Details({ verified }: { readonly verified: Verified }) {
+  return (
+    <>
+      {' '}
+      <Section
+        title="Checks"
+        aside={`in this browser, ${Math.max(1, Math.round(verified.tookMs))} ms, no network`}
+      >
+        <details>
+          <summary>All {verified.checks.length} checks in detail</summary>
+          <CheckList checks={verified.checks} />
+        </details>
+      </Section>
+      {verified.passed && (
+        <Section title="Limits of this proof">
+          <ul className="plain">
+            {verified.notProven.map((what) => (
+              <li key={what}>{what}</li>
+            ))}
+          </ul>
+        </Section>
+      )}
+    </>
   );
 }
 
@@ -156,7 +186,7 @@ function Downloads({ id }: { readonly id: string }) {
       </ul>
       <p className="muted">On another machine, with no network:</p>
       <Copyable
-        text={`trustmonitor verify ${file} --root root.json`}
+        text={`trustmonitor verify ${file} --root FINGERPRINT`}
         label="the command that verifies"
       />
       <p className="muted">

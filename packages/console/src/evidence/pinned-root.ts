@@ -1,4 +1,4 @@
-/** The root that this browser trusts, by network. It comes from the user, never the server. */
+/** The fingerprint or root file that this browser trusts, by network. It comes from the user, never the server. */
 const keyOf = (network: string): string => `pinned-root:${network}`;
 
 export const pinnedRoot = (network: string): string | null =>

@@ -3,26 +3,22 @@ import { decodeText } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { pinRoot } from './pinned-root.ts';
 import { asError } from '../model/errors.ts';
-import { ErrorMessage, Section } from '../parts/basics.tsx';
-import { TextArea } from '../parts/field.tsx';
-
-/** `pinned`: supplied by the user. `served`: supplied by the server being checked. */
-export type Trust = 'pinned' | 'served';
+import { ErrorMessage } from '../parts/basics.tsx';
+import { Field } from '../parts/field.tsx';
 
 interface TrustProps {
   readonly network: string;
-  readonly trust: Trust;
-  readonly verifier: { readRoot: (text: string) => unknown } | null;
+  readonly isPinned: boolean;
+  readonly verifier: { readKnown: (text: string) => unknown };
   readonly onPinned: (text: string | null) => void;
 }
 
-export function TrustChoice({ network, trust, verifier, onPinned }: TrustProps) {
+export function TrustChoice({ network, isPinned, verifier, onPinned }: TrustProps) {
   const [text, setText] = useState('');
   const [error, setError] = useState<Error | null>(null);
   const pin = (given: string): void => {
-    if (verifier === null) return;
     try {
-      verifier.readRoot(given);
+      verifier.readKnown(given);
       pinRoot(network, given);
       setError(null);
       setText('');
@@ -35,49 +31,54 @@ export function TrustChoice({ network, trust, verifier, onPinned }: TrustProps) 
     pinRoot(network, null);
     onPinned(null);
   };
+  if (isPinned) {
+    return (
+      <div className="actions">
+        <span>This browser remembers your key for {network}.</span>
+        <button type="button" onClick={unpin}>
+          Forget key
+        </button>
+      </div>
+    );
+  }
   return (
-    <Section title="Trusted key">
-      {trust === 'pinned' ? (
-        <>
-          <p>
-            A root for <b>{network}</b> is pinned in this browser. Whatever this server says, only
-            what that root vouches for passes.
-          </p>
-          <button type="button" onClick={unpin}>
-            Remove
-          </button>
-        </>
-      ) : (
-        <>
-          <p>
-            The root comes from this server.{' '}
-            <b>That proves that the file is consistent, and no more.</b> Choose or paste the root
-            file that the operator gave you through a separate channel.
-          </p>
-          <TextArea label="Root file" value={text} onValue={setText} rows={3} />
-          <div className="actions">
-            <button type="button" disabled={text.trim() === ''} onClick={() => pin(text)}>
-              Trust this key
-            </button>
-            <label className="button">
-              Choose a file
-              <input
-                type="file"
-                className="spoken"
-                accept=".json,application/json"
-                onChange={(event) => {
-                  const file = event.target.files?.[0];
-                  file
-                    ?.arrayBuffer()
-                    .then((bytes) => pin(decodeText(new Uint8Array(bytes), file.name)))
-                    .catch((fault: unknown) => setError(asError(fault)));
-                }}
-              />
-            </label>
-          </div>
-          <ErrorMessage error={error} />
-        </>
-      )}
-    </Section>
+    <>
+      <Field
+        label="Fingerprint or root file"
+        placeholder="Paste the fingerprint from your contract"
+        value={text}
+        onValue={setText}
+        onKeyDown={({ key }) => {
+          if (key === 'Enter') pin(text);
+        }}
+        hint="On the server, “trustmonitor keys root --fingerprint” prints it."
+      />
+      <div className="actions">
+        <button
+          type="button"
+          className="primary"
+          disabled={text.trim() === ''}
+          onClick={() => pin(text)}
+        >
+          Compare
+        </button>
+        <label className="button">
+          Choose root file
+          <input
+            type="file"
+            className="spoken"
+            accept=".json,application/json"
+            onChange={(event) => {
+              const file = event.target.files?.[0];
+              file
+                ?.arrayBuffer()
+                .then((bytes) => pin(decodeText(new Uint8Array(bytes), file.name)))
+                .catch((fault: unknown) => setError(asError(fault)));
+            }}
+          />
+        </label>
+      </div>
+      <ErrorMessage error={error} />
+    </>
   );
 }

@@ -3,13 +3,19 @@ import {
   CHECKS,
   FURTHER_CHECKS,
   NOT_PROVEN,
+  SIGHTING_COLUMNS,
+  isFingerprint,
   nobleVerifier,
-  verifyBundle,
+  readProof,
+  sightingInWords,
   wasVacuous,
   type CheckResult,
   type Grade,
+  type Proof,
 } from '@trustmonitor/evidence';
-import { parserOf, RootFile, type IncidentStatement } from '@trustmonitor/protocol';
+import { parserOf, RootFile } from '@trustmonitor/protocol';
+
+export { SIGHTING_COLUMNS, sightingInWords };
 
 export interface ShownCheck {
   readonly code: string;
@@ -19,11 +25,9 @@ export interface ShownCheck {
   readonly detail: string;
 }
 
-export interface Verified {
+export interface Verified extends Pick<Proof, 'answer' | 'integrity' | 'key'> {
   readonly passed: boolean;
   readonly checks: readonly ShownCheck[];
-  /** With the times that agents and witnesses allow. Null unless all checks pass. */
-  readonly statement: IncidentStatement | null;
   readonly grade: Grade | null;
   readonly asOf: string | null;
   readonly digest: string;
@@ -33,18 +37,23 @@ export interface Verified {
 
 const rootParser = parserOf(RootFile);
 
-/** Throws the parser's coded error for an invalid root file. */
-export function readRoot(text: string): RootFile {
-  return rootParser.parseJson(text, 'the root file');
+/** A fingerprint or a root file. Throws for anything else. */
+export function readKnown(text: string): RootFile | string {
+  if (text.includes('{')) return rootParser.parseJson(text, 'the root file');
+  if (isFingerprint(text)) return text;
+  throw new Error('A fingerprint has 32 letters and digits.');
 }
 
-export function verify(text: string, root: RootFile): Verified {
+export function verify(text: string, pinned: string | null, served: string | null): Verified {
   const startedAt = performance.now();
-  const report = verifyBundle(new TextEncoder().encode(text), root, {
-    verifier: nobleVerifier,
-    nowMs: Date.now(),
-  });
-  const { statement, bounded } = report;
+  const { report, answer, integrity, key } = readProof(
+    new TextEncoder().encode(text),
+    {
+      known: pinned === null ? null : readKnown(pinned),
+      offered: served === null ? [] : [rootParser.parseJson(served, 'the root file')],
+    },
+    { verifier: nobleVerifier, nowMs: Date.now() },
+  );
   const made = new Map(report.checks.map((check) => [check.code, check]));
   return {
     passed: report.passed,
@@ -55,10 +64,9 @@ export function verify(text: string, root: RootFile): Verified {
       if (report.passed || code in FURTHER_CHECKS) return [];
       return [{ code, title, state: 'not-made' as const, detail: 'each check builds on the last' }];
     }),
-    statement: statement && {
-      ...statement,
-      predicate: bounded?.steps.at(-1) ?? statement.predicate,
-    },
+    answer,
+    integrity,
+    key,
     grade: report.grade,
     asOf: report.asOf?.at ?? null,
     digest: report.bundleDigest,

@@ -6,7 +6,7 @@ export function gradeCard({ level, colour, sentence, trust, raise, notes }: Grad
   const bars = [1, 2, 3].map((step) => element('i', step <= level ? { class: 'reached' } : {}));
   return element(
     'div',
-    { id: 'grade', class: `grade ${colour}` },
+    { class: `grade ${colour}` },
     element('p', { class: 'level' }, ...bars, element('span', {}, 'Strength of the evidence')),
     element('p', { class: 'sentence' }, trust),
     listOf(notes),

@@ -1,98 +1,96 @@
-/** The two files that a verification needs: chosen, dropped or pasted. */
-import { MAX_BUNDLE_BYTES } from '@trustmonitor/evidence';
-import {
-  RootFile,
-  TrustMonitorError,
-  asWritten,
-  decodeText,
-  parserOf,
-} from '@trustmonitor/protocol';
+/** The reader's files: chosen, dropped or pasted. */
+import { MAX_ROOT_FILE_BYTES } from '@trustmonitor/evidence';
+import { MAX_CONTAINER_BYTES, Unpacker, type Unpacked } from '@trustmonitor/evidence/files';
+import { RootFile, TrustMonitorError, decodeText, parserOf } from '@trustmonitor/protocol';
 import { find, type Mark } from './dom.ts';
 
-const MAX_ROOT_BYTES = 64 * 1024;
 const rootParser = parserOf(RootFile, 'input.malformed');
 
-export interface PinnedRoot {
-  readonly root: RootFile;
-  /** The root came from the server itself, not from the reader. */
-  readonly isServers: boolean;
-}
-
-export interface GivenBundle {
-  readonly name: string;
-  readonly bytes: Uint8Array;
-}
+/** A dropped folder comes as an entry, and a chosen one as its files. */
+type Chosen = File | FileSystemEntry;
 
 /** Calls `take` with each valid root file, and with null for an invalid one. */
-export function takeRoot(take: (pinned: PinnedRoot | null) => void): void {
-  const use = (text: string, from: string, isServers: boolean): void => {
+export function takeRoot(take: (root: RootFile | null) => void): void {
+  const use = async (source: Blob | FileSystemEntry, from: string): Promise<void> => {
     try {
+      const text = decodeText(await readStart(source, MAX_ROOT_FILE_BYTES));
       const root = rootParser.parseJson(text, 'the root file');
       const count = `${root.threshold} of ${root.keys.length} root keys`;
-      if (isServers)
-        showState('root-state', 'warn', `Unverified: ${root.network}, as ${from} says`);
-      else showState('root-state', 'pass', `Network ${root.network}, ${count}, from ${from}`);
-      take({ root, isServers });
+      showState('root-state', 'pass', `Network ${root.network}, ${count}, from ${from}`);
+      take(root);
     } catch (error) {
       showState('root-state', 'fail', `Not a root file: ${reasonOf(error)}`);
       take(null);
     }
   };
-  onFile('root-panel', 'root-file', MAX_ROOT_BYTES, 'root-state', (name, bytes) =>
-    use(decodeText(bytes), name, false),
-  );
-  find('root-use', HTMLButtonElement).addEventListener('click', () =>
-    use(find('root-text', HTMLTextAreaElement).value, 'the text', false),
-  );
-  offerServers((text) => use(text, 'this server', true));
-}
-
-/** A page opened from disk has no server to ask. */
-function offerServers(use: (text: string) => void): void {
-  if (!location.protocol.startsWith('http')) return;
-  find('server-root', HTMLDetailsElement).hidden = false;
-  find('root-server', HTMLButtonElement).addEventListener('click', () => {
-    fetch('/v1/keys/root')
-      .then(async (answer) => use(await answer.text()))
-      .catch(() => showState('root-state', 'fail', 'Cannot reach the server'));
+  onFiles('root-panel', ['root-file'], (first) => void use(first, first.name));
+  find('root-use', HTMLButtonElement).addEventListener('click', () => {
+    void use(new Blob([find('root-text', HTMLTextAreaElement).value]), 'the text');
   });
 }
 
-export function takeBundle(take: (bundle: GivenBundle) => void): void {
-  onFile('bundle-panel', 'bundle-file', MAX_BUNDLE_BYTES, 'bundle-state', (name, bytes) => {
-    showState('bundle-state', 'pass', `${name}, ${bytes.length.toLocaleString('en')} bytes`);
-    take({ name, bytes: asWritten(bytes) });
-  });
-}
-
-function onFile(
-  panelId: string,
-  inputId: string,
-  maxBytes: number,
-  stateId: string,
-  take: (name: string, bytes: Uint8Array) => void,
-): void {
-  const read = async (file: File | undefined): Promise<void> => {
-    if (file === undefined) return;
-    if (file.size > maxBytes) {
-      showState(
-        stateId,
-        'fail',
-        `${file.name} is larger than ${maxBytes.toLocaleString('en')} bytes`,
-      );
-      return;
+/** Calls `take` with null at once, so that no earlier result stands beside the new files. */
+export function takeEvidence(take: (given: Unpacked | null) => void): void {
+  let latest: Unpacker | undefined;
+  const use = async (all: readonly Chosen[]): Promise<void> => {
+    const unpacker = new Unpacker();
+    latest = unpacker;
+    take(null);
+    showState(
+      'bundle-state',
+      'skip',
+      all.length > 3 ? `${all.length} files` : all.map(({ name }) => name).join(', '),
+    );
+    try {
+      for (const one of all) await add(unpacker, one);
+      if (latest === unpacker) take(unpacker);
+    } catch (error) {
+      if (latest === unpacker) showState('bundle-state', 'fail', `Not checked: ${reasonOf(error)}`);
     }
-    take(file.name, new Uint8Array(await file.arrayBuffer()));
   };
-  const start = (file: File | undefined): void => {
-    read(file).catch(() => showState(stateId, 'fail', 'The file cannot be read'));
+  onFiles('bundle-panel', ['bundle-file', 'bundle-folder'], (...all) => void use(all));
+}
+
+async function add(unpacker: Unpacker, one: Chosen): Promise<void> {
+  if (!(one instanceof File) && one.isDirectory) {
+    const reader = (one as FileSystemDirectoryEntry).createReader();
+    const next = () =>
+      new Promise<FileSystemEntry[]>((resolve, reject) => reader.readEntries(resolve, reject));
+    for (let entries = await next(); entries.length > 0; entries = await next()) {
+      for (const entry of entries) await add(unpacker, entry);
+    }
+    return;
+  }
+  const path = one instanceof File ? one.webkitRelativePath || one.name : one.fullPath.slice(1);
+  if (path.includes('/') && !Unpacker.wants(path)) unpacker.skip(path);
+  else unpacker.add(path, await readStart(one, MAX_CONTAINER_BYTES + 1));
+}
+
+async function readStart(source: Blob | FileSystemEntry, maxBytes: number): Promise<Uint8Array> {
+  const blob =
+    source instanceof Blob
+      ? source
+      : await new Promise<File>((resolve, reject) =>
+          (source as FileSystemFileEntry).file(resolve, reject),
+        );
+  return new Uint8Array(await blob.slice(0, maxBytes).arrayBuffer());
+}
+
+function onFiles(
+  panelId: string,
+  inputIds: readonly string[],
+  take: (first: Chosen, ...more: Chosen[]) => void,
+): void {
+  const start = ([first, ...more]: readonly Chosen[]): void => {
+    if (first !== undefined) take(first, ...more);
   };
-  const input = find(inputId, HTMLInputElement);
-  input.addEventListener('change', () => {
-    start(input.files?.[0]);
-    // Lets the reader choose the same file again.
-    input.value = '';
-  });
+  for (const input of inputIds.map((id) => find(id, HTMLInputElement))) {
+    input.addEventListener('change', () => {
+      start([...(input.files ?? [])]);
+      // Lets the reader choose the same file again.
+      input.value = '';
+    });
+  }
   const panel = find(panelId, HTMLElement);
   for (const type of ['dragenter', 'dragover'] as const) {
     panel.addEventListener(type, (event) => {
@@ -104,8 +102,14 @@ function onFile(
   panel.addEventListener('drop', (event) => {
     event.preventDefault();
     panel.classList.remove('over');
-    start(event.dataTransfer?.files[0]);
+    start([...(event.dataTransfer?.items ?? [])].flatMap(asChosen));
   });
+}
+
+function asChosen(item: DataTransferItem): Chosen[] {
+  const entry = item.webkitGetAsEntry();
+  const chosen = entry?.isDirectory === true ? entry : item.getAsFile();
+  return chosen === null ? [] : [chosen];
 }
 
 function showState(id: string, mark: Mark, text: string): void {
@@ -115,5 +119,7 @@ function showState(id: string, mark: Mark, text: string): void {
 }
 
 function reasonOf(error: unknown): string {
-  return error instanceof TrustMonitorError ? error.message : 'it cannot be read';
+  return error instanceof TrustMonitorError
+    ? error.message
+    : 'the browser cannot read it. Choose it with the button instead';
 }

@@ -1,39 +1,54 @@
-/** The page: two files in, a verdict out. Nothing leaves the device. */
+/** The page: evidence and a fingerprint in, the answer out. Nothing leaves the device. */
 import type { Authorities } from '@trustmonitor/evidence';
+import type { Unpacked } from '@trustmonitor/evidence/files';
+import type { RootFile } from '@trustmonitor/protocol';
 import { authorityInput } from './authority.ts';
-import { find } from './dom.ts';
-import { takeBundle, takeRoot, type GivenBundle, type PinnedRoot } from './inputs.ts';
-import { renderResult } from './result.ts';
+import { fingerprintField } from './cards.ts';
+import { element, find } from './dom.ts';
+import { takeEvidence, takeRoot } from './inputs.ts';
+import { renderResult, type Checked } from './result.ts';
 import { verifyFile } from './verified.ts';
 
-let pinned: PinnedRoot | null = null;
-let bundle: GivenBundle | null = null;
-let authorities: Authorities | undefined;
-
-function verify(): void {
-  const result = find('result', HTMLElement);
-  result.hidden = pinned === null || bundle === null;
-  if (pinned === null || bundle === null) return;
-  const verified = verifyFile(bundle.bytes, pinned.root, authorities);
-  result.replaceChildren(
-    ...renderResult({ verified, file: bundle.name, isServersRoot: pinned.isServers }),
-  );
-  find('verdict', HTMLElement).focus();
+interface Inputs {
+  readonly given: Unpacked | null;
+  readonly fingerprint: string | null;
+  readonly root: RootFile | null;
+  readonly authorities?: Authorities | undefined;
 }
 
-takeRoot((given) => {
-  pinned = given;
-  verify();
-});
-takeBundle((given) => {
-  bundle = given;
-  verify();
-});
+let latest: Inputs = { given: null, fingerprint: null, root: null };
+
+async function verify(change: Partial<Inputs>): Promise<void> {
+  const inputs = { ...latest, ...change };
+  latest = inputs;
+  const { given, fingerprint, root, authorities } = inputs;
+  const result = find('result', HTMLElement);
+  result.hidden = given === null;
+  if (given === null) return;
+  // Beside a fingerprint, a root file counts only if it matches.
+  const trust = {
+    known: fingerprint ?? root,
+    offered: [...(root === null ? [] : [root]), ...given.roots],
+  };
+  const all: Checked[] = [];
+  for (const file of given.evidence) {
+    if (all.length > 0) {
+      const progress = `Checking file ${all.length + 1} of ${given.evidence.length} …`;
+      result.replaceChildren(element('p', {}, progress));
+      await new Promise((resolve) => setTimeout(resolve));
+      if (latest !== inputs) return;
+    }
+    all.push({ file, proof: verifyFile(file.bytes, trust, authorities) });
+  }
+  result.replaceChildren(...renderResult(all, given));
+  if (change.fingerprint !== null) find('verdict', HTMLElement).focus();
+}
+
+takeEvidence((given) => void verify({ given }));
+takeRoot((root) => void verify({ root }));
+find('known', HTMLElement).append(fingerprintField((fingerprint) => void verify({ fingerprint })));
 find('authority', HTMLElement).append(
-  authorityInput((given) => {
-    authorities = given;
-    verify();
-  }),
+  authorityInput((authorities) => void verify({ authorities })),
 );
 
 // A file dropped outside the panels must not replace the page.

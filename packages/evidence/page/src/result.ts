@@ -1,129 +1,147 @@
-/** Renders a verification: its outcome, its checks and its limits. */
+/** Renders what the reader's files say: the answer, whether they are intact, whose key signed them, and the details. */
 import {
-  CHECKS,
-  FURTHER_CHECKS,
-  REPORT_CHECKS,
-  wasVacuous,
-  type CheckCode,
-  type CheckResult,
-  type VerificationReport,
+  historyOf,
+  PDF_PAGES_UNSIGNED,
+  reportDetails,
+  sourceOfAsOf,
+  type Proof,
 } from '@trustmonitor/evidence';
-import { definitions, element, heading, markOf, type Mark } from './dom.ts';
+import type { EvidenceFile, Unpacked } from '@trustmonitor/evidence/files';
+import { card, keyCard } from './cards.ts';
+import { checksOf, limitsOf } from './checks.ts';
+import { definitions, element, markOf, type Mark } from './dom.ts';
 import { gradeCard } from './grade.ts';
-import type { Verified } from './verified.ts';
+import { sightingsOf } from './sightings.ts';
 
-export interface Outcome {
-  readonly verified: Verified;
-  readonly file: string;
-  /** Checked against a root that the server itself handed out. */
-  readonly isServersRoot: boolean;
+export interface Checked {
+  readonly file: EvidenceFile;
+  readonly proof: Proof;
 }
 
-export function renderResult({ verified, file, isServersRoot }: Outcome): Node[] {
-  const { report, facts, openEnds } = verified;
+const PAGES = {
+  mark: 'warn',
+  title: 'Compare the PDF’s pages yourself',
+  text: PDF_PAGES_UNSIGNED,
+} as const;
+
+export function renderResult(all: readonly Checked[], { refused, skipped }: Unpacked): Node[] {
+  const [mark, title] = conclude(all, refused.length);
+  const isAlone = all.length + refused.length === 1;
+  const failedFirst = all.toSorted(
+    (a, b) => Number(a.proof.report.passed) - Number(b.proof.report.passed),
+  );
   return [
-    bannerOf(report, file, isServersRoot),
-    ...(report.grade === null ? [] : [gradeCard(report.grade)]),
-    ...(facts.length === 0 ? [] : [heading('What it says'), definitions(facts)]),
-    heading('What was checked'),
-    checksOf(verified),
-    ...(report.passed ? openEnds.flatMap(([title, ends]) => endsOf(title, ends)) : []),
-    heading('The file'),
-    definitions([
-      ['Name', file],
-      ['SHA-256', report.bundleDigest],
-    ]),
+    // Takes the focus, so that keyboards and screen readers land on the result.
+    element('h2', { tabindex: '-1', id: 'verdict', class: mark }, markOf(mark), title),
+    ...refused.map(({ name, reason }) =>
+      card('refused', {
+        mark: 'fail',
+        title: name,
+        text: `It cannot be verified, because ${reason}.`,
+      }),
+    ),
+    ...(!isAlone && all.some(({ file }) => file.pdf !== null) ? [card('pages', PAGES)] : []),
+    ...failedFirst.flatMap((one) => (isAlone ? renderFile(one) : [foldFile(one)])),
+    ...(skipped.length === 0
+      ? []
+      : [
+          element(
+            'p',
+            { class: 'hint' },
+            `Skipped, because they are no evidence files: ${skipped.join(', ')}`,
+          ),
+        ]),
   ];
 }
 
-function bannerOf(report: VerificationReport<object>, file: string, isServersRoot: boolean): Node {
-  const { mark, title, text } = endingOf(report, file, isServersRoot);
-  // Takes the focus, so that keyboards and screen readers land on the result.
-  const words = element('h2', { tabindex: '-1', id: 'verdict' }, title);
-  return element('div', { class: `banner ${mark}` }, markOf(mark), words, element('p', {}, text));
+function conclude(all: readonly Checked[], refused: number): [Mark, string] {
+  const total = all.length + refused;
+  const failed = refused + all.filter(({ proof }) => !proof.report.passed).length;
+  if (total === 0) return ['fail', 'No evidence in these files'];
+  if (failed > 0 && total > 1) return ['fail', `Not verified: ${failed} of ${total} files`];
+  if (failed > 0)
+    return [
+      'fail',
+      all[0]?.proof.report.malformed === true ? 'Not an evidence bundle' : 'Not verified',
+    ];
+  const hasPdf = all.some(({ file }) => file.pdf !== null);
+  if (all.some(({ proof }) => proof.key?.state !== 'known')) {
+    return [
+      'warn',
+      `${hasPdf ? 'The signed figures are intact' : 'Intact'}, but the key is not compared yet`,
+    ];
+  }
+  if (hasPdf) return ['warn', 'The signed figures are verified. The pages of a PDF are not'];
+  return ['pass', total === 1 ? 'Verified' : `Verified: all ${total} files`];
 }
 
-function endingOf(
-  { passed, malformed, checks }: VerificationReport<object>,
-  file: string,
-  isServersRoot: boolean,
-): { mark: Mark; title: string; text: string } {
-  if (passed && isServersRoot) {
-    return {
-      mark: 'warn',
-      title: 'Consistent, but nobody you trust vouches for it',
-      text: 'Every check holds against the root that this server offered. Verify again with a root file from the operator.',
-    };
-  }
-  if (passed) {
-    return {
-      mark: 'pass',
-      title: 'Verified',
-      text: `${holdingOf(checks)} ${file} is what the network signed.`,
-    };
-  }
-  if (malformed) {
-    return {
-      mark: 'fail',
-      title: 'Not an evidence bundle',
-      text: `${file} is neither a bundle nor an uptime report, or was damaged on its way. There is nothing to verify.`,
-    };
-  }
-  const failed = checks.find(({ ok }) => !ok);
-  return {
-    mark: 'fail',
-    title: 'Not verified',
-    text: `A check failed (${failed?.code ?? ''}). Do not rely on anything that this file says.`,
-  };
-}
-
-export function holdingOf(checks: readonly CheckResult[]): string {
-  const vacuous = checks.filter(wasVacuous).length;
-  if (vacuous === 0) return `All ${checks.length} checks hold.`;
-  return `${checks.length - vacuous} checks hold, ${vacuous} had nothing to check (see below).`;
-}
-
-export function checksOf({ report: { checks, passed }, codes }: Verified): Node {
-  const made = checks.map((check) => checkItem(check.code, markFor(check), check.detail));
-  const done = new Set(checks.map(({ code }) => code));
-  // A passed bundle may need fewer checks: a network without a log has none of its checks.
-  const skipped = passed ? [] : codes.filter((code) => !done.has(code));
-  const rest = skipped.map((code) =>
-    checkItem(code, 'skip', 'not checked: each builds on the last'),
+function foldFile(checked: Checked): Node {
+  const { file, proof } = checked;
+  const { answer, key, integrity } = proof;
+  const { mark, title } = integrity.mark === 'fail' ? integrity : (key ?? integrity);
+  const words = element(
+    'span',
+    {},
+    element('bdi', {}, answer?.headline ?? title),
+    element('span', { class: 'hint' }, file.name),
   );
-  return element('ol', { class: 'checks' }, ...made, ...rest);
-}
-
-/** A vacuous check gets no tick. */
-function markFor(check: CheckResult): Mark {
-  if (!check.ok) return 'fail';
-  return wasVacuous(check) ? 'skip' : 'pass';
-}
-
-const SPOKEN: Readonly<Record<Mark, string>> = {
-  pass: 'Holds: ',
-  fail: 'Fails: ',
-  skip: 'Not checked: ',
-  warn: 'Caution: ',
-};
-
-const TITLES: Readonly<Record<CheckCode, string>> = {
-  ...REPORT_CHECKS,
-  ...CHECKS,
-  ...FURTHER_CHECKS,
-};
-
-function checkItem(code: CheckCode, mark: Mark, detail: string): Node {
   return element(
-    'li',
-    { class: mark, 'data-code': code },
-    markOf(mark),
-    element('span', {}, element('span', { class: 'spoken' }, SPOKEN[mark]), TITLES[code]),
-    element('span', { class: 'detail' }, element('code', {}, code), ` · ${detail}`),
+    'details',
+    { class: 'file' },
+    element('summary', { class: mark }, markOf(mark), words),
+    ...renderFile(checked),
   );
 }
 
-export function endsOf(title: string, ends: readonly string[]): Node[] {
-  const items = ends.map((what) => element('li', {}, what));
-  return [heading(title), element('ul', { class: 'open-ends' }, ...items)];
+function renderFile({ file, proof }: Checked): Node[] {
+  const { answer, integrity, key, report } = proof;
+  const enter = element('p', {}, element('a', { href: '#fingerprint' }, 'Enter your fingerprint'));
+  const fold = (title: string, ...content: readonly Node[]): Node =>
+    element('details', { class: 'more' }, element('summary', {}, title), ...content);
+  const title =
+    file.pdf === null ? integrity.title : integrity.title.replace('The file', 'The attachment');
+  return [
+    ...renderAnswer(proof),
+    ...(answer === null || file.pdf === null ? [] : [card('pages', PAGES)]),
+    card('integrity', { ...integrity, title }),
+    ...(key === null ? [] : [keyCard(key, ...(key.state === 'unknown' ? [enter] : []))]),
+    ...(answer === null || report.grade === null
+      ? []
+      : [
+          gradeCard({ ...report.grade, trust: answer.trust }),
+          fold('Limits of this proof', ...limitsOf(proof)),
+        ]),
+    fold('All checks', checksOf(proof)),
+    fold(
+      'Details',
+      definitions([...listDetails(proof), ['File', file.name], ['SHA-256', report.bundleDigest]]),
+    ),
+  ];
+}
+
+function renderAnswer({ kind, answer }: Proof): Node[] {
+  if (answer === null) return [];
+  return [
+    element('h3', { class: 'headline' }, element('bdi', {}, answer.headline)),
+    definitions(answer.facts),
+    ...(kind === 'incident' ? answer.outages.flatMap(sightingsOf) : []),
+  ];
+}
+
+function listDetails({ kind, report }: Proof): (readonly [string, string])[] {
+  if (report.statement === null || report.asOf === null) return [];
+  const { monitor, network } = report.statement.predicate;
+  const common = [
+    ['Monitor', monitor],
+    ['Network', network],
+    ['As of', `${report.asOf.at} (${sourceOfAsOf(report.asOf)})`],
+  ] as const;
+  if (kind === 'incident') {
+    const { incident, policy, amendment } = report.statement.predicate;
+    const manual = amendment === undefined ? [] : [['By hand', amendment.reason] as const];
+    return [...common, ['Incident', incident], ['Quorum', policy.quorum], ...manual];
+  }
+  const { predicate } = report.statement;
+  const history = historyOf(predicate).map(({ at, words }) => [at, words] as const);
+  return [...common, ...reportDetails(predicate, report.uncountedMs), ...history];
 }

@@ -26,7 +26,7 @@ const MISTAKES = [
   ],
   [
     /^%PDF-/,
-    'the file is a PDF, and the evidence is attached to it: save the attachment with a PDF reader or `pdfdetach -saveall`, and verify that',
+    'the file is a PDF, and the evidence is attached to it: give the PDF itself to `trustmonitor verify`',
   ],
   [/^\s*</, 'the file is a web page: download the evidence that it links to'],
 ] as const;

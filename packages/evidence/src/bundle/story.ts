@@ -3,7 +3,7 @@ import {
   targetOf,
   formatSpan,
   isPush,
-  type Bundle,
+  type IncidentEvidence,
   type IncidentPredicate,
   type IncidentStatement,
   type Result,
@@ -11,6 +11,8 @@ import {
 } from '@trustmonitor/protocol';
 import { checkDigest } from '../digest.ts';
 import { boundIncident, type BoundedIncident } from '../uptime/bounds.ts';
+import { startOf } from '../uptime/least-downtime.ts';
+import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { isLocalGroup, machineIn } from '../record/machine.ts';
 import { statementsOf } from './build.ts';
 
@@ -21,8 +23,15 @@ export interface Story {
   readonly happened: string;
   /** Its end: `confirmed from 3 regions`. */
   readonly confirmation: string;
+  readonly incident: string;
   readonly monitor: string;
   readonly target: string;
+  /** The first failed check and the first good one, as reports count them. Durations lie between these. */
+  readonly beganAtMs: number;
+  readonly endedAtMs: number | null;
+  /** Checks ended it, and no pause or person. */
+  readonly isSeenUp: boolean;
+  /** When it was confirmed. */
   readonly openedAtMs: number;
   /** Null for an incident that had not ended when the newest record was made. */
   readonly resolvedAtMs: number | null;
@@ -50,10 +59,23 @@ export interface Witnessing {
   readonly votes: readonly { readonly atMs: number; readonly vote: Vote }[];
   /** Its result in the confirming round; null if it did not respond. */
   readonly seen: string | null;
+  /** Its first failure, or else its first answer during the outage. */
+  readonly beginning: Sighting | null;
+  /** Its first good result of the recovery, or else its first answer then. */
+  readonly end: Sighting | null;
+}
+
+/** A signed result, by its agent's clock. */
+export interface Sighting {
+  readonly at: string;
+  readonly vote: Vote;
+  readonly seen: string;
 }
 
 export interface Step {
   readonly atMs: number;
+  /** Its first check, from which its verdict counts. */
+  readonly sinceMs: number;
   readonly words: string;
   readonly verdict: IncidentPredicate['verdict'];
   /** Written by a person, without votes. */
@@ -71,7 +93,7 @@ export interface Answer {
 }
 
 /** `bounded` is from the bundle's verification. Without it, only the votes bound the times, and no witness. */
-export function storyOf(bundle: Bundle, bounded?: BoundedIncident): Story {
+export function storyOf(bundle: IncidentEvidence, bounded?: BoundedIncident): Story {
   const records = statementsOf([...bundle.chain, bundle.incident]);
   const results = bundle.votes.map(({ leaf }) => JSON.parse(leaf) as Result);
   const { steps, doubts } = bounded ?? boundByVotes(records, results, bundle);
@@ -79,17 +101,22 @@ export function storyOf(bundle: Bundle, bounded?: BoundedIncident): Story {
   const subject = records.at(-1)?.subject[0];
   const check = bundle.definitions.find((one) => checkDigest(one) === subject?.digest.sha256);
   const target = check === undefined ? (subject?.name ?? last.monitor) : targetOf(check);
+  const isMoved = doubts.length > 0;
   let latestMs = 0;
   const told = steps.map((predicate, i) => {
     const step = stepOf(predicate, steps[i - 1], results);
+    // Where a time is in doubt, only the bounded confirmations count.
+    const startsMs = isMoved ? [] : predicate.rounds.map(startOf);
     // The network's clock may have been set back between two steps.
+    const sinceMs = Math.max(latestMs, Math.min(step.atMs, ...startsMs));
     latestMs = Math.max(latestMs, step.atMs);
-    return { ...step, atMs: latestMs };
+    return { ...step, atMs: latestMs, sinceMs };
   });
-  const phases = phasesOf(told, Date.parse(last.resolvedAt ?? last.recordedAt));
-  const isMoved = doubts.length > 0;
+  const beganAtMs = told[0]?.sinceMs ?? Date.parse(first.openedAt);
+  const endedAtMs = told[steps.findIndex(({ resolvedAt }) => resolvedAt !== null)]?.sinceMs ?? null;
+  const phases = phasesOf(told, endedAtMs ?? Date.parse(last.recordedAt));
   const happened = whatHappened(phases, last, isMoved);
-  const day = last.resolvedAt === null ? '' : ` on ${dayOf(last.openedAt)}`;
+  const day = last.resolvedAt === null ? '' : ` on ${dayOf(beganAtMs)}`;
   const confirmation = confirmationOf(
     steps.find(({ verdict }) => verdict === 'down') ?? first,
     results,
@@ -98,8 +125,12 @@ export function storyOf(bundle: Bundle, bounded?: BoundedIncident): Story {
     headline: `${target} ${happened}${day}, ${confirmation}`,
     happened,
     confirmation,
+    incident: last.incident,
     monitor: last.monitor,
     target,
+    beganAtMs,
+    endedAtMs,
+    isSeenUp: steps.some(({ step }) => step === 'resolve'),
     openedAtMs: Date.parse(last.openedAt),
     resolvedAtMs: last.resolvedAt === null ? null : Date.parse(last.resolvedAt),
     recordedAtMs: Date.parse(last.recordedAt),
@@ -113,7 +144,7 @@ export function storyOf(bundle: Bundle, bounded?: BoundedIncident): Story {
 function boundByVotes(
   records: readonly IncidentStatement[],
   results: readonly Result[],
-  { definitions }: Bundle,
+  { definitions }: IncidentEvidence,
 ): BoundedIncident {
   const timeouts = new Map(definitions.map((one) => [checkDigest(one), one.timeoutMs]));
   const [first, ...later] = records.map(({ subject, predicate }) => ({
@@ -128,14 +159,24 @@ function boundByVotes(
 /** Records that repeat a verdict continue its phase. An open incident's last phase ends at its newest record. */
 function phasesOf(steps: readonly Step[], endMs: number): Phase[] {
   const changes = steps.filter(
-    ({ verdict, atMs }, i) => verdict !== steps[i - 1]?.verdict && atMs <= endMs,
+    ({ verdict, sinceMs }, i) => verdict !== steps[i - 1]?.verdict && sinceMs <= endMs,
   );
-  return changes.flatMap(({ verdict, atMs }, i) =>
+  return changes.flatMap(({ verdict, sinceMs }, i) =>
     verdict === 'down' || verdict === 'partial'
-      ? [{ verdict, fromMs: atMs, toMs: changes[i + 1]?.atMs ?? endMs }]
+      ? [{ verdict, fromMs: sinceMs, toMs: changes[i + 1]?.sinceMs ?? endMs }]
       : [],
   );
 }
+
+export const timeIn = (phases: readonly Phase[], state: Phase['verdict']): number =>
+  phases.reduce(
+    (sum, { verdict, fromMs, toMs }) => sum + (verdict === state ? toMs - fromMs : 0),
+    0,
+  );
+
+/** A record lists only some rounds, so a good one long before the confirmation may have been a lull in the outage. */
+export const isConfirmedLate = (endedAtMs: number, resolvedAtMs: number): boolean =>
+  resolvedAtMs - endedAtMs > MAX_CLOCK_SKEW_MS;
 
 const STATES = { down: 'down', partial: 'unreachable from some regions' } as const;
 
@@ -144,11 +185,13 @@ function whatHappened(phases: readonly Phase[], last: IncidentPredicate, isMoved
   if (last.resolvedAt === null && now !== undefined) {
     return `has been ${STATES[now.verdict]} since ${timeOf(now.fromMs)} UTC on ${dayOf(now.fromMs)}`;
   }
+  const isLate = now !== undefined && isConfirmedLate(now.toMs, Date.parse(last.resolvedAt ?? ''));
   const parts = (['down', 'partial'] as const).flatMap((state) => {
     const own = phases.filter(({ verdict }) => verdict === state);
-    const ms = own.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+    const ms = timeIn(own, state);
     // A pause or a person ended the incident, and nobody saw the outage end.
-    const bound = last.verdict === state && !isMoved ? 'at least ' : '';
+    const bound =
+      (last.verdict === state || (isLate && now.verdict === state)) && !isMoved ? 'at least ' : '';
     return own.length === 0 ? [] : [`${STATES[state]} for ${bound}${spanOf(ms)}`];
   });
   return `${isMoved ? 'counts as' : 'was'} ${parts.join(' and ')}`;
@@ -188,7 +231,7 @@ function stepOf(
   predicate: IncidentPredicate,
   before: IncidentPredicate | undefined,
   results: readonly Result[],
-): Step {
+): Omit<Step, 'sinceMs'> {
   const { step, verdict, recordedAt, resolvedAt, amendment, rounds } = predicate;
   const endedAt = before?.resolvedAt === null ? resolvedAt : null;
   const { down, members } = countOf(predicate);
@@ -236,6 +279,14 @@ function regionsOf(
     steps.flatMap((step) => step.members.map(({ region, group }) => [region, group])),
   );
   const seen = new Map(answersOf(first, results).map((one) => [one.region, one.seen]));
+  const during = resultsIn(
+    steps.filter(({ step }) => step !== 'resolve'),
+    results,
+  );
+  const after = resultsIn(
+    steps.filter(({ step }) => step === 'resolve'),
+    results,
+  );
   return [...members]
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([region, group]) => ({
@@ -246,7 +297,25 @@ function regionsOf(
         .filter((one) => one.region === region)
         .map(({ round, vote }) => ({ atMs: rounds.get(round) ?? 0, vote })),
       seen: seen.get(region) ?? null,
+      beginning: findSighting(during, region, 'down'),
+      end: findSighting(after, region, 'up'),
     }));
+}
+
+/** Oldest first. */
+function resultsIn(steps: readonly IncidentPredicate[], results: readonly Result[]): Result[] {
+  const rounds = new Set(steps.flatMap((step) => step.rounds.map(({ round }) => round)));
+  return results
+    .filter(({ round }) => rounds.has(round))
+    .toSorted((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt));
+}
+
+function findSighting(results: readonly Result[], region: string, vote: Vote): Sighting | null {
+  const own = results.filter((result) => result.region === region);
+  const found = own.find(({ outcome }) => outcome === vote) ?? own[0];
+  return found === undefined
+    ? null
+    : { at: found.startedAt, vote: found.outcome, seen: seenBy(found) };
 }
 
 function seenBy({ failure, response, durationMs }: Result): string {

@@ -13,9 +13,11 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { malformed, tooLarge } from '../errors.ts';
+import { ROOT_FILE_TYPE } from '../keyring/sign.ts';
 import { MAX_CONTAINER_BYTES, MAX_ROOT_FILE_BYTES } from '../limits.ts';
 import { printable } from '../verify/checklist.ts';
 import { Budget, mebibytes, type Entry } from './budget.ts';
+import { spell } from './pdf-syntax.ts';
 import { isPdf, listAttachments } from './pdf.ts';
 import { isZip, listZip } from './zip.ts';
 
@@ -50,6 +52,9 @@ export class Unpacker implements Unpacked {
   static wants(path: string): boolean {
     return /\.(?:json|pdf|zip)$/i.test(path) && !/(?:^|[/\\])\._[^/\\]*$/.test(path);
   }
+
+  /** A name as it is listed: safe for terminals and pages. */
+  static readonly label = printable;
 
   skip(name: string): void {
     this.#budget.countFile();
@@ -122,7 +127,11 @@ function asRootFile(bytes: Uint8Array): RootFile | null {
   if (bytes.length > MAX_ROOT_FILE_BYTES) return null;
   try {
     return rootParser.parseJson(decodeText(bytes));
-  } catch {
-    return null;
+  } catch (cause) {
+    if (!spell(asWritten(bytes)).includes(ROOT_FILE_TYPE)) return null;
+    throw malformed(
+      'it is a root file that was edited or damaged: ask the sender for the original',
+      cause,
+    );
   }
 }

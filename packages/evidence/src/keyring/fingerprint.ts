@@ -18,8 +18,11 @@ export function rootFingerprint(root: RootFile): string {
   const keys = root.keys.toSorted((a, b) => (a.kid < b.kid ? -1 : 1));
   const digest = sha256(canonicalBytes({ ...root, keys }));
   const letters = Array.from({ length: LETTERS }, (_, i) => ALPHABET[bitsAt(digest, i * BITS)]);
-  return letters.join('').replaceAll(/.{4}(?=.)/g, '$&-');
+  return formatFingerprint(letters.join(''));
 }
+
+export const formatFingerprint = (written: string): string =>
+  plain(written).replaceAll(/.{4}(?=.)/g, '$&-');
 
 function bitsAt(bytes: Uint8Array, from: number): number {
   const byte = from >> 3;

@@ -104,7 +104,8 @@ function requirePinned({ version }: KeyRing, digest: string, { keyring }: RootFi
   throw invalidKeyRing(`key ring version ${version} is not the one that the root file pins`);
 }
 
-function readRing(payload: Uint8Array): KeyRing {
+/** Nothing is verified. */
+export function readRing(payload: Uint8Array): KeyRing {
   return parser.parse(parseCanonical(payload, limits, 'the key ring'), 'the key ring');
 }
 

@@ -42,7 +42,7 @@ function reliefIn({ rounds, policy }: IncidentPredicate, holdMs: number): Span[]
 }
 
 /** A confirming round may be asked before it opens. An opening that its votes have moved leaves the id behind. */
-function startOf({ round, openedAt }: IncidentPredicate['rounds'][number]): number {
+export function startOf({ round, openedAt }: IncidentPredicate['rounds'][number]): number {
   const openedMs = parseTimestamp(openedAt);
   return Math.min(Math.max(uuid7Time(round), openedMs - ROUND_ID_SKEW_MS), openedMs);
 }

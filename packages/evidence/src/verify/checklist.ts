@@ -106,6 +106,8 @@ export interface VerificationReport<S = IncidentStatement> {
 export interface UptimeVerification extends VerificationReport<UptimeStatement> {
   /** Least downtime that the report does not count. Show it with `corrected`. */
   readonly uncountedMs: number;
+  /** Its incidents by the times that agents and witnesses allow; only for a report that passes. */
+  readonly incidents?: readonly BoundedIncident[];
 }
 
 export interface VerifyOptions {

@@ -78,6 +78,7 @@ function checkReport(
   passed: readonly VerifiedIncident[],
 ): UptimeVerification {
   let uncountedMs = 0;
+  let proven: readonly BoundedIncident[] = [];
   const result = runChecklist(bytes, options, (list) => {
     const file = list.run('report.format', () => checkReportFormat(bytes));
     const { newest, context } = runKeyRingChecks(list, file, root, options);
@@ -104,6 +105,7 @@ function checkReport(
     }
     const logged = { ...report, tlogProof: file.tlogProof, newest };
     const basis = reportBasis(logged, bases, stampsFound(file.timestamps, stampedBy), options);
+    proven = bounded;
     const excused = describeExcused(report.predicate, incidents);
     return {
       statement: report.statement,
@@ -112,7 +114,7 @@ function checkReport(
       basis: { ...basis, continuity: [...excused, ...(basis.continuity ?? [])] },
     };
   });
-  return { ...result, uncountedMs };
+  return { ...result, uncountedMs, ...(result.passed && { incidents: proven }) };
 }
 
 type VerifiedReport = ReturnType<typeof checkSignature>['value'];

@@ -77,6 +77,11 @@ test('accounts for every file of an archive', () => {
 
 test.for([
   ['a PDF that is cut between attachments', PDF.subarray(0, PDF.indexOf('4 0 obj')), 'cut off'],
+  [
+    'an edited root file',
+    Buffer.from('{"_type":"https://trustmonitor.dev/root/v1",}'),
+    'root file',
+  ],
   ['a lost attachment', pdfOf('1 0 obj <</EF<</F 9 0 R>>>>'), 'damaged'],
   ['deep nesting', pdfOf('['.repeat(100_000)), 'damaged'],
   ['an encrypted PDF', pdfOf('trailer <</Encrypt 9 0 R>>'), 'encrypted'],

@@ -3,13 +3,16 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RootFile } from '@trustmonitor/protocol';
 import {
+  digestOf,
   isFingerprintOf,
+  readProof,
   rootFingerprint,
   rootNamedBy,
   signKeyRing,
   strictRootFile,
   vouchedRing,
 } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { isLongRun } from '../../../../test/support/long-run.ts';
 import { ATTEMPTS, play } from '../fixture/attempts.ts';
 import { verifyAny } from '../fixture/failed.ts';
@@ -45,6 +48,9 @@ interface File {
 
 const verify = ({ bytes, root, options }: Omit<File, 'name'>) => verifyAny(bytes, root, options);
 const refusal = (file: Omit<File, 'name'>) => verify(file).checks.find(({ ok }) => !ok)?.code;
+
+const byFingerprint = ({ bytes, root }: Omit<File, 'name'>, ...offered: RootFile[]) =>
+  readProof(bytes, { known: rootFingerprint(root), offered }, { verifier: nodeVerifier });
 
 /** Every file of one network and kind, made once. */
 function filesOf(network: Network, kind: Kind) {
@@ -93,6 +99,28 @@ describe.each(CASES)('a strict reader of a %s network, given a %s', (network, ki
     expect(laterForks.map(refusal)).toEqual(strict);
   });
 
+  it('refuses the forks by its fingerprint too, whichever root file comes with them', () => {
+    const { forks, lenient } = files(network, kind);
+    for (const fork of forks) {
+      const rings = parsed(fork.bytes).keyrings;
+      const digest = digestOf(Buffer.from(rings.at(-1)!.payload, 'base64'));
+      const waiving = { ...lenient, keyring: { version: rings.length, digest } };
+      expect(byFingerprint(fork, waiving, lenient)).toMatchObject({
+        report: { passed: false },
+        answer: null,
+      });
+      expect(byFingerprint(fork, waiving, fork.root).report.checks).toEqual(verify(fork).checks);
+    }
+  });
+
+  it('needs the root file beside its fingerprint only if that file has a date', () => {
+    const { current } = files(network, kind);
+    const { report, key } = byFingerprint(current);
+    expect(report.passed).toBe(network === 'new');
+    expect(key?.text.includes('ask the sender for root.json')).toBe(network === 'existing');
+    expect(byFingerprint(current, current.root).report.passed).toBe(true);
+  });
+
   it('accepts older evidence that is issued again, under a label', () => {
     const { checks, grade } = verify(files(network, kind).older);
     expect(checks.at(-1)).toEqual({
@@ -129,6 +157,7 @@ describe.each(['bundle', 'report'] as const)('an existing network and its %s', (
       'keyring.strict',
     ]);
     expect(refusal(pinOnly(older))).toBeUndefined();
+    expect(byFingerprint(pinOnly(older)).report.passed).toBe(true);
   });
 });
 

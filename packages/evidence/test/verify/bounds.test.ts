@@ -177,3 +177,14 @@ describe('an honest incident keeps its times and its grade', () => {
     });
   });
 });
+
+it.each([
+  [RESOLVED - 20_400, 'was down for 1 h 17 min'],
+  [T0 + MINUTE_MS, 'was down for at least 1 min'],
+])('an outage lasts from its first failed check to a good one at %i', (endedAtMs, happened) => {
+  const { bundle, verified } = play((outage) => [
+    outage.open(),
+    outage.step('resolve', [outage.round('up', endedAtMs), outage.round('up', RESOLVED - 400)]),
+  ]);
+  expect(storyOf(bundle, verified.bounded)).toMatchObject({ beganAtMs: T0, endedAtMs, happened });
+});

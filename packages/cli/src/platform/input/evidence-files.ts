@@ -6,15 +6,23 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { nameFile } from '../read-within.ts';
 import { readBounded } from './files.ts';
 
+interface GivenEvidence extends Unpacked {
+  /** The user named one signed file, and nothing that holds files. */
+  readonly isPlain: boolean;
+}
+
 /** `evidence` or `refused` has at least one file. Throws `input.malformed` or `input.too_large`. */
-export async function readEvidence(paths: readonly string[]): Promise<Unpacked> {
+export async function readEvidence(paths: readonly string[]): Promise<GivenEvidence> {
   const unpacker = new Unpacker();
   for (const path of paths) {
     const isFolder = path !== '-' && (await inspect(path))?.isDirectory() === true;
     await (isFolder ? addFolder : addFile)(unpacker, path);
   }
-  if (unpacker.evidence.length + unpacker.refused.length > 0) return unpacker;
-  const only = unpacker.roots.length === 0 ? '' : ', only a root file';
+  const { evidence, roots, refused, skipped } = unpacker;
+  const isPlain =
+    paths.length === 1 && evidence[0]?.name === Unpacker.label(nameFile(paths[0] ?? ''));
+  if (evidence.length + refused.length > 0) return { evidence, roots, refused, skipped, isPlain };
+  const only = roots.length === 0 ? '' : ', only a root file';
   throw new TrustMonitorError(
     'input.malformed',
     `there is no evidence in ${paths.map(nameFile).join(', ')}${only}`,

@@ -1,12 +1,6 @@
 /** Reads untrusted files with a size limit. */
-import { MAX_BUNDLE_BYTES, MAX_ROOT_FILE_BYTES } from '@trustmonitor/evidence';
-import {
-  asWritten,
-  decodeText,
-  parserOf,
-  RootFile,
-  TrustMonitorError,
-} from '@trustmonitor/protocol';
+import { MAX_ROOT_FILE_BYTES } from '@trustmonitor/evidence';
+import { decodeText, parserOf, RootFile, TrustMonitorError } from '@trustmonitor/protocol';
 import { readWithin } from '../read-within.ts';
 
 const rootFileParser = parserOf(RootFile, 'input.malformed');
@@ -23,11 +17,6 @@ export async function readRootFile(path: string): Promise<RootFile> {
       cause,
     });
   }
-}
-
-/** Undoes any re-encoding by a shell. Parsing is left to the verifier. */
-export async function readBundle(path: string): Promise<Uint8Array> {
-  return asWritten(await readBounded(path, MAX_BUNDLE_BYTES, 'bundle'));
 }
 
 /** Throws `input.malformed` or `input.too_large`, naming the file. */

@@ -3,8 +3,10 @@ import {
   asOfFile,
   dayOf,
   decodeUtf8,
+  describeOutage,
   digestOf,
   NOT_PROVEN,
+  outageFacts,
   rootFingerprint,
   sourceOfAsOf,
   storyOf,
@@ -47,16 +49,22 @@ export interface EvidenceDocument {
   readonly files: readonly SignedFile[];
 }
 
-export function incidentDocument(bytes: Uint8Array, root: RootFile): EvidenceDocument {
+export function incidentDocument(
+  bytes: Uint8Array,
+  root: RootFile,
+  publicUrl: string,
+): EvidenceDocument {
   const bundle = JSON.parse(decodeUtf8(bytes)) as Bundle;
   const verified = verifyBundle(bytes, root, { verifier: nodeVerifier });
   const predicate = verified.bounded?.steps.at(-1) ?? predicateOf(bundle.incident);
   const { incident, monitor, openedAt, resolvedAt, recordedAt, policy } = predicate;
-  const { headline, target, regions, steps } = storyOf(bundle, verified.bounded);
+  const story = storyOf(bundle, verified.bounded);
+  const { headline, target, regions, steps } = story;
   const evidence = { name: `incident-${incident}`, bytes };
   const facts: Row[] = [
     ['Monitor', monitor],
     ['Target', target],
+    ...outageFacts(describeOutage(story)),
     ['Confirmed', moment(openedAt)],
     resolvedAt === null
       ? ['Resolved', `not by ${moment(recordedAt)}`]
@@ -72,7 +80,7 @@ export function incidentDocument(bytes: Uint8Array, root: RootFile): EvidenceDoc
       rows: regions.map(({ region, group, seen }) => [`${region} (${group})`, seen ?? 'no answer']),
     },
     { heading: 'Timeline', rows: steps.map(({ atMs, words }) => [moment(atMs), words]) },
-    verification(evidence, verified, root),
+    verification(evidence, verified, root, publicUrl),
   ];
   const asOf = new Date(recordedAt);
   return {
@@ -99,23 +107,31 @@ function verification(
   { name, bytes }: SignedFile,
   verified: VerificationReport<object>,
   root: RootFile,
+  publicUrl: string,
 ): Section {
   return {
     heading: 'Verification',
     rows: [
       ...gradeRows(verified),
       ['Evidence', `The attached file ${name}.json is signed. This text is not: verify the file.`],
-      ['Command', `trustmonitor verify ${name}.json --root root.json`],
       ['SHA-256 of the file', digestOf(bytes)],
-      fingerprintRow(root),
+      ...verifierRows(root, publicUrl),
       ['Not proven', listOf(NOT_PROVEN)],
     ],
   };
 }
 
-export const fingerprintRow = (root: RootFile): Row => [
-  'Root fingerprint',
-  `${rootFingerprint(root)}\nCompare it with one from another source, such as your contract.`,
+/** The command leaves the fingerprint out, because a forger would print their own. */
+export const verifierRows = (root: RootFile, publicUrl: string): Row[] => [
+  [
+    'In a browser',
+    `${publicUrl.replace(/\/$/, '')}/verify\nOpen this PDF on that page, and enter the fingerprint from your contract. Nothing is installed or uploaded. If you cannot reach the page, ask the sender for it as a file, verify.html. In a dispute, use a copy that does not come from the sender: every TrustMonitor has the same page.`,
+  ],
+  ['Command', 'trustmonitor verify FILE.pdf --root FINGERPRINT'],
+  [
+    'Root fingerprint',
+    `${rootFingerprint(root)}\nThis text is not signed. Verify with a fingerprint from another source, such as your contract.`,
+  ],
 ];
 
 /** As `verify` grades the attached file. */

@@ -8,6 +8,7 @@ import {
   verifyBundle,
   verifyReport,
 } from '@trustmonitor/evidence';
+import { Unpacker } from '@trustmonitor/evidence/files';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { ReportFile, RootFile } from '@trustmonitor/protocol';
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -54,8 +55,9 @@ const run = (program: string, ...args: string[]) =>
   execFileSync(program, args, { cwd, encoding: 'utf8' });
 const lacks = (program: string): boolean => spawnSync(program, ['--help']).error !== undefined;
 
+const SITE = 'https://monitor.example';
 const { net, bytes, steps } = incidentFixture();
-const incident = incidentDocument(bytes, net.root);
+const incident = incidentDocument(bytes, net.root, SITE);
 const ODD = 'Zürich Київ क <b>&) \u202e\u0000';
 const rows = Array.from({ length: 120 }, (_, i): Row => [
   `row ${i}`,
@@ -68,7 +70,7 @@ const DOCUMENTS = {
     writeReport(world, 'proven-down', (honest) => honest),
     world.root,
   ),
-  named: incidentDocument(vouched.incident(AGENTS, OPENED, RESOLVED), vouched.root),
+  named: incidentDocument(vouched.incident(AGENTS, OPENED, RESOLVED), vouched.root, SITE),
   incident,
   report,
   long: { ...incident, title: ODD, sections: [{ heading: 'Rows', rows }] },
@@ -104,6 +106,20 @@ test.for([
     run('pdfdetach', '-saveall', `${name}.pdf`);
     const evidence = DOCUMENTS[name].files[0]!;
     expect(readFileSync(join(cwd, `${evidence.name}.json`)).equals(evidence.bytes)).toBe(true);
+  },
+);
+
+test.for(['incident', 'report'] as const)(
+  'the verifier takes %s.pdf, which says where to get one',
+  (name) => {
+    const { evidence, refused } = new Unpacker().add(
+      'a.pdf',
+      readFileSync(join(cwd, `${name}.pdf`)),
+    );
+    const signed = DOCUMENTS[name].files[0]!;
+    expect([evidence.map((one) => one.name), refused]).toEqual([[`a.pdf/${signed.name}.json`], []]);
+    expect(Buffer.from(evidence[0]!.bytes).equals(signed.bytes)).toBe(true);
+    expect(textOf(DOCUMENTS[name])).toMatch(/\/verify\sOpen this PDF on that page/);
   },
 );
 
@@ -177,7 +193,7 @@ test('an incident that a pause ended is not called resolved', async () => {
     amendment: { reason: 'paused: not checked' },
   };
   const paused = bundleOf(net, [steps[0]!, { predicate: pause, proofs: [] }]);
-  const ofIncident = textOf(incidentDocument(paused, net.root));
+  const ofIncident = textOf(incidentDocument(paused, net.root, SITE));
   const ofReport = textOf(await reportDocument(reportFile(net, [paused]), net.root));
   expect(ofIncident).toContain('was down for at least 1 min');
   expect(ofReport).toMatch(/closed 31 January 2026, \S+ UTC, without being seen up again/);

@@ -4,7 +4,7 @@ import { definitions, element } from '../dom.ts';
 const LIMITS = [
   'What happened in between. Only the start and the end of the outage are checked.',
   'That it did not begin earlier, or happen again. The operator chooses what to publish.',
-  'Why it failed, or what your own users saw.',
+  'What caused the error, or what your own users saw.',
   'Where the checking machines are, and who owns them.',
 ];
 

@@ -1,11 +1,12 @@
 /** The proof of one incident: fetched from this site, verified on this device. */
-import { dayOf, sourceOfAsOf, storyOf, timeOf, type Authorities } from '@trustmonitor/evidence';
-import type { Bundle, IncidentStatement } from '@trustmonitor/protocol';
+import { dayOf, sourceOfAsOf, timeOf, type Authorities, type Proof } from '@trustmonitor/evidence';
+import type { Bundle } from '@trustmonitor/protocol';
 import { authorityInput } from '../authority.ts';
-import { definitions, element, find, markOf } from '../dom.ts';
+import { card, fingerprintField, keepingFocus, keyCard } from '../cards.ts';
+import { checksOf, limitsOf } from '../checks.ts';
+import { definitions, element, find } from '../dom.ts';
 import { gradeCard } from '../grade.ts';
-import { checksOf, endsOf, holdingOf } from '../result.ts';
-import { verifyFile, type Verified } from '../verified.ts';
+import { verifyFile } from '../verified.ts';
 import { limitsSection } from './limits.ts';
 import { regionsOf } from './regions.ts';
 import { screenshotsOf } from './screenshots.ts';
@@ -13,92 +14,68 @@ import { ASKED, SOURCE, fetchProof, type Given } from './source.ts';
 import { nameOf, ownerOf, summaryOf } from './summary.ts';
 import { timelineOf } from './timeline.ts';
 import { timestampsOf } from './timestamps.ts';
-import { vouchingOf, type KeyState } from './vouching.ts';
 
 const PENDING_MS = 2_000;
 
 /** The reader's inputs, which outlast each verification. */
 interface Inputs {
   readonly pinning: Node;
-  readonly vouching: Node;
+  readonly field: Node;
+  known: string | null;
   authorities?: Authorities | undefined;
 }
 
 function show(given: Given, inputs: Inputs): void {
-  const verified = verifyFile(given.bytes, given.root, inputs.authorities);
-  const { grade, statement, checks } = verified.report;
+  const trust = { known: inputs.known, offered: [given.root] };
+  const verified = verifyFile(given.bytes, trust, inputs.authorities);
+  const {
+    integrity,
+    key,
+    report: { grade },
+  } = verified;
+  const story = verified.kind === 'incident' ? verified.story : null;
   const proof = find('proof', HTMLElement);
   proof.hidden = false;
-  if (grade === null || !isAskedFor(statement)) {
-    const failed = checks.find(({ ok }) => !ok)?.detail;
-    showState(
-      `Not verified: ${failed ?? 'this is not the proof of this incident'}. Do not rely on it.`,
-      'fail',
+  const cards = [
+    card('integrity', integrity),
+    key === null ? inputs.field : keyCard(key, inputs.field),
+  ];
+  // A valid file of another incident, or a report, proves nothing about this one.
+  if (grade === null || story === null || (ASKED !== null && ASKED !== story.incident)) {
+    document.title = 'Not verified · Proof';
+    showState(`Not verified: ${explainRefusal(verified)}. Do not rely on it.`, 'fail');
+    proof.replaceChildren(
+      ...(inputs.known === null ? [] : cards),
+      ...(inputs.authorities === undefined ? [] : [inputs.pinning]),
+      ...(grade === null ? [fileOf(verified)] : []),
     );
-    const pinning = inputs.authorities === undefined ? [] : [inputs.pinning];
-    proof.replaceChildren(...pinning, ...(failed === undefined ? [] : [fileOf(verified)]));
     return;
   }
   const bundle = JSON.parse(new TextDecoder().decode(given.bytes)) as Bundle;
-  const story = storyOf(bundle, verified.report.bounded);
   document.title = `${nameOf(story, given.about)} ${story.happened} · Proof`;
   find('notice', HTMLElement).hidden = true;
   find('owner', HTMLElement).replaceChildren(...ownerOf(given.about));
-  const verdict = element('div', { id: 'verdict', 'data-holding': holdingOf(checks) });
   proof.replaceChildren(
     summaryOf(story, given.about),
-    element('div', { class: 'worth' }, verdict, gradeCard(grade)),
+    element('div', { class: 'worth' }, ...cards, gradeCard(grade)),
     limitsSection(),
     ...screenshotsOf(bundle),
     timelineOf(story),
     ...regionsOf(story, grade, given.places),
-    inputs.vouching,
     ...(bundle.timestamps === undefined
       ? []
       : [timestampsOf(bundle.timestamps, verified, inputs.pinning)]),
     fileOf(verified),
   );
-  showKey(document.body.dataset['key'] as KeyState);
 }
 
-/** A valid file of another incident, or a report, proves nothing about this one. */
-function isAskedFor(statement: Partial<IncidentStatement> | null): boolean {
-  const { incident } = statement?.predicate ?? {};
-  return incident !== undefined && (ASKED === null || ASKED === incident);
+function explainRefusal({ key, report }: Proof): string {
+  if (key?.state === 'other') return 'it is signed by another key';
+  return report.checks.find(({ ok }) => !ok)?.detail ?? 'this is not the proof of this incident';
 }
 
-const VERDICTS = {
-  unknown: [
-    'warn',
-    'The signatures are valid. One step is left',
-    'They match a key from this site, so for now you rely on this site. Find the operator’s fingerprint in your contract, or ask them for it.',
-  ],
-  known: ['pass', 'Verified with the key that you know', 'You need not trust this site.'],
-  other: ['fail', 'Signed with another key than yours', 'Do not rely on this page.'],
-} as const;
-
-/** Green only once the reader has named the key. */
-function showKey(key: KeyState): void {
-  document.body.dataset['key'] = key;
-  const verdict = document.getElementById('verdict');
-  if (verdict === null) return;
-  const [mark, title, text] = VERDICTS[key];
-  const compare = element('a', { href: '#fingerprint' }, 'Enter the fingerprint.');
-  verdict.className = `banner ${mark}`;
-  verdict.replaceChildren(
-    markOf(mark),
-    element('p', { class: 'title' }, title),
-    element('p', {}, `${text} `, ...(key === 'unknown' ? [compare] : [])),
-    element(
-      'p',
-      {},
-      key === 'other' ? '' : `Checked on this device. ${verdict.dataset['holding']}`,
-    ),
-  );
-}
-
-function fileOf(verified: Verified): Node {
-  const { report, openEnds } = verified;
+function fileOf(verified: Proof): Node {
+  const { report } = verified;
   const { asOf, passed, bundleDigest } = report;
   const download = (href: string, name: string, words: string, kind = 'button'): Node =>
     element('a', { href, download: name, class: kind }, words);
@@ -112,7 +89,7 @@ function fileOf(verified: Verified): Node {
       {},
       'This page only displays the signed file. Keep the file, and verify it offline:',
     ),
-    element('pre', {}, 'trustmonitor verify evidence.json --root root.json'),
+    element('pre', {}, 'trustmonitor verify evidence.json --root FINGERPRINT'),
     element(
       'p',
       { class: 'actions' },
@@ -129,7 +106,7 @@ function fileOf(verified: Verified): Node {
       { class: 'all-checks', ...(!passed && { open: '' }) },
       element('summary', {}, `All ${report.checks.length} checks`),
       checksOf(verified),
-      ...(passed ? openEnds.flatMap(([, ends]) => endsOf('Technical limits', ends)) : []),
+      ...(passed ? limitsOf(verified) : []),
     ),
   );
 }
@@ -150,7 +127,11 @@ async function start(): Promise<void> {
       return;
     }
     const inputs: Inputs = {
-      vouching: vouchingOf(given.root, showKey),
+      known: null,
+      field: fingerprintField((known) => {
+        inputs.known = known;
+        keepingFocus(() => show(given, inputs));
+      }),
       pinning: authorityInput((authorities) => {
         inputs.authorities = authorities;
         show(given, inputs);

@@ -1,7 +1,8 @@
 /** The top of the page: who, what happened, and for how long. */
-import { dayOf, timeOf, type Story } from '@trustmonitor/evidence';
+import { dayOf, describeOutage, timeOf, type Story } from '@trustmonitor/evidence';
 import { formatSpan } from '@trustmonitor/protocol';
 import { element } from '../dom.ts';
+import { sightingsOf } from '../sightings.ts';
 import type { About } from './source.ts';
 
 export function ownerOf({ owner, logo }: About): Node[] {
@@ -15,8 +16,9 @@ export const nameOf = ({ monitor }: Story, { names = {} }: About): string =>
   (Object.hasOwn(names, monitor) ? names[monitor] : undefined) ?? monitor;
 
 export function summaryOf(story: Story, about: About): Node {
-  const { happened, confirmation, target, monitor, openedAtMs } = story;
+  const { happened, confirmation, target, monitor, beganAtMs } = story;
   const name = nameOf(story, about);
+  const outage = describeOutage(story);
   const isNamed = name !== monitor;
   const subject = element('bdi', isNamed ? { class: 'unsigned' } : {}, name);
   const unsigned = [
@@ -26,26 +28,28 @@ export function summaryOf(story: Story, about: About): Node {
   return element(
     'section',
     { class: 'summary' },
-    element('p', { class: 'when' }, `${dayOf(openedAtMs)} · ${confirmation}`),
+    element('p', { class: 'when' }, `${dayOf(beganAtMs)} · ${confirmation}`),
     element('h1', { id: 'headline' }, subject, ` ${happened}`),
+    element('p', { class: 'reason' }, 'Reason: ', element('bdi', {}, outage.reason)),
     element('p', { class: 'target' }, 'Signed target: ', element('bdi', { class: 'mono' }, target)),
     element('p', { class: 'aside' }, unsigned && `From this site, and not signed: ${unsigned}.`),
     periodOf(story),
+    ...sightingsOf(outage),
   );
 }
 
 function periodOf(story: Story): Node {
-  const { openedAtMs, resolvedAtMs, recordedAtMs, phases, steps, isMoved } = story;
-  const endMs = resolvedAtMs ?? recordedAtMs;
-  const isManual = resolvedAtMs !== null && steps.every(({ verdict }) => verdict !== 'up');
-  const ending = resolvedAtMs === null ? 'open' : isManual ? 'manual' : 'up';
+  const { beganAtMs, endedAtMs, recordedAtMs, phases, isSeenUp, isMoved } = story;
+  const endMs = endedAtMs ?? recordedAtMs;
+  const isManual = endedAtMs !== null && !isSeenUp;
+  const ending = endedAtMs === null ? 'open' : isManual ? 'manual' : 'up';
   const segments = phases.map(({ verdict, fromMs, toMs }) => {
     const segment = element('i', { class: verdict });
     segment.style.flexGrow = String(Math.max(1, toMs - fromMs));
     return segment;
   });
-  const lasted = formatSpan(Math.max(1_000, endMs - openedAtMs));
-  const isLasting = resolvedAtMs !== null || endMs - openedAtMs >= 1_000;
+  const lasted = formatSpan(Math.max(1_000, endMs - beganAtMs));
+  const isLasting = endedAtMs !== null || endMs - beganAtMs >= 1_000;
   return element(
     'div',
     { class: 'period' },
@@ -53,8 +57,8 @@ function periodOf(story: Story): Node {
     element(
       'dl',
       {},
-      fact('Confirmed', `${timeOf(openedAtMs)} UTC`, dayOf(openedAtMs)),
-      resolvedAtMs === null
+      fact('Began', `${timeOf(beganAtMs)} UTC`, dayOf(beganAtMs)),
+      endedAtMs === null
         ? fact('Duration', isLasting ? `at least ${lasted}` : 'not known', '')
         : fact(
             'Duration',

@@ -78,8 +78,8 @@ function answersOf({ answers }: Step, isFolded: boolean): Node[] {
   return [isFolded ? element('details', {}, element('summary', {}, 'Answers'), list) : list];
 }
 
-function lastingOf({ verdict, atMs }: Step, next: Step): Node {
+function lastingOf({ verdict, sinceMs }: Step, next: Step): Node {
   const state = verdict === 'down' ? 'Down' : 'Partly unreachable';
-  const lasted = formatSpan(Math.max(1_000, next.atMs - atMs));
+  const lasted = formatSpan(Math.max(1_000, next.sinceMs - sinceMs));
   return element('p', { class: 'lasting' }, `${state} for ${lasted}`);
 }

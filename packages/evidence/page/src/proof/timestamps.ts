@@ -1,13 +1,19 @@
 /** The time-stamps of a verified bundle. Anybody can run an authority: only a pinned one proves the time. */
-import { dayOf, decodeBase64, encodeUtf8, timeOf, wasVacuous } from '@trustmonitor/evidence';
+import {
+  dayOf,
+  decodeBase64,
+  encodeUtf8,
+  timeOf,
+  wasVacuous,
+  type Proof,
+} from '@trustmonitor/evidence';
 import { openTimestamp } from '@trustmonitor/evidence/x509';
 import type { LogTimestamp } from '@trustmonitor/protocol';
 import { element, markOf, type Mark } from '../dom.ts';
-import type { Verified } from '../verified.ts';
 
 export function timestampsOf(
   stamps: readonly LogTimestamp[],
-  { report }: Verified,
+  { report }: Proof,
   pinning: Node,
 ): Node {
   const check = report.checks.find(({ code }) => code === 'time.authority');

@@ -1,29 +1,23 @@
 /** The button of a shared report: fetches its signed files, and verifies them on this device. */
-import { claimOf, corrected, nobleVerifier, verifyReport } from '@trustmonitor/evidence';
+import {
+  claimOf,
+  corrected,
+  findKey,
+  rootFingerprint,
+  type Assessment,
+} from '@trustmonitor/evidence';
 import { parserOf, RootFile } from '@trustmonitor/protocol';
-import { element, find, markOf, type Mark } from '../dom.ts';
-import { vouchingOf, type KeyState } from '../proof/vouching.ts';
+import { card, fingerprintField, keepingFocus, keyCard } from '../cards.ts';
+import { element, find } from '../dom.ts';
+import { verifyFile } from '../verified.ts';
 
 const button = find('verify', HTMLButtonElement);
 const verdict = find('verdict', HTMLElement);
 
-const VERDICTS = {
-  unknown: [
-    'pass',
-    'The signatures are valid, and the signed totals are those of this report.',
-    'The key came from this site. To rely on the site no longer, enter the sender’s fingerprint below.',
-  ],
-  known: [
-    'pass',
-    'Verified with the key that you know.',
-    'The signed totals are those of this report.',
-  ],
-  other: ['fail', 'Signed with another key than yours.', 'Do not rely on this report.'],
-} as const;
+const links = [...document.querySelectorAll<HTMLAnchorElement>('a[data-claim]')];
 
-function show(mark: Mark, title: string, text: string, colour: string = mark): void {
-  const heading = element('b', { class: colour }, markOf(mark), ` ${title}`);
-  verdict.replaceChildren(element('p', {}, heading, ` ${text}`));
+function show(mark: Assessment['mark'], title: string, text: string): void {
+  verdict.replaceChildren(card('integrity', { mark, title, text }));
 }
 
 async function download({ href }: HTMLAnchorElement): Promise<Response> {
@@ -36,57 +30,71 @@ async function download({ href }: HTMLAnchorElement): Promise<Response> {
   );
 }
 
+const readFile = async (link: HTMLAnchorElement): Promise<Uint8Array> =>
+  new Uint8Array(await (await download(link)).arrayBuffer());
+
 /** Why the file does not support the page; null if it does. */
 async function findFault(link: HTMLAnchorElement, root: RootFile): Promise<string | null> {
-  const bytes = new Uint8Array(await (await download(link)).arrayBuffer());
-  const { statement, checks, uncountedMs } = verifyReport(bytes, root, {
-    verifier: nobleVerifier,
-    nowMs: Date.now(),
-  });
-  if (statement === null) return checks.find(({ ok }) => !ok)?.detail ?? 'it is no report';
-  const isSame = claimOf(corrected(statement.predicate, uncountedMs)) === link.dataset['claim'];
-  return isSame ? null : 'the signed file has other figures than this page';
+  const { kind, report } = verifyFile(await readFile(link), { known: root, offered: [] });
+  if (kind !== 'report' || report.statement === null) {
+    return report.checks.find(({ ok }) => !ok)?.detail ?? 'it is no report';
+  }
+  const claim = claimOf(corrected(report.statement.predicate, report.uncountedMs));
+  return claim === link.dataset['claim']
+    ? null
+    : 'the signed file has other figures than this page';
+}
+
+async function verifyAll(root: RootFile): Promise<boolean> {
+  for (const [i, link] of links.entries()) {
+    verdict.replaceChildren(element('p', {}, `Checking file ${i + 1} of ${links.length} …`));
+    const fault = await findFault(link, root);
+    if (fault === null) continue;
+    show('fail', 'Not verified', `${link.dataset['label']}: ${fault}. Do not rely on this report.`);
+    return false;
+  }
+  const title = links.length === 1 ? 'The file is intact' : 'The files are intact';
+  show('pass', title, 'The signatures are valid, and the signed totals are those of this report.');
+  return true;
 }
 
 async function verify(): Promise<void> {
   const text = await (await download(find('root', HTMLAnchorElement))).text();
   const root = parserOf(RootFile, 'input.malformed').parseJson(text, 'the root file');
-  const links = [...document.querySelectorAll<HTMLAnchorElement>('a[data-claim]')];
-  for (const [i, link] of links.entries()) {
-    show(
-      'skip',
-      'Checking the signatures …',
-      links.length === 1 ? '' : `${i + 1} of ${links.length}`,
-    );
-    const fault = await findFault(link, root);
-    if (fault === null) continue;
-    show(
-      'fail',
-      'Not verified.',
-      `${link.dataset['label']}: ${fault}. Do not rely on this report.`,
-    );
-    return;
-  }
-  button.hidden = true;
-  const showKey = (key: KeyState): void => {
-    const [mark, title, words] = VERDICTS[key];
-    // Green only once the reader has named the key.
-    show(mark, title, words, key === 'unknown' ? '' : mark);
+  if (links[0] === undefined || !(await verifyAll(root))) return;
+  const first = await readFile(links[0]);
+  const place = element('div');
+  let verifiedUnder = rootFingerprint(root);
+  const compare = async (known: string | null): Promise<void> => {
+    const key = findKey(first, { known, offered: [root] });
+    if (key === null) return;
+    // The reader's fingerprint may name other pins than the site's root file has.
+    if (key.state === 'known' && key.fingerprint !== verifiedUnder) {
+      place.replaceChildren();
+      if (!(await verifyAll(key.root))) return;
+      verifiedUnder = key.fingerprint;
+    }
+    keepingFocus(() => place.replaceChildren(keyCard(key, field)));
   };
-  verdict.after(vouchingOf(root, showKey));
+  const field = fingerprintField((known) => void compare(known).catch(showError));
+  button.hidden = true;
+  verdict.after(place);
+  await compare(null);
+}
+
+function showError(error: unknown): void {
+  const isOffline = error instanceof TypeError || !(error instanceof Error);
+  show(
+    'warn',
+    'Not checked',
+    isOffline ? 'Cannot reach the site. Try again later.' : error.message,
+  );
 }
 
 button.hidden = false;
 button.addEventListener('click', () => {
   button.disabled = true;
   verify()
-    .catch((error: unknown) => {
-      const isOffline = error instanceof TypeError || !(error instanceof Error);
-      show(
-        'warn',
-        'Not checked.',
-        isOffline ? 'Cannot reach the site. Try again later.' : error.message,
-      );
-    })
+    .catch(showError)
     .finally(() => (button.disabled = false));
 });

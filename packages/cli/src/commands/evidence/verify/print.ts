@@ -1,21 +1,21 @@
-/** Renders a verification as text or JSON. */
+/** The lines and fields of a verification that scripts read. */
 import {
   corrected,
-  auditFact,
   headlineFacts,
   historyOf,
   NOT_PROVEN,
   sourceOfAsOf,
-  incidentSpansOf,
+  reportDetails,
   TAKEN_ON_TRUST,
   uptimeInWords,
   type AsOf,
+  type Proof,
+  type Story,
   type UptimeVerification,
   type VerificationReport,
 } from '@trustmonitor/evidence';
 import {
   DAY_MS,
-  formatDuration,
   formatSpan,
   type IncidentPredicate,
   type IncidentStatement,
@@ -27,18 +27,34 @@ import { printable } from '../../../platform/output/printable.ts';
 import { checkLines, type Fact } from '../../../platform/output/table.ts';
 import { agreement, COLOUR_OF_VERDICT, instant, plural } from '../../../platform/output/words.ts';
 
-export interface Presented {
-  readonly report: VerificationReport<object>;
-  /** Null for an uptime report, or if verification failed. */
-  readonly incident: string | null;
-  /** One line per check, the limits of the proof, then the result. */
+interface Presented {
+  /** One line per check, the limits of the proof, and its grade. */
   readonly checks: (paint: Paint) => string;
+  /** `PASSED: ...` or `FAILED: ...`. */
+  readonly result: (paint: Paint) => string;
   /** A summary of the verified statement. */
   readonly facts: readonly Fact[];
   readonly json: object;
 }
 
-export function presentBundle(report: VerificationReport, nowMs: number): Presented {
+export const asFacts = (pairs: readonly (readonly [string, string])[]): Fact[] =>
+  pairs.map(([name, text]) => ({ name, text }));
+
+export function present(proof: Proof, nowMs: number): Presented {
+  const { answer, key } = proof;
+  const found =
+    proof.kind === 'report'
+      ? presentReport(proof.report, nowMs)
+      : presentBundle(proof.report, proof.story, nowMs);
+  if (answer === null || key === null) return found;
+  const outages =
+    proof.kind === 'report'
+      ? answer.facts.filter(([name]) => name === 'Outage')
+      : [['Outage', answer.headline] as const, ...answer.facts];
+  return { ...found, facts: [...found.facts, ...asFacts([...outages, ['Key', key.fingerprint]])] };
+}
+
+function presentBundle(report: VerificationReport, story: Story | null, nowMs: number): Presented {
   const { statement, bounded, findings = [] } = report;
   const counted = bounded?.steps.at(-1);
   const open = {
@@ -49,16 +65,14 @@ export function presentBundle(report: VerificationReport, nowMs: number): Presen
   };
   const { incident = '', monitor = '', step = '' } = statement?.predicate ?? {};
   return {
-    report,
-    incident: statement?.predicate.incident ?? null,
-    checks: (paint) =>
-      renderChecks(report, open, `incident ${incident} of ${monitor} (${step})`, paint),
+    checks: (paint) => renderChecks(report, open, paint),
+    result: (paint) => lastLine(report, `incident ${incident} of ${monitor} (${step})`, paint),
     facts:
       statement === null
         ? []
         : [
             ...factsOf(statement, counted),
-            ...durationFacts(bounded),
+            ...durationFacts(story),
             ...asOfFacts(report.asOf, nowMs),
           ],
     json: asJson(report, {
@@ -75,16 +89,15 @@ export function presentBundle(report: VerificationReport, nowMs: number): Presen
 const findingLine = ({ region, detail }: { readonly region: string; readonly detail: string }) =>
   `${region}: ${printable(detail)}`;
 
-export function presentReport(report: UptimeVerification, nowMs: number): Presented {
+function presentReport(report: UptimeVerification, nowMs: number): Presented {
   const { statement, uncountedMs } = report;
   const open = { 'This takes on trust:': TAKEN_ON_TRUST, 'This does not prove:': NOT_PROVEN };
   const { monitor = '' } = statement?.predicate ?? {};
   const uptime =
     statement === null ? '' : uptimeInWords(corrected(statement.predicate, uncountedMs));
   return {
-    report,
-    incident: null,
-    checks: (paint) => renderChecks(report, open, `uptime of ${monitor}: ${uptime}`, paint),
+    checks: (paint) => renderChecks(report, open, paint),
+    result: (paint) => lastLine(report, `uptime of ${monitor}: ${uptime}`, paint),
     facts:
       statement === null
         ? []
@@ -96,7 +109,6 @@ export function presentReport(report: UptimeVerification, nowMs: number): Presen
 function renderChecks(
   report: VerificationReport<object>,
   openEnds: Readonly<Record<string, readonly string[]>>,
-  what: string,
   paint: Paint,
 ): string {
   const checks = checkLines(report.checks, paint);
@@ -105,13 +117,9 @@ function renderChecks(
       line === '' ? line : paint('dim', line),
     ),
   );
-  return [
-    ...checks,
-    '',
-    ...(report.passed ? open : []),
-    ...gradeLines(report.grade, paint),
-    lastLine(report, what, paint),
-  ].join('\n');
+  return [...checks, '', ...(report.passed ? open : []), ...gradeLines(report.grade, paint)].join(
+    '\n',
+  );
 }
 
 function lastLine(
@@ -148,16 +156,14 @@ function factsOf({ subject, predicate }: IncidentStatement, counted = predicate)
 }
 
 /** How long an incident that has ended was down, and partly so. */
-function durationFacts(bounded: VerificationReport['bounded']): Fact[] {
-  const last = bounded?.steps.at(-1);
-  if (bounded === undefined || last === undefined || last.resolvedAt === null) return [];
-  const standings = incidentSpansOf(bounded.steps);
+function durationFacts(story: Story | null): Fact[] {
+  if (story === null || story.endedAtMs === null) return [];
+  const { phases, isSeenUp } = story;
   const spans = (['down', 'partial'] as const).flatMap((state) => {
-    const own = standings.filter(({ verdict }) => verdict === state);
+    const own = phases.filter(({ verdict }) => verdict === state);
     const ms = own.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
     return own.length === 0 ? [] : [`${state} for ${formatSpan(Math.max(1_000, ms))}`];
   });
-  const isSeenUp = bounded.steps.some(({ step }) => step === 'resolve');
   return [
     {
       name: 'Lasted',
@@ -196,29 +202,20 @@ function asJson(report: VerificationReport<object>, more: object): object {
 }
 
 function uptimeFacts({ subject, predicate }: UptimeStatement, uncountedMs: number): Fact[] {
-  const { network, monitor, from, to, time, figure, incidents } = corrected(predicate, uncountedMs);
+  const { network, monitor, from, to } = predicate;
   return [
     { name: 'Monitor', text: monitor },
     { name: 'Network', text: network },
     { name: 'Target', text: [...new Set(subject.map(({ name }) => name))].join(', ') },
     { name: 'From', text: instant(from) },
     { name: 'To', text: instant(to) },
-    ...[...headlineFacts(predicate, uncountedMs), auditFact(monitor)].map(([name, text]) => ({
-      name,
-      text,
-    })),
-    { name: 'Down', text: `${lasting(figure.downMs)}, ${plural(incidents.length, 'incident')}` },
-    { name: 'Partial', text: lasting(time.partialMs) },
-    { name: 'Degraded', text: lasting(time.degradedMs) },
-    { name: 'Unconfirmed', text: lasting(time.unconfirmedDownMs) },
-    { name: 'Unknown', text: `${lasting(time.unknownMs)}, not counted` },
-    { name: 'Not measured', text: `${lasting(time.unmeasuredMs)}, not counted` },
-    { name: 'Maintenance', text: `${lasting(time.maintenanceMs ?? 0)}, not counted` },
+    ...asFacts([
+      ...headlineFacts(predicate, uncountedMs),
+      ...reportDetails(predicate, uncountedMs),
+    ]),
     ...historyOf(predicate).map(({ at, words }) => ({
       name: 'History',
       text: `${instant(at)}  ${printable(words)}`,
     })),
   ];
 }
-
-const lasting = (ms: number): string => (ms === 0 ? 'none' : formatDuration(ms));

@@ -4,6 +4,7 @@
  */
 import type { Path } from '@trustmonitor/client';
 import { Resolver } from 'node:dns/promises';
+import { existsSync } from 'node:fs';
 import { isFingerprint, rootFingerprint, rootNamedBy } from '@trustmonitor/evidence';
 import { decodeText, parserOf, RootFile, TrustMonitorError } from '@trustmonitor/protocol';
 import { readRootFile } from '../../../platform/input/files.ts';
@@ -27,6 +28,22 @@ export function readRoot(
   return source.startsWith(DNS)
     ? rootOfDomain(source.slice(DNS.length), resolver)
     : readRootFile(source);
+}
+
+/**
+ * Like `readRoot`, and also takes a fingerprint. That is never read as a path, because the sender could supply a file
+ * of that name.
+ */
+export async function readKnownRoot(source: string): Promise<RootFile | string> {
+  // Word processors and PDFs have hyphens and spaces of their own.
+  const letters = source.replaceAll(/[\s\p{Pd}\p{Cf}]/gu, '');
+  if (!/^[a-z\d]{16,}$/i.test(letters)) return readRoot(source);
+  if (isFingerprint(letters)) return letters;
+  if (existsSync(source)) return readRoot(source);
+  throw new TrustMonitorError('config.invalid', `${source} is neither a file nor a fingerprint`, {
+    where: '--root',
+    hint: `a fingerprint has 32 letters and digits, and this has ${letters.length}`,
+  });
 }
 
 async function rootOfDomain(domain: string, resolver: Resolver): Promise<RootFile> {

@@ -1,22 +1,22 @@
-/** `trustmonitor verify BUNDLE --root FILE`: needs no network, no configuration, no stack. */
-import { isReportFile, verifyBundle, verifyReport, type Authorities } from '@trustmonitor/evidence';
+/** `trustmonitor verify FILE... --root FINGERPRINT`: needs no network, no configuration, no stack. */
+import { readProof, type Authorities, type Proof } from '@trustmonitor/evidence';
 import {
   nodeVerifier,
   pinnedAuthorities,
   readCertificates,
   readVerifyPage,
 } from '@trustmonitor/evidence/node';
-import { parseDuration, TrustMonitorError, type RootFile } from '@trustmonitor/protocol';
+import { parseDuration, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import type { Context } from '../../../platform/context.ts';
 import { EXIT, type ExitCode } from '../../../platform/exit.ts';
-import { readBounded, readBundle } from '../../../platform/input/files.ts';
-import { collect } from '../../../platform/input/options.ts';
-import { checkLines } from '../../../platform/output/table.ts';
+import { readEvidence } from '../../../platform/input/evidence-files.ts';
+import { readBounded } from '../../../platform/input/files.ts';
+import { collect, jsonOption } from '../../../platform/input/options.ts';
 import { writeOutput } from '../../../platform/output/write-output.ts';
 import { askNetwork, type NetworkCheck } from './online.ts';
-import { presentBundle, presentReport, type Presented } from './print.ts';
-import { readRoot } from './root.ts';
+import { fileAsJson, hasPassed, printFile, printTotal, type Checked } from './output.ts';
+import { readKnownRoot } from './root.ts';
 
 interface Options {
   readonly root?: string;
@@ -28,6 +28,8 @@ interface Options {
   readonly url?: string;
   readonly tokenFile?: string;
   readonly format: 'text' | 'json';
+  readonly json?: boolean;
+  readonly verbose?: boolean;
   readonly quiet?: boolean;
   readonly printStatement?: boolean;
   readonly insecureIgnoreWitnesses?: boolean;
@@ -43,14 +45,19 @@ export function command(
   readPage: () => Promise<Uint8Array> = readVerifyPage,
 ): Command {
   return new Command(name)
-    .argument('[file]', 'evidence bundle or uptime report ("-" is stdin)')
+    .argument(
+      '[file...]',
+      'report or incident as PDF or JSON, or a ZIP or folder of them ("-" is stdin)',
+    )
     .option(
-      '--root <file>',
-      'root file of the network, from a source that you trust; or dns:example.com',
+      '--root <root>',
+      'fingerprint or root file, from a source that you trust; or dns:example.com',
     )
     .addOption(
       new Option('--format <format>', 'how to print').choices(['text', 'json']).default('text'),
     )
+    .option(...jsonOption)
+    .option('--verbose', 'list every check on a terminal too')
     .option('-q, --quiet', 'print only requested output; rely on the exit code')
     .option('--print-statement', 'print the verified statement (in-toto JSON) on stdout')
     .option(
@@ -72,43 +79,64 @@ export function command(
     .option('--insecure-ignore-witnesses', 'trust the log without witness cosignatures')
     .option('--save-page <file>', 'save the verifier as one HTML page, for any browser')
     .addHelpText('after', '\nExit codes: 0 verified, 1 not verified, 2 usage or malformed input.\n')
-    .action(async (file: string | undefined, options: Options) => {
+    .action(async (paths: string[], options: Options) => {
       if (options.savePage !== undefined) {
         await writeOutput(options.savePage, await readPage(), context);
-        if (file === undefined) return;
+        if (paths.length === 0) return;
       }
-      const given = requireInputs(file, options);
-      const root = await readRoot(given.root);
-      const bytes = await readBundle(given.file);
-      const nowMs = Date.now();
-      const how = {
-        nowMs,
-        verifier: nodeVerifier,
-        insecureIgnoreWitnesses: options.insecureIgnoreWitnesses === true,
-        minNoticeMs: options.minNotice ?? 0,
-        requireRule: options.requireRule === true,
-        authorities: await readAuthorities(options),
-        maxStampDelayMs: options.stampedWithin,
-      };
-      const found = isReportFile(bytes)
-        ? presentReport(verifyReport(bytes, root, how), nowMs)
-        : presentBundle(verifyBundle(bytes, root, how), nowMs);
-      const network = await networkChecks(bytes, root, found, options);
-      print(found, network, options, context);
-      context.exitCode = network.every(({ ok }) => ok) ? exitCodeOf(found.report) : EXIT.failed;
+      context.exitCode = await verify(paths, options, context);
     });
+}
+
+async function verify(
+  paths: readonly string[],
+  options: Options,
+  { terminal }: Context,
+): Promise<ExitCode> {
+  const known = await readKnownRoot(requireInputs(paths, options));
+  const given = await readEvidence(paths);
+  const { evidence, roots, refused, skipped } = given;
+  const manner = { ...options, nowMs: Date.now() };
+  const how = {
+    nowMs: manner.nowMs,
+    verifier: nodeVerifier,
+    insecureIgnoreWitnesses: options.insecureIgnoreWitnesses === true,
+    minNoticeMs: options.minNotice ?? 0,
+    requireRule: options.requireRule === true,
+    authorities: await readAuthorities(options),
+    maxStampDelayMs: options.stampedWithin,
+  };
+  const isJson = options.json === true || options.format === 'json';
+  const isAlone = given.isPlain;
+  const all: Checked[] = [];
+  for (const file of evidence) {
+    const proof = readProof(file.bytes, { known, offered: roots }, how);
+    const checked = { file, proof, network: await networkChecks(file.bytes, proof, options) };
+    if (!isJson) printFile(checked, isAlone, manner, terminal);
+    all.push(checked);
+  }
+  const passed = refused.length === 0 && all.every(hasPassed);
+  if (isJson) {
+    const files = all.map((one) => fileAsJson(one, manner));
+    terminal.json(isAlone ? files[0] : { passed, files, refused, skipped });
+  } else printTotal(all, given, manner, terminal);
+  if (passed) return EXIT.ok;
+  // A forgery outranks a file that cannot be read.
+  return all.some((one) => !hasPassed(one) && !one.proof.report.malformed)
+    ? EXIT.failed
+    : EXIT.usage;
 }
 
 /** Online checks run only with `--url`, and only for a verified file. */
 async function networkChecks(
   bytes: Uint8Array,
-  root: RootFile,
-  { report, incident }: Presented,
+  proof: Proof,
   { url, tokenFile }: Options,
 ): Promise<readonly NetworkCheck[]> {
-  if (url === undefined || !report.passed) return [];
+  if (url === undefined || !proof.report.passed || proof.key === null) return [];
   const token = tokenFile === undefined ? null : await readToken(tokenFile);
-  return askNetwork(bytes, root, { url, token }, incident);
+  const incident = proof.kind === 'incident' ? proof.story?.incident : null;
+  return askNetwork(bytes, proof.key.root, { url, token }, incident ?? null);
 }
 
 async function readAuthorities({
@@ -132,44 +160,14 @@ async function readToken(file: string): Promise<string> {
   return new TextDecoder().decode(bytes).trim();
 }
 
-function requireInputs(
-  file: string | undefined,
-  { root }: Options,
-): { file: string; root: string } {
-  if (file === undefined) {
+/** Returns the value of `--root`. */
+function requireInputs(paths: readonly string[], { root }: Options): string {
+  if (paths.length === 0) {
     throw new TrustMonitorError('config.invalid', 'name the bundle to verify', { where: 'bundle' });
   }
-  if (root !== undefined) return { file, root };
+  if (root !== undefined) return root;
   throw new TrustMonitorError('config.invalid', 'no trusted root key was given', {
     where: '--root',
-    hint: 'name the root file of the network, from a source that you trust',
+    hint: "give the operator's fingerprint or root file, from a source that you trust, such as your contract",
   });
-}
-
-function exitCodeOf({ passed, malformed }: Presented['report']): ExitCode {
-  if (passed) return EXIT.ok;
-  return malformed ? EXIT.usage : EXIT.failed;
-}
-
-/** Verified data goes to stdout and check results to stderr. Unverified data is never printed. */
-function print(
-  found: Presented,
-  network: readonly NetworkCheck[],
-  { format, quiet, printStatement }: Options,
-  { terminal }: Context,
-): void {
-  const { statement } = found.report;
-  if (format === 'json') {
-    const asked = network.length === 0 ? {} : { network };
-    const printed = printStatement === true && statement !== null ? { statement } : {};
-    terminal.json({ ...found.json, ...printed, ...asked });
-    return;
-  }
-  if (quiet !== true) {
-    terminal.say(found.checks(terminal.paintStderr));
-    for (const line of checkLines(network, terminal.paintStderr, 18)) terminal.say(line);
-  }
-  if (statement === null) return;
-  if (printStatement === true) terminal.json(statement);
-  else if (quiet !== true) terminal.facts(found.facts);
 }

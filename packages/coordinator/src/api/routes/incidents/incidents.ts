@@ -128,7 +128,7 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
       if (bundle === null) throw await noEvidence(database, params.id);
       if (format === 'pdf') {
         await awaitSlice();
-        return sendPdf(reply, incidentDocument(bundle, keyRings.root));
+        return sendPdf(reply, incidentDocument(bundle, keyRings.root, context.settings.publicUrl));
       }
       return sendBundle(reply, bundle, `incident-${params.id}`, keyRings.root);
     },

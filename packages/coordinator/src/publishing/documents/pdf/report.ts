@@ -159,7 +159,7 @@ function setTrust({ pdf, type }: Sheet, { trust, url, sender }: Report) {
     const left = LEFT + PADDING;
     pdf.roundedRect(LEFT, top, WIDTH, height, 6).fill(COLOURS.panel);
     const y = type.draw(text, left, type.draw(heading, left, top + PADDING) + 1) + 2;
-    const pointer = `The appendix on page ${appendixPage} says what is proven and what is not. The signed data is attached to this file.`;
+    const pointer = `The appendix on page ${appendixPage} says what is proven, and how to verify it. The signed data is attached to this file.`;
     type.draw(type.set(pointer, SMALL, width), left, type.draw(link, left, y) + 1);
     if (url === null) return;
     pdf.link(left, y, type.measure(link.lines.join(), link.style), link.height, url);

@@ -10,7 +10,7 @@ import {
 import { formatSpan, type RootFile } from '@trustmonitor/protocol';
 import { grouped } from '../../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
-import { fingerprintRow, listOf, moment, type Row, type Section } from '../content.ts';
+import { listOf, moment, verifierRows, type Row, type Section } from '../content.ts';
 import type { Service } from './service.ts';
 import type { SignedIncident, SignedReport } from './signed.ts';
 import { showShare } from './words.ts';
@@ -31,10 +31,10 @@ export async function writeAppendix(
   services: readonly Service[],
   nameFile: NameFile,
   root: RootFile,
+  publicUrl: string,
 ): Promise<Section[]> {
   const [only, ...others] = services.map(({ signed }) => signed.predicate.monitor);
-  const [file, monitor] =
-    only !== undefined && others.length === 0 ? [nameFile(only), only] : ['FILE', 'ID'];
+  const monitor = only !== undefined && others.length === 0 ? only : 'ID';
   const own = await mapInSlices(services, (service) => ({
     heading: service.name,
     rows: listFacts(service, nameFile),
@@ -56,10 +56,9 @@ export async function writeAppendix(
       rows: [
         [
           'Evidence',
-          'The signed files are attached to the PDF. The sender has the root file, with the public key.',
+          'The signed files are attached to the PDF. A verifier shows their figures: compare them with these pages.',
         ],
-        ['Command', `trustmonitor verify ${file}.json --root root.json`],
-        fingerprintRow(root),
+        ...verifierRows(root, publicUrl),
         auditFact(monitor),
       ],
     },

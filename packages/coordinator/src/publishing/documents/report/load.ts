@@ -70,7 +70,10 @@ export async function composeReport(
     group === null && vendor !== undefined
       ? [await describeVendor(database, own.monitor, vendor, period)]
       : [];
-  const appendix = [...compared, ...(await writeAppendix(services, nameFile, keyRings.root))];
+  const appendix = [
+    ...compared,
+    ...(await writeAppendix(services, nameFile, keyRings.root, deps.publicUrl)),
+  ];
   await awaitSlice();
   const outages = joinOutages(services);
   const subject = group ?? own.label;

@@ -55,10 +55,10 @@ tbody th{font-weight:600}
 .trust{margin-top:36px;padding:20px 24px;border-radius:8px;background:${COLOURS.panel}}
 .trust h2{margin:0;font-size:15px}
 .trust .button{margin-top:8px}
-#verdict p,.state{margin-top:12px}
+#verdict>p{margin-top:12px}
 .mark{width:18px;vertical-align:-3px}.mark .cut{fill:none;stroke:#fff;stroke-width:2.4;stroke-linecap:round}
 .pass{color:${TONES.good.ink}}.fail{color:${TONES.bad.ink}}.warn .mark{color:#9a6200}
-.vouching{margin-top:16px;padding-top:16px;border-top:1px solid var(--line)}
+.card{margin-top:16px;padding-top:16px;border-top:1px solid var(--line)}
 label{display:block;margin-top:8px;font-weight:600}
 input{max-width:100%;padding:6px 8px;border:1px solid var(--soft);border-radius:6px;font:inherit}
 details{border-top:1px solid var(--line)}

@@ -22,7 +22,7 @@ export async function describeVendor(
     rows: [
       ...(await compareWithVendor(db, monitor, vendor.monitor, period)),
       ['Basis', BASIS],
-      ["Vendor's side", `trustmonitor verify ${vendor.name}.json --root root.json`],
+      ["Vendor's side", `Signed in the attached file ${vendor.name}.json`],
       ['SHA-256 of that file', digestOf(vendor.bytes)],
     ],
   };

@@ -1,0 +1,83 @@
+/** One outage as its reader asks about it: what was down, from when to when, seen by whom, and why. */
+import { formatTimestamp } from '@trustmonitor/protocol';
+import {
+  dayOf,
+  isConfirmedLate,
+  timeIn,
+  timeOf,
+  type Sighting,
+  type Story,
+} from '../bundle/story.ts';
+
+export interface Outage {
+  readonly incident: string;
+  readonly headline: string;
+  /** The first failed check. */
+  readonly beganAt: string;
+  /** The first good check, or when the incident was closed without one. Null if it was still open. */
+  readonly endedAt: string | null;
+  readonly downMs: number;
+  readonly partialMs: number;
+  /** `12 March 2026, 03:12:04 to 03:31:10 UTC`. */
+  readonly period: string;
+  /** When further checks confirmed each end, in words. */
+  readonly confirmed: string;
+  /** The regions that signed a failure. */
+  readonly seenBy: readonly string[];
+  /** What most of them saw. */
+  readonly reason: string;
+  readonly regions: readonly {
+    readonly region: string;
+    readonly group: string;
+    readonly beginning: Sighting | null;
+    readonly end: Sighting | null;
+  }[];
+}
+
+export function describeOutage(story: Story): Outage {
+  const { incident, headline, beganAtMs, endedAtMs, phases, regions } = story;
+  const failed = regions.filter(({ beginning }) => beginning?.vote === 'down');
+  const reasons = failed.map(({ beginning }) => beginning?.seen ?? '');
+  const count = (reason: string): number => reasons.filter((one) => one === reason).length;
+  return {
+    incident,
+    headline,
+    beganAt: formatTimestamp(beganAtMs),
+    endedAt: endedAtMs === null ? null : formatTimestamp(endedAtMs),
+    downMs: timeIn(phases, 'down'),
+    partialMs: timeIn(phases, 'partial'),
+    ...describeTimes(story),
+    seenBy: failed.map(({ region }) => region),
+    reason: reasons.toSorted((a, b) => count(b) - count(a))[0] ?? 'not in this file',
+    regions: regions.map(({ region, group, beginning, end }) => ({
+      region,
+      group,
+      beginning,
+      end,
+    })),
+  };
+}
+
+function describeTimes(story: Story): Pick<Outage, 'period' | 'confirmed'> {
+  const { beganAtMs, endedAtMs, openedAtMs, resolvedAtMs, recordedAtMs, isSeenUp } = story;
+  const day = dayOf(beganAtMs);
+  const moment = (atMs: number): string =>
+    `${dayOf(atMs) === day ? '' : `${dayOf(atMs)}, `}${timeOf(atMs)} UTC`;
+  const start = `${day}, ${timeOf(beganAtMs)}`;
+  const confirmed = `the outage at ${moment(openedAtMs)}`;
+  if (endedAtMs === null || resolvedAtMs === null) {
+    return { period: `${start} UTC; not over when signed at ${moment(recordedAtMs)}`, confirmed };
+  }
+  const late = isConfirmedLate(endedAtMs, resolvedAtMs)
+    ? `; confirmed up only at ${moment(resolvedAtMs)}`
+    : '';
+  const period = `${start} to ${moment(endedAtMs)}${late}`;
+  return isSeenUp
+    ? { period, confirmed: `${confirmed}, the recovery at ${moment(resolvedAtMs)}` }
+    : { period: `${period}; closed without being seen up again`, confirmed };
+}
+
+export const SIGHTING_COLUMNS = ['Seen from', 'At the beginning', 'At the end'] as const;
+
+export const sightingInWords = (sighting: Sighting | null): string =>
+  sighting === null ? 'not in this file' : `${timeOf(sighting.at)} ${sighting.seen}`;
