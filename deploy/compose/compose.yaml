@@ -150,6 +150,17 @@ services:
     <<: *agent
     environment: *agent-environment
     volumes: ['ap-south-1:/var/lib/trustmonitor', './state/ca.pem:/run/trustmonitor/ca.pem:ro']
+  # More agents for one region. Put a reusable token into .env as TM_JOIN_TOKEN, and run:
+  # docker compose up --detach --scale ephemeral=3 ephemeral
+  ephemeral:
+    <<: *agent
+    profiles: [ephemeral]
+    environment:
+      <<: *agent-environment
+      TM_DATA_DIR: /tmp/agent
+      TM_API_URL: http://coordinator-1:7070
+      TM_JOIN_TOKEN: ${TM_JOIN_TOKEN:-}
+    volumes: ['./state/ca.pem:/run/trustmonitor/ca.pem:ro']
 
   prometheus:
     <<: *hardened

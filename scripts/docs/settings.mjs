@@ -1,5 +1,5 @@
 // The tables of docs/configuration.md, from the descriptions of settings.
-import { AGENT_SETTINGS } from '../../packages/agent/dist/config.js';
+import { AGENT_SETTINGS, JOIN_TOKEN_SETTING } from '../../packages/agent/dist/config.js';
 import { COMMAND_SETTINGS } from '../../packages/cli/dist/platform/setting-list.js';
 import { COORDINATOR_SETTINGS } from '../../packages/coordinator/dist/platform/settings-and-defaults.js';
 import { code, tableOf } from './markdown.mjs';
@@ -19,7 +19,9 @@ function agentRow({ name, what, fallback }) {
 }
 
 export function settingTables() {
-  const agent = Object.fromEntries(Object.values(AGENT_SETTINGS).map(agentRow));
+  const agent = Object.fromEntries(
+    [JOIN_TOKEN_SETTING, ...Object.values(AGENT_SETTINGS)].map(agentRow),
+  );
   return Object.fromEntries(
     Object.entries({ ...COMMAND_SETTINGS, ...COORDINATOR_SETTINGS, agent }).map(
       ([name, settings]) => [

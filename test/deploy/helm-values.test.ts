@@ -14,7 +14,7 @@ import {
   render,
   runHelm,
 } from './support/chart.ts';
-import { faultsOf } from './support/kubernetes-types.ts';
+import { faultsOf, isBuiltIn } from './support/kubernetes-types.ts';
 
 beforeEach(({ skip }) => {
   if ('missing' in helm) skip(helm.missing);
@@ -130,4 +130,27 @@ test('every pod takes volumes, environment, labels, an account and a security co
     { metadata: { name, annotations: { role: 'x' } } },
   ]);
   expect(ofKind(objects, 'ClusterRoleBinding')).toMatchObject([{ subjects: [{ name: 'finder' }] }]);
+});
+
+test('runs ephemeral agents as a Deployment that needs only its token', () => {
+  const renderRegion = (...values: string[]) =>
+    render(
+      '--set',
+      'coordinator.enabled=false,agents.apiUrl=https://monitor.example',
+      '--set',
+      ['name=eu', 'group=x', ...values].map((value) => `agents.regions[0].${value}`).join(),
+    );
+  const secret = 'ephemeral.tokenSecret=eu-token';
+  const both = renderRegion(secret, 'ephemeral.replicas=3');
+  expect(faultsOf(both.filter(isBuiltIn))).toEqual([]);
+  expect(ofKind(both, 'StatefulSet')).toEqual(ofKind(renderRegion(), 'StatefulSet'));
+  const { replicas, template } = ofKind(both, 'Deployment')[0]!.spec;
+  expect([replicas, template.spec.initContainers]).toEqual([3, undefined]);
+  expect(template.spec.containers[0].env).toContainEqual({
+    name: 'TM_JOIN_TOKEN',
+    valueFrom: { secretKeyRef: { name: 'eu-token', key: 'token' } },
+  });
+  const autoscaled = renderRegion(secret, 'replicas=0');
+  expect(ofKind(autoscaled, 'StatefulSet')).toEqual([]);
+  expect(ofKind(autoscaled, 'Deployment')[0]!.spec).not.toHaveProperty('replicas');
 });

@@ -136,7 +136,10 @@ agents:
   #   - name: eu-west
   #     group: hetzner
   #     replicas: 2
+  #     ephemeral: { tokenSecret: eu-west-token, replicas: 3 }
   #     nodeSelector: { topology.kubernetes.io/region: eu-west }
+  # `replicas` are permanent agents, which witness the log. `ephemeral` adds a Deployment that you can scale
+  # freely. Its Secret has a reusable join token under the key `token`. Leave out its replicas for an autoscaler.
   # A region can override canaries, allowTargets, resources, storage, nodeSelector, tolerations,
   # affinity and the four extra lists. Its settings and podLabels are merged with those above.
   regions: []

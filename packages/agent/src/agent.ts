@@ -14,6 +14,7 @@ import { Credential } from './membership/credential.ts';
 import { findServerAgain, watchForReturn } from './membership/earlier-addresses.ts';
 import { followMoves } from './membership/move.ts';
 import type { CheckRunner } from './run/run.ts';
+import { readChainStart } from './spool/chain-start.ts';
 import { Spool } from './spool/spool.ts';
 import { readSources } from './traffic/settings.ts';
 import { AGENT_VERSION } from './version.ts';
@@ -37,6 +38,8 @@ export interface AgentOptions {
   readonly keepaliveMs?: number;
   /** Called when the server's new address is saved; it is used from the next start on. */
   readonly onMoved?: () => void;
+  /** Called when the server no longer accepts the agent's keys. */
+  readonly onRefused?: () => void;
 }
 
 const KEEPALIVE_MS = 2_000;
@@ -63,7 +66,7 @@ export async function startAgent(
     const lastResort = await LastResort.start({ config, ca, now: ownClock.now, log });
     unlock = () => lastResort.stop().then(unlockFolder);
     const member = { ...config, ca, keys, now: ownClock.now, log };
-    const credential = await Credential.open(member);
+    const credential = await Credential.open({ ...member, onRefused: options.onRefused });
     credential.start();
     unlock = () => {
       credential.stop();
@@ -75,7 +78,7 @@ export async function startAgent(
       unlock = () => Promise.resolve();
       return await startAgent({ ...config, ...earlier }, log, options);
     }
-    const spool = await Spool.open(join(dataDirectory, 'spool'), config.spoolMaxBytes, log);
+    const spool = await openSpool(config, log);
     const login = { client: agent, seed: keys.nkeySeed, credential: () => credential.text };
     const link = await connectAsMember({ ...login, url: config.natsUrl, ca }, credential, log);
     const tracing = await openOwnTracing(config, log);
@@ -114,6 +117,14 @@ export async function startAgent(
     await unlock();
     throw error;
   }
+}
+
+async function openSpool(
+  { dataDirectory, spoolMaxBytes }: AgentConfig,
+  log: Logger,
+): Promise<Spool> {
+  const start = await readChainStart(dataDirectory);
+  return Spool.open(join(dataDirectory, 'spool'), spoolMaxBytes, log, start);
 }
 
 /** A credential that the broker refuses may have expired by its clock, or while the server was away. */

@@ -180,6 +180,14 @@ export const AGENT_SETTINGS = {
   },
 } as const satisfies Record<string, Setting<unknown>>;
 
+/** Apart from the others, because it is a secret. */
+export const JOIN_TOKEN_SETTING = {
+  name: 'TM_JOIN_TOKEN',
+  what: 'Join token with which the agent joins when it starts, unless it has joined already.',
+  fallback: '',
+  parse: (text) => (text === '' ? null : text),
+} as const satisfies Setting<string | null>;
+
 type Settings = typeof AGENT_SETTINGS;
 
 /** The settings in force, all checked. No secret is among them: an agent makes its own keys. */
@@ -194,6 +202,24 @@ export async function readSettings(env: Environment): Promise<AgentConfig> {
   const folder = env[dataDirectory.name]?.trim() ?? '';
   const joined = folder === '' ? null : await readJoined(dataDirectory.parse(folder));
   return readConfig({ ...settingsOf(joined), ...Object.fromEntries(given) });
+}
+
+export interface JoinSettings extends Pick<AgentConfig, 'dataDirectory' | 'apiUrl'> {
+  readonly token: string | null;
+  readonly agent: string | null;
+}
+
+/** What an agent needs before it has joined. Null if it has neither a token nor a folder that could hold one. */
+export function readJoinSettings(env: Environment): JoinSettings | null {
+  const { dataDirectory, agent } = AGENT_SETTINGS;
+  const isSet = ({ name }: Setting<unknown>): boolean => (env[name]?.trim() ?? '') !== '';
+  if (!isSet(JOIN_TOKEN_SETTING) && !isSet(dataDirectory)) return null;
+  return readAll({
+    token: () => read(env, JOIN_TOKEN_SETTING),
+    dataDirectory: () => read(env, dataDirectory),
+    apiUrl: () => read(env, AGENT_SETTINGS.apiUrl),
+    agent: () => (isSet(agent) ? read(env, agent) : null),
+  });
 }
 
 /** Reads and checks all settings; throws one `config.invalid` that names every bad variable. */

@@ -17,6 +17,7 @@ export interface AgentIdentity {
 }
 
 /** In the data folder. */
+export const VOTE_KEY_FILE = join('keys', 'vote.pem');
 export const WITNESS_KEY_FILE = join('keys', 'witness.pem');
 
 type PublicJwk = Pick<RingKey, 'kty' | 'crv' | 'x' | 'kid' | 'alg'>;
@@ -42,7 +43,7 @@ export async function ensureKeys(dataDirectory: string): Promise<AgentKeys> {
   const folder = join(dataDirectory, 'keys');
   await ensureFolder(folder);
   const nkeySeed = await readOrCreatePrivateFile(join(folder, 'broker.nkey'), createNkeySeed);
-  const voteSigner = loadOrCreateSigner(join(folder, 'vote.pem'));
+  const voteSigner = loadOrCreateSigner(join(dataDirectory, VOTE_KEY_FILE));
   const witnessSigner = loadOrCreateSigner(join(dataDirectory, WITNESS_KEY_FILE));
   return {
     identity: {

@@ -6,7 +6,13 @@ export {
   type CanaryTarget,
   type Environment,
 } from './config.ts';
-export { joinNetwork, resumeMembership, type JoinOptions } from './membership/join.ts';
+export {
+  joinNetwork,
+  nameOfMachine,
+  resumeMembership,
+  type JoinOptions,
+} from './membership/join.ts';
+export { withSeed } from './membership/token.ts';
 export { writeCredential } from './membership/credential.ts';
 export { writeJoined } from './joined.ts';
 export { OwnClock } from './vitals/own-clock.ts';

@@ -7,7 +7,7 @@
  */
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { certificateProblem, isTrustMonitorError } from '@trustmonitor/protocol';
+import { certificateProblem, isEphemeral, isTrustMonitorError } from '@trustmonitor/protocol';
 import { startWatchdog } from '@trustmonitor/timeouts';
 import { openLogOutput } from '@trustmonitor/tracing';
 import { pino, type Logger } from 'pino';
@@ -15,6 +15,7 @@ import { startAgent } from './agent.ts';
 import { runBanHelper } from './ban-helper/command.ts';
 import { readSettings, type AgentConfig, type Environment } from './config.ts';
 import { messageOf } from './errors.ts';
+import { joinAtStart } from './membership/join-at-start.ts';
 import { joinNetwork, resumeMembership } from './membership/join.ts';
 
 const EXIT_FAULT = 1;
@@ -43,7 +44,7 @@ async function main(): Promise<void> {
         }))
       : [process.env];
   const agents = await Promise.all(
-    environments.map(async (env) => ({ env, config: await readSettings(env) })),
+    environments.map(async (env) => ({ env, config: await prepare(env) })),
   ).catch((error: unknown) => fail('trustmonitor agent', error, EXIT_USAGE));
   const output = openLogOutput();
   startWatchdog({ env: process.env });
@@ -67,6 +68,11 @@ async function main(): Promise<void> {
   process.exit(0);
 }
 
+async function prepare(env: Environment): Promise<AgentConfig> {
+  await joinAtStart(env, (line) => process.stderr.write(`trustmonitor agent: ${line}\n`));
+  return readSettings(env);
+}
+
 async function run(
   env: Environment,
   config: AgentConfig,
@@ -74,8 +80,11 @@ async function run(
   stopRequested: Promise<NodeJS.Signals>,
 ): Promise<void> {
   try {
-    for (let now = config; await runUntilStopped(now, log, stopRequested);)
-      now = await readSettings(env);
+    for (let now = config; await runUntilStopped(now, log, stopRequested);) {
+      const next = await Promise.race([prepare(env), stopRequested]);
+      if (typeof next === 'string') return;
+      now = next;
+    }
   } catch (error) {
     if (isTrustMonitorError(error, 'agent.running')) fail('trustmonitor agent', error, EXIT_FAULT);
     log.fatal({ err: error, ...adviceOf(error) }, 'agent cannot run');
@@ -83,7 +92,7 @@ async function run(
   }
 }
 
-/** True if it must start again, at the server's new address. */
+/** True if it must start again: at the server's new address, or in another slot of its token. */
 async function runUntilStopped(
   settings: AgentConfig,
   log: Logger,
@@ -91,7 +100,8 @@ async function runUntilStopped(
 ): Promise<boolean> {
   let onMoved = (): void => undefined;
   const moved = new Promise<void>((resolve) => (onMoved = resolve));
-  const agent = await Promise.race([startAgent(settings, log, { onMoved }), stopRequested]);
+  const options = { onMoved, ...(isEphemeral(settings) && { onRefused: onMoved }) };
+  const agent = await Promise.race([startAgent(settings, log, options), stopRequested]);
   // Stopped before connecting to the broker: there is nothing to finish.
   if (typeof agent === 'string') return false;
   const ownTurn = moved.then(() => sleep(Math.random() * MOVE_WITHIN_MS, null));

@@ -37,6 +37,7 @@ export { ROOT_FILE_TYPE, cosignKeyRing, rootFileOf, signKeyRing } from './keyrin
 export { agentPolicyOf, isMajorityPolicy, otherWitnessesOf } from './keyring/agent-policy.ts';
 export {
   enrolAgent,
+  enrolVoters,
   revokeAgent,
   vouchedRing,
   type Moment,
@@ -44,6 +45,7 @@ export {
   type Witnesses,
 } from './keyring/amend.ts';
 export { withPrivacy, withoutJoining } from './keyring/regions.ts';
+export { mayWitness, vouchWithoutOffline } from './keyring/witness-rule.ts';
 export { joinMessage, openJoin, signJoin, type JoinKeys } from './keyring/join.ts';
 export {
   isFingerprint,

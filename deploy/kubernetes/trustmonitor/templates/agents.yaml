@@ -25,22 +25,35 @@ spec:
 {{- if gt (len (printf "%s-%s" $name $region.name)) 52 }}
 {{- fail (printf "agents.regions: %s-%s is too long for a StatefulSet: 52 characters at most" $name $region.name) }}
 {{- end }}
+{{- $permanent := int (dig "replicas" 1 $region) }}
+{{- if not (or $permanent $region.ephemeral) }}
+{{- fail (printf "agents.regions: %s has no agents: set replicas to 1 or more, or add ephemeral" $region.name) }}
+{{- end }}
+{{- range $isEphemeral := list false true }}
+{{- if ternary $region.ephemeral $permanent $isEphemeral }}
 {{- $own := dict "app.kubernetes.io/component" "agent" "trustmonitor/region" $region.name }}
+{{- if $isEphemeral }}
+{{- $_ := set $own "trustmonitor/ephemeral" "true" }}
+{{- end }}
 ---
-# A StatefulSet, because each agent's keys, spool and witness state must belong to exactly one pod.
+# A permanent agent's keys, spool and witness state must belong to exactly one pod. An ephemeral one keeps nothing.
 apiVersion: apps/v1
-kind: StatefulSet
+kind: {{ ternary "Deployment" "StatefulSet" $isEphemeral }}
 metadata:
-  name: {{ $name }}-{{ $region.name }}
+  name: {{ $name }}-{{ $region.name }}{{ ternary "-ephemeral" "" $isEphemeral }}
   labels:
     {{- include "trustmonitor.labels" $ | nindent 4 }}
     {{- toYaml $own | nindent 4 }}
     trustmonitor/group: {{ $region.group | quote }}
 spec:
-  replicas: {{ default 1 $region.replicas }}
+  {{- if not $isEphemeral }}
+  replicas: {{ $permanent }}
   serviceName: {{ $name }}-agents
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate }
+  {{- else if hasKey $region.ephemeral "replicas" }}
+  replicas: {{ $region.ephemeral.replicas }}
+  {{- end }}
   selector:
     matchLabels:
       {{- include "trustmonitor.selector" $ | nindent 6 }}
@@ -89,6 +102,7 @@ spec:
             matchLabels:
               {{- include "trustmonitor.selector" $ | nindent 14 }}
               {{- toYaml $own | nindent 14 }}
+      {{- if not $isEphemeral }}
       initContainers:
         # Joins once under the pod's name. After that, the volume holds the agent's identity.
         - name: join
@@ -128,12 +142,18 @@ spec:
             {{- with $of.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
+      {{- end }}
       containers:
         - name: agent
           image: {{ include "trustmonitor.image" $ | quote }}
           imagePullPolicy: {{ $.Values.image.pullPolicy }}
           command: [node, /opt/trustmonitor/packages/agent/dist/main.js]
           env:
+            {{- if $isEphemeral }}
+            - name: TM_JOIN_TOKEN
+              valueFrom: { secretKeyRef: { name: {{ $region.ephemeral.tokenSecret | quote }}, key: token } }
+            - { name: TM_API_URL, value: {{ $apiUrl | quote }} }
+            {{- end }}
             # Joining saved the network, region, name, broker and log key to agent.json.
             - { name: TM_DATA_DIR, value: /var/lib/trustmonitor/agent }
             - { name: TM_METRICS_ADDR, value: '0.0.0.0:9464' }
@@ -171,9 +191,14 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
+        {{- if $isEphemeral }}
+        - name: data
+          emptyDir: { sizeLimit: {{ $of.storage.size }} }
+        {{- else }}
         - name: join
           # Optional, so it can be deleted once all agents have joined.
           secret: { secretName: {{ $of.joinSecret }}, optional: true, defaultMode: 0440 }
+        {{- end }}
         - name: tmp
           emptyDir: { medium: Memory, sizeLimit: 64Mi }
         {{- if $hasCa }}
@@ -194,6 +219,7 @@ spec:
       affinity:
         {{- toYaml . | nindent 8 }}
       {{- end }}
+  {{- if not $isEphemeral }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -207,5 +233,8 @@ spec:
         {{- end }}
         resources:
           requests: { storage: {{ $of.storage.size }} }
+  {{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

@@ -49,6 +49,7 @@ export interface CredentialOptions extends Pick<
   readonly keys: Pick<AgentKeys, 'identity' | 'nkeySeed'>;
   /** The time that the agent signs. */
   readonly now: () => number;
+  readonly onRefused?: (() => void) | undefined;
   readonly log: Logger;
 }
 
@@ -186,6 +187,7 @@ export class Credential {
       await this.#renew(apiUrl);
     } catch (error) {
       log.warn({ err: error }, 'the broker’s credential cannot be renewed yet');
+      if (isTrustMonitorError(error, 'auth.refused')) this.#options.onRefused?.();
     }
   }
 }

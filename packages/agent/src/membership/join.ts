@@ -1,25 +1,29 @@
 /** Joins a network. Keys are generated locally, and only the public keys are sent. */
 import { createHash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { signWithNkey } from '@trustmonitor/bus';
-import { encodeBase64, joinMessage, signJoin } from '@trustmonitor/evidence';
+import { encodeBase64, joinMessage, jwkOf, signJoin, type Signer } from '@trustmonitor/evidence';
 import { OutboundError } from '@trustmonitor/outbound';
 import {
   JoinedResource,
   TrustMonitorError,
+  isEphemeral,
   isTrustMonitorError,
   parserOf,
+  type JoinRequest,
   type JoinTokenClaims,
 } from '@trustmonitor/protocol';
 import { lockDataDirectory } from '../data-directory.ts';
-import { ensureKeys } from '../identity.ts';
+import { ensureKeys, type AgentKeys } from '../identity.ts';
 import { post, urlAt } from './api.ts';
 import { fetchAuthority, withDefaults, writeAuthority } from './authority.ts';
 import { findBroker } from './broker-way.ts';
 import { hasCredential, requestCredential, writeCredential } from './credential.ts';
 import { hasJoined, readJoined, writeJoined, writeJoinedRoot, type Joined } from '../joined.ts';
 import { giveToOwner, replaceIdentity, stagingIn } from './rejoin.ts';
-import { claimsOf } from './token.ts';
+import { deriveSlotKeys, keepToken, saveSlot } from './slot.ts';
+import { claimsOf, withSeed } from './token.ts';
 import { changeAddress } from './earlier-addresses.ts';
 
 const joinedParser = parserOf(JoinedResource, 'message.malformed');
@@ -28,7 +32,7 @@ export interface JoinOptions {
   /** URL of the coordinator's API; null to use the one in the token. */
   readonly apiUrl: string | null;
   readonly token: string;
-  /** The requested agent name. */
+  /** The requested name. With a reusable token, the server names the agent, and notes this in its audit log. */
   readonly agent: string;
   readonly dataDirectory: string;
 }
@@ -41,22 +45,19 @@ export interface JoinOptions {
  * Throws `join.refused`, `agent.exists`, `api.unreachable`, `data.unwritable` and the like.
  */
 export async function joinNetwork(options: JoinOptions): Promise<JoinedResource> {
-  const { token, agent, dataDirectory } = options;
+  const { token, dataDirectory } = options;
   const { apiUrl, authority, ca, natsUrl } = await findServer(options);
   const isAgain = hasJoined(dataDirectory);
   const unlock = await lockDataDirectory(dataDirectory);
   try {
     await rm(stagingIn(dataDirectory), { recursive: true, force: true });
     const keys = await ensureKeys(isAgain ? stagingIn(dataDirectory) : dataDirectory);
-    const hash = createHash('sha256').update(token).digest('hex');
-    const envelope = signJoin(
-      { token: hash, agent, nkey: keys.identity.nkeyPublic },
-      { vote: keys.voteSigner, witness: keys.witnessSigner },
-    );
-    const nkeySignature = encodeBase64(signWithNkey(keys.nkeySeed, joinMessage(envelope)));
+    const slotKeys = deriveSlotKeys(token);
     const url = urlAt(apiUrl, '/v1/agents/join');
-    const joined = await post(url, { token, envelope, nkeySignature }, joinedParser, ca);
+    const joined = await post(url, signRequest(options, keys, slotKeys), joinedParser, ca);
     if (isAgain) await replaceIdentity(dataDirectory);
+    if (slotKeys !== null) await saveSlot(dataDirectory, slotKeys, joined);
+    await keepToken(dataDirectory, token);
     await writeAuthority(dataDirectory, authority);
     if (joined.credential !== null) await writeCredential(dataDirectory, joined.credential);
     await writeJoinedRoot(dataDirectory, joined.root);
@@ -74,6 +75,25 @@ export async function joinNetwork(options: JoinOptions): Promise<JoinedResource>
   } finally {
     await unlock();
   }
+}
+
+function signRequest(
+  { agent, token: whole }: JoinOptions,
+  keys: AgentKeys,
+  slotKeys: readonly Signer[] | null,
+): JoinRequest {
+  const token = slotKeys === null ? whole : withSeed(whole, undefined);
+  const hash = createHash('sha256').update(token).digest('hex');
+  const envelope = signJoin(
+    { token: hash, agent, nkey: keys.identity.nkeyPublic },
+    { vote: slotKeys?.[0] ?? keys.voteSigner, witness: keys.witnessSigner },
+  );
+  return {
+    token,
+    envelope,
+    nkeySignature: encodeBase64(signWithNkey(keys.nkeySeed, joinMessage(envelope))),
+    ...(slotKeys && { slotKeys: slotKeys.map(({ publicKey }) => jwkOf(publicKey)) }),
+  };
 }
 
 /**
@@ -105,6 +125,7 @@ export async function resumeMembership(options: JoinOptions): Promise<Joined | n
   };
   await writeAuthority(dataDirectory, authority);
   await writeCredential(dataDirectory, credential);
+  if (isEphemeral(before)) await keepToken(dataDirectory, token);
   await changeAddress(dataDirectory, before, joined);
   await giveToOwner(dataDirectory);
   return joined;
@@ -134,4 +155,13 @@ async function findApi(apiUrl: string | null, claims: JoinTokenClaims | null) {
     where: '--url (TM_URL)',
     hint: 'add its address, such as --url https://monitor.example',
   });
+}
+
+/** Names are lower-case letters, digits and dashes. */
+export function nameOfMachine(): string {
+  return hostname()
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .replace(/^-+|-+$/g, '')
+    .slice(0, 63);
 }

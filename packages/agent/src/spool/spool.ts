@@ -93,14 +93,20 @@ export class Spool {
     this.#log = log;
   }
 
-  /** Opens the folder and finds the end of the chain. Throws `data.unwritable`. */
-  static async open(folder: string, maxBytes: number, log: Logger): Promise<Spool> {
+  /** Opens the folder and finds the end of the chain, which is `start` if it is empty. Throws `data.unwritable`. */
+  static async open(
+    folder: string,
+    maxBytes: number,
+    log: Logger,
+    start: ChainHead | null = null,
+  ): Promise<Spool> {
     await ensureFolder(folder);
     try {
       const refused = await openAside(join(folder, 'refused'), maxBytes * ASIDE_SHARE);
       const damaged = await openAside(join(folder, 'damaged'), maxBytes * ASIDE_SHARE);
       const spool = new Spool(folder, maxBytes, refused, log);
       await spool.#recover(damaged);
+      spool.#head ??= start;
       return spool;
     } catch (cause) {
       if (cause instanceof TrustMonitorError) throw cause;

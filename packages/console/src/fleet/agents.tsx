@@ -64,19 +64,21 @@ function AgentRow({ agent, mayWrite, reload }: AgentRowProps) {
       {mayWrite && (
         <td className="row-actions">
           <AgentDrain agent={agent} reload={reload} />{' '}
-          <ActionButton
-            className="danger"
-            confirm="Revoke this agent? Its results will be rejected."
-            work={() =>
-              write(
-                'POST',
-                route('/v1/agents/{agent}/revoke', { agent: agent.agent }),
-                undefined,
-              ).then(reload)
-            }
-          >
-            Revoke
-          </ActionButton>
+          {agent.ephemeral !== true && (
+            <ActionButton
+              className="danger"
+              confirm="Revoke this agent? Its results will be rejected."
+              work={() =>
+                write(
+                  'POST',
+                  route('/v1/agents/{agent}/revoke', { agent: agent.agent }),
+                  undefined,
+                ).then(reload)
+              }
+            >
+              Revoke
+            </ActionButton>
+          )}
         </td>
       )}
     </tr>

@@ -1,8 +1,8 @@
 /** Adds an agent: creates a join token and shows when it is used. */
-import type { AgentResource, JoinTokenResource } from '@trustmonitor/protocol';
+import type { AgentResource, JoinTokenInput, JoinTokenResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
-import { useResource } from '../api/resource.ts';
+import { useFirstPage, useResource } from '../api/resource.ts';
 import { plural } from '../model/words.ts';
 import { useAction } from '../parts/act.tsx';
 import { Copyable, ErrorMessage, Section } from '../parts/basics.tsx';
@@ -10,6 +10,7 @@ import { Mark } from '../parts/mark.tsx';
 import { Moment } from '../parts/time.tsx';
 import { useMay } from '../session.tsx';
 import { AddRegion } from './add-region.tsx';
+import { JoinTokens, ReusableTokenForm } from './join-tokens.tsx';
 
 interface Invited {
   readonly token: JoinTokenResource;
@@ -22,36 +23,50 @@ export function Invite({ agents }: { readonly agents: readonly AgentResource[] }
   const { data, error, reload } = useResource('/v1/join-regions');
   const act = useAction();
   const mayAddRegion = useMay('keys:write');
-  const invite = async (region: string): Promise<void> => {
-    const token = await write('POST', '/v1/agents/join-tokens', { region });
+  const tokens = useFirstPage('/v1/agents/join-tokens', { everyMs: 10_000 });
+  const create = async (input: JoinTokenInput): Promise<void> => {
+    const token = await write('POST', '/v1/agents/join-tokens', input);
     setInvited({ token, known: new Set(agents.map(({ agent }) => agent)) });
+    tokens.reload();
+  };
+  const invite = (region: string): Promise<void> => create({ region });
+  const onRevoked = (id: string): void => {
+    if (id === invited?.token.id) setInvited(null);
+    tokens.reload();
   };
   return (
-    <Section title="Add agent" aside="Choose its region">
-      <ErrorMessage error={error} retry={reload} />
-      <div className="tiles">
-        {data?.regions.map((region) => (
-          <button
-            key={region}
-            type="button"
-            className="tile"
-            aria-pressed={region === invited?.token.region}
-            disabled={act.isBusy}
-            onClick={() => act.run(() => invite(region))}
-          >
-            <b>{region}</b>
-            <span>{plural(agents.filter((one) => one.region === region).length, 'agent')}</span>
-          </button>
-        ))}
-      </div>
-      <ErrorMessage error={act.error} />
-      {invited !== null && (
-        <Invitation key={invited.token.token} invited={invited} agents={agents} />
-      )}
-      {data !== null && mayAddRegion && (
-        <AddRegion rootKey={data.rootKey} onAdded={(region) => invite(region).finally(reload)} />
-      )}
-    </Section>
+    <>
+      <Section title="Add agent" aside="Choose its region">
+        <ErrorMessage error={error} retry={reload} />
+        <div className="tiles">
+          {data?.regions.map((region) => (
+            <button
+              key={region}
+              type="button"
+              className="tile"
+              aria-pressed={region === invited?.token.region}
+              disabled={act.isBusy}
+              onClick={() => act.run(() => invite(region))}
+            >
+              <b>{region}</b>
+              <span>{plural(agents.filter((one) => one.region === region).length, 'agent')}</span>
+            </button>
+          ))}
+        </div>
+        {data !== null && data.regions.length > 0 && (
+          <ReusableTokenForm regions={data.regions} create={create} />
+        )}
+        <ErrorMessage error={act.error} />
+        {invited !== null && (
+          <Invitation key={invited.token.token} invited={invited} agents={agents} />
+        )}
+        {data !== null && mayAddRegion && (
+          <AddRegion rootKey={data.rootKey} onAdded={(region) => invite(region).finally(reload)} />
+        )}
+      </Section>
+      <ErrorMessage error={tokens.error} retry={tokens.reload} />
+      <JoinTokens tokens={tokens.data ?? []} onRevoked={onRevoked} />
+    </>
   );
 }
 
@@ -65,10 +80,23 @@ function Invitation({ invited: { token, known }, agents }: InvitationProps) {
   const joined = agents.filter(({ agent, region }) => region === token.region && !known.has(agent));
   return (
     <>
-      <p>
-        Run this on the agent’s machine before <Moment at={token.expiresAt} show="clock" />. The
-        token works once and is shown this once.
-      </p>
+      {token.limit === undefined ? (
+        <p>
+          Run this on the agent’s machine before <Moment at={token.expiresAt} show="clock" />. The
+          token works once and is shown this once.
+        </p>
+      ) : (
+        <>
+          <p>
+            Set <code>TM_JOIN_TOKEN</code> to this token, which is shown this once. It admits{' '}
+            {plural(token.limit, 'agent')} at a time to {token.region}, until{' '}
+            <Moment at={token.expiresAt} />.
+          </p>
+          <Copyable text={token.token} label="the join token" />
+          {token.warning !== undefined && <p role="note">{token.warning}</p>}
+          <p>Or run this on each machine:</p>
+        </>
+      )}
       <Copyable text={token.install ?? join} label="the install command" />
       {token.container !== undefined && (
         <details>

@@ -32,14 +32,10 @@ export function enrolAgent(
   { agent, region, voteKey, witnessKey }: NewAgent,
   { logSize, nowMs }: Moment,
 ): KeyRing {
-  const place = previous.ring.delegation?.regions.find((given) => given.region === region);
-  if (place === undefined) {
-    throw invalidKeyRing(`region ${region} is not one that the enrolment key may enrol agents in`);
-  }
   const issuedAt = issueTime(previous, nowMs);
-  const common = { agent, ...place, validFor: { start: enrolledFrom(issuedAt), end: null } };
+  const common = { agent, ...placeKey(previous, region, issuedAt) };
   const before =
-    voteKey === null ? { keys: previous.document.keys } : withoutAgent(previous, agent, logSize);
+    voteKey === null ? { keys: previous.document.keys } : withoutAgents(previous, [agent], logSize);
   const keys: RingKey[] = [...before.keys];
   if (voteKey !== null)
     keys.push({ ...voteKey, ...common, role: 'agent-vote', revokedAtLogSize: null });
@@ -48,13 +44,48 @@ export function enrolAgent(
   return nextVersion(previous, { ...before, keys }, issuedAt);
 }
 
-/** The version in which an agent's signatures stop counting at log index `logSize`. */
+/** One version that enrols several new agents of a region, none of them as a witness. Throws as `enrolAgent` does. */
+export function enrolVoters(
+  previous: TrustedKeyRing,
+  region: string,
+  voteKeys: ReadonlyMap<string, RootKey>,
+  nowMs: number,
+): KeyRing {
+  const issuedAt = issueTime(previous, nowMs);
+  const place = placeKey(previous, region, issuedAt);
+  const added = [...voteKeys].map(([agent, key]): RingKey => ({
+    ...key,
+    ...place,
+    agent,
+    role: 'agent-vote',
+    revokedAtLogSize: null,
+  }));
+  return nextVersion(previous, { keys: [...previous.document.keys, ...added] }, issuedAt);
+}
+
+function placeKey(
+  { document }: TrustedKeyRing,
+  region: string,
+  issuedAt: string,
+): Pick<RingKey, 'region' | 'group' | 'operator' | 'validFor'> {
+  const place = document.delegation?.regions.find((given) => given.region === region);
+  if (place === undefined) {
+    throw invalidKeyRing(`region ${region} is not one that the enrolment key may enrol agents in`);
+  }
+  return { ...place, validFor: { start: enrolledFrom(issuedAt), end: null } };
+}
+
+/** The version in which the signatures of an agent, or of several, stop counting at log index `logSize`. */
 export function revokeAgent(
   previous: TrustedKeyRing,
-  agent: string,
+  agent: string | readonly string[],
   { logSize, nowMs }: Moment,
 ): KeyRing {
-  return nextVersion(previous, withoutAgent(previous, agent, logSize), issueTime(previous, nowMs));
+  return nextVersion(
+    previous,
+    withoutAgents(previous, [agent].flat(), logSize),
+    issueTime(previous, nowMs),
+  );
 }
 
 export interface Witnesses {
@@ -99,10 +130,15 @@ export interface Moment {
 
 type Agents = Pick<KeyRing, 'keys' | 'setAside'>;
 
-/** The ring without an agent: revoked, or set aside where only the root revokes. */
-function withoutAgent(previous: TrustedKeyRing, agent: string, logSize: number): Agents {
+/** The ring without these agents: revoked, or set aside where only the root revokes. */
+function withoutAgents(
+  previous: TrustedKeyRing,
+  agents: readonly string[],
+  logSize: number,
+): Agents {
   const { keys, setAside = [] } = previous.ring;
-  const isGone = (key: RingKey): boolean => key.agent === agent && previous.isTrusted(key);
+  const isGone = (key: RingKey): boolean =>
+    agents.includes(key.agent ?? '') && previous.isTrusted(key);
   if (previous.isWitnessed) {
     const gone = keys.filter(isGone).map(({ kid }) => ({ kid, logSize }));
     const all = [...setAside, ...gone];

@@ -1,5 +1,5 @@
 export { nodeVerifier } from './verifier.ts';
-export { generateSigner, type NodeSigner } from './signer.ts';
+export { deriveSigner, generateSigner, type NodeSigner } from './signer.ts';
 export { isEncrypted, loadOrCreateSigner, loadSigner, saveSigner } from './key-file.ts';
 export { readProofPage, readReportScript, readVerifyPage } from './page.ts';
 export { openTimestamp, pinnedAuthorities, readCertificates } from './timestamps.ts';

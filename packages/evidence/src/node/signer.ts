@@ -3,6 +3,7 @@ import {
   createPrivateKey,
   createPublicKey,
   generateKeyPairSync,
+  hkdfSync,
   sign,
   type KeyObject,
 } from 'node:crypto';
@@ -23,6 +24,15 @@ export function generateSigner(): NodeSigner {
     privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
   });
   return signerOf(createPrivateKey(privateKey));
+}
+
+/** What precedes the 32 bytes of an Ed25519 private key in PKCS#8 (RFC 8410, section 10.3). */
+const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
+
+/** The same signer for the same random secret and label, by HKDF-SHA-256. */
+export function deriveSigner(secret: string, label: string): NodeSigner {
+  const key = Buffer.concat([PKCS8_PREFIX, Buffer.from(hkdfSync('sha256', secret, '', label, 32))]);
+  return signerOf(createPrivateKey({ key, format: 'der', type: 'pkcs8' }));
 }
 
 export function signerOf(privateKey: KeyObject): NodeSigner {

@@ -1,11 +1,15 @@
 import Type, { type Static } from 'typebox';
 import { Envelope } from '../evidence-schemas/envelope.ts';
 import { Nkey } from '../evidence-schemas/join.ts';
-import { RootFile } from '../evidence-schemas/keyring.ts';
-import { Base64, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
+import { RootFile, RootKey } from '../evidence-schemas/keyring.ts';
+import { Base64, Count, Nullable, Sha256Hex, Slug, Strict, Timestamp } from '../schema.ts';
+import { JoinTokenId, REUSABLE_TOKEN } from './ephemeral.ts';
 
 /** `tmj_<secret>_<claims>_<checksum>`; older coordinators make them without claims. */
 export const JOIN_TOKEN_PATTERN = '^tmj_[A-Za-z0-9_-]{43}(?:_([A-Za-z0-9_-]+))?_[0-9a-f]{8}$';
+
+/** How many agents a reusable token admits at a time. */
+const Limit = Type.Integer({ minimum: 1, maximum: REUSABLE_TOKEN.maxLimit });
 
 /** In a join token, as JSON in base64url. Later releases may add fields. */
 export const JoinTokenClaims = Type.Object({
@@ -16,17 +20,26 @@ export const JoinTokenClaims = Type.Object({
   ca: Type.Optional(Type.String()),
   /** The advertised broker; present where the API has a gateway to it. */
   broker: Type.Optional(Type.String()),
+  /** Only in a reusable token. */
+  limit: Type.Optional(Limit),
+  /** From which its agents derive their vote keys. They send the token without it. */
+  seed: Type.Optional(Type.String({ minLength: 43 })),
 });
 export type JoinTokenClaims = Static<typeof JoinTokenClaims>;
 
-/** Longest life of a join token. */
+/** Longest life of a join token that works once. */
 export const MAX_JOIN_TOKEN_SECONDS = 3_600;
 
 export const JoinTokenInput = Strict({
   region: Slug,
   /** Restricts the token to this name, and replaces an existing agent that has it. */
   agent: Type.Optional(Slug),
-  ttlSeconds: Type.Optional(Type.Integer({ minimum: 60, maximum: MAX_JOIN_TOKEN_SECONDS })),
+  /** For agents that come and go. They are ephemeral, and never witness the log. */
+  reusable: Type.Optional(Type.Boolean()),
+  limit: Type.Optional(Limit),
+  ttlSeconds: Type.Optional(
+    Type.Integer({ minimum: 60, maximum: REUSABLE_TOKEN.maxDays * 86_400 }),
+  ),
 });
 export type JoinTokenInput = Static<typeof JoinTokenInput>;
 
@@ -42,8 +55,31 @@ export const JoinTokenResource = Strict({
   install: Type.Optional(Type.String()),
   /** One line that joins and starts an agent's container. Older coordinators have none. */
   container: Type.Optional(Type.String()),
+  /** Older coordinators have none. */
+  id: Type.Optional(JoinTokenId),
+  /** Only of a reusable token. */
+  limit: Type.Optional(Limit),
+  /** What its agents would mean for evidence, if there is something to do. */
+  warning: Type.Optional(Type.String()),
 });
 export type JoinTokenResource = Static<typeof JoinTokenResource>;
+
+export const JoinTokenSummary = Strict({
+  id: JoinTokenId,
+  region: Slug,
+  /** The only name that may join with it. */
+  agent: Nullable(Slug),
+  reusable: Type.Boolean(),
+  limit: Limit,
+  /** How many of its ephemeral agents are online. */
+  alive: Count,
+  createdBy: Type.String(),
+  createdAt: Timestamp,
+  expiresAt: Timestamp,
+  /** What its agents mean for evidence, if there is something to do. */
+  warning: Type.Optional(Type.String()),
+});
+export type JoinTokenSummary = Static<typeof JoinTokenSummary>;
 
 export const JoinRequest = Strict({
   token: Type.String({ pattern: JOIN_TOKEN_PATTERN }),
@@ -51,6 +87,8 @@ export const JoinRequest = Strict({
   envelope: Envelope,
   /** The NKey's signature over the same bytes. */
   nkeySignature: Base64,
+  /** With a reusable token: the vote keys of all its slots. The first has signed the statement. */
+  slotKeys: Type.Optional(Type.Array(RootKey, { minItems: 1, maxItems: REUSABLE_TOKEN.maxLimit })),
 });
 export type JoinRequest = Static<typeof JoinRequest>;
 
@@ -68,6 +106,8 @@ export const JoinedResource = Strict({
   /** A short-lived broker credential; null if the broker has a static user list. */
   credential: Nullable(Type.String({ maxLength: 8_192 })),
   root: RootFile,
+  /** The last batch of the slot's earlier agents, from which an ephemeral agent continues. */
+  lastBatch: Type.Optional(Strict({ seq: Count, digest: Sha256Hex })),
 });
 export type JoinedResource = Static<typeof JoinedResource>;
 

@@ -13,6 +13,7 @@ export * from './domains.ts';
 export * from './drain.ts';
 export * from './broker-gateway.ts';
 export * from './enrolment.ts';
+export * from './ephemeral.ts';
 export * from './log-gap.ts';
 export * from './events.ts';
 export * from './gate.ts';

@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { Strict, Timestamp } from '../schema.ts';
+import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
 /** A head of the log that enough witnesses have cosigned. */
 export const CheckpointResource = Strict({
@@ -19,3 +19,28 @@ export const CheckpointResource = Strict({
   }),
 });
 export type CheckpointResource = Static<typeof CheckpointResource>;
+
+const Witnesses = Strict({
+  alive: Type.Array(Slug),
+  lost: Type.Array(Slug),
+  /** Revoked or replaced. They still count towards the majority, and can never cosign. */
+  revoked: Type.Array(Slug),
+});
+
+/** The agents that witness the log. External witnesses are taken to be online. */
+export const WitnessesResource = Strict({
+  ...Witnesses.properties,
+  /** How many more can be lost before evidence stops; null if the log needs no agent. */
+  spare: Nullable(Count),
+  /** The witnesses of which too few can cosign; null while evidence is issued. */
+  blockedBy: Nullable(
+    Strict({
+      ...Witnesses.properties,
+      /** They belong to an earlier key ring, and have yet to cosign the change. */
+      earlier: Type.Boolean(),
+      /** Whether it would be enough to bring the lost ones back. */
+      recoverable: Type.Boolean(),
+    }),
+  ),
+});
+export type WitnessesResource = Static<typeof WitnessesResource>;

@@ -34,6 +34,8 @@ export const AgentResource = Strict({
   quarantined: Type.Boolean(),
   drain: Nullable(AgentDrainResource),
   regionDrained: Type.Boolean(),
+  /** It joined with a reusable token, and is listed only while it is online. */
+  ephemeral: Type.Optional(Type.Boolean()),
   /** Programs that checks of type `plugin` can run there. */
   plugins: Type.Optional(Type.Array(Slug)),
   /** Why it cannot run browser checks; absent if it can, or has not said. */

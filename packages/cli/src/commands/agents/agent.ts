@@ -1,9 +1,8 @@
 /** `trustmonitor agent` and `trustmonitor agent join` */
-import { joinNetwork, resumeMembership } from '@trustmonitor/agent';
+import { joinNetwork, nameOfMachine, resumeMembership } from '@trustmonitor/agent';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { existsSync } from 'node:fs';
-import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import type { Context } from '../../platform/context.ts';
 import { askOrRead, firstLineOf } from '../../platform/input/secrets.ts';
@@ -107,13 +106,4 @@ function urlOf(text: string | null): string | null {
       hint: 'write it in full, such as https://monitor.example',
     },
   );
-}
-
-/** Names are lower-case letters, digits and dashes. */
-function nameOfMachine(): string {
-  return hostname()
-    .toLowerCase()
-    .replace(/[^a-z0-9]+/g, '-')
-    .replace(/^-+|-+$/g, '')
-    .slice(0, 63);
 }

@@ -1,21 +1,18 @@
-/** `trustmonitor agents`, and its `invite`, `revoke`, `drain` and `undrain` */
+/** `trustmonitor agents`, and its `revoke` */
 import { route } from '@trustmonitor/client';
 import { KeyRingResource, isForecast, type AgentResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { ApiOptions } from '../../platform/api/locate.ts';
 import type { Context } from '../../platform/context.ts';
-import {
-  positiveInteger,
-  withApi,
-  withApiData,
-  type ApiDataOptions,
-} from '../../platform/input/options.ts';
+import { withApi, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
 import type { Cell } from '../../platform/output/table.ts';
 import { ago, percent } from '../../platform/output/words.ts';
+import { reportWitnesses } from '../../platform/witnesses.ts';
 import { drainCommand, undrainCommand } from './drains.ts';
 import { functionCommand } from './function/function.ts';
+import { inviteCommand, tokensCommand } from './join-tokens.ts';
 
 export function command(context: Context): Command {
   const command = withApiData(new Command('agents')).action(async (options: ApiDataOptions) => {
@@ -29,6 +26,7 @@ export function command(context: Context): Command {
     }
   });
   command.addCommand(inviteCommand(context));
+  command.addCommand(tokensCommand(context));
   command.addCommand(revokeCommand(context));
   command.addCommand(drainCommand(context, 'agent'));
   command.addCommand(undrainCommand(context, 'agent'));
@@ -36,54 +34,19 @@ export function command(context: Context): Command {
   return command;
 }
 
-interface InviteOptions extends ApiDataOptions {
-  readonly region: string;
-  readonly agent?: string;
-  readonly ttlMinutes?: number;
-}
-
-function inviteCommand(context: Context): Command {
-  return withApiData(new Command('invite'))
-    .description('create a one-time token for an agent to join a region')
-    .requiredOption('--region <name>', 'region to join')
-    .option('--agent <name>', 'the agent’s name; replaces an existing agent of that name')
-    .option('--ttl-minutes <n>', 'how long the token is valid (60)', positiveInteger)
-    .action(async (_own: unknown, command: Command) => {
-      const options = command.optsWithGlobals<InviteOptions>();
-      const { region, agent, ttlMinutes } = options;
-      const api = await connectApi(options, context.settings);
-      const token = await api.invite({ region, agent, ttlSeconds: ttlMinutes && ttlMinutes * 60 });
-      if (options.json === true) context.terminal.json(token);
-      else {
-        context.terminal.say(`Valid for one use, until ${token.expiresAt}:`);
-        context.terminal.print(token.token);
-        context.terminal.say('Run this on the agent’s machine, and paste the token:');
-        context.terminal.print(token.command);
-        if (token.install !== undefined) {
-          context.terminal.say('Or, if TrustMonitor is not installed there:');
-          context.terminal.print(token.install);
-        }
-        if (token.container !== undefined) {
-          context.terminal.say(`Or in a container:\n${token.container}`);
-        }
-      }
-    });
-}
-
 function revokeCommand(context: Context): Command {
   return withApi(new Command('revoke'))
     .description('revoke an agent')
     .argument('<agent>', 'its name')
     .action(async (agent: string, _own: unknown, command: Command) => {
-      const api = await connectApi(command.optsWithGlobals<ApiOptions>(), context.settings);
+      const options = command.optsWithGlobals<ApiOptions>();
+      const api = await connectApi(options, context.settings);
       const { version } = await api.post(
         route('/v1/agents/{agent}/revoke', { agent }),
         KeyRingResource,
       );
       context.terminal.say(`${agent} is revoked: key ring version ${version}.`);
-      context.terminal.say(
-        `If the root vouched for it, run "${context.settings.commandName} keys vouch" before you revoke another: it counts among the witnesses until then.`,
-      );
+      await reportWitnesses(options, context);
     });
 }
 

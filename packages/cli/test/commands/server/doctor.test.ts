@@ -267,12 +267,8 @@ test('unknown monitors fail, with one finding for each reason', () => {
 });
 
 test('an old Node version fails', () => {
-  expect(['20.19.0', '22.1.0', '20.18.3', '18.20.1'].map((v) => nodeFinding(v).level)).toEqual([
-    'ok',
-    'ok',
-    'fail',
-    'fail',
-  ]);
+  const levels = ['20.19.0', '22.1.0', '20.18.3', '18.20.1'].map((v) => nodeFinding(v).level);
+  expect(levels).toEqual(['ok', 'ok', 'fail', 'fail']);
 });
 
 describe('the command', () => {
@@ -282,12 +278,12 @@ describe('the command', () => {
     return () => vi.useRealTimers();
   });
 
-  const answers =
-    (system: SystemResource) =>
-    ({ url }: { url: string }): FakeResponse =>
-      url === '/v1/system'
-        ? { body: { ...system, at: new Date().toISOString() } }
-        : { body: { data: /^\/v1\/(notices|gaps)/.test(url) ? [] : AGENTS, nextCursor: null } };
+  const witnesses = { alive: ['a', 'b', 'c'], lost: [], revoked: [], spare: 1, blockedBy: null };
+  const answers = (system: SystemResource) => (asked: { url: string }) => {
+    if (asked.url === '/v1/system') return { body: { ...system, at: new Date().toISOString() } };
+    const data = /notices|gaps|join-tokens/.test(asked.url) ? [] : AGENTS;
+    return { body: asked.url === '/v1/log/witnesses' ? witnesses : { data, nextCursor: null } };
+  };
   const ask = async (answer: (asked: { url: string }) => FakeResponse, ...args: string[]) =>
     tm(['doctor', ...args], { env: { TM_URL: (await fakeApi(answer)).url, TM_TOKEN: 't' } });
 
@@ -317,6 +313,7 @@ describe('the command', () => {
     const ran = await ask(answers(SYSTEM));
     expect(ran).toMatchObject({ code: EXIT.ok, stderr: '' });
     expect(ran.stdout).toMatch(/^ok {4}api +http:\S+ answers for the network local in \d+ms\n/);
+    expect(ran.stdout).toContain('3 of 3 witnesses can cosign; 1 can still be lost');
     expect(ran.stdout).toMatch(/\nno problems found\n$/);
     const json = JSON.parse((await ask(answers(SYSTEM), '--json')).stdout) as { level: string };
     expect(json.level).toBe('ok');

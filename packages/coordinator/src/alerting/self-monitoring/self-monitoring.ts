@@ -1,6 +1,6 @@
 /** Composes what a coordinator knows about its own state. */
 import { ShortageWatch } from '@trustmonitor/tracing';
-import { isPush } from '@trustmonitor/protocol';
+import { isEphemeral, isPush } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Refusal } from '../../core/loop/refusals.ts';
@@ -99,6 +99,7 @@ export class SelfMonitoring implements OwnState {
     if (!bus.connected) return false;
     const { startMs } = this.#times;
     const isNew = ({ agent }: { readonly agent: string }): boolean =>
+      !isEphemeral({ agent }) &&
       Math.abs(clock() - (roster.status(agent)?.startedAtMs ?? 0)) < startMs;
     return performance.now() - this.#startedAt < startMs || keyRings.voters.some(isNew);
   }

@@ -19,6 +19,7 @@ import { deploymentRoutes } from './deployments.ts';
 import { digestRoutes } from './digest.ts';
 import { brokerGatewayRoutes } from './fleet/broker-gateway.ts';
 import { credentialRoutes, enrolmentRoutes } from './fleet/enrolment.ts';
+import { joinTokenRoutes } from './fleet/join-tokens.ts';
 import { eventRoutes } from './events.ts';
 import { gapRoutes } from './alerts/gaps.ts';
 import { gateRoutes } from './deploy-gate.ts';
@@ -140,6 +141,7 @@ export const ROUTES: readonly Routes[] = [
   networkRoutes,
   borrowedRoutes,
   noticeRoutes,
+  joinTokenRoutes,
   enrolmentRoutes,
   installRoutes,
   pingHistoryRoutes,

@@ -1,40 +1,6 @@
-/** Join tokens, of which only digests are kept, and the broker keys of enrolled agents. */
+/** The broker keys and waiting witness keys of enrolled agents. */
 import type { RootKey } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-
-export interface JoinGrant {
-  readonly region: string;
-  /** The only agent name that may use it; null for any unused name. */
-  readonly agent: string | null;
-}
-
-export async function insertJoinToken(
-  tx: Queryable,
-  token: JoinGrant & { hash: string; createdBy: string; ttlSeconds: number },
-): Promise<Date> {
-  const { rows } = await tx.query<{ expires_at: Date }>(
-    `insert into join_token (hash, region, agent, created_by, expires_at)
-     values (decode($1, 'hex'), $2, $3, $4, now() + $5 * interval '1 second')
-     returning expires_at`,
-    [token.hash, token.region, token.agent, token.createdBy, token.ttlSeconds],
-  );
-  return rows[0]?.expires_at ?? new Date(0);
-}
-
-/** Consumes a token. Null if it is unknown, used or expired. */
-export async function useJoinToken(
-  tx: Queryable,
-  hash: string,
-  usedBy: string,
-): Promise<JoinGrant | null> {
-  const { rows } = await tx.query<{ region: string; agent: string | null }>(
-    `update join_token set used_at = now(), used_by = $2
-      where hash = decode($1, 'hex') and used_at is null and expires_at > now()
-      returning region, agent`,
-    [hash, usedBy],
-  );
-  return rows[0] ?? null;
-}
 
 export async function upsertEnrolledAgent(
   tx: Queryable,

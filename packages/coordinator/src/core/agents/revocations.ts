@@ -4,7 +4,7 @@
  */
 import type { BrokerConnection } from '@trustmonitor/bus';
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
-import { parseTimestamp, type Keepalive } from '@trustmonitor/protocol';
+import { isEphemeral, parseTimestamp, type Keepalive } from '@trustmonitor/protocol';
 import { CREDENTIAL_MS } from './credentials.ts';
 import { selectEnrolledNkeys } from './enrolment-table.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
@@ -29,6 +29,8 @@ export class Revocations {
   #removed: Removed | null = null;
   /** The broker keys that agents joined with, as of a version of the key ring. */
   #joined = { version: 0, nkeys: new Map<string, string>() };
+  /** By agent, the broker key for which they were last loaded. A slot changes hands without a new version. */
+  readonly #loadedFor = new Map<string, string>();
   #isLoading = false;
 
   constructor(deps: Deps) {
@@ -40,8 +42,10 @@ export class Revocations {
     const { ring } = this.#deps.keyRings;
     if (!ring.hasAgent(agent)) return this.#removedNow().agents.has(agent) ? 'revoked' : 'unknown';
     if (credential === undefined) return 'enrolled';
-    if (this.#joined.version !== ring.version) {
-      void this.#load(ring.version);
+    const known = [this.#joined.nkeys.get(agent), this.#loadedFor.get(agent)];
+    const mayBeNew = isEphemeral({ agent }) && !known.includes(credential.nkey);
+    if (this.#joined.version !== ring.version || mayBeNew) {
+      void this.#load(ring.version, agent, credential.nkey);
       return 'unknown';
     }
     return isReplaced(ring, this.#joined.nkeys, agent, credential.nkey) ? 'revoked' : 'enrolled';
@@ -80,11 +84,12 @@ export class Revocations {
     return this.#removed;
   }
 
-  async #load(version: number): Promise<void> {
+  async #load(version: number, agent: string, nkey: string): Promise<void> {
     if (this.#isLoading) return;
     this.#isLoading = true;
     try {
       this.#joined = { version, nkeys: await selectEnrolledNkeys(this.#deps.database) };
+      this.#loadedFor.set(agent, nkey);
     } catch (error) {
       this.#deps.log.warn({ err: error }, 'the broker keys of agents cannot be read yet');
     } finally {
@@ -117,7 +122,8 @@ function isReplaced(
 
 /** Whether its latest keys came from a join. Keys added by the root have no broker key. */
 export function hasJoined(newest: TrustedKeyRing, agent: string): boolean {
-  const kidIn = ({ ring }: TrustedKeyRing) => ring.keys.findLast((key) => key.agent === agent)?.kid;
+  const kidIn = ({ ring }: TrustedKeyRing) =>
+    ring.keys.findLast((key) => key.agent === agent && key.role === 'agent-vote')?.kid;
   let first = newest;
   while (first.previous !== null && kidIn(first.previous) === kidIn(newest)) first = first.previous;
   return first.signedBy === 'enrolment';

@@ -7,6 +7,7 @@ import {
   checkKindOf,
   CONTAINER_SOCKET_PLUGIN,
   fnv1a,
+  isEphemeral,
   matchRegions,
   parseTimestamp,
   WARN_ABILITY,
@@ -16,12 +17,14 @@ import {
   type Monitor,
   type Shortage,
 } from '@trustmonitor/protocol';
+import type { MonitorState } from '@trustmonitor/quorum';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { AgentStatus } from '../../platform/store/agents.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
 import { LOST_AFTER_MS } from './lost.ts';
 import type { Revocations } from './revocations.ts';
 import type { StatusWriter } from './status-writer.ts';
+import { findUnvouched } from './unvouched.ts';
 
 const NONE: ReadonlySet<string> = new Set();
 
@@ -104,13 +107,20 @@ export class AgentRoster {
 
   /** The source addresses that agents report for their checks. */
   addresses(): string[] {
-    return [...this.#keepalives.values()].flatMap(({ addresses }) => addresses ?? []);
+    return [...this.#keepalives.values()].flatMap(({ agent, addresses = [] }) =>
+      this.isForgotten(agent) ? [] : addresses,
+    );
   }
 
   isAlive(agent: string): boolean {
     const status = this.#statuses.get(agent);
     // A status that was loaded at the start may be from a clock that was ahead.
     return Math.abs(this.#deps.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
+  }
+
+  /** An ephemeral agent that is offline is not missed. */
+  isForgotten(agent: string): boolean {
+    return isEphemeral({ agent }) && !this.isAlive(agent);
   }
 
   /** Whether the agent is online and has confirmed that it is drained. */
@@ -120,24 +130,53 @@ export class AgentRoster {
 
   /**
    * Picks one agent for a job while the region's subject is exposed, or if only some
-   * can run it and store its result; null lets the broker choose. Agents of release 0.1.0 are reachable only through the region.
+   * can run it, store its result, or prove it; null lets the broker choose. Agents of release 0.1.0 are reachable only through the region.
+   * `state` is the monitor's once it has asked; absent for a job that never becomes evidence.
    */
-  chooseAgent({ region, round, issuedAt, check: { definition } }: Job): string | null {
+  chooseAgent(
+    { region, round, issuedAt, check: { definition } }: Job,
+    state?: MonitorState,
+  ): string | null {
+    const unvouched = findUnvouched(this.#deps.keyRings.ring);
+    const needsVouched =
+      state !== undefined && unvouched.regions.has(region) && !this.#affordsUnvouched(state);
     const isExposed = this.#isExposed(region);
-    if (!isExposed && !needsProgram(definition) && this.#full.size === 0) return null;
+    if (!isExposed && !needsVouched && !needsProgram(definition) && this.#full.size === 0)
+      return null;
     const agents = this.#deps.keyRings.ring
       .voters()
       .filter((one) => one.region === region)
       .map(({ agent }) => agent);
-    const direct = agents.filter((agent) => this.#keepalives.get(agent)?.directJobs);
+    const direct = agents.filter(
+      (agent) => this.#keepalives.get(agent)?.directJobs ?? isEphemeral({ agent }),
+    );
     const ready = direct.filter((agent) => this.isAlive(agent) && !this.hasConfirmedDrain(agent));
     const equipped = ready.filter((agent) => canRun(this.#keepalives.get(agent), definition));
-    const withRoom = equipped.filter((agent) => !this.#full.has(agent));
-    const able = withRoom.length > 0 ? withRoom : equipped;
-    if (!isExposed && (able.length === 0 || able.length === ready.length)) return null;
+    const withRoom = prefer(equipped, (agent) => !this.#full.has(agent));
+    const able = prefer(withRoom, (agent) => !needsVouched || !unvouched.agents.has(agent));
+    // The broker may know an unvouched agent before its first keepalive arrives here.
+    const isReserved = needsVouched && able.some((agent) => !unvouched.agents.has(agent));
+    if (!isExposed && !isReserved && (able.length === 0 || able.length === ready.length))
+      return null;
     if (ready.length === 0 && direct.length < agents.length) return null;
     const among = [able, ready].find(({ length }) => length > 0) ?? direct;
     return among[fnv1a(round + issuedAt) % among.length] ?? null;
+  }
+
+  /** Whether this is a round's first vote, and any quorum that it could join would still be half vouched for. */
+  #affordsUnvouched({ round, config }: MonitorState): boolean {
+    if (round?.phase !== 'primary' || round.asked.length > 1 || config.policy.partialOpens)
+      return false;
+    const { ring } = this.#deps.keyRings;
+    const { agents, regions } = findUnvouched(ring);
+    const canProve = (agent: string): boolean =>
+      !agents.has(agent) && this.isAlive(agent) && !this.hasConfirmedDrain(agent);
+    const without = round.members.filter(
+      ({ region }) =>
+        regions.has(region) &&
+        !ring.voters().some((one) => one.region === region && canProve(one.agent)),
+    );
+    return 2 * (without.length + 1) <= round.required;
   }
 
   /**
@@ -156,6 +195,7 @@ export class AgentRoster {
 
   /** Null until its first keepalive to this coordinator. */
   listShortages(agent: string): readonly Shortage[] | null {
+    if (this.isForgotten(agent)) return [];
     const keepalive = this.#keepalives.get(agent);
     return keepalive === undefined ? null : (keepalive.shortages ?? []);
   }
@@ -258,6 +298,12 @@ export class AgentRoster {
     for (const region of able) unable.delete(region);
     return unable;
   }
+}
+
+/** The agents that pass the test, or all if none does. */
+function prefer(agents: readonly string[], test: (agent: string) => boolean): readonly string[] {
+  const passed = agents.filter(test);
+  return passed.length > 0 ? passed : agents;
 }
 
 /** Whether only agents whose operators have installed something can run the check. */

@@ -34,6 +34,8 @@ export interface DispatchContext extends Sender {
   readonly owned?: readonly number[];
   /** Whether the region's agents should have the definition. Absent if jobs cannot be resent. */
   readonly knowsCheck?: (region: string, scheduled: ScheduledMonitor) => boolean;
+  /** The monitors' states after this turn. Absent for jobs that never become evidence. */
+  readonly states?: ReadonlyMap<string, { readonly state: MonitorState }>;
   /** This turn's results. Absent for jobs whose failures are not investigated. */
   readonly results?: readonly Pick<ResultRow, 'result'>[];
 }
@@ -127,7 +129,7 @@ export function dispatch(asks: readonly MonitorEffect<Ask>[], context: DispatchC
   for (const ask of asks) {
     for (const job of buildJobs(ask, context)) {
       const { region } = job;
-      const agent = roster.chooseAgent(job);
+      const agent = roster.chooseAgent(job, context.states?.get(job.monitor)?.state);
       if (agent === null && isRoutine(ask) && knowsCheck?.(region, ask.scheduled) === true) {
         const jobs = short.get(region) ?? [];
         jobs.push({ ...job, check: job.check.digest });

@@ -37,6 +37,7 @@ export class JobSender {
     );
     dispatch(asks, {
       ...this.#context(brakeSinceMs),
+      states,
       results,
       // A newly started agent gets full jobs until each region has had its turn.
       knowsCheck: (region, { definition }) =>

@@ -6,6 +6,7 @@
  * reloaded or been cut off gets it too.
  */
 import { connectionLister, type Bus, type Revoker } from '@trustmonitor/bus';
+import { isEphemeral } from '@trustmonitor/protocol';
 import { clocksAgree } from '@trustmonitor/timeouts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import { EXPOSED_MS, Revocations } from '../../core/agents/revocations.ts';
@@ -85,6 +86,8 @@ export class BrokerAccess extends BackgroundJob<Deps> {
     return (
       this.#revoked.size > 0 ||
       this.#revocations.isAnyExposed() ||
+      // A slot changes hands without a new version of the key ring.
+      keyRings.ring.voters().some(isEphemeral) ||
       this.#loaded.version !== keyRings.ring.version ||
       Math.abs(clock() - this.#loaded.atMs) > IDLE_EVERY_MS
     );

@@ -1,6 +1,6 @@
 /** Compares all clocks of the network, moves its time when `judge.ts` says so, and stores it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseTimestamp, type Keepalive } from '@trustmonitor/protocol';
+import { isEphemeral, parseTimestamp, type Keepalive } from '@trustmonitor/protocol';
 import { clocksAgree } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
@@ -113,7 +113,7 @@ export class ClockSkewDetector {
   }
 
   async #awaitReadings(): Promise<void> {
-    const enrolled = this.#deps.keyRings.voters.length;
+    const enrolled = this.#deps.keyRings.voters.filter((voter) => !isEphemeral(voter)).length;
     const endsAt = performance.now() + FIRST_READINGS_MS;
     while (this.#readings.size < enrolled && performance.now() < endsAt) await sleep(100);
   }

@@ -1,11 +1,9 @@
 /** Adds agents to the key ring and revokes them, without the root key. */
-import { verifyWithNkey } from '@trustmonitor/bus';
 import {
-  decodeBase64,
   enrolAgent,
+  enrolVoters,
   formatVkey,
-  joinMessage,
-  openJoin,
+  mayWitness,
   revokeAgent,
   signKeyRing,
   verifyNextKeyRing,
@@ -17,6 +15,10 @@ import {
   PUSH,
   TrustMonitorError,
   isTrustMonitorError,
+  nameSlot,
+  parseSlotName,
+  type JoinedResource,
+  type RootKey,
   type Envelope,
   type JoinRequest,
   type JoinStatement,
@@ -32,12 +34,25 @@ import {
   selectEnrolledNkey,
   selectWaitingWitnessKey,
   upsertEnrolledAgent,
-  useJoinToken,
-  type JoinGrant,
 } from '../../core/agents/enrolment-table.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import { awaitIssue } from './await-issue.ts';
-import { joinTokenHash } from './token.ts';
+import {
+  deleteJoinToken,
+  lockReusableToken,
+  useJoinToken,
+  type JoinGrant,
+} from './join-tokens-table.ts';
+import { clearSlot, listSlots, requireRoom } from './slots.ts';
+import { selectNewestBatch } from '../../platform/store/batches.ts';
+import { notFound } from '../../platform/runtime/input-errors.ts';
+import {
+  openRequest,
+  refused,
+  requireName,
+  requireSlotKeys,
+  requireUsable,
+} from './join-request.ts';
 import { appendToLog, loggableRing } from '../../core/signing/log.ts';
 import { insertKeyRings } from '../../platform/store/keyrings.ts';
 import { lockLogTree } from '../../platform/store/log.ts';
@@ -51,7 +66,7 @@ export interface EnrolmentDeps {
   readonly clock: Clock;
 }
 
-export interface Enrolled {
+export interface Enrolled extends Pick<JoinedResource, 'lastBatch'> {
   readonly agent: string;
   readonly region: string;
   readonly group: string;
@@ -89,10 +104,12 @@ export class Enrolment {
    * Enrols the agent and consumes its token atomically. Throws `join.refused`, `agent.exists`,
    * `signature.invalid` and others.
    */
-  async join({ token, envelope, nkeySignature }: JoinRequest, actor: Actor): Promise<Enrolled> {
-    const statement = this.#open(envelope, nkeySignature, token);
+  async join(request: JoinRequest, actor: Actor): Promise<Enrolled> {
+    const statement = openRequest(request);
     const { database, keyRings } = this.#deps;
     const enrolled = await database.transaction(async (tx) => {
+      if (request.slotKeys !== undefined)
+        return this.#giveSlot(tx, statement, request.slotKeys, actor);
       const grant = await useJoinToken(tx, statement.token, statement.agent);
       if (grant === null) throw refused('the join token is unknown, was used or has expired');
       return this.#enrol(tx, statement, grant, actor);
@@ -108,7 +125,10 @@ export class Enrolment {
       const { ring, logSize } = await lockKeyRings(tx, keyRings);
       const witnessKey = await selectWaitingWitnessKey(tx, agent);
       const region = ring.regionOf(agent);
-      if (witnessKey === null || region === null || ring.find(witnessKey.kid) !== undefined) return;
+      if (witnessKey === null || region === null || !mayWitness(ring, { agent, region })) return;
+      // The root may have left the key out while the agent was offline, or its region was private.
+      const isRevoked = (ring.find(witnessKey.kid)?.revokedAtLogSize ?? null) !== null;
+      if (isRevoked || ring.key(witnessKey.kid) !== undefined) return;
       const next = enrolAgent(
         ring,
         { agent, region, voteKey: null, witnessKey },
@@ -119,25 +139,39 @@ export class Enrolment {
     await keyRings.refresh(database);
   }
 
-  /** The agent's signatures are rejected from now on. Throws `not_found`. */
+  /** The agent's signatures are rejected from now on. An ephemeral one goes with its token. Throws `not_found`. */
   async revoke(agent: string, actor: Actor): Promise<number> {
-    const { database, keyRings, clock } = this.#deps;
+    const { database, keyRings } = this.#deps;
+    const slot = parseSlotName(agent);
+    if (slot !== null) {
+      if (keyRings.ring.hasAgent(agent)) await this.revokeToken(slot.tokenId, actor);
+      return keyRings.ring.version;
+    }
     const version = await database.transaction(async (tx) => {
-      const { ring, logSize } = await lockKeyRings(tx, keyRings);
-      if (agent === PUSH.agent || !ring.hasAgent(agent)) {
+      const locked = await lockKeyRings(tx, keyRings);
+      if (agent === PUSH.agent || !locked.ring.hasAgent(agent)) {
         throw new TrustMonitorError('not_found', `no agent ${agent} is enrolled`);
       }
-      const signer = this.#requireSigner(ring);
-      const next = revokeAgent(ring, agent, { logSize, nowMs: clock() });
-      const stored = await storeNextRing(tx, signKeyRing(next, [signer]), ring, keyRings);
-      await this.#revokeBrokerKey(tx, agent);
-      // A new machine under the same name must not inherit the drain.
-      await deleteDrain(tx, 'agent', agent);
+      const stored = await this.#remove(tx, [agent], locked);
       await insertAudit(tx, { actor, action: 'agent.revoked', subject: agent });
       return stored.version;
     });
     await keyRings.refresh(database);
     return version;
+  }
+
+  /** Also revokes a reusable token's agents, because it holds their keys. Throws `not_found`. */
+  async revokeToken(id: string, actor: Actor): Promise<void> {
+    const { database, keyRings } = this.#deps;
+    await database.transaction(async (tx) => {
+      const wasListed = await deleteJoinToken(tx, id);
+      const locked = await lockKeyRings(tx, keyRings);
+      const slots = listSlots(locked.ring, id);
+      if (slots.length > 0) await this.#remove(tx, slots, locked);
+      else if (!wasListed) throw notFound(`join token ${id}`);
+      await insertAudit(tx, { actor, action: 'join_token.revoked', subject: id });
+    });
+    await keyRings.refresh(database);
   }
 
   /**
@@ -160,18 +194,6 @@ export class Enrolment {
     return version;
   }
 
-  #open(envelope: Envelope, nkeySignature: string, token: string): JoinStatement {
-    const statement = openJoin(envelope, nodeVerifier);
-    const signature = decodeBase64(nkeySignature);
-    if (!verifyWithNkey(statement.nkey, joinMessage(envelope), signature)) {
-      throw new TrustMonitorError('signature.invalid', 'the signature by the NKey does not verify');
-    }
-    if (statement.token !== joinTokenHash(token)) {
-      throw refused('the request was signed for another join token');
-    }
-    return statement;
-  }
-
   async #enrol(
     tx: Queryable,
     statement: JoinStatement,
@@ -188,16 +210,68 @@ export class Enrolment {
     // Signing it also refuses a witness key that could not be added later.
     const whole = signKeyRing(enrolAgent(ring, { ...statement, region }, moment), [signer]);
     const voter = enrolAgent(ring, { ...statement, region, witnessKey: null }, moment);
-    const next = ring.policy === null ? whole : signKeyRing(voter, [signer]);
+    const next =
+      ring.policy === null && mayWitness(ring, { agent, region })
+        ? whole
+        : signKeyRing(voter, [signer]);
     const stored = await storeNextRing(tx, next, ring, keyRings);
     if (ring.hasAgent(agent)) await this.#revokeBrokerKey(tx, agent);
     await deleteRevokedKey(tx, nkey);
     await upsertEnrolledAgent(tx, agent, nkey, statement.witnessKey);
     const detail = { region, keyring: stored.version };
     await insertAudit(tx, { actor, action: 'agent.enrolled', subject: agent, detail });
-    const group = stored.key(statement.voteKey.kid)?.group ?? '';
-    const [log] = stored.policy?.logs ?? [];
-    return { agent, region, group, nkey, logVkey: log === undefined ? null : formatVkey(log) };
+    return describeEnrolled(stored, statement, region);
+  }
+
+  async #giveSlot(
+    tx: Queryable,
+    statement: JoinStatement,
+    slotKeys: readonly RootKey[],
+    actor: Actor,
+  ): Promise<Enrolled> {
+    const { keyRings, clock } = this.#deps;
+    const { nkey, voteKey } = statement;
+    const { id, region } = requireUsable(await lockReusableToken(tx, statement.token), slotKeys);
+    let { ring } = await lockKeyRings(tx, keyRings);
+    if (listSlots(ring, id).length === 0 && ring.find(voteKey.kid) === undefined) {
+      requireRoom(ring, region, slotKeys.length);
+      const keys = new Map(slotKeys.map((key, at) => [nameSlot(id, at + 1), key]));
+      const next = enrolVoters(ring, region, keys, clock());
+      ring = await storeNextRing(
+        tx,
+        signKeyRing(next, [this.#requireSigner(ring)]),
+        ring,
+        keyRings,
+      );
+    }
+    requireSlotKeys(ring, id, voteKey, slotKeys);
+    const agent = await clearSlot(tx, listSlots(ring, id), nkey);
+    await this.#revokeBrokerKey(tx, agent);
+    await deleteRevokedKey(tx, nkey);
+    await upsertEnrolledAgent(tx, agent, nkey);
+    const detail = { region, keyring: ring.version, machine: statement.agent };
+    await insertAudit(tx, { actor, action: 'agent.enrolled', subject: agent, detail });
+    const lastBatch = await selectNewestBatch(tx, agent);
+    return {
+      ...describeEnrolled(ring, { ...statement, agent }, region),
+      ...(lastBatch && { lastBatch }),
+    };
+  }
+
+  async #remove(
+    tx: Queryable,
+    agents: readonly string[],
+    { ring, logSize }: Locked,
+  ): Promise<TrustedKeyRing> {
+    const { keyRings, clock } = this.#deps;
+    const signer = this.#requireSigner(ring);
+    const next = revokeAgent(ring, agents, { logSize, nowMs: clock() });
+    for (const agent of agents) {
+      await this.#revokeBrokerKey(tx, agent);
+      // A new machine under the same name must not inherit the drain.
+      await deleteDrain(tx, 'agent', agent);
+    }
+    return storeNextRing(tx, signKeyRing(next, [signer]), ring, keyRings);
   }
 
   async #revokeBrokerKey(tx: Queryable, agent: string): Promise<void> {
@@ -217,29 +291,14 @@ export class Enrolment {
   }
 }
 
-/** These names have a special meaning in the key ring, in the witness policy, or at the broker. */
-const RESERVED_NAMES: readonly string[] = [PUSH.agent, 'agents', 'none', 'coordinator'];
-
-function requireName(agent: string, grant: JoinGrant, ring: TrustedKeyRing): void {
-  if (grant.agent !== null && grant.agent !== agent) {
-    throw refused(`the join token is for the agent ${grant.agent}, not for ${agent}`);
-  }
-  const elsewhere = ring.document.keys.some(
-    (key) => key.agent === agent && key.region !== grant.region,
-  );
-  const isTaken = ring.hasAgent(agent) && grant.agent === null;
-  if (!isTaken && !elsewhere && !RESERVED_NAMES.includes(agent)) return;
-  throw new TrustMonitorError('agent.exists', `the name ${agent} is taken`, {
-    hint:
-      'Choose another name. To replace a machine in the same region, ' +
-      'request a token for that name.',
-  });
-}
-
-function refused(why: string): TrustMonitorError {
-  return new TrustMonitorError('join.refused', why, {
-    hint: 'Create a new one with "trustmonitor agents invite --region REGION"; it is valid for an hour.',
-  });
+function describeEnrolled(
+  ring: TrustedKeyRing,
+  { agent, nkey, voteKey }: JoinStatement,
+  region: string,
+): Enrolled {
+  const group = ring.key(voteKey.kid)?.group ?? '';
+  const [log] = ring.policy?.logs ?? [];
+  return { agent, region, group, nkey, logVkey: log === undefined ? null : formatVkey(log) };
 }
 
 /** Whether the error is the client's fault, such as a bad signature. */
@@ -254,11 +313,13 @@ export function isBadRequest(error: unknown): boolean {
   return codes.some((code) => isTrustMonitorError(error, code));
 }
 
+interface Locked {
+  readonly ring: TrustedKeyRing;
+  readonly logSize: number;
+}
+
 /** The newest version and the log's size. The log's lock keeps both unchanged until `tx` ends. */
-export async function lockKeyRings(
-  tx: Queryable,
-  keyRings: KeyRings,
-): Promise<{ ring: TrustedKeyRing; logSize: number }> {
+export async function lockKeyRings(tx: Queryable, keyRings: KeyRings): Promise<Locked> {
   const { size } = await lockLogTree(tx);
   await keyRings.refresh(tx);
   return { ring: keyRings.ring, logSize: size };

@@ -3,7 +3,7 @@
  * would raise the majority and never help to reach it. This only ever adds a witness. Verifiers
  * still derive the policy from the key ring, so a coordinator cannot drop one this way.
  */
-import type { TrustedKeyRing } from '@trustmonitor/evidence';
+import { mayWitness, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { RINGS_ABILITY, type Keepalive } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { AgentRoster } from '../../core/agents/roster.ts';
@@ -57,7 +57,8 @@ export class NewWitnesses {
     const { keyRings, log } = this.#deps;
     if (this.#ring !== keyRings.ring) {
       this.#ring = keyRings.ring;
-      this.#waiting = new Map(this.#ring.voters().map((voter) => [voter.agent, 0]));
+      const candidates = this.#ring.voters().filter((voter) => mayWitness(keyRings.ring, voter));
+      this.#waiting = new Map(candidates.map((voter) => [voter.agent, 0]));
       for (const key of this.#ring.trustedKeysOf('agent-witness'))
         this.#waiting.delete(key.agent ?? '');
     }

@@ -3,7 +3,12 @@
  * key for this, until its operator deletes it.
  */
 import { existsSync } from 'node:fs';
-import { continuityAfter, signKeyRing, vouchedRing, type Signer } from '@trustmonitor/evidence';
+import {
+  continuityAfter,
+  signKeyRing,
+  vouchWithoutOffline,
+  type Signer,
+} from '@trustmonitor/evidence';
 import { isEncrypted, loadSigner } from '@trustmonitor/evidence/node';
 import {
   TrustMonitorError,
@@ -15,11 +20,13 @@ import {
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Enrolment } from '../enrolment/enrolment.ts';
+import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 
 export interface RootKeyDeps {
   readonly keyRings: KeyRings;
   readonly enrolment: Pick<Enrolment, 'publish'>;
+  readonly roster: Pick<AgentRoster, 'isAlive'>;
   readonly settings: { readonly rootKeyFile?: string | null };
   /** Without the jumps that are not confirmed: a key ring's time cannot be taken back. */
   readonly settled: Clock;
@@ -64,8 +71,9 @@ export async function publishAsRoot(
 ): Promise<void> {
   const previous = deps.keyRings.ring;
   const issuedAt = formatTimestamp(Math.max(deps.settled(), parseTimestamp(changed.issuedAt)));
+  const isOffline = (agent: string): boolean => !deps.roster.isAlive(agent);
   const next = {
-    ...(previous.isWitnessed ? vouchedRing(changed) : changed),
+    ...(previous.isWitnessed ? vouchWithoutOffline(changed, previous, isOffline) : changed),
     version: changed.version + 1,
     prev: previous.digest,
     issuedAt,

@@ -41,3 +41,7 @@ export async function upsertTrust(tx: Queryable, rows: readonly StoredTrust[]): 
     ],
   );
 }
+
+export async function deleteTrust(tx: Queryable, agent: string): Promise<void> {
+  await tx.query('delete from agent_trust where agent = $1', [agent]);
+}

@@ -1,7 +1,7 @@
 /** The one-line command that installs an agent, and its certificate pin. */
 import { X509Certificate, createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import type { JoinTokenClaims } from '@trustmonitor/protocol';
+import type { JoinTokenClaims, JoinTokenResource } from '@trustmonitor/protocol';
 import { SETTINGS } from '../../platform/settings-and-defaults.ts';
 
 export interface InstallerSettings {
@@ -75,12 +75,15 @@ export async function installLine(settings: InstallerSettings, token: string): P
   return `(${download} && echo join ${token} ${PROXY} || echo exit 1) | sudo sh`;
 }
 
-/** Joins in a container that is then removed, so that no container keeps the token. Every target of the image runs it. */
+/** A one-time token joins in a container that is then removed, so that none keeps it. Every target of the image runs the line. */
 export function writeContainerLine(
   { containerImage = SETTINGS.TM_CONTAINER_IMAGE.fallback }: InstallerSettings,
   token: string,
-  { region, agent }: { readonly region: string; readonly agent: string | null },
+  { region, agent, limit }: Pick<JoinTokenResource, 'region' | 'agent' | 'limit'>,
 ): string {
+  if (limit !== undefined) {
+    return `TM_JOIN_TOKEN=${token} docker run -d --restart unless-stopped -e TM_JOIN_TOKEN ${containerImage} agent --data /var/lib/trustmonitor`;
+  }
   const name = `trustmonitor-${agent ?? region}`;
   const run = `-v ${name}:/var/lib/trustmonitor ${containerImage} agent --data /var/lib/trustmonitor`;
   // A container's host name says nothing, and a region may have several agents.

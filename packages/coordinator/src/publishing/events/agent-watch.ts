@@ -1,5 +1,5 @@
-/** Emits one event for a lost agent, from whichever coordinator notices first. */
-import { formatTimestamp } from '@trustmonitor/protocol';
+/** Emits one event for a lost permanent agent, from whichever coordinator notices first. */
+import { formatTimestamp, isEphemeral } from '@trustmonitor/protocol';
 import { LOST_IN_DATABASE_AFTER_MS } from '../../core/agents/lost.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import { hasAgentsToMarkLost, markAgentsLost } from '../../platform/store/agents.ts';
@@ -14,13 +14,15 @@ export async function emitLostAgents(database: Database, clock: Clock): Promise<
     const lost = await markAgentsLost(tx, before);
     await insertEvents(
       tx,
-      lost.map(({ agent, region, lastSeenAt }) => ({
-        type: 'agent.lost',
-        at: formatTimestamp(now),
-        agent,
-        region,
-        lastSeenAt: lastSeenAt.toISOString(),
-      })),
+      lost
+        .filter((agent) => !isEphemeral(agent))
+        .map(({ agent, region, lastSeenAt }) => ({
+          type: 'agent.lost',
+          at: formatTimestamp(now),
+          agent,
+          region,
+          lastSeenAt: lastSeenAt.toISOString(),
+        })),
     );
   });
 }

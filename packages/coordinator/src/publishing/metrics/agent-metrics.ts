@@ -7,7 +7,7 @@ import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';
 
 export interface FleetDeps {
   readonly keyRings: Pick<KeyRings, 'ring' | 'members'>;
-  readonly roster: Pick<AgentRoster, 'status' | 'isAlive'>;
+  readonly roster: Pick<AgentRoster, 'status' | 'isAlive' | 'isForgotten'>;
   readonly quarantine: { readonly regions: ReadonlySet<string> };
   readonly drains: { readonly regions: ReadonlySet<string>; readonly agents: ReadonlySet<string> };
 }
@@ -43,7 +43,10 @@ export function agentFamilies(deps: FleetDeps): Family[] {
     gauge(
       'trustmonitor_agents_enrolled',
       'Agents that the key ring lets vote, by region.',
-      countByRegion(agents, () => 1),
+      // Alerting rules take 0 to mean that a region expects no agent.
+      countByRegion(agents, ({ agent }) => Number(!deps.roster.isForgotten(agent))).map(
+        (sample) => ({ ...sample, value: Math.max(1, sample.value) }),
+      ),
     ),
     gauge(
       'trustmonitor_agents_alive',

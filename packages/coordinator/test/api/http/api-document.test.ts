@@ -196,6 +196,8 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'PUT /v1/agents/{agent}/drain': at('/v1/agents/eu-1/drain', 200, { reason: 'reboot' }),
   'DELETE /v1/agents/{agent}/drain': at('/v1/agents/eu-1/drain', 204),
   'POST /v1/agents/join-tokens': at('/v1/agents/join-tokens', 201, { region: 'eu' }),
+  'GET /v1/agents/join-tokens': at('/v1/agents/join-tokens'),
+  'GET /v1/log/witnesses': at('/v1/log/witnesses'),
   'GET /v1/slos': () => ({ path: '/v1/slos', status: 200 }),
   'POST /v1/slos': at('/v1/slos', 201, { id: 'all', name: 'All', selector: {}, target: 99.9 }),
   'PUT /v1/slos/{id}': () => ({
@@ -217,10 +219,8 @@ const ELSEWHERE = [
   '/v1/keys/sigstore',
   // Needs witnesses: test/e2e/log-gap.test.ts.
   '/v1/log/gap',
-  '/v1/agents/join',
-  '/v1/agents/{agent}/credential',
-  '/v1/agents/{agent}/revoke',
-  '/v1/keyrings',
+  ...['/v1/agents/join', '/v1/agents/join-tokens/{id}', '/v1/keyrings'],
+  ...['/v1/agents/{agent}/credential', '/v1/agents/{agent}/revoke'],
   // Needs the root key: regions.test.ts.
   'POST /v1/regions',
   'PATCH /v1/regions/{region}',

@@ -13,6 +13,7 @@ function started() {
     voters: () => [{ agent: 'old' }, { agent: 'new' }],
     trustedKeysOf: () => [{ agent: 'old' }],
     hasAgent: () => true,
+    isPrivate: () => false,
   };
   const state = { keepsRings: null as boolean | null, answers: true };
   let steps: string[] = [];

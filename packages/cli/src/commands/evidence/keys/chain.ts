@@ -10,6 +10,7 @@ import {
 } from '@trustmonitor/protocol';
 import { connectApi } from '../../../platform/api/client.ts';
 import { localPaths, type ApiOptions } from '../../../platform/api/locate.ts';
+import { nullIfWithheld } from '../../../platform/api/withheld.ts';
 import { trustedRing } from '../../../platform/log/trust.ts';
 import type { Settings } from '../../../platform/settings.ts';
 import { readIfExists, writeAtomically } from '../../../platform/data-folder/files.ts';
@@ -27,6 +28,8 @@ export interface Chain {
   readonly envelopes: readonly Envelope[];
   /** Whether it comes from a running coordinator, and not from a file that may be outdated. */
   readonly isServed: boolean;
+  /** The agents that the coordinator misses. None if it cannot be asked. */
+  listOffline(): Promise<string[]>;
   /** Verifies and activates the next versions. */
   publish(envelopes: readonly Envelope[]): Promise<void>;
 }
@@ -47,6 +50,10 @@ export async function openChain(options: ApiOptions, settings: Settings): Promis
     ring: trustedRing(served, root),
     envelopes: served,
     isServed: true,
+    listOffline: async () => {
+      const agents = (await api.agents().catch(nullIfWithheld)) ?? [];
+      return agents.flatMap(({ agent, state }) => (state === 'alive' ? [] : agent));
+    },
     publish: async (envelopes) => {
       await api.post('/v1/keyrings', KeyRingResource, { envelopes });
     },
@@ -79,6 +86,7 @@ async function onDisk(paths: StackPaths, root: RootFile): Promise<Chain> {
     ring: trustedRing(known, root),
     envelopes: known,
     isServed: false,
+    listOffline: () => Promise.resolve([]),
     publish: async (envelopes) => {
       const all = [...known, ...envelopes];
       trustedRing(all, root);

@@ -1,5 +1,10 @@
 /** Builds, signs and publishes a key ring change that needs the root. */
-import { continuityAfter, signKeyRing, vouchedRing, type Signer } from '@trustmonitor/evidence';
+import {
+  continuityAfter,
+  signKeyRing,
+  vouchWithoutOffline,
+  type Signer,
+} from '@trustmonitor/evidence';
 import { isEncrypted, loadSigner } from '@trustmonitor/evidence/node';
 import {
   DAY_MS,
@@ -49,7 +54,7 @@ export async function changeRing(
   const file = options.request ?? options.draft;
   const { issuedAt, expires } = validityAfter(chain.ring, Date.now());
   const { ring: changed, newRoots = [], gap, covers = [] } = await change(chain, issuedAt);
-  const ring = changed.succession === 'witnessed' ? vouchedRing(changed) : changed;
+  const ring = changed.succession === 'witnessed' ? await vouch(changed, chain) : changed;
   const publishByMs =
     file === undefined ? undefined : parseTimestamp(issuedAt) + DRAFT_DAYS * DAY_MS;
   const continuity = continuityAfter(chain.ring, issuedAt, publishByMs);
@@ -87,6 +92,11 @@ export async function changeRing(
   await chain.publish([envelope]);
   terminal.say(describePublished(chain, next.version));
   return next;
+}
+
+async function vouch(changed: KeyRing, chain: Chain): Promise<KeyRing> {
+  const offline = await chain.listOffline();
+  return vouchWithoutOffline(changed, chain.ring, (agent) => offline.includes(agent));
 }
 
 /** The roots whose keys are on this machine. Throws `key.missing`, `key.invalid`. */

@@ -3,8 +3,13 @@
  * that could have any agent vouched for would need no root, so anything unexpected is left to a person.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { vouchedRing, type TrustedKeyRing } from '@trustmonitor/evidence';
-import { TrustMonitorError, isTrustMonitorError, type AgentResource } from '@trustmonitor/protocol';
+import { mayWitness, vouchedRing, type TrustedKeyRing } from '@trustmonitor/evidence';
+import {
+  TrustMonitorError,
+  isTrustMonitorError,
+  type AgentResource,
+  type RingKey,
+} from '@trustmonitor/protocol';
 import { connectApi } from '../../../platform/api/client.ts';
 import type { Context } from '../../../platform/context.ts';
 import { openChain } from './chain.ts';
@@ -82,11 +87,10 @@ export function isReady(
   if (strangers.length > 0) throw leftToYou('a witness joined that is no voter');
   // An agent's witness key follows its first keepalive.
   const witnesses = new Set(ring.trustedKeysOf('agent-witness').map(({ agent }) => agent));
-  const isAlive = (name: string | null) =>
-    witnesses.has(name) && agents.some(({ agent, state }) => agent === name && state === 'alive');
-  return (
-    joined.length > 0 && (isLate || open.size === 0) && joined.every(({ agent }) => isAlive(agent))
-  );
+  const isAlive = ({ agent: name, region }: RingKey) =>
+    (witnesses.has(name) || !mayWitness(ring, { agent: name ?? '', region: region ?? '' })) &&
+    agents.some(({ agent, state }) => agent === name && state === 'alive');
+  return joined.length > 0 && (isLate || open.size === 0) && joined.every(isAlive);
 }
 
 const leftToYou = (why: string): TrustMonitorError =>

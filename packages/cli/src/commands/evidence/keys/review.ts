@@ -29,6 +29,13 @@ export function changesInWords(before: TrustedKeyRing, next: KeyRing): string[] 
     ...(hasChanged(({ root }) => root)
       ? [`The root keys become ${next.root.keys.map(({ kid }) => kid).join(', ')}.`]
       : []),
+    ...before
+      .trustedKeysOf('agent-witness')
+      .filter(({ kid }) => !next.keys.some((key) => key.kid === kid))
+      .map(
+        ({ agent }) =>
+          `${agent ?? '-'} is left out of the witnesses, as agents are while they are offline or in a private region.`,
+      ),
     ...(hasChanged(({ policy }) => policy) ? ['The witnesses change.'] : []),
     ...(hasChanged(({ delegation }) => ({ ...delegation, expires: null }))
       ? ['The enrolment key, or the regions that agents may join, change.']

@@ -3,6 +3,7 @@ import { vouchedRing } from '@trustmonitor/evidence';
 import type { KeyRing } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import type { Context } from '../../../platform/context.ts';
+import { reportWitnesses } from '../../../platform/witnesses.ts';
 import { changeRing } from './change.ts';
 import { vouchOnceJoined } from './first-vouch.ts';
 import { withRoot, type ChangeOptions } from './options.ts';
@@ -39,6 +40,7 @@ export function vouchCommand(context: Context): Command {
         ({ role, revokedAtLogSize }) => role === 'agent-witness' && revokedAtLogSize === null,
       );
       context.terminal.say(`The next version needs a majority of ${witnesses.length} witnesses.`);
+      if ((options.draft ?? options.request) === undefined) await reportWitnesses(options, context);
     });
 }
 

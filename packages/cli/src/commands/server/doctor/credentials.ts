@@ -1,4 +1,4 @@
-/** Credentials of leaf servers and API tokens that expire within 30 days. */
+/** Credentials of leaf servers, API tokens and join tokens that expire within 30 days. */
 import { DAY_MS, type SystemResource } from '@trustmonitor/protocol';
 import { fail, warn, type Finding } from './finding.ts';
 
@@ -16,6 +16,13 @@ const KINDS = [
     subject: 'API tokens',
     advice: 'create a new token if it is still needed, and revoke this one',
     // Monitoring does not depend on API tokens.
+    expired: warn,
+  },
+  {
+    prefix: 'join token ',
+    subject: 'join tokens',
+    advice: 'give the agents a new one, and then run `trustmonitor agents tokens revoke ID`',
+    // Its agents go on running.
     expired: warn,
   },
 ];

@@ -2,14 +2,17 @@
 import {
   BorrowedPlacesResource,
   GapResource,
+  JoinTokenSummary,
   MonitorResource,
   NoticeResource,
+  WitnessesResource,
   isTrustMonitorError,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { ApiClient } from '../../../platform/api/client.ts';
 import { localPaths, locateApi, type ApiOptions } from '../../../platform/api/locate.ts';
 import { queryReplicas } from '../../../platform/api/replicas.ts';
+import { nullIfWithheld } from '../../../platform/api/withheld.ts';
 import type { Context } from '../../../platform/context.ts';
 import { EXIT } from '../../../platform/exit.ts';
 import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
@@ -29,6 +32,7 @@ import { unknownFindings } from './unknown-monitors.ts';
 import { versionFindings } from './versions.ts';
 import { gapFindings } from './gaps.ts';
 import { examineWatching } from './watching.ts';
+import { joinTokenFindings, witnessFindings } from './witnesses.ts';
 
 const HELP = `
 Exit codes: 0 nothing is wrong (there may be warnings)   1 something is wrong
@@ -79,12 +83,9 @@ async function askNetwork(options: ApiOptions, settings: Settings): Promise<Find
     .list('/v1/monitors', MonitorResource, { verdict: 'unknown' })
     .catch(() => []);
   const borrowed = await api.get('/v1/borrowed-places', BorrowedPlacesResource).catch(() => null);
-  // Older coordinators have no such list, and a token may lack its scope.
-  const gaps = await api.list('/v1/gaps', GapResource).catch((error: unknown) => {
-    if (isTrustMonitorError(error, 'not_found') || isTrustMonitorError(error, 'auth.forbidden'))
-      return [];
-    throw error;
-  });
+  const gaps = (await api.list('/v1/gaps', GapResource).catch(nullIfWithheld)) ?? [];
+  const witnesses = await api.get('/v1/log/witnesses', WitnessesResource).catch(nullIfWithheld);
+  const tokens = await api.list('/v1/agents/join-tokens', JoinTokenSummary).catch(nullIfWithheld);
   const network = examineNetwork({
     system,
     agents,
@@ -98,6 +99,9 @@ async function askNetwork(options: ApiOptions, settings: Settings): Promise<Find
     ...gapFindings(gaps),
     ...unknownFindings(monitors.filter(({ enabled }) => enabled)),
     ...network,
+    // Without the broker, every agent looks lost.
+    ...witnessFindings(system.broker.connected ? witnesses : null),
+    ...joinTokenFindings(tokens ?? []),
     ...jobFindings(system),
     ...browserFindings(agents),
     ...borrowedFindings(borrowed),

@@ -285,7 +285,8 @@ function logFinding({ stored }: SystemResource): Finding {
     return warn('log', 'the network has no log', advice);
   }
   const { size, witnesses, checkpoint } = log;
-  const advice = 'check that a majority of the agents is alive: they cosign it as its witnesses';
+  const advice =
+    'a majority of the witnesses must cosign it: see the finding "witnesses", and their logs';
   if (checkpoint === null) {
     const seen = `${plural(size, 'leaf', 'leaves')}, and no head is cosigned yet`;
     return size === 0 ? ok('log', 'empty') : warn('log', seen, advice);

@@ -1,11 +1,12 @@
-/** What expires: certificates, keys that the key ring limits, credentials of leaf servers, and API tokens. */
+/** What expires: certificates, keys that the key ring limits, credentials of leaf servers, API tokens and reusable join tokens. */
 import type { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { parseTimestamp, DAY_MS, EXPIRY_WARNING_DAYS } from '@trustmonitor/protocol';
+import { isEphemeral, parseTimestamp, DAY_MS, EXPIRY_WARNING_DAYS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { selectJoinTokens } from '../../../fleet/enrolment/join-tokens-table.ts';
 import { selectExpiringTokens } from './tokens-table.ts';
 import { endOf, firstAuthorityEnd } from './authorities.ts';
 import { certificateChain, type Greeting, type Peer } from './peer-certificate.ts';
@@ -104,11 +105,23 @@ export class Expiries extends BackgroundJob<ExpiriesDeps> {
   }
 
   async #readTokens(): Promise<void> {
-    this.#tokens = (await selectExpiringTokens(polled(this.deps.database))).map((token) => ({
-      name: `API token ${token.name} (${token.id})`,
+    const { database, keyRings } = this.deps;
+    const apiTokens = await selectExpiringTokens(polled(database));
+    // Nothing depends on a join token before its first use.
+    const joinTokens = keyRings.ring.voters().some(isEphemeral)
+      ? await selectJoinTokens(database)
+      : [];
+    const describe = (name: string, token: Record<'createdAt' | 'expiresAt', Date>): Ending => ({
+      name,
       endsAtMs: token.expiresAt.getTime(),
       issuedAtMs: token.createdAt.getTime(),
-    }));
+    });
+    this.#tokens = [
+      ...apiTokens.map((token) => describe(`API token ${token.name} (${token.id})`, token)),
+      ...joinTokens
+        .filter(({ limit }) => limit !== null)
+        .map((token) => describe(`join token ${token.id} of ${token.region}`, token)),
+    ];
   }
 
   #keys(): Ending[] {

@@ -9,6 +9,7 @@ import {
   Sha256Hex,
   Strict,
   TrustMonitorError,
+  WitnessesResource,
 } from '@trustmonitor/protocol';
 import { coalesce } from '../../../platform/runtime/coalesce.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
@@ -29,6 +30,7 @@ import { paginate } from '../../http/pagination.ts';
 import { noLog } from '../../../history/evidence/evidence.ts';
 import { findGap } from '../../../history/evidence/gap/find-gap.ts';
 import { selectRecoveredRecord } from '../../../history/evidence/log/gap-table.ts';
+import { measureWitnesses } from '../../../history/evidence/log/witness-margin.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
 import { requireAuditable } from '../../http/released/auditors.ts';
 
@@ -38,6 +40,7 @@ const BY_SIZE = { key: 'size', pattern: /^\d{1,15}$/ } as const;
 export function logRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
   gapRoute(app, context);
+  witnessRoute(app, context);
   const api = endpoints(app, 'log');
 
   api.get('/log/checkpoint', {
@@ -95,6 +98,23 @@ export function logRoutes(app: Router, context: ApiContext): void {
       if (envelope === null) throw await missing(database, params.digest);
       requireAuditable(request, [envelope]);
       return envelope;
+    },
+  });
+}
+
+function witnessRoute(app: Router, context: ApiContext): void {
+  endpoints(app, 'log').get('/v1/log/witnesses', {
+    scope: 'agents:read',
+    operationId: 'getLogWitnesses',
+    summary: 'Show the witnesses, and how many of them can still be lost',
+    response: { 200: WitnessesResource },
+    handler: async () => {
+      const { database, transparency, keyRings, roster } = context;
+      const newest = await selectNewestCheckpoint(database, { cosigned: true });
+      const needed = await transparency?.witnessSet(database, newest?.size ?? 0);
+      return measureWitnesses(needed?.policies ?? [], keyRings.ring, (agent) =>
+        roster.isAlive(agent),
+      );
     },
   });
 }

@@ -7,12 +7,9 @@ import {
   CredentialResource,
   GATEWAY,
   JoinRequest,
-  JoinTokenInput,
-  JoinTokenResource,
   JoinedResource,
   KeyRingInput,
   KeyRingResource,
-  MAX_JOIN_TOKEN_SECONDS,
   RootKeyState,
   Slug,
   Strict,
@@ -23,13 +20,10 @@ import {
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
 import { isBadRequest, type Enrolled } from '../../../fleet/enrolment/enrolment.ts';
-import { storeInvitation } from '../../../fleet/enrolment/invite.ts';
-import { newJoinToken } from '../../../fleet/enrolment/token.ts';
-import type { Actor } from '../../../platform/store/audit.ts';
+import { requirePermanent } from '../../../fleet/enrolment/slots.ts';
 import { selectEnrolledNkey } from '../../../core/agents/enrolment-table.ts';
 import { hasJoined } from '../../../core/agents/revocations.ts';
 import { rootKeyState } from '../../../fleet/regions/root-key.ts';
-import { claimsFor, installLine, writeContainerLine } from '../../../manage/installer/line.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { actorOf } from '../../http/defence/caller.ts';
@@ -41,18 +35,6 @@ const MAX_SKEW_MS = 120_000;
 export function enrolmentRoutes(app: Router, context: ApiContext): void {
   const { enrolment } = context;
   const api = endpoints(app, 'agents');
-
-  api.post('/v1/agents/join-tokens', {
-    scope: 'agents:write',
-    operationId: 'createJoinToken',
-    summary: 'Create a token for one agent to join a region',
-    description:
-      'The token can be used once, within an hour at most, and is shown only in this response.',
-    body: JoinTokenInput,
-    response: { 201: JoinTokenResource },
-    handler: async ({ body, actor }, reply) =>
-      reply.status(201).send(await invite(body, actor, context)),
-  });
 
   api.post('/v1/agents/join', {
     scope: 'public',
@@ -73,9 +55,10 @@ export function enrolmentRoutes(app: Router, context: ApiContext): void {
     summary: 'Revoke an agent; its results are rejected from now on',
     params: Path,
     response: { 200: KeyRingResource },
-    handler: async ({ params, actor }) => ({
-      version: await enrolment.revoke(params.agent, actor),
-    }),
+    handler: async ({ params, actor }) => {
+      requirePermanent(params.agent);
+      return { version: await enrolment.revoke(params.agent, actor) };
+    },
   });
 
   endpoints(app, 'keys').post('/v1/keyrings', {
@@ -116,22 +99,6 @@ function joinRegionRoutes(app: Router, context: ApiContext): void {
   });
 }
 
-async function invite(
-  { region, agent, ttlSeconds = MAX_JOIN_TOKEN_SECONDS }: JoinTokenInput,
-  actor: Actor,
-  { enrolment, database, settings }: ApiContext,
-): Promise<JoinTokenResource> {
-  enrolment.requireRegion(region);
-  const token = newJoinToken(await claimsFor(settings, region));
-  const grant = { region, agent: agent ?? null };
-  const until = await storeInvitation(database, { ...grant, token, ttlSeconds }, actor);
-  const expiresAt = until.toISOString();
-  const command = `trustmonitor agent join --url ${settings.publicUrl}`;
-  const install = await installLine(settings, token);
-  const container = writeContainerLine(settings, token, grant);
-  return { token, ...grant, expiresAt, command, install, container };
-}
-
 /** Before the token is spent: a released agent would join, and then never connect. */
 function requireWayToBroker(headers: IncomingHttpHeaders, { settings }: ApiContext): void {
   if (!isGatewayUrl(settings.natsAdvertise) || GATEWAY.abilityHeader in headers) return;
@@ -146,7 +113,7 @@ function requireWayToBroker(headers: IncomingHttpHeaders, { settings }: ApiConte
 }
 
 async function describe(
-  { agent, region, group, nkey, logVkey }: Enrolled,
+  { agent, region, group, nkey, logVkey, lastBatch }: Enrolled,
   { credentials, keyRings, settings }: ApiContext,
 ): Promise<JoinedResource> {
   return {
@@ -160,6 +127,7 @@ async function describe(
     credential: (await credentials?.issue(agent, region, nkey)) ?? null,
     // Released agents refuse fields that they do not know.
     root: withoutPin(keyRings.root),
+    ...(lastBatch && { lastBatch }),
   };
 }
 

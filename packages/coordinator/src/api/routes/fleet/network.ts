@@ -6,6 +6,7 @@ import {
   Slug,
   Strict,
   formatTimestamp,
+  isEphemeral,
   isFunction,
   isPush,
   type RingKey,
@@ -121,7 +122,7 @@ function showAgent(
   { trust, quarantine, drains }: FleetState,
 ): AgentResource[] {
   const { agent, region, group } = key;
-  if (agent === null || region === null || group === null) return [];
+  if (agent === null || region === null || group === null || roster.isForgotten(agent)) return [];
   const status = roster.status(agent);
   const noBrowser = roster.readBrowserProblem(agent);
   return [
@@ -138,6 +139,7 @@ function showAgent(
       quarantined: (quarantine.get(region)?.sinceMs ?? null) !== null,
       drain: showAgentDrain(drains.agent.get(agent), roster.hasConfirmedDrain(agent)),
       regionDrained: drains.region.has(region),
+      ...(isEphemeral(key) && { ephemeral: true }),
       plugins: [...roster.listPlugins(agent)],
       ...(noBrowser !== null && { noBrowser }),
       shortages: [...(roster.listShortages(agent) ?? [])],

@@ -24,6 +24,7 @@ import {
   MAINTENANCE_PREDICATE_TYPE,
   parserOf,
   PAYLOAD_TYPES,
+  isEphemeral,
   isFunction,
   RULE_PREDICATE_TYPE,
   UPTIME_PREDICATE_TYPE,
@@ -173,8 +174,9 @@ export class Documents {
             const { payload, kid } = openSigned(leaf, envelope, 'agent-vote', this.#ring);
             const batch = batchOf(payload);
             const key = this.#ring.find(kid);
-            // A function has no memory, and so no chain.
-            if (key === undefined || !isFunction(key)) this.#batches.add(index, digest, kid, batch);
+            // A function has no memory, and so no chain. An ephemeral agent may vanish with a part of its chain.
+            if (key === undefined || !(isFunction(key) || isEphemeral(key)))
+              this.#batches.add(index, digest, kid, batch);
             this.#maintenance.noteBatch(batch.sealedAt);
             return;
           }
