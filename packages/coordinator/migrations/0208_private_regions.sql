@@ -9,15 +9,15 @@ create trigger count_change after insert or update or delete on private_region
 create trigger count_truncation after truncate on private_region execute function count_change();
 
 -- 0.7.0 knows no private regions, and after a rollback would send them every monitor with its secrets. It does know
--- exclusions. So a revision with a wildcard also lists the private regions that it does not name, after a mark
--- from which on later releases do not read (src/platform/store/revisions.ts).
+-- exclusions. So a revision with a wildcard also lists the private regions that it does not name, before a mark
+-- up to which later releases skip (src/platform/store/revisions.ts).
 create function exclude_private_regions(regions jsonb, named jsonb) returns jsonb language sql stable as $$
   with listed as (select * from jsonb_array_elements_text(coalesce(regions, named)) with ordinality as p (pattern, n)),
        written as (select jsonb_agg(pattern order by n) as patterns from listed
-                    where n < all (select n from listed where pattern = '!trustmonitor-private'))
-  select nullif(patterns || coalesce(
-           (select '["!trustmonitor-private"]' || jsonb_agg('!' || region order by region) from private_region
-             where named::text like '%*%' and not named ? region), '[]'), named)
+                    where n > all (select n from listed where pattern = '!trustmonitor-private'))
+  select nullif(coalesce(
+           (select jsonb_agg('!' || region order by region) || '["!trustmonitor-private"]' from private_region
+             where named::text like '%*%' and not named ? region), '[]') || patterns, named)
     from written
 $$;
 

@@ -32,6 +32,7 @@ export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
   #written = 0;
   /** The version whose private regions the database has. */
   #followed = 0;
+  #following: Promise<unknown> | null = null;
   /** The last logged state of the report key. */
   #reported = '';
 
@@ -46,8 +47,11 @@ export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
       await this.#write(JSON.stringify(envelopes));
     }
     if (ring.version === this.#followed) return;
-    await followPrivateRegions(database, ring);
-    this.#followed = ring.version;
+    // It may wait for a large apply, and the next poll must not.
+    this.#following ??= followPrivateRegions(database, ring)
+      .then(() => (this.#followed = ring.version))
+      .finally(() => (this.#following = null));
+    await finishesWithin(POLL_LIMIT_MS, this.#following);
   }
 
   #reloadReportKey(): void {

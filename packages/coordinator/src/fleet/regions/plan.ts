@@ -1,5 +1,5 @@
 /** Says what adding, changing or removing a region would do, and whether it is refused. */
-import type { TrustedKeyRing } from '@trustmonitor/evidence';
+import { isMajorityPolicy, keyIdOf, type TrustedKeyRing } from '@trustmonitor/evidence';
 import {
   PUSH,
   isPush,
@@ -46,7 +46,7 @@ export async function planRegion(
   const isMarked = wanted.private !== ring.isPrivate(region);
   const refusal =
     (isRemoved ? refuseRemoval(region, deps) : refuseTeam(wanted, monitors)) ??
-    (isRemoved || wanted.private ? refuseLastWitnesses(region, ring) : null) ??
+    (isRemoved || wanted.private ? refuseNeededWitnesses(region, ring) : null) ??
     refuseStranded(region, stranded, isRemoved) ??
     (isMarked ? await refuseBesideOlder(db) : null);
   return {
@@ -156,9 +156,21 @@ function refuseTeam({ region, team }: Wanted, monitors: readonly AlikeMonitors[]
   return `${region} is named by ${describeMonitors(foreign)} outside the team ${team}. Change their team or their regions first.`;
 }
 
-function refuseLastWitnesses(region: string, ring: TrustedKeyRing): string | null {
+function refuseNeededWitnesses(region: string, ring: TrustedKeyRing): string | null {
   const witnesses = ring.trustedKeysOf('agent-witness');
-  if (witnesses.length === 0 || witnesses.some((key) => key.region !== region)) return null;
+  const isNamed = witnesses.some(
+    (key) =>
+      key.region === region &&
+      ring.policy?.witnesses.some((one) => keyIdOf(one.key.publicKey) === key.kid),
+  );
+  if (isNamed && !isMajorityPolicy(ring.document))
+    return `Your own witness policy names agents of ${region}. Take them out of it first.`;
+  if (
+    ring.policy === null ||
+    witnesses.length === 0 ||
+    witnesses.some((key) => key.region !== region)
+  )
+    return null;
   return `The agents of ${region} are the only witnesses of the log. Add a public region with an agent first.`;
 }
 

@@ -31,8 +31,7 @@ export interface DefinitionRow {
 
 /** Without the exclusions of private regions that the database adds for 0.7.0 (migration 0208). */
 export function asWritten(regions: string[]): string[] {
-  const mark = regions.indexOf(`!${PRIVATE_OPERATOR}`);
-  return mark < 0 ? regions : regions.slice(0, mark);
+  return regions.slice(regions.indexOf(`!${PRIVATE_OPERATOR}`) + 1);
 }
 
 /** A judgement that the revision's writer did not know is off. */

@@ -93,8 +93,8 @@ test('a private region gets only the monitors that name it, also from 0.7.0', as
     'needs its exact name',
   );
 
-  expect(await readByOlder('billing')).toEqual(['*', '!trustmonitor-private', '!office']);
-  expect(await readByOlder('shop')).toEqual(['*', '!ap', '!trustmonitor-private', '!office']);
+  expect(await readByOlder('billing')).toEqual(['!office', '!trustmonitor-private', '*']);
+  expect(await readByOlder('shop')).toEqual(['!office', '!trustmonitor-private', '*', '!ap']);
   expect(await readByOlder('printer')).toBeNull();
   expect((await api.monitor('shop')).regions).toEqual(['*', '!ap']);
 });
@@ -173,7 +173,9 @@ test('it becomes public again, and is removed once no monitor needs it', async (
   expect(await plan('office', { action: 'remove' })).toMatchObject({ named: AT_SITE });
   expect(await send('POST', 'regions/office/remove', {})).toMatch('would get no verdict');
   await api.pauseAll();
+  expect(await send('POST', 'agents/join-tokens', { region: 'office' })).toBe('ok');
   expect(await send('POST', 'regions/office/remove', {})).toBe('ok');
+  expect(await sql.count('join_token', "region = 'office'")).toBe(0);
   expect(await seenBy(api)).toEqual(['ap', 'eu', 'us']);
   expect(JSON.stringify([await listed(), await api.agents()])).not.toContain('office');
 });
