@@ -130,7 +130,6 @@ test.skipIf(because('it needs chromium', chromium === null))(
       await offers.getByRole('button', { name: 'office' }).click();
       await offers.getByRole('button', { name: 'office', pressed: true }).waitFor();
       await page.getByText('503').first().waitFor();
-      await page.screenshot({ path: '/tmp/private-1.png' });
 
       await page.goto(`${api.url}/regions`);
       await page.getByLabel('New region').fill('depot');
@@ -142,7 +141,6 @@ test.skipIf(because('it needs chromium', chromium === null))(
       await office.getByText('Remove region').click();
       await office.getByRole('button', { name: 'Review removal' }).click();
       await office.getByText('1 monitor (printer) would get no verdict').waitFor();
-      await page.screenshot({ path: '/tmp/private-2.png', fullPage: true });
       await page.getByRole('button', { name: 'Add depot' }).click();
       await page.getByText('Waiting for the agent').waitFor();
     } finally {

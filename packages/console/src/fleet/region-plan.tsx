@@ -99,8 +99,8 @@ interface Access {
 }
 
 const KINDS = [
-  ['public', 'Public: checks all monitors'],
-  ['private', 'Private: only monitors that name it'],
+  ['public', 'Public'],
+  ['private', 'Private'],
 ] as const;
 
 export const writeAccess = ({ kind, team }: Access) => ({

@@ -7,6 +7,8 @@ import type { Fields } from './fields.ts';
 const PRIVATE_IP =
   /^(?:(?:10|127)\.\d+|192\.168|172\.(?:1[6-9]|2\d|3[01]))\.\d+\.\d+$|^f[cd][\da-f]{2}:/i;
 const PRIVATE_NAME = /\.(?:lan|local|localdomain|internal|home|corp|home\.arpa)\.?$/i;
+/** Their ports take no TCP connection. */
+const OVER_UDP: readonly unknown[] = ['udp', 'snmp', 'ntp'];
 
 interface Knock extends Fields {
   readonly host: string;
@@ -24,6 +26,7 @@ export function buildKnock(written: Fields): Knock | null {
     const target = 'host' in check ? check : serviceEndpointsOf(check)[0];
     if (target === undefined) return null;
     const { host } = target;
+    if (OVER_UDP.includes(written['type'])) return { type: 'icmp', host };
     return 'port' in target
       ? { type: 'tcp', host, port: target.port }
       : { type: written['type'], host };

@@ -43,7 +43,9 @@ export async function planRegion(
   const after = [...before.filter((one) => one.region !== region), ...(isRemoved ? [] : [wanted])];
   const monitors = await selectAlikeMonitors(db);
   const { stranded, summary, ...effects } = findEffects(monitors, { region, before, after });
-  const isMarked = wanted.private !== ring.isPrivate(region);
+  const isMarked =
+    wanted.private !== ring.isPrivate(region) ||
+    (input.private === true && hasWitnesses(ring, region));
   const refusal =
     (isRemoved ? refuseRemoval(region, deps) : refuseTeam(wanted, monitors)) ??
     (isRemoved || wanted.private ? refuseNeededWitnesses(region, ring) : null) ??
@@ -119,6 +121,10 @@ async function requireTeam(db: Queryable, team: string, isPrivate: boolean): Pro
 const listAgents = (ring: TrustedKeyRing, region: string): string[] =>
   ring.voters().flatMap((voter) => (voter.region === region ? voter.agent : []));
 
+/** A private region has some if 0.7.0 has run in between. */
+const hasWitnesses = (ring: TrustedKeyRing, region: string): boolean =>
+  ring.trustedKeysOf('agent-witness').some((key) => key.region === region);
+
 function describeAccess({ region, private: isPrivate, team }: Wanted): string[] {
   if (!isPrivate)
     return [`As a public region, ${region} checks every monitor that names no regions.`];
@@ -143,6 +149,8 @@ function describeAgents(wanted: Wanted, isRemoved: boolean, ring: TrustedKeyRing
 function refuseRemoval(region: string, { keyRings: { ring }, settings }: PlanDeps): string | null {
   if (listAgents(ring, region).some((agent) => settings.ownAgents?.has(agent)))
     return `The server itself runs the agent of ${region}, and would add the region again. Make it private instead.`;
+  if (ring.isPrivate(region) && hasWitnesses(ring, region))
+    return `Agents of ${region} still witness the log. Run "trustmonitor regions set ${region} --private" first.`;
   if (ring.document.delegation?.regions.some((one) => one.region === region)) return null;
   return `Agents cannot join ${region}, so only the root can revoke them: run "trustmonitor keys revoke" for their keys.`;
 }
@@ -176,8 +184,8 @@ function refuseNeededWitnesses(region: string, ring: TrustedKeyRing): string | n
 
 function refuseStranded(region: string, ids: readonly string[], isRemoved: boolean): string | null {
   if (ids.length === 0) return null;
-  const remedy = isRemoved ? 'Give them other regions' : `Name ${region} in their regions`;
-  return `${describeMonitors(ids)} would get no verdict. ${remedy}, lower their quorum, or pause them first.`;
+  const remedy = isRemoved ? 'choose other regions' : `name ${region} among the regions`;
+  return `${describeMonitors(ids)} would get no verdict. For each, first ${remedy}, lower the quorum, or pause it.`;
 }
 
 async function refuseBesideOlder(db: Queryable): Promise<string | null> {
