@@ -1,5 +1,5 @@
 /** The frame of every probe: runs it under its deadline, evaluates the assertions, and never throws. */
-import type { CheckDefinition, Failure } from '@trustmonitor/protocol';
+import { isAboutText, type CheckDefinition, type Failure } from '@trustmonitor/protocol';
 import { judge, judgeWarnLines } from './assertions/evaluate-all.ts';
 import { toFailure } from './failure.ts';
 import { unlessTurnedAway } from './http/turned-away.ts';
@@ -21,6 +21,9 @@ export async function attempt(
     await steps(run);
     run.close();
     if (run.handshakes.length > 0) await warnOfRevocations(run);
+    if (check.assertions.some(isAboutText) || context.warn?.some(isAboutText) === true) {
+      run.document.wordsOf = (await import('./html/page.ts')).wordsOf;
+    }
     failure = judge(check.assertions, run);
     if (failure === null) judgeWarnLines(context.warn ?? [], run);
   } catch (error) {

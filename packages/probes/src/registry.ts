@@ -22,10 +22,10 @@ import { probeAmqp } from './services/amqp.ts';
 import { probeDocker } from './services/docker.ts';
 import { probeMongodb } from './services/mongodb/probe.ts';
 import { probeMqtt } from './services/mqtt.ts';
-import { probeMysql } from './services/mysql.ts';
+import { probeMysql } from './services/mysql/probe.ts';
 import { probeNtp } from './services/ntp.ts';
-import { probePostgres } from './services/postgres.ts';
-import { probeRedis } from './services/redis.ts';
+import { probePostgres } from './services/postgres/probe.ts';
+import { probeRedis } from './services/redis/probe.ts';
 import { probeSnmp } from './services/snmp.ts';
 
 type CheckOf<K extends CheckType> = Extract<

@@ -56,6 +56,8 @@ export class Run {
   readonly handshakes: { readonly issued: Issued; readonly staple: Buffer | null }[] = [];
   /** Of the last request, after redirects. */
   finalUrl: URL | null = null;
+  /** The latency, where it is not the time that the attempt took. */
+  latencyUs: number | null = null;
   stage: Stage = 'resolve';
   /** For `auth.oauth2`. */
   accessToken: string | null = null;
@@ -199,7 +201,7 @@ export class Run {
   /** The attempt's duration so far, or in total, excluding stalls of this process. */
   elapsedUs(): number {
     const wholeUs = microsBetween(this.startedAt, this.endedAt ?? performance.now());
-    return Math.max(0, wholeUs - this.excludedUs);
+    return this.latencyUs ?? Math.max(0, wholeUs - this.excludedUs);
   }
 
   private wallTimeUs(): number {

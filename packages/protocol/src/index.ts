@@ -34,6 +34,7 @@ export {
   monitorInputParser,
 } from './monitors/monitor-input.ts';
 export * from './monitors/judgements.ts';
+export { findTargetFlaw } from './monitors/target-flaws.ts';
 export * from './monitors/monitor-names.ts';
 export * from './api/test-run.ts';
 export * from './monitors/monitor.ts';
@@ -41,6 +42,7 @@ export * from './values/nearest.ts';
 export { isObject, mapValues, pickBy } from './values/objects.ts';
 export * from './messages/one-off.ts';
 export * from './messages/partly-up.ts';
+export * from './messages/latency.ts';
 export * from './messages/self-tests.ts';
 export * from './values/percent.ts';
 export * from './values/pointer.ts';

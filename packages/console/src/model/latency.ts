@@ -1,5 +1,11 @@
 /** Latency as chart series and table rows. */
-import type { History, LatencySummary, RoundDetail, Uptime } from '@trustmonitor/protocol';
+import {
+  latencyUsOf,
+  type History,
+  type LatencySummary,
+  type RoundDetail,
+  type Uptime,
+} from '@trustmonitor/protocol';
 
 export type Quantile = 'p50Us' | 'p95Us' | 'p99Us';
 
@@ -59,7 +65,7 @@ export function checkSeries(rounds: readonly RoundDetail[]): Series {
       values: rounds.map(({ results }) => {
         const own = results.findLast(({ result }) => result.region === name && result.final);
         if (own === undefined) return undefined;
-        return own.result.outcome === 'up' ? own.result.phases.totalUs / 1_000 : null;
+        return own.result.outcome === 'up' ? latencyUsOf(own.result) / 1_000 : null;
       }),
     })),
     words: milliseconds,

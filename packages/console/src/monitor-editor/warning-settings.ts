@@ -17,6 +17,9 @@ export const WARNING_LABELS: Readonly<Record<WarningName, readonly [string, stri
   rateLimited: ['Rate limits', 'lasting'],
   secret: ['Exposed secrets', ''],
   ping: ['Unclear pings', ''],
+  loss: ['Packet loss', 'lasting'],
+  server: ['Impaired servers', 'lasting'],
+  setup: ['Setup mistakes', ''],
 };
 
 /** Writes `off` out for each kind, so that turning one on leaves the others off. */

@@ -1,7 +1,7 @@
-/** Plugin measurements: names, latest values and chart series. */
+/** Measurements: names, latest values and chart series. */
 import type { History } from '@trustmonitor/protocol';
 import type { Series } from '../model/latency.ts';
-import { bytes, duration } from '../model/words.ts';
+import { bytes, duration, latency } from '../model/words.ts';
 
 export interface Measured {
   readonly name: string;
@@ -47,7 +47,7 @@ export function newestFigures(
 }
 
 function figure(value: number, unit: string): string {
-  if (unit === 's') return duration(value * 1_000);
+  if (unit === 's') return value > 0 ? latency(value * 1_000_000) : duration(value * 1_000);
   if (unit === 'B') return bytes(Math.round(value));
   const short = Number(value.toPrecision(4)).toLocaleString('en-GB');
   return unit === '' || unit === 'c' ? short : `${short} ${unit}`;

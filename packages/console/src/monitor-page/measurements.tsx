@@ -1,4 +1,4 @@
-/** Charts one plugin measurement at a time, by region. */
+/** Charts one measurement at a time, by region. */
 import type { History } from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
 import { measuredIn, measurementSeries, newestFigures } from './measurement-series.ts';
@@ -6,7 +6,8 @@ import { Empty, Loading, Section } from '../parts/basics.tsx';
 import { Chart } from '../parts/chart.tsx';
 
 export function MonitorMeasurements({ history }: { readonly history: History | null }) {
-  const [chosen, choose] = useState<string | null>(null);
+  // That of a ping matters more than its jitter.
+  const [chosen, choose] = useState('loss');
   const all = useMemo(() => (history === null ? [] : measuredIn(history)), [history]);
   const shown = all.find(({ name }) => name === chosen) ?? all[0];
   const series = useMemo(

@@ -1,5 +1,11 @@
 /** A region's current state, from its latest live vote and its result in the latest loaded round. */
-import type { LiveEvent, RawVote, RoundDetail, Vote } from '@trustmonitor/protocol';
+import {
+  latencyUsOf,
+  type LiveEvent,
+  type RawVote,
+  type RoundDetail,
+  type Vote,
+} from '@trustmonitor/protocol';
 
 /** A vote from the event stream. */
 export type Cast = Pick<
@@ -28,7 +34,7 @@ export function seenNow(round: RoundDetail | null, region: string, cast: Cast | 
   return {
     vote: result?.result.outcome ?? null,
     at: result?.receivedAt ?? null,
-    latencyUs: result?.result.phases.totalUs ?? null,
+    latencyUs: result ? latencyUsOf(result.result) : null,
     result,
     isEarlier: false,
   };

@@ -9,6 +9,7 @@ import {
   type MonitorResource,
   type RoundDetail,
   type Uptime,
+  latencyUsOf,
 } from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
 import { useUptime, type ShownBars } from '../api/history.ts';
@@ -44,7 +45,7 @@ export function MonitorSummary(props: PastProps & { readonly round: RoundDetail 
   const results = round?.results.map(({ result }) => result) ?? [];
   const expiry = results.flatMap(({ response }) => response?.certificates[0]?.notAfter ?? [])[0];
   const medianUs = day?.quorum?.latency?.p50Us;
-  const lastUs = results.find(({ outcome }) => outcome === 'up')?.phases.totalUs ?? null;
+  const lastUs = results.filter(({ outcome }) => outcome === 'up').map(latencyUsOf)[0] ?? null;
   return (
     <section className="section summary" aria-label="Summary">
       <div className="section-head">

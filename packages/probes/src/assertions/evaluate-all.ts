@@ -4,11 +4,13 @@ import {
   type Failure,
   type FailureClass,
   formatAssertion,
+  isAboutText,
 } from '@trustmonitor/protocol';
 import { excerpt, MAX_DETAIL, messageOf, statusClass } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
 import { inspect } from './evaluate-one.ts';
+import { describeNearMiss } from './near-miss.ts';
 
 const CONTENT_SUBJECTS: ReadonlySet<Assertion['subject']> = new Set(['body', 'json', 'jsonSchema']);
 const MAX_REPORTED = 16;
@@ -17,7 +19,7 @@ const MAX_ACTUAL = 400;
 
 /** Whether the body itself must be kept, not only its size and digest. */
 export function needsContent(assertions: readonly Assertion[]): boolean {
-  return assertions.some(({ subject }) => CONTENT_SUBJECTS.has(subject));
+  return assertions.some((one) => CONTENT_SUBJECTS.has(one.subject) || isAboutText(one));
 }
 
 /** Whether the body must be read to its end. */
@@ -70,14 +72,21 @@ export function judgeWarnLines(lines: readonly Assertion[], run: Run): void {
 /** Null when the assertion holds. */
 function describeFailure(assertion: Assertion, run: Run) {
   const found = inspect(assertion, run);
-  if (found === null) return null;
+  const alike = describeNearMiss(assertion, run);
+  if (found === null) {
+    if (alike !== null)
+      run.warn('text_differs', `${formatAssertion(assertion)} holds, but ${alike}`);
+    return null;
+  }
   const { where } = found;
   // The actual value is usually quoted as JSON, which escapes parts of a secret.
   const secrets = run.sensitive.flatMap((one) => [one, JSON.stringify(one).slice(1, -1)]);
   // Redact before truncating: a partial secret would not be recognised.
   const actual = excerpt(withoutSecrets(found.actual, secrets), MAX_ACTUAL);
   const expected = withoutSecrets(formatAssertion(assertion), run.sensitive);
-  const detail = `expected ${excerpt(expected, 160)}, but ${excerpt(where, 100)} was ${actual}`;
+  const seen =
+    alike === null ? `${excerpt(where, 100)} was ${actual}` : withoutSecrets(alike, secrets);
+  const detail = `expected ${excerpt(expected, 160)}, but ${seen}`;
   return { expected, actual, where, detail };
 }
 

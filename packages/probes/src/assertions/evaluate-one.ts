@@ -6,6 +6,7 @@ import {
   type Assertion,
   type Comparison,
   formatPageMetric,
+  isAboutText,
   isAboutUrl,
   PAGE_METRICS,
   type JsonLiteral,
@@ -15,11 +16,14 @@ import {
   type Warning,
 } from '@trustmonitor/protocol';
 import type { Run } from '../run.ts';
-import type { Document } from '../document.ts';
+import { asTyped, type Document } from '../document.ts';
 import { compileSchema, type JSONValue, matches, select } from '../engines.ts';
 
 /** How much of a displayed text is redacted before it is truncated. */
 const MAX_ACTUAL_CHARS = 100_000;
+
+/** These raise a warning of the monitor, and `warnings == 0` must not make an outage of that. */
+const UNCOUNTED: ReadonlySet<string> = new Set(['server_impaired', 'text_differs']);
 
 /** A failed assertion: the actual value, and where in the response it was found. */
 export interface Finding {
@@ -40,6 +44,7 @@ export function inspect(assertion: Assertion, run: Run): Finding | null {
     case 'body':
       return inspectText(assertion, document.text, 'the content');
     case 'header':
+      if (isAboutText(assertion) && 'value' in assertion) return inspectWords(assertion, document);
       return isAboutUrl(assertion) && 'value' in assertion
         ? inspectUrl(assertion, run.finalUrl)
         : inspectHeader(assertion, answer.headers.get(assertion.name));
@@ -66,7 +71,10 @@ export function inspect(assertion: Assertion, run: Run): Finding | null {
     case 'loss':
       return inspectNumber(assertion, answer.lossPercent, 'the loss in percent');
     case 'warnings':
-      return inspectWarnings(assertion, run.warnings);
+      return inspectWarnings(
+        assertion,
+        run.warnings.filter(({ code }) => !UNCOUNTED.has(code)),
+      );
     case 'page':
       return inspectPage(assertion, answer.page[assertion.metric]);
   }
@@ -129,6 +137,13 @@ function inspectText(
     where,
     actual: actual === '' ? 'empty' : JSON.stringify(actual.slice(0, MAX_ACTUAL_CHARS)),
   };
+}
+
+function inspectWords(
+  { op, value }: { readonly op: TextOperator; readonly value: string },
+  { words }: Document,
+): Finding | null {
+  return inspectText({ op, value: asTyped(value) }, words, 'the text');
 }
 
 function textHolds(op: TextOperator, actual: string, value: string): boolean {

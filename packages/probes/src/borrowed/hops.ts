@@ -1,5 +1,6 @@
 /** An HTTP check, hop by hop, through something that makes single requests. */
 import {
+  isAboutText,
   isAboutUrl,
   type Assertion,
   type HttpCheck,
@@ -89,6 +90,7 @@ function canSee(assertion: Assertion, body: HopAnswer['body'], run: Run): boolea
     case 'status':
       return true;
     case 'header':
+      if (isAboutText(assertion)) return false;
       return isAboutUrl(assertion) || !TRANSPORT_HEADERS.test(assertion.name);
     case 'body':
       if (body !== 'start') return body === 'whole';

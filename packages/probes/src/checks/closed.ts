@@ -5,6 +5,7 @@ import { ProbeFailure } from '../failure.ts';
 import { connectTcp, ipFamilyOf } from '../net/connect.ts';
 import type { Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
+import { leaveIfMysql } from '../services/mysql/handshake.ts';
 import { echoesFrom } from './icmp.ts';
 
 export const probeClosed: Probe<CheckDefinition> = (check, context) => {
@@ -43,6 +44,7 @@ async function reach(run: Run, check: CheckDefinition): Promise<string> {
   if (!('port' in check)) {
     throw new ProbeFailure('unsupported', `expect: down is not for ${check.type}`);
   }
-  await connectTcp(run, { ...check, ipFamily: ipFamilyOf(check) });
+  const socket = await connectTcp(run, { ...check, ipFamily: ipFamilyOf(check) });
+  await leaveIfMysql(run, socket, check.port);
   return `accepts connections on port ${check.port}`;
 }

@@ -7,6 +7,7 @@ import { Conversation, parseHex } from '../net/conversation.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Probe } from '../probe.ts';
 import { reveal } from '../reveal.ts';
+import { leaveIfMysql } from '../services/mysql/handshake.ts';
 
 export const probeTcp: Probe<TcpCheck> = (check, context) =>
   attempt(check, context, async (run) => {
@@ -29,4 +30,7 @@ export const probeTcp: Probe<TcpCheck> = (check, context) =>
       }
     }
     conversation.end();
+    const hasSent =
+      tcp.implicitTls || tcp.script.some((step) => !('expect' in step || 'expectHex' in step));
+    if (!hasSent) await leaveIfMysql(run, socket, port, conversation.content);
   });

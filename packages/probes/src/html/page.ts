@@ -6,6 +6,7 @@ import { Parser } from 'parse5';
 import { adapter, type Htmlparser2TreeAdapterMap } from 'parse5-htmlparser2-tree-adapter';
 import { withinTime } from '../engines.ts';
 import { readForm, type Form } from './form.ts';
+import { readVisibleText } from './visible-text.ts';
 
 /** Deep nesting takes quadratic time, in the parser and in selectors. */
 const MAX_MS = 1_000;
@@ -49,6 +50,9 @@ export class Page {
     return withinTime('reading the page', () => use((this.tree ??= parse(this.html))), MAX_MS);
   }
 }
+
+export const wordsOf = (html: string): string =>
+  withinTime('reading the page', () => readVisibleText(parse(html).root), MAX_MS);
 
 function parse(html: string): Tree {
   const openForms = new Map<Element, Element>();

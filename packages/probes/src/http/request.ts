@@ -1,5 +1,11 @@
 /** Builds the requests of an HTTP check, with browser-like and configured headers. */
-import { type Assertion, bypassesCache, type HttpCheck, isAboutUrl } from '@trustmonitor/protocol';
+import {
+  type Assertion,
+  bypassesCache,
+  type HttpCheck,
+  isAboutText,
+  isAboutUrl,
+} from '@trustmonitor/protocol';
 import type { Run } from '../run.ts';
 import { ACCEPTED_CODINGS } from './codings.ts';
 import type { WireRequest } from './exchange.ts';
@@ -96,7 +102,7 @@ function isAboutData(assertion: Assertion): boolean {
       return true;
     case 'body':
     case 'header':
-      if (isAboutUrl(assertion)) return false;
+      if (isAboutUrl(assertion) || isAboutText(assertion)) return false;
       // One URL may serve HTML to browsers and JSON to scripts.
       return (
         'value' in assertion && (/json|^\s*[{[]|":/i.test(assertion.value) || assertion.op === '==')

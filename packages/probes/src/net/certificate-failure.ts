@@ -3,16 +3,16 @@ import { checkServerIdentity, type PeerCertificate, type TLSSocket } from 'node:
 import { ProbeFailure } from '../failure.ts';
 import type { PathCertificate, Peer } from './certificates.ts';
 
-/** Null when the certificate is trusted and is for `name`. */
+/** Null when the certificate is trusted and is for `name`, if there is one. */
 export function certificateFailure(
   socket: TLSSocket,
   peer: Peer | null,
-  name: string,
+  name: string | null,
 ): ProbeFailure | null {
   if (peer === null) return untrusted('the server showed no certificate');
   // Typed as an error; it is the error's code.
   if (!socket.authorized) return chainFailure(String(socket.authorizationError), peer);
-  return nameFailure(peer, name);
+  return name === null ? null : nameFailure(peer, name);
 }
 
 function chainFailure(code: string, { path, lacksIntermediate }: Peer): ProbeFailure {

@@ -2,7 +2,7 @@
 import net, { isIP } from 'node:net';
 import tls, { type TLSSocket } from 'node:tls';
 import type { CheckDefinition, IpFamily } from '@trustmonitor/protocol';
-import { closedFailure } from '../failure.ts';
+import { closedFailure, ProbeFailure } from '../failure.ts';
 import type { Issued } from '../x509.ts';
 import type { Run } from '../run.ts';
 import { certificateFailure } from './certificate-failure.ts';
@@ -19,6 +19,16 @@ export interface Endpoint {
   readonly host: string;
   readonly port: number;
   readonly ipFamily: IpFamily;
+}
+
+/** Its connection stays open until the attempt ends, for a protocol that must take leave. Send no secret over it. */
+export class RefusedCertificate extends ProbeFailure {
+  readonly socket: TLSSocket;
+
+  constructor({ failureClass, message }: ProbeFailure, socket: TLSSocket) {
+    super(failureClass, message);
+    this.socket = socket;
+  }
 }
 
 export function ipFamilyOf(check: CheckDefinition): IpFamily {
@@ -162,8 +172,8 @@ function verifyPeer(run: Run, socket: TLSSocket, host: string, profile: TlsProfi
   answer.expiring = withExpiring(answer.expiring, peer);
   answer.expiring = withExpiring(answer.expiring, ownCertificateOf(profile), true);
   const name = certificateName(profile.serverName ?? host);
-  const failure = certificateFailure(socket, peer, name);
+  const failure = certificateFailure(socket, peer, profile.acceptsAnyName === true ? null : name);
   seen.tlsVerified = failure === null;
-  if (profile.verify && failure !== null) throw failure;
+  if (profile.verify && failure !== null) throw new RefusedCertificate(failure, socket);
   return failure === null ? (peer?.issued ?? null) : null;
 }

@@ -87,12 +87,15 @@ export class Conversation {
     this.socket = await upgradeToTls(this.run, this.socket, this.endpoint, profile);
   }
 
-  /** Closes the connection. Assertions see everything received as the body. */
+  get content(): Buffer {
+    return Buffer.concat(this.received);
+  }
+
+  /** Assertions see everything received as the body. The connection closes with the attempt. */
   end(): void {
-    this.socket.destroy();
     const { answer, phases, seen } = this.run;
     if (phases.processingUs !== null) this.run.mark('transferUs', this.startedAt);
-    const content = Buffer.concat(this.received);
+    const { content } = this;
     answer.content = content;
     answer.contentBytes = seen.bodyBytes = content.length;
     answer.contentSha256 = seen.bodySha256 = createHash('sha256').update(content).digest('hex');

@@ -6,13 +6,25 @@
 import { setMaxListeners } from 'node:events';
 import type { IpFamily } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
-import { ProbeFailure, toProbeFailure } from '../failure.ts';
+import { deadlineFailure, ProbeFailure, toProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { askResolvers } from './ask-resolvers.ts';
-import { addressesFromHosts, candidateNames, systemNameServers } from './system-names.ts';
+import { askSystem, isMulticastName } from './multicast-names.ts';
+import {
+  addressesFromHosts,
+  candidateNames,
+  looksPublic,
+  searchList,
+  systemNameServers,
+} from './system-names.ts';
 
 /** How long to wait for the second address family (RFC 8305 section 3). */
 const RESOLUTION_DELAY_MS = 50;
+
+/** How long a name waits for its completions before it is tried as it is. */
+const SEARCH_FIRST_MS = 1_000;
+/** A label that only a wildcard answers for. */
+const NOBODY = 'trustmonitor-no-such-name';
 
 const TYPES = { any: ['A', 'AAAA'], ipv4: ['A'], ipv6: ['AAAA'] } as const;
 
@@ -30,22 +42,96 @@ export async function lookUp(run: Run, name: string, family: IpFamily): Promise<
   const known = await addressesFromHosts(name.replace(/\.$/, ''), path);
   if (known.length > 0) return { addresses: known, later: null };
 
-  // With custom name servers, the search list is not applied.
-  const names = settings?.servers === undefined ? await candidateNames(name) : [name];
   const servers = settings?.servers ?? (await systemNameServers());
-  let failure: unknown = null;
-  for (const candidate of names) {
+  const closing = new AbortController();
+  setMaxListeners(0, closing.signal);
+  // A reason spares the stack trace of the default one.
+  run.onClose(() => closing.abort('closed'));
+  const ask: Ask = (candidate) => resolveBoth(run, servers, candidate, family, closing.signal);
+  const find = (): Promise<Answers> => {
+    // With custom name servers, the search list is not applied.
+    if (settings?.servers !== undefined) return ask(name);
+    if (isMulticastName(name)) return findMulticast(name, ask, closing.signal);
+    return looksPublic(name) && !name.endsWith('.')
+      ? findPublic(run, name, ask)
+      : findPrivate(name, ask);
+  };
+  return run.step('resolve', (done, fail) => void find().then(done, fail));
+}
+
+type Ask = (name: string) => Promise<Answers>;
+
+class NoAddress extends ProbeFailure {}
+
+/** Only this continues a search; an outage must not look like a missing name. */
+const isAbsent = (error: unknown): error is ProbeFailure =>
+  error instanceof NoAddress ||
+  (error instanceof ProbeFailure && error.failureClass === 'dns_nxdomain');
+
+async function findPrivate(name: string, ask: Ask): Promise<Answers> {
+  let failure: unknown;
+  for (const candidate of await candidateNames(name)) {
     try {
-      return await run.step('resolve', (done, fail) => {
-        resolveBoth(run, servers, candidate, family).then(done, fail);
-      });
+      return await ask(candidate);
     } catch (error) {
-      // Only NXDOMAIN continues the search; an outage must not look like a missing name.
-      failure = error;
-      if (!(error instanceof ProbeFailure && error.failureClass === 'dns_nxdomain')) break;
+      if (!isAbsent(error)) throw error;
+      if (candidate === name) failure = error;
     }
   }
   throw failure;
+}
+
+/** `api.prod` may be a public name, or a service in the namespace `prod`. */
+async function findPublic(run: Run, name: string, ask: Ask): Promise<Answers> {
+  const { domains, ndots } = await searchList();
+  if (domains.length === 0) return ask(name);
+  let searched: Promise<Answers | null> | undefined;
+  const search = async (withinMs: number): Promise<Answers | null> => {
+    searched ??= findCompletion(name, domains, ask);
+    return (await finishesWithin(Math.max(0, Math.min(withinMs, run.remainingMs() / 2)), searched))
+      ? searched
+      : null;
+  };
+  // The system does this for longer names too, which would multiply the queries of most checks.
+  const early = ndots > 1 && name.split('.').length === 2 ? await search(SEARCH_FIRST_MS) : null;
+  try {
+    return early ?? (await ask(name));
+  } catch (error) {
+    const late = isAbsent(error) ? await search(Infinity) : null;
+    if (late === null) throw error;
+    return late;
+  }
+}
+
+/** Never one that a wildcard gives, which would hide the loss of a public domain. Never rejects. */
+async function findCompletion(
+  name: string,
+  domains: readonly string[],
+  ask: Ask,
+): Promise<Answers | null> {
+  const sibling = name.replace(/^[^.]+/, NOBODY);
+  const searches = domains.map(async (domain) => {
+    const found = await ask(`${name}.${domain}`).catch(() => null);
+    return found !== null && (await ask(`${sibling}.${domain}`).then(() => false, isAbsent))
+      ? found
+      : null;
+  });
+  for (const search of searches) if ((await search) !== null) return search;
+  return null;
+}
+
+/** Some networks have such names in their name servers, which answer sooner. */
+async function findMulticast(name: string, ask: Ask, signal: AbortSignal): Promise<Answers> {
+  try {
+    return await findPrivate(name, ask);
+  } catch (error) {
+    const addresses = await askSystem(name, signal);
+    if (addresses.length > 0) return { addresses, later: null };
+    if (!isAbsent(error)) throw error;
+    const advice =
+      'if it is announced by mDNS, install libnss-mdns for the agent, or write its IP address';
+    throw new ProbeFailure(error.failureClass, `${error.message}: ${advice}`);
+  }
 }
 
 /** Waits for both families, but at most `RESOLUTION_DELAY_MS` after the first address. */
@@ -54,20 +140,15 @@ async function resolveBoth(
   servers: readonly string[],
   name: string,
   family: IpFamily,
+  signal: AbortSignal,
 ): Promise<Answers> {
-  const closing = new AbortController();
-  setMaxListeners(0, closing.signal);
-  // A reason spares the stack trace of the default one.
-  run.onClose(() => closing.abort('closed'));
+  // A search may outlast its attempt.
+  if (signal.aborted) throw deadlineFailure('resolve');
   const found: Record<'A' | 'AAAA', readonly string[]> = { A: [], AAAA: [] };
   const failures: ProbeFailure[] = [];
   const queries = TYPES[family].map(async (type) => {
     try {
-      found[type] = await askResolvers(
-        servers,
-        { name: name.replace(/\.$/, ''), type },
-        closing.signal,
-      );
+      found[type] = await askResolvers(servers, { name: name.replace(/\.$/, ''), type }, signal);
     } catch (error) {
       failures.push(toProbeFailure(error));
     }
@@ -90,6 +171,6 @@ function worstOf(name: string, failures: readonly ProbeFailure[]): ProbeFailure 
     failures.find(({ attribution }) => attribution === 'self') ??
     failures.find(({ failureClass }) => failureClass === 'dns_nxdomain') ??
     failures[0] ??
-    new ProbeFailure('dns_failure', `${name} exists but has no address`)
+    new NoAddress('dns_failure', `${name} exists but has no address`)
   );
 }

@@ -35,16 +35,24 @@ function cachedFile<T>(parse: (text: string) => T): (path: string) => Promise<T>
 }
 
 /**
- * The names to query, in order, for `name` (resolv.conf(5), ndots:1).
- *
- * The search list applies only to private names (`db`, `shop.default.svc`). Otherwise an intranet
- * wildcard could answer for an expired public domain.
+ * The names to query, in order, for `name` (resolv.conf(5), ndots:1). A name below a public top-level domain stands
+ * alone here, because its completions count only under a condition: see `look-up.ts`.
  */
 export async function candidateNames(name: string): Promise<string[]> {
-  if (name.endsWith('.') || (name.includes('.') && isPublicName(name))) return [name];
-  const searched = (await searchListOf('/etc/resolv.conf')).map((domain) => `${name}.${domain}`);
+  if (name.endsWith('.') || looksPublic(name)) return [name];
+  const searched = (await searchList()).domains.map((domain) => `${name}.${domain}`);
   return name.includes('.') ? [name, ...searched] : [...searched, name];
 }
+
+export const looksPublic = (name: string): boolean => name.includes('.') && isPublicName(name);
+
+interface SearchList {
+  readonly domains: readonly string[];
+  /** A name with fewer dots is completed before it is tried as it is. */
+  readonly ndots: number;
+}
+
+export const searchList = (): Promise<SearchList> => searchListOf('/etc/resolv.conf');
 
 function parseHosts(text: string): ReadonlyMap<string, readonly string[]> {
   const names = new Map<string, string[]>();
@@ -66,11 +74,12 @@ function parseNameServers(text: string): readonly string[] {
   return areAddresses ? listed : new Resolver().getServers();
 }
 
-function parseSearchList(text: string): readonly string[] {
+function parseSearchList(text: string): SearchList {
   const lines = text.split('\n').filter((line) => /^\s*(?:search|domain)\s/.test(line));
   // The last line counts (resolv.conf(5)).
   const domains = lines.at(-1)?.trim().split(/\s+/).slice(1) ?? [];
-  return domains.filter((domain) => domain !== '.').slice(0, 6);
+  const ndots = Number(/^\s*options\s.*\bndots:(\d+)/m.exec(text)?.[1] ?? 1);
+  return { domains: domains.filter((domain) => domain !== '.').slice(0, 6), ndots };
 }
 
 /** Empty if the file is missing. Throws on a temporary error, since the file may contain the name. */

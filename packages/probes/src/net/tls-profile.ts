@@ -21,6 +21,8 @@ export interface TlsProfile {
   readonly verify: boolean;
   /** The name to send (SNI) and to check; null for that of the host. */
   readonly serverName: string | null;
+  /** Only the chain is verified, as for `sslmode=verify-ca`. */
+  readonly acceptsAnyName?: boolean;
   readonly anchors: TrustAnchors;
   /** The certificate that is presented, in PEM. */
   readonly clientCertificate: string | null;

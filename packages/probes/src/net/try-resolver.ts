@@ -1,6 +1,7 @@
 /** Tests the resolver the way that checks use it. The system's own lookup has other caches and timeouts. */
 import { messageOf } from '../failure.ts';
 import { askResolvers } from './ask-resolvers.ts';
+import { isMulticastName } from './multicast-names.ts';
 import { addressesFromHosts, candidateNames, systemNameServers } from './system-names.ts';
 
 /** Null if any of `hosts` has an address, or if no name server is responsible for any. Never rejects. */
@@ -25,7 +26,6 @@ export async function whyUnresolved(
 }
 
 async function namesToAsk(host: string): Promise<string[]> {
-  const isMulticast = /^[^.]+\.local\.?$/.test(host);
   const isListed = (await addressesFromHosts(host.toLowerCase(), '/etc/hosts')).length > 0;
-  return isMulticast || isListed ? [] : candidateNames(host);
+  return isMulticastName(host) || isListed ? [] : candidateNames(host);
 }

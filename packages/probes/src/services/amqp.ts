@@ -1,4 +1,5 @@
 /** `amqp`: signs in by AMQP 0-9-1, opens a channel, and asks about a queue without touching it. */
+import { ProbeFailure } from '../failure.ts';
 import { asJson, notProtocol, probeBy, refusal, type Visit } from './frame.ts';
 import { Wire } from './wire.ts';
 
@@ -64,10 +65,16 @@ class Peer {
     this.#wire.send(HEADER);
     const start = await this.#receive(METHOD.start);
     const hasOnlyCertificate = service.username === null && Boolean(service.tls?.client);
-    const login =
-      hasOnlyCertificate && start.includes('EXTERNAL')
-        ? [short('EXTERNAL'), long()]
-        : [short('PLAIN'), long(`\0${service.username ?? 'guest'}\0${password ?? 'guest'}`)];
+    const isExternal = hasOnlyCertificate && start.includes('EXTERNAL');
+    if (!isExternal && !/(?<!AMQ)PLAIN/.test(start.toString('latin1'))) {
+      throw new ProbeFailure(
+        'unsupported',
+        'the broker does not offer the login PLAIN: enable it, or give `amqp.tls.client` and no user',
+      );
+    }
+    const login = isExternal
+      ? [short('EXTERNAL'), long()]
+      : [short('PLAIN'), long(`\0${service.username ?? 'guest'}\0${password ?? 'guest'}`)];
     // Without this capability, RabbitMQ hangs up on a wrong password without a word.
     const capabilities = long(short('authentication_failure_close'), 't', bytes(1));
     const properties = long(

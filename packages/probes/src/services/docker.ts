@@ -12,7 +12,9 @@ const CRASH_LOOP = { restarts: 3, withinMs: 10_000 };
 
 interface Health {
   readonly Status?: string;
-  readonly Log?: readonly { readonly Output?: string }[] | null;
+  readonly Log?:
+    | readonly { readonly Output?: string; readonly ExitCode?: number; readonly Start?: string }[]
+    | null;
 }
 
 interface State {
@@ -27,11 +29,26 @@ interface State {
   readonly Health?: Health | null;
 }
 
+/** In nanoseconds. Zero or absent stands for the default. */
+interface HealthCheck {
+  readonly StartPeriod?: number;
+  readonly Interval?: number;
+  readonly Timeout?: number;
+}
+
+/** Of both the interval and the timeout. */
+const USUAL_NS = 30e9;
+
 interface Reply {
   readonly status: number;
   /** By the engine's clock. */
   readonly nowMs: number;
-  readonly body: { message?: string; State?: State | null; RestartCount?: number } | null;
+  readonly body: {
+    message?: string;
+    State?: State | null;
+    RestartCount?: number;
+    Config?: { Healthcheck?: HealthCheck | null } | null;
+  } | null;
 }
 
 export const probeDocker = probeBy(async (visit) => {
@@ -45,7 +62,10 @@ export const probeDocker = probeBy(async (visit) => {
   }
   const { State: state, RestartCount: restarts = 0 } = body ?? {};
   if (typeof state?.Running !== 'boolean') throw notProtocol('that of Docker or Podman');
-  const problem = findProblem(state, restarts, nowMs) ?? findIllness(visit, state.Health);
+  const problem =
+    findProblem(state, restarts, nowMs) ??
+    findStuckStart(state, restarts, nowMs, body?.Config?.Healthcheck ?? {}) ??
+    findIllness(visit, state.Health);
   if (problem !== null) throw refusal(run, `${service.path} ${problem}`);
   return asJson({ status: state.Status, health: state.Health?.Status || 'none', restarts });
 });
@@ -63,8 +83,26 @@ function findProblem(state: State, restarts: number, nowMs: number): string | nu
     : null;
 }
 
+/** A container is `starting` until its first health check, however well it serves. */
+function findStuckStart(
+  { Health: health, StartedAt = '' }: State,
+  restarts: number,
+  nowMs: number,
+  check: HealthCheck,
+): string | null {
+  if (health?.Status !== 'starting') return null;
+  const startedAtMs = Date.parse(StartedAt);
+  const graceNs =
+    (check.StartPeriod ?? 0) + (check.Interval || USUAL_NS) + (check.Timeout || USUAL_NS);
+  // A watchdog that restarts unhealthy containers leaves their count of restarts at zero.
+  const before = (health.Log ?? []).filter(({ Start = '' }) => Date.parse(Start) < startedAtMs);
+  const wasIll = before.length > 1 && before.slice(-2).every(({ ExitCode }) => ExitCode !== 0);
+  const isExcused =
+    nowMs - startedAtMs < graceNs / 1e6 && restarts < CRASH_LOOP.restarts && !wasIll;
+  return isExcused ? null : 'is starting: its health check has not passed yet';
+}
+
 function findIllness({ run }: Visit, health: State['Health']): string | null {
-  if (health?.Status === 'starting') return 'is starting: its health check has not passed yet';
   if (health?.Status !== 'unhealthy') return null;
   const output = withoutSecrets(health.Log?.at(-1)?.Output?.trim() ?? '', run.sensitive);
   return output === '' ? 'is unhealthy' : `is unhealthy: ${excerpt(output, 200)}`;

@@ -28,7 +28,7 @@ export interface Visit {
   readonly endpoint: Endpoint;
   readonly profile: TlsProfile | null;
   readonly password: string | null;
-  /** One of the type's own fields. */
+  /** One of the type's own texts. */
   readonly option: (name: string) => string | undefined;
 }
 
@@ -47,17 +47,19 @@ export function visitService(
 ): Promise<Attempt> {
   return attempt(check, context, async (run) => {
     const service = serviceOf(check);
-    const { endpoints, ipFamily, tls, password, options } = service;
+    const { endpoints, ipFamily, tls, password, options, acceptsAnyName } = service;
     const value = await talk({
       run,
       service,
       timeoutMs: check.timeoutMs,
       endpoint: { host: '', port: 0, ...endpoints[0], ipFamily },
-      profile: tls && tlsProfile(tls, run.secrets),
+      profile: tls && { ...tlsProfile(tls, run.secrets), acceptsAnyName },
       password: password && reveal(password, run.secrets),
       option: (name) => {
         const given = options[name];
-        return given === undefined ? undefined : reveal(given, run.secrets);
+        return given === undefined || typeof given === 'boolean'
+          ? undefined
+          : reveal(given, run.secrets);
       },
     });
     const { answer, phases } = run;

@@ -19,10 +19,12 @@ const PACKET = {
 /** Longer than any timeout, so that no ping is due. */
 const KEEPALIVE_S = 600;
 const SUBSCRIPTION_REFUSED = 0x80;
+const RETAINED = 0x01;
+/** The return codes of versions 3 and 5. */
+const OTHER_VERSION = [1, 0x84];
 
 /** By return code, in the words of section 3.2.2.3. */
 const REFUSALS: Readonly<Record<number, string>> = {
-  1: 'unacceptable protocol version',
   2: 'identifier rejected',
   3: 'server unavailable',
   4: 'bad user name or password',
@@ -73,6 +75,12 @@ async function signIn(wire: Wire, { run, service, password }: Visit): Promise<vo
   const [, code] = (await receive(wire)).body;
   if (code === undefined) throw notProtocol('MQTT');
   if (code === 0) return;
+  if (OTHER_VERSION.includes(code)) {
+    throw new ProbeFailure(
+      'unsupported',
+      'the broker does not take MQTT 3.1.1: allow that version, or check its port with type tcp',
+    );
+  }
   throw refusal(run, `Connection refused: ${REFUSALS[code] ?? code}`, code === 4 || code === 5);
 }
 
@@ -82,13 +90,16 @@ async function ping(wire: Wire): Promise<string> {
   return '';
 }
 
-async function awaitMessage(wire: Wire, { run }: Visit, topic: string): Promise<Buffer> {
+async function awaitMessage(wire: Wire, { run, service }: Visit, topic: string): Promise<Buffer> {
+  const wantsNew = service.options['retained'] === false;
   send(wire, PACKET.subscribe, Buffer.from([0, 1]), prefixed(topic), Buffer.from([0]));
   let subscribedAt: number | null = null;
   try {
     for (;;) {
       const { first, body } = await receive(wire);
       if ((first & 0xf0) === PACKET.publish && body.length >= 2) {
+        // Brokers set this flag only on what they had stored before the subscription.
+        if (wantsNew && (first & RETAINED) !== 0) continue;
         // The wait for a publisher is not the broker's latency.
         if (subscribedAt !== null) run.exclude(subscribedAt);
         const idBytes = (first & 0x06) === 0 ? 0 : 2;
@@ -103,7 +114,10 @@ async function awaitMessage(wire: Wire, { run }: Visit, topic: string): Promise<
   } catch (error) {
     const isSilence = error instanceof ProbeFailure && error.failureClass === 'read_timeout';
     if (!isSilence || subscribedAt === null) throw error;
-    throw new ProbeFailure('read_timeout', `the broker answers, but no message came on ${topic}`);
+    throw new ProbeFailure(
+      'read_timeout',
+      `the broker answers, but no ${wantsNew ? 'new ' : ''}message came on ${topic}`,
+    );
   }
 }
 

@@ -2,6 +2,7 @@
 import type { JSONValue } from '../engines.ts';
 import { ProbeFailure } from '../failure.ts';
 import type { Talk, Value, Visit } from './frame.ts';
+import { askAside, judgeHealth, type Impairment } from './health.ts';
 
 export const USUAL_QUERY = 'SELECT 1';
 
@@ -41,21 +42,44 @@ function readCell({ isJson }: Column, text: string | null): JSONValue {
   }
 }
 
+/** An answered query, whose session is still open. */
+export interface Answered {
+  readonly value: Value;
+  readonly inspect?: () => Promise<Impairment | null>;
+}
+
+/** Apart from the query, because a server that hangs up now has served. */
+export async function conclude({ run }: Visit, { value, inspect }: Answered): Promise<Value> {
+  if (inspect !== undefined) judgeHealth(run, await askAside(run, inspect));
+  return value;
+}
+
+export const requiresTls = ({ profile, service }: Visit): boolean =>
+  profile !== null && !service.isTlsOptional;
+
 /** Whether to start TLS. Throws if the monitor requires it in vain. */
-export function agreesOnTls({ profile, service }: Visit, isOffered: boolean): boolean {
-  if (profile === null || isOffered || service.isTlsOptional) return profile !== null && isOffered;
+export function agreesOnTls(visit: Visit, isOffered: boolean): boolean {
+  if (isOffered || !requiresTls(visit)) return visit.profile !== null && isOffered;
   throw new ProbeFailure('tls_handshake', 'the server does not offer TLS, which is required');
 }
 
-/** Where TLS is optional, the servers' own clients go on without it if the handshake fails. */
+/** The server has no rule that admits this user over this kind of connection. */
+export class NotAdmitted extends ProbeFailure {}
+
+/** Where TLS is optional, the servers' own clients go on without it if they do not get in with it. */
 export const orWithoutTls =
   (talk: Talk): Talk =>
   async (visit) => {
+    const { run, service } = visit;
     try {
       return await talk(visit);
     } catch (error) {
       const isOfTls = error instanceof ProbeFailure && error.failureClass === 'tls_handshake';
-      if (!isOfTls || !visit.service.isTlsOptional) throw error;
-      return talk({ ...visit, profile: null });
+      const isOfRule = error instanceof NotAdmitted && run.seen.tlsVersion !== null;
+      if (!(isOfTls || isOfRule) || !service.isTlsOptional) throw error;
+      if (isOfRule) run.forgetResponse();
+      return talk({ ...visit, profile: null }).catch((again: unknown) => {
+        throw isOfRule && again instanceof NotAdmitted ? error : again;
+      });
     }
   };

@@ -37,13 +37,14 @@ class LentSocket extends Duplex {
 export class Wire {
   readonly #run: Run;
   #socket: Duplex;
-  #unread: Buffer = Buffer.alloc(0);
+  #unread: Buffer;
   #receivedBytes = 0;
   #ended: ProbeFailure | null = null;
   #wake: () => void = () => undefined;
 
-  constructor(run: Run, socket: Duplex) {
+  constructor(run: Run, socket: Duplex, unread: Buffer = Buffer.alloc(0)) {
     this.#run = run;
+    this.#unread = unread;
     this.#socket = socket;
     this.#listen();
   }
@@ -102,7 +103,11 @@ export class Wire {
           fail(new ProbeFailure('protocol_error', `the answer is malformed: ${messageOf(error)}`));
         }
         // The library first reports the error with which the server hung up.
-        if (this.#ended !== null) setImmediate(fail, this.#ended);
+        if (this.#ended === null) return;
+        setImmediate(() => {
+          fail(this.#ended);
+          lent.destroy();
+        });
       };
       talk(lent).then(done, fail);
       this.#wake();

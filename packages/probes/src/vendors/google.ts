@@ -14,6 +14,9 @@ const STATES: Readonly<Record<string, State>> = {
 const REGION =
   /^(?:(?:africa|asia|australia|europe|me|northamerica|southamerica|us)(?:-(?:central|north|south|(?:north|south)?(?:east|west))\d{1,2})?|eu|(?:nam-eur-asia|nam|eur|asia)\d{1,2})$/i;
 
+/** The worldwide outage of 2025-06-12 named 37 to 61 locations. */
+const WORLDWIDE_REGIONS = 30;
+
 export const readGoogle =
   (name: string, { hasRegions }: { readonly hasRegions: boolean }): Format =>
   async (get, { components }) => {
@@ -59,9 +62,14 @@ function parseIncident(json: unknown): Impact[] {
     state,
     sinceMs: Date.parse(textAt(json, 'begin')),
     services: listAt(json, 'affected_products').map(parseProduct),
-    regions: regions.some(({ name }) => name === 'global') ? [] : regions,
+    regions: regions.filter(({ name }) => name !== 'global'),
   };
-  return state === 'operational' ? [] : [impact];
+  if (state === 'operational') return [];
+  const named = impact.regions.length;
+  if (named === 0 || named === regions.length) return [impact];
+  if (named >= WORLDWIDE_REGIONS) return [{ ...impact, regions: [] }];
+  // Google also lists `global` beside the outage of a single region.
+  return [impact, { ...impact, state: state === 'outage' ? 'degraded' : state, regions: [] }];
 }
 
 /** Workspace writes a whole report in Markdown, which begins with a heading such as `**Summary:**`. */

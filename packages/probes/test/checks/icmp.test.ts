@@ -25,7 +25,7 @@ describe('icmp', () => {
     await withPing(
       'echo "64 bytes from 127.0.0.1: icmp_seq=1 ttl=64 time=0.500 ms"; echo "64 bytes from 127.0.0.1: icmp_seq=2 ttl=64 time=1.50 ms"; exit 1',
     );
-    const attempt = await probeAt({ ...target, assertions: ['loss <= 34%'] });
+    const attempt = await probeAt({ ...target, assertions: ['loss <= 34%', 'latency < 2ms'] });
     expect(attempt.failure).toBeNull();
     expect(attempt.response?.icmp).toEqual({
       sent: 3,
@@ -33,6 +33,13 @@ describe('icmp', () => {
       minUs: 500,
       meanUs: 1_000,
       maxUs: 1_500,
+    });
+    expect(attempt).toMatchObject({
+      phases: { totalUs: 1_000 },
+      measurements: [
+        { name: 'loss', value: '33.3', unit: '%' },
+        { name: 'jitter', value: '0.000500', unit: 's' },
+      ],
     });
     expect(wordFor(await probeAt({ ...target, assertions: ['loss == 0%'] }))).toBe(
       'assertion_failed',
@@ -68,6 +75,7 @@ describe('icmp', () => {
     const attempt = await probeAt(target, { withinMs: 3_000 });
     expect(wordFor(attempt)).toBe(expected);
     expect(attempt.outcome).toBe(outcome);
+    expect(attempt.measurements?.[0]?.value).toBe(outcome === 'down' ? '100.0' : undefined);
   });
 
   it.each([

@@ -59,6 +59,22 @@ test.each([
   expect([outcome, failure?.detail]).toEqual([reason === undefined ? 'up' : 'down', reason]);
 });
 
+const FAILED = { Start: '2020-01-01T00:00:00Z', ExitCode: 1 };
+
+test.each([
+  ['within its start period and interval', 'up', 1_000, 0, []],
+  ['after them', 'down', 1_300, 0, []],
+  ['after many crashes', 'down', 60, 3, []],
+  ['after a restart for being unhealthy', 'down', 60, 0, [FAILED, FAILED]],
+])('a container that is starting %s is %s', async (_when, outcome, ageS, RestartCount, Log) => {
+  const StartedAt = new Date(Date.now() - ageS * 1_000).toISOString();
+  const State = { ...RUNNING, StartedAt, Health: { Status: 'starting', Log } };
+  const Config = { Healthcheck: { StartPeriod: 600e9, Interval: 600e9 } };
+  const body = JSON.stringify({ State, RestartCount, Config });
+  const { port } = await using(listen(createServer((_, response) => response.end(body))));
+  expect(await probeAt({ url: `docker://127.0.0.1:${port}/web` })).toMatchObject({ outcome });
+});
+
 test('assertions see the state, and not the environment', async () => {
   const { failure } = await probeAt({ url: 'podman://pod', assertions: ['body == ""'] }, allowed);
   expect(failure?.detail).toContain(

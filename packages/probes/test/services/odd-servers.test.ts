@@ -93,11 +93,79 @@ test.each([
   const { port } = await using(
     startRawTarget((socket) => {
       socket.write(packet(0, MYSQL_GREETING), 'latin1');
-      socket.on('data', () => socket.write(replies.shift() ?? '', 'latin1'));
+      socket.on('data', () =>
+        replies.length > 0 ? socket.write(replies.shift()!, 'latin1') : socket.end(),
+      );
     }),
   );
   const assertions = [`json($.rows[0].Value) ${comparison}`];
   expect(wordFor(await probeAt({ url: at('mysql', port), assertions }))).toBe(word);
+});
+
+const mysqlPacket = (id: number, text: string): string =>
+  `${String.fromCharCode(text.length, 0, 0, id)}${text}`;
+const MYSQL_OK = '\0\0\0\x02\0\0\0';
+
+/** Sends the first at once, and each other as a reply. Then it hangs up. */
+async function serveInTurn(...[greeting = '', ...replies]: string[]) {
+  const received: string[] = [];
+  const { port } = await using(
+    startRawTarget((socket) => {
+      socket.write(greeting, 'latin1');
+      socket.on('data', (data) => {
+        const reply = replies[received.push(String(data)) - 1];
+        if (reply === undefined) socket.end();
+        else socket.write(reply, 'latin1');
+      });
+    }),
+  );
+  return { port, received };
+}
+
+test.each([
+  ['mysql', /by dialog: give/, [mysqlPacket(0, MYSQL_GREETING), mysqlPacket(2, '\xfedialog\0')]],
+  [
+    'mysql',
+    /VERIFY_IDENTITY/,
+    [mysqlPacket(0, MYSQL_GREETING), mysqlPacket(2, '\xfemysql_clear_password\0')],
+  ],
+  ['postgres', /scram-sha-256/, ['', 'N', 'R\0\0\0\x08\0\0\0\x07']],
+  ['mqtt', /3\.1\.1/, ['', '\x20\x02\0\x01']],
+  ['redis', /\+ping/, ['', '+OK\r\n', '-NOPERM ping\r\n', '-NOPERM get\r\n']],
+])('what our %s client cannot do is no outage: %s', async (scheme, advice, script) => {
+  const { outcome, failure } = await probeAt({
+    url: at(scheme, (await serveInTurn(...script)).port),
+  });
+  expect([outcome, failure?.detail]).toEqual(['abstain', expect.stringMatching(advice)]);
+});
+
+test.each([
+  ['select 2', 'up'],
+  ['delete from orders', 'abstain'],
+])('without read-only sessions, as in TiDB, %s is %s', async (query, outcome) => {
+  const answers = ['\xff\xd3\x04#42000noop', MYSQL_OK, MYSQL_OK].map((one) => mysqlPacket(1, one));
+  const { port, received } = await serveInTurn(
+    mysqlPacket(0, MYSQL_GREETING),
+    mysqlPacket(2, MYSQL_OK),
+    ...answers,
+  );
+  expect(await probeAt({ url: at('mysql', port), mysql: { query } })).toMatchObject({ outcome });
+  expect(received.join().includes(query)).toBe(outcome === 'up');
+});
+
+test.each([
+  [[], 'down'],
+  [['refusedReads'], 'up'],
+])('a Redis that refuses reads, with %j off, is %s', async (lenient, outcome) => {
+  const { port } = await serveInTurn('', '+PONG\r\n', '-CLUSTERDOWN The cluster is down\r\n');
+  const monitor = {
+    url: `redis://127.0.0.1:${port}`,
+    timeout: '30s',
+    assertions: ['warnings == 0', 'body == "PONG"'],
+  };
+  const attempt = await probeAt(monitor, { lenient, withinMs: 30_000 });
+  expect(attempt.outcome).toBe(outcome);
+  expect((attempt.failure ?? attempt.warnings[0])?.detail).toContain('CLUSTERDOWN');
 });
 
 test('a text in a JSON document is not a number', async () => {

@@ -130,6 +130,21 @@ describe('Google', () => {
     });
   });
 
+  test.each([
+    [1, 'degraded'],
+    [37, 'down'],
+    [0, 'down'],
+  ])('an outage of `global` and %i regions is %s elsewhere', async (length, verdict) => {
+    const named = Array.from({ length }, (_, i) => `us-west${i + 1}`);
+    const page = await serve(
+      googleCloudFiles(googleIncident('SERVICE_OUTAGE', 'Cloud Run', ['global', ...named])),
+    );
+    await expectVerdicts(page.url, {
+      'Cloud Run @ us-west1': 'down',
+      'Cloud Run @ europe-west1': verdict,
+    });
+  });
+
   test('Workspace has products and no regions', async () => {
     const page = await serve(workspaceFiles(), '/appsstatus/dashboard/incidents');
     await expectVerdicts(page.url, { '': 'up', Gmail: 'up', '@ eu': says('has no regions') });

@@ -3,7 +3,7 @@
  *
  *     assertion  = "status" ( comparison integer | [ "not" ] "in" codes )
  *                | "latency" [ "." phase ] comparison duration
- *                | ( "body" | "url" | "tls.cipher" | "dns.answers" ) textual
+ *                | ( "body" | "text" | "url" | "tls.cipher" | "dns.answers" ) textual
  *                | "header(" name ")" ( textual | presence )
  *                | "json(" path ")" ( comparison literal | textual | presence )
  *                | "jsonSchema(" JSON object ")"
@@ -61,6 +61,12 @@ const FINAL_URL = 'trustmonitor-final-url';
 export const isAboutUrl = (assertion: Assertion): boolean =>
   assertion.subject === 'header' && assertion.name === FINAL_URL && 'value' in assertion;
 
+/** The same for `text`: the words that a visitor reads. */
+const PAGE_TEXT = 'trustmonitor-page-text';
+
+export const isAboutText = (assertion: Assertion): boolean =>
+  assertion.subject === 'header' && assertion.name === PAGE_TEXT && 'value' in assertion;
+
 /** One rule for each subject, by the word an assertion starts with. */
 const RULES: Readonly<Record<string, Rule>> = {
   status: statusRule,
@@ -73,6 +79,7 @@ const RULES: Readonly<Record<string, Rule>> = {
   ),
   body: (cursor) => ({ subject: 'body', ...textual(cursor) }),
   url: (cursor) => ({ subject: 'header', name: FINAL_URL, ...textual(cursor) }),
+  text: (cursor) => ({ subject: 'header', name: PAGE_TEXT, ...textual(cursor) }),
   header: headerRule,
   json: jsonRule,
   jsonSchema: (cursor) => ({ subject: 'jsonSchema', schema: schemaText(cursor) }),
@@ -318,6 +325,7 @@ function formatSubject(assertion: Assertion): string {
     case 'page':
       return `page.${assertion.metric}`;
     case 'header':
+      if (isAboutText(assertion)) return 'text';
       return isAboutUrl(assertion) ? 'url' : `header(${assertion.name})`;
     case 'json':
       return `json(${assertion.path})`;
@@ -336,6 +344,7 @@ function formatValue(assertion: Extract<Assertion, { value: unknown }>): string 
     return value.map(({ from, to }) => (from === to ? `${from}` : `${from}..${to}`)).join(', ');
   }
   if (typeof value === 'object' && value !== null) return value.decimal;
+  if (subject === 'loss') return `${value}%`;
   if (subject === 'dns.rcode') return value;
   return JSON.stringify(value);
 }

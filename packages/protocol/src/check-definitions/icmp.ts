@@ -45,6 +45,8 @@ export const ICMP = checkKind('icmp', {
   subjects: [...PROBE_SUBJECTS, 'loss'],
   uses: ['ipFamily', 'addresses', 'expect'],
   reachesBy: 'icmp',
+  hasMeasurements: true,
+  ownWarnings: ['loss'],
   complete: (input, { common, ipFamily }) =>
     completeIcmp(input, { ipFamily, ...input.icmp }, common),
   written: ({ icmp }) => ({ icmp: withoutNull(icmp) }),

@@ -91,6 +91,8 @@ export interface CheckFacts {
   readonly hasShape?: boolean;
   /** Its results carry named measurements besides the latency. */
   readonly hasMeasurements?: boolean;
+  /** Its usual request touches no data, so it also tries a read. */
+  readonly triesToRead?: boolean;
   /** Regions agree on a failure only if it is at the same step. */
   readonly agreesByStep?: boolean;
   /** Redirects or steps can take it to another host than the first. */

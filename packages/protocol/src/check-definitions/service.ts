@@ -9,7 +9,7 @@ export interface HostAndPort {
 export interface Service {
   /** In lower case. */
   readonly scheme: string;
-  /** Several only for a replica set, and none for a container on the agent's machine. */
+  /** Several only for a cluster, and none for a container on the agent's machine. */
   readonly endpoints: readonly HostAndPort[];
   /** Decoded, without its first slash: a database, a topic, a container. */
   readonly path: string;
@@ -21,7 +21,9 @@ export interface Service {
   readonly tls: TlsSettings | null;
   /** TLS is used only if the server offers it. */
   readonly isTlsOptional: boolean;
+  /** The certificate's chain is verified, and its name is not. */
+  readonly acceptsAnyName: boolean;
   readonly ipFamily: IpFamily;
   /** The type's own fields, such as `query`. */
-  readonly options: Readonly<Record<string, SentText>>;
+  readonly options: Readonly<Record<string, SentText | boolean>>;
 }

@@ -1,5 +1,6 @@
 /** What agents have learned since the first release. They announce it in `Beat.laterChecks`. */
-import { isAboutUrl } from '../assertions/assertion-grammar.ts';
+import type { Assertion } from '../assertions/assertion.ts';
+import { isAboutText, isAboutUrl } from '../assertions/assertion-grammar.ts';
 import {
   checkKindOf,
   LATER_CHECK_TYPES,
@@ -8,6 +9,7 @@ import {
 import { BROWSER_RULES_ABILITY, EXACT_PAGE_ABILITY } from '../check-definitions/browser.ts';
 import { bypassesCache } from '../check-definitions/cache.ts';
 import type { CheckRequest } from '../check-definitions/kind.ts';
+import { SERVICE_OPTIONS_ABILITY } from '../check-definitions/services/service-kind.ts';
 import { TCP_BYTES_ABILITY } from '../check-definitions/tcp.ts';
 import { VENDOR_FEEDS_ABILITY } from '../check-definitions/vendor.ts';
 import { isStrictAbout, type Judged } from '../monitors/judgements.ts';
@@ -43,6 +45,8 @@ const REQUEST_ABILITIES = Object.entries<(request: CheckRequest, monitor: Judged
 export const AGENT_ABILITIES: readonly string[] = [
   ...LATER_CHECK_TYPES,
   'final-url',
+  'page-text',
+  SERVICE_OPTIONS_ABILITY,
   TCP_BYTES_ABILITY,
   BROWSER_RULES_ABILITY,
   EXACT_PAGE_ABILITY,
@@ -55,14 +59,18 @@ export const AGENT_ABILITIES: readonly string[] = [
 ];
 
 /** The abilities without which an agent would drop the check, or run it wrongly. */
-export function abilitiesFor(check: CheckDefinition, monitor: Judged = {}): string[] {
+export function abilitiesFor(
+  check: CheckDefinition,
+  monitor: Judged & { readonly warn?: readonly Assertion[] | undefined } = {},
+): string[] {
   const kind = checkKindOf(check);
   const requests = kind.requestsOf?.(check) ?? [];
-  const asksForUrl = [check, ...requests].some(({ assertions }) => assertions.some(isAboutUrl));
+  const assertions = [check, ...requests].flatMap((one) => one.assertions);
   return [
     ...(LATER_CHECK_TYPES.includes(kind.type) ? [kind.type] : []),
     ...(kind.abilitiesOf?.(check) ?? []),
-    ...(asksForUrl ? ['final-url'] : []),
+    ...(assertions.some(isAboutUrl) ? ['final-url'] : []),
+    ...([...assertions, ...(monitor.warn ?? [])].some(isAboutText) ? ['page-text'] : []),
     ...REQUEST_ABILITIES.filter(([, needs]) => requests.some((one) => needs(one, monitor))).map(
       ([ability]) => ability,
     ),

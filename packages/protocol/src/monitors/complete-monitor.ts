@@ -5,6 +5,7 @@ import { parseAssertion } from '../assertions/assertion-grammar.ts';
 import type { Assertion } from '../assertions/assertion.ts';
 import { BUILT_IN_PLUGINS, checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
 import type { CheckCommon, Secrets } from '../check-definitions/common.ts';
+import { withPortOfHost } from '../check-definitions/host-port.ts';
 import { CHECK_KINDS } from '../check-definitions/index.ts';
 import { durationAt, SecretCollector } from '../check-definitions/input.ts';
 import { takesSubject, type CheckFacts, type CheckKind } from '../check-definitions/kind.ts';
@@ -93,6 +94,7 @@ function complete(
     isStrictAbout({ lenient }, 'secretDetection'),
   );
   const intervalMs = completeInterval(input, settings);
+  const takesPort = kind.target?.port !== undefined && isStrictAbout({ lenient }, 'hostPort');
   const monitor: Monitor = {
     id: monitorIdOf(input),
     name: monitorNameOf(input),
@@ -102,7 +104,7 @@ function complete(
     intervalMs,
     mode: settings.mode ?? FIELDS.mode.default,
     ...completeVoters(input, settings),
-    check: kind.complete(input, {
+    check: kind.complete(takesPort ? withPortOfHost(input) : input, {
       common: completeCommon(input, settings, intervalMs),
       secrets,
       evidence: settings.evidence,

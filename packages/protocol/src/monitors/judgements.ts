@@ -5,6 +5,7 @@
  */
 import Type, { type Static } from 'typebox';
 import { checkKindOf, isProbed, type CheckDefinition } from '../check-definitions/check.ts';
+import { splitHost } from '../check-definitions/host-port.ts';
 import { mayMeanFive } from '../check-definitions/redirect-limit.ts';
 import { Strict } from '../schema.ts';
 import { mapValues } from '../values/objects.ts';
@@ -111,6 +112,18 @@ export const JUDGEMENTS = {
     on: 'Regions of two voting groups that fail for a minute are routed like an outage.',
     off: 'They raise a warning, which does not page.',
     concerns: isCheckedByRegions,
+  },
+  hostPort: {
+    since: '0.8.0',
+    on: 'A port that is written in `host` is checked.',
+    off: 'The default port is checked, with a warning.',
+    concerns: ({ check }) => 'port' in check && splitHost(check.host) !== null,
+  },
+  refusedReads: {
+    since: '0.8.0',
+    on: 'A Redis or MySQL server that answers, but refuses to read data, is down.',
+    off: 'It raises a warning.',
+    concerns: ({ check }) => checkKindOf(check).triesToRead === true,
   },
 } as const satisfies Readonly<Record<string, Judgement>>;
 

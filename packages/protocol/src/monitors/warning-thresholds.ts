@@ -25,6 +25,9 @@ export const WARNING_LIMITS_MS = {
   rateLimited: 0,
   secret: null,
   ping: null,
+  loss: 180_000,
+  server: 60_000,
+  setup: null,
 } as const;
 const LONGEST_LIMIT_MS = 365 * DAY_MS;
 

@@ -73,6 +73,36 @@ test.each<[MonitorInput, type: string, target: string]>([
   expect(complete(writtenMonitor(monitor))).toEqual({ monitor, secrets: {} });
 });
 
+test.each<[MonitorInput, earlier: string, object]>([
+  [
+    { url: 'postgres://a:1,b/x,y?target_session_attrs=read-write&sslmode=verify-ca' },
+    'postgres://a:1/x,y?sslmode=verify-full',
+    {
+      endpoints: [{ port: 1 }, { host: 'b', port: 5432 }],
+      tls: { verify: true },
+      acceptsAnyName: true,
+    },
+  ],
+  [
+    { url: 'mysql://a?ssl={"rejectUnauthorized": true}' },
+    'mysql://a?sslmode=verify-full',
+    { tls: { verify: true }, acceptsAnyName: false },
+  ],
+  [{ url: 'mysql://a?allowPublicKeyRetrieval=true' }, 'mysql://a', { isTlsOptional: true }],
+  [
+    { url: 'mqtt://a/b', mqtt: { retained: false } },
+    'mqtt://a/b',
+    { options: { retained: false } },
+  ],
+])('%j needs a newer agent, and 0.7.0 can read it', (input, earlier, service) => {
+  const { monitor } = complete(input);
+  const signed = 'plugin' in monitor.check ? Object.entries(monitor.check.plugin.arguments) : [];
+  expect(signed.flatMap(([name, value]) => (name.includes('_') ? [] : value))).toEqual([earlier]);
+  expect(read(input)).toMatchObject(service);
+  expect(abilitiesFor(monitor.check)).toContain('service-options');
+  expect(writtenMonitor(monitor)).toMatchObject(input);
+});
+
 test('texts reach the agent as they were written', () => {
   const query = `select '\\n',\n\t'${'😀'.repeat(5_000)}\u007f'`;
   expect(read({ url: 'mysql://a', mysql: { query, tls: { ca: PEM } } })).toMatchObject({
@@ -142,9 +172,12 @@ test.each<[MonitorInput, where: string, words: string]>([
   [{ url: 'redis://a:70000' }, '/url', 'no valid host'],
   [{ url: 'redis://a/cache' }, '/url', 'number of a database'],
   [{ url: 'postgres://u:hush@a/b?x=c@d' }, '/url', '%40'],
-  [{ url: 'postgres://a,b' }, '/url', 'several hosts'],
+  [{ url: 'mysql://a,b' }, '/url', 'several hosts'],
   [{ url: 'postgres://a?sslrootcert=/ca.pem' }, '/url', 'postgres.tls'],
-  [{ url: 'postgres://a?sslmode=verify-ca' }, '/url', 'verify-full'],
+  [{ url: 'postgres://a?sslmode=verify' }, '/url', 'verify-full'],
+  [{ url: 'postgres://a?target_session_attrs=master' }, '/url', 'read-write'],
+  [{ url: 'postgres://a?port=5433' }, '/url', 'into the address'],
+  [{ url: 'mqtt://a', mqtt: { retained: false } }, '/mqtt/retained', 'topic'],
   [{ url: 'mysql://a?token=hush' }, '/url', 'parameter token'],
   [{ url: 'mysql://u:hush@a', mysql: { password: 'other' } }, '/mysql/password', 'keep one'],
   [{ url: 'mysql://a?tls=false', mysql: { tls: {} } }, '/mysql/tls', 'turns TLS off'],

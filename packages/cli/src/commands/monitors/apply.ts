@@ -11,7 +11,7 @@ import {
 } from '@trustmonitor/import/monitors-file';
 import { printable } from '../../platform/output/printable.ts';
 import { instant } from '../../platform/output/words.ts';
-import { listCronHints } from '../../platform/monitors-file/cron-hints.ts';
+import { listHints } from '../../platform/monitors-file/hints.ts';
 import { renderChanges } from '../../platform/monitors-file/print-plan.ts';
 import { loadOrReport, sendOrReport } from '../../platform/monitors-file/send.ts';
 
@@ -67,7 +67,7 @@ export function command(context: Context, name: string): Command {
         if (method === 'apply') terminal.say(`\nApplied: ${summarise(shown, true)}.`);
         else terminal.say(`\nPlan: ${summarise(shown, false)}. Nothing was changed.`);
       }
-      for (const hint of listCronHints(loaded.body)) terminal.say(hint);
+      for (const hint of listHints(loaded.body)) terminal.say(hint);
       for (const { window, until, reason } of result.inMaintenance ?? []) {
         terminal.say(
           printable(`Maintenance ${window} holds alerts until ${instant(until)}: ${reason}`),

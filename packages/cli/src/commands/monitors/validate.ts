@@ -5,7 +5,7 @@ import type { Context } from '../../platform/context.ts';
 import { EXIT } from '../../platform/exit.ts';
 import { jsonOption, type JsonOption } from '../../platform/input/options.ts';
 import type { LoadedMonitors } from '@trustmonitor/import/monitors-file';
-import { listCronHints } from '../../platform/monitors-file/cron-hints.ts';
+import { listHints } from '../../platform/monitors-file/hints.ts';
 import { loadMonitors } from '../../platform/monitors-file/load.ts';
 import { findRevealed, type Revealed } from '../../platform/monitors-file/revealed.ts';
 import { nameFile } from '../../platform/read-within.ts';
@@ -65,7 +65,7 @@ function hintsFor({ body }: LoadedMonitors): string[] {
         `Hint: ${id} can never be up, because no status passes all of its assertions. ` +
         'To accept several, write one such as "status in 200, 204".',
     );
-  return [...neverUp, ...listCronHints(body), ...costly];
+  return [...neverUp, ...listHints(body), ...costly];
 }
 
 function describe({ name, kind, monitors: [first = '', ...others] }: Revealed): string {

@@ -27,6 +27,7 @@ import {
   anomalyModeOf,
   uuid7Time,
   isProbed,
+  latencyUsOf,
   type AnomalyKind,
   type Monitor,
   type Uuid7,
@@ -89,12 +90,12 @@ export class AnomalyTracker {
   /** Called by the loop after each commit. */
   observe({ results, rounds }: Pick<Decisions, 'results' | 'rounds'>): void {
     for (const { result, counted } of results) {
-      if (!counted || result.outcome !== 'up' || result.phases.totalUs <= 0) continue;
+      if (!counted || result.outcome !== 'up' || latencyUsOf(result) <= 0) continue;
       const followed = this.#follow(this.#scheduler.get(result.monitor));
       if (followed === null || followed.checkDigest !== result.check) continue;
-      const { round, region, phases, response } = result;
+      const { round, region, response } = result;
       if (followed.round?.id !== round) followed.round = { id: round, latencies: [], forms: [] };
-      followed.round.latencies.push({ region, latencyUs: phases.totalUs });
+      followed.round.latencies.push({ region, latencyUs: latencyUsOf(result) });
       const form = formOf(response);
       if (form !== null) followed.round.forms.push({ region, form });
     }

@@ -1,5 +1,11 @@
 /** Turns a commit's decisions into live events. */
-import { formatTimestamp, type LiveEvent, type Result, type Uuid7 } from '@trustmonitor/protocol';
+import {
+  formatTimestamp,
+  latencyUsOf,
+  type LiveEvent,
+  type Result,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import type { Decisions } from '../rounds/decisions.ts';
 
 const TYPES = {
@@ -37,8 +43,7 @@ export function listLiveEvents(decisions: Decisions, journalled: ReadonlySet<Uui
 }
 
 /** Null if no probe ran, which a result reports as 0. */
-export const voteLatencyUs = ({ phases }: Result): number | null =>
-  phases.totalUs > 0 ? phases.totalUs : null;
+export const voteLatencyUs = (result: Result): number | null => latencyUsOf(result) || null;
 
 /** Latencies of counted results by round and agent. */
 function indexLatencies(results: Decisions['results']): Map<string, number | null> {

@@ -1,6 +1,6 @@
 /** Sums rounds into a minute, and rows into a coarser one. Only results of closed rounds count, so an agent cannot invent a round. */
 import { histogramOf, mergeHistograms } from '@trustmonitor/alerting';
-import { DAY_MS, type Result, type Verdict } from '@trustmonitor/protocol';
+import { DAY_MS, latencyUsOf, type Result, type Verdict } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { isAnswer } from '../../platform/store/latency.ts';
 import {
@@ -40,7 +40,7 @@ function sumRegion(region: string, seen: readonly Seen[]): RegionSums {
   const results = seen.map(({ result }) => result);
   const latenciesUs = results
     .filter(isAnswer)
-    .map(({ phases }) => Math.min(phases.totalUs, LONGEST_US));
+    .map((result) => Math.min(latencyUsOf(result), LONGEST_US));
   const failures = results.map(({ failure }) => failure && { [failure.class]: 1 });
   const { buckets, counts } = histogramOf(latenciesUs);
   return {

@@ -139,7 +139,7 @@ const FAMILIES: readonly ProbeFamily[] = [
   },
   {
     name: 'trustmonitor_plugin_measurement',
-    help: 'What a plugin measured: in seconds, bytes, percent or a custom unit, as `unit` says.',
+    help: 'What a plugin, a browser or a ping measured: in seconds, bytes, percent or a custom unit, as `unit` says.',
     read: ({ measurements }) =>
       measurements.map(({ name, value, unit }) => ({
         labels: { name, unit },

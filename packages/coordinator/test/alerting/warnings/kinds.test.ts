@@ -271,3 +271,56 @@ test('a rate limit that lets some checks through is one warning', () => {
   expect(changes.flat()).toEqual(['Shop answers checks with 429, so they measure nothing']);
   expect(shop.play(1, {})).toEqual(['resolved']);
 });
+
+describe('loss', () => {
+  const ping = { type: 'icmp', host: 'office.example', url: undefined as never } as const;
+  const losing = (lost: number): Answer => ({
+    response: {
+      ...emptyObservation(),
+      icmp: { sent: 3, received: 3 - lost, minUs: 1, meanUs: 1, maxUs: 1 },
+    },
+  });
+
+  test('warns after minutes with its size, outlives a restart, and resolves', () => {
+    const office = watch('loss', ping);
+    expect(office.play(6, losing(1))).toEqual([]);
+    expect(office.play(1, losing(1))).toEqual(['Shop loses 33% of its packets']);
+    office.restart();
+    expect(office.play(6, losing(0))).toEqual([]);
+    expect(office.play(24, losing(0))).toEqual(['resolved']);
+  });
+
+  test('the other regions do not hide that of one', () => {
+    expect(watch('loss', ping).play(60, (region) => losing(Number(region === 'eu')))).toEqual([
+      'Shop loses 33% of its packets',
+    ]);
+  });
+
+  test('single packets and a short burst stay silent', () => {
+    const office = watch('loss', ping);
+    let turn = 0;
+    expect(office.play(300, () => losing(Number(turn++ % 10 === 0)))).toEqual([]);
+    expect([...office.play(3, losing(2)), ...office.play(60, losing(0))]).toEqual([]);
+  });
+});
+
+test.each([
+  ['server', 'server_impaired', /does not work fully/],
+  ['setup', 'text_differs', /another spelling/],
+])('%s warns of %s while it lasts', (name, code, summary) => {
+  const shop = watch(name);
+  expect(shop.play(3, { warnings: [{ code, detail: 'seen' }] }).join()).toMatch(summary);
+  expect(shop.play(2, {})).toEqual(['resolved']);
+});
+
+test('setup tells the owner of a port that is not checked', () => {
+  const stored = {
+    type: 'tls',
+    host: 'a:993',
+    url: undefined as never,
+    strict: { hostPort: false },
+  } as const;
+  expect(watch('setup', stored).play(2, {})).toEqual([
+    'Shop does not check the port that it names',
+  ]);
+});

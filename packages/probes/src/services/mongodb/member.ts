@@ -32,6 +32,7 @@ export function requireServing({ run, service, endpoint }: Visit, hello: Reply):
   }
   const maySecondary = isDirect(service) || readpreference !== 'primary';
   if (ismaster === true || (secondary === true && maySecondary)) return;
+  if (hello['arbiterOnly'] === true && isDirect(service)) return;
   if (secondary === true)
     throw refusal(run, `the replica set has no primary; ${name} is secondary`);
   const why = typeof info === 'string' ? `: ${info}` : '';
@@ -43,7 +44,8 @@ export async function runCommand(
   visit: Visit,
   hello: Reply,
 ): Promise<Value> {
-  await signIn(connection, visit, hello);
+  // An arbiter holds no data, and so no users.
+  if (hello['arbiterOnly'] !== true) await signIn(connection, visit, hello);
   const { EJSON } = connection.bson;
   const database = visit.service.path || 'admin';
   const own = visit.option('command');

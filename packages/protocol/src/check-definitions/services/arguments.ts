@@ -12,7 +12,12 @@ type Arguments = PluginCheck['plugin']['arguments'];
 type Entry = readonly [name: string, value: string | SecretRef];
 
 const PIECE = /.{1,4000}/gsu;
-const SWITCH = /-tls-(?:verify|legacyRenegotiation)$/;
+const SWITCH = /-(?:tls-verify|tls-legacyRenegotiation|retained)$/;
+/** Marks what 0.7.0 would refuse. That release skips names with an underscore, so it can still read the check. */
+export const LATER = 'later_';
+
+export const hasLaterArguments = (given: Arguments): boolean =>
+  Object.keys(given).some((name) => name.startsWith(LATER));
 
 const escape = (text: string): string =>
   // eslint-disable-next-line no-control-regex -- matches control characters on purpose
@@ -34,8 +39,9 @@ function flatten(name: string, value: unknown): Entry[] {
   return Object.entries(value).flatMap(([key, inner]) => flatten(`${name}-${key}`, inner));
 }
 
-export function toArguments(type: string, fields: Fields): Arguments {
-  const entries = flatten(type, fields);
+/** `later` prevails over `fields` for the releases that read it. */
+export function toArguments(type: string, fields: Fields, later: Fields): Arguments {
+  const entries = [...flatten(type, fields), ...flatten(LATER + type, later)];
   if (entries.length > MAX_ARGUMENTS) {
     throw badField(`/${type}`, 'is too long: leave out the certificates that it does not need');
   }
@@ -52,7 +58,7 @@ function readText(given: Arguments, name: string): string {
 export function fromArguments(given: Arguments): Fields {
   const fields: Fields = {};
   for (const [name, value] of Object.entries(given)) {
-    if (name.includes('_')) continue;
+    if (name.replace(LATER, '').includes('_') || LATER + name in given) continue;
     const path = name.split('-').slice(1);
     const last = path.pop() ?? '';
     const parent = path.reduce((outer, key) => {

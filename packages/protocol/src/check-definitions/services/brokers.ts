@@ -1,4 +1,5 @@
 /** `mqtt` and `amqp`. */
+import Type from 'typebox';
 import { badField } from '../../parsing/bad-field.ts';
 import { LOGIN_FIELDS, optionalText, serviceKind, TLS_FIELD, withPathAs } from './service-kind.ts';
 
@@ -21,13 +22,20 @@ export const MQTT = serviceKind('mqtt', {
   fields: {
     ...LOGIN_FIELDS,
     topic: optionalText('A retained or new message must arrive on it within the timeout.'),
+    retained: Type.Optional(
+      Type.Boolean({ description: '`false` ignores retained messages, so a new one must arrive.' }),
+    ),
     ...TLS_FIELD,
   },
   labels: { topic: 'Topic' },
+  later: { fields: ['retained'] },
   refine(read) {
     // The path of a WebSocket is its own.
     const service = read.scheme.includes('+ws') ? read : withPathAs('topic', 'mqtt', read);
-    const { topic } = service.options;
+    const { topic, retained } = service.options;
+    if (retained === false && topic === undefined) {
+      throw badField('/mqtt/retained', 'needs a `topic`, such as sensors/+/state');
+    }
     if (typeof topic !== 'string' || TOPIC_FILTER.test(topic)) return service;
     throw badField(
       'topic' in read.options ? '/mqtt/topic' : '/url',

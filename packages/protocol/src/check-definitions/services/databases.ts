@@ -13,6 +13,21 @@ export const POSTGRES = serviceKind('postgres', {
   schemes: { postgres: 'optional', postgresql: 'optional' },
   port: () => 5432,
   parameters: ['options'],
+  later: {
+    takesSeveralHosts: true,
+    parameters: {
+      target_session_attrs: [
+        'any',
+        'read-write',
+        'read-only',
+        'primary',
+        'standby',
+        'prefer-standby',
+      ],
+      load_balance_hosts: ['disable', 'random'],
+      gssencmode: ['disable', 'prefer'],
+    },
+  },
   fields: SQL_FIELDS,
   labels: { query: 'Query' },
 });
@@ -23,6 +38,8 @@ export const MYSQL = serviceKind('mysql', {
   example: 'mysql://monitor@db.example/shop',
   schemes: { mysql: 'optional', mariadb: 'optional' },
   port: () => 3306,
+  triesToRead: true,
+  later: { parameters: { allowpublickeyretrieval: ['true', 'false'] } },
   fields: SQL_FIELDS,
   labels: { query: 'Query' },
 });
@@ -33,6 +50,7 @@ export const REDIS = serviceKind('redis', {
   example: 'redis://cache.example',
   schemes: { redis: 'off', rediss: 'verified', valkey: 'off', valkeys: 'verified' },
   port: () => 6379,
+  triesToRead: true,
   fields: {
     ...LOGIN_FIELDS,
     key: optionalText('A key that must exist. Assertions see its value.'),

@@ -1,8 +1,8 @@
 /** The parameters that the clients of databases take in a connection string. */
 import { badField } from '../../parsing/bad-field.ts';
 
-/** `optional` and `unverified` accept any certificate, and `optional` also a server without TLS. */
-export type TlsMode = 'off' | 'optional' | 'unverified' | 'verified';
+/** `optional` and `unverified` accept any certificate, and `optional` also a server without TLS. `chain` accepts any name. */
+export type TlsMode = 'off' | 'optional' | 'unverified' | 'chain' | 'verified';
 
 type Modes = Readonly<Record<string, TlsMode | null>>;
 
@@ -16,6 +16,8 @@ const SSL_MODES: Modes = {
   require: 'unverified',
   required: 'unverified',
   'no-verify': 'unverified',
+  'verify-ca': 'chain',
+  verify_ca: 'chain',
   'verify-full': 'verified',
   verify_identity: 'verified',
 };
@@ -25,6 +27,11 @@ const SWITCH: Modes = {
   '1': 'verified',
   '0': 'off',
   'skip-verify': 'unverified',
+};
+/** As mysql2 takes them. */
+const SSL_OBJECTS: Modes = {
+  '{"rejectunauthorized":true}': 'verified',
+  '{"rejectunauthorized":false}': 'unverified',
 };
 const INSECURE: Modes = { true: 'unverified', false: null };
 
@@ -48,7 +55,7 @@ const CERTIFICATE_PARAMETERS = new Map<string, Modes>([
 const TLS_PARAMETERS = new Map<string, Modes>([
   ['sslmode', SSL_MODES],
   ['ssl-mode', SSL_MODES],
-  ['ssl', SWITCH],
+  ['ssl', { ...SWITCH, ...SSL_OBJECTS }],
   ['tls', SWITCH],
   ['tlsinsecure', INSECURE],
   ['tlsallowinvalidcertificates', INSECURE],
@@ -73,7 +80,7 @@ export function tlsModeIn(parameters: Parameters): TlsMode | null {
   const asked = Object.entries(parameters).flatMap(([name, written]) => {
     const choices = TLS_PARAMETERS.get(name);
     if (choices === undefined || namesFile(name, written)) return [];
-    const value = written.toLowerCase();
+    const value = written.toLowerCase().replace(/(?<=[{:]) +| +(?=\})/g, '');
     if (Object.hasOwn(choices, value)) return { name, mode: choices[value] ?? null };
     throw badField('/url', `must have ${name} as one of ${Object.keys(choices).join(', ')}`);
   });
@@ -88,6 +95,12 @@ export function tlsModeIn(parameters: Parameters): TlsMode | null {
   const [first = null] = modes;
   return modes.includes('unverified') && !modes.includes('off') ? 'unverified' : first;
 }
+
+/** What stands for a value about TLS that 0.7.0 refuses, and never verifies less. Null for any other. */
+export const asEarlierParameter = (name: string, value: string): string | null =>
+  TLS_PARAMETERS.has(name) && /^(?:verify.ca$|\{)/i.test(value)
+    ? `sslmode=${tlsModeIn({ [name]: value }) === 'unverified' ? 'require' : 'verify-full'}`
+    : null;
 
 /** A parameter that was ignored could change the verdict, and one that is unknown could hold a secret. */
 export function refuseUnknownParameters(
@@ -110,6 +123,9 @@ export function refuseUnknownParameters(
 /** A parameter about TLS is replaced, because a check without it could stop verifying. */
 function adviceFor(type: string, name: string, takesTls: boolean): string {
   if (name === 'family') return 'write `ipFamily: ipv4` or `ipFamily: ipv6` in its place';
+  if (/^(?:host|hostaddr|port|dbname|database|db)$/.test(name)) {
+    return `write it into the address itself, as in ${type}://host:port/database`;
+  }
   if (!takesTls || !ABOUT_TLS.test(name)) return 'remove it';
   return FILE.test(name)
     ? `agents read no files, so give its content under \`${type}.tls\``

@@ -2,7 +2,7 @@
 import Type, { type TObject, type TProperties } from 'typebox';
 import { badField, missing, refuseFields } from '../../parsing/bad-field.ts';
 import { Strict } from '../../schema.ts';
-import { isObject, mapValues } from '../../values/objects.ts';
+import { isObject, mapValues, pickBy } from '../../values/objects.ts';
 import { builtInPlugin } from '../built-in.ts';
 import type { IpFamily, SecretRef, TlsSettings } from '../common.ts';
 import { completeTls, TextInput, TlsInput, type SecretCollector } from '../input.ts';
@@ -18,7 +18,8 @@ import { PluginCheck } from '../plugin.ts';
 import type { Service } from '../service.ts';
 import { given, withoutNull, type Fields } from '../written-fields.ts';
 import { parseAddress, publicAddress, schemeOf, splitLogin, type Login } from './address.ts';
-import { fromArguments, toArguments } from './arguments.ts';
+import { fromArguments, hasLaterArguments, LATER, toArguments } from './arguments.ts';
+import { toEarlierAddress, type LaterRules } from './earlier-address.ts';
 import { refuseUnknownParameters, tlsModeIn, type TlsMode } from './parameters.ts';
 
 export const optionalText = (description: string, maxLength = 1_024) =>
@@ -30,6 +31,9 @@ export const LOGIN_FIELDS = {
 };
 export const TLS_FIELD = { tls: Type.Optional(TlsInput) };
 
+/** An agent with this ability reads what `LaterRules` adds. */
+export const SERVICE_OPTIONS_ABILITY = 'service-options';
+
 const VALUE_SUBJECTS: readonly Subject[] = ['body', 'json', 'jsonSchema', 'size'];
 const SECRET_FIELD = /^(?:password|privacyPassword|community)$/;
 const SENT_FIELD = /^(?:query|command)$/;
@@ -38,7 +42,7 @@ type Description<F extends TProperties> = CheckDescription<F, typeof PluginCheck
 
 interface ServiceRules<F extends TProperties> extends Pick<
   CheckFacts,
-  'label' | 'hint' | 'reachesBy'
+  'label' | 'hint' | 'reachesBy' | 'triesToRead'
 > {
   readonly example: string;
   /** Each scheme with what it says about TLS. The first is the usual one. */
@@ -53,6 +57,7 @@ interface ServiceRules<F extends TProperties> extends Pick<
   /** The parameters that it reads, besides those about TLS. */
   readonly parameters?: readonly string[];
   readonly takesSeveralHosts?: boolean;
+  readonly later?: LaterRules;
   /** The field for `text` in `scheme://text@host`, if that is not the user. */
   loneLogin?(block: Fields): string;
   /** Applies the type's own rules to what was read. Throws for a mistake. */
@@ -87,11 +92,12 @@ export function serviceKind<const T extends string, F extends TProperties>(
     uninherited: judged,
     uses: ['ipFamily'],
     ...(reachesBy !== undefined && { reachesBy }),
+    triesToRead: rules.triesToRead ?? false,
     ...(program !== undefined && { program }),
     complete(input, { common, secrets, ipFamily }) {
       const signed = completeFields(type, rules, input, secrets);
       const family = ipFamily === 'any' ? {} : { ipFamily };
-      const all = toArguments(type, { ...signed, ...family });
+      const all = toArguments(type, ...splitByRelease(rules, { ...signed, ...family }));
       const plugin = { name: builtInPlugin(type), arguments: all };
       const check = { type: 'plugin' as const, ...common, plugin };
       // Reading it finds the mistakes in the address.
@@ -104,6 +110,8 @@ export function serviceKind<const T extends string, F extends TProperties>(
     },
     writtenAt: {
       [`${argument}-url`]: '/url',
+      [`/plugin/arguments/${LATER}${type}-url`]: '/url',
+      [`/plugin/arguments/${LATER}${type}-`]: `/${type}/`,
       [`${argument}-ipFamily`]: '/ipFamily',
       [`${argument}-tls-client-`]: `/${type}/tls/client/`,
       [`${argument}-tls-`]: `/${type}/tls/`,
@@ -112,7 +120,20 @@ export function serviceKind<const T extends string, F extends TProperties>(
     describeTarget: ({ plugin }) => publicAddress(String(fromArguments(plugin.arguments)['url'])),
     embeddedIn: (check) => [{ pointer: `/${type}/tls`, tls: serviceOf(check).tls }],
     serviceOf,
+    abilitiesOf: ({ plugin }) =>
+      hasLaterArguments(plugin.arguments) ? [SERVICE_OPTIONS_ABILITY] : [],
   });
+}
+
+function splitByRelease(
+  { example, later }: Rules,
+  fields: Fields,
+): [earlier: Fields, later: Fields] {
+  const earlier: Fields = {
+    ...pickBy(fields, (_value, name) => later?.fields?.includes(name) !== true),
+    url: toEarlierAddress(String(fields['url']), example, later),
+  };
+  return [earlier, pickBy(fields, (value, name) => value !== earlier[name])];
 }
 
 function editorOf(type: string, rules: Rules): NonNullable<CheckFacts['editor']> {
@@ -199,9 +220,8 @@ function readService(type: string, rules: Rules, { plugin }: PluginCheck): Servi
   const signed = fromArguments(plugin.arguments) as unknown as Signed;
   const { url, username = null, password = null, tls, ipFamily = 'any', ...options } = signed;
   const { scheme, hosts, path, parameters } = parseAddress(url, rules.example);
-  const takesTls = 'tls' in rules.fields;
-  refuseUnknownParameters(type, parameters, rules.parameters ?? [], takesTls);
-  if (hosts.length > 1 && rules.takesSeveralHosts !== true) {
+  requireParameters(type, rules, parameters);
+  if (hosts.length > 1 && (rules.takesSeveralHosts ?? rules.later?.takesSeveralHosts) !== true) {
     throw badField('/url', 'has several hosts: write a monitor for each');
   }
   const asked = tlsModeIn(parameters);
@@ -212,7 +232,7 @@ function readService(type: string, rules: Rules, { plugin }: PluginCheck): Servi
   // There is no channel to bind without TLS.
   const needsTls = usual === 'optional' && parameters['channel_binding'] === 'require';
   const least = needsTls ? 'unverified' : usual;
-  const mode = tls === undefined ? least : 'verified';
+  const mode = tls === undefined && least !== 'chain' ? least : 'verified';
   const usualPort = rules.port(mode !== 'off', scheme);
   const service: Service = {
     scheme,
@@ -223,6 +243,7 @@ function readService(type: string, rules: Rules, { plugin }: PluginCheck): Servi
     password,
     tls: mode === 'off' ? null : { ...USUAL_TLS, verify: mode === 'verified', ...tls },
     isTlsOptional: mode === 'optional',
+    acceptsAnyName: asked === 'chain',
     ipFamily,
     options,
   };
@@ -230,6 +251,17 @@ function readService(type: string, rules: Rules, { plugin }: PluginCheck): Servi
     throw badField('/url', `makes TLS optional, which ${type} cannot negotiate: write tls=true`);
   }
   return rules.refine?.(service) ?? service;
+}
+
+function requireParameters(type: string, rules: Rules, parameters: Service['parameters']): void {
+  const choices = rules.later?.parameters ?? {};
+  const own = [...(rules.parameters ?? []), ...Object.keys(choices)];
+  refuseUnknownParameters(type, parameters, own, 'tls' in rules.fields);
+  for (const [name, values] of Object.entries(choices)) {
+    const value = parameters[name]?.toLowerCase();
+    if (value === undefined || values.includes(value)) continue;
+    throw badField('/url', `must have ${name} as one of ${values.join(', ')}`);
+  }
 }
 
 export const USUAL_TLS: TlsSettings = { verify: true, serverName: null, ca: null, client: null };

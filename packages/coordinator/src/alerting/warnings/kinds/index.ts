@@ -4,9 +4,12 @@ import type { WarningKind } from '../kind.ts';
 import { CERTIFICATE } from './certificate.ts';
 import { DNSSEC } from './dnssec.ts';
 import { INTERMITTENT } from './intermittent.ts';
+import { LOSS } from './loss.ts';
 import { MOVED } from './moved.ts';
 import { REGION } from './region.ts';
 import { SECRET } from './secret.ts';
+import { SERVER } from './server.ts';
+import { SETUP } from './setup.ts';
 import { SLOW } from './slow.ts';
 import { BLOCKED, RATE_LIMITED } from './turned-away.ts';
 import { UNCONFIRMED } from './unconfirmed.ts';
@@ -28,4 +31,7 @@ export const WARNING_KINDS: readonly WarningKind[] = [
   SECRET,
   // Reported by `unclear-ping.ts`.
   { name: 'ping', appliesTo: ({ check }) => !isProbed(check) },
+  LOSS,
+  SERVER,
+  SETUP,
 ];

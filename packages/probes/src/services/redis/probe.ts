@@ -1,15 +1,16 @@
 /** `redis`: signs in, and sends PING or GET. A server that is loading refuses both, although it answers INFO. */
-import type { Endpoint } from '../net/connect.ts';
-import { notProtocol, probeBy, refusal, type Value, type Visit } from './frame.ts';
-import { parseNamedHost } from './named-host.ts';
-import { Wire } from './wire.ts';
+import type { Endpoint } from '../../net/connect.ts';
+import { ProbeFailure } from '../../failure.ts';
+import { askAside, judgeHealth } from '../health.ts';
+import { probeBy, refusal, type Value, type Visit } from '../frame.ts';
+import { parseNamedHost } from '../named-host.ts';
+import { Wire } from '../wire.ts';
+import { CANNOT_SAVE, findImpairment, findRefusal, TRIAL_READ } from './health.ts';
+import { ask, type Reply } from './resp.ts';
 
 /** A slot that is migrating takes two. */
 const MAX_REDIRECTS = 2;
 const LOGIN_ERROR = /^(?:NOAUTH|WRONGPASS|NOPERM|DENIED)\b/;
-
-/** Null stands for a key that does not exist. */
-type Reply = { readonly value: Buffer | null } | { readonly error: string };
 
 export const probeRedis = probeBy((visit) => talk(visit, visit.endpoint, []));
 
@@ -20,9 +21,12 @@ async function talk(visit: Visit, endpoint: Endpoint, redirects: string[]): Prom
   await signIn(wire, visit);
   if (redirects.at(-1) === 'ASK') await ask(wire, ['ASKING']);
   const key = visit.option('key');
-  const reply = await ask(wire, key === undefined ? ['PING'] : ['GET', key]);
+  const reply = await (key === undefined ? ping(wire, visit) : ask(wire, ['GET', key]));
   if ('value' in reply) {
     if (reply.value === null) throw refusal(run, `the key ${key ?? ''} does not exist`);
+    const inspect = async () =>
+      (key === undefined ? await findRefusal(wire) : null) ?? findImpairment(wire);
+    judgeHealth(run, await askAside(run, inspect));
     return { text: reply.value };
   }
   const [, kind = '', place = ''] = /^(MOVED|ASK) \d+ (\S+)$/.exec(reply.error) ?? [];
@@ -34,6 +38,21 @@ async function talk(visit: Visit, endpoint: Endpoint, redirects: string[]): Prom
   // Nodes name each other by address, and have the certificate of the cluster's name.
   const named = profile && { ...profile, serverName: profile.serverName ?? endpoint.host };
   return talk({ ...visit, profile: named }, moved, [...redirects, kind]);
+}
+
+/** A user may lack the right to PING, and a server that cannot save refuses it. Both can still read. */
+async function ping(wire: Wire, { run }: Visit): Promise<Reply> {
+  const reply = await ask(wire, ['PING']);
+  if ('value' in reply || !/^(?:NOPERM|MISCONF)\b/.test(reply.error)) return reply;
+  if (reply.error.startsWith('MISCONF')) judgeHealth(run, CANNOT_SAVE);
+  const read = await ask(wire, TRIAL_READ);
+  if ('value' in read || /^(?:MOVED|ASK)\b/.test(read.error)) return { value: Buffer.from('PONG') };
+  if (!read.error.startsWith('NOPERM')) return read;
+  if (reply.error.startsWith('MISCONF')) return reply;
+  throw new ProbeFailure(
+    'unsupported',
+    'this user may not PING: grant it +ping, or give a key that it may read as `redis.key`',
+  );
 }
 
 async function signIn(wire: Wire, { run, service, password }: Visit): Promise<void> {
@@ -53,17 +72,4 @@ async function signIn(wire: Wire, { run, service, password }: Visit): Promise<vo
   if (Number(path) === 0) return;
   const reply = await ask(wire, ['SELECT', path]);
   if ('error' in reply) throw refusal(run, reply.error, LOGIN_ERROR.test(reply.error));
-}
-
-/** RESP2, of which these commands need only strings and errors. */
-async function ask(wire: Wire, command: readonly string[]): Promise<Reply> {
-  const parts = command.map((part) => `$${Buffer.byteLength(part)}\r\n${part}\r\n`);
-  wire.send(Buffer.from(`*${command.length}\r\n${parts.join('')}`));
-  if (!'+-$'.includes((await wire.peek(1)).toString('latin1'))) throw notProtocol('Redis’s');
-  const line = await wire.readLine();
-  if (line.startsWith('-')) return { error: line.slice(1) };
-  if (line === '+OK' || line === '+PONG') return { value: Buffer.from(line.slice(1)) };
-  if (line === '$-1') return { value: null };
-  if (!/^\$\d+$/.test(line)) throw notProtocol('Redis’s');
-  return { value: (await wire.read(Number(line.slice(1)) + 2)).subarray(0, -2) };
 }

@@ -1,45 +1,52 @@
 /** `postgres`: signs in, and runs a query in a read-only transaction. */
 import type pg from 'pg';
-import { messageOf, ProbeFailure } from '../failure.ts';
-import { notProtocol, probeBy, refusal, withClient, type Value, type Visit } from './frame.ts';
-import {
-  agreesOnTls,
-  orWithoutTls,
-  statementLimitMs,
-  USUAL_QUERY,
-  valueOfRows,
-  type Row,
-} from './sql.ts';
-import { Wire } from './wire.ts';
+import { messageOf, ProbeFailure } from '../../failure.ts';
+import { probeCluster, type Role } from '../cluster.ts';
+import { notProtocol, refusal, withClient, type Value, type Visit } from '../frame.ts';
+import { agreesOnTls, conclude, NotAdmitted, orWithoutTls, type Answered } from '../sql.ts';
+import { Wire } from '../wire.ts';
+import { findImpairment, requireFit } from './health.ts';
+import { askPooler, runQuery } from './query.ts';
 
 const SSL_REQUEST = Buffer.from('0000000804d2162f', 'hex');
-const BOOLEAN = 16;
-/** The integers, floats, numeric, json and jsonb. */
-const JSON_TYPES = [BOOLEAN, 20, 21, 23, 26, 700, 701, 1700, 114, 3802];
 /** SQLSTATE class 28: invalid authorization specification. */
 const LOGIN_STATE = /^28/;
+const NOT_ADMITTED = '28000';
+/** The library's words for Kerberos, GSSAPI, SSPI and OAuth. */
+const UNKNOWN_LOGIN = /Unknown authenticationOk message type [279]$|SASL: Only mechanism/;
 
 export const probePostgres = withClient(
   async () => (await import('pg')).default,
-  (library) => probeBy(orWithoutTls((visit) => talk(library, visit))),
+  (library) =>
+    probeCluster((first, role) => orWithoutTls((visit) => talk(library, visit, role))(first)),
 );
 
-async function talk(library: typeof pg, visit: Visit): Promise<Value> {
+async function talk(library: typeof pg, visit: Visit, role: Role): Promise<Value> {
   const wire = await open(visit);
   try {
-    return await wire.lend((socket) => {
+    const answered = await wire.lend((socket) => {
       const client = new library.Client({ ...settingsOf(visit), stream: () => socket });
-      return new Promise<Value>((done, fail) => {
+      return new Promise<Answered>((done, fail) => {
         client.on('error', fail);
-        query(client, visit).then(done, fail);
+        converse(client, visit, role).then(done, fail);
       });
     });
+    return await conclude(visit, answered);
   } catch (error) {
+    if (UNKNOWN_LOGIN.test(messageOf(error))) {
+      throw new ProbeFailure(
+        'unsupported',
+        'the agent signs in only by password or certificate: admit its user by scram-sha-256 in pg_hba.conf',
+      );
+    }
     if (error instanceof ProbeFailure) throw error;
     if (!(error instanceof library.DatabaseError)) {
       throw new ProbeFailure('protocol_error', messageOf(error));
     }
-    throw refusal(visit.run, error.message, LOGIN_STATE.test(error.code ?? ''));
+    const failure = refusal(visit.run, error.message, LOGIN_STATE.test(error.code ?? ''));
+    throw error.code === NOT_ADMITTED
+      ? new NotAdmitted(failure.failureClass, failure.message)
+      : failure;
   }
 }
 
@@ -77,29 +84,21 @@ function settingsOf({ service, endpoint, password }: Visit): pg.ClientConfig {
   };
 }
 
-const readAsText = (type: number) => (text: string) =>
-  type === BOOLEAN ? String(text === 't') : text;
-
-async function query(client: pg.Client, visit: Visit): Promise<Value> {
-  const own = visit.option('query');
+async function converse(client: pg.Client, visit: Visit, role: Role): Promise<Answered> {
+  const announced = new Map<string, string>();
+  client.connection.on(
+    'parameterStatus',
+    (status: { parameterName: string; parameterValue: string }) =>
+      announced.set(status.parameterName, status.parameterValue),
+  );
   await client.connect();
-  if (own !== undefined) {
-    await client.query(`BEGIN READ ONLY; SET LOCAL statement_timeout = ${statementLimitMs(visit)}`);
-  }
-  const request = {
-    text: own ?? USUAL_QUERY,
-    rowMode: 'array' as const,
-    types: { getTypeParser: readAsText },
-    // It takes one statement, so none can follow a COMMIT.
-    ...(own !== undefined && { queryMode: 'extended' }),
+  visit.run.onClose(() => void client.end());
+  await requireFit(client, visit);
+  role.serves();
+  if (announced.get('server_version')?.endsWith('/bouncer') === true)
+    return { value: await askPooler(client, visit) };
+  return {
+    value: await runQuery(client, visit),
+    inspect: () => findImpairment(client, visit, announced),
   };
-  const { fields, rows } = await client.query<Row[number][]>(request);
-  // A pooler would close the server's connection if its client left within a transaction.
-  if (own !== undefined) await client.query('ROLLBACK');
-  void client.end();
-  const columns = fields.map(({ name, dataTypeID }) => ({
-    name,
-    isJson: JSON_TYPES.includes(dataTypeID),
-  }));
-  return valueOfRows(columns, rows);
 }

@@ -1,0 +1,40 @@
+/** A text that the content has in another spelling than an assertion: with escapes, or in another letter case. */
+import { isAboutText, type Assertion } from '@trustmonitor/protocol';
+import { asTyped } from '../document.ts';
+import type { Run } from '../run.ts';
+
+/** The search takes the product of both lengths at worst. */
+const MAX_CHARS = 200;
+
+/** For a `contains` that fails, or a `not contains` that holds. Null if there is nothing alike. */
+export function describeNearMiss(
+  assertion: Assertion,
+  { document, sensitive }: Run,
+): string | null {
+  if (assertion.subject !== 'body' && assertion.subject !== 'header') return null;
+  if (assertion.op !== 'contains' && assertion.op !== 'not contains') return null;
+  const isText = isAboutText(assertion);
+  if ((assertion.subject === 'header' && !isText) || assertion.value.length > MAX_CHARS)
+    return null;
+  const [content, value] = isText
+    ? [document.words, asTyped(assertion.value)]
+    : [document.text, assertion.value];
+  // A secret in another spelling would not be redacted.
+  if (content.includes(value) || sensitive.some((secret) => value.includes(secret))) return null;
+  // Most pages have a single word such as "error" somewhere in another case.
+  const flags = assertion.op === 'contains' || value.trim().includes(' ') ? 'iu' : 'u';
+  const [found] =
+    new RegExp(value.replace(/[^A-Za-z0-9]/gu, spellingsOf), flags).exec(content) ?? [];
+  if (found === undefined) return null;
+  const has = `it has ${JSON.stringify(found)}, which differs only by`;
+  if (found.toLowerCase() === value.toLowerCase())
+    return `${has} letter case: to ignore that, write \`matches "(?i)..."\``;
+  return `${has} escapes: write ${/&#?\w+;/.test(found) && !isText ? '`text` in place of `body`' : 'it that way'}`;
+}
+
+/** The character, a reference of HTML, or an escape of JSON. */
+function spellingsOf(character: string): string {
+  const hex = (character.codePointAt(0) ?? 0).toString(16);
+  const slash = '"/'.includes(character) ? '\\\\?' : '';
+  return `(?:&#?\\w{1,8};|\\\\u0{0,3}${hex}|${slash}\\u{${hex}})`;
+}
