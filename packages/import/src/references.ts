@@ -2,8 +2,9 @@
  * Environment references: another tool's `$NAME` and `$$` become `${NAME}` and a plain dollar sign. Their
  * values are unknown during the import.
  */
+import { checkTypesWhere } from '@trustmonitor/protocol';
 import { escaped } from './quoted.ts';
-import { isFields, mapTexts, numberOf } from './values.ts';
+import { isFields, mapTexts, numberOf, type Fields } from './values.ts';
 
 export function withOurReferences(value: unknown): unknown {
   return mapTexts(value, (text) =>
@@ -35,12 +36,20 @@ export const numberOrReference = (value: unknown): number | string | null =>
 export const secretIfReference = (text: string | null): unknown =>
   text !== null && hasReference(text) ? { secret: text } : text;
 
+const TYPES_WITH_PORT: readonly unknown[] = checkTypesWhere(
+  ({ target }) => target?.port !== undefined,
+);
+
 /** Replaces references with values that are typical of their field, for validation. */
 export function asIfSet(input: unknown, key = ''): unknown {
   if (Array.isArray(input)) return input.map((item) => asIfSet(item, key));
   if (isFields(input)) {
     const members = Object.entries(input).map(([name, member]) => [name, asIfSet(member, name)]);
-    return Object.fromEntries(members);
+    const set = Object.fromEntries(members) as Fields;
+    // A variable at the end of a host may hold its port.
+    const mayHoldPort =
+      typeof input['host'] === 'string' && /^[^:]*\$\{[^}]*\}$/.test(input['host']);
+    return mayHoldPort && TYPES_WITH_PORT.includes(input['type']) ? { port: 1, ...set } : set;
   }
   if (typeof input !== 'string' || !hasReference(input)) return input;
   if (key === 'port') return 1;

@@ -111,9 +111,9 @@ function health({ left, op, right }: Condition): Translated {
 
 /** Evaluates the condition for every status code. */
 function status({ op, right }: Condition): Translated {
-  if (/^[1-5]\d\d$/.test(right)) return texts(`status ${op} ${right}`);
+  if (/^[1-9]\d\d$/.test(right)) return texts(`status ${op} ${right}`);
   const ranges: [number, number][] = [];
-  for (let code = 100; code < 600; code++) {
+  for (let code = 100; code < 1_000; code++) {
     if (!holds(String(code), op, right)) continue;
     const last = ranges.at(-1);
     if (last?.[1] === code - 1) last[1] = code;

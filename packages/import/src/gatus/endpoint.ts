@@ -11,7 +11,7 @@ import {
 } from '../draft.ts';
 import { skip, type AddNote } from '../notes.ts';
 import { layered } from '../read-fields.ts';
-import { numberOrReference, secretIfReference } from '../references.ts';
+import { hasReference, numberOrReference, secretIfReference } from '../references.ts';
 import { goDuration } from '../duration.ts';
 import {
   at,
@@ -161,6 +161,9 @@ function icmpOf(url: string, fields: Fields): Fields {
 
 function socketOf(scheme: string, url: string, fields: Fields): Probe {
   const { host, port } = addressOf(url);
+  // Gatus needs a port, except for SSH. So a variable that stands alone holds it too.
+  const portOr = (usual: number) =>
+    given({ port: port ?? (scheme !== 'ssh' && hasReference(host) ? null : usual) });
   const tls = tlsOf(fields);
   const body = textOf(fields['body']);
   // Any reply to the sent text is accepted.
@@ -171,31 +174,30 @@ function socketOf(scheme: string, url: string, fields: Fields): Probe {
         ...responseTo(body),
         type: 'tcp',
         host,
-        port,
-        ...given({ tcp: script && { script } }),
+        ...given({ port, tcp: script && { script } }),
       };
     case 'udp': {
       // Without a body, Gatus sends nothing and is always connected.
       const udp = body === null ? { reply: 'optional' } : { send: body };
-      return { ...responseTo(body), type: 'udp', host, port, udp };
+      return { ...responseTo(body), type: 'udp', host, ...given({ port }), udp };
     }
     case 'ssh': {
       const greeting = [{ expect: '(?s).' }];
       const responseKind = fields['ssh'] === undefined ? 'connection' : 'command';
-      return { responseKind, type: 'tcp', host, port: port ?? 22, tcp: { script: greeting } };
+      return { responseKind, type: 'tcp', host, ...portOr(22), tcp: { script: greeting } };
     }
     case 'tls': {
       if (script === null)
         return { ...responseTo(null), type: 'tls', host, ...given({ port, tls }) };
       const tcp = { implicitTls: true, script, ...given({ tls }) };
-      return { ...responseTo(body), type: 'tcp', host, port: port ?? 443, tcp };
+      return { ...responseTo(body), type: 'tcp', host, ...portOr(443), tcp };
     }
     case 'starttls': {
       const smtp = { security: 'starttls', ...given({ tls }) };
       return { ...responseTo(null), type: 'smtp', host, ...given({ port }), smtp };
     }
     case 'grpc':
-      return { responseKind: 'health', type: 'grpc', host, port: port ?? 80, grpc: { tls: false } };
+      return { responseKind: 'health', type: 'grpc', host, ...portOr(80), grpc: { tls: false } };
     case 'grpcs': {
       const grpc = tls === null ? null : { tls };
       return { responseKind: 'health', type: 'grpc', host, ...given({ port, grpc }) };
@@ -310,7 +312,7 @@ function implicitAssertions(
 ): DraftAssertion[] {
   const asks = (subject: string) => assertions.some(({ text }) => text.startsWith(subject));
   if (responseKind === 'http' && !asks('status '))
-    return [{ text: 'status < 600', source: 'any status' }];
+    return [{ text: 'status <= 999', source: 'any status' }];
   if (responseKind !== 'dns' || asks('dns.')) return [];
   return [{ text: 'dns.rcode != NONE', source: 'any answer' }];
 }

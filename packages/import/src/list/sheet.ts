@@ -58,8 +58,13 @@ function separatorOf(text: string): string | undefined {
   const scored = ['\t', ';', ',', '|'].map((separator) => {
     const all = csvRows(sample, separator, true);
     const isInQuery = ({ cells }: Row) => cells[0]?.includes('?') === true && isOneUrl(cells);
+    // The second host of a connection string has a port or a path, which a name has not.
+    const isInHosts = ({ cells }: Row) =>
+      /^[\w+]+:\/\/[^/?]+$/.test(cells[0] ?? '') &&
+      /:\d|\//.test(cells[1] ?? '') &&
+      targetOf(cells.join(separator)) !== null;
     const isSpaced = separator === '\t' || sample.includes(`${separator} `);
-    if (!isSpaced && all.every((row) => row.cells.length < 2 || isInQuery(row)))
+    if (!isSpaced && all.every((row) => row.cells.length < 2 || isInQuery(row) || isInHosts(row)))
       return { separator, score: 0 };
     const rows = all.filter(hasTarget);
     const split = rows.filter(({ cells }) => cells.length > 1).length;

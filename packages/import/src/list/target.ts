@@ -1,5 +1,5 @@
 /** Recognises a URL or a host name in a cell. */
-import { CHECK_KINDS, DEFAULT_CHECK_TYPE } from '@trustmonitor/protocol';
+import { CHECK_KINDS, DEFAULT_CHECK_TYPE, serviceTypeOf } from '@trustmonitor/protocol';
 import { given, type Fields } from '../values.ts';
 
 export interface Target {
@@ -13,6 +13,9 @@ export interface Target {
 
 const ADDRESS =
   /^(?:([a-z][a-z\d+]*):\/\/([^\s/?#@]*@)?)?((\[[\da-f:.]+\]|[\p{L}\p{N}_.-]{1,253})(?::(\d{1,5}))?([/?#]\S*)?)$/iu;
+/** A connection string with several hosts, up to the end of the first. */
+const CLUSTER =
+  /^([a-z+]+:\/\/(?:[^\s/?#@]*@)?[^\s/?#@,]+)(?:,(?:\[[\da-f:.]+\]|[\w.-]+)(?::\d+)?)+(?:[/?]\S*)?$/i;
 const DOMAIN = /[\p{L}\p{N}]\.(?:\p{L}{2,}|xn--[a-z\d-]+)\.?$/u;
 const IP = /^(?:\d{1,3}(?:\.\d{1,3}){3}|\[.*\])$/;
 
@@ -27,6 +30,11 @@ export const bracketed = (text: string): string =>
 /** Null for other text, such as a network. Without a scheme, it takes a name with a dot, or an IP address. */
 export function targetOf(text: string): Target | null {
   if (NETWORK.test(text)) return null;
+  const [, first] = (serviceTypeOf(text) && CLUSTER.exec(text)) ?? [];
+  if (first !== undefined) {
+    const target = targetOf(first);
+    return target && { ...target, rest: text.slice(text.indexOf('://') + 3) };
+  }
   const [, scheme, userinfo = '', rest = '', host = '', port, path] =
     ADDRESS.exec(bracketed(text)) ?? [];
   if (scheme === undefined && !DOMAIN.test(host) && !IP.test(host)) return null;

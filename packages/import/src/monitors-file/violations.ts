@@ -1,5 +1,5 @@
 /** Collects all validation errors of a value, not just the first. */
-import { isTrustMonitorError, type FieldError } from '@trustmonitor/protocol';
+import { checkKindOf, isTrustMonitorError, type FieldError } from '@trustmonitor/protocol';
 import { copyDeeply } from '../values.ts';
 import { at, parsePointer, type Path } from './pointer.ts';
 import { mayBeSecret, schemaAt, type SchemaNode } from './schema-node.ts';
@@ -91,12 +91,19 @@ function without(value: unknown, fields: readonly FieldError[]): unknown {
     if (name === undefined || typeof parent !== 'object' || parent === null) continue;
     const members = parent as Record<string, unknown>;
     if (Array.isArray(parent)) parent.splice(Number(name), 1, placeholderFor(path));
-    else if (path.length === 1 && name in PLACEHOLDERS) members[name] = PLACEHOLDERS[name];
+    else if (path.length === 1 && name in PLACEHOLDERS)
+      members[name] = exampleFor(members[name], name) ?? PLACEHOLDERS[name];
     // eslint-disable-next-line @typescript-eslint/no-dynamic-delete -- A parsed document of ours.
     else delete members[name];
   }
   return copy;
 }
+
+/** A connection string selects the type, so its placeholder must select the same. */
+const exampleFor = (url: unknown, name: string): string | undefined =>
+  name === 'url' && typeof url === 'string'
+    ? checkKindOf({ url }).target?.example?.replace(/\w+@/, '')
+    : undefined;
 
 function placeholderFor(path: Path): unknown {
   return path[0] === 'alerts' ? { notify: 'placeholder' } : 'latency < 1s';

@@ -264,3 +264,17 @@ test.each([
     expect(JSON.stringify(imported.notes)).toContain('postgres://user@host/db');
   }
 });
+
+test.each(['', 'https://a.example/\nhttps://b.example/\n'])(
+  'a replica set keeps its hosts after %j',
+  (others) => {
+    const url = 'mongodb://a.lan:27017,b.lan:27017/shop?replicaSet=rs0';
+    expect(read(`${others}${url}\n`).monitors.at(-1)?.url).toBe(url);
+  },
+);
+
+test('a name after a connection string is no host', () => {
+  expect(read('redis://a.lan:6379,Cache\n').monitors).toMatchObject([
+    { url: 'redis://a.lan:6379' },
+  ]);
+});

@@ -48,7 +48,7 @@ const MONITORS = [
       body: '{"query":"{ posts { id } }"}',
       followRedirects: false,
     },
-    assertions: ['status < 600'],
+    assertions: ['status <= 999'],
   },
   {
     id: 'resolver',

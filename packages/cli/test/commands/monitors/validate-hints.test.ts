@@ -50,3 +50,27 @@ test('names each value from the environment that evidence would show, and never 
   expect(stderr).toContain('Evidence of a and 1 other monitor would show the value of ${TENANT}.');
   expect(stderr).not.toContain('planted');
 });
+
+async function validate(monitor: object) {
+  const file = join(await scratchFolder(), 'm.yaml');
+  await writeFile(
+    file,
+    JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors: [{ name: 'a', ...monitor }] }),
+  );
+  return tm(['validate', file]);
+}
+
+test('names both of two ports that contradict each other', async () => {
+  const { code, stderr } = await validate({ type: 'tcp', host: 'db.example:9', port: 8080 });
+  expect(code).toBe(0);
+  expect(stderr).toContain('in a, `host` names port 9, but port 8080 is checked');
+});
+
+test('a mistake in a connection string does not change the type', async () => {
+  const { stderr } = await validate({
+    url: 'mysql://db.example?ssl-mode=no',
+    mysql: { username: 'a' },
+  });
+  expect(stderr).toContain('must have ssl-mode');
+  expect(stderr).not.toMatch(/type http|is also in/);
+});
