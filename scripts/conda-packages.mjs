@@ -4,7 +4,6 @@ import { isThere } from './debian-packages.mjs';
 import { ROOT, runQuietly, withSeconds } from './steps.mjs';
 
 const INSTALL_LIMIT_S = 180;
-const PREFIX = join(ROOT, '.cache/conda');
 
 /** Maps each package to a program that it provides. */
 export const CONDA_JUDGES = {
@@ -16,6 +15,15 @@ export const CONDA_JUDGES = {
   opentofu: 'tofu',
 };
 
+/** For the table of own clients. They have a folder of their own, so that a failure leaves the others installed. */
+export const CONDA_CLIENTS = {
+  'docker-cli': 'docker',
+  grpcurl: 'grpcurl',
+  // MariaDB has programs named mysql and mysqld too.
+  'mysql-client': 'mysql_config_editor',
+  'mysql-server': 'ibd2sdi',
+};
+
 /** Packages that only `npm run test:long` needs. */
 export const LONG_CONDA_JUDGES = {
   etcd: 'etcd',
@@ -24,14 +32,15 @@ export const LONG_CONDA_JUDGES = {
 };
 
 /** Installs them onto PATH if micromamba exists; otherwise their tests are skipped. Never fails. */
-export async function installCondaPackages(wanted) {
-  process.env.PATH += delimiter + join(PREFIX, 'bin');
+export async function installCondaPackages(wanted, folder = '.cache/conda') {
+  const prefix = join(ROOT, folder);
+  process.env.PATH += delimiter + join(prefix, 'bin');
   const missing = () => Object.values(wanted).filter((program) => !isThere(program));
   if (missing().length > 0 && isThere('micromamba') && isThere('timeout')) {
     const names = Object.keys(wanted);
-    const create = ['micromamba', 'create', '-y', '-p', PREFIX, '-c', 'conda-forge', ...names];
+    const create = ['micromamba', 'create', '-y', '-p', prefix, '-c', 'conda-forge', ...names];
     process.stdout.write(
-      `The tests need these packages of conda-forge, which go to .cache/conda: ${names.join(', ')}\n`,
+      `The tests need these packages of conda-forge, which go to ${folder}: ${names.join(', ')}\n`,
     );
     await withSeconds('installing them (micromamba)', () =>
       runQuietly('timeout', [`${INSTALL_LIMIT_S}`, ...create], process.env),

@@ -17,36 +17,48 @@ export const BROWSER = {
 /** For `npm run test:scenarios`. */
 export const JUDGES = {
   age: 'age',
+  'amqp-tools': 'amqp-declare-queue',
   'bind9-dnsutils': 'dig',
   bubblewrap: 'bwrap',
   caddy: 'caddy',
   curl: 'curl',
   'fonts-wqy-microhei': '../share/fonts/truetype/wqy/wqy-microhei.ttc',
+  'galera-4': '../lib/galera/libgalera_smm.so',
   gcc: 'gcc',
   'gnutls-bin': 'gnutls-serv',
   'golang-go': 'go',
   iproute2: 'ip',
+  'iputils-ping': 'ping',
+  ldnsutils: 'ldns-signzone',
+  'mariadb-client-core': 'mariadb',
   'mariadb-server-core': 'mariadbd',
   'monitoring-plugins-standard': '../lib/nagios/plugins/check_pgsql',
   mosquitto: 'mosquitto',
   'mosquitto-clients': 'mosquitto_sub',
   'mtr-tiny': 'mtr',
+  'netcat-openbsd': 'nc.openbsd',
   nftables: 'nft',
   nginx: 'nginx',
+  nsd: 'nsd',
   openssl: 'openssl',
   'poppler-utils': 'pdfdetach',
   pebble: 'pebble',
   pgbouncer: 'pgbouncer',
+  'postgresql-client': 'psql',
   prometheus: 'promtool',
   'prometheus-alertmanager': 'prometheus-alertmanager',
   python3: 'python3',
+  'python3-pymongo': '../share/doc/python3-pymongo',
   'python3-recurring-ical-events': '../share/doc/python3-recurring-ical-events',
+  'python3-websocket': 'wsdump',
   'rabbitmq-server': 'rabbitmq-server',
   'redis-tools': 'redis-cli',
+  snmp: 'snmpget',
   snmpd: 'snmpd',
   sqlite3: 'sqlite3',
   systemd: 'systemd-analyze',
   'tinyproxy-bin': 'tinyproxy',
+  unbound: 'unbound',
   'vde-switch': 'vde_switch',
   'vde-wirefilter': 'wirefilter',
 };
@@ -56,15 +68,12 @@ export const LONG_JUDGES = {
   debootstrap: 'debootstrap',
   iptables: 'iptables',
   'jupyter-notebook': 'jupyter-notebook',
-  ldnsutils: 'ldns-signzone',
   mmdebstrap: 'mmdebstrap',
   netavark: '../lib/podman/netavark',
-  nsd: 'nsd',
   podman: 'podman',
   'python3-django': 'django-admin',
   runc: 'runc',
   socat: 'socat',
-  unbound: 'unbound',
 };
 
 /** Libraries that a package only recommends. */
@@ -118,15 +127,31 @@ async function disableServices(links) {
   }
 }
 
-/** Installing chrony would replace the machine's own time service, so it is only unpacked. Never fails. */
-export async function unpackChrony() {
-  const folder = join(ROOT, '.cache/chrony');
-  process.env.PATH += delimiter + join(folder, 'usr/sbin');
-  if (isThere('chronyd') || !isThere('apt-get')) return;
-  process.stdout.write('The tests need Debian’s chrony, which is unpacked into .cache/chrony\n');
-  await mkdir(folder, { recursive: true });
-  const script = 'cd "$0" && apt-get download chrony && dpkg -x chrony_*.deb .';
-  await runQuietly('timeout', [`${INSTALL_LIMIT_S}`, 'sh', '-c', script, folder], process.env);
+/** Installing these would change the machine's time service or its names, or create a database. By folder in .cache. */
+const UNPACKED = {
+  chrony: ['chrony'],
+  avahi: ['avahi-daemon', 'libavahi-common3', 'libavahi-core7', 'libdaemon0', 'libnss-mdns'],
+  mariadb: ['mariadb-server'],
+};
+
+/** Never fails. */
+export async function unpackDebianPackages() {
+  for (const [name, packages] of Object.entries(UNPACKED)) {
+    const folder = join(ROOT, '.cache', name);
+    process.env.PATH += delimiter + join(folder, 'usr/sbin');
+    if (existsSync(join(folder, 'usr')) || !isThere('apt-get')) continue;
+    process.stdout.write(
+      `The tests need Debian’s ${name}, which is unpacked into .cache/${name}\n`,
+    );
+    await mkdir(folder, { recursive: true });
+    const script =
+      'cd "$0" && apt-get download "$@" && for one in *.deb; do dpkg -x "$one" .; done';
+    await runQuietly(
+      'timeout',
+      [`${INSTALL_LIMIT_S}`, 'sh', '-c', script, folder, ...packages],
+      process.env,
+    );
+  }
 }
 
 export function isThere(program) {

@@ -1,20 +1,26 @@
 // The outside programs that scenarios compare the product with, or run it beside.
 // `node scripts/judges.mjs` installs them ahead of the tests. Built-ins only.
 import { pathToFileURL } from 'node:url';
-import { CONDA_JUDGES, installCondaPackages, LONG_CONDA_JUDGES } from './conda-packages.mjs';
+import {
+  CONDA_CLIENTS,
+  CONDA_JUDGES,
+  installCondaPackages,
+  LONG_CONDA_JUDGES,
+} from './conda-packages.mjs';
 import {
   BROWSER,
   installDebianPackages,
   JUDGES,
   LONG_JUDGES,
-  unpackChrony,
+  unpackDebianPackages,
 } from './debian-packages.mjs';
 
 /** Each installer says what it will install before it starts. A test whose judge stays missing is skipped. */
 export async function installJudges({ isLongRun = false } = {}) {
   await installDebianPackages({ ...BROWSER, ...JUDGES, ...(isLongRun && LONG_JUDGES) });
-  await unpackChrony();
+  await unpackDebianPackages();
   await installCondaPackages({ ...CONDA_JUDGES, ...(isLongRun && LONG_CONDA_JUDGES) });
+  await installCondaPackages(CONDA_CLIENTS, '.cache/conda-clients');
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) await installJudges();

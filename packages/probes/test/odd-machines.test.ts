@@ -1,40 +1,23 @@
 /** Probes on machines with an unusual set-up, each made of namespaces that have loopback only. */
 // @module-tag scenario
-import { execFile, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { makeCertificate } from '@trustmonitor/testkit/targets';
 import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, test } from 'vitest';
+import { hasNamespaces, runOn, type Machine } from './support/machine.ts';
 import type { Monitored } from './support/probing.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'tm-machine-'));
 afterAll(() => rm(folder, { recursive: true }));
-const RESOLV_CONF = join(folder, 'resolv.conf');
-await writeFile(RESOLV_CONF, '');
-const SET_UP = `ip link set lo up && mount --bind '${RESOLV_CONF}' /etc/resolv.conf`;
-const hasNamespaces =
-  spawnSync('unshare', ['-rmn', 'sh', '-c', `${SET_UP} && ip addr | grep -q ::1`]).status === 0;
 const hasGnutls = spawnSync('which', ['gnutls-serv']).status === 0;
 
-interface Machine {
-  readonly resolvConf?: string;
-  /** A shell command that runs first. */
-  readonly before?: string;
-  readonly server?: readonly string[];
-  readonly usesUpFiles?: boolean;
-}
-
 async function probeOn(machine: Machine, ...monitors: Monitored[]): Promise<string[]> {
-  const { resolvConf = 'nameserver ::1\n', before = 'true', ...rest } = machine;
-  await writeFile(RESOLV_CONF, resolvConf);
-  const script = join(import.meta.dirname, 'support/odd-machine.mjs');
-  const command = [process.execPath, script, JSON.stringify({ monitors, ...rest })];
-  const shell = ['sh', '-c', `${SET_UP} && ${before} && exec "$@"`, 'sh'];
-  const { stdout } = await promisify(execFile)('unshare', ['-rmn', ...shell, ...command]);
-  return stdout.trim().split('\n');
+  return (await runOn(machine, ...monitors)).map(({ attempt: { outcome, failure, warnings } }) =>
+    [outcome, failure?.class ?? warnings.map(({ code }) => code)].flat().join(' '),
+  );
 }
 
 const WIKI = { url: 'http://wiki.corp.test/' };

@@ -1,4 +1,4 @@
-import { Server, ServerCredentials, type ServiceDefinition } from '@grpc/grpc-js';
+import { Server, ServerCredentials } from '@grpc/grpc-js';
 import {
   closedPort,
   makeAuthority,
@@ -7,6 +7,7 @@ import {
   startRawTarget,
 } from '@trustmonitor/testkit/targets';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { HEALTH } from '../support/grpc-health.ts';
 import { probeAt, using, wordFor } from '../support/probing.ts';
 
 const authority = makeAuthority();
@@ -14,17 +15,6 @@ const identity = makeCertificate({ commonName: 'leaf', names: ['localhost'], iss
 const trusting = { ca: authority.certificate };
 
 describe('grpc', () => {
-  const HEALTH: ServiceDefinition = {
-    check: {
-      path: '/grpc.health.v1.Health/Check',
-      requestStream: false,
-      responseStream: false,
-      requestSerialize: (value: Buffer) => value,
-      requestDeserialize: (bytes: Buffer) => bytes,
-      responseSerialize: (value: Buffer) => value,
-      responseDeserialize: (bytes: Buffer) => bytes,
-    },
-  };
   async function startHealth(
     answer: Buffer | number,
     secure: boolean,

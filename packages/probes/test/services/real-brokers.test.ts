@@ -3,7 +3,15 @@
 import { userInfo } from 'node:os';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { expect } from 'vitest';
-import { CA, LOGIN, needs, openServers, PASSWORD, WRONG_LOGIN } from '../support/real-services.ts';
+import {
+  CA,
+  LOGIN,
+  needs,
+  openServers,
+  PASSWORD,
+  startRabbitmq,
+  WRONG_LOGIN,
+} from '../support/real-services.ts';
 import { ask, expectDownWhileFrozen, expectTls, soon } from '../support/ask-service.ts';
 
 needs('mosquitto', 'mosquitto_pub')('Mosquitto', async () => {
@@ -55,33 +63,7 @@ listener ${webPort} 127.0.0.1\nprotocol websockets\nsocket_domain ipv4\n`;
 });
 
 needs('rabbitmq-server', 'epmd')('RabbitMQ', async () => {
-  const { servers, files } = openServers();
-  const [port, tlsPort, mapperPort] = [await freePort(), await freePort(), await freePort()];
-  const rights = { configure: '.*', write: '.*', read: '.*' };
-  const definitions = {
-    vhosts: [{ name: '/' }],
-    users: [{ name: 'monitor-1', password: PASSWORD, tags: '' }],
-    permissions: [{ user: 'monitor-1', vhost: '/', ...rights }],
-    queues: [{ name: 'mail', vhost: '/', durable: true, auto_delete: false, arguments: {} }],
-  };
-  const config = `listeners.tcp.1 = 127.0.0.1:${port}\nlisteners.ssl.1 = 127.0.0.1:${tlsPort}
-ssl_options.certfile = ${files.certificate}\nssl_options.keyfile = ${files.key}
-load_definitions = ${servers.write('definitions.json', JSON.stringify(definitions))}\n`;
-  const mapper = { ERL_EPMD_ADDRESS: '127.0.0.1', ERL_EPMD_PORT: `${mapperPort}` };
-  // Otherwise Erlang starts one that outlives the test.
-  servers.start(['epmd'], mapper);
-  const service = servers.start(['rabbitmq-server'], {
-    ...mapper,
-    RABBITMQ_NODENAME: 'test@localhost',
-    RABBITMQ_DIST_PORT: `${await freePort()}`,
-    RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS:
-      '+S 1 +sbwt none -kernel inet_dist_use_interface {127,0,0,1}',
-    RABBITMQ_CONFIG_FILE: servers.write('rabbitmq.conf', config),
-    RABBITMQ_CONF_ENV_FILE: servers.write('env.conf', ''),
-    RABBITMQ_ENABLED_PLUGINS_FILE: servers.write('plugins', '[].'),
-    RABBITMQ_MNESIA_BASE: servers.folder,
-    RABBITMQ_LOG_BASE: servers.folder,
-  });
+  const { service, port, tlsPort } = await startRabbitmq();
   const url = `amqp://${LOGIN}@127.0.0.1:${port}`;
 
   // It opens its ports at the end of its start.

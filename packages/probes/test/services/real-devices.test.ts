@@ -1,6 +1,5 @@
 /** Real snmpd and chrony: healthy, frozen, starting, and with a wrong password. Neither speaks TLS here. */
 // @module-tag scenario
-import { userInfo } from 'node:os';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { expect } from 'vitest';
 import {
@@ -8,6 +7,7 @@ import {
   needs,
   openServers,
   PASSWORD,
+  startChrony,
   startSnmpd,
   WRONG_LOGIN,
 } from '../support/real-services.ts';
@@ -39,25 +39,12 @@ needs('snmpd')('snmpd', async () => {
 needs('chronyd')('chrony', async () => {
   const { servers } = openServers();
   const port = await freePort();
-  const start = (...more: string[]) =>
-    // With -x it leaves the machine's clock alone.
-    servers.start([
-      ...['chronyd', '-x', '-d', '-U', '-4', '-u', userInfo().username],
-      ...[
-        `port ${port}`,
-        'bindaddress 127.0.0.1',
-        'allow 127.0.0.1',
-        'cmdport 0',
-        'bindcmdaddress /',
-      ],
-      ...[`pidfile ${servers.folder}/${more.length}.pid`, ...more],
-    ]);
   const url = `ntp://127.0.0.1:${port}`;
 
-  const starting = start();
+  const starting = startChrony(servers, port);
   await soon(url).toMatch(/^down service_error: the clock is not synchronised/);
   await starting.close();
-  const service = start('local stratum 8');
+  const service = startChrony(servers, port, 'local stratum 8');
   const near = ['json($.stratum) == 8', 'json($.offsetMs) < 5000', 'json($.offsetMs) > -5000'];
   await soon(url, { assertions: near }).toBe('up');
   await expectDownWhileFrozen(service, url);

@@ -1,6 +1,6 @@
-// Runs in separate namespaces, with a web server on port 80 and a name server for `*.corp.test`.
-// Prints the outcome of each monitor in the JSON argument.
-import { spawn } from 'node:child_process';
+// Runs in separate namespaces, with a web server on port 80 and a name server for `*.corp.test` and `HOSTS`.
+// Prints the attempt of each monitor in the JSON argument.
+import { exec, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { openSync } from 'node:fs';
@@ -11,13 +11,20 @@ import { decode, encode, RECURSION_AVAILABLE } from 'dns-packet';
 
 const NXDOMAIN = 3;
 const ADDRESSES = { A: '127.0.0.1', AAAA: '::1' };
-const { monitors, server, usesUpFiles } = JSON.parse(process.argv[2]);
+const HOSTS = {
+  'api.prod.svc.cluster.local': '127.0.0.2',
+  'db-0.db.prod.svc.cluster.local': '127.0.0.3',
+  'web.test.svc.cluster.local': '127.0.0.4',
+  'web.test': '127.0.0.5',
+};
+const { monitors, server, usesUpFiles, client } = JSON.parse(process.argv[2]);
 
 const names = createSocket('udp6', (message, { port, address }) => {
   const { id, questions } = decode(message);
   const [{ name, type }] = questions;
-  const isKnown = name.toLowerCase().endsWith('.corp.test');
-  const answers = isKnown ? [{ name, type, data: ADDRESSES[type] }] : [];
+  const isKnown = name.toLowerCase().endsWith('.corp.test') || name in HOSTS;
+  const data = (name in HOSTS ? { A: HOSTS[name] } : ADDRESSES)[type];
+  const answers = isKnown && data ? [{ name, type, data }] : [];
   const flags = RECURSION_AVAILABLE | (isKnown ? 0 : NXDOMAIN);
   names.send(encode({ type: 'response', id, flags, questions, answers }), port, address);
 });
@@ -31,25 +38,30 @@ const { stdout } = process;
 if (usesUpFiles) useUpFiles();
 
 for (const check of checks) {
-  const [{ outcome, failure, warnings }] = await runCheck(check, {
+  const [attempt] = await runCheck(check, {
     deadlineAt: performance.now() + 120_000,
     signal: new AbortController().signal,
-    guard: createGuard({ allow: ['127.0.0.0/8', '::1'] }),
+    guard: createGuard({ allow: ['127.0.0.0/8', '::1', '10.9.0.0/24'] }),
   });
-  stdout.write(
-    `${[outcome, failure?.class ?? warnings.map(({ code }) => code)].flat().join(' ')}\n`,
-  );
+  const said = client && (await ask(client));
+  stdout.write(`${JSON.stringify({ attempt, said })}\n`);
 }
 // Let any unhandled error event fire first.
 setImmediate(() => process.exit());
 
-/** gnutls-serv prints "done" once it listens. */
+/** It is ready when it prints "done" or "complete". */
 function startServer([program, ...args]) {
   const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
   process.once('exit', () => child.kill('SIGKILL'));
   return new Promise((resolve, reject) => {
-    child.stderr.on('data', (text) => text.includes('done') && resolve());
+    child.stderr.on('data', (text) => /done|complete/.test(text) && resolve());
     child.once('exit', (code) => reject(new Error(`${program} ended with ${code}`)));
+  });
+}
+
+function ask(command) {
+  return new Promise((resolve) => {
+    exec(command, (error, out, err) => resolve({ isOk: error === null, output: out + err }));
   });
 }
 

@@ -1,5 +1,6 @@
 /** Real servers that more than one scenario starts. Each has the user `monitor-1`, and TLS where it can. */
 import { mkdirSync, readFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
@@ -39,12 +40,16 @@ export function openServers() {
   return { servers, files };
 }
 
-/** `startUp`: SQL that runs last, while the port is open and nobody is served yet. */
-export async function startMariadb(startUp = '') {
+/** `startUp`: SQL that runs last, while the port is open and nobody is served yet. `under`: a command that runs the server. */
+export async function startMariadb(
+  startUp = '',
+  options: readonly string[] = [],
+  under: readonly string[] = [],
+) {
   const { servers, files } = openServers();
   const port = await freePort();
   const server = [
-    ...['mariadbd', '--no-defaults', `--datadir=${servers.folder}`],
+    ...[programOf('mariadbd') ?? 'mariadbd', '--no-defaults', `--datadir=${servers.folder}`],
     ...['--innodb-buffer-pool-size=8M', '--innodb-log-file-size=4M'],
     ...(process.getuid?.() === 0 ? ['--user=root'] : []),
   ];
@@ -56,7 +61,9 @@ create table \`shop-prod\`.orders as select 1 as id, 2.50 as total, 'new' as sta
 grant all on \`shop-prod\`.* to 'monitor-1'@'%';
 ${startUp}\n`;
   const service = servers.start([
+    ...under,
     ...server,
+    ...options,
     ...[`--port=${port}`, '--bind-address=127.0.0.1', `--socket=${join(servers.folder, 's')}`],
     ...[`--ssl-cert=${files.certificate}`, `--ssl-key=${files.key}`],
     `--init-file=${servers.write('init.sql', init)}`,
@@ -93,3 +100,48 @@ rouser monitor-1 priv
   const settings = { MIBS: '', SNMP_PERSISTENT_DIR: servers.folder };
   return { service: servers.start(['snmpd', ...quietly, `udp:127.0.0.1:${port}`], settings), port };
 }
+
+export async function startRabbitmq(settings = '') {
+  const { servers, files } = openServers();
+  const [port, tlsPort, mapperPort] = [await freePort(), await freePort(), await freePort()];
+  const rights = { configure: '.*', write: '.*', read: '.*' };
+  const definitions = {
+    vhosts: [{ name: '/' }],
+    users: [{ name: 'monitor-1', password: PASSWORD, tags: '' }],
+    permissions: [{ user: 'monitor-1', vhost: '/', ...rights }],
+    queues: [{ name: 'mail', vhost: '/', durable: true, auto_delete: false, arguments: {} }],
+  };
+  const config = `listeners.tcp.1 = 127.0.0.1:${port}\nlisteners.ssl.1 = 127.0.0.1:${tlsPort}
+ssl_options.certfile = ${files.certificate}\nssl_options.keyfile = ${files.key}
+load_definitions = ${servers.write('definitions.json', JSON.stringify(definitions))}\n${settings}\n`;
+  const mapper = { ERL_EPMD_ADDRESS: '127.0.0.1', ERL_EPMD_PORT: `${mapperPort}` };
+  // Otherwise Erlang starts one that outlives the test.
+  servers.start(['epmd'], mapper);
+  const service = servers.start(['rabbitmq-server'], {
+    ...mapper,
+    RABBITMQ_NODENAME: 'test@localhost',
+    RABBITMQ_DIST_PORT: `${await freePort()}`,
+    RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS:
+      '+S 1 +sbwt none -kernel inet_dist_use_interface {127,0,0,1}',
+    RABBITMQ_CONFIG_FILE: servers.write('rabbitmq.conf', config),
+    RABBITMQ_CONF_ENV_FILE: servers.write('env.conf', ''),
+    RABBITMQ_ENABLED_PLUGINS_FILE: servers.write('plugins', '[].'),
+    RABBITMQ_MNESIA_BASE: servers.folder,
+    RABBITMQ_LOG_BASE: servers.folder,
+  });
+  return { service, port, tlsPort };
+}
+
+export const startChrony = (servers: Servers, port: number, ...more: string[]) =>
+  // With -x it leaves the machine's clock alone.
+  servers.start([
+    ...['chronyd', '-x', '-d', '-U', '-4', '-u', userInfo().username],
+    ...[
+      `port ${port}`,
+      'bindaddress 127.0.0.1',
+      'allow 127.0.0.1',
+      'cmdport 0',
+      'bindcmdaddress /',
+    ],
+    ...[`pidfile ${servers.folder}/${more.length}.pid`, ...more],
+  ]);

@@ -2,12 +2,17 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, isAbsolute, join } from 'node:path';
 
 const FOLDERS = ['/usr/lib/rabbitmq/bin', '/usr/sbin', '/usr/lib/nagios/plugins'];
 
+/** Where scripts/judges.mjs puts what it does not install. */
+export const inCache = (path: string): string =>
+  join(import.meta.dirname, '../../../../.cache', path);
+
 /** The path of a program; null if it is not installed. */
 export function programOf(name: string): string | null {
+  if (isAbsolute(name)) return existsSync(name) ? name : null;
   const folders = [...FOLDERS, ...(process.env['PATH'] ?? '').split(delimiter)];
   return folders.map((folder) => join(folder, name)).find((one) => existsSync(one)) ?? null;
 }
