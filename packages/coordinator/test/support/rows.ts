@@ -5,9 +5,9 @@ import {
   sealBatch,
   signerFromSeed,
   type KeySource,
+  jwkOf,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
-import { jwkOf } from '@trustmonitor/evidence';
 import {
   formatTimestamp,
   makeUuid7,
@@ -17,9 +17,10 @@ import {
   type ResultV1,
   type SeenCheckpoint,
   type Uuid7,
+  type Selector,
 } from '@trustmonitor/protocol';
 import { createHash, randomBytes } from 'node:crypto';
-import type { Queryable } from '../../src/platform/store/database.ts';
+import type { Queryable, Database } from '../../src/platform/store/database.ts';
 import { upsertWindow } from '../../src/history/maintenance/maintenance-table.ts';
 import {
   insertOccurrence,
@@ -32,6 +33,8 @@ import type { BatchRow } from '../../src/platform/store/stored-batch.ts';
 import type { ResultRow, StoredRound } from '../../src/platform/store/rounds/index.ts';
 import { resultBy } from './hand-agent.ts';
 import { MEMBERS, monitorOf } from './scheduled.ts';
+import { lockClaims, followTeams } from '../../src/platform/teams/review.ts';
+import { upsertTeam } from '../../src/platform/teams/teams-table.ts';
 
 const NETWORK = 'test';
 const signer = signerFromSeed(new Uint8Array(32).fill(9));
@@ -194,3 +197,10 @@ export async function insertLogEntries(db: Queryable, entries: readonly LogEntry
     );
   }
 }
+
+export const insertTeam = (database: Database, id: string, selector: Selector) =>
+  database.transaction(async (tx) => {
+    await lockClaims(tx);
+    await upsertTeam(tx, { id, name: id, selector, channels: [] });
+    await followTeams(tx);
+  });

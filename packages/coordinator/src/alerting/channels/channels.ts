@@ -232,6 +232,6 @@ function receiverOf(channel: StoredChannel, box: SecretBox): string {
 }
 
 /** A digest of the stored form: it changes with a secret without revealing it. */
-export function digestOfChannel({ definition, sealedSecrets }: StoredChannel): string {
+function digestOfChannel({ definition, sealedSecrets }: StoredChannel): string {
   return digestOfState({ definition, sealedSecrets });
 }

@@ -44,7 +44,7 @@ export const ROUTING: Resource<
 };
 
 /** Writes the tree, unless it is unchanged. */
-export async function writeRouting(tx: Queryable, routing: Routing, actor: Actor): Promise<void> {
+async function writeRouting(tx: Queryable, routing: Routing, actor: Actor): Promise<void> {
   const stored = await selectRouting(tx);
   const [before, after] = [digestOfState(stored ?? {}), digestOfState(routing)];
   if (stored !== null && before === after) return;
@@ -56,7 +56,7 @@ export async function writeRouting(tx: Queryable, routing: Routing, actor: Actor
 }
 
 /** A route to a missing channel would lose alerts silently. */
-export function requireNamedChannels(
+function requireNamedChannels(
   input: RoutingInput,
   channels: readonly { readonly id: string }[],
 ): void {

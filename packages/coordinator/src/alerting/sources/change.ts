@@ -36,7 +36,7 @@ interface Acting extends StepContext {
   readonly actor: Actor;
 }
 
-export const requireFound = (source: StoredSource | null | undefined, id: string): StoredSource =>
+const requireFound = (source: StoredSource | null | undefined, id: string): StoredSource =>
   found(source, `source ${id}`, '`trustmonitor sources` lists existing ones.');
 
 export async function writeSource(

@@ -19,12 +19,11 @@ import { createSilence } from '../../../src/alerting/routing/silences.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import { insertIncidents } from '../../../src/platform/store/incidents.ts';
 import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
-import { saveTeam } from '../../../src/platform/teams/change.ts';
+import { insertTeam, incidentRow, insertMonitor, newId, roundRow } from '../../support/rows.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { incidentMessage } from '../../support/messages.ts';
 import { STORES } from '../../support/routers.ts';
-import { incidentRow, insertMonitor, newId, roundRow } from '../../support/rows.ts';
 import { monitorOf } from '../../support/scheduled.ts';
 
 const { database, url } = await testStore();
@@ -180,7 +179,7 @@ describe.each(STORES)('over %s', (store) => {
 
   test('dependencies and a team’s silence hold them, and a silence that ends releases them', async () => {
     await setRouting({ notify: ['ops'] });
-    await saveTeam(database, 'quiet', { selector: { monitors: ['shop'] } }, SYSTEM);
+    await insertTeam(database, 'quiet', { monitors: ['shop'] });
     const silence = {
       match: { monitors: ['shop'] },
       until: new Date(nowMs + 60_000).toISOString(),
