@@ -176,6 +176,7 @@ test.each<[MonitorInput, where: string, words: string]>([
   [{ url: 'postgres://a?sslrootcert=/ca.pem' }, '/url', 'postgres.tls'],
   [{ url: 'postgres://a?sslmode=verify' }, '/url', 'verify-full'],
   [{ url: 'postgres://a?target_session_attrs=master' }, '/url', 'read-write'],
+  [{ url: 'mysql://a?allowPublicKeyRetrieval=false' }, '/url', 'ssl-mode=REQUIRED'],
   [{ url: 'postgres://a?port=5433' }, '/url', 'into the address'],
   [{ url: 'mqtt://a', mqtt: { retained: false } }, '/mqtt/retained', 'topic'],
   [{ url: 'mysql://a?token=hush' }, '/url', 'parameter token'],

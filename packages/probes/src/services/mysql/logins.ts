@@ -13,8 +13,7 @@ export function loginOf(
     user: service.username ?? 'root',
     password,
     // An unverified key is as safe as the unverified certificate that clients accept by default.
-    allowPublicKeyRetrieval:
-      service.parameters['allowpublickeyretrieval']?.toLowerCase() !== 'false',
+    allowPublicKeyRetrieval: true,
     enableCleartextPlugin: isSecure && profile?.verify === true,
     authPlugins: {
       client_ed25519: () => (challenge) => signByPassword(password, challenge),
@@ -26,20 +25,19 @@ export function loginOf(
 
 /** Null unless the library could not try the login, which says nothing about the server. */
 export function explainUntried(error: unknown): ProbeFailure | null {
+  if (codeOf(error) === 'MYSQL_CLEAR_PASSWORD_NOT_ENABLED') {
+    return new ProbeFailure(
+      'unsupported',
+      'this login sends the password itself, so the server must be verified: write ssl-mode=VERIFY_IDENTITY in `url`',
+    );
+  }
   const plugin = /using unknown plugin (\w+)/.exec(messageOf(error))?.[1];
-  const detail =
-    plugin === undefined
-      ? UNTRIED[codeOf(error)]
-      : `the agent cannot sign in by ${plugin}: give the monitor a user that is IDENTIFIED BY a password`;
-  return detail === undefined ? null : new ProbeFailure('unsupported', detail);
+  if (plugin === undefined) return null;
+  return new ProbeFailure(
+    'unsupported',
+    `the agent cannot sign in by ${plugin}: give the monitor a user that is IDENTIFIED BY a password`,
+  );
 }
-
-const UNTRIED: Readonly<Record<string, string>> = {
-  PUBLIC_KEY_RETRIEVAL_NOT_ALLOWED:
-    'this login needs TLS or the server’s key: write ssl-mode=REQUIRED or allowPublicKeyRetrieval=true in `url`',
-  MYSQL_CLEAR_PASSWORD_NOT_ENABLED:
-    'this login sends the password itself, so the server must be verified: write ssl-mode=VERIFY_IDENTITY in `url`',
-};
 
 const sha512 = (...parts: Uint8Array[]): Buffer => hash('sha512', Buffer.concat(parts), 'buffer');
 const littleEndian = (bytes: Uint8Array): bigint =>

@@ -30,12 +30,7 @@ function withNamedAgent(): string[] {
   return ['unshare', '-rm', 'sh', '-c', `mount --bind ${hosts} /etc/hosts && exec "$@"`, 'sh'];
 }
 
-async function rowsOfHarm(
-  program: string,
-  server: number,
-  port: number,
-  logins: readonly (readonly [user: string, query: string])[],
-): Promise<void> {
+async function rowsOfHarm(program: string, server: number, port: number): Promise<void> {
   await startLink(server, { port, from: '127.0.0.2' });
   const pair = pairBy(program);
   const tcp: Monitored = { type: 'tcp', host: '127.0.0.1', port };
@@ -43,7 +38,8 @@ async function rowsOfHarm(
     tcp,
     { ...tcp, tcp: { script: [{ expect: 'password' }] } },
     { ...tcp, expect: 'down' },
-    ...logins.map((login) => pair(port, ...login).monitor),
+    // It refuses the certificate.
+    pair(port, 'monitor-1', '?tls=true').monitor,
   ];
   for (const monitor of monitors) {
     for (let i = 0; i <= MAX_ERRORS; i += 1) await probeAt(monitor, { withinMs: 10_000 });
@@ -73,7 +69,7 @@ async function startMysql() {
     '--performance-schema=0',
   ];
   servers.run([...server, '--initialize-insecure', `--user=${userInfo().username}`]);
-  const init = `${ADMIN}\ncreate user 'monitor-1' identified by '${PASSWORD}';\ncreate user fresh identified by '${PASSWORD}';
+  const init = `${ADMIN}\ncreate user 'monitor-1' identified by '${PASSWORD}';
 create user old identified with sha256_password by '${PASSWORD}';\n`;
   servers.start([
     ...withNamedAgent(),
@@ -108,16 +104,6 @@ export const MYSQL_SUBJECTS: readonly Subject[] = [
       await row('sha256_password', 'up', pair(port, 'old'));
       await row('sha256_password without TLS', 'up', pair(port, 'old', ...plain));
       await row('an unknown user', 'down', pair(port, 'nobody'), { words: /Access denied/ });
-      const keyless = ['fresh', '?tls=false&allowPublicKeyRetrieval=false'] as const;
-      await row(
-        'the key may not be fetched',
-        'abstain',
-        pair(port, ...keyless, '--ssl-mode=DISABLED'),
-        {
-          words: /allowPublicKeyRetrieval=true/,
-          differs: ['down', 'A limit of the client is no outage.'],
-        },
-      );
       const chain = pair(
         port,
         'monitor-1',
@@ -128,7 +114,7 @@ export const MYSQL_SUBJECTS: readonly Subject[] = [
         ...chain,
         monitor: { ...chain.monitor, mysql: { tls: { ca: CA, serverName: 'other.test' } } },
       });
-      await rowsOfHarm(MYSQL, port, 63_306, [['monitor-1', '?tls=true'], keyless]);
+      await rowsOfHarm(MYSQL, port, 63_306);
       await administer(sql(MYSQL, port, 'admin', 'set global super_read_only = 1'));
       await row(
         'read-only',
@@ -155,7 +141,7 @@ export const MYSQL_SUBJECTS: readonly Subject[] = [
       const pair = pairBy('mariadb');
       await row('healthy', 'up', pair(port));
       await row('ed25519', 'up', pair(port, 'ed'));
-      await rowsOfHarm('mariadb', port, 63_307, [['monitor-1', '?tls=true']]);
+      await rowsOfHarm('mariadb', port, 63_307);
       const admin = (text: string) => sql('mariadb', port, 'admin', text);
       await administer(admin('set global read_only = 1'));
       await row(

@@ -40,6 +40,16 @@ export const MYSQL = serviceKind('mysql', {
   port: () => 3306,
   triesToRead: true,
   later: { parameters: { allowpublickeyretrieval: ['true', 'false'] } },
+  refine(service) {
+    const { parameters, tls, isTlsOptional } = service;
+    const isKeyless = parameters['allowpublickeyretrieval']?.toLowerCase() === 'false';
+    if (!isKeyless || (tls !== null && !isTlsOptional)) return service;
+    // Each check would break off its login, for which MySQL blocks the machine.
+    throw badField(
+      '/url',
+      'allows a login with neither TLS nor the server’s key: write ssl-mode=REQUIRED, or allowPublicKeyRetrieval=true',
+    );
+  },
   fields: SQL_FIELDS,
   labels: { query: 'Query' },
 });
