@@ -73,7 +73,7 @@ export function checkSeries(rounds: readonly RoundDetail[]): Series {
 }
 
 export const milliseconds = (value: number): string =>
-  `${Number(value.toFixed(value < 100 ? 1 : 0))} ms`;
+  `${Number(value.toFixed(value < 1 ? 2 : value < 100 ? 1 : 0))} ms`;
 
 interface LatencyRow extends Partial<LatencySummary> {
   readonly region: string;
