@@ -1,7 +1,7 @@
 /** Monitors with their latest revision and engine state. */
 import type { Monitor, OwnerName, Uuid7, Verdict } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
-import { lock } from './advisory-locks.ts';
+import { lock, lockById, shareLock } from './advisory-locks.ts';
 import { OPEN_ANOMALIES, type ShownAnomaly } from './anomalies.ts';
 import { ENGINE_STATE } from './monitor-states.ts';
 import type { Queryable } from './database.ts';
@@ -229,6 +229,23 @@ export async function countByVerdict(
     [among],
   );
   return rows;
+}
+
+/**
+ * Returns the latest revision number, even of a deleted monitor, so numbers are never reused.
+ *
+ * Blocks other writers of this id until the transaction ends, even if the monitor does not exist
+ * yet. Decisions are not blocked.
+ */
+async function lockMonitor(tx: Queryable, id: string): Promise<LockedMonitor | null> {
+  await shareLock(tx, 'monitors');
+  await lockById(tx, 'monitor', id);
+  const { rows } = await tx.query<LockedMonitor>(
+    `select revision, deleted_at is not null as deleted
+       from monitor where id = $1 for no key update`,
+    [id],
+  );
+  return rows[0] ?? null;
 }
 
 /** PostgreSQL has room for only a few thousand locks across all transactions. */
