@@ -115,7 +115,7 @@ function fit(values: readonly number[]) {
 /** The `count` values of a line of `codeColumn`. */
 export function decodeColumn(line: string, count: number, bits: BitReader): string[] {
   const code = JSON.parse(line.slice(CODED.length)) as Code;
-  if (code[0] === 'same') return Array.from({ length: count }, () => code[1]);
+  if (code[0] === 'same') return Array<string>(count).fill(code[1]);
   if (code[0] === 'rice') return readIntegers(code, count, bits);
   const [encoding, size] = code;
   const bytes = encoding === 'hex' ? size / 2 : size;

@@ -21,6 +21,7 @@ const VALUE = /"(?:[^"\\]|\\.)*":?|-?\d[\d.eE+-]*|true|false|null/g;
 const GAP = '\0';
 
 const VALUE_HERE = new RegExp(VALUE.source, 'y');
+const WHOLE_VALUE = new RegExp(`^(?:${VALUE.source})$`);
 
 interface Form {
   readonly number: number;
@@ -99,7 +100,8 @@ export function fromColumns(
   };
   const forms = counts.map((count) => {
     const around = (lines[at++] ?? '').split(GAP);
-    return { around, values: around.slice(1).map(() => readColumn(count)), taken: 0 };
+    const values = around.slice(1).map(() => readColumn(count));
+    return { ...inlineConstants(around, values), taken: 0 };
   });
   return order.map((number, i) => {
     const form = forms[number];
@@ -113,6 +115,19 @@ export function fromColumns(
     }
     return text;
   });
+}
+
+/** Most columns have one value throughout. Unless it is abbreviated, it becomes part of the text around the others. */
+function inlineConstants(parts: readonly string[], columns: readonly string[][]) {
+  const runs = [[parts[0]]];
+  const values = columns.filter((column, place) => {
+    const [first = ''] = column;
+    const isConstant = column.every((value) => value === first) && WHOLE_VALUE.test(first);
+    if (isConstant) runs.at(-1)?.push(first, parts[place + 1]);
+    else runs.push([parts[place + 1]]);
+    return !isConstant;
+  });
+  return { around: runs.map((run) => run.join('')), values };
 }
 
 function takeApart(text: string): { around: string; values: string[] } {

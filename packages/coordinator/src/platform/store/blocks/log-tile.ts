@@ -12,15 +12,7 @@
  * The leaf hashes of a batch are kept although its results determine them. Its results are packed by monitor, so
  * without the hashes one monitor's evidence would need the blocks of every other monitor in the batch.
  */
-import {
-  decodeBase64,
-  decodeHex,
-  decodeUtf8,
-  encodeBase64,
-  encodeHex,
-  encodeUtf8,
-  treeHead,
-} from '@trustmonitor/evidence';
+import { decodeBase64, decodeUtf8, encodeHex, treeHead } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { Envelope } from '@trustmonitor/protocol';
 import type { BatchRow } from '../stored-batch.ts';
@@ -127,13 +119,15 @@ interface Said {
 /** The batch fields that can be derived from a tile's leaves (see `logLeafOf`). */
 function saidBy(bodies: readonly string[]): Said {
   const leaves = bodies.map((body) => (JSON.parse(body) as LeafBody).spec.dsseV002);
-  const digests = leaves.map(({ payloadHash }) => encodeHex(decodeBase64(payloadHash.digest)));
+  const digests = leaves.map(({ payloadHash }) =>
+    Buffer.from(payloadHash.digest, 'base64').toString('hex'),
+  );
   const places = new Map(digests.map((digest, place) => [`"${digest}"`, place]));
   return {
     digests,
     inPayload: (leafHashes) => {
-      const hashes = leafHashes.map((hash) => decodeHex(hash));
-      const head = `"${encodeHex(treeHead(hashes, nodeVerifier.sha256))}"`;
+      const hashes = leafHashes.map((hash) => Buffer.from(hash, 'hex'));
+      const head = `"${Buffer.from(treeHead(hashes, nodeVerifier.sha256)).toString('hex')}"`;
       return {
         shorten: (value) => {
           const place = places.get(value);
@@ -146,7 +140,7 @@ function saidBy(bodies: readonly string[]): Said {
       };
     },
     inEnvelope: (place, payload) => {
-      const inBase64 = `"${encodeBase64(encodeUtf8(payload))}"`;
+      const inBase64 = `"${Buffer.from(payload).toString('base64')}"`;
       const signature = `"${leaves[place]?.signatures[0]?.content ?? ''}"`;
       return {
         shorten: (value) => (value === inBase64 ? '#' : value === signature ? '!' : value),
