@@ -21,10 +21,16 @@ export async function withCoordinator(folder, databaseUrl, work) {
   execFileSync(process.execPath, [join(ROOT, 'packages/cli/dist/main.js'), ...init, paths.root], {
     stdio: 'pipe',
   });
+  return runCoordinator(paths, databaseUrl, work);
+}
+
+/** With the keys that are in `paths`. */
+export async function runCoordinator(paths, databaseUrl, work, settings = {}) {
   const nats = await startBroker(paths);
   const child = spawn(process.execPath, [join(ROOT, 'packages/coordinator/dist/main.js')], {
     stdio: ['ignore', 'pipe', 'inherit'],
     env: {
+      ...settings,
       DATABASE_URL: databaseUrl,
       TM_NATS_URL: nats.url,
       TM_NATS_SEED_FILE: paths.coordinatorSeedFile,
@@ -41,7 +47,7 @@ export async function withCoordinator(folder, databaseUrl, work) {
   try {
     const url = await readyUrl(child);
     child.stdout.resume();
-    return await work({ pid: child.pid, get: client(url, read(paths.adminTokenFile)) });
+    return await work({ pid: child.pid, url, get: client(url, read(paths.adminTokenFile)) });
   } finally {
     child.kill();
     await exited;

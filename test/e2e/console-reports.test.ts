@@ -88,6 +88,8 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   await page.getByLabel('Credit (%)').last().fill('25');
   await page.getByLabel('Minimum time measured (%)').fill('99.5');
   await page.getByLabel(/Agreed for revision 2/).check();
+  await page.getByText(/takes about [\d.]+\s\w+ more disk space/).waitFor();
+  await page.getByLabel('Keep results for 46 days').check();
   await page.getByRole('button', { name: 'Create SLA' }).click();
   await page.getByRole('button', { name: 'Delete SLA' }).waitFor();
   expect((await api.call<SlaResource>('GET', '/v1/monitors/invoices/sla')).body.spec).toEqual({
@@ -97,6 +99,7 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
     ],
     minCoverage: 99.5,
     agreedRevisions: [2],
+    keepResults: true,
     email: { channel: 'mail', to: ['ada@example.com', 'bo@example.com'] },
   });
 

@@ -158,6 +158,12 @@ export { markerPayload, saltDigestOf } from './rule/marker.ts';
 export { buildReportFile } from './bundle/report-file.ts';
 export { parseGateStatement, signGate } from './gate/statement.ts';
 
+export { listMembers } from './recount/judge-rounds.ts';
+export { findHoldMs, findResultsStartMs, LONGEST_ROUND_MS } from './recount/needed-results.ts';
+export { recountReport } from './recount/recount-report.ts';
+export type { Recount, RecountFinding, RecountInput } from './recount/recount-report.ts';
+export { SignedVotes } from './recount/signed-votes.ts';
+
 export { isLocalGroup } from './record/machine.ts';
 export { networkBasis } from './verify/grade-basis.ts';
 export { computeGrade, type Grade } from './verify/grade.ts';

@@ -44,6 +44,8 @@ export function extraRounds({ score }: Grey): number {
   return Math.ceil(score / TRANSIENT_FAILURE);
 }
 
+export const MOST_EXTRA_ROUNDS = extraRounds(FULL_GREY);
+
 /** Adds rounds whose failures were transient. */
 export function addTransient(grey: Grey, rounds: number): Grey {
   return weigh(grey, rounds * TRANSIENT_FAILURE);

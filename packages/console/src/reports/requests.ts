@@ -57,5 +57,8 @@ export async function changeSla(
   await (spec === null ? remove(slaPath(monitor)) : write('PUT', slaPath(monitor), spec));
 }
 
-export const hasTerms = ({ credits, minCoverage, agreedRevisions }: Sla): boolean =>
-  credits.length > 0 || minCoverage !== undefined || agreedRevisions !== undefined;
+export const hasTerms = ({ credits, minCoverage, agreedRevisions, keepResults }: Sla): boolean =>
+  credits.length > 0 ||
+  minCoverage !== undefined ||
+  agreedRevisions !== undefined ||
+  keepResults === true;

@@ -12,6 +12,7 @@ import { ActionForm, Submit, useFields } from '../parts/form.tsx';
 import { ZoneSelect } from '../parts/zone-select.tsx';
 import { useMay } from '../session.tsx';
 import { showToast } from '../model/toast.ts';
+import { KeepResults } from './keep-results.tsx';
 import { changeSla, presentationOf } from './requests.ts';
 import { SenderSelect } from './sender.tsx';
 
@@ -19,6 +20,7 @@ interface Draft {
   readonly credits: readonly { readonly below: string; readonly credit: string }[];
   readonly minCoverage: string;
   readonly agreed: readonly number[];
+  readonly keepResults: boolean;
   readonly timezone: string;
   readonly statusPage: string;
 }
@@ -45,15 +47,17 @@ const draftOf = (
   })) ?? [NO_CREDIT],
   minCoverage: String(spec?.minCoverage ?? ''),
   agreed: spec?.agreedRevisions ?? [],
+  keepResults: spec?.keepResults ?? false,
 });
 
-function specOf({ credits, minCoverage, agreed, timezone, statusPage }: Draft): Sla {
+function specOf({ credits, minCoverage, agreed, keepResults, timezone, statusPage }: Draft): Sla {
   return {
     credits: credits
       .filter(({ below }) => below !== '')
       .map(({ below, credit }) => ({ below: Number(below), credit: Number(credit) })),
     ...(minCoverage === '' ? {} : { minCoverage: Number(minCoverage) }),
     ...(agreed.length === 0 ? {} : { agreedRevisions: [...agreed] }),
+    ...(keepResults && { keepResults }),
     ...presentationOf(timezone, statusPage),
   };
 }
@@ -97,6 +101,7 @@ export function SlaForm({ monitor, spec, shown, senders, onSaved }: Props) {
           <legend>Monthly report</legend>
           <ZoneSelect {...field('timezone')} />
           <SenderSelect senders={senders} {...field('statusPage')} />
+          <KeepResults monitor={monitor.id} {...field('keepResults')} />
         </fieldset>
         {mayWrite && (
           <div className="actions">

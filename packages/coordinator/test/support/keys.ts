@@ -1,11 +1,20 @@
 /** The keys of a test's network: a root, a report key, and one vote key per agent. */
 import { createNkeySeed, publicNkey } from '@trustmonitor/bus';
-import { jwkOf, rootFileOf, signKeyRing, type Signer } from '@trustmonitor/evidence';
+import {
+  agentPolicyOf,
+  jwkOf,
+  noteKeyOf,
+  rootFileOf,
+  signKeyRing,
+  type NoteKey,
+  type Signer,
+} from '@trustmonitor/evidence';
 import { loadOrCreateSigner } from '@trustmonitor/evidence/node';
 import {
   KEYRING_TYPE,
   PUSH,
   formatTimestamp,
+  logOrigin,
   type KeyRing,
   type RingKey,
 } from '@trustmonitor/protocol';
@@ -32,7 +41,15 @@ export interface AgentKeys extends AgentSpec {
   readonly nkey: string;
 }
 
+interface LogKeys {
+  readonly keyFile: string;
+  readonly key: NoteKey;
+  /** By agent. */
+  readonly witnesses: ReadonlyMap<string, Signer>;
+}
+
 export interface NetworkKeys {
+  readonly log: LogKeys | null;
   readonly folder: string;
   readonly agents: ReadonlyMap<string, AgentKeys>;
   readonly coordinatorSeed: string;
@@ -47,7 +64,7 @@ export interface NetworkKeys {
 }
 
 /** Call it at the top of a test file: the folder is removed when the file is done. */
-export async function makeKeys(specs: readonly AgentSpec[]): Promise<NetworkKeys> {
+export async function makeKeys(specs: readonly AgentSpec[], hasLog = false): Promise<NetworkKeys> {
   const folders: string[] = [];
   afterAll(async () => {
     for (const folder of folders) await rm(folder, { recursive: true, force: true });
@@ -66,11 +83,13 @@ export async function makeKeys(specs: readonly AgentSpec[]): Promise<NetworkKeys
     push: loadOrCreateSigner(path('push.pem')),
     enrolment: loadOrCreateSigner(path('enrolment.pem')),
   };
-  const ring = ringOf(root, own, agents);
+  const log = hasLog ? makeLogKeys(specs, path) : null;
+  const ring = withLog(ringOf(root, own, agents), log);
   await writeFile(path('root.json'), JSON.stringify(rootFileOf(ring)));
   await writeFile(path('keyring.json'), JSON.stringify([signKeyRing(ring, [root])]));
   return {
     folder,
+    log,
     agents: new Map(agents.map((keys) => [keys.agent, keys])),
     coordinatorSeed: createNkeySeed(),
     rootFile: path('root.json'),
@@ -81,6 +100,28 @@ export async function makeKeys(specs: readonly AgentSpec[]): Promise<NetworkKeys
     root,
     stranger: loadOrCreateSigner(path('stranger.pem')),
   };
+}
+
+function makeLogKeys(specs: readonly AgentSpec[], path: (name: string) => string): LogKeys {
+  const keyFile = path('log.pem');
+  const { publicKey } = loadOrCreateSigner(keyFile);
+  return {
+    keyFile,
+    key: noteKeyOf(`${logOrigin(NETWORK)}/1`, 'ed25519', publicKey),
+    witnesses: new Map(
+      specs.map(({ agent }) => [agent, loadOrCreateSigner(path(`${agent}-witness.pem`))]),
+    ),
+  };
+}
+
+function withLog(ring: KeyRing, log: LogKeys | null): KeyRing {
+  if (log === null) return ring;
+  const keys = ring.keys.flatMap((key): RingKey[] => {
+    const witness = log.witnesses.get(key.agent ?? '');
+    if (witness) return [key, { ...key, ...jwkOf(witness.publicKey), role: 'agent-witness' }];
+    return key.agent ? [key] : [key, { ...key, ...jwkOf(log.key.publicKey), role: 'log' }];
+  });
+  return { ...ring, keys, policy: agentPolicyOf({ ...ring, keys }, log.key) };
 }
 
 function ringOf(

@@ -22,6 +22,7 @@ import './example-names.ts';
 import { HandAgent, type Behaviour } from './hand-agent.ts';
 import { NETWORK, makeKeys, type AgentSpec, type NetworkKeys } from './keys.ts';
 import { PUBLIC_URL } from './test-browser.ts';
+import { witnessLog } from './witness.ts';
 
 /** Three regions in separate voting groups. */
 export const THREE: readonly AgentSpec[] = ['ap', 'eu', 'us'].map((region) => ({
@@ -101,6 +102,7 @@ export class TestNetwork {
     for (const keys of this.keys.agents.values()) {
       this.#agents.set(keys.agent, await HandAgent.connect(this.config.natsUrl, keys));
     }
+    for (const agent of this.agents) await witnessLog(agent, this.keys, this.log());
   }
 
   /** Starts a coordinator on the same database, keys and broker. */
@@ -220,9 +222,13 @@ export class TestNetwork {
 /** Call at the top level of a test file. Starts no coordinator; cleanup is automatic. */
 export async function testNetwork(
   specs: readonly AgentSpec[] = THREE,
-  options: { databaseUrl?: (url: string) => Promise<string>; movesClock?: boolean } = {},
+  options: {
+    databaseUrl?: (url: string) => Promise<string>;
+    movesClock?: boolean;
+    hasLog?: boolean;
+  } = {},
 ): Promise<TestNetwork> {
-  const keysMade = makeKeys(specs);
+  const keysMade = makeKeys(specs, options.hasLog);
   const databaseMade = createTestDatabase({ template });
   const natsUsers = (keys: NetworkKeys) => [
     {
@@ -249,7 +255,7 @@ export async function testNetwork(
       reportKeyFile: keys.reportKeyFile,
       rootFile: keys.rootFile,
       keyringFile: keys.keyringFile,
-      logKeyFile: null,
+      logKeyFile: keys.log?.keyFile ?? null,
       pushKeyFile: keys.pushKeyFile,
       enrolmentKeyFile: keys.enrolmentKeyFile,
       natsAccountSeed: null,

@@ -4,6 +4,7 @@ const path = '/v1/monitors/shown/sla';
 export const REPORT_SAMPLES = {
   'PUT /v1/monitors/{id}/sla': () => ({ path, status: 200, body: { credits: [] } }),
   'GET /v1/monitors/{id}/sla': () => ({ path, status: 200 }),
+  'GET /v1/monitors/{id}/sla/retention': () => ({ path: `${path}/retention`, status: 200 }),
   'DELETE /v1/monitors/{id}/sla': () => ({ path, status: 204 }),
   'GET /v1/monitors/{id}/report': () => ({
     path: '/v1/monitors/shown/report?from=2020-01-01T00:00:00Z&to=2020-01-02T00:00:00Z',

@@ -183,6 +183,11 @@ export class TrustedKeyRing implements KeySource {
     );
   }
 
+  /** Its chain, oldest first. */
+  get versions(): TrustedKeyRing[] {
+    return [...(this.previous?.versions ?? []), this];
+  }
+
   /** This version or an earlier one of its chain. */
   at(version: number): TrustedKeyRing | undefined {
     if (this.version === version) return this;

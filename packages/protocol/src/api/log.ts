@@ -44,3 +44,14 @@ export const WitnessesResource = Strict({
   ),
 });
 export type WitnessesResource = Static<typeof WitnessesResource>;
+
+/** Where an audit finds the results of a period. */
+export const LogPeriodResource = Strict({
+  /** Results from before this time have expired. */
+  keptFrom: Timestamp,
+  before: Nullable(
+    Type.String({ description: 'A cosigned checkpoint from before the kept part.' }),
+  ),
+  after: Nullable(Type.String({ description: 'One from after the period, or else the newest.' })),
+});
+export type LogPeriodResource = Static<typeof LogPeriodResource>;

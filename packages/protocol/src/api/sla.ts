@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
+import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { ReportPresentation } from './report.ts';
 
 const Percent = (description: string, example: number) =>
@@ -25,6 +25,9 @@ export const ReportEmailOutcome = Strict({
 });
 export type ReportEmailOutcome = Static<typeof ReportEmailOutcome>;
 
+/** A month, the day before it, and two weeks in which to audit its report. */
+export const SLA_RESULT_DAYS = 46;
+
 /** A monitor with an SLA gets a signed report for each calendar month of its time zone. */
 export const Sla = Strict({
   credits: Type.Array(
@@ -46,6 +49,11 @@ export const Sla = Strict({
         'The revisions of the monitor whose check, interval, regions and quorum were agreed. ' +
         'Time under another rule is not covered.',
       examples: [[1]],
+    }),
+  ),
+  keepResults: Type.Optional(
+    Type.Boolean({
+      description: `Keeps the results of all monitors for at least ${SLA_RESULT_DAYS} days, so that a whole month can be audited.`,
     }),
   ),
   /** Absent: reports are signed and not sent. */
@@ -70,3 +78,7 @@ export const SlaResource = Strict({
   ),
 });
 export type SlaResource = Static<typeof SlaResource>;
+
+/** How long results are kept without `keepResults` and with it, and an estimate of the disk space between the two. */
+export const SlaRetention = Strict({ defaultDays: Count, keptDays: Count, extraBytes: Count });
+export type SlaRetention = Static<typeof SlaRetention>;

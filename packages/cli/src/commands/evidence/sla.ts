@@ -2,8 +2,11 @@
 import { route } from '@trustmonitor/client';
 import {
   DAY_MS,
+  isTrustMonitorError,
   MonitorResource,
+  SLA_RESULT_DAYS,
   SlaResource,
+  SlaRetention,
   TrustMonitorError,
   type Sla,
 } from '@trustmonitor/protocol';
@@ -17,12 +20,13 @@ import {
   type ApiDataOptions,
   type JsonOption,
 } from '../../platform/input/options.ts';
-import { instant } from '../../platform/output/words.ts';
+import { instant, megabytes } from '../../platform/output/words.ts';
 
 interface SetOptions extends ApiDataOptions {
   readonly credit?: Sla['credits'];
   readonly minCoverage?: number;
   readonly agreed?: (number | 'current')[];
+  readonly keepResults?: boolean;
   readonly timezone?: string;
   readonly statusPage?: string;
   readonly channel?: string;
@@ -42,6 +46,10 @@ export function command(context: Context): Command {
       percentOf,
     )
     .option('--agreed <revision...>', 'revisions whose rule was agreed, or "current"', addRevision)
+    .option(
+      '--keep-results',
+      `keep all results for ${SLA_RESULT_DAYS} days, so that a month can be audited`,
+    )
     .option('--timezone <zone>', 'whose months are reported (default: UTC)')
     .option('--status-page <id>', 'give the report the name, logo and colour of this status page')
     .option('--to <address...>', 'email the report to these addresses')
@@ -50,6 +58,7 @@ export function command(context: Context): Command {
       const sla = slaOf(options);
       const api = await connectApi(options, context.settings);
       if (options.minCoverage !== undefined) sla.minCoverage = options.minCoverage;
+      if (options.keepResults === true) sla.keepResults = true;
       if (options.timezone !== undefined) sla.timezone = options.timezone;
       if (options.statusPage !== undefined) sla.statusPage = options.statusPage;
       if (options.agreed !== undefined) {
@@ -60,14 +69,16 @@ export function command(context: Context): Command {
         const numbers = options.agreed.map((one) => (one === 'current' ? revision : one));
         sla.agreedRevisions = [...new Set(numbers)];
       }
-      print(await api.put(pathOf(monitor), SlaResource, sla), options, context);
+      const stored = await api.put(pathOf(monitor), SlaResource, sla);
+      print(stored, await readRetention(api, monitor), options, context);
     });
   const show = withApiData(new Command('show'))
     .description('show the credits, the next report and what was sent')
     .argument('<monitor>', 'id of the monitor')
     .action(async (monitor: string, options: ApiDataOptions) => {
       const api = await connectApi(options, context.settings);
-      print(await api.get(pathOf(monitor), SlaResource), options, context);
+      const stored = await api.get(pathOf(monitor), SlaResource);
+      print(stored, await readRetention(api, monitor), options, context);
     });
   const remove = withApi(new Command('remove'))
     .description('stop the monthly reports; signed ones are kept')
@@ -106,7 +117,35 @@ function slaOf({ credit: credits = [], channel, to }: SetOptions): Sla {
   });
 }
 
-function print(sla: SlaResource, { json }: JsonOption, { terminal }: Context): void {
+/** Null from a server before 0.8.0. */
+async function readRetention(
+  api: Awaited<ReturnType<typeof connectApi>>,
+  id: string,
+): Promise<SlaRetention | null> {
+  try {
+    return await api.get(route('/v1/monitors/{id}/sla/retention', { id }), SlaRetention);
+  } catch (error) {
+    if (isTrustMonitorError(error, 'not_found')) return null;
+    throw error;
+  }
+}
+
+function describeRetention(
+  { keepResults }: Sla,
+  { defaultDays, keptDays, extraBytes }: SlaRetention,
+): string {
+  const enough = `${keptDays} days, enough to audit a whole month`;
+  if (defaultDays === keptDays) return enough;
+  const offer = `${enough}, in about ${megabytes(extraBytes)} more disk space`;
+  return keepResults === true ? offer : `${defaultDays} days; --keep-results makes it ${offer}`;
+}
+
+function print(
+  sla: SlaResource,
+  retention: SlaRetention | null,
+  { json }: JsonOption,
+  { terminal }: Context,
+): void {
   if (json === true) {
     terminal.json(sla);
     return;
@@ -122,6 +161,9 @@ function print(sla: SlaResource, { json }: JsonOption, { terminal }: Context): v
     { name: 'Agreed revisions', text: spec.agreedRevisions?.join(', ') ?? 'any' },
     { name: 'Time zone', text: spec.timezone ?? 'UTC' },
     ...(spec.statusPage === undefined ? [] : [{ name: 'Status page', text: spec.statusPage }]),
+    ...(retention === null
+      ? []
+      : [{ name: 'Results kept', text: describeRetention(spec, retention) }]),
     { name: 'Recipients', text: spec.email?.to.join(', ') ?? 'none' },
     { name: 'Next report', text: `${instant(next.from)} to ${instant(next.to)}` },
     ...(next.error === null ? [] : [{ name: 'Error', text: next.error }]),

@@ -2,6 +2,7 @@
 import {
   Envelope,
   isTrustMonitorError,
+  LogPeriodResource,
   MonitorLogResource,
   parserOf,
   TrustMonitorError,
@@ -11,6 +12,7 @@ import type { Transport } from './transport.ts';
 
 const envelopeParser = parserOf(Envelope, 'message.malformed');
 const envelopesParser = parserOf(Type.Array(Envelope), 'message.malformed');
+const periodParser = parserOf(LogPeriodResource, 'message.malformed');
 const monitorLogParser = parserOf(MonitorLogResource, 'message.malformed');
 
 /** Missing tiles and documents are null; other transport errors are thrown. */
@@ -54,6 +56,22 @@ export class LogClient {
     return bytes === null
       ? []
       : envelopesParser.parseJson(textOf(bytes), `the recovered records of ${monitor}`);
+  }
+
+  /** Null from a server before 0.8.0. */
+  async period(from: string, to: string): Promise<LogPeriodResource | null> {
+    const bytes = await unlessNotFound(this.#get(`/log/period?from=${from}&to=${to}`));
+    return bytes && periodParser.parseJson(textOf(bytes), 'the checkpoints around the period');
+  }
+
+  /** A tile's leaves with their batches: lines, compressed with Brotli. */
+  batches(tile: number): Promise<Uint8Array> {
+    return this.#get(`/log/batches/${tile}`);
+  }
+
+  /** All signed results of an hour since the epoch, likewise. */
+  results(hour: number): Promise<Uint8Array> {
+    return this.#get(`/log/results/${hour}`);
   }
 
   /** All versions of the key ring, oldest first. */

@@ -51,6 +51,7 @@ import { routingRoutes } from './alerts/routing.ts';
 import { runbookRoutes } from './alerts/runbooks.ts';
 import { sessionRoutes } from './sign-in/routes.ts';
 import { silenceRoutes } from './alerts/silences.ts';
+import { signedResultRoutes } from './evidence/signed-results.ts';
 import { slaRoutes } from './evidence/sla.ts';
 import { sloRoutes } from './slo.ts';
 import { intakeRoutes } from './sources/intake.ts';
@@ -99,6 +100,7 @@ export const ROUTES: readonly Routes[] = [
   runbookRoutes,
   logRoutes,
   monitorLogRoutes,
+  signedResultRoutes,
   monitorRoutes,
   revisionRoutes,
   changeRoutes,

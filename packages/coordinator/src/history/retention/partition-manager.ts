@@ -3,6 +3,7 @@ import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Clocks } from '../../platform/runtime/clock.ts';
 import { applyRetention, archiveLog } from './drop-expired.ts';
+import { selectResultDays } from './kept-results.ts';
 import { selectOldestPending } from './retention-table.ts';
 import type { Database } from '../../platform/store/database.ts';
 import {
@@ -86,7 +87,8 @@ export class PartitionManager {
     try {
       const pending = await selectOldestPending(database, await selectWholeSince(database));
       if (!(await this.#markPending(pending.raw))) return;
-      const partitions = await applyRetention(database, retention, settled(), pending);
+      const periods = { ...retention, rawDays: await selectResultDays(database, retention) };
+      const partitions = await applyRetention(database, periods, settled(), pending);
       if (partitions > 0) log.info({ partitions }, 'dropped expired data');
       // Packing leaves free space that a past partition never reuses.
       for (const { table, emptyAfterMs: afterMs } of PARTITIONED) {

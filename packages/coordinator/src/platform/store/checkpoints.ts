@@ -105,6 +105,23 @@ export async function selectNewestCheckpoint(
   return rows[0] === undefined ? null : toCheckpoint(rows[0]);
 }
 
+/** The last note that was cosigned by `fromMs`, and the first that was signed from `toMs` on, or else the newest. */
+export async function selectNotesAround(
+  db: Queryable,
+  fromMs: number,
+  toMs: number,
+): Promise<Record<'before' | 'after', string | null>> {
+  const { rows } = await db.query<Record<'before' | 'after', string | null>>(
+    `select (select cosigned from checkpoint where size = first) as before,
+            (select cosigned from checkpoint where size = last) as after
+       from (select max(size) filter (where coalesce(cosigned_at, created_at) <= $1) as first,
+                    coalesce(min(size) filter (where created_at >= $2), max(size)) as last
+               from checkpoint where cosigned is not null) as sizes`,
+    [new Date(fromMs), new Date(toMs)],
+  );
+  return rows[0] ?? { before: null, after: null };
+}
+
 export interface CosignedPlace {
   readonly index: number;
   /** The smallest cosigned checkpoint that covers it; null while there is none. */

@@ -19,7 +19,8 @@ export interface StoredSla {
 
 type Row = Omit<StoredSla, 'next' | 'nextFromMs'> & { next_from: Date };
 
-const SELECT = `select monitor, definition || presentation as definition, next_from, error
+const SELECT = `select monitor, next_from, error, definition || presentation ||
+                       case when keeps_results then '{"keepResults": true}' else '{}' end::jsonb as definition
                   from sla join monitor m on m.id = sla.monitor`;
 
 const toSla = ({ next_from, ...row }: Row): StoredSla => ({
@@ -45,13 +46,15 @@ export async function selectRunningSlas(db: Queryable): Promise<StoredSla[]> {
 export async function upsertSla(
   tx: Queryable,
   monitor: string,
-  { timezone, statusPage, ...definition }: Sla,
+  { timezone, statusPage, keepResults = false, ...definition }: Sla,
   fromMs: number,
 ): Promise<void> {
   await tx.query(
-    `insert into sla (monitor, definition, next_from, saved_until, presentation) values ($1, $2, $3, $3, $4)
-     on conflict (monitor) do update set definition = excluded.definition, presentation = excluded.presentation`,
-    [monitor, definition, new Date(fromMs), { timezone, statusPage }],
+    `insert into sla (monitor, definition, next_from, saved_until, presentation, keeps_results)
+     values ($1, $2, $3, $3, $4, $5)
+     on conflict (monitor) do update
+       set definition = excluded.definition, presentation = excluded.presentation, keeps_results = excluded.keeps_results`,
+    [monitor, definition, new Date(fromMs), { timezone, statusPage }, keepResults],
   );
 }
 

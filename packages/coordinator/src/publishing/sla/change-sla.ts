@@ -32,7 +32,7 @@ export const SLAS: Storage<Sla, { readonly id: string; readonly sla: Sla }, Held
     } of changed) {
       requireTimezone(sla.timezone, '/timezone');
       if ((await selectMonitor(tx, id)) === null) throw notFound(`monitor ${id}`);
-      requireMailer(stored?.definition.email, sla.email, run, by);
+      requireRights(stored?.definition, sla, run, by);
       await requireEmailChannel(tx, sla.email?.channel, '/email/channel');
       await requireRevisions(tx, id, sla.agreedRevisions ?? []);
       if (sla.statusPage !== stored?.definition.statusPage)
@@ -45,7 +45,7 @@ export const SLAS: Storage<Sla, { readonly id: string; readonly sla: Sla }, Held
   },
   async remove(tx, pruned, run, by) {
     for (const { monitor, definition } of pruned) {
-      requireMailer(definition.email, undefined, run, by);
+      requireRights(definition, undefined, run, by);
       await deleteSla(tx, monitor);
       const before = digestOfState(definition);
       await insertAudit(tx, { actor: by.actor, action: 'sla.deleted', subject: monitor, before });
@@ -54,14 +54,26 @@ export const SLAS: Storage<Sla, { readonly id: string; readonly sla: Sla }, Held
 };
 
 /** Ending the emails also needs a role for everything, since a team could not set them again. */
-function requireMailer(
-  before: Sla['email'],
-  after: Sla['email'],
+function requireRights(
+  before: Sla | undefined,
+  after: Sla | undefined,
   { reach }: Run,
   by: Applying,
 ): void {
-  if (!isDeepStrictEqual(before, after) && (after !== undefined || reach.isLimited))
+  if (
+    !isDeepStrictEqual(before?.email, after?.email) &&
+    (after?.email !== undefined || reach.isLimited)
+  )
     by.requireScope('channels:write');
+  if (!reach.isLimited || (before?.keepResults ?? false) === (after?.keepResults ?? false)) return;
+  throw new TrustMonitorError(
+    'auth.forbidden',
+    "this changes how long all teams' results are kept",
+    {
+      where: '/keepResults',
+      hint: 'Ask someone who may edit all monitors.',
+    },
+  );
 }
 
 async function requireRevisions(

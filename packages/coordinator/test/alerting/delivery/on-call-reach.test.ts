@@ -337,6 +337,7 @@ test("a team's editor changes an SLA, but neither changes nor ends its emails", 
   expect(await put({ credits, email })).toBe(200);
   expect(await put({ credits, email: { ...email, to: ['dan@example.com'] } })).toBe(403);
   expect(await put({ credits })).toBe(403);
+  expect(await put({ credits, email, keepResults: true })).toBe(403);
   expect((await dan.call('DELETE', path)).status).toBe(403);
   expect(await api.get(path)).toMatchObject({ spec: { credits, email } });
   await ok(api, 'PUT', path, { credits });

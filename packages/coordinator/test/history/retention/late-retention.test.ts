@@ -1,16 +1,23 @@
 /** Retention after a long downtime, and beside the creation of partitions. */
+import { formatTimestamp, type UptimePredicate } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
 import { PartitionManager } from '../../../src/history/retention/partition-manager.ts';
 import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
+import {
+  estimateSlaRetention,
+  selectKeptFromMs,
+} from '../../../src/history/retention/kept-results.ts';
 import { rollUp, rollUpMinutes } from '../../../src/history/rollups/roll-up.ts';
 import { FULL_SPEED } from '../../../src/platform/offload/task.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { DAY_MS, ensurePartitions } from '../../../src/platform/store/partitions.ts';
 import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
+import { describeAuditable } from '../../../src/publishing/documents/report/auditable.ts';
+import { selectSla, upsertSla } from '../../../src/publishing/reports/sla-table.ts';
 import { Sql, template } from '../../support/database.ts';
-import { newId, roundRow } from '../../support/rows.ts';
+import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
 
 const { url } = await createTestDatabase({ template });
 const database = await openDatabase({ url });
@@ -82,4 +89,33 @@ test('minutes wait for their hour after their rounds are dropped', async () => {
   expect(await sql.count('round')).toBe(0);
   await rollUp(database, retention, nowMs);
   expect(await sql.count('verdict_day', "at = '2027-01-01Z'")).toBe(1);
+});
+
+test('an SLA can keep the results of its month, and the report says until when', async () => {
+  const [fromMs, toMs] = [Date.UTC(2028, 0), Date.UTC(2028, 1)];
+  const report = { from: formatTimestamp(fromMs), to: formatTimestamp(toMs) } as UptimePredicate;
+  const sayAt = (nowMs: number) =>
+    describeAuditable({ database, retention, clock: () => nowMs }, [report]);
+  const keep = (keepResults: boolean) =>
+    upsertSla(database, 'billed', { credits: [], keepResults }, fromMs);
+  await insertMonitor(database, 'billed', { interval: '1m', mode: 'rotate' });
+  expect(await estimateSlaRetention(database, retention, { agents: 3, regions: 3 })).toEqual({
+    defaultDays: 3,
+    keptDays: 46,
+    extraBytes: 43 * 1_440 * 1_790,
+  });
+  await keep(true);
+  expect((await selectSla(database, 'billed'))?.definition).toEqual({
+    credits: [],
+    keepResults: true,
+  });
+  await startAt(fromMs);
+  await startAt(toMs);
+  expect(await sayAt(toMs)).toMatch(/^It can be audited .* until 15 February 2028\.$/);
+
+  await keep(false);
+  await startAt(toMs);
+  expect(await selectKeptFromMs(database, 46, toMs)).toBe(toMs - DAY_MS);
+  expect(await sayAt(toMs)).toMatch(/^The part from 31 January 2028 .* until 3 February 2028\.$/);
+  expect(await sayAt(toMs + 3 * DAY_MS)).toMatch(/can no longer be audited/);
 });

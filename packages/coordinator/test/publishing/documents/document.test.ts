@@ -45,7 +45,13 @@ function reportDocument(file: Uint8Array, root: RootFile) {
   const period = periodIn(
     parseUptimeStatement(payloadOf(envelope, envelope.payloadType)).predicate,
   );
-  const deps = { database, keyRings: { root }, publicUrl: 'https://tm.example' };
+  const deps = {
+    database,
+    keyRings: { root },
+    publicUrl: 'https://tm.example',
+    retention: { rawDays: 14 },
+    clock: () => period.toMs,
+  };
   return composeReport(deps, { group: null, period, presentation: {} }, [file]);
 }
 

@@ -144,7 +144,13 @@ test.each([
   expect((await readVendorLines(database, [id], atMinute(50))).get(id)).toContain('no recent data');
 
   const claim = await composeReport(
-    { database, keyRings, publicUrl: links.apiUrl },
+    {
+      database,
+      keyRings,
+      publicUrl: links.apiUrl,
+      retention: { rawDays: 14 },
+      clock: () => period.toMs,
+    },
     { group: null, period, presentation: {} },
     [await fileOf(id), await fileOf(vendor)],
   );

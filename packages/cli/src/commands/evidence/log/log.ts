@@ -11,6 +11,7 @@ import { renderAudit } from './audit/report.ts';
 import { auditLog } from './audit/run.ts';
 import { logCompareCommand } from './compare.ts';
 import { continueCommand } from './continue.ts';
+import { recomputeReports } from './recompute/run.ts';
 
 export function command(context: Context): Command {
   return new Command('log')
@@ -21,20 +22,30 @@ export function command(context: Context): Command {
 
 interface AuditOptions extends ApiDataOptions {
   readonly root?: string;
+  readonly report?: string;
   readonly monitor?: string;
 }
 
 function auditCommand(context: Context): Command {
   return withApiData(new Command('audit'))
-    .description('download and verify the whole log')
-    .option('--root <file>', 'root file of the network, from a source that you trust')
+    .description('download and verify the whole log, or recompute a report')
+    .option(
+      '--root <file>',
+      'root file of the network, from a source that you trust; --report also takes its fingerprint',
+    )
     .option('--monitor <id>', 'list all incidents of one monitor; needs only evidence:ID:read')
+    .option('--report <file>', "recompute a report (PDF or JSON) from the agents' signed results")
     .addHelpText(
       'after',
       '\nThe documents behind the leaves need a token that may read.\n' +
-        'Exit codes: 0 passed, 1 a check failed, 2 usage or malformed input.\n',
+        'Exit codes: 0 passed, 1 a check failed, 2 usage or malformed input.\n' +
+        'With --report: 0 the figures agree, 1 something is missing, 6 it cannot tell.\n',
     )
     .action(async (options: AuditOptions) => {
+      if (options.report !== undefined) {
+        context.exitCode = await recomputeReports(options.report, options, context);
+        return;
+      }
       const { terminal, settings } = context;
       const root = await pinnedRoot(options, settings);
       const client = new LogClient(transportTo(await locateApi(options, settings)));

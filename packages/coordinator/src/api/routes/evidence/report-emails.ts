@@ -21,7 +21,7 @@ export function reportEmailRoutes(app: Router, context: ApiContext): void {
       // As for an SLA's recipients: it makes a channel write to any address.
       requireScope(request, 'channels:write');
       const selection = await selectionToSign(context, body, reachIn(request));
-      const deps = { ...context, ...reportingParts(context), ...documentParts(context) };
+      const deps = { ...context, ...documentParts(context), ...reportingParts(context) };
       return { deliveries: await emailReportsNow(selection, body.email, actor, deps) };
     },
   });

@@ -102,7 +102,14 @@ export function reportingParts(context: ApiContext): SelectionDeps {
   return { ...context, network, retention, isLogged: context.transparency !== null };
 }
 
-export const documentParts = ({ database, keyRings, settings }: ApiContext): DocumentDeps => ({
+export const documentParts = ({
+  database,
+  keyRings,
+  settings,
+  clock,
+}: ApiContext): DocumentDeps => ({
+  clock,
+  retention: settings.retention,
   database,
   keyRings,
   publicUrl: settings.publicUrl,

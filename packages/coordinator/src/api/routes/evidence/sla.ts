@@ -1,7 +1,18 @@
 /** A monitor's SLA: its credits, and the recipients of its monthly report. */
-import { formatTimestamp, Sla, SlaResource } from '@trustmonitor/protocol';
+import {
+  formatTimestamp,
+  isPush,
+  Sla,
+  SlaResource,
+  SlaRetention,
+  Slug,
+  Strict,
+} from '@trustmonitor/protocol';
+import { estimateSlaRetention } from '../../../history/retention/kept-results.ts';
 import { selectReportDeliveries } from '../../../publishing/sla/deliveries-table.ts';
 import { noSla, SLAS } from '../../../publishing/sla/change-sla.ts';
+import { notFound } from '../../../platform/runtime/input-errors.ts';
+import { selectMonitor } from '../../../platform/store/monitors.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
@@ -36,6 +47,21 @@ export function slaRoutes(app: Router, context: ApiContext): void {
   })
     .addGet({ config: { absentStatus: 404 } })
     .addWrites();
+
+  endpoints(app, 'reports').get('/v1/monitors/:id/sla/retention', {
+    scope: 'monitors:read',
+    teams: ofMonitor,
+    summary: "Show how long an SLA's `keepResults` keeps results, and the disk space for that",
+    params: Strict({ id: Slug }),
+    response: { 200: SlaRetention },
+    handler: async ({ params: { id } }) => {
+      const { database, keyRings, settings } = context;
+      if ((await selectMonitor(database, id)) === null) throw notFound(`monitor ${id}`);
+      const voters = keyRings.ring.voters().filter((voter) => !isPush(voter));
+      const regions = new Set(voters.map(({ region }) => region)).size;
+      return estimateSlaRetention(database, settings.retention, { agents: voters.length, regions });
+    },
+  });
 }
 
 async function showSla(

@@ -53,18 +53,27 @@ export async function selectPackedBatches(
   caches.set(db, cache);
   const found: TileBatch[] = [];
   for (const { tile } of rows) {
-    const batches = await cache.get(tile, 0, () => batchesOf(db, tile));
+    const batches = await cache.get(
+      tile,
+      0,
+      async () => (await selectPackedTile(db, Number(tile)))?.batches ?? [],
+    );
     found.push(...batches.filter(({ digest }) => wanted.has(digest)));
   }
   return found;
 }
 
-async function batchesOf(db: Queryable, tile: string): Promise<TileBatch[]> {
+/** Null until the tile is packed. */
+export async function selectPackedTile(
+  db: Queryable,
+  tile: number,
+): Promise<{ bodies: string[]; batches: TileBatch[] } | null> {
   const { rows } = await db.query<Omit<Tile, 'tile'>>(
     'select bodies, batches from log_leaves where tile = $1',
     [tile],
   );
   const [row] = rows;
-  if (!row?.batches) return [];
-  return unpackBatches(await unpackLeaves(row.bodies), row.batches);
+  if (row === undefined) return null;
+  const bodies = await unpackLeaves(row.bodies);
+  return { bodies, batches: row.batches ? await unpackBatches(bodies, row.batches) : [] };
 }

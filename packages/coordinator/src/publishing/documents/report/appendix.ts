@@ -60,6 +60,10 @@ export async function writeAppendix(
         ],
         ...verifierRows(root, publicUrl),
         auditFact(monitor),
+        [
+          'Recompute',
+          'trustmonitor log audit --report PDF --root FINGERPRINT --url URL --token-file FILE',
+        ],
       ],
     },
     ...(common.length === 0

@@ -8,6 +8,7 @@ import { findLinkUrl } from '../../reports/links.ts';
 import { selectReportedMonitors, type StoredReport } from '../../reports/reports-table.ts';
 import { reportFilesOf } from '../../reports/signed-report.ts';
 import { writeAppendix } from './appendix.ts';
+import { describeAuditable, type AuditableDeps } from './auditable.ts';
 import { readCalendar } from './calendar.ts';
 import { drawUpChart } from './chart.ts';
 import type { Report, ReportedFile } from './model.ts';
@@ -18,7 +19,7 @@ import { readSignedReport, type SignedReport } from './signed.ts';
 import { listFigures, listNotes, stateResult } from './summary.ts';
 import { describeVendor } from './vendor.ts';
 
-export interface DocumentDeps {
+export interface DocumentDeps extends AuditableDeps {
   readonly database: Database;
   readonly keyRings: KeyRings;
   readonly publicUrl: string;
@@ -74,6 +75,10 @@ export async function composeReport(
     ...compared,
     ...(await writeAppendix(services, nameFile, keyRings.root, deps.publicUrl)),
   ];
+  const auditable = await describeAuditable(
+    deps,
+    services.map(({ signed }) => signed.predicate),
+  );
   await awaitSlice();
   const outages = joinOutages(services);
   const subject = group ?? own.label;
@@ -102,7 +107,7 @@ export async function composeReport(
     notes: listNotes(services, calendar),
     outages: listOutages(services, outages, calendar),
     // The same in every month: no file proves the time between outages, or that none is left out.
-    trust: `You have to trust ${sender.name ?? 'the sender of this report'} to have measured correctly and left nothing out; a digital signature shows that the totals have not been changed since.`,
+    trust: `You have to trust ${sender.name ?? 'the sender of this report'} to have measured correctly and left nothing out; a digital signature shows that the totals have not been changed since. ${auditable}`,
     url,
     appendix,
     files,

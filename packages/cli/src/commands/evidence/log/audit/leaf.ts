@@ -1,5 +1,5 @@
 /** Parses a leaf (a Rekor v2 entry body): a document's digest and its signatures. */
-import { decodeBase64, encodeHex } from '@trustmonitor/evidence';
+import { decodeBase64 } from '@trustmonitor/evidence';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 
 export interface LoggedLeaf {
@@ -19,6 +19,9 @@ export interface LeafSignature {
 /** RFC 8410: the prefix of an Ed25519 key's 32 bytes in a SubjectPublicKeyInfo. */
 const SPKI_HEAD = '302a300506032b6570032100';
 const SPKI_BYTES = 44;
+const UTF8 = new TextDecoder('utf-8', { fatal: true });
+
+const encodeHex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 /** Throws `message.malformed`. */
 export function parseLeaf(index: number, body: Uint8Array): LoggedLeaf {
@@ -67,7 +70,7 @@ export function splitBundle(bundle: Uint8Array): Uint8Array[] {
 
 function parseJson(body: Uint8Array): unknown {
   try {
-    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(body));
+    return JSON.parse(UTF8.decode(body));
   } catch (cause) {
     throw malformed('it is not JSON', cause);
   }

@@ -104,16 +104,15 @@ async function auditHead(
   const ring = findings.attempt('keyring.chain', () => trustedRing(envelopes, root));
   if (ring === null) return null;
   findings.done('keyring.chain', `${ring.network}: version ${ring.version} from the pinned root`);
-  const checkpoint = await auditCheckpoint(client, ring, findings);
+  const checkpoint = auditCheckpoint(await client.checkpoint(), ring, findings);
   return checkpoint && { ring, checkpoint };
 }
 
-async function auditCheckpoint(
-  client: LogClient,
+export function auditCheckpoint(
+  text: string,
   ring: TrustedKeyRing,
   findings: Findings,
-): Promise<Noted | null> {
-  const text = await client.checkpoint();
+): Noted | null {
   const checkpoint = findings.attempt('log.signature', () => openCheckpoint(text));
   if (checkpoint === null) return null;
   checkSignature(checkpoint, ring, findings);
@@ -132,7 +131,7 @@ async function awaitBatches(
   for (let tries = 0; tries < IN_FLIGHT.tries && documents.awaitsBatches; tries++) {
     if (tries > 0) await sleep(IN_FLIGHT.everyMs);
     const own = new Findings();
-    const later = await auditCheckpoint(client, ring, own);
+    const later = auditCheckpoint(await client.checkpoint(), ring, own);
     if (later === null || own.list().some(({ ok }) => !ok)) continue;
     await documents.takeLater(await readLaterLeaves(range, later, client, findings));
   }

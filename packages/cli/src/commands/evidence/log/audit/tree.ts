@@ -5,7 +5,7 @@
  * Leaves stream from left to right. Memory holds one hash per level of the recursion and one
  * unfinished tile per level of tiles.
  */
-import { createHash } from 'node:crypto';
+import { hash as digest } from 'node:crypto';
 
 export const TILE_WIDTH = 256;
 const HASH_BYTES = 32;
@@ -98,10 +98,11 @@ export class CompactRange {
     return this.#roots.reduceRight((right, left) => foldOf([left, right]));
   }
 
-  add(leaf: Uint8Array): void {
-    this.#roots.push(leaf);
-    this.#size += 1;
-    for (let rest = this.#size; rest % 2 === 0; rest /= 2)
+  /** Adds a leaf's hash, or that of a complete subtree whose width divides the size so far. */
+  add(head: Uint8Array, width = 1): void {
+    this.#roots.push(head);
+    this.#size += width;
+    for (let rest = this.#size / width; rest % 2 === 0; rest /= 2)
       this.#roots.push(foldOf(this.#roots.splice(-2)));
   }
 }
@@ -156,7 +157,5 @@ export function firstDifference(stored: Uint8Array, computed: Uint8Array): numbe
 }
 
 function sha256(...parts: readonly Uint8Array[]): Uint8Array {
-  const hash = createHash('sha256');
-  for (const part of parts) hash.update(part);
-  return new Uint8Array(hash.digest());
+  return new Uint8Array(Buffer.from(digest('sha256', Buffer.concat(parts), 'binary'), 'binary'));
 }

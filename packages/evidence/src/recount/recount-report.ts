@@ -1,0 +1,196 @@
+/**
+ * Compares a verified report with its monitor's signed votes.
+ *
+ * A report places its incidents and its maintenance in time, and has only totals for the rest. So outside those:
+ *
+ *     a quorum fails for longer than any confirmation takes  -> the report needs an incident
+ *     a quorum fails                                         -> its other downtime must have room for that
+ *     no good result covers the time                         -> its unmeasured time must, or the downtime that is left
+ *
+ * A report may be worse than the votes: nothing is signed while the database is away.
+ */
+import type { UptimeHistory, UptimePredicate } from '@trustmonitor/protocol';
+import { MOST_EXTRA_ROUNDS } from '@trustmonitor/quorum';
+import type { TrustedKeyRing } from '../keyring/ring.ts';
+import { incidentSpansOf, type IncidentSteps } from '../uptime/incident-spans.ts';
+import { excludedIn, periodIn, provenDown } from '../uptime/least-downtime.ts';
+import { intersection, lengthOf, outsideOf, overlap, total, type Span } from '../uptime/spans.ts';
+import { judgeRounds, listPauses, listRuleSpans, type RuleSpan } from './judge-rounds.ts';
+import type { SignedVotes } from './signed-votes.ts';
+import { clipSpans, sumSpans } from './span-lists.ts';
+import { traceRounds, type FailureRun } from './trace-rounds.ts';
+
+export interface RecountInput {
+  readonly report: UptimePredicate & { readonly history: UptimeHistory };
+  readonly incidents: readonly IncidentSteps[];
+  readonly ring: TrustedKeyRing;
+  readonly votes: SignedVotes;
+  /** The part of the period whose results were read. */
+  readonly audited: Span;
+  /** Where results are known to be lacking. Nothing is concluded from their absence. */
+  readonly incomplete: readonly Span[];
+  /** Whether the region signed results of any monitor in that time. */
+  readonly wasActive: (region: string, span: Span) => boolean;
+}
+
+export interface RecountFinding extends Span {
+  readonly code:
+    | 'outage.no_incident'
+    | 'outage.uncounted'
+    | 'time.unmeasured'
+    | 'failure.unasked'
+    | 'rule.unlogged'
+    | 'check.heartbeat';
+  /** `missing` from the report, a `doubt` that the audit cannot settle, or a `note` that leaves the figures intact. */
+  readonly level: 'missing' | 'doubt' | 'note';
+  readonly detail: string;
+}
+
+export interface Recount {
+  /** Within the audited part, and outside excluded maintenance. */
+  readonly downMs: number;
+  readonly measuredMs: number;
+  readonly unmeasuredMs: number;
+  /** Up only by the word of agents that the coordinator could have enrolled by itself. */
+  readonly unvouchedMs: number;
+  readonly votesByRegion: Readonly<Record<string, number>>;
+  /** Left out of the count, because they never reached a target that the server's own agent does. */
+  readonly outsideRegions: readonly string[];
+  readonly findings: readonly RecountFinding[];
+}
+
+/** A round counts from the last change of its timeline, if that is a moment later than its id. */
+const TOLERANCE_MS = 1_000;
+/** One for the brake, one that a restart loses, and one that the engine needs to span `confirmAfterMs`. */
+const SPARE_ROUNDS = MOST_EXTRA_ROUNDS + 3;
+
+export function recountReport(input: RecountInput): Recount {
+  const { report, incidents, ring, votes, audited } = input;
+  const [period, excluded] = [periodIn(report), excludedIn(report)];
+  const rules = listRuleSpans(report.history.revisions);
+  const proven = incidents.flatMap((steps) => provenDown(steps, report.history));
+  const inIncidents = incidents.flatMap(incidentSpansOf).filter((one) => one.verdict === 'down');
+  const placed = [...excluded, ...inIncidents];
+  const trace = traceRounds(judgeRounds(votes, rules, ring), outsideOf(audited, placed));
+  const pushed = rules.filter(({ rule }) => votes.isPushed(rule.check));
+  const skipped = [...placed, ...input.incomplete, ...pushed];
+
+  const otherDownMs = report.figure.downMs - sumSpans(clipSpans(proven, period, excluded));
+  const spareDownMs = otherDownMs - sumSpans(clipSpans(trace.down, audited, skipped));
+  const measured = [...trace.up, ...trace.down, ...inIncidents];
+  // Pauses use up the report's unmeasured time, also in the part whose results have expired.
+  const idle = clipSpans(listIdle(rules), period, [...measured, ...excluded]);
+  const gaps = outsideOf(audited, [...measured, ...skipped, ...idle]);
+  const { unknownMs, unmeasuredMs } = report.time;
+  const admittedMs = Math.max(unknownMs + unmeasuredMs - sumSpans(idle), 0);
+  const isGapHidden = sumSpans(gaps) > admittedMs + Math.max(spareDownMs, 0) + TOLERANCE_MS;
+
+  const findings = [
+    ...judgeOutages(trace.outages, -spareDownMs, inIncidents),
+    ...gaps.map((gap) => describeGap(gap, isGapHidden)),
+    ...trace.unconfirmed.map((run) => judgeUnconfirmed(run, input)),
+    ...rules.flatMap((span) => judgeRule(span, pushed.includes(span))),
+  ];
+  const down = [...trace.down, ...proven];
+  return {
+    downMs: sumSpans(clipSpans(down, audited, excluded)),
+    measuredMs: sumSpans(clipSpans(measured, audited, excluded)),
+    unmeasuredMs: sumSpans(outsideOf(audited, [...measured, ...excluded])),
+    unvouchedMs: sumSpans(clipSpans(trace.up, audited, [...trace.vouched, ...down, ...excluded])),
+    votesByRegion: Object.fromEntries([...trace.votes].toSorted(([a], [b]) => (a < b ? -1 : 1))),
+    outsideRegions: [...new Set(rules.flatMap(({ rule }) => votes.listOutside(rule.check)))],
+    findings: findings
+      .map((finding) => ({ ...finding, ...intersection(finding, audited) }))
+      .filter((finding) => lengthOf(finding) > 0),
+  };
+}
+
+/** When the monitor was paused, or did not exist. */
+function listIdle(rules: readonly RuleSpan[]): Span[] {
+  const first = rules[0]?.rule;
+  const createdMs = first?.revision === 1 ? Date.parse(first.since) : 0;
+  return [{ fromMs: 0, toMs: createdMs }, ...listPauses(rules)];
+}
+
+/** Whether the rule confirms the run, with this many rounds to spare. */
+function isConfirmed({ rounds, fromMs, last }: FailureRun, spare: number): boolean {
+  const { policy, intervalMs } = last.rule;
+  // The rule measures between the ends of rounds, and results show their starts.
+  const neededMs = policy.confirmAfterMs + (spare > 0 ? 2 * intervalMs : 0);
+  return rounds >= policy.confirmRounds + spare && last.atMs - fromMs >= neededMs;
+}
+
+const describeRun = ({ rounds, seenBy }: FailureRun): string =>
+  `${rounds === 1 ? '1 check' : `${rounds} checks`} failed in ${[...seenBy].toSorted().join(', ')}`;
+
+function judgeOutages(
+  runs: readonly FailureRun[],
+  uncountedMs: number,
+  incidents: readonly Span[],
+): RecountFinding[] {
+  const isShort = uncountedMs > TOLERANCE_MS;
+  const isExcused = uncountedMs <= total(runs.map((run) => run.interruptedMs)) + TOLERANCE_MS;
+  // A vote that arrives after its round has closed is signed, and rightly not counted.
+  const mayBeLate = uncountedMs <= sumSpans(runs.filter((run) => run.rounds === 1)) + TOLERANCE_MS;
+  return runs.flatMap((run): RecountFinding[] => {
+    const say = (code: RecountFinding['code'], level: RecountFinding['level'], why: string) => [
+      { code, level, fromMs: run.fromMs, toMs: run.toMs, detail: `${describeRun(run)}${why}` },
+    ];
+    const uncounted = ', and the report has too little downtime for all failed checks';
+    if (isConfirmed(run, SPARE_ROUNDS)) {
+      const why = `, and the report has no incident for them${isShort ? ' and too little downtime' : ''}`;
+      return say(isShort ? 'outage.uncounted' : 'outage.no_incident', 'missing', why);
+    }
+    if (!isShort) {
+      const isLeadIn = incidents.some((one) => overlap(one, { ...run, toMs: run.toMs + 1 }) > 0);
+      if (isLeadIn || !isConfirmed(run, 0)) return [];
+      return say('outage.no_incident', 'note', '; that counts as downtime, without an incident');
+    }
+    if (isExcused) {
+      if (run.interruptedMs === 0) return [];
+      return say('outage.uncounted', 'note', '; one may be uncounted, as when a restart loses it');
+    }
+    return isConfirmed(run, 0) && !mayBeLate
+      ? say('outage.uncounted', 'missing', uncounted)
+      : say('outage.uncounted', 'doubt', `${uncounted}; the results may have arrived too late`);
+  });
+}
+
+function describeGap(gap: Span, isHidden: boolean): RecountFinding {
+  const detail = isHidden
+    ? 'no check was decided, and the report has too little unmeasured time for all such stretches'
+    : "no check was decided; the report's totals allow for that";
+  return { ...gap, code: 'time.unmeasured', level: isHidden ? 'missing' : 'note', detail };
+}
+
+/** A region that was not asked looks like one that was lost, unless it signed other results meanwhile. */
+function judgeUnconfirmed(run: FailureRun, { report, wasActive }: RecountInput): RecountFinding {
+  const { fromMs, toMs, last } = run;
+  const drained = report.history.drains
+    .filter(({ from, to }) => overlap(periodIn({ from, to: to ?? report.to }), run) > 0)
+    .map(({ name }) => name);
+  // A region that is lost or comes back is active at one end of the run.
+  const thirdMs = (last.atMs - fromMs) / 3;
+  const middle = { fromMs: fromMs + thirdMs, toMs: last.atMs - thirdMs };
+  const silent = [...run.silent].toSorted();
+  const active = silent.filter((region) => !drained.includes(region) && wasActive(region, middle));
+  const isSuspect = active.length > 0 && isConfirmed(run, 1);
+  const though = isSuspect ? `, although ${active.join(', ')} signed other checks meanwhile` : '';
+  return {
+    fromMs,
+    toMs,
+    code: 'failure.unasked',
+    level: isSuspect ? 'doubt' : 'note',
+    detail: `${describeRun(run)}; never asked, or no answer: ${silent.join(', ')}${though}`,
+  };
+}
+
+function judgeRule({ rule, ...span }: RuleSpan, isPushed: boolean): RecountFinding[] {
+  if (isPushed) {
+    const detail = "the coordinator votes on a heartbeat itself, so there are no agents' results";
+    return [{ ...span, code: 'check.heartbeat', level: 'doubt', detail }];
+  }
+  if (rule.rule !== null || !rule.enabled) return [];
+  const detail = `the rule of revision ${rule.revision} was not logged in time, so the votes were counted under the one that the report states`;
+  return [{ ...span, code: 'rule.unlogged', level: 'doubt', detail }];
+}

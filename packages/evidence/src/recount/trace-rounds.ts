@@ -1,0 +1,105 @@
+/**
+ * Lays judged rounds out in time. Signed results do not show which rounds the coordinator closed, so the outcome is
+ * the most time that can have been up, and the least that was down.
+ */
+import { intersection, lengthOf, type Span } from '../uptime/spans.ts';
+import type { JudgedRound } from './judge-rounds.ts';
+import { appendSpan } from './span-lists.ts';
+
+/** Failing rounds in a row. */
+export interface FailureRun {
+  fromMs: number;
+  toMs: number;
+  rounds: number;
+  last: JudgedRound;
+  readonly seenBy: Set<string>;
+  /** The members without a result in some of the rounds. */
+  readonly silent: Set<string>;
+  /** The longest that a round stood without a confirming one, as when a restart loses it. */
+  interruptedMs: number;
+}
+
+export interface Trace {
+  readonly up: Span[];
+  /** The part of `up` that an agent attests for which the root has vouched. */
+  readonly vouched: Span[];
+  readonly down: Span[];
+  /** A quorum failed. */
+  readonly outages: FailureRun[];
+  /** A region failed, and those without a result could have made it a quorum. */
+  readonly unconfirmed: FailureRun[];
+  /** By region. */
+  readonly votes: Map<string, number>;
+}
+
+/** A scheduled round may come this much of an interval after the last. A confirming one comes sooner. */
+const SCHEDULED_SHARE = 0.8;
+
+/** Runs are made only of the rounds that reach into `open`, which is in order. */
+export function traceRounds(rounds: Iterable<JudgedRound>, open: readonly Span[]): Trace {
+  const trace: Trace = {
+    up: [],
+    vouched: [],
+    down: [],
+    outages: [],
+    unconfirmed: [],
+    votes: new Map(),
+  };
+  let place = 0;
+  let decidedMs = -Infinity;
+  for (const [round, nextMs] of withNextStart(rounds)) {
+    const { atMs: fromMs, expiresMs, verdict, votes } = round;
+    const span = { fromMs, toMs: Math.min(expiresMs, nextMs) };
+    while ((open[place]?.toMs ?? Infinity) <= fromMs) place += 1;
+    const part = intersection(span, open[place] ?? { fromMs, toMs: fromMs });
+    const isOpen = lengthOf(part) > 0;
+    for (const { region } of votes) trace.votes.set(region, (trace.votes.get(region) ?? 0) + 1);
+    if (verdict === 'down') {
+      appendSpan(trace.down, span);
+      if (isOpen) extendRuns(trace.outages, round, part, decidedMs);
+      else decidedMs = fromMs;
+      continue;
+    }
+
+    if (round.isUnconfirmed && isOpen) extendRuns(trace.unconfirmed, round, part, -Infinity);
+    if (verdict !== 'unknown') decidedMs = fromMs;
+    const good = verdict === 'partial' ? votes : votes.filter(({ vote }) => vote === 'up');
+    const held = { fromMs, toMs: expiresMs };
+    if (good.length > 0) appendSpan(trace.up, held);
+    if (good.some(({ isVouched }) => isVouched)) appendSpan(trace.vouched, held);
+  }
+  return trace;
+}
+
+function* withNextStart(rounds: Iterable<JudgedRound>): Generator<[JudgedRound, number]> {
+  let last: JudgedRound | undefined;
+  for (const round of rounds) {
+    if (last !== undefined) yield [last, round.atMs];
+    last = round;
+  }
+  if (last !== undefined) yield [last, Infinity];
+}
+
+/** As in the engine, only a decided round ends a run. So asking one healthy region in between does not split an outage. */
+function extendRuns(runs: FailureRun[], round: JudgedRound, span: Span, decidedMs: number): void {
+  const { silent, votes, rule } = round;
+  let run = runs.at(-1);
+  if (run === undefined || run.last.atMs < decidedMs || run.last.expiresMs < round.atMs) {
+    run = {
+      ...span,
+      rounds: 0,
+      last: round,
+      seenBy: new Set(),
+      silent: new Set(),
+      interruptedMs: 0,
+    };
+    runs.push(run);
+  }
+  run.toMs = span.toMs;
+  run.rounds += 1;
+  run.last = round;
+  for (const region of silent) run.silent.add(region);
+  for (const { vote, region } of votes) if (vote === 'down') run.seenBy.add(region);
+  if (lengthOf(span) >= SCHEDULED_SHARE * rule.intervalMs)
+    run.interruptedMs = Math.max(run.interruptedMs, lengthOf(span));
+}

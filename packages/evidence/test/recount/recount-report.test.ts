@@ -1,0 +1,168 @@
+/** Each script has a word for each round, 30 s apart, and in it a letter for each region: up, down, or `-` for silence. */
+import {
+  formatTimestamp,
+  FUNCTION_OPERATOR,
+  makeUuid7,
+  PRIVATE_OPERATOR,
+  PUSH,
+  type KeyRing,
+  type Result,
+  type RingKey,
+  type UptimeRevision,
+  type Verdict,
+} from '@trustmonitor/protocol';
+import { expect, test } from 'vitest';
+import {
+  accountTime,
+  figureOf,
+  recountReport,
+  SignedVotes,
+  TrustedKeyRing,
+} from '../../src/index.ts';
+import type { RecountInput } from '../../src/index.ts';
+
+const [START, STEP] = [Date.UTC(2026, 0), 30_000];
+const at = (round: number): string => formatTimestamp(START + round * STEP);
+const VERDICTS: Record<string, Verdict> = { u: 'up', d: 'down', '?': 'unknown' };
+const RULE: UptimeRevision = {
+  revision: 1,
+  check: 'check',
+  enabled: true,
+  intervalMs: STEP,
+  regions: ['*'],
+  policy: {
+    quorum: 'majority',
+    confirmRounds: 2,
+    confirmAfterMs: 0,
+    recoverRounds: 2,
+    partialOpens: false,
+  },
+  since: at(0),
+  deletedAt: null,
+  changes: [],
+  rule: 'logged',
+};
+
+type Key = Partial<RingKey> & { readonly region: string; readonly isVouched?: boolean };
+const THREE: Key[] = [{ region: 'ap' }, { region: 'eu' }, { region: 'us' }];
+const OFFICE = { region: 'office', operator: PRIVATE_OPERATOR };
+
+/** `claimed` has the report's verdict for each round. */
+function recount(
+  script: string,
+  claimed: string,
+  { agents = THREE, revisions = [RULE], lateMs = 0 } = {},
+) {
+  const keys = agents.map((key, i) => {
+    const names = { kid: `${i}`, agent: `agent-${i}`, group: key.region, role: 'agent-vote' };
+    return { ...names, revokedAtLogSize: null, isVouched: true, ...key } as Required<Key>;
+  });
+  const votes = new SignedVotes();
+  for (const [n, word] of script.split(' ').entries()) {
+    for (const [i, key] of keys.entries()) {
+      const outcome = VERDICTS[word.charAt(i)];
+      const round = makeUuid7(START + n * STEP, new Uint8Array(10));
+      const result = {
+        v: 1,
+        check: 'check',
+        final: true,
+        round,
+        outcome,
+        startedAt: at(n + lateMs / STEP),
+      };
+      if (outcome !== undefined) votes.add(result as Result, key, i);
+    }
+  }
+  const audited = { fromMs: START, toMs: START + claimed.length * STEP };
+  const spans = claimed.split('').map((letter, n) => {
+    return { fromMs: START + n * STEP, toMs: START + (n + 1) * STEP, verdict: VERDICTS[letter]! };
+  });
+  const time = accountTime(audited, [], spans);
+  const period = { from: at(0), to: at(claimed.length), time, figure: figureOf(time) };
+  const report = { ...period, maintenance: [], history: { revisions, drains: [] } };
+  const document = { version: 1, issuedAt: at(0), keys } as unknown as KeyRing;
+  const found = recountReport({
+    report: report as unknown as RecountInput['report'],
+    ring: new TrustedKeyRing(document, '', { previous: null, signedBy: 'root' }),
+    incidents: [],
+    votes,
+    audited,
+    incomplete: [],
+    wasActive: (region) => region === 'office',
+  });
+  return { ...found, said: found.findings.map(({ level, code }) => `${level} ${code}`) };
+}
+
+test.each([
+  ['a counted brief failure', 'u-- ddd uuu -u-', 'uduu', []],
+  ['one that a restart loses', 'u-- ddd --- -u-', 'uu?u', ['note outage.uncounted']],
+  ['an uncounted outage', 'u-- ddd dd- uuu', 'uuuu', ['missing outage.uncounted']],
+  ['one that is called not measured', 'u-- ddd dd- uuu', 'u??u', ['missing outage.uncounted']],
+  [
+    'one with a healthy region asked in between',
+    'ddu --u ddu --u',
+    'uuuu',
+    ['missing outage.uncounted'],
+  ],
+  ['an outvoted failure', 'duu duu duu', 'uuu', []],
+  [
+    'downtime while the database was away',
+    'u-- --- --- --- u--',
+    'uuddu',
+    ['note time.unmeasured'],
+  ],
+  ['uptime while nobody checked', 'u-- --- --- --- u--', 'uuu?u', ['missing time.unmeasured']],
+])('%s', (_name, script, claimed, said) => {
+  expect(recount(script, claimed).said).toEqual(said);
+});
+
+test('a private region raises no quorum and is not missed, unless the rule names it', () => {
+  const agents = [...THREE, OFFICE];
+  expect(recount('ddu ddu', 'uu', { agents }).said).toEqual(['missing outage.uncounted']);
+  expect(recount('d d d', '???', { agents }).said).toContain('note failure.unasked');
+  const revisions = [{ ...RULE, regions: ['office'] }];
+  expect(recount('---u ---d ---u', 'udu', { agents, revisions })).toMatchObject({
+    said: [],
+    downMs: STEP,
+  });
+});
+
+test('an agent that is not vouched for measures, but cannot displace the vote of one that is', () => {
+  const agents = [{ region: 'eu', isVouched: false }, { region: 'eu' }];
+  expect(recount('u- u- -u', 'uuu', { agents })).toMatchObject({ said: [], unvouchedMs: 2 * STEP });
+  expect(recount('ud ud', 'uu', { agents }).said).toEqual(['missing outage.uncounted']);
+});
+
+test("regions outside a target's network do not outvote the server's own", () => {
+  const agents = [{ region: 'local' }, { region: 'eu' }, { region: 'us' }];
+  expect(recount('udd udd u--', 'uuu', { agents })).toMatchObject({
+    said: [],
+    outsideRegions: ['eu', 'us'],
+  });
+  expect(recount('udd udd uuu', 'uuu', { agents }).said).toEqual(['missing outage.uncounted']);
+});
+
+test('a function is a member only where it votes', () => {
+  const agents = [{ region: 'eu' }, { region: 'lambda', operator: FUNCTION_OPERATOR }];
+  expect(recount('du du d- u-', 'uudu', { agents })).toMatchObject({ said: [], downMs: STEP });
+});
+
+test('each round is counted under the rule of its time, and a pause ends a verdict', () => {
+  const revisions = [
+    RULE,
+    { ...RULE, revision: 2, since: at(1), policy: { ...RULE.policy, quorum: 'any' } },
+    { ...RULE, revision: 3, since: at(2), enabled: false },
+  ];
+  expect(recount('duu duu', 'ud??', { revisions })).toMatchObject({ said: [], downMs: STEP });
+});
+
+test('a check that ran at another time than its round says proves nothing', () => {
+  expect(recount('u u', 'uu', { lateMs: 3_600_000 }).said).toEqual(['missing time.unmeasured']);
+});
+
+test("what rests on the coordinator's word stays open", () => {
+  expect(recount('u u', 'uu', { agents: [PUSH] }).said).toEqual(['doubt check.heartbeat']);
+  expect(recount('u u', 'uu', { revisions: [{ ...RULE, rule: null }] }).said).toEqual([
+    'doubt rule.unlogged',
+  ]);
+});
