@@ -12,6 +12,7 @@ export const WAITING = [
     'coordinators',
     'coordinators-without-database',
     'database',
+    'links',
     'packets',
     'regions',
     'stack-clock',

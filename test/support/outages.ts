@@ -54,12 +54,12 @@ export class Outages {
     );
 
   /** `trustmonitor verify`, as an outsider runs it: a file, a root, and no network. */
-  async verify(bundle: Uint8Array, env = {}): Promise<{ code: number; stderr: string }> {
+  async verify(bundle: Uint8Array, env = {}, cli = CLI): Promise<{ code: number; stderr: string }> {
     const folder = await mkdtemp(join(tmpdir(), 'tm-e2e-bundle-'));
     const file = join(folder, 'bundle.json');
     try {
       await writeFile(file, bundle);
-      const args = [CLI, 'verify', file, '--root', this.#network.rootFile];
+      const args = [cli, 'verify', file, '--root', this.#network.rootFile];
       return await run(process.execPath, args, { env: { PATH: process.env['PATH'], ...env } }).then(
         ({ stderr }) => ({ code: 0, stderr }),
         (error: unknown) => error as { code: number; stderr: string },

@@ -18,6 +18,7 @@ import {
   addressOf,
   asIpv6,
   layWay,
+  moveAddress,
   takeNet,
   within,
   type Net,
@@ -63,12 +64,13 @@ export function withResolver(path: string): string[] {
 
 export class Internet {
   readonly #net: Net;
-  readonly #places: ReadonlyMap<string, Place>;
+  readonly #places: Map<string, Place>;
   readonly #authority = makeAuthority();
   readonly #zone = new Map<string, NameAnswer>();
   readonly #brokenResolvers = new Map<string, NameAnswer>();
+  #moves = 0;
 
-  constructor(net: Net, places: ReadonlyMap<string, Place>) {
+  constructor(net: Net, places: Map<string, Place>) {
     this.#net = net;
     this.#places = places;
   }
@@ -146,6 +148,11 @@ export class Internet {
     return this.#placeOf(region).address;
   }
 
+  /** The address of this machine at which agents find a service. */
+  locate(outside: Outside): string {
+    return addressOf(this.#net.id, outside);
+  }
+
   /** The URL of a server on loopback, as agents reach it. */
   async reach(outside: Outside, url: string): Promise<string> {
     const { hostname: host, port } = new URL(url);
@@ -163,6 +170,35 @@ export class Internet {
       this.#drop(region, `ip daddr ${address}`);
       this.#drop(region, `ip6 daddr ${asIpv6(address)}`);
     }
+  }
+
+  /** Drops the packets of the region's open connections to the server, as a NAT that forgot them. New ones work. */
+  stall(region: string): void {
+    const open = within(
+      this.#placeOf(region).agent,
+      `ss -Htn state established dst ${this.locate('broker')}`,
+    );
+    const ports = [...open.matchAll(/^\d+\s+\d+\s+\S+:(\d+)/gm)].map(([, port]) => port);
+    if (ports.length === 0) throw new Error(`${region} has no connection to the server`);
+    for (const side of ['sport', 'dport']) this.#drop(region, `tcp ${side} { ${ports.join()} }`);
+  }
+
+  /** Drops larger packets without an ICMP error, as a tunnel may: an MTU black hole. */
+  shrink(region: string, mtuBytes: number): void {
+    this.#drop(region, `meta length > ${mtuBytes}`);
+  }
+
+  /** Gives the region a new IPv4 address, as a new lease does. */
+  readdress(region: string): void {
+    this.#places.set(region, moveAddress(this.#net, this.#placeOf(region), this.#moves++));
+  }
+
+  /** Limits the send buffers of the region's new connections, so that little traffic fills them. */
+  limitSendBuffers(region: string, bytes: number): void {
+    within(
+      this.#placeOf(region).agent,
+      `sysctl -qw net.ipv4.tcp_wmem=${bytes}\t${bytes}\t${bytes}`,
+    );
   }
 
   /** The agent keeps its IPv6 route, but nothing comes back. */

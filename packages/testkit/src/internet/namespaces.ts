@@ -21,6 +21,8 @@ export interface Place {
   readonly agent: string;
   readonly router: string;
   readonly address: string;
+  /** The router's addresses towards the agent, and towards this machine. */
+  readonly gateways: { readonly inner: string; readonly outer: string };
 }
 
 /** Why this machine cannot run the simulated network, or null if it can. */
@@ -116,7 +118,19 @@ export async function layWay(net: Net, i: number, roundTripMs: number): Promise<
   if (net.hasIpv6) within(router, 'sysctl -qw net.ipv6.conf.all.forwarding=1');
   within(router, 'nft add table inet tm');
   within(router, 'nft add chain inet tm forward { type filter hook forward priority 0 ; }');
-  return { agent, router, address: ipv4At(2) };
+  return { agent, router, address: ipv4At(2), gateways: { inner: ipv4At(1), outer: ipv4At(6) } };
+}
+
+/** Replaces the IPv4 address of the agent's namespace by the `nth` spare one. Its routes end with the links. */
+export function moveAddress(net: Net, place: Place, nth: number): Place {
+  const { agent, router, gateways } = place;
+  const address = `198.18.${net.id}.${254 - nth}`;
+  within(router, `ip route add ${address}/32 dev inner`);
+  run(`ip route add ${address}/32 via ${gateways.outer}`);
+  within(agent, 'ip -4 addr flush dev home');
+  within(agent, `ip addr add ${address}/32 dev home`);
+  within(agent, `ip route replace default via ${gateways.inner} dev home onlink`);
+  return { ...place, address };
 }
 
 /** Puts `wirefilter` between the router and its link, because not every kernel has netem. Returns the new uplink. */
