@@ -4,14 +4,14 @@ import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 import type { JoinTokenResource, SignInCode } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, expect, test, onTestFinished } from 'vitest';
-import { NOT_IN_CLONE, confirmedDate, releasedProgram } from '../released/program.ts';
+import { afterAll, expect, test } from 'vitest';
+import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { succeed, trustmonitor } from '../support/installed.ts';
@@ -200,27 +200,5 @@ test.skipIf(because(NOT_IN_CLONE, released === null))(
   async () => {
     for (const id of ['printer', 'billing', 'last'])
       expect(await prove(id, released!.cli, [])).toContain(id);
-  },
-);
-
-test.skipIf(because(NOT_IN_CLONE, released === null))(
-  'after a rollback, 0.7.0 leaves the office out too',
-  async () => {
-    await stack.process.end('SIGINT');
-    const stoppedAtMs = Date.now();
-    const env = {
-      ...confirmedDate(),
-      TM_CACHE_DIR: resolve('.cache'),
-      TM_HTTP_ADDR: new URL(stack.url).host,
-    };
-    const older = new TestProcess('0.7.0', released!.cli, env, ['up', '--no-demo', ...DATA]);
-    onTestFinished(async () => void (await older.end('SIGINT')));
-    const round = await until('a round of 0.7.0', async () =>
-      (await api.rounds('billing')).data.find(({ openedAt }) => Date.parse(openedAt) > stoppedAtMs),
-    );
-    expect(round.members.map(({ region }) => region)).toEqual(['local']);
-    expect((await api.call('GET', '/v1/monitors/billing')).body).toMatchObject({
-      regions: expect.arrayContaining(['!office']) as unknown,
-    });
   },
 );

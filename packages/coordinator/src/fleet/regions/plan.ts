@@ -121,7 +121,7 @@ async function requireTeam(db: Queryable, team: string, isPrivate: boolean): Pro
 const listAgents = (ring: TrustedKeyRing, region: string): string[] =>
   ring.voters().flatMap((voter) => (voter.region === region ? voter.agent : []));
 
-/** A private region has some if 0.7.0 has run in between. */
+/** A private region has some if the command line of 0.7.0 has signed the key ring again. */
 const hasWitnesses = (ring: TrustedKeyRing, region: string): boolean =>
   ring.trustedKeysOf('agent-witness').some((key) => key.region === region);
 

@@ -1,7 +1,6 @@
 /** What a change of a region reads and deletes. */
 import { PUSHED_CHECK_TYPES } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { asWritten } from '../../platform/store/revisions.ts';
 import { TEAMS } from '../../platform/store/selectable-table.ts';
 import type { AlikeMonitors } from './effects.ts';
 
@@ -18,7 +17,7 @@ export async function selectAlikeMonitors(db: Queryable): Promise<AlikeMonitors[
       group by 1, 2, 3, 4, 5 order by min(m.id)`,
     [PUSHED_CHECK_TYPES],
   );
-  return rows.map((row) => ({ ...row, regions: asWritten(row.regions) }));
+  return rows;
 }
 
 /** So that it raises no more notices, and a later region of its name inherits nothing. */

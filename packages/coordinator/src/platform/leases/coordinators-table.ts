@@ -66,10 +66,6 @@ export async function forgetDeadCoordinators(db: Queryable): Promise<void> {
   );
 }
 
-export async function markKnowsPrivateRegions(db: Queryable, id: string): Promise<void> {
-  await db.query('update coordinator set knows_private_regions = true where id = $1', [id]);
-}
-
 /** The names of the running coordinators that are older than 0.8.0. */
 export async function selectUnawareOfPrivateRegions(db: Queryable): Promise<string[]> {
   const { rows } = await db.query<{ name: string }>(

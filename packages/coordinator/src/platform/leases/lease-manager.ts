@@ -31,7 +31,6 @@ import {
   evictNamesakes,
   forgetDeadCoordinators,
   shortenStretched,
-  markKnowsPrivateRegions,
   type Registration,
 } from './coordinators-table.ts';
 import type { Database } from '../store/database.ts';
@@ -113,7 +112,6 @@ export class LeaseManager {
     await forgetDeadCoordinators(database);
     await evictNamesakes(database, me);
     const { watched, nextInMs } = await this.#step();
-    await markKnowsPrivateRegions(database, me.id);
     await notify(database, 'lease', me.id);
     this.#job.start(nextInMs);
     await watched;

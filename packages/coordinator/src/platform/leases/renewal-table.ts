@@ -1,4 +1,4 @@
-/** A coordinator's registration and leases, renewed in one call (migration 0183). */
+/** A coordinator's registration and leases, renewed in one call (migrations 0183 and 0208). */
 import type { Queryable } from '../store/database.ts';
 import { callFunction } from '../store/functions.ts';
 import type { BrokerState } from './broker-link.ts';
@@ -31,7 +31,7 @@ export async function renew(
   liveSeconds = ttlSeconds,
   isFlushed = true,
 ): Promise<Renewal> {
-  const rows = await callFunction<RenewalRow>(db, 'renew_leases', {
+  const rows = await callFunction<RenewalRow>(db, 'register_and_renew_leases', {
     coordinator_id: id,
     coordinator_name: name,
     broker_state: broker,

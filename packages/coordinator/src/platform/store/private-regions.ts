@@ -19,7 +19,6 @@ export async function followPrivateRegions(
     await lock(tx, 'monitors');
     if ((await selectNewestVersion(tx)) > version) return;
     await replacePrivateRegions(tx, [...privateRegions]);
-    await updateExclusions(tx);
   });
 }
 
@@ -28,14 +27,6 @@ async function replacePrivateRegions(tx: Queryable, regions: readonly string[]):
     `with gone as (delete from private_region where region <> all($1::text[]))
      insert into private_region (region) select unnest($1::text[]) on conflict do nothing`,
     [regions],
-  );
-}
-
-/** See migration 0208. */
-async function updateExclusions(tx: Queryable): Promise<void> {
-  await tx.query(
-    `update monitor_revision r set regions = exclude_private_regions(r.regions, r.definition -> 'regions')
-       from monitor m where (m.id, m.revision) = (r.monitor, r.revision) and m.deleted_at is null`,
   );
 }
 

@@ -6,7 +6,6 @@ import {
   JUDGEMENT_NAMES,
   isStrictAbout,
   withLenience,
-  PRIVATE_OPERATOR,
   type Monitor,
 } from '@trustmonitor/protocol';
 import { textArray } from './arrays.ts';
@@ -29,15 +28,10 @@ export interface DefinitionRow {
   readonly regions: string[] | null;
 }
 
-/** Without the exclusions of private regions that the database adds for 0.7.0 (migration 0208). */
-export function asWritten(regions: string[]): string[] {
-  return regions.slice(regions.indexOf(`!${PRIVATE_OPERATOR}`) + 1);
-}
-
 /** A judgement that the revision's writer did not know is off. */
 export const readDefinition = ({ definition, judgements, regions }: DefinitionRow): Monitor =>
   withLenience(
-    regions === null ? definition : { ...definition, regions: asWritten(regions) },
+    regions === null ? definition : { ...definition, regions },
     JUDGEMENT_NAMES.filter((name) => !judgements.includes(name)),
   );
 

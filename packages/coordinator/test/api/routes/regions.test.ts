@@ -48,13 +48,9 @@ const plan = async (region: string, body: object) =>
   (await api.call<RegionPlan>('POST', `/v1/regions/${region}/plan`, { body })).body;
 const seenBy = async (as: ApiClient) =>
   (await as.get<List<RegionResource>>('/v1/regions')).data.map(({ region }) => region);
-const readByOlder = async (id: string) =>
-  (
-    await sql.rows<{ regions: unknown }>(
-      'select regions from monitor_revision where monitor = $1 order by revision desc',
-      [id],
-    )
-  )[0]?.regions;
+/** As 0.7.0 does it, for no time. */
+const registerOlder = () =>
+  sql.rows("select from renew_leases('older', 'older', 'there', 0, 0, true)");
 
 test('a plan says how quorums change, and what would be refused', async () => {
   for (const id of ['shop', 'billing', 'strict', ...AT_SITE]) network.voteAll(id, 'up');
@@ -80,7 +76,7 @@ test('a plan says how quorums change, and what would be refused', async () => {
   await sql.rows('update coordinator set knows_private_regions = true');
 });
 
-test('a private region gets only the monitors that name it, also from 0.7.0', async () => {
+test('a private region gets only the monitors that name it, and keeps 0.7.0 from starting', async () => {
   expect(await send('PATCH', 'regions/office', { private: true })).toBe('ok');
   await api.create('billing', { ...SLOW, ...SECRET, ...IT });
   for (const id of AT_SITE) await api.create(id, { ...SLOW, ...IT, regions: ['office'] });
@@ -93,10 +89,7 @@ test('a private region gets only the monitors that name it, also from 0.7.0', as
     'needs its exact name',
   );
 
-  expect(await readByOlder('billing')).toEqual(['!office', '!trustmonitor-private', '*']);
-  expect(await readByOlder('shop')).toEqual(['!office', '!trustmonitor-private', '*', '!ap']);
-  expect(await readByOlder('printer')).toBeNull();
-  expect((await api.monitor('shop')).regions).toEqual(['*', '!ap']);
+  await expect(registerOlder()).rejects.toThrow('private regions');
 });
 
 test('only its team sees and uses it', async () => {
@@ -169,7 +162,7 @@ test('a lost line is one alert, to its team', async () => {
 test('it becomes public again, and is removed once no monitor needs it', async () => {
   expect(await send('PATCH', 'regions/office', { private: false })).toBe('ok');
   expect(await api.get('/v1/regions/office')).not.toHaveProperty('team');
-  expect([await readByOlder('billing'), await readByOlder('shop')]).toEqual([null, ['*', '!ap']]);
+  await registerOlder();
   expect(await plan('office', { action: 'remove' })).toMatchObject({ named: AT_SITE });
   expect(await send('POST', 'regions/office/remove', {})).toMatch('would get no verdict');
   await api.pauseAll();
