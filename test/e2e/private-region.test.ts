@@ -153,7 +153,7 @@ test('its traffic and disk hold nothing of another monitor, whose evidence does 
   billing.fail('all');
   expect(await prove('billing')).not.toContain('office');
   await trustmonitor(['check', `${billing.url}billing`, ...DATA]);
-  await agents.get('office')!.end('SIGKILL');
+  await agents.get('office')!.end('SIGTERM');
   const traffic = Buffer.concat(received.flat()).toString('latin1');
   const files = (
     await readdir(stack.at('office'), { recursive: true, withFileTypes: true })
