@@ -4,14 +4,14 @@ import {
   type AgentResource,
   type RegionHour,
   type RegionResource,
+  type Verdict,
 } from '@trustmonitor/protocol';
 import { gridOf, type Cell } from '../model/bars.ts';
 import { capitalised, plural } from '../model/words.ts';
-import type { Tone } from '../parts/mark.tsx';
 import { countDownEverywhere, findRegionalFailures, type ComparedMonitor } from './differences.ts';
 
 export interface Health {
-  readonly tone: Tone;
+  readonly tone: Verdict | 'paused' | 'pending';
   readonly words: string;
 }
 
