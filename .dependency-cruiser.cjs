@@ -141,7 +141,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^packages/(?!(coordinator|testkit)/)[^/]+/src/',
-        pathNot: '^packages/probes/src/services/postgres\\.ts$',
+        pathNot: '^packages/probes/src/services/postgres/',
       },
       to: { path: '(^|/)node_modules/(@types/)?pg/' },
     },
