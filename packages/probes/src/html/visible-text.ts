@@ -12,6 +12,9 @@ const isHidden = ({ name, attribs }: Element): boolean =>
   (name === 'dialog' && !('open' in attribs)) ||
   /(?:^|;)\s*(?:display\s*:\s*none|visibility\s*:\s*hidden)/i.test(attribs['style'] ?? '');
 
+const isInputButton = ({ name, attribs }: Element): boolean =>
+  name === 'input' && /^(?:submit|button|reset)$/i.test(attribs['type'] ?? '');
+
 export function readVisibleText(root: AnyNode): string {
   let text = '';
   // A page can be nested deeper than the call stack.
@@ -20,6 +23,7 @@ export function readVisibleText(root: AnyNode): string {
     if (node === ' ') text += node;
     else if (isText(node)) text += node.data;
     else if (hasChildren(node) && !(isTag(node) && isHidden(node))) {
+      if (isTag(node) && isInputButton(node)) text += ` ${node.attribs['value'] ?? ''} `;
       const gap = isTag(node) && APART.test(node.name) ? [' ' as const] : [];
       for (const next of [...gap, ...node.children.toReversed(), ...gap]) pending.push(next);
     }

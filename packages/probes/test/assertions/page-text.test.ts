@@ -5,7 +5,8 @@ import { afterAll, expect, test } from 'vitest';
 import { probeAt } from '../support/probing.ts';
 
 const PAGE = `<title>Tab</title><script>onerror = "Failed \\u0026 gone"</script><h1>Smith &amp; Sons</h1><p>We&#39;re sorry,
-  <b>some</b>thing&nbsp;went wrong</p><!-- note --><p hidden>Old</p><p style="display: none">New</p><p>It’s a caf&eacute;`;
+  <b>some</b>thing&nbsp;went wrong</p><!-- note --><p hidden>Old</p><p style="display: none">New</p><p>It’s a caf&eacute;
+  <input type=hidden value=a><input type=submit hidden value=b><input type=submit value="Sign in">`;
 const site = await listen(
   createServer((_, response) => response.setHeader('content-type', 'text/html').end(PAGE)),
 );
@@ -13,7 +14,7 @@ afterAll(() => site.close());
 const url = `http://127.0.0.1:${site.port}/`;
 
 test.each([
-  [`text == "Smith & Sons We're sorry, something went wrong It's a café"`, /^up $/],
+  [`text == "Smith & Sons We're sorry, something went wrong It's a café Sign in"`, /^up $/],
   [`text not contains "We’re sorry"`, /^down expected text not contains .* the text was "Smith/],
   ['text contains "smith"', /^down .* it has "Smith", which differs only by letter case/],
   ['body contains "Smith & Sons"', /^down .*"Smith &amp; Sons", .* escapes: write `text`/],

@@ -1,7 +1,7 @@
 /** Whether a Redis server that answers would serve an application. Nothing is written to find out. */
 import type { Impairment } from '../health.ts';
 import type { Wire } from '../wire.ts';
-import { ask } from './resp.ts';
+import { ask, askSetting } from './resp.ts';
 
 /** The key need not exist. */
 export const TRIAL_READ = ['GET', 'trustmonitor:probe'];
@@ -33,10 +33,17 @@ export async function findImpairment(wire: Wire): Promise<Impairment | null> {
   if (lost.length > 0) return { words: `this Sentinel has lost the master of ${lost.join(', ')}` };
   if (info.get('role') !== 'master') return null;
   if (isFull(info)) return { words: 'it has reached maxmemory, and refuses writes (OOM)' };
-  if (info.get('min_slaves_good_slaves') === '0')
-    return { words: 'it has no good replica, and refuses writes (NOREPLICAS)' };
+  if (await lacksReplicas(wire, info))
+    return { words: 'it has too few good replicas, and refuses writes (NOREPLICAS)' };
   const saves = [info.get('rdb_last_bgsave_status'), info.get('aof_last_write_status')];
   return saves.includes('err') ? CANNOT_SAVE : null;
+}
+
+/** INFO counts the good ones only if some are needed, and does not say how many are. */
+async function lacksReplicas(wire: Wire, info: ReadonlyMap<string, string>): Promise<boolean> {
+  const good = info.get('min_slaves_good_slaves');
+  if (good === undefined) return false;
+  return good === '0' || Number(good) < Number(await askSetting(wire, 'min-replicas-to-write'));
 }
 
 /** A cache that evicts is at its limit all the time. */

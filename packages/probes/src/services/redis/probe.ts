@@ -40,10 +40,11 @@ async function talk(visit: Visit, endpoint: Endpoint, redirects: string[]): Prom
   return talk({ ...visit, profile: named }, moved, [...redirects, kind]);
 }
 
-/** A user may lack the right to PING, and a server that cannot save refuses it. Both can still read. */
+/** PING may be forbidden or renamed, and a server that cannot save refuses it. Reads can still work. */
 async function ping(wire: Wire, { run }: Visit): Promise<Reply> {
   const reply = await ask(wire, ['PING']);
-  if ('value' in reply || !/^(?:NOPERM|MISCONF)\b/.test(reply.error)) return reply;
+  if ('value' in reply || !/^(?:NOPERM|MISCONF|ERR unknown command)\b/.test(reply.error))
+    return reply;
   if (reply.error.startsWith('MISCONF')) judgeHealth(run, CANNOT_SAVE);
   const read = await ask(wire, TRIAL_READ);
   if ('value' in read || /^(?:MOVED|ASK)\b/.test(read.error)) return { value: Buffer.from('PONG') };

@@ -1,4 +1,4 @@
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { closedPort, freePort } from '@trustmonitor/testkit/targets';
 import { openServers, startMongod } from '../real-services.ts';
@@ -41,7 +41,7 @@ export const STORE_SUBJECTS: readonly Subject[] = [
     type: 'redis',
     programs: ['redis-cli', 'redis-check-rdb'],
     async rows() {
-      const { port, folder } = await startRedis(USERS);
+      const { port, folder } = await startRedis(`${USERS}\nrepl-diskless-sync-delay 0`);
       await row('healthy', 'up', redis(port));
       await latencyRow(port, redis);
       await row('a user who may only read', 'up', redis(port, 'reader:horse@'));
@@ -53,13 +53,19 @@ export const STORE_SUBJECTS: readonly Subject[] = [
       await row('out of memory', 'warns', redis(port), { words: /OOM/ });
       await administer(cli(port, 'config set maxmemory 0 min-replicas-to-write 1'));
       await row('without replicas', 'warns', redis(port), { words: /NOREPLICAS/ });
+      await startRedis(`replicaof 127.0.0.1 ${port}`);
+      await row('with enough replicas', 'up', redis(port));
+      await administer(cli(port, 'config set min-replicas-to-write 2'));
+      await row('with too few replicas', 'warns', redis(port), { words: /NOREPLICAS/ });
       await administer(cli(port, `replicaof 127.0.0.1 ${await closedPort()}`));
       await row('a replica without its master', 'warns', redis(port), { words: /lost its master/ });
       await administer(cli(port, 'config set replica-serve-stale-data no min-replicas-to-write 0'));
       await row('the same, serving nothing stale', 'down', redis(port), { words: /MASTERDOWN/ });
+      rmSync(join(folder, 'dump.rdb'), { force: true });
       mkdirSync(join(folder, 'dump.rdb'));
       await administer(`${cli(port, 'replicaof no one')} && ${cli(port, 'bgsave')}`);
       await row('unable to save', 'warns', redis(port), { words: /MISCONF/ });
+      await row('without PING', 'up', redis((await startRedis('rename-command PING ""')).port));
     },
   },
   {
