@@ -53,7 +53,7 @@ function addCommand({ settings, terminal }: Context): Command {
       } = options;
       const { labels } = selectorOf({ monitor: [], group: [], label });
       const body = {
-        ...targetFrom(target),
+        ...targetFrom(target, (line) => terminal.say(line)),
         id,
         name,
         interval,

@@ -6,6 +6,7 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import { Value } from 'typebox/value';
 import { expect, test } from 'vitest';
 import { testNetwork } from '../../../../coordinator/test/support/network.ts';
+import { CheckPrinter } from '../../../src/commands/monitors/check/print.ts';
 import { EXIT } from '../../../src/platform/exit.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
@@ -25,8 +26,19 @@ test('a check runs on this machine, and is suggested without a server', async ()
     .map((line) => JSON.parse(line));
   expect(events.filter((event) => !Value.Check(CheckEvent, event))).toEqual([]);
   expect([up.code, events[1].result.response.status]).toEqual([EXIT.ok, 200]);
+  events[1].result.response.icmp = { sent: 10, received: 5 };
+  const printer = new CheckPrinter((_colour, text) => text, false);
+  expect(printer.render(events[1])).toContain('5 of 10 packets returned');
   expect((await tm(['check', url, '--local', '--assert', 'status == 204'])).code).toBe(EXIT.failed);
   expect((await tm(['check', url, '--local', '--from', 'eu'])).code).toBe(EXIT.usage);
+});
+
+test('a check names the parts of an address that it does not use', async () => {
+  const { host } = new URL(url);
+  const { stderr } = await tm(['check', `tcp://me:horse@${host}/a?b`, '--local']);
+  expect(stderr).toContain('Left out of the address: the login, the path, the query.');
+  expect(stderr).not.toContain('horse');
+  expect((await tm(['check', `tcp://${host}/`, '--local'])).stderr).not.toContain('Left out');
 });
 
 test('a file is checked whole, and fails if one monitor does', async () => {
@@ -39,6 +51,7 @@ test('a file is checked whole, and fails if one monitor does', async () => {
   await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors }));
   const { code, stdout, stderr } = await tm(['check', '--file', file, '--local']);
   expect([code, stdout.match(/^\w+(?=:)/gm)], stderr).toEqual([EXIT.failed, ['down', 'up']]);
+  expect(stdout).toMatch(/^closed\nlocal +down[^]*\nopen\nlocal +up/);
   expect(stderr).toContain('not probed: job');
   expect((await tm(['check', '--file', file, '--local', 'open'])).code).toBe(EXIT.ok);
 });

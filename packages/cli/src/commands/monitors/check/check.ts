@@ -20,6 +20,7 @@ import {
   regionFiltersFrom,
   requireRegions,
   targetFrom,
+  type ListedCheck,
   type RegionFilter,
 } from './target.ts';
 
@@ -88,18 +89,19 @@ export function command(context: Context): Command {
     .action(async (url: string | undefined, options: Options) => {
       const targets = await listTargets(url, options, context);
       const filters = regionFiltersFrom(options.from);
-      const bodies = targets.map((target): CheckInput => ({
+      const withOptions = (target: CheckInput): CheckInput => ({
         ...target,
         ...(filters.length === 0 ? {} : { regions: filters.flatMap(({ patterns }) => patterns) }),
         ...(options.timeout === undefined ? {} : { timeout: options.timeout }),
         ...(options.assert.length === 0 ? {} : { assertions: [...options.assert] }),
         ...(options.quorum === undefined ? {} : { quorum: options.quorum }),
-      }));
+      });
       const checker = await (options.local === true
         ? openLocal(context)
         : openRemote(options, context));
-      for (const body of bodies) {
-        const code = await follow(checker, body, filters, options, context);
+      for (const { body, heading } of targets) {
+        if (heading !== undefined && options.json !== true) context.terminal.print(heading);
+        const code = await follow(checker, withOptions(body), filters, options, context);
         if (code !== EXIT.ok && context.exitCode !== EXIT.failed) context.exitCode = code;
       }
     });
@@ -131,9 +133,9 @@ async function listTargets(
   url: string | undefined,
   { file, local = false }: Options,
   context: Context,
-): Promise<CheckInput[]> {
+): Promise<ListedCheck[]> {
   if (file !== undefined) return checksFrom(file, { id: url, takesAll: local }, context);
-  if (url !== undefined) return [targetFrom(url)];
+  if (url !== undefined) return [{ body: targetFrom(url, (line) => context.terminal.say(line)) }];
   throw new TrustMonitorError('input.malformed', 'no target was given', {
     hint: 'write a URL, or --file with a monitors file',
   });

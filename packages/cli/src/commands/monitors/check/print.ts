@@ -93,6 +93,7 @@ function describeResult({ response, failure }: Result): string {
   const parts = [
     String(response?.status ?? ''),
     response?.address ?? '',
+    response?.icmp ? `${response.icmp.received} of ${response.icmp.sent} packets returned` : '',
     failure === null ? '' : `${failure.class}: ${failure.detail}`,
   ];
   return parts.filter((part) => part !== '').join('  ');

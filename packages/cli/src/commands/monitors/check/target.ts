@@ -21,8 +21,8 @@ const EXAMPLES =
 
 type Target = Pick<CheckInput, 'type' | 'url' | 'host' | 'port'>;
 
-/** A bare host name means https. Throws `input.malformed`. */
-export function targetFrom(text: string): Target {
+/** A bare host name means https. `say` hears of parts that the check has no use for. Throws `input.malformed`. */
+export function targetFrom(text: string, say?: (line: string) => void): Target {
   // The server reads a connection string, which need not be a valid URL.
   const service = serviceTypeOf(text);
   if (service !== undefined) return { type: service, url: text };
@@ -36,6 +36,16 @@ export function targetFrom(text: string): Target {
   if (kind === undefined) throw unreadable(text);
   const type = kind.type === DEFAULT_CHECK_TYPE ? {} : { type: kind.type };
   if (kind.target?.field === 'url') return { ...type, url: full };
+  const unused = Object.entries({
+    login: url.username + url.password,
+    path: url.pathname.slice(1),
+    query: url.search,
+  }).flatMap(([part, written]) => (written === '' ? [] : [`the ${part}`]));
+  if (unused.length > 0) {
+    say?.(
+      `Left out of the address: ${unused.join(', ')}. Only ${scheme}://${url.host} is checked; write its options in a monitors file.`,
+    );
+  }
   return { ...type, host: url.hostname, ...(url.port === '' ? {} : { port: Number(url.port) }) };
 }
 
@@ -68,12 +78,18 @@ export function requireRegions(filters: readonly RegionFilter[], members: readon
   });
 }
 
+export interface ListedCheck {
+  readonly body: CheckInput;
+  /** The monitor's id, when a whole file is checked. */
+  readonly heading?: string;
+}
+
 /** Turns monitors of a file into one-off checks: the one with the `id`, or else all that an agent would run. */
 export async function checksFrom(
   path: string,
   { id, takesAll }: { readonly id: string | undefined; readonly takesAll: boolean },
   context: Context,
-): Promise<CheckInput[]> {
+): Promise<ListedCheck[]> {
   const { monitors, defaults } = (await loadOrReport(path, context)).body;
   const named = monitors.map((monitor) => ({ id: monitorIdOf(monitor), monitor }));
   const probed = named.filter(
@@ -83,7 +99,7 @@ export async function checksFrom(
     const others = named.filter((one) => !probed.includes(one)).map((one) => one.id);
     if (others.length > 0)
       context.terminal.say(`Left out, as paused or not probed: ${others.join(', ')}`);
-    return probed.map(({ monitor }) => testRunOf(monitor, defaults));
+    return probed.map((one) => ({ body: testRunOf(one.monitor, defaults), heading: one.id }));
   }
   const found = id === undefined ? named : named.filter((one) => one.id === id);
   const [first, second] = found;
@@ -95,5 +111,5 @@ export async function checksFrom(
       hint: `name one of them: ${named.map((one) => one.id).join(', ')}`,
     });
   }
-  return [testRunOf(first.monitor, defaults)];
+  return [{ body: testRunOf(first.monitor, defaults) }];
 }
