@@ -14,6 +14,9 @@ export interface AdmittedJob extends Job {
  */
 export const OVERTIME_MS = 500;
 
+/** A phase of a round outlasts its jobs by a second, and a coordinator may end it late. */
+const PHASE_SLACK_MS = 5_000;
+
 /** Why a job was dropped. Nothing is reported: the coordinator takes silence as an abstention. */
 export type Refusal =
   | 'foreign_network'
@@ -45,8 +48,11 @@ export function admit(job: Job, context: AdmissionContext): Admission {
   if (!(remainingMs > 0)) return refused('expired');
   if (!context.checks.matches(job)) return refused('digest_mismatch');
   const deadlineAt = context.now + remainingMs;
+  // The round's next phase asks a silent region again, with a later deadline. Only one result would be stored, and an
+  // audit would take the other for withheld.
+  const repeatsUntil = deadlineAt + job.expiresInMs + PHASE_SLACK_MS;
   // Last, so that a bad job cannot use up the round of a good one.
-  if (!context.seen.add(job.round, deadlineAt, context.now)) return refused('repeated');
+  if (!context.seen.add(job.round, repeatsUntil, context.now)) return refused('repeated');
   // V8 makes a new hidden class each time that a field is added after a spread.
   return { admitted: true, job: Object.assign({}, job, { deadlineAt }) };
 }

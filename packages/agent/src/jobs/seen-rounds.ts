@@ -5,7 +5,7 @@ export type SeenRounds = ReturnType<typeof createSeenRounds>;
 /** Bounds memory whatever deadlines a sender claims: 40 MB, or 2,000 jobs a second for 100 s. */
 const MAX_ROUNDS = 200_000;
 
-/** Rounds are kept until their deadline, after which the job is refused as expired. */
+/** Rounds are kept until a repeated job would be refused as expired. */
 export function createSeenRounds() {
   const deadlines = new Map<string, number>();
 

@@ -9,8 +9,10 @@ import {
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { admit } from '../../src/jobs/admit.ts';
 import { Drained } from '../../src/jobs/drained.ts';
 import { createKnownChecks } from '../../src/jobs/known-checks.ts';
+import { createSeenRounds } from '../../src/jobs/seen-rounds.ts';
 import { httpCheck, logTo, startNetwork, type LogLine, type TestNetwork } from '../kit/network.ts';
 import { startTarget, type Target } from '../kit/target.ts';
 
@@ -213,6 +215,21 @@ describe('refused, without a probe or a result:', () => {
     await handled();
     expect(network.coordinator.resultsOf(job.round)).toEqual([]);
     expect(lines.map(({ refusal }) => refusal)).toContain('foreign_region');
+  });
+
+  test("a job that the round's next phase repeats after the first deadline", () => {
+    const job = network.job(check());
+    const context = {
+      network: job.network,
+      region: job.region,
+      seen: createSeenRounds(),
+      checks: createKnownChecks(),
+      coordinatorNow: null,
+    };
+    expect(admit(job, { ...context, now: 0 }).admitted).toBe(true);
+    const later = { ...context, now: 2 * job.expiresInMs };
+    expect(admit(network.job(check()), later).admitted).toBe(true);
+    expect(admit(job, later)).toEqual({ admitted: false, refusal: 'repeated' });
   });
 
   test('a repeated job', async () => {
