@@ -129,7 +129,7 @@ function judgeOutages(
   incidents: readonly Span[],
 ): RecountFinding[] {
   const isShort = uncountedMs > TOLERANCE_MS;
-  const isExcused = uncountedMs <= total(runs.map((run) => run.interruptedMs)) + TOLERANCE_MS;
+  const isExcused = uncountedMs <= total(runs.map((run) => run.excusedMs)) + TOLERANCE_MS;
   // A vote that arrives after its round has closed is signed, and rightly not counted.
   const mayBeLate = uncountedMs <= sumSpans(runs.filter((run) => run.rounds === 1)) + TOLERANCE_MS;
   return runs.flatMap((run): RecountFinding[] => {
@@ -147,8 +147,11 @@ function judgeOutages(
       return say('outage.no_incident', 'note', '; that counts as downtime, without an incident');
     }
     if (isExcused) {
-      if (run.interruptedMs === 0) return [];
-      return say('outage.uncounted', 'note', '; one may be uncounted, as when a restart loses it');
+      if (run.excusedMs === 0) return [];
+      const why = run.isAhead
+        ? '; a confirmation that is asked in advance counts only if it is needed'
+        : '; one may be uncounted, as when a restart loses it';
+      return say('outage.uncounted', 'note', why);
     }
     return isConfirmed(run, 0) && !mayBeLate
       ? say('outage.uncounted', 'missing', uncounted)

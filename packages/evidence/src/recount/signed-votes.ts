@@ -20,6 +20,8 @@ export interface SignedVote {
   readonly vote: Vote;
   /** How many steps passed before a failure. */
   readonly step?: number;
+  /** Checked before its round's time. The engine drops such a round if it needs no confirmation after all. */
+  readonly isAhead: boolean;
   readonly isBlocked: boolean;
   readonly isVouched: boolean;
   readonly isFunction: boolean;
@@ -34,6 +36,8 @@ export interface VotedRound {
 
 /** A round asks one region, another if that abstains, and then the rest. */
 const PHASES = 3;
+/** A smaller lead may be the error of a clock. */
+const AHEAD_MS = 1_000;
 
 export class SignedVotes {
   readonly #distinct = new Map<string, SignedVote>();
@@ -50,8 +54,9 @@ export class SignedVotes {
     const longestMs = result.v === 1 ? 0 : PHASES * result.timeoutMs;
     if (isPush(key)) this.#pushedChecks.add(check);
     if (!result.final || isPush(key) || agent === null || region === null || group === null) return;
+    const startedMs = parseTimestamp(result.startedAt);
     // The coordinator chooses the id, and could otherwise have a bad hour checked in a good one.
-    if (!isFresh(parseTimestamp(result.startedAt), atMs, atMs + longestMs)) return;
+    if (!isFresh(startedMs, atMs, atMs + longestMs)) return;
     const steps = result.v === 1 || outcome !== 'down' ? undefined : result.steps;
     const vote: SignedVote = {
       agent,
@@ -60,6 +65,7 @@ export class SignedVotes {
       check,
       vote: outcome,
       ...(steps && { step: steps.filter((one) => one.outcome === 'up').length }),
+      isAhead: startedMs < atMs - AHEAD_MS,
       isBlocked: result.failure?.class === 'blocked_target',
       isVouched,
       isFunction: isFunction(key),

@@ -15,8 +15,10 @@ export interface FailureRun {
   readonly seenBy: Set<string>;
   /** The members without a result in some of the rounds. */
   readonly silent: Set<string>;
-  /** The longest that a round stood without a confirming one, as when a restart loses it. */
-  interruptedMs: number;
+  /** Whether all rounds were asked ahead, so that none may ever have opened. */
+  isAhead: boolean;
+  /** The time of one check that may rightly be uncounted: a restart lost it, or it was asked ahead and dropped. */
+  excusedMs: number;
 }
 
 export interface Trace {
@@ -91,7 +93,8 @@ function extendRuns(runs: FailureRun[], round: JudgedRound, span: Span, decidedM
       last: round,
       seenBy: new Set(),
       silent: new Set(),
-      interruptedMs: 0,
+      isAhead: true,
+      excusedMs: 0,
     };
     runs.push(run);
   }
@@ -101,5 +104,8 @@ function extendRuns(runs: FailureRun[], round: JudgedRound, span: Span, decidedM
   for (const region of silent) run.silent.add(region);
   for (const { vote, region } of votes) if (vote === 'down') run.seenBy.add(region);
   if (lengthOf(span) >= SCHEDULED_SHARE * rule.intervalMs)
-    run.interruptedMs = Math.max(run.interruptedMs, lengthOf(span));
+    run.excusedMs = Math.max(run.excusedMs, lengthOf(span));
+  run.isAhead &&= votes.some(({ isAhead }) => isAhead);
+  if (run.isAhead)
+    run.excusedMs = Math.max(run.excusedMs, Math.min(lengthOf(run), rule.intervalMs));
 }

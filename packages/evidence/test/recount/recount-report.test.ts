@@ -116,6 +116,15 @@ test.each([
   expect(recount(script, claimed).said).toEqual(said);
 });
 
+test('confirmations that were asked ahead may be dropped, for one interval at most', () => {
+  const revisions = [{ ...RULE, intervalMs: 3 * STEP }];
+  const ahead = { revisions, lateMs: -STEP / 4 };
+  const [note, missing] = [['note outage.uncounted'], ['missing outage.uncounted']];
+  expect(recount('uu- dd- dd- uu-', 'uuuu', ahead).said).toEqual(note);
+  expect(recount('uu- dd- dd- uu-', 'uuuu', { revisions }).said).toEqual(missing);
+  expect(recount('uu- dd- dd- dd- dd- uu-', 'uuuuuu', ahead).said).toEqual(missing);
+});
+
 test('a private region raises no quorum and is not missed, unless the rule names it', () => {
   const agents = [...THREE, OFFICE];
   expect(recount('ddu ddu', 'uu', { agents }).said).toEqual(['missing outage.uncounted']);
