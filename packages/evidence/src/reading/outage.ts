@@ -24,7 +24,7 @@ export interface Outage {
   readonly confirmed: string;
   /** The regions that signed a failure. */
   readonly seenBy: readonly string[];
-  /** What most of them saw. */
+  /** What they saw, with the regions' names if they differ. */
   readonly reason: string;
   readonly regions: readonly {
     readonly region: string;
@@ -37,8 +37,6 @@ export interface Outage {
 export function describeOutage(story: Story): Outage {
   const { incident, headline, beganAtMs, endedAtMs, phases, regions } = story;
   const failed = regions.filter(({ beginning }) => beginning?.vote === 'down');
-  const reasons = failed.map(({ beginning }) => beginning?.seen ?? '');
-  const count = (reason: string): number => reasons.filter((one) => one === reason).length;
   return {
     incident,
     headline,
@@ -48,7 +46,7 @@ export function describeOutage(story: Story): Outage {
     partialMs: timeIn(phases, 'partial'),
     ...describeTimes(story),
     seenBy: failed.map(({ region }) => region),
-    reason: reasons.toSorted((a, b) => count(b) - count(a))[0] ?? 'not in this file',
+    reason: describeReasons(failed),
     regions: regions.map(({ region, group, beginning, end }) => ({
       region,
       group,
@@ -56,6 +54,20 @@ export function describeOutage(story: Story): Outage {
       end,
     })),
   };
+}
+
+/** The most common first. */
+function describeReasons(failed: Story['regions']): string {
+  const regionsBy = new Map<string, string[]>();
+  for (const { region, beginning } of failed) {
+    const seen = beginning?.seen ?? '';
+    regionsBy.set(seen, [...(regionsBy.get(seen) ?? []), region]);
+  }
+  if (regionsBy.size <= 1) return failed[0]?.beginning?.seen ?? 'not in this file';
+  return [...regionsBy]
+    .toSorted(([, a], [, b]) => b.length - a.length)
+    .map(([seen, regions]) => `${seen} (${regions.join(', ')})`)
+    .join('; ');
 }
 
 function describeTimes(story: Story): Pick<Outage, 'period' | 'confirmed'> {

@@ -1,7 +1,14 @@
 /** When an outage began and ended is bounded by agents and witnesses, in every format. */
 import { describe, expect, it } from 'vitest';
 import type { Bundle } from '@trustmonitor/protocol';
-import { corrected, decodeUtf8, storyOf, verifyBundle, verifyReport } from '@trustmonitor/evidence';
+import {
+  corrected,
+  decodeUtf8,
+  describeOutage,
+  storyOf,
+  verifyBundle,
+  verifyReport,
+} from '@trustmonitor/evidence';
 import { nodeVerifier as verifier } from '@trustmonitor/evidence/node';
 import { failedCheck } from '../fixture/failed.ts';
 import { FixtureAgents, POLICY, type FixtureStep } from '../fixture/incident.ts';
@@ -187,4 +194,14 @@ it.each([
     outage.step('resolve', [outage.round('up', endedAtMs), outage.round('up', RESOLVED - 400)]),
   ]);
   expect(storyOf(bundle, verified.bounded)).toMatchObject({ beganAtMs: T0, endedAtMs, happened });
+});
+
+it("does not put one region's reason into the mouth of another", () => {
+  const story = storyOf(play((outage) => [outage.open()]).bundle);
+  const regions = Object.entries({ ap: 'reset', eu: '503', us: '503' }).map(([region, seen]) => ({
+    ...story.regions[0]!,
+    region,
+    beginning: { at: at(T0), vote: 'down' as const, seen },
+  }));
+  expect(describeOutage({ ...story, regions }).reason).toBe('503 (eu, us); reset (ap)');
 });
