@@ -64,16 +64,22 @@ export function judgeAll(
 ): Health {
   if (regions.length === 0) return { tone: 'pending', words: 'No regions yet' };
   const failing = new Set(findRegionalFailures(monitors).flatMap((one) => one.regions));
-  if (failing.size > 0) return { tone: 'partial', words: `Down from ${nameRegions([...failing])}` };
   const down = countDownEverywhere(monitors);
-  if (down > 0)
-    return { tone: 'down', words: `${plural(down, 'monitor')} down, and no region disagrees` };
-  const unwell = regions.filter((one) => !['up', 'paused'].includes(judgeRegion(one, agents).tone));
-  if (unwell.length === 0) return { tone: 'up', words: 'All regions are healthy' };
-  return {
-    tone: 'degraded',
-    words: `Agent problems in ${nameRegions(unwell.map(({ region }) => region))}`,
-  };
+  const unwell = regions
+    .filter((one) => !['up', 'paused'].includes(judgeRegion(one, agents).tone))
+    .map(({ region }) => region);
+  const problems: Health[] = [];
+  if (down > 0) {
+    const where = failing.size > 0 ? ' everywhere' : ', and no region disagrees';
+    problems.push({ tone: 'down', words: `${plural(down, 'monitor')} down${where}` });
+  }
+  if (failing.size > 0)
+    problems.push({ tone: 'partial', words: `Down from ${nameRegions([...failing])}` });
+  if (unwell.length > 0)
+    problems.push({ tone: 'degraded', words: `Agent problems in ${nameRegions(unwell)}` });
+  const [worst] = problems;
+  if (worst === undefined) return { tone: 'up', words: 'All regions are healthy' };
+  return { tone: worst.tone, words: problems.map(({ words }) => words).join(' · ') };
 }
 
 /** For a monitor that names no regions and no quorum. Regions at one provider have one vote. */

@@ -60,13 +60,24 @@ test('differences come first, and monitors that fail alike stay together', () =>
 test('the headline tells the targets’ faults from the agents’', () => {
   const shortages = [{ kind: 'resolver', detail: '' }];
   const agents = [{ region: 'eu', state: 'alive', drain: null, shortages } as AgentResource];
-  const headline = (...all: ComparedMonitor[]) => judgeAll(THREE, agents, all).words;
+  const headline = (...all: ComparedMonitor[]) => judgeAll(THREE, [], all).words;
   expect(judgeRegion(region('eu'), agents).words).toBe('Its resolver fails');
-  expect(headline(monitor('a', 'up', 'unknown', 'up'))).toBe('Agent problems in eu');
+  expect(judgeAll(THREE, agents, [monitor('a', 'up', 'unknown', 'up')]).words).toBe(
+    'Agent problems in eu',
+  );
   expect(headline(monitor('a', 'down', 'up', 'down'))).toBe('Down from ap and us');
   const everywhere = monitor('a', 'down', 'unknown', 'down');
   expect(findRegionalFailures([everywhere])).toEqual([]);
   expect(headline(everywhere)).toBe('1 monitor down, and no region disagrees');
+});
+
+test('no problem hides another in the headline, and the worst comes first', () => {
+  const regions = [...THREE, region('office', { private: true, alive: 0 })];
+  const monitors = [monitor('a', 'down', 'up', 'up'), monitor('b', 'down', 'down', 'down')];
+  expect(judgeAll(regions, [], monitors)).toEqual({
+    tone: 'down',
+    words: '1 monitor down everywhere · Down from ap · Agent problems in office',
+  });
 });
 
 test.each([

@@ -20,7 +20,7 @@ const RegionHour = Strict({
   at: Timestamp,
   up: Count,
   down: Count,
-  /** Those of `down` whose monitor passed every check of another region. */
+  /** Those of `down` that are matched by further passes in a region that saw no failure. */
   differing: Count,
   abstain: Count,
 });

@@ -100,9 +100,9 @@ async function* readLast(
 /** `rows` are those of one monitor. */
 function addToHours(hours: Map<string, RegionHour>, rows: readonly RegionRow[]): void {
   for (const [hourMs, own] of grouped(rows, ({ atMs }) => atMs - (atMs % HOUR_MS))) {
-    const failing = new Set(own.flatMap(({ region, down }) => (down > 0 ? region : [])));
-    const isUpElsewhere = own.some(({ region, up }) => up > 0 && !failing.has(region));
-    for (const { region, up, down, abstain } of own) {
+    const seen = [...byRegion(own)].map(([region, some]) => ({ ...addRegions(some), region }));
+    const upElsewhere = Math.max(0, ...seen.map(({ up, down }) => (down === 0 ? up : 0)));
+    for (const { region, up, down, abstain } of seen) {
       const key = `${region} ${hourMs}`;
       const sum = hours.get(key) ?? {
         region,
@@ -116,7 +116,8 @@ function addToHours(hours: Map<string, RegionHour>, rows: readonly RegionRow[]):
       sum.up += up;
       sum.down += down;
       sum.abstain += abstain;
-      if (isUpElsewhere) sum.differing += down;
+      // Only further passes contradict a failure: a region that was offline saw none either.
+      sum.differing += Math.min(down, Math.max(0, upElsewhere - up));
     }
   }
 }

@@ -1,6 +1,7 @@
 /** A result that arrives hours late changes its own minute, and no other. */
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
+import { compareDay } from '../../../src/history/comparison/past.ts';
 import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
 import { packDue } from '../../../src/history/rollups/pack-rounds.ts';
@@ -92,3 +93,42 @@ test('durations whose sum fits no column do not stop rollups', async () => {
     await sql.rows('select up::int from rollup_day where at = $1', [new Date(fromMs)]),
   ).toEqual([{ up: 1_100 }]);
 });
+
+const voteOf = (region: string, round: string, isUp: boolean) =>
+  resultOf({ round, region, agent: `${region}-1`, outcome: isUp ? 'up' : 'down' });
+
+test.each([
+  { office: 'offline', day: 30, passes: 4, differing: 0 },
+  { office: 'up', day: 40, passes: 10, differing: 6 },
+])(
+  'the failures that differ from an office that is $office',
+  async ({ day, passes, differing }) => {
+    const fromMs = T0 + day * DAY_MS;
+    const rounds = Array.from({ length: 10 }, (_, i) => roundAt(fromMs + i * MINUTE_MS));
+    await insertRounds(database, rounds);
+    const rows = [
+      ...rounds.map(({ id }, i) => voteOf('eu', id, i < 4)),
+      ...rounds.slice(0, passes).map(({ id }) => voteOf('office', id, true)),
+    ].map((result) => ({
+      result,
+      leaf: JSON.stringify(result),
+      batch: 'ab',
+      index: 0,
+      counted: true,
+    }));
+    await insertResults(database, rows);
+    const nowMs = fromMs + HOUR_MS / 2;
+    await rollUp(database, KEEP, nowMs);
+    const monitor = { monitor: 'checkout', name: 'Checkout', intervalMs: MINUTE_MS, regions: [] };
+    const { hours } = await compareDay(
+      database,
+      [{ ...monitor, verdict: 'down', state: null }],
+      nowMs,
+    );
+    expect(hours?.find(({ region }) => region === 'eu')).toMatchObject({
+      up: 4,
+      down: 6,
+      differing,
+    });
+  },
+);
