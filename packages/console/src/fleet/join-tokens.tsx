@@ -91,9 +91,7 @@ export function JoinTokens({ tokens, onRevoked }: ListProps) {
               <ActionButton
                 className="danger"
                 confirm={`Revoke this token?${reusable ? ' Its agents will stop.' : ''}`}
-                work={() =>
-                  remove(route('/v1/agents/join-tokens/{id}', { id })).then(() => onRevoked(id))
-                }
+                work={() => remove(route('/v1/join-tokens/{id}', { id })).then(() => onRevoked(id))}
               >
                 Revoke token
               </ActionButton>

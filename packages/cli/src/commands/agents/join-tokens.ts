@@ -102,7 +102,7 @@ export function tokensCommand(context: Context): Command {
     .argument('<id>', 'its ID in the list')
     .action(async (id: string, _own: unknown, command: Command) => {
       const api = await connectApi(command.optsWithGlobals<ApiOptions>(), settings);
-      await api.delete(route('/v1/agents/join-tokens/{id}', { id }));
+      await api.delete(route('/v1/join-tokens/{id}', { id }));
       terminal.say(`The join token ${id} is revoked, with any agents that joined with it.`);
     });
   return withApiData(new Command('tokens'))

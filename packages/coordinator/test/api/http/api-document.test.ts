@@ -209,7 +209,7 @@ const ELSEWHERE = [
   '/v1/keys/sigstore',
   // Needs witnesses: test/e2e/log-gap.test.ts.
   '/v1/log/gap',
-  ...['/v1/agents/join', '/v1/agents/join-tokens/{id}', '/v1/keyrings'],
+  ...['/v1/agents/join', '/v1/join-tokens/{id}', '/v1/keyrings'],
   ...['/v1/agents/{agent}/credential', '/v1/agents/{agent}/revoke'],
   // Needs the root key: regions.test.ts.
   'POST /v1/regions',

@@ -47,7 +47,7 @@ export function joinTokenRoutes(app: Router, context: ApiContext): void {
     handler: async () => ({ data: await listJoinTokens(context), nextCursor: null }),
   });
 
-  api.delete('/v1/agents/join-tokens/:id', {
+  api.delete('/v1/join-tokens/:id', {
     scope: 'agents:write',
     operationId: 'revokeJoinToken',
     summary: 'Revoke a join token, and the ephemeral agents that joined with it',
