@@ -21,7 +21,7 @@ import { nullIfMissing, type Session } from '../session.ts';
 import type { Input } from '../values.ts';
 import { compareFields, type Kind } from './kind.ts';
 
-const NamedTeam = Strict({ id: Slug, ...TeamInput.properties });
+const NamedTeam = Strict({ ...TeamInput.properties, id: Slug });
 const teamParser = inputParserOf(NamedTeam);
 
 /** Without a name, the server would keep the former one. */
