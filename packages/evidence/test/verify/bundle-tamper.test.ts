@@ -78,7 +78,7 @@ describe('the file itself', () => {
   it.each([
     ['a name twice', () => encodeUtf8(indented.replace('{', '{"votes":[],')), 'a name twice'],
     ['UTF-16', () => Buffer.from(`\ufeff${indented}`, 'utf16le'), 'save it as UTF-8'],
-    ['a PDF', () => encodeUtf8(`%PDF-1.7\n${'['.repeat(20)}`), 'save the attachment'],
+    ['a PDF', () => encodeUtf8(`%PDF-1.7\n${'['.repeat(20)}`), 'give the PDF itself'],
     ['a web page', () => encodeUtf8('<!doctype html>'), 'is a web page'],
     ['half a file', () => encodeUtf8(indented.slice(0, 2_000)), 'cut off'],
     ['Windows-1252', () => Buffer.from('{"a":"\x97"}', 'latin1'), 'if an editor saved it'],

@@ -64,9 +64,11 @@ function addCommand({ settings, terminal }: Context): Command {
       };
       const api = await connectToChange(options, { settings, terminal });
       const monitor = await api.post('/v1/monitors', MonitorResource, body);
-      if (options.json === true) return terminal.json(monitor);
-      terminal.print(`Added ${monitor.id}, checked every ${formatDuration(monitor.intervalMs)}.`);
-      return terminal.say(`See its verdict: ${settings.commandName} monitors show ${monitor.id}`);
+      if (options.json === true) terminal.json(monitor);
+      else {
+        terminal.print(`Added ${monitor.id}, checked every ${formatDuration(monitor.intervalMs)}.`);
+        terminal.say(`See its verdict: ${settings.commandName} monitors show ${monitor.id}`);
+      }
     });
 }
 

@@ -63,11 +63,11 @@ function createCommand({ settings, terminal }: Context): Command {
       const created = await (
         await connectApi(options, settings)
       ).post('/v1/tokens', CreatedToken, body);
-      if (options.json === true) return terminal.json(created);
       terminal.say(
         `Created a token with ${created.scopes.join(', ')}. Save it now: it is not shown again.`,
       );
-      return terminal.print(created.token);
+      if (options.json === true) terminal.json(created);
+      else terminal.print(created.token);
     });
 }
 

@@ -23,12 +23,13 @@ test('a check runs on this machine, and is suggested without a server', async ()
   const events = up.stdout
     .trim()
     .split('\n')
-    .map((line) => JSON.parse(line));
+    .map((line) => JSON.parse(line) as CheckEvent);
   expect(events.filter((event) => !Value.Check(CheckEvent, event))).toEqual([]);
-  expect([up.code, events[1].result.response.status]).toEqual([EXIT.ok, 200]);
-  events[1].result.response.icmp = { sent: 10, received: 5 };
+  const reported = events.find((event) => event.type === 'check.result')!;
+  expect([up.code, reported.result.response?.status]).toEqual([EXIT.ok, 200]);
+  Object.assign(reported.result.response!, { icmp: { sent: 10, received: 5 } });
   const printer = new CheckPrinter((_colour, text) => text, false);
-  expect(printer.render(events[1])).toContain('5 of 10 packets returned');
+  expect(printer.render(reported)).toContain('5 of 10 packets returned');
   expect((await tm(['check', url, '--local', '--assert', 'status == 204'])).code).toBe(EXIT.failed);
   expect((await tm(['check', url, '--local', '--from', 'eu'])).code).toBe(EXIT.usage);
 });

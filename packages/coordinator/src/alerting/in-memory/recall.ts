@@ -158,7 +158,7 @@ function listAcks({ state, events, messages, conditions }: Snapshot) {
   return all.flatMap(({ id, facts: { key, ack }, isRouted }): (Ack & { isRouted: boolean })[] => {
     const message = messages.get(id);
     // The self-check's event has an empty message.
-    if (!message || !('acknowledged' in message)) return [];
+    if (!message || !Object.hasOwn(message, 'type')) return [];
     if (!(isIncident(message) || isWarning(message)) || !message.acknowledged) return [];
     const { by, name = by, note } = message.acknowledged;
     const atMs = parseTimestamp(message.at);

@@ -19,22 +19,26 @@ const MAX_HEADER_CHARS = 500;
 const declares = (schema: unknown, name: string): boolean =>
   Object.hasOwn((schema as { properties?: object } | undefined)?.properties ?? {}, name);
 
-/** Pings and webhooks are left alone: other tools add parameters of their own. */
 export function reportIgnored(app: FastifyInstance): void {
   app.addHook('preValidation', (request, reply, done) => {
-    const { url, schema } = request.routeOptions;
-    if (url?.startsWith('/v1/') !== true || schema === undefined) return done();
-    const names = Object.keys(request.query as object).filter(
-      (name) => !declares(schema.querystring, name),
+    const names = listIgnored(request).map((name) =>
+      encodeURIComponent(Buffer.from(name).toString()),
     );
-    if (!['GET', 'HEAD'].includes(request.method)) {
-      requireNoDryRun(request, names);
-      if (!declares(schema.headers, 'if-match')) names.push(...listPreconditions(request));
-    }
-    const listed = names.map((name) => encodeURIComponent(Buffer.from(name).toString())).join(', ');
-    if (listed !== '') reply.header(IGNORED_HEADER, listed.slice(0, MAX_HEADER_CHARS));
-    return done();
+    if (names.length > 0) reply.header(IGNORED_HEADER, names.join(', ').slice(0, MAX_HEADER_CHARS));
+    done();
   });
+}
+
+/** Pings and webhooks are left alone: other tools add parameters of their own. */
+function listIgnored(request: FastifyRequest): string[] {
+  const { url, schema } = request.routeOptions;
+  if (url?.startsWith('/v1/') !== true || schema === undefined) return [];
+  const names = Object.keys(request.query as object).filter(
+    (name) => !declares(schema.querystring, name),
+  );
+  if (['GET', 'HEAD'].includes(request.method)) return names;
+  requireNoDryRun(request, names);
+  return declares(schema.headers, 'if-match') ? names : [...names, ...listPreconditions(request)];
 }
 
 function requireNoDryRun(

@@ -26,10 +26,12 @@ await joined(api, 'ada@example.com', { role: 'editor' });
 
 const nowhere = `https://127.0.0.1:${await closedPort()}`;
 
-/** With this machine in place of other hosts. */
+/** With this machine in place of other hosts, and a region of this network. */
 function readExample(method: string, path: string): { id?: string } | undefined {
   const example = document.paths[path]![method]?.requestBody?.content['application/json']?.example;
-  return example && JSON.parse(JSON.stringify(example).replaceAll(/https:\/\/[^/"]+/g, nowhere));
+  if (example === undefined) return undefined;
+  const text = JSON.stringify(example).replace('eu-west', 'eu');
+  return JSON.parse(text.replaceAll(/https:\/\/[^/"]+/g, nowhere)) as object;
 }
 
 const countChanges = () => sql.count('audit', "actor <> 'system'");
@@ -111,7 +113,7 @@ test.each(resources.filter(({ list }) => list !== null))(
   async ({ list, one }) => {
     const call = callerOf(list!, '');
     for (const id of ['x1', 'x2']) {
-      const [body, key] = [{ ...readExample('post', list!), id }, { 'idempotency-key': list + id }];
+      const [body, key] = [{ ...readExample('post', list!), id }, { 'idempotency-key': one + id }];
       expect((await call(201, 'POST ?dryRun=true', body, key)).body).toMatchObject({ id });
       await callerOf(one, id)(404, 'GET');
       const created = await call(201, 'POST', body, key);

@@ -87,7 +87,6 @@ const WRITE_ONLY = [
   '/v1/globalping',
   '/v1/on-call/me/order',
   '/v1/on-call/me/preferences',
-  '/v1/teams/{id}',
   '/v1/users/{id}/roles',
 ];
 
@@ -130,7 +129,9 @@ describe('a PUT of a GET response changes nothing', () => {
     );
     // One without a body is a switch: there is nothing to write back.
     const writable = Object.keys(paths).filter((path) => 'requestBody' in (paths[path]!.put ?? {}));
-    const here = [...Object.keys(RESOURCES), '/v1/maintenance/night'];
+    // resource-contract.test.ts writes these back.
+    const walked = ['/v1/teams/any', '/v1/personal-channels/any'];
+    const here = [...Object.keys(RESOURCES), '/v1/maintenance/night', ...walked];
     const isHere = (path: string) =>
       here.some((one) => new RegExp(`^${path.replace(/\{\w+\}/g, '[^/]+')}$`).test(one));
     expect(writable.filter((path) => !isHere(path)).toSorted()).toEqual(WRITE_ONLY);

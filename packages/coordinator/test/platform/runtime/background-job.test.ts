@@ -39,7 +39,10 @@ class Sweeper extends BackgroundJob<{ log: Logger }> {
 
 test('a failure that repeats is logged once a minute, and a new one at once', async () => {
   const lines: string[] = [];
-  const log = pino({}, { write: (line) => lines.push(JSON.parse(line).err.message) });
+  const log = pino(
+    {},
+    { write: (line) => lines.push((JSON.parse(line) as { err: Error }).err.message) },
+  );
   const now = vi.spyOn(Date, 'now').mockReturnValue(0);
   onTestFinished(() => now.mockRestore());
   const sweeper = new Sweeper({ log });

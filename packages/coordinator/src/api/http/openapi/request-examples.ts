@@ -49,6 +49,7 @@ const BY_PATH: Readonly<Record<string, readonly [object, object?]>> = {
   '/v1/bulk': [{ action: 'pause', match: selector }],
   '/v1/report-links': [report],
   '/v1/report-emails': [{ ...report, email: { channel: 'ops', to: ['billing@example.com'] } }],
+  '/v1/regions/{region}/plan': [{ action: 'change', private: true }],
   '/v1/globalping': [{ enabled: false }],
   '/v1/on-call/me/order': [{ channels: [{ id: 'ada-mail', after: '5m' }] }],
 };

@@ -51,5 +51,5 @@ export interface Served<Input, Item, Stored extends AnyStored> {
   missing?(id: string): TrustMonitorError;
   taken?(id: string, request: FastifyRequest): TrustMonitorError;
   /** Tells the running parts, after the commit. `stored` is null after a deletion. */
-  onChanged?(id: string, stored: Stored | null): Promise<unknown> | undefined;
+  onChanged?(id: string, stored: Stored | null): unknown;
 }

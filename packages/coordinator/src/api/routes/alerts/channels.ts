@@ -1,6 +1,6 @@
 /** Notification channels. */
 import {
-  Channel,
+  type Channel,
   ChannelApproval,
   Slug,
   Strict,

@@ -6,7 +6,7 @@ import { requireScope } from '../../http/access/auth.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { documentParts, ReportChoice, reportingParts, selectionToSign } from './reports.ts';
+import { ReportChoice, reportingParts, selectionToSign } from './reports.ts';
 
 export function reportEmailRoutes(app: Router, context: ApiContext): void {
   endpoints(app, 'reports').post('/v1/report-emails', {
@@ -21,7 +21,11 @@ export function reportEmailRoutes(app: Router, context: ApiContext): void {
       // As for an SLA's recipients: it makes a channel write to any address.
       requireScope(request, 'channels:write');
       const selection = await selectionToSign(context, body, reachIn(request));
-      const deps = { ...context, ...documentParts(context), ...reportingParts(context) };
+      const deps = {
+        ...reportingParts(context),
+        ...context,
+        publicUrl: context.settings.publicUrl,
+      };
       return { deliveries: await emailReportsNow(selection, body.email, actor, deps) };
     },
   });

@@ -79,7 +79,7 @@ export function monitorRoutes(app: Router, context: ApiContext): void {
       prepareMonitor(keepJudgements(input, stored?.definition), {}, keyRings.members),
     patch: (stored, patch) => patched(stored, patch, keyRings.members),
     existsCode: 'monitor.exists',
-    onChanged: (id) => void loop.monitorsChanged([id]),
+    onChanged: (id) => loop.monitorsChanged([id]),
   })
     .addGet()
     .addWrites();
