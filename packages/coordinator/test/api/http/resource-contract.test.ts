@@ -26,11 +26,13 @@ await joined(api, 'ada@example.com', { role: 'editor' });
 
 const nowhere = `https://127.0.0.1:${await closedPort()}`;
 
-/** With this machine in place of other hosts, and a region of this network. */
+/** With this machine in place of other hosts, a region of this network, and a month that is over on any date. */
 function readExample(method: string, path: string): { id?: string } | undefined {
   const example = document.paths[path]![method]?.requestBody?.content['application/json']?.example;
   if (example === undefined) return undefined;
-  const text = JSON.stringify(example).replace('eu-west', 'eu');
+  const text = JSON.stringify(example)
+    .replace('eu-west', 'eu')
+    .replace(/"month":"\d{4}/, '"month":"2020');
   return JSON.parse(text.replaceAll(/https:\/\/[^/"]+/g, nowhere)) as object;
 }
 
