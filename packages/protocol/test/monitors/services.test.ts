@@ -80,7 +80,7 @@ test.each<[MonitorInput, earlier: string, object]>([
     {
       endpoints: [{ port: 1 }, { host: 'b', port: 5432 }],
       tls: { verify: true },
-      acceptsAnyName: true,
+      acceptsAnyName: false,
     },
   ],
   [

@@ -243,7 +243,8 @@ function readService(type: string, rules: Rules, { plugin }: PluginCheck): Servi
     password,
     tls: mode === 'off' ? null : { ...USUAL_TLS, verify: mode === 'verified', ...tls },
     isTlsOptional: mode === 'optional',
-    acceptsAnyName: asked === 'chain',
+    // Anybody can get a certificate from a public authority for some name.
+    acceptsAnyName: asked === 'chain' && Boolean(tls?.ca),
     ipFamily,
     options,
   };
