@@ -84,8 +84,10 @@ export function prepareCheck(
   requireDirectHttp2(monitor);
   requireExpectable(monitor.check, Date.now());
   requireReachableQuorum(monitor, enrolled);
-  const privateRegions = monitor.regions.filter((name) =>
-    enrolled.some((one) => one.private === true && one.region === name),
+  // A region that has no agent yet may be private too.
+  const privateRegions = monitor.regions.filter(
+    (name) =>
+      !/[*!]/.test(name) && !enrolled.some((one) => one.private !== true && one.region === name),
   );
   return { definition: monitor, secrets, ...(privateRegions.length > 0 && { privateRegions }) };
 }
