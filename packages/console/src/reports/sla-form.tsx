@@ -57,7 +57,7 @@ function specOf({ credits, minCoverage, agreed, keepResults, timezone, statusPag
       .map(({ below, credit }) => ({ below: Number(below), credit: Number(credit) })),
     ...(minCoverage === '' ? {} : { minCoverage: Number(minCoverage) }),
     ...(agreed.length === 0 ? {} : { agreedRevisions: [...agreed] }),
-    ...(keepResults && { keepResults }),
+    keepResults,
     ...presentationOf(timezone, statusPage),
   };
 }

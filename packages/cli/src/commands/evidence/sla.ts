@@ -50,6 +50,7 @@ export function command(context: Context): Command {
       '--keep-results',
       `keep all results for ${SLA_RESULT_DAYS} days, so that a month can be audited`,
     )
+    .option('--no-keep-results', 'stop keeping them longer')
     .option('--timezone <zone>', 'whose months are reported (default: UTC)')
     .option('--status-page <id>', 'give the report the name, logo and colour of this status page')
     .option('--to <address...>', 'email the report to these addresses')
@@ -58,7 +59,7 @@ export function command(context: Context): Command {
       const sla = slaOf(options);
       const api = await connectApi(options, context.settings);
       if (options.minCoverage !== undefined) sla.minCoverage = options.minCoverage;
-      if (options.keepResults === true) sla.keepResults = true;
+      if (options.keepResults !== undefined) sla.keepResults = options.keepResults;
       if (options.timezone !== undefined) sla.timezone = options.timezone;
       if (options.statusPage !== undefined) sla.statusPage = options.statusPage;
       if (options.agreed !== undefined) {

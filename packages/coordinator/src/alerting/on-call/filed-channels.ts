@@ -15,7 +15,7 @@ import {
   type View,
 } from '../../platform/resources/index.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
-import { found } from '../../platform/runtime/input-errors.ts';
+import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -112,6 +112,13 @@ export const PERSONAL_CHANNELS: Resource<FiledPersonalChannel, FiledPersonalChan
       const detail = `${person} has more than ${MAX_PERSONAL_CHANNELS} channels`;
       return earlier === MAX_PERSONAL_CHANNELS ? [{ pointer, detail }] : [];
     });
+  },
+  async validateAlone(db, { item: { id, person }, stored }) {
+    const known = (await selectPeople(db)).find(({ email }) => email === person);
+    if (known === undefined) throw invalidInput('/person', noAccount(person));
+    if (stored?.definition.person === person || known.rows.length < MAX_PERSONAL_CHANNELS) return;
+    const message = `${person} has ${MAX_PERSONAL_CHANNELS} channels already`;
+    throw invalidInput('/person', message, `Delete one before you add ${id}.`);
   },
 
   before: ({ definition, hidden = {} }) => ({ definition, hidden }),

@@ -135,6 +135,23 @@ test.each(resources.filter(({ list }) => list !== null))(
   },
 );
 
+test("a PUT keeps a page's domain, and the retention that an SLA does not mention", async () => {
+  const page = { ...readExample('put', '/v1/status-pages/{id}'), domain: 'status.example' };
+  for (const _ of [1, 2])
+    expect(
+      (await callerOf('/v1/status-pages/{id}', 'checkout')(200, 'PUT', page)).body,
+    ).toMatchObject(page);
+  const kept: boolean[] = [];
+  for (const keepResults of [true, undefined, false]) {
+    const { text } = await callerOf('/v1/monitors/{id}/sla', 'checkout')(200, 'PUT', {
+      credits: [],
+      keepResults,
+    });
+    kept.push(text.includes('keepResults'));
+  }
+  expect(kept).toEqual([true, true, false]);
+});
+
 const operations = Object.entries(document.paths).flatMap(([path, methods]) =>
   Object.entries(methods).map(([method, operation]) => ({ path, method, operation })),
 );

@@ -37,7 +37,11 @@ export function slaRoutes(app: Router, context: ApiContext): void {
     },
     storage: SLAS,
     guard: ofMonitor,
-    prepare: (sla, id) => ({ id, sla }),
+    // Ending it deletes results, so it is not ended by a client that does not know it.
+    prepare: ({ keepResults, ...sla }, id, stored) => ({
+      id,
+      sla: (keepResults ?? stored?.definition.keepResults) ? { ...sla, keepResults: true } : sla,
+    }),
     show: (stored, _request, db) => showSla(db, stored),
     notes: {
       write: 'It gets a signed report each month. `email` needs `channels:write`.',

@@ -70,7 +70,9 @@ export const STATUS_PAGES: Resource<StatusPage, StatusPage, OwnedPage> = {
   async write(tx, changed, { box, reach }, { actor, requireScope }) {
     await releaseDomains(
       tx,
-      changed.map(({ item }) => item.id),
+      changed.flatMap(({ item, stored }) =>
+        item.domain === stored?.definition.domain ? [] : item.id,
+      ),
     );
     for (const { item, stored } of changed) {
       if (newDomainOf(item, stored) !== undefined) requireScope('admin');
