@@ -109,9 +109,11 @@ function assessIntegrity(
     };
   // After a network has lost its witnesses, only the reader's root file waives their cosignatures.
   const mayNeedPin = key?.state === 'unknown' && failed.code === 'keyring.witnessed';
+  // The list of checks keeps the round's id.
+  const detail = failed.detail.replaceAll(/\bround [\da-f-]{36}/g, 'one round');
   return {
     mark: 'fail',
     title: 'The file fails a check',
-    text: `Do not rely on it: ${failed.detail}.${mayNeedPin ? ' It may pass with your fingerprint or root file.' : ''}`,
+    text: `Do not rely on it: ${detail}.${mayNeedPin ? ' It may pass with your fingerprint or root file.' : ''}`,
   };
 }
