@@ -1,4 +1,5 @@
 /** `log audit --report` against a real coordinator: first honest, then with an operator who edits its database. */
+// @module-tag scenario
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LONGEST_ROUND_MS, rootFingerprint } from '@trustmonitor/evidence';
