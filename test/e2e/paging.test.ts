@@ -169,7 +169,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
     await review(page, 'paging-depends-on');
     await button('Save changes').click();
     await page.waitForURL('**/monitors/cart');
-    await page.getByText('check*; Checkout').waitFor({ state: 'attached' });
+    await page.getByText('check*; Checkout', { exact: true }).waitFor({ state: 'attached' });
     await api.call('DELETE', '/v1/monitors/cart');
   });
 
