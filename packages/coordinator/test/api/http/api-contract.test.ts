@@ -174,7 +174,9 @@ function* wrongBodies({ schema, example }: Media, base: Omit<Call, 'what'>): Gen
     yield { ...base, what: `a body of ${JSON.stringify(value)}`, raw: JSON.stringify(value) };
   }
   const more = { ...known, nonsense: 1 };
-  yield { ...base, what: 'an unknown field', raw: JSON.stringify(more), status: 422 };
+  // A patch is judged by its result, so a missing resource comes first: see resource-contract.test.ts.
+  const refusal = base.method === 'PATCH' ? {} : { status: 422 };
+  yield { ...base, what: 'an unknown field', raw: JSON.stringify(more), ...refusal };
   for (const [i, name] of properties.entries()) {
     // Two of the wrong values for each field: all of them come up, and the test stays short.
     for (const k of [0, 5]) {

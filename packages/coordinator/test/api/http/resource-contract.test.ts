@@ -31,7 +31,7 @@ function readExample(method: string, path: string): { id?: string } | undefined 
   const example = document.paths[path]![method]?.requestBody?.content['application/json']?.example;
   if (example === undefined) return undefined;
   const text = JSON.stringify(example)
-    .replace('eu-west', 'eu')
+    .replace('eu-west', path === '/v1/regions' ? 'new' : 'eu')
     .replace(/"month":"\d{4}/, '"month":"2020');
   return JSON.parse(text.replaceAll(/https:\/\/[^/"]+/g, nowhere)) as object;
 }
@@ -80,6 +80,7 @@ describe.each(resources)('$one', ({ one, list }) => {
     const [before, changes] = [await call(200, 'GET'), await countChanges()];
     await call(412, 'PUT', body, { 'if-none-match': '*' });
     await call(428, 'PATCH', patch);
+    await call(422, 'PATCH', { nonsense: 1 }, { 'if-match': '*' });
     for (const [method, sent, status] of offered) {
       await call(412, method, sent, { 'if-match': '"stale"' });
       await call(412, `${method} ?dryRun=true`, sent, { 'if-match': '"stale"' });
