@@ -75,10 +75,10 @@ test('agents follow each other in a slot without a new key ring, until the token
 
   const alone = await network.api.call('POST', `/v1/agents/${agent}/revoke`);
   expect(alone.body.hint).toContain(`agents tokens revoke ${id}`);
-  expect((await network.api.call('DELETE', `${TOKENS}/${id}`)).status).toBe(204);
+  expect((await network.api.call('DELETE', `/v1/join-tokens/${id}`)).status).toBe(204);
   expect([await countVersions(), await list()]).toEqual([before + 2, []]);
   expect((await join(token)).detail).toContain('revoked');
-  expect((await network.api.call('DELETE', `${TOKENS}/${id}`)).status).toBe(404);
+  expect((await network.api.call('DELETE', `/v1/join-tokens/${id}`)).status).toBe(404);
 });
 
 test('a reusable token refuses an agent of an earlier release, and everyone after its end', async () => {
@@ -94,7 +94,7 @@ test('a one-time token gives no slot or name of one, and can be revoked', async 
   const agent = 'ephemeral-0123abcd-1';
   expect((await join(token, { isPlain: true, agent })).code).toBe('agent.exists');
   expect((await list()).at(-1)).toMatchObject({ id, reusable: false });
-  await network.api.call('DELETE', `${TOKENS}/${id}`);
+  await network.api.call('DELETE', `/v1/join-tokens/${id}`);
   expect((await join(token, { isPlain: true })).code).toBe('join.refused');
 });
 
