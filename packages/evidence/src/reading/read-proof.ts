@@ -23,7 +23,7 @@ type Content = { readonly answer: Answer | null } & (
 
 /** A file is verified only if `report` has passed and the key is `known`. Under another key, `report` has failed. */
 export type Proof = Content & {
-  /** Whether the file is what its key signed, whoever holds that key. */
+  /** Whether the file is what its key signed, regardless of who owns that key. */
   readonly integrity: Assessment;
   /** Null if the file names no key, or claims the right one and fails a check. */
   readonly key: KeyAssessment | null;

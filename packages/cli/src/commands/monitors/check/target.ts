@@ -21,7 +21,7 @@ const EXAMPLES =
 
 type Target = Pick<CheckInput, 'type' | 'url' | 'host' | 'port'>;
 
-/** A bare host name means https. `say` hears of parts that the check has no use for. Throws `input.malformed`. */
+/** A bare host name means https. `say` reports the parts that the check ignores. Throws `input.malformed`. */
 export function targetFrom(text: string, say?: (line: string) => void): Target {
   // The server reads a connection string, which need not be a valid URL.
   const service = serviceTypeOf(text);
