@@ -4,6 +4,7 @@ import { loadSigner } from '@trustmonitor/evidence/node';
 import type { SigstoreInstance } from '@trustmonitor/evidence/sigstore';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
+import { lock } from '../../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { selectLogIndexes } from '../../../platform/store/log.ts';
 import { selectRecoveredProofs } from './gap-table.ts';
@@ -109,6 +110,8 @@ export async function openTransparency(
 /** Every version is logged once, so that a ring shown to only some parties can be detected. */
 async function logKeyRings(tx: Queryable, { envelopes, ring }: KeyRings): Promise<void> {
   const rings = envelopes.map((envelope, i) => loggableRing(envelope, ring.at(i + 1)));
+  // Coordinators that start together would each find a ring missing.
+  await lock(tx, 'trust');
   const known = await selectLogIndexes(
     tx,
     rings.map(({ digest }) => digest),
