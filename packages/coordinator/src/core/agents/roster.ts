@@ -260,6 +260,17 @@ export class AgentRoster {
     return hasNewer ? older : this.#lacking(required);
   }
 
+  /**
+   * Whether `unaware` cannot tell yet. After a start, a stored status says that an agent is online, and only its
+   * first keepalive says what it can run. That comes within seconds, or the agent is lost.
+   */
+  awaitsAbilities(monitor: Monitor): boolean {
+    if (this.#keepalives.size === this.#statuses.size) return false;
+    const isAwaited = (agent: string): boolean =>
+      !this.#keepalives.has(agent) && this.isAlive(agent);
+    return [...this.#statuses.keys()].some(isAwaited) && this.unaware(monitor).size > 0;
+  }
+
   /** Whether all of a region's agents take `Job.warn`. */
   takesWarn(region: string): boolean {
     return !this.#lacking([WARN_ABILITY]).has(region);

@@ -6,6 +6,8 @@ import { chooseRegions, type Exclusions, type SecondOpinionSource } from './roun
 import { missedTicks, nextTick } from './schedule.ts';
 import { hasAskedEarly, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
 
+const AWAIT_ABILITIES_MS = 1_000;
+
 export interface RoundDeps {
   readonly scheduler: Pick<Scheduler, 'get' | 'roomForConfirmingRounds' | 'slotMs'>;
   /** The regions in the key ring. */
@@ -29,7 +31,19 @@ export function advanceMonitor(
   // The engine wants a round before the tick to confirm a change.
   const isWanted = state.wantsRoundAt !== null && state.wantsRoundAt <= nowMs;
   if (isTick) scheduleNextTick(decisions, scheduled, nowMs, deps);
-  if (isTick || isWanted) openRound(decisions, scheduled, nowMs, deps);
+  if (!isTick && !isWanted) return;
+  if (deps.exclusions.awaitsAbilities?.(scheduled.definition) === true)
+    postponeRound(decisions, scheduled, nowMs + AWAIT_ABILITIES_MS);
+  else openRound(decisions, scheduled, nowMs, deps);
+}
+
+function postponeRound(
+  decisions: Decisions,
+  scheduled: ScheduledMonitor,
+  wantsRoundAt: number,
+): void {
+  const { state, nextTickAt, attempts } = decisions.read(scheduled);
+  decisions.write(scheduled, { state: { ...state, wantsRoundAt }, nextTickAt, attempts });
 }
 
 /** A second opinion that has arrived comes before the deadline that waits for it. */

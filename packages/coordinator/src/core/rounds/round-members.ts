@@ -19,6 +19,8 @@ export interface Exclusions {
   unable?(check: CheckDefinition): ReadonlySet<string>;
   /** Regions whose agents are too old for this check. They are not members and get no jobs. */
   unaware?(monitor: Monitor): ReadonlySet<string>;
+  /** Whether it is too early after a start to know who can run this check. */
+  awaitsAbilities?(monitor: Monitor): boolean;
   /** Whether this is a probation round, which decides nothing. */
   isProbation(round: Uuid7): boolean;
 }

@@ -53,7 +53,10 @@ export interface QuarantineDeps extends TaskDeps {
   /** Drained regions are neither evaluated nor sent jobs. */
   readonly drains: { readonly regions: ReadonlySet<string> };
   /** The agents' capabilities. */
-  readonly roster: Pick<AgentRoster, 'unable' | 'unaware' | 'chooseAgent' | 'takesWarn'>;
+  readonly roster: Pick<
+    AgentRoster,
+    'unable' | 'unaware' | 'awaitsAbilities' | 'chooseAgent' | 'takesWarn'
+  >;
   /** Whether this coordinator's leases are valid. */
   readonly isFresh: () => boolean;
   readonly newRoundId: (atMs: number) => Uuid7;
@@ -103,6 +106,10 @@ export class QuarantineManager {
   /** Regions with agents too old for this check type. */
   unaware(monitor: Monitor): ReadonlySet<string> {
     return this.#deps.roster.unaware(monitor);
+  }
+
+  awaitsAbilities(monitor: Monitor): boolean {
+    return this.#deps.roster.awaitsAbilities(monitor);
   }
 
   /** Probation rounds belong to no monitor's state, and their votes do not count. */

@@ -59,3 +59,19 @@ test("the API lists an agent's addresses", async () => {
   const { body } = await api.call('GET', '/v1/agents/eu-1');
   expect(body).toMatchObject({ addresses: ['192.0.2.7'] });
 });
+
+test('after a restart, a check waits to hear who can run it, and does not lose its verdict', async () => {
+  clearInterval(beating);
+  await beat();
+  await network.stored();
+  await network.restart();
+  network.voteAll('early', 'up');
+  network.voteAll('plain', 'up');
+  await network.api.create('early', { url: 'redis://cache.example' });
+  await network.api.create('plain', {});
+  await network.api.verdict('plain', 'up');
+  await beat();
+  await network.api.verdict('early', 'up');
+  const { data } = await network.api.rounds('early');
+  expect(data.filter(({ votes }) => votes.length === 0)).toEqual([]);
+});
