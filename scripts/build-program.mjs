@@ -13,6 +13,7 @@ import { buildPage, PAGE_FILE, PROOF_FILE, REPORT_FILE } from './build-page.mjs'
 import { buildServices } from './build-services.mjs';
 import { buildVerifier } from './build-verifier.mjs';
 import { FONTS, OPTIONS, PDF_DATA, samePlaces, toAscii } from './bundling.mjs';
+import { DATABASE_FUNCTIONS } from './database-functions.mjs';
 import { isFresh } from './freshness.mjs';
 import { licences } from './licences.mjs';
 import { ROOT, commitSuffix } from './steps.mjs';
@@ -48,6 +49,7 @@ const BESIDE = [
   'packages/cli/bin',
   FUNCTIONS,
   'packages/console/dist',
+  DATABASE_FUNCTIONS,
   'packages/coordinator/migrations',
   'packages/coordinator/pages',
   'docs/runbooks',

@@ -3,6 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { DATABASE_FUNCTIONS, joinDatabaseFunctions } from './database-functions.mjs';
 import { isFresh } from './freshness.mjs';
 import { COMPILER, ROOT, commitSuffix, runMain, runQuietly } from './steps.mjs';
 
@@ -27,15 +28,15 @@ export async function compile(args) {
     if (!generated.ok) return generated;
   }
   const built = await tsc('tsconfig.build.json', ...args);
-  if (built.ok) await noteCommit();
+  if (!built.ok) return built;
+  await writeIfChanged(COMMIT_FILE, commitSuffix());
+  await writeIfChanged(join(ROOT, DATABASE_FUNCTIONS), joinDatabaseFunctions());
   return built;
 }
 
 /** An unchanged file keeps its time, or every run of the tests would bundle the program again. */
-async function noteCommit() {
-  const commit = commitSuffix();
-  const noted = await readFile(COMMIT_FILE, 'utf8').catch(() => null);
-  if (noted !== commit) await writeFile(COMMIT_FILE, commit);
+async function writeIfChanged(file, text) {
+  if ((await readFile(file, 'utf8').catch(() => null)) !== text) await writeFile(file, text);
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {

@@ -1,12 +1,12 @@
 // Only the folders that store rounds and rollups know their forms. `npm run deps` holds that.
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const SOURCES = 'packages/coordinator/src/';
 const STORES = ['rounds', 'rollups'].map((name) => `${SOURCES}platform/store/${name}/`);
 
 const WRITE = /\b(?:insert into|delete from) (\w+)/g;
-const COMMENT = /^\s*(?:\/\/|\/?\*).*$/gm;
+const COMMENT = /^\s*(?:\/\/|--|\/?\*).*$/gm;
 
 const isInStore = (file) => STORES.some((store) => file.startsWith(store));
 
@@ -24,6 +24,10 @@ const mention = (table) =>
  */
 export function checkHistoryTables(baseDir, modules) {
   const own = modules.filter(({ source }) => source.startsWith(SOURCES));
+  if (own.length === 0) return [];
+  for (const path of readdirSync(join(baseDir, SOURCES), { recursive: true, encoding: 'utf8' })) {
+    if (path.endsWith('.sql')) own.push({ source: SOURCES + path, dependencies: [] });
+  }
   const read = ({ source }) => readFileSync(join(baseDir, source), 'utf8').replace(COMMENT, '');
   const written = own
     .filter(({ source }) => isInStore(source))

@@ -223,7 +223,6 @@ function createLoop(
     isLogged,
     isOnTrial,
     onStored: (turn: number) => guard.expectTurn(turn),
-    isBesideOlder: () => leases.isBesideOlder,
     clock,
   };
   return new DecisionLoop({

@@ -4,8 +4,8 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 
 /** A simple query on the wire: `Q`, its length, its text, NUL. */
 const COMMIT = Buffer.concat([Buffer.from('Q'), Buffer.of(0, 0, 0, 11), Buffer.from('commit\0')]);
-/** The call that is a whole commit. */
-export const STEADY_COMMIT = 'commit_steady_turn';
+/** The statement that is a whole commit. */
+export const STEADY_COMMIT = 'whole_of_transaction';
 
 export interface PostgresProxy {
   /** URL to give to the coordinator. */

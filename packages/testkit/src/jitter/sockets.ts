@@ -19,8 +19,8 @@ export interface SocketDelays {
 
 const POSTGRES_3_0 = 0x3_00_00;
 const COMMIT = Buffer.from('Q\0\0\0\x0bcommit\0');
-/** The coordinator's call that is a whole commit. */
-const STEADY_COMMIT = 'commit_steady_turn(';
+/** The coordinator's statement that is a whole commit. */
+const STEADY_COMMIT = 'whole_of_transaction';
 
 /** Returns a function that leaves new connections alone again. */
 export function delaySockets(delays: SocketDelays): () => void {

@@ -2,7 +2,6 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Doubt } from '../../platform/store/doubted-incidents.ts';
-import { currentState } from '../../platform/store/signs-of-life.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import type { NewMessage } from '../channels/outbox-table.ts';
 
@@ -46,7 +45,7 @@ export async function selectDoubts(db: Queryable): Promise<JudgedDoubt[]> {
        from doubted_incident d
        left join monitor m on m.id = d.monitor and m.deleted_at is null
        left join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-       left join lateral ${currentState('d.monitor')} as s on true
+       left join lateral current_state(d.monitor) as s on true
        left join incident i on i.monitor = d.monitor and i.resolved_at is null
       where ${isRouted('d.incident::text')}
       order by d.incident`,

@@ -30,7 +30,7 @@ import type { Database, Queryable } from '../../platform/store/database.ts';
 import {
   insertKeyRings,
   selectKeyRings,
-  selectNewestVersion,
+  isNewestVersion,
   type StoredKeyRing,
 } from '../../platform/store/keyrings.ts';
 
@@ -52,7 +52,7 @@ export class RingSuperseded extends Error {}
 
 /** Call while the log is locked. Logging a key ring takes that lock too, so nothing is logged after its key is revoked. */
 export async function requireNewestRing(tx: Queryable, ring: { version: number }): Promise<void> {
-  if ((await selectNewestVersion(tx)) > ring.version) throw new RingSuperseded();
+  if (!(await isNewestVersion(tx, ring.version))) throw new RingSuperseded();
 }
 
 /** Refreshes the key ring and retries `work` whenever it throws `RingSuperseded`. */

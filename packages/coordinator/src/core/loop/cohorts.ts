@@ -3,6 +3,7 @@
  *
  *     alone     -- a steady round ------------------------> candidate   (its state is written)
  *     candidate -- a steady round, in time, same state ---> member      (its state is written, with its slot)
+ *     candidate -- the database refuses its slot ---------> alone, and does not join for an hour
  *     member    -- a steady round, in time, same state ---> member      (a sign of life)
  *     any       -- any other round, or a failed commit ---> alone       (its state is written)
  *     any       -- an edit, or its shard is loaded again -> alone
@@ -12,11 +13,11 @@
  */
 import { randomUUID } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { fnv1a, MINUTE_MS, uuid7Time, type Monitor } from '@trustmonitor/protocol';
+import { fnv1a, HOUR_MS, MINUTE_MS, uuid7Time, type Monitor } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { StateRow } from '../../platform/store/monitor-states.ts';
 import type { Joiner, SignOfLife } from '../../platform/store/signs-of-life.ts';
-import { expireAt } from '../rounds/timeline.ts';
+import { expireAt, type TimelineEnd } from '../rounds/timeline.ts';
 
 /** A reader searches a cohort's rows for its monitor, so cohorts have between this many and twice as many. */
 const COHORT_SIZE = 128;
@@ -27,7 +28,7 @@ const PAUSE_MS = MINUTE_MS;
 const CARRIED = new Set<string>(['clock', 'rotation', 'pastRounds', 'pace']);
 
 /** A monitor's state after a turn. Its definition is a new object whenever the scheduler has loaded it. */
-export interface DecidedState extends StateRow {
+export interface DecidedState extends StateRow, TimelineEnd {
   readonly definition: Monitor;
 }
 
@@ -47,7 +48,7 @@ interface Seat {
 
 interface Known {
   readonly last: DecidedState;
-  /** Null for a candidate. */
+  /** Null unless it is a member. */
   readonly seat: Seat | null;
 }
 
@@ -55,6 +56,8 @@ export interface StatePlan {
   readonly signs: readonly SignOfLife[];
   /** The states that the signs do not cover. */
   readonly states: readonly DecidedState[];
+  /** What the last commit left of those monitors, where that is known. */
+  readonly previous: ReadonlyMap<string, DecidedState>;
   readonly joiners: readonly Joiner[];
   /** Call after the commit: with the joiners that were accepted, or null if the signs were refused. */
   readonly adopt: (joined: ReadonlySet<string> | null) => void;
@@ -63,6 +66,7 @@ export interface StatePlan {
 export const withoutCohorts = (states: readonly DecidedState[]): StatePlan => ({
   signs: [],
   states,
+  previous: new Map(),
   joiners: [],
   adopt: () => undefined,
 });
@@ -70,6 +74,7 @@ export const withoutCohorts = (states: readonly DecidedState[]): StatePlan => ({
 interface Draft {
   readonly signs: Map<Cohort, SignOfLife>;
   readonly states: DecidedState[];
+  readonly previous: Map<string, DecidedState>;
   readonly joiners: Map<string, Joiner>;
   readonly known: Known[];
 }
@@ -77,6 +82,7 @@ interface Draft {
 export class Cohorts {
   readonly #countMonitors: () => number;
   readonly #open = new Map<string, Cohort>();
+  readonly #turnedAwayAtMs = new WeakMap<Monitor, number>();
   #known = new WeakMap<Monitor, Known>();
   #refusedAtMs = -Infinity;
 
@@ -86,13 +92,21 @@ export class Cohorts {
 
   /** For one attempt to commit. Its monitors are forgotten until the plan is adopted. */
   plan(all: readonly DecidedState[], nowMs: number): StatePlan {
-    const draft: Draft = { signs: new Map(), states: [], joiners: new Map(), known: [] };
+    const draft: Draft = {
+      signs: new Map(),
+      states: [],
+      previous: new Map(),
+      joiners: new Map(),
+      known: [],
+    };
     for (const next of all) this.#place(next, draft, nowMs);
     return {
       signs: [...draft.signs.values()],
       states: draft.states,
+      previous: draft.previous,
       joiners: [...draft.joiners.values()],
-      adopt: (joined) => (joined === null ? this.#disband(nowMs) : this.#adopt(draft, joined)),
+      adopt: (joined) =>
+        joined === null ? this.#disband(nowMs) : this.#adopt(draft, joined, nowMs),
     };
   }
 
@@ -106,9 +120,17 @@ export class Cohorts {
       return;
     }
     draft.states.push(next);
-    if (!next.isSteady || next.definition.intervalMs > LONGEST_INTERVAL_MS) return;
-    const joins = continues && Math.abs(nowMs - this.#refusedAtMs) >= PAUSE_MS;
+    if (known !== undefined) draft.previous.set(next.monitor, known.last);
+    const joins = continues && this.#mayJoin(next.definition, nowMs);
     draft.known.push({ last: next, seat: joins ? this.#seat(next, draft, nowMs) : null });
+  }
+
+  #mayJoin(monitor: Monitor, nowMs: number): boolean {
+    return (
+      monitor.intervalMs <= LONGEST_INTERVAL_MS &&
+      Math.abs(nowMs - this.#refusedAtMs) >= PAUSE_MS &&
+      Math.abs(nowMs - (this.#turnedAwayAtMs.get(monitor) ?? -Infinity)) >= HOUR_MS
+    );
   }
 
   #seat(next: DecidedState, draft: Draft, nowMs: number): Seat {
@@ -136,11 +158,12 @@ export class Cohorts {
     return cohort;
   }
 
-  #adopt({ signs, joiners, known }: Draft, joined: ReadonlySet<string>): void {
+  #adopt({ signs, joiners, known }: Draft, joined: ReadonlySet<string>, nowMs: number): void {
     for (const [cohort, sign] of signs) cohort.committed = sign;
     for (const one of known) {
       const { monitor, definition } = one.last;
       if (!joiners.has(monitor) || joined.has(monitor)) this.#known.set(definition, one);
+      else this.#turnedAwayAtMs.set(definition, nowMs);
     }
   }
 
@@ -158,6 +181,7 @@ const hasExpired = ({ committed }: Cohort, nowMs: number): boolean =>
 /** Once a verdict has expired, another writer may store that in the timeline, even if the round began in time. */
 function isContinued(last: DecidedState, next: DecidedState, nowMs: number): boolean {
   return (
+    last.isSteady &&
     next.isSteady &&
     next.lastRound > last.lastRound &&
     next.lastRoundAtMs >= last.lastRoundAtMs &&

@@ -1,45 +1,36 @@
 /**
  * Writes one turn's decisions in a single transaction.
  *
- * Most turns close only steady rounds, and are one call of a function in the database. It takes the same steps as
- * `commitInSteps`, with the same functions (migration 0179), and leaves everything unusual to it.
+ * The steps are in `writeTurn`. Most are calls of database functions, which travel together (`store/call-queue.ts`).
+ * So a turn is one statement unless a step must read, as when an incident or a region's state changes.
  */
 import { uuid7Time, type LiveEvent, type Uuid7 } from '@trustmonitor/protocol';
-import {
-  leaseArguments,
-  lockOwnedShards,
-  noteTurn,
-  type Epochs,
-} from '../../platform/leases/lease-table.ts';
+import { lockOwnedShards, noteTurn, type Epochs } from '../../platform/leases/lease-table.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
+import { withQueuedCalls } from '../../platform/store/call-queue.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { eventArguments, insertEvents } from '../../platform/store/events.ts';
-import { callFunction } from '../../platform/store/functions.ts';
-import { lockOpenIncidentIds } from '../../platform/store/incidents.ts';
+import { insertEvents } from '../../platform/store/events.ts';
+import { lockExpectedIncidents } from '../../platform/store/incidents.ts';
 import {
-  appendToJournal,
   encodeJournal,
+  insertJournalRows,
   insertResults,
   insertRounds,
+  type JournalRows,
   type ResultRow,
   type StoredRound,
   type WholeRound,
 } from '../../platform/store/rounds/index.ts';
-import { batchArguments, insertBatches } from '../../platform/store/batches.ts';
-import { leafArguments, type Loggable } from '../../platform/store/log.ts';
-import {
-  advanceArguments,
-  advanceStates,
-  updateRegionStates,
-  upsertStates,
-} from '../../platform/store/monitor-states.ts';
+import { insertBatches } from '../../platform/store/batches.ts';
+import type { Loggable } from '../../platform/store/log.ts';
+import { updateRegionStates, upsertStates } from '../../platform/store/monitor-states.ts';
 import { selectScheduledShards } from '../../platform/store/monitors.ts';
 import { appendSignsOfLife, joinCohorts } from '../../platform/store/signs-of-life.ts';
 import { requireNewestRing } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
 import { findSteadyRounds } from '../rounds/for-journal.ts';
-import { expireAt, extendTimelines } from '../rounds/timeline.ts';
-import { appendToLog, toLeaf } from '../signing/log.ts';
+import { expireAt, extendTimelines, toSpanState } from '../rounds/timeline.ts';
+import { appendToLog } from '../signing/log.ts';
 import { listLateNews } from '../rounds/late-news.ts';
 import { recordIncidents, type RecordingDeps } from '../signing/record-incident.ts';
 import { withoutCohorts, type Cohorts, type DecidedState, type StatePlan } from './cohorts.ts';
@@ -54,8 +45,6 @@ export interface CommitDeps extends RecordingDeps {
   readonly isLogged: boolean;
   /** While true, the upgrade may be rolled back to a release that cannot read the journal (`store/upgrade.ts`). */
   readonly isOnTrial?: () => boolean;
-  /** Whether a coordinator of 0.6.0 runs beside this one. */
-  readonly isBesideOlder?: () => boolean;
   /** Without them, every round updates its monitor. */
   readonly cohorts?: Cohorts;
   /** Called once the database has confirmed the commit. */
@@ -72,12 +61,11 @@ export interface Commit {
 
 /** Steady rounds go to the journal with their votes. Everything else is a row. */
 interface Rows {
-  readonly journalled: readonly WholeRound[];
+  readonly journal: JournalRows;
   readonly results: readonly ResultRow[];
   readonly rounds: readonly StoredRound[];
+  /** Without the journal's votes, which listeners read from there. */
   readonly events: readonly LiveEvent[];
-  /** Whether `events` lacks the journal's votes. 0.6.0 streams only what is stored as an event. */
-  readonly refersToJournal: boolean;
   readonly states: readonly DecidedState[];
   readonly plan: StatePlan;
 }
@@ -85,60 +73,33 @@ interface Rows {
 /** Writes everything or nothing. Throws `StaleDecision` or `RingSuperseded` if the turn must be decided again. */
 export async function commitTurn(commit: Commit, deps: CommitDeps): Promise<void> {
   const rows = listRows(commit.decisions, deps);
-  const isDone =
-    isSteadyTurn(commit.decisions, rows) && (await commitInOneCall(commit, rows, deps));
-  rows.plan.adopt(isDone ? new Set() : await commitInSteps(commit, rows, deps));
+  const stored = await withQueuedCalls(deps.database, (tx) => writeTurn(tx, commit, rows, deps));
+  if (stored !== 'before') rows.plan.adopt(stored.joined);
   deps.onStored?.(commit.turn);
 }
 
-const isSteadyTurn = (decisions: Decisions, { results, rounds, plan }: Rows): boolean =>
-  results.length + rounds.length + plan.joiners.length + listIncidents(decisions).length === 0;
-
-/** False if nothing was written, as after a lost lease, a batch that was sent again, or a gap in a timeline. */
-async function commitInOneCall(
+async function writeTurn(
+  tx: Queryable,
   { turn, decisions, epochs }: Commit,
   rows: Rows,
   deps: CommitDeps,
-): Promise<boolean> {
-  const journal = encodeJournal(rows.journalled);
-  const [row] = await callFunction<{ result: boolean }>(deps.database, 'commit_steady_turn', {
-    ...leaseArguments(deps.owner, epochs),
-    turn_number: turn,
-    ...batchArguments(decisions.batches),
-    ...journal.values,
-    ...advanceArguments(rows.plan.states),
-    signs_of_life: JSON.stringify(rows.plan.signs),
-    ...leafArguments(deps.isLogged ? decisions.batchHeads.map(toLeaf) : []),
-    ring_version: deps.ring.version,
-    ...eventArguments(rows.events, rows.refersToJournal ? journal.ids : []),
-  });
-  return row?.result === true;
-}
-
-/** Returns what `storeStates` does. */
-function commitInSteps(
-  { turn, decisions, epochs }: Commit,
-  rows: Rows,
-  deps: CommitDeps,
-): Promise<ReadonlySet<string> | null> {
-  return deps.database.transaction(async (tx) => {
-    await requireLeases(tx, epochs, deps.owner);
-    // A retry after the response to COMMIT was lost: everything is already stored.
-    if (!(await noteTurn(tx, deps.owner, turn))) return new Set<string>();
-    await requireStillScheduled(tx, decisions);
-    await requireOpenIncidents(tx, decisions);
-    const batches = await storeBatches(tx, decisions);
-    const journalRows = await appendToJournal(tx, rows.journalled);
-    await insertResults(tx, rows.results);
-    await insertRounds(tx, rows.rounds);
-    const joined = await storeStates(tx, decisions, rows);
-    const records = await recordIncidents(tx, decisions.incidents, deps);
-    await deps.announcer.completeIncidents(tx, listLateNews(decisions));
-    if (deps.isLogged) await appendToLog(tx, [...batches, ...records]);
-    await requireNewestRing(tx, deps.ring);
-    await insertEvents(tx, rows.events, rows.refersToJournal ? journalRows : []);
-    return joined;
-  });
+): Promise<{ readonly joined: ReadonlySet<string> | null } | 'before'> {
+  await requireLeases(tx, epochs, deps.owner);
+  // A retry after the response to COMMIT was lost: everything is already stored.
+  if (!(await noteTurn(tx, deps.owner, turn))) return 'before';
+  await requireStillScheduled(tx, decisions);
+  await requireOpenIncidents(tx, decisions);
+  const batches = await storeBatches(tx, decisions);
+  await insertJournalRows(tx, rows.journal);
+  await insertResults(tx, rows.results);
+  await insertRounds(tx, rows.rounds);
+  const joined = await storeStates(tx, decisions, rows);
+  const records = await recordIncidents(tx, decisions.incidents, deps);
+  await deps.announcer.completeIncidents(tx, listLateNews(decisions));
+  if (deps.isLogged) await appendToLog(tx, [...batches, ...records]);
+  await requireNewestRing(tx, deps.ring);
+  await insertEvents(tx, rows.events, rows.journal.ids);
+  return { joined };
 }
 
 /** Fences off a coordinator whose shards another has taken. */
@@ -153,19 +114,14 @@ async function requireOpenIncidents(
   tx: Queryable,
   { states, incidents }: Decisions,
 ): Promise<void> {
-  const expected = new Map<string, Uuid7 | undefined>();
+  const expected = new Map<string, Uuid7 | null>();
   for (const [id, { state }] of states) if (state.incident) expected.set(id, state.incident.id);
   for (const { scheduled, effect } of incidents.toReversed()) {
-    expected.set(scheduled.definition.id, effect.step === 'open' ? undefined : effect.incident.id);
+    expected.set(scheduled.definition.id, effect.step === 'open' ? null : effect.incident.id);
   }
-  const open = await lockOpenIncidentIds(tx, [...expected.keys()]);
-  const monitors = [...expected].flatMap(([id, incident]) => (open.get(id) === incident ? [] : id));
+  const asExpected = await lockExpectedIncidents(tx, expected);
+  const monitors = [...expected.keys()].filter((id) => !asExpected.has(id));
   if (monitors.length > 0) throw new StaleDecision({ monitors });
-}
-
-function listIncidents({ states, incidents }: Decisions): Uuid7[] {
-  const open = [...states.values()].flatMap(({ state }) => state.incident?.id ?? []);
-  return [...new Set([...open, ...incidents.map(({ effect }) => effect.incident.id)])];
 }
 
 /**
@@ -204,12 +160,10 @@ function listRows(decisions: Decisions, deps: CommitDeps): Rows {
     if (results === undefined) others.push(round);
     else journalled.push({ round, results });
   }
-  const refersToJournal = deps.isBesideOlder?.() !== true;
   const states = listStateRows(decisions, new Set(others.map(({ monitor }) => monitor)));
   return {
-    journalled,
-    events: listLiveEvents(decisions, new Set(refersToJournal ? steady.keys() : [])),
-    refersToJournal,
+    journal: encodeJournal(journalled),
+    events: listLiveEvents(decisions, new Set(steady.keys())),
     results: decisions.results.filter(
       ({ counted, result }) => !(counted && steady.has(result.round)),
     ),
@@ -226,7 +180,7 @@ async function storeStates(
   { states, plan }: Rows,
 ): Promise<ReadonlySet<string> | null> {
   const isAppended = await appendSignsOfLife(tx, plan.signs);
-  await writeStates(tx, decisions, isAppended ? plan.states : states);
+  await writeStates(tx, decisions, isAppended ? plan.states : states, plan.previous);
   return isAppended ? joinCohorts(tx, plan.joiners) : null;
 }
 
@@ -234,17 +188,14 @@ async function writeStates(
   tx: Queryable,
   decisions: Decisions,
   states: readonly DecidedState[],
+  previous: StatePlan['previous'],
 ): Promise<void> {
-  const advanced = await advanceStates(
-    tx,
-    states.filter(({ isSteady }) => isSteady),
-  );
-  const others = states.filter(({ monitor }) => !advanced.has(monitor));
-  const ids = new Set(others.map(({ monitor }) => monitor));
+  const ids = new Set(states.map(({ monitor }) => monitor));
   const rounds = decisions.rounds.filter(({ scheduled }) => ids.has(scheduled.definition.id));
-  await extendTimelines(tx, { rounds, incidents: decisions.incidents, regions: decisions.regions });
-  await upsertStates(tx, others);
-  const late = decisions.regions.filter(({ scheduled }) => !ids.has(scheduled.definition.id));
+  const { incidents, regions } = decisions;
+  await extendTimelines(tx, { rounds, incidents, regions }, previous);
+  await upsertStates(tx, states);
+  const late = regions.filter(({ scheduled }) => !ids.has(scheduled.definition.id));
   await updateRegionStates(
     tx,
     new Map(
@@ -272,9 +223,11 @@ function listStateRows(decisions: Decisions, eventful: ReadonlySet<string>): Dec
   const byMonitor = new Map<string, DecidedState>();
   for (const { scheduled, effect } of decisions.rounds) {
     const { definition, shard } = scheduled;
+    const { state } = decisions.read(scheduled);
     byMonitor.set(definition.id, {
       monitor: definition.id,
-      state: decisions.read(scheduled).state,
+      state,
+      spanState: toSpanState(effect.round, state.incident?.kind === 'down'),
       definition,
       shard,
       lastRound: effect.round.id,

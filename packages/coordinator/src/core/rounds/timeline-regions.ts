@@ -89,7 +89,11 @@ function remark(spans: readonly MonitorChange[], states: readonly DatedState[]):
   return written;
 }
 
-function applyStates(span: MonitorChange, states: readonly DatedState[]): RegionMarks | null {
+/** The span's marks once the regions have these states. */
+export function applyStates(
+  span: Pick<MonitorChange, 'state' | 'regions'>,
+  states: readonly Omit<RegionChange, 'round'>[],
+): RegionMarks | null {
   const marks = new Map(Object.entries(span.regions ?? {}));
   for (const { region, state } of states) {
     const mark = state === null ? undefined : MARKS[span.state]?.[state];

@@ -9,11 +9,12 @@
  *     a region's state changes             -> see `timeline-regions.ts`
  */
 import { UPTIME_POLICY } from '@trustmonitor/evidence';
-import { uuid7Time, type Monitor } from '@trustmonitor/protocol';
+import { uuid7Time, type Monitor, type Verdict } from '@trustmonitor/protocol';
 import { isVetoed, type ClosedRound } from '@trustmonitor/quorum';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
+  confirmOpenSpans,
   endOpenSpan,
   insertChanges,
   selectOpenSpans,
@@ -25,7 +26,7 @@ import { addUnobserved } from '../../platform/store/unobserved-table.ts';
 import type { Decisions } from './decisions.ts';
 import type { IncidentEffect } from './effects.ts';
 import type { ScheduledMonitor } from './scheduler.ts';
-import { markRegions } from './timeline-regions.ts';
+import { applyStates, markRegions } from './timeline-regions.ts';
 import { listUnobserved } from './unobserved.ts';
 
 /** A monitor as the turn found it, and the rounds that it closed. */
@@ -37,10 +38,18 @@ interface Closed {
 /** By the round that decided them. */
 type Steps = ReadonlyMap<string | undefined, IncidentEffect>;
 
-/** Call before the turn's states and incidents are stored. */
+/** Where a commit left a monitor's timeline. */
+export interface TimelineEnd {
+  readonly spanState: Verdict;
+  readonly lastRoundAtMs: number;
+  readonly standsUntilMs: number;
+}
+
+/** Call before the turn's states and incidents are stored. `ends` only saves reads: the database checks each. */
 export async function extendTimelines(
   tx: Queryable,
   decisions: Pick<Decisions, 'rounds' | 'incidents' | 'regions'>,
+  ends: ReadonlyMap<string, TimelineEnd>,
 ): Promise<void> {
   const byMonitor = new Map<string, Closed>();
   let nowMs = 0;
@@ -56,8 +65,18 @@ export async function extendTimelines(
   const steps = new Map(
     decisions.incidents.map(({ effect }) => [effect.rounds.at(-1)?.id, effect]),
   );
-  const spans = await selectOpenSpans(tx, [...byMonitor.keys()], nowMs);
   const regions = grouped(decisions.regions, ({ scheduled }) => scheduled.definition.id);
+  const recalled = [...byMonitor].flatMap(([monitor, closed]) => {
+    const changesPast =
+      regions.has(monitor) || closed.rounds.some((one) => steps.has(one.id) || isRefuted(one));
+    return changesPast ? [] : recallOpenSpan(closed, ends.get(monitor));
+  });
+  const confirmed = await confirmOpenSpans(tx, recalled, nowMs);
+  const others = [...byMonitor.keys()].filter((monitor) => !confirmed.has(monitor));
+  const spans = [
+    ...recalled.filter(({ monitor }) => confirmed.has(monitor)),
+    ...(await selectOpenSpans(tx, others, nowMs)),
+  ];
   const extensions = spans.flatMap((open) => {
     const closed = byMonitor.get(open.monitor);
     if (closed === undefined) return [];
@@ -78,6 +97,34 @@ export async function extendTimelines(
   await addUnobserved(tx, unobserved);
 }
 
+/** The part of the open span from the turn's first round on, unless it had expired by then. */
+function recallOpenSpan(
+  { scheduled, rounds: [first] }: Closed,
+  end: TimelineEnd | undefined,
+): OpenSpan[] {
+  if (end === undefined || first === undefined) return [];
+  const { spanState: state, standsUntilMs } = end;
+  const [atMs, lastRoundAtMs] = [uuid7Time(first.id), Math.trunc(end.lastRoundAtMs)];
+  if (standsUntilMs < atMs) return [];
+  const span = {
+    monitor: scheduled.definition.id,
+    atMs,
+    state,
+    regions: applyStates({ state }, scheduled.state.regional?.regions ?? []),
+    standsUntilMs,
+    lastRoundAtMs,
+    tracedAtMs: lastRoundAtMs,
+    hasLooseEnd: false,
+    isConfirmed: scheduled.state.incident?.kind === 'down',
+    revision: null,
+  };
+  return [span];
+}
+
+/** `isConfirmed`: whether an incident is down after this round. */
+export const toSpanState = (round: ClosedRound, isConfirmed: boolean): Verdict =>
+  isConfirmed ? 'down' : (round.countsAs ?? round.verdict);
+
 /** When a verdict from this time expires, unless a round follows. */
 export const expireAt = (atMs: number, { intervalMs }: Monitor): number =>
   atMs + UPTIME_POLICY.holdIntervals * intervalMs;
@@ -96,7 +143,7 @@ function listChanges(
     const step = steps.get(round.id);
     const atMs = Math.max(uuid7Time(round.id), open.atMs);
     const isConfirmed = step === undefined ? open.isConfirmed : step.verdict === 'down';
-    const state = isConfirmed ? 'down' : (round.countsAs ?? round.verdict);
+    const state = toSpanState(round, isConfirmed);
     const ended = endOpenSpan(open, atMs);
     changes.push(...ended, ...endIfClockWentBack(open, round));
     if (step !== undefined && open.isConfirmed && !isConfirmed) {

@@ -10,17 +10,12 @@ import { type Envelope, PAYLOAD_TYPES, TrustMonitorError } from '@trustmonitor/p
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertLeaves, type Leaf, type Loggable } from '../../platform/store/log.ts';
 
-/** Appends in order, and returns each leaf's index by digest. The table rejects duplicates. */
-export async function appendToLog(
-  tx: Queryable,
-  items: readonly Loggable[],
-): Promise<Map<string, number>> {
-  if (items.length === 0) return new Map();
-  const first = await insertLeaves(tx, items.map(toLeaf));
-  return new Map(items.map(({ digest }, i) => [digest, first + i]));
+/** Appends in order. The table rejects duplicates. */
+export async function appendToLog(tx: Queryable, items: readonly Loggable[]): Promise<void> {
+  if (items.length > 0) await insertLeaves(tx, items.map(toLeaf));
 }
 
-export function toLeaf({ kind, digest, envelope, publicKeys }: Loggable): Leaf {
+function toLeaf({ kind, digest, envelope, publicKeys }: Loggable): Leaf {
   return { kind, digest, body: logLeafOf(envelope, publicKeys) };
 }
 

@@ -1,7 +1,7 @@
 /** Shard leases. All times are by the database's clock. */
 import { plainArray } from '../store/arrays.ts';
 import type { Queryable } from '../store/database.ts';
-import { callFunction, type Arguments } from '../store/functions.ts';
+import { checkByFunction, filterByFunction } from '../store/functions.ts';
 
 /** Shards with the epoch that they are owned under. */
 export type Epochs = ReadonlyMap<number, number>;
@@ -56,29 +56,21 @@ export async function releaseShards(
 }
 
 /** Returns the shards still owned under these epochs, and locks them until the transaction ends. */
-export async function lockOwnedShards(
+export function lockOwnedShards(
   tx: Queryable,
   owner: string,
   epochs: Epochs,
 ): Promise<Set<number>> {
-  if (epochs.size === 0) return new Set();
-  const owned = await callFunction<{ result: number }>(
-    tx,
-    'lock_owned_shards',
-    leaseArguments(owner, epochs),
-  );
-  return new Set(owned.map(({ result }) => result));
+  const shards = [...epochs.keys()];
+  const values = {
+    coordinator_id: owner,
+    shard_ids: plainArray(shards),
+    shard_epochs: plainArray([...epochs.values()]),
+  };
+  return filterByFunction(tx, 'lock_owned_shards', values, shards);
 }
 
-export const leaseArguments = (owner: string, epochs: Epochs): Arguments => ({
-  coordinator_id: owner,
-  shard_ids: plainArray([...epochs.keys()]),
-  shard_epochs: plainArray([...epochs.values()]),
-});
-
 /** Records a coordinator's turn in its transaction. False if the turn was already committed. */
-export async function noteTurn(tx: Queryable, coordinator: string, turn: number): Promise<boolean> {
-  const values = { coordinator_id: coordinator, turn_number: turn };
-  const [row] = await callFunction<{ result: boolean }>(tx, 'note_turn', values);
-  return row?.result === true;
+export function noteTurn(tx: Queryable, coordinator: string, turn: number): Promise<boolean> {
+  return checkByFunction(tx, 'note_turn', { coordinator_id: coordinator, turn_number: turn });
 }

@@ -6,7 +6,7 @@ import type { Queryable } from './database.ts';
 import { callFunction, type Arguments } from './functions.ts';
 import type { BatchRow } from './stored-batch.ts';
 
-export const batchArguments = (rows: readonly BatchRow[]): Arguments => ({
+const batchArguments = (rows: readonly BatchRow[]): Arguments => ({
   batch_digests: bytesArray(rows.map((row) => Buffer.from(row.digest, 'hex'))),
   batch_agents: textArray(rows.map((row) => row.agent)),
   batch_seqs: plainArray(rows.map((row) => row.seq)),
@@ -25,11 +25,14 @@ export async function insertBatches(
   rows: readonly BatchRow[],
 ): Promise<ReadonlySet<string>> {
   if (rows.length === 0) return new Set();
-  const stored = await callFunction<{ inserted: Buffer; may_be_archived: boolean }>(
-    tx,
-    'insert_batches',
-    batchArguments(rows),
-  );
+  const allNew = rows.map(({ digest }) => ({
+    inserted: Buffer.from(digest, 'hex'),
+    may_be_archived: false,
+  }));
+  const stored = await callFunction(tx, 'insert_batches', batchArguments(rows), {
+    rows: allNew,
+    where: 'may_be_archived is not true',
+  });
   const old = stored.flatMap((row) => (row.may_be_archived ? row.inserted.toString('hex') : []));
   const archived = await selectArchivedIndexes(tx, old);
   for (const digest of archived.keys()) await deleteBatch(tx, digest);

@@ -2,15 +2,7 @@
 import type { LiveEvent, Uuid7 } from '@trustmonitor/protocol';
 import { plainArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
-import { callFunction, type Arguments } from './functions.ts';
-
-export const eventArguments = (
-  events: readonly LiveEvent[],
-  journalRows: readonly Uuid7[],
-): Arguments => ({
-  live_events: JSON.stringify(events),
-  vote_rows: plainArray(journalRows),
-});
+import { performFunction } from './functions.ts';
 
 /**
  * Call this last in a transaction. It takes a lock that makes rows visible in sequence order even with several
@@ -22,7 +14,10 @@ export async function insertEvents(
   journalRows: readonly Uuid7[] = [],
 ): Promise<void> {
   if (events.length + journalRows.length === 0) return;
-  await callFunction(tx, 'insert_events', eventArguments(events, journalRows));
+  await performFunction(tx, 'insert_events', {
+    live_events: JSON.stringify(events),
+    vote_rows: plainArray(journalRows),
+  });
 }
 
 export interface StoredEvents {

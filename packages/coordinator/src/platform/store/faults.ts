@@ -8,8 +8,8 @@
 import { TrustMonitorError, certificateProblem, isTrustMonitorError } from '@trustmonitor/protocol';
 import pg from 'pg';
 
-/** SQLSTATE classes: feature, cardinality, data, integrity, syntax, program limits. */
-const LASTING_CLASSES = new Set(['0A', '21', '22', '23', '42', '54']);
+/** SQLSTATE classes: feature, cardinality, data, integrity, syntax, program limits, and our own. */
+const LASTING_CLASSES = new Set(['0A', '21', '22', '23', '42', '54', 'TM']);
 
 export function asFault(error: unknown): unknown {
   if (isLasting(error)) return error;
@@ -55,6 +55,10 @@ export function isReadOnly(fault: unknown): fault is TrustMonitorError {
     fault.cause.code === READ_ONLY
   );
 }
+
+/** Raised by `refute-assumption.sql`. */
+export const isWrongAssumption = (fault: unknown): boolean =>
+  fault instanceof pg.DatabaseError && fault.code === 'TM001';
 
 /** Whether nothing came back: the connection is broken, or the server is gone. */
 export function isUnanswered(fault: unknown): fault is TrustMonitorError {

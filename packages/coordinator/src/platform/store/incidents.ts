@@ -8,6 +8,7 @@ import type {
 } from '@trustmonitor/protocol';
 import { plainArray, textArray, timeArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
+import { filterByFunction } from './functions.ts';
 
 export interface Dissent {
   readonly region: string;
@@ -249,18 +250,13 @@ export async function lockOpenIncidents(
   return rows.map(toStored);
 }
 
-/** By monitor. They cannot be closed until the transaction ends. */
-export async function lockOpenIncidentIds(
+/** Returns the monitors whose open incident is the expected one, or none. It cannot be closed until the transaction ends. */
+export function lockExpectedIncidents(
   tx: Queryable,
-  monitors: readonly string[],
-): Promise<Map<string, Uuid7>> {
-  if (monitors.length === 0) return new Map();
-  const { rows } = await tx.query<Pick<Row, 'id' | 'monitor'>>(
-    `select id, monitor from incident where monitor = any($1::text[]) and resolved_at is null
-      order by id for no key update`,
-    [monitors],
-  );
-  return new Map(rows.map(({ id, monitor }) => [monitor, id]));
+  expected: ReadonlyMap<string, Uuid7 | null>,
+): Promise<Set<string>> {
+  const values = { monitors: [...expected.keys()], incidents: [...expected.values()] };
+  return filterByFunction(tx, 'lock_expected_incidents', values, values.monitors);
 }
 
 export interface IncidentFilter {

@@ -1,6 +1,7 @@
 /** Storage of signed key rings. */
 import type { Envelope } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
+import { checkByFunction } from './functions.ts';
 
 export interface StoredKeyRing {
   readonly version: number;
@@ -23,13 +24,9 @@ export async function insertKeyRings(
   }
 }
 
-/** Returns 0 if there is no key ring. */
-export async function selectNewestVersion(db: Queryable): Promise<number> {
-  const { rows } = await db.query<{ version: string }>(
-    'select coalesce(max(version), 0) as version from keyring',
-  );
-  return Number(rows[0]?.version);
-}
+/** Whether no later version is stored. */
+export const isNewestVersion = (db: Queryable, version: number): Promise<boolean> =>
+  checkByFunction(db, 'is_newest_keyring', { ring_version: version });
 
 /** The versions after `after`, or all; oldest first. */
 export async function selectKeyRings(db: Queryable, after = 0): Promise<StoredKeyRing[]> {

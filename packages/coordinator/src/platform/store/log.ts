@@ -8,7 +8,7 @@ import { selectArchivedIndexes } from './blocks/log-archive-table.ts';
 import { digestOfLeaf } from './blocks/log-tile.ts';
 import { selectPackedBatches, selectPackedLeaves } from './blocks/log-tiles-table.ts';
 import type { Queryable } from './database.ts';
-import { callFunction, type Arguments } from './functions.ts';
+import { performFunction } from './functions.ts';
 
 export type LogKind =
   | 'batch'
@@ -45,19 +45,13 @@ async function readTree(db: Queryable, sql: string): Promise<LogTree> {
 
 export type Leaf = Omit<LogEntry, 'index'>;
 
-export const leafArguments = (leaves: readonly Leaf[]): Arguments => ({
-  leaf_kinds: textArray(leaves.map(({ kind }) => kind)),
-  leaf_digests: bytesArray(leaves.map(({ digest }) => Buffer.from(digest, 'hex'))),
-  leaf_bodies: bytesArray(leaves.map(({ body }) => body)),
-});
-
-/**
- * Returns the index of the first, and blocks other appends until the transaction ends. The database extends the tree
- * itself, so that a commit need not read it first.
- */
-export async function insertLeaves(tx: Queryable, leaves: readonly Leaf[]): Promise<number> {
-  const [row] = await callFunction<{ result: string }>(tx, 'append_to_log', leafArguments(leaves));
-  return Number(row?.result);
+/** Blocks other appends until the transaction ends. The database extends the tree itself, so that a commit need not read it. */
+export async function insertLeaves(tx: Queryable, leaves: readonly Leaf[]): Promise<void> {
+  await performFunction(tx, 'append_to_log', {
+    leaf_kinds: textArray(leaves.map(({ kind }) => kind)),
+    leaf_digests: bytesArray(leaves.map(({ digest }) => Buffer.from(digest, 'hex'))),
+    leaf_bodies: bytesArray(leaves.map(({ body }) => body)),
+  });
 }
 
 /** The bytes of tiles, at least as wide as asked for; missing ones are left out. */

@@ -1,4 +1,5 @@
-/** Brings a database to the newest schema: numbered SQL files, each applied once, in order. */
+/** Brings a database to the newest schema: numbered SQL files, each applied once and in order, and then the functions. */
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
@@ -6,6 +7,8 @@ import { lock } from './advisory-locks.ts';
 import type { Database, Queryable } from './database.ts';
 
 export const MIGRATIONS = new URL('../../../migrations/', import.meta.url);
+/** The build joins the source's `.sql` files into this one. */
+const FUNCTIONS = new URL('../../../dist/functions.sql', import.meta.url);
 
 /**
  * Applies missing migrations in one transaction, under a lock so that coordinators can start
@@ -32,7 +35,23 @@ export async function applyMigrations(tx: Queryable, files: readonly string[]): 
     await tx.query(readMigration(name));
     await tx.query('insert into migration (name) values ($1)', [name]);
   }
+  // An earlier schema, as of a backup, keeps the functions that its migrations made.
+  if (files.length === (await migrationFiles()).length) await installFunctions(tx, files);
   return missing;
+}
+
+/**
+ * Replaces the functions unless this build was the last to do so. So a release that is rolled back to gets its own again.
+ * The digest is a comment instead of a row, because backups hold rows but no functions.
+ */
+async function installFunctions(tx: Queryable, migrations: readonly string[]): Promise<void> {
+  const source = readFileSync(FUNCTIONS, 'utf8');
+  const digest = createHash('sha256').update(source).update(migrations.join()).digest('hex');
+  const { rowCount } = await tx.query(
+    "select where obj_description('migration'::regclass, 'pg_class') = $1",
+    [digest],
+  );
+  if (rowCount === 0) await tx.query(`${source}\ncomment on table migration is '${digest}'`);
 }
 
 /** They are many and small, and an asynchronous read takes four trips to another thread. */
@@ -45,10 +64,12 @@ export async function migrationFiles(): Promise<string[]> {
 /** The tables that migrations create. The database may hold others. */
 export const ownTables = (): Promise<string[]> => created(/(?<=^create (?:unlogged )?table )\w+/gm);
 
-export const ownFunctions = (): Promise<string[]> => created(/(?<=^create function )\w+/gm);
+export const ownFunctions = (): Promise<string[]> =>
+  created(/(?<=^create (?:or replace )?function )\w+/gm);
 
 async function created(names: RegExp): Promise<string[]> {
-  return (await migrationFiles()).map(readMigration).join('\n').match(names) ?? [];
+  const sources = [...(await migrationFiles()).map(readMigration), readFileSync(FUNCTIONS, 'utf8')];
+  return [...new Set(sources.join('\n').match(names))];
 }
 
 /**

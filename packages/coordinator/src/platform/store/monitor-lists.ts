@@ -6,7 +6,6 @@ import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
 import { countAnswers } from './latency.ts';
 import { readStored } from './rollups/index.ts';
 import { SELECTABLE } from './selectable-table.ts';
-import { currentState } from './signs-of-life.ts';
 
 /** The state shown in lists. Paused and pending monitors have no current verdict. */
 export type ListedState = Verdict | 'pending' | 'paused';
@@ -143,7 +142,7 @@ export async function selectMonitorRows(
     `select ${SELECTABLE}, ${TYPE} as type, ${STATE} as state, ${UNKNOWN_REASON} as "unknownReason",
             case when s.verdict = 'partial' then s.state -> 'regional' end as regional,
             (r.definition ->> 'intervalMs')::int as "intervalMs", m.created_at as "createdAt",
-            (select last_round_at from ${currentState('m.id')} as latest) as "lastRoundAt", m.owner,
+            (select last_round_at from current_state(m.id) as latest) as "lastRoundAt", m.owner,
             (select f.flapping_since from alert_monitor f where f.monitor = m.id) as "flappingSince"
        ${FROM} order by m.id`,
     valuesOf(filter),

@@ -1,8 +1,8 @@
-import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
+import type { Uuid7 } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { Queryable } from './database.ts';
 import { plainArray, textArray, timeArray } from './arrays.ts';
-import { callFunction, type Arguments } from './functions.ts';
+import { performFunction } from './functions.ts';
 import { epochMs } from './sql-time.ts';
 
 export interface StateRow {
@@ -19,71 +19,28 @@ export interface StateRow {
 }
 
 /**
- * Writes a turn's states in one statement. Skips monitors that have since moved to another shard,
+ * Writes a turn's states. Skips monitors that have since moved to another shard,
  * whose owner now decides for them.
  */
 export async function upsertStates(tx: Queryable, rows: readonly StateRow[]): Promise<void> {
   if (rows.length === 0) return;
-  await tx.query(
-    `insert into monitor_state (monitor, state, verdict, last_round_at, traced_at, stands_until, steady_round, rotation)
-     select decided.monitor, decided.state, decided.verdict, decided.last_round_at,
-            decided.last_round_at, decided.stands_until, decided.round, (decided.state ->> 'rotation')::bigint
-       from unnest($1::text[], $2::text[]::jsonb[], $3::text[], $4::timestamptz[],
-                   $5::smallint[], $6::timestamptz[], $7::uuid[])
-         as decided (monitor, state, verdict, last_round_at, shard, stands_until, round)
-      -- As a join, this reads all monitors in every turn.
-      where decided.shard = (select shard from monitor where id = decided.monitor)
-     on conflict (monitor) do update
-       set state = excluded.state, verdict = excluded.verdict,
-           last_round_at = excluded.last_round_at, traced_at = excluded.traced_at,
-           stands_until = excluded.stands_until, updated_at = now(),
-           steady_round = excluded.steady_round, rotation = excluded.rotation`,
-    [
-      textArray(rows.map((row) => row.monitor)),
-      textArray(rows.map((row) => JSON.stringify(row.state))),
-      rows.map((row) => row.state.verdict),
-      timeArray(rows.map((row) => row.lastRoundAtMs)),
-      rows.map((row) => row.shard),
-      timeArray(rows.map((row) => row.standsUntilMs)),
-      rows.map((row) => (row.isSteady ? row.lastRound : null)),
-    ],
-  );
+  await performFunction(tx, 'upsert_states', {
+    monitors: textArray(rows.map((row) => row.monitor)),
+    shards: plainArray(rows.map((row) => row.shard)),
+    states: textArray(rows.map(encodeState)),
+    verdicts: rows.map((row) => row.state.verdict),
+    last_rounds: timeArray(rows.map((row) => row.lastRoundAtMs)),
+    expiries: timeArray(rows.map((row) => row.standsUntilMs)),
+    steady_rounds: rows.map((row) => (row.isSteady ? row.lastRound : null)),
+    rotations: plainArray(rows.map((row) => row.state.rotation)),
+  });
 }
 
-/**
- * The same after a steady round, where that just continues a timeline that is up. Returns those monitors.
- *
- * What every round changes is kept out of `state`, in the last columns: PostgreSQL logs an update only from the
- * first byte that differs.
- */
-export async function advanceStates(
-  tx: Queryable,
-  rows: readonly StateRow[],
-): Promise<Set<string>> {
-  if (rows.length === 0) return new Set();
-  const written = await callFunction<{ result: string }>(
-    tx,
-    'advance_states',
-    advanceArguments(rows),
-  );
-  return new Set(written.map(({ result }) => result));
-}
+/** What every steady round changes is only in the last columns: PostgreSQL logs an update from the first byte that differs. */
+const encodeState = ({ state, isSteady }: StateRow): string =>
+  JSON.stringify(isSteady ? { ...state, clock: 0, rotation: 0, pastRounds: [] } : state);
 
-export const advanceArguments = (rows: readonly StateRow[]): Arguments => ({
-  state_monitors: textArray(rows.map((row) => row.monitor)),
-  state_shards: plainArray(rows.map((row) => row.shard)),
-  state_documents: textArray(
-    rows.map(({ state }) => JSON.stringify({ ...state, clock: 0, rotation: 0, pastRounds: [] })),
-  ),
-  state_rounds: plainArray(rows.map((row) => row.lastRound)),
-  state_rotations: plainArray(rows.map((row) => row.state.rotation)),
-  state_starts: timeArray(rows.map((row) => uuid7Time(row.lastRound))),
-  state_ends: timeArray(rows.map((row) => row.lastRoundAtMs)),
-  state_expiries: timeArray(rows.map((row) => row.standsUntilMs)),
-  latest_ms: Math.floor(rows.reduce((latest, row) => Math.max(latest, row.lastRoundAtMs), 0)),
-});
-
-/** SQL on `monitor_state s`: the engine's state, with what `advanceStates` keeps out of it. */
+/** SQL on `current_state() as s`: the engine's state, with what `encodeState` keeps out of it. */
 export const ENGINE_STATE = `(case when s.steady_round is null then s.state else s.state || jsonb_build_object(
   'clock', greatest((s.state ->> 'clock')::float8, ${epochMs('s.last_round_at')}),
   'rotation', s.rotation, 'pastRounds', array[s.steady_round]) end)`;

@@ -7,7 +7,6 @@ import { ENGINE_STATE } from './monitor-states.ts';
 import type { Queryable } from './database.ts';
 import { readDefinition, type DefinitionRow } from './revisions.ts';
 import { SELECTABLE, TEAMS, type TeamMonitor } from './selectable-table.ts';
-import { currentState } from './signs-of-life.ts';
 
 export interface StoredMonitor {
   readonly definition: Monitor;
@@ -77,7 +76,7 @@ const SELECT = `
          ${OPEN_ANOMALIES}
     from monitor m
     join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-    left join lateral ${currentState('m.id')} as s on true
+    left join lateral current_state(m.id) as s on true
     left join incident i on i.monitor = m.id and i.resolved_at is null
     left join alert_monitor f on f.monitor = m.id
    where m.deleted_at is null`;

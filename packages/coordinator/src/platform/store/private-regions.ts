@@ -2,7 +2,7 @@
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import { lock } from './advisory-locks.ts';
 import type { Database, Queryable } from './database.ts';
-import { selectNewestVersion } from './keyrings.ts';
+import { isNewestVersion } from './keyrings.ts';
 
 /** SQL on `monitor_revision r`: whether it names a private region. */
 export const NAMES_PRIVATE_REGION = `exists (select from private_region p where r.definition -> 'regions' ? p.region)`;
@@ -17,7 +17,7 @@ export async function followPrivateRegions(
     return;
   await database.transaction(async (tx) => {
     await lock(tx, 'monitors');
-    if ((await selectNewestVersion(tx)) > version) return;
+    if (!(await isNewestVersion(tx, version))) return;
     await replacePrivateRegions(tx, [...privateRegions]);
   });
 }

@@ -6,9 +6,9 @@
  */
 import type { Span } from '@trustmonitor/evidence';
 import type { Verdict } from '@trustmonitor/protocol';
-import { plainArray, textArray } from './arrays.ts';
+import { plainArray, textArray, timeArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
-import { currentState } from './signs-of-life.ts';
+import { filterByFunction, performFunction } from './functions.ts';
 import { epochMs } from './sql-time.ts';
 
 /** `legacy`: a release without timelines watched, and its history is not converted yet. */
@@ -56,7 +56,7 @@ export const OPEN_SPANS = `
          case when t.state = 'paused' then (select revision from monitor
                 where id = m.monitor and deleted_at is null) end as revision
     from unnest($1::text[]) as m (monitor)
-    left join lateral ${currentState('m.monitor')} as s on true
+    left join lateral current_state(m.monitor) as s on true
     left join lateral (select at_ms, state, regions from timeline where monitor = m.monitor and at_ms <= $2::bigint
                         order by at_ms desc limit 1) as t on true`;
 
@@ -67,6 +67,25 @@ export async function selectOpenSpans(
 ): Promise<OpenSpan[]> {
   if (monitors.length === 0) return [];
   return (await db.query<OpenSpan>(OPEN_SPANS, [textArray(monitors), Math.floor(atMs)])).rows;
+}
+
+/** Returns the monitors whose open span at `atMs` is as the caller remembers it, except that it may have begun earlier. */
+export function confirmOpenSpans(
+  tx: Queryable,
+  spans: readonly OpenSpan[],
+  atMs: number,
+): Promise<Set<string>> {
+  const monitors = spans.map(({ monitor }) => monitor);
+  const values = {
+    monitors: textArray(monitors),
+    starts_ms: plainArray(spans.map((span) => span.atMs)),
+    states: textArray(spans.map(({ state }) => state)),
+    marks: textArray(spans.map(({ regions = null }) => JSON.stringify(regions))),
+    last_rounds: timeArray(spans.map(({ lastRoundAtMs }) => lastRoundAtMs ?? 0)),
+    expiries: timeArray(spans.map(({ standsUntilMs }) => standsUntilMs ?? 0)),
+    now_ms: Math.floor(atMs),
+  };
+  return filterByFunction(tx, 'confirm_open_spans', values, monitors);
 }
 
 /** The change that has ended the span before `byMs`, if any. */
@@ -86,20 +105,12 @@ export function endOpenSpan(open: OpenSpan, byMs: number): MonitorChange[] {
 /** Of two changes at one instant, the later in the list wins. */
 export async function insertChanges(tx: Queryable, all: readonly MonitorChange[]): Promise<void> {
   if (all.length === 0) return;
-  await tx.query(
-    `insert into timeline (monitor, at_ms, state, regions)
-     select distinct on (monitor, at_ms) monitor, at_ms, state, nullif(regions, 'null')::jsonb
-       from unnest($1::text[], $2::bigint[], $3::text[], $4::text[]) with ordinality
-              as c (monitor, at_ms, state, regions, n)
-      order by monitor, at_ms, n desc
-     on conflict (monitor, at_ms) do update set state = excluded.state, regions = excluded.regions`,
-    [
-      textArray(all.map(({ monitor }) => monitor)),
-      plainArray(all.map(({ atMs }) => Math.floor(atMs))),
-      textArray(all.map(({ state }) => state)),
-      textArray(all.map(({ regions = null }) => JSON.stringify(regions))),
-    ],
-  );
+  await performFunction(tx, 'insert_timeline_changes', {
+    monitors: textArray(all.map(({ monitor }) => monitor)),
+    starts_ms: plainArray(all.map(({ atMs }) => Math.floor(atMs))),
+    states: textArray(all.map(({ state }) => state)),
+    marks: textArray(all.map(({ regions = null }) => JSON.stringify(regions))),
+  });
 }
 
 /** The changes that begin the spans within each range. */

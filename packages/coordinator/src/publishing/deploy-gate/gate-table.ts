@@ -11,7 +11,6 @@ import {
 } from '@trustmonitor/protocol';
 import type { Static } from 'typebox';
 import type { Queryable } from '../../platform/store/database.ts';
-import { currentState } from '../../platform/store/signs-of-life.ts';
 
 export interface GateViewMonitor {
   readonly monitor: Slug;
@@ -67,7 +66,7 @@ export async function selectGateView(
                 (extract(epoch from now() - s.last_round_at) * 1000)::float8 as "decidedMsAgo"
            from monitor m
            join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-           left join lateral ${currentState('m.id')} as s on true
+           left join lateral current_state(m.id) as s on true
           where m.deleted_at is null and r.definition -> 'labels' ->> $1 = $2
           order by m.id limit $3) m on true
        left join incident i on i.monitor = m.id and i.resolved_at is null

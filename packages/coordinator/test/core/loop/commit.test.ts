@@ -1,4 +1,4 @@
-/** A steady turn is one call, and keeps every guarantee of a commit in steps. */
+/** A turn is one statement unless it must read, and keeps every guarantee of a transaction. */
 import { randomBytes, randomUUID } from 'node:crypto';
 import { appendLeaves, concat, EMPTY_TREE, leafHash } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
@@ -7,6 +7,7 @@ import { pino } from 'pino';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { IncidentAnnouncer } from '../../../src/alerting/incidents/announcer.ts';
 import { RingSuperseded } from '../../../src/core/keys/keyrings.ts';
+import { Cohorts } from '../../../src/core/loop/cohorts.ts';
 import { commitTurn, type Commit, type CommitDeps } from '../../../src/core/loop/commit.ts';
 import { listLiveEvents } from '../../../src/core/loop/live-events.ts';
 import { StaleDecision } from '../../../src/core/loop/shard-ownership.ts';
@@ -29,6 +30,7 @@ const owner = randomUUID();
 const allShards = (await sql.rows<{ id: number }>('select id from shard')).map(({ id }) => id);
 const epochs = await takeShards(database, owner, allShards, 600);
 const links = { apiUrl: 'https://tm.example', traceUrlTemplate: null, dashboardUrlTemplate: null };
+const cohorts = new Cohorts(() => 1);
 let turns = 0;
 
 /** A monitor that is up, so that its next round is steady. */
@@ -81,6 +83,7 @@ async function commit(turn: Commit, changes: Partial<CommitDeps> = {}): Promise<
     clock: Date.now,
     announcer: new IncidentAnnouncer(Date.now, links),
     owner,
+    cohorts,
     network: 'test',
     signer: null,
     ring: { version: 1, digest: '' },
@@ -107,7 +110,7 @@ test('a steady turn is one call, and is stored once if it is repeated', async ()
   const turn = (await startMonitor('steady'))();
   const once = async () => expect(await commit(turn)).toEqual(['call']);
   expect(await countAdded(once)).toEqual(STEADY);
-  expect(await countAdded(once)).toEqual(NOTHING);
+  expect(await countAdded(() => commit(turn))).toEqual(NOTHING);
   expect((await selectLogTree(database)).size).toBe(await sql.count('log_entry', "agent = 'eu-1'"));
 });
 
@@ -160,21 +163,19 @@ test('its rows have the time of the network when the clock of the database is of
 });
 
 test.each([
-  ['one call', 30_000, false],
-  ['steps', 300_000, false],
-  ['one call beside 0.6.0', 30_000, true],
-])('listeners get the vote of a steady round once, after %s', async (name, afterMs, isBeside) => {
+  ['one call', 30_000],
+  ['steps', 300_000],
+])('listeners get the vote of a steady round once, after %s', async (name, afterMs) => {
   const turn = (await startMonitor(name.replaceAll(/\W/g, '-')))(afterMs);
   const feed = new EventFeed(database, pino({ level: 'silent' }));
   const from = await feed.position();
-  await commit(turn, { isBesideOlder: () => isBeside });
+  await commit(turn);
   const votes = listLiveEvents(turn.decisions, new Set());
   expect(votes).toMatchObject([{ type: 'vote.cast', latencyUs: expect.any(Number) }]);
   const { events } = await feed.readFrom(from, await feed.position());
   expect(events.map(({ event }) => event)).toEqual(votes);
-  // This is all that 0.6.0 reads.
   const stored = await sql.rows('select events from event where seq >= $1', [from]);
-  expect(stored).toEqual([{ events: isBeside ? votes : [] }]);
+  expect(stored).toEqual([{ events: [] }]);
 });
 
 test('the database builds the same tree and tiles as verifiers do', async () => {
@@ -189,8 +190,9 @@ test('the database builds the same tree and tiles as verifiers do', async () => 
     for (const length of [1, 2, 252, 1, 300, 7]) {
       const added = Array.from({ length }, () => randomBytes(32));
       const leaves = added.map((body) => ({ kind: 'batch', digest: hex([body]), body }) as const);
-      expect(await insertLeaves(database, leaves)).toBe(start.size + bodies.length);
+      await insertLeaves(database, leaves);
       bodies.push(...added);
+      expect((await selectLogTree(database)).size).toBe(start.size + bodies.length);
     }
     const { tree, rows } = appendLeaves(start, bodies.map(hashOf), nodeVerifier.sha256);
     const stored = await selectLogTree(database);

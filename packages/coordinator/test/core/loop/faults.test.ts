@@ -67,8 +67,8 @@ async function upOnce(id: string): Promise<void> {
 
 describe('the response to a COMMIT is lost', () => {
   test.each([
-    ['the first vote', 'insert into result'],
-    ['a round', 'insert into round'],
+    ['the first vote', 'insert_results'],
+    ['a round', 'insert_rounds'],
     ['an incident', 'insert into incident'],
   ])('of %s: it is written once, receipted, announced once, and ends', async (what, text) => {
     const id = `lost-${what.replaceAll(' ', '-')}`;

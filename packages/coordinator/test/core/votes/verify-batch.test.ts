@@ -36,7 +36,7 @@ describe('a receipt', () => {
     const release = await sql.lock('result');
     const sealed = eu.answer(job, 'up');
     // The transaction waits for the lock: the batch is processed but not committed.
-    await until('the commit to wait', () => sql.countBlocked("query like '%insert into result%'"));
+    await until('the commit to wait', () => sql.countBlocked("relation = 'result'::regclass"));
     // Messages are handled in order, so after this reply no receipt can still be in flight.
     await eu.beat();
     expect(eu.receiptsOf(sealed.digest)).toEqual([]);

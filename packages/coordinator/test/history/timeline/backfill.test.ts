@@ -1,5 +1,6 @@
 /** What an earlier release stored gives the same figures before, during and after its conversion. */
 import { readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { layOut, measureTimeline, type Span } from '@trustmonitor/evidence';
@@ -88,6 +89,9 @@ test('the backfill can be interrupted, changes no figure, and precedes retention
       ? []
       : roundRow({ id: newId(openedAtMs), openedAtMs, closedAtMs: openedAtMs + 9, verdict });
   });
+  // The earlier schema lacks this function.
+  const source = '../../../src/platform/store/rounds/insert-rounds.sql';
+  await database.query(readFileSync(new URL(source, import.meta.url), 'utf8'));
   await insertRounds(database, rounds.flat());
   await migrate(database);
   await insertMaintenance(database, { monitors: MONITORS, ...maintenance });

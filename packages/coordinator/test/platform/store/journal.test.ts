@@ -14,13 +14,13 @@ import {
 } from '../../../src/platform/store/rounds/journal-table.ts';
 import { withSnapshot, type Snapshot } from '../../../src/platform/backups/dump.ts';
 import { loadDatabase } from '../../../src/platform/backups/load.ts';
-import {
-  advanceStates,
-  upsertStates,
-  type StateRow,
-} from '../../../src/platform/store/monitor-states.ts';
+import { upsertStates } from '../../../src/platform/store/monitor-states.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
-import { insertChanges } from '../../../src/platform/store/timeline.ts';
+import {
+  confirmOpenSpans,
+  insertChanges,
+  selectOpenSpans,
+} from '../../../src/platform/store/timeline.ts';
 import { testStore } from '../../support/database.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { MEMBERS } from '../../support/scheduled.ts';
@@ -109,16 +109,29 @@ test('a state reads the same after a steady round as after any other', async () 
     };
     return { monitor: 'shop', shard, state, lastRound, lastRoundAtMs: clock, standsUntilMs: clock };
   };
-  const advances = async (row: StateRow) => (await advanceStates(database, [row])).has('shop');
-  await insertChanges(database, [{ monitor: 'shop', atMs: T0, state: 'up' }]);
-  expect(await advances(rowAt(0)), 'without a stored state').toBe(false);
-  for (const [i, write] of [upsertStates, advanceStates, upsertStates].entries()) {
-    const row = rowAt(i + 1);
-    await write(database, [row]);
+  for (const [i, isSteady] of [false, true, false].entries()) {
+    const row = { ...rowAt(i + 1), isSteady };
+    await upsertStates(database, [row]);
     expect((await selectMonitor(database, 'shop'))?.state).toEqual(row.state);
   }
-  expect(await advances(rowAt(2)), 'after the clock went back').toBe(false);
-  expect(await advances({ ...rowAt(9), lastRound: newId(T0 + 4) }), 'after a gap').toBe(false);
+});
+
+test('a remembered span is confirmed only if nothing about it differs', async () => {
+  await insertChanges(database, [{ monitor: 'shop', atMs: T0, state: 'up' }]);
+  const [open] = await selectOpenSpans(database, ['shop'], T0 + 9);
+  const confirms = async (changes: object) =>
+    (await confirmOpenSpans(database, [{ ...open!, ...changes }], T0 + 9)).size === 1;
+  expect(await confirms({ atMs: T0 + 3 })).toBe(true);
+  for (const wrong of [
+    { monitor: 'without-state' },
+    { atMs: T0 - 1 },
+    { state: 'down' },
+    { regions: { eu: 'unknown' } },
+    { lastRoundAtMs: T0 + 2 },
+    { standsUntilMs: T0 + 4 },
+  ]) {
+    expect(await confirms(wrong), JSON.stringify(wrong)).toBe(false);
+  }
   await insertChanges(database, [{ monitor: 'shop', atMs: T0 + 4, state: 'paused' }]);
-  expect(await advances(rowAt(9)), 'after a pause').toBe(false);
+  expect(await confirms({ atMs: T0 + 5 }), 'after a pause').toBe(false);
 });

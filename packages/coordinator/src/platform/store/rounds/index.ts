@@ -6,8 +6,8 @@
  *     retention    -> rows in `kept_round` and `kept_result` for what evidence needs; the rest is dropped
  */
 export { hourOf } from './blocks-table.ts';
-export { appendToJournal, encodeJournal, readJournalRows } from './journal-table.ts';
-export { LONGEST_STEADY_MS, phaseMs } from './journal-table.ts';
+export { appendToJournal, encodeJournal, insertJournalRows } from './journal-table.ts';
+export { LONGEST_STEADY_MS, phaseMs, readJournalRows, type JournalRows } from './journal-table.ts';
 export { deleteDueHours, keepRounds, KEPT_BATCHES, ROUND_PARTITIONS } from './kept-table.ts';
 export { selectLastGood, type Before } from './last-good.ts';
 export { insertDueHours, packDueHours, PACKING_CURSORS, selectDueHours } from './packing-table.ts';

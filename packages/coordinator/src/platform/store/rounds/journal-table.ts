@@ -10,7 +10,7 @@ import { startSlices } from '../../runtime/yield.ts';
 import { bytesArray, plainArray, textArray, timeArray } from '../arrays.ts';
 import { markOf, type TimeRange } from './blocks-table.ts';
 import type { Queryable } from '../database.ts';
-import { callFunction, type Arguments } from '../functions.ts';
+import { performFunction, type Arguments } from '../functions.ts';
 import type { WholeRound } from './stored-round.ts';
 import { decodeEntries, encodeEntries } from './journal-entries.ts';
 
@@ -38,16 +38,24 @@ const keyOf = (monitor: string): number => phaseMs(monitor) * 0x10000 + (fnv1a(m
 
 const minuteOf = (round: Uuid7): number => Math.floor(uuid7Time(round) / MINUTE_MS) * MINUTE_MS;
 
-/** Also marks the rounds' minutes for rollup. Returns the ids of the new rows. */
-export async function appendToJournal(tx: Queryable, all: readonly WholeRound[]): Promise<Uuid7[]> {
-  if (all.length === 0) return [];
-  const { ids, values } = encodeJournal(all);
-  await callFunction(tx, 'append_to_journal', values);
-  return ids;
+/** Rounds in their stored form. */
+export interface JournalRows {
+  readonly ids: readonly Uuid7[];
+  readonly values: Arguments;
 }
 
-/** The ids of the rows for these rounds, and the arguments that append them. */
-export function encodeJournal(all: readonly WholeRound[]): { ids: Uuid7[]; values: Arguments } {
+/** Also marks the rounds' minutes for rollup. */
+export async function insertJournalRows(
+  tx: Queryable,
+  { ids, values }: JournalRows,
+): Promise<void> {
+  if (ids.length > 0) await performFunction(tx, 'append_to_journal', values);
+}
+
+export const appendToJournal = (tx: Queryable, all: readonly WholeRound[]): Promise<void> =>
+  insertJournalRows(tx, encodeJournal(all));
+
+export function encodeJournal(all: readonly WholeRound[]): JournalRows {
   const rows = splitIntoRows(all);
   const ids = rows.map(({ id }) => id);
   const rounds = rows.flatMap((row) => row.rounds);

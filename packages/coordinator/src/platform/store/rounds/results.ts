@@ -8,6 +8,7 @@ import {
 } from '@trustmonitor/protocol';
 import { plainArray, textArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
+import { performFunction } from '../functions.ts';
 import { selectPacked } from './blocks-table.ts';
 import { readJournal, selectJournalledById } from './journal-table.ts';
 import { chooseResults, type UnpackedResult } from './stored-round.ts';
@@ -31,47 +32,22 @@ export interface ResultRow {
  */
 export async function insertResults(tx: Queryable, rows: readonly ResultRow[]): Promise<void> {
   if (rows.length === 0) return;
-  await tx.query(
-    `with stored as (
-       insert into result (round, agent, attempt, final, monitor, region, outcome, failure,
-                           duration_ms, total_us, counted, batch, batch_index, leaf)
-       select distinct on (round, agent, attempt)
-              round, agent, attempt, final, monitor, region, outcome, failure, duration_ms,
-              total_us, counted, decode(batch, 'hex'), batch_index, leaf
-         from unnest($1::uuid[], $2::text[], $3::smallint[], $4::bool[], $5::text[], $6::text[],
-                     $7::text[], $8::text[], $9::bigint[], $10::bigint[], $11::bool[], $12::text[],
-                     $13::smallint[], $14::text[]) with ordinality
-           as incoming (round, agent, attempt, final, monitor, region, outcome, failure,
-                        duration_ms, total_us, counted, batch, batch_index, leaf, place)
-        order by round, agent, attempt, counted desc, place
-       on conflict (round, agent, attempt) do update
-         set final = excluded.final, monitor = excluded.monitor, region = excluded.region,
-             outcome = excluded.outcome, failure = excluded.failure,
-             duration_ms = excluded.duration_ms, total_us = excluded.total_us, counted = true,
-             batch = excluded.batch, batch_index = excluded.batch_index, leaf = excluded.leaf,
-             received_at = excluded.received_at
-         where excluded.counted and not result.counted
-       returning round, monitor)
-     insert into rollup_dirty (minute, monitors)
-     select date_bin('1 minute', uuid7_time(round), 'epoch'), array_agg(distinct monitor)
-       from stored group by 1`,
-    [
-      plainArray(rows.map((row) => row.result.round)),
-      textArray(rows.map((row) => row.result.agent)),
-      plainArray(rows.map((row) => row.result.attempt)),
-      plainArray(rows.map((row) => row.result.final)),
-      textArray(rows.map((row) => row.result.monitor)),
-      textArray(rows.map((row) => row.result.region)),
-      textArray(rows.map((row) => row.result.outcome)),
-      rows.map((row) => row.result.failure?.class ?? null),
-      plainArray(rows.map((row) => row.result.durationMs)),
-      plainArray(rows.map((row) => row.result.phases.totalUs)),
-      plainArray(rows.map((row) => row.counted)),
-      textArray(rows.map((row) => row.batch)),
-      plainArray(rows.map((row) => row.index)),
-      textArray(rows.map((row) => row.leaf)),
-    ],
-  );
+  await performFunction(tx, 'insert_results', {
+    rounds: plainArray(rows.map((row) => row.result.round)),
+    agents: textArray(rows.map((row) => row.result.agent)),
+    attempts: plainArray(rows.map((row) => row.result.attempt)),
+    are_final: plainArray(rows.map((row) => row.result.final)),
+    monitor_ids: textArray(rows.map((row) => row.result.monitor)),
+    regions: textArray(rows.map((row) => row.result.region)),
+    outcomes: textArray(rows.map((row) => row.result.outcome)),
+    failures: rows.map((row) => row.result.failure?.class ?? null),
+    durations_ms: plainArray(rows.map((row) => row.result.durationMs)),
+    totals_us: plainArray(rows.map((row) => row.result.phases.totalUs)),
+    are_counted: plainArray(rows.map((row) => row.counted)),
+    batches: textArray(rows.map((row) => row.batch)),
+    batch_indexes: plainArray(rows.map((row) => row.index)),
+    leaves: textArray(rows.map((row) => row.leaf)),
+  });
 }
 
 export interface StoredResult extends ResultRow {

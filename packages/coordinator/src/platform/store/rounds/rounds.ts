@@ -3,6 +3,7 @@ import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../runtime/grouped.ts';
 import { plainArray, textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
+import { performFunction } from '../functions.ts';
 import { epochMs } from '../sql-time.ts';
 import { unpackRounds } from './block.ts';
 import { findPackedSince, packedHours, selectPacked, type TimeRange } from './blocks-table.ts';
@@ -12,29 +13,17 @@ import type { StoredRound } from './stored-round.ts';
 /** Writes closed rounds and marks their minutes for rollup. */
 export async function insertRounds(tx: Queryable, rounds: readonly StoredRound[]): Promise<void> {
   if (rounds.length === 0) return;
-  await tx.query(
-    `with stored as (
-       insert into round (id, monitor, revision, opened_at, closed_at, verdict, required,
-                          members, votes)
-       select * from unnest($1::uuid[], $2::text[], $3::int[], $4::timestamptz[],
-                            $5::timestamptz[], $6::text[], $7::int[], $8::text[]::jsonb[],
-                            $9::text[]::jsonb[])
-       returning id, monitor)
-     insert into rollup_dirty (minute, monitors)
-     select date_bin('1 minute', uuid7_time(id), 'epoch'), array_agg(distinct monitor)
-       from stored group by 1`,
-    [
-      plainArray(rounds.map((round) => round.id)),
-      textArray(rounds.map((round) => round.monitor)),
-      plainArray(rounds.map((round) => round.revision)),
-      timeArray(rounds.map((round) => round.openedAtMs)),
-      timeArray(rounds.map((round) => round.closedAtMs)),
-      textArray(rounds.map((round) => round.verdict)),
-      plainArray(rounds.map((round) => round.required)),
-      textArray(rounds.map((round) => JSON.stringify(round.members))),
-      textArray(rounds.map((round) => JSON.stringify(round.votes))),
-    ],
-  );
+  await performFunction(tx, 'insert_rounds', {
+    ids: plainArray(rounds.map((round) => round.id)),
+    monitor_ids: textArray(rounds.map((round) => round.monitor)),
+    revisions: plainArray(rounds.map((round) => round.revision)),
+    openings: timeArray(rounds.map((round) => round.openedAtMs)),
+    closings: timeArray(rounds.map((round) => round.closedAtMs)),
+    verdicts: textArray(rounds.map((round) => round.verdict)),
+    quorums: plainArray(rounds.map((round) => round.required)),
+    member_lists: textArray(rounds.map((round) => JSON.stringify(round.members))),
+    vote_lists: textArray(rounds.map((round) => JSON.stringify(round.votes))),
+  });
 }
 
 /** Selects a `StoredRound`. */
@@ -199,7 +188,7 @@ export async function selectLastRounds(
   const { rows } = await db.query<StoredRound>(
     `select last.* from unnest($1::text[]) as u (monitor),
        lateral (select ${ROUND_COLUMNS} from round where monitor = u.monitor order by id desc limit 1) as last
-      where not exists (select from monitor_state where monitor = u.monitor and steady_round > last.id)`,
+      where not exists (select from current_state(u.monitor) where steady_round > last.id)`,
     [monitors],
   );
   const inRows = new Map(rows.map((round) => [round.monitor, [round]]));
