@@ -26,6 +26,8 @@ export interface Statement {
   readonly place: string;
   /** File and function. */
   readonly name: string;
+  /** The source of its options, or nothing. */
+  readonly options: string;
   /** Every form of its text. `given`: for other parameters, an expression that lists their values. */
   texts(given: Given): string[];
 }
@@ -73,10 +75,12 @@ function statementOf(sql: ts.Expression): Statement {
   const source = sql.getSourceFile();
   const file = relative(SOURCE, source.fileName);
   const { line } = source.getLineAndCharacterOfPosition(sql.getStart());
+  const all = (sql.parent as ts.CallExpression).arguments;
   const within = ts.findAncestor(sql, ts.isFunctionDeclaration);
   return {
     place: `${file}:${line + 1}`,
     name: `${file} ${within?.name?.text ?? ''}`.trim(),
+    options: all[all.indexOf(sql) + 2]?.getText() ?? '',
     texts: (given) =>
       NOT_PREPARABLE.test(sql.getText())
         ? []

@@ -30,7 +30,7 @@ export async function upsertForms(tx: Queryable, forms: readonly StoredForms[]):
     `insert into monitor_form (monitor, check_digest, facets)
      select * from unnest($1::text[], $2::text[], $3::jsonb[])
      on conflict (monitor) do update
-       set check_digest = excluded.check_digest, facets = excluded.facets, updated_at = now()`,
+       set check_digest = excluded.check_digest, facets = excluded.facets, updated_at = $now`,
     [
       forms.map(({ monitor }) => monitor),
       forms.map(({ checkDigest }) => checkDigest),

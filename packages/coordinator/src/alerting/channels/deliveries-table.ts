@@ -93,8 +93,8 @@ export async function insertDone(tx: Queryable, done: DoneDelivery): Promise<Sto
   const { rows } = await tx.query<StoredDelivery>(
     `insert into outbox (id, channel, payload, created_at, attempts, last_error, delivered_at,
                          given_up_at)
-     values ($1, $2, $3, $4, 1, $5, case when $5::text is null then now() end,
-             case when $5::text is not null then now() end)
+     values ($1, $2, $3, $4, 1, $5, case when $5::text is null then $now end,
+             case when $5::text is not null then $now end)
      returning ${COLUMNS}`,
     [done.id, done.channel, done.payload, done.createdAt, done.error],
   );
@@ -141,10 +141,10 @@ export async function selectFailingChannels(
     `select distinct o.channel
        from (select channel, number from outbox
               where delivered_at is null and given_up_at is null and last_error is not null
-                and (attempts > 2 or created_at < now() - interval '15 seconds')
+                and (attempts > 2 or created_at < $now - interval '15 seconds')
               union all
              select channel, number from outbox
-              where given_up_at > now() - interval '1 hour' and coalesce(last_error, '') <> all($1::text[])) o
+              where given_up_at > $now - interval '1 hour' and coalesce(last_error, '') <> all($1::text[])) o
       where ($2 or o.channel like 'person-%')
         and not exists (select from outbox later
                          where later.channel = o.channel and later.number > o.number

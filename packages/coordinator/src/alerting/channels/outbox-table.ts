@@ -48,11 +48,11 @@ export async function insertOutboxInOrder(
            channel text, incident uuid, incidents uuid[], keys text[], payload jsonb, is_inbound boolean))
          with ordinality),
      hurried as (
-       update outbox set next_attempt_at = now()
+       update outbox set next_attempt_at = $now
         where id in (select o.id from outbox_turn e join outbox o using (channel, number)
                       where e.channel = any($2::text[]) and e.key = any($3::text[])
-                        and (e.yields_until is null or e.yields_until <= now())
-                        and o.phase = 'backoff' and o.next_attempt_at > now()
+                        and (e.yields_until is null or e.yields_until <= $now)
+                        and o.phase = 'backoff' and o.next_attempt_at > $now
                         and exists (select from m where m.channel = e.channel and e.key = any(m.keys))
                         for update of o skip locked))
      insert into outbox (channel, incident, incidents, keys, payload, is_inbound)
@@ -104,7 +104,7 @@ const HAS_TURN = `
      where exists (
        select from outbox_turn e
         where e.channel = w.channel and e.key = own.key and e.number < w.number
-          and (e.yields_until is null or e.yields_until <= now())
+          and (e.yields_until is null or e.yields_until <= $now)
        offset 0))`;
 
 /** Joins `outbox_turn t` to a message `m`. */
@@ -130,10 +130,10 @@ export async function claimOutbox(
   const { rows } = await db.query<ClaimedRow>(
     `with m as (
        update outbox set attempts = attempts + 1, phase = 'sending',
-              next_attempt_at = now() + make_interval(secs => $2)
+              next_attempt_at = $now + make_interval(secs => $2)
         where id = (
           select w.id from outbox w
-           where w.channel = $1 and w.next_attempt_at <= now() and w.id <> all($3::uuid[])
+           where w.channel = $1 and w.next_attempt_at <= $now and w.id <> all($3::uuid[])
              and (not $4 or w.attempts = 0 and not w.is_inbound) and ${HAS_TURN}
            order by w.is_inbound, w.next_attempt_at, w.number limit 1 for update of w skip locked)
         returning *),
@@ -172,13 +172,13 @@ export async function renewClaim(
 ): Promise<boolean> {
   const { rowCount } = await db.query(
     `with m as (
-       update outbox set next_attempt_at = now() + make_interval(secs => $3),
+       update outbox set next_attempt_at = $now + make_interval(secs => $3),
               last_error = coalesce($4, last_error)
         where id = $1 and attempts = $2 and phase = 'sending'
           and delivered_at is null and given_up_at is null
         returning channel, keys, number),
      yielded as (
-       update outbox_turn t set yields_until = now() + make_interval(secs => $3 / 2)
+       update outbox_turn t set yields_until = $now + make_interval(secs => $3 / 2)
          from m where $5 and ${OWN_TURNS})
      select from m`,
     [id, attempts, claimSeconds, note, yields],
@@ -195,7 +195,7 @@ export async function releaseClaim(
   await db.query(
     `with m as (
        update outbox set attempts = attempts - 1, phase = null,
-              next_attempt_at = now() + make_interval(secs => $3)
+              next_attempt_at = $now + make_interval(secs => $3)
         where id = $1 and attempts = $2 and delivered_at is null
         returning channel, keys, number, next_attempt_at)
      update outbox_turn t set yields_until = m.next_attempt_at from m where ${OWN_TURNS}`,
@@ -205,7 +205,7 @@ export async function releaseClaim(
 
 export async function markDelivered(db: Queryable, id: string): Promise<void> {
   await db.query(
-    `update outbox set delivered_at = now(), given_up_at = null, last_error = null, phase = null
+    `update outbox set delivered_at = $now, given_up_at = null, last_error = null, phase = null
       where id = $1`,
     [id],
   );
@@ -214,7 +214,7 @@ export async function markDelivered(db: Queryable, id: string): Promise<void> {
 /** Makes these messages due, unless they are being sent. */
 export async function hurryMessages(db: Queryable, ids: readonly string[]): Promise<void> {
   await db.query(
-    `update outbox set next_attempt_at = least(next_attempt_at, now())
+    `update outbox set next_attempt_at = least(next_attempt_at, $now)
       where id = any($1::uuid[]) and phase is distinct from 'sending'`,
     [ids],
   );
@@ -243,14 +243,14 @@ export async function markFailed(
   await db.query(
     `with m as (
        update outbox set last_error = $3,
-              next_attempt_at = now() + make_interval(secs => coalesce($4::float8, 0)),
-              given_up_at = case when $4::float8 is null then now() end,
+              next_attempt_at = $now + make_interval(secs => coalesce($4::float8, 0)),
+              given_up_at = case when $4::float8 is null then $now end,
               recipients = coalesce($5::text[], recipients),
               phase = case when $7 then 'backoff' end,
               unconfirmed = unconfirmed + $8::boolean::int
         where id = $1 and attempts = $2 and delivered_at is null
         returning channel, keys, number, given_up_at)
-     update outbox_turn t set yields_until = now() + make_interval(secs => $6)
+     update outbox_turn t set yields_until = $now + make_interval(secs => $6)
        from m where m.given_up_at is null and ${OWN_TURNS}`,
     [
       id,
@@ -291,7 +291,7 @@ export async function selectPassers(
 ): Promise<Passer[]> {
   const { rows } = await db.query<Passer>(
     `select keys,
-            coalesce(phase = 'sending' and next_attempt_at > now()
+            coalesce(phase = 'sending' and next_attempt_at > $now
                      and delivered_at is null and given_up_at is null, false) as "isSending",
             delivered_at is not null or unconfirmed > 0
               or recipients is not null and not coalesce(recipients @> $2::text[], false) as "hasArrived"
@@ -307,7 +307,7 @@ export async function selectOutboxDue(
 ): Promise<{ channel: string; dueInMs: number }[]> {
   const { rows } = await db.query<{ channel: string; due_in_ms: string }>(
     `select waiting.channel,
-            greatest(0, extract(epoch from next.next_attempt_at - now()) * 1000)::bigint as due_in_ms
+            greatest(0, extract(epoch from next.next_attempt_at - $now) * 1000)::bigint as due_in_ms
        from (select distinct channel from outbox
               where delivered_at is null and given_up_at is null) as waiting
       cross join lateral (

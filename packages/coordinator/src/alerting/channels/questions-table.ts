@@ -37,17 +37,17 @@ const WAS_UNRECORDED = `o.payload ->> 'topic' = 'outage.unrecorded' and o.payloa
 export async function claimQuestions(db: Queryable, limit: number): Promise<OpenQuestion[]> {
   const { rows } = await db.query<OpenQuestion>(
     `update outbox_question q
-        set check_at = now() + least(interval '30 seconds',
-                                     greatest(interval '5 seconds', (now() - q.created_at) / 120))
+        set check_at = $now + least(interval '30 seconds',
+                                     greatest(interval '5 seconds', ($now - q.created_at) / 120))
        from outbox o
       where o.id = q.message and (q.message, q.recipient) in (
-              select message, recipient from outbox_question where check_at <= now()
+              select message, recipient from outbox_question where check_at <= $now
                order by check_at limit $1 for update skip locked)
         and not exists (select from carried_alert
-                         where carried is not null and stored_at > now() - interval '1 minute' and ${WAS_UNRECORDED})
+                         where carried is not null and stored_at > $now - interval '1 minute' and ${WAS_UNRECORDED})
      returning q.message, o.channel, q.recipient, q.reference,
                extract(epoch from q.created_at)::float8 * 1000 as "sinceMs",
-               q.created_at > now() - interval '12 hours'
+               q.created_at > $now - interval '12 hours'
                  and (exists (select from alert where key = any(o.keys) and ended_at is null)
                       or exists (select from incident where resolved_at is null and ${WAS_UNRECORDED})) as "isOpen",
                exists (select from alert where key = any(o.keys) and state #>> '{facts,kind}' <> 'flapping'
@@ -59,7 +59,7 @@ export async function claimQuestions(db: Queryable, limit: number): Promise<Open
 
 export async function hurryQuestion(db: Queryable, message: string, reference: string) {
   await db.query(
-    'update outbox_question set check_at = now() where message = $1 and reference = $2',
+    'update outbox_question set check_at = $now where message = $1 and reference = $2',
     [message, reference],
   );
 }
@@ -87,7 +87,7 @@ export async function askAgain(
   await db.query(
     `with closed as (
        delete from outbox_question where message = $1 and recipient = $2 and reference = $3 returning message)
-     update outbox set delivered_at = null, is_redial = true, next_attempt_at = now()
+     update outbox set delivered_at = null, is_redial = true, next_attempt_at = $now
       where id in (select message from closed)`,
     [message, recipient, reference],
   );

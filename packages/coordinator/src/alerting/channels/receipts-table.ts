@@ -13,7 +13,7 @@ export async function insertReceipts(
      select id, recipient, reference
        from outbox, jsonb_to_recordset($2) as r (recipient text, reference text) where id = $1
      on conflict (message, recipient) do update
-       set reference = excluded.reference, created_at = now(), check_at = excluded.check_at`,
+       set reference = excluded.reference, created_at = $now, check_at = excluded.check_at`,
     [message, JSON.stringify(receipts)],
   );
 }
@@ -35,15 +35,15 @@ export interface OpenReceipt extends Receipt {
 export async function claimReceipts(db: Queryable, limit: number): Promise<OpenReceipt[]> {
   const { rows } = await db.query<OpenReceipt>(
     `update outbox_receipt r
-        set check_at = now() + least(interval '1 minute', interval '3 seconds' + (now() - r.created_at) / 2)
+        set check_at = $now + least(interval '1 minute', interval '3 seconds' + ($now - r.created_at) / 2)
        from outbox o
       where o.id = r.message and (r.message, r.recipient) in (
               select message, recipient from outbox_receipt d join outbox m on m.id = d.message
-               where check_at <= now() and coalesce(m.delivered_at, m.given_up_at) is not null
+               where check_at <= $now and coalesce(m.delivered_at, m.given_up_at) is not null
                order by check_at limit $1 for update of d skip locked)
      returning r.message, o.channel, r.recipient, r.reference, r.redials, o.last_error as error,
                o.payload ->> 'type' = 'channel.test' as "isTest",
-               extract(epoch from now() - r.created_at)::float8 as "ageSeconds"`,
+               extract(epoch from $now - r.created_at)::float8 as "ageSeconds"`,
     [limit],
   );
   return rows;
@@ -69,7 +69,7 @@ export async function planRedial(
         set recipients = case when coalesce(delivered_at, given_up_at) is null
                               then array_append(recipients, $2) else array[$2] end,
             delivered_at = null, given_up_at = null, is_redial = true, last_error = $4,
-            next_attempt_at = now() + make_interval(secs => $5)
+            next_attempt_at = $now + make_interval(secs => $5)
       where id in (select message from counted)`,
     [message, recipient, redials, note, afterSeconds],
   );
@@ -87,7 +87,7 @@ export async function closeReceipt(
      update outbox
         set last_error = left(nullif(concat_ws('; ', last_error, $4::text), ''), 1000),
             delivered_at = case when not $3 then delivered_at end,
-            given_up_at = case when $3 then now() else given_up_at end
+            given_up_at = case when $3 then $now else given_up_at end
       where id in (select message from closed)`,
     [message, recipient, isLost, note],
   );

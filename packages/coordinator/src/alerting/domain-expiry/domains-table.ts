@@ -67,6 +67,8 @@ export async function updateErrors(
 export async function selectMonitorsVersion(db: Queryable): Promise<string> {
   const { rows } = await db.query<{ version: string }>(
     `select concat_ws(' ', count(*), count(deleted_at), sum(revision)) as version from monitor`,
+    [],
+    { isCacheable: true },
   );
   return rows[0]?.version ?? '';
 }

@@ -77,6 +77,8 @@ export async function selectShardStamps(db: Queryable): Promise<Map<number, stri
 export async function selectMonitorsStamp(db: Queryable): Promise<string> {
   const { rows } = await polled(db).query<{ stamp: string | null }>(
     'select sum(hashtextextended(id, revision))::text as stamp from monitor where deleted_at is null',
+    [],
+    { isCacheable: true },
   );
   return rows[0]?.stamp ?? '';
 }

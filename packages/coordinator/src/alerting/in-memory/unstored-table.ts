@@ -30,7 +30,7 @@ export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promis
      where outbox.delivered_at is null and excluded.delivered_at is not null
      returning id)
      insert into outbox_question (message, recipient, reference, created_at, check_at)
-     select id, recipient, reference, at, now() + interval '5 seconds'
+     select id, recipient, reference, at, $now + interval '5 seconds'
        from stored join jsonb_to_recordset($1::jsonb) as m (id uuid, at timestamptz, questions jsonb) using (id),
             jsonb_to_recordset(questions) as q (recipient text, reference text)
      on conflict do nothing`,
@@ -45,7 +45,7 @@ export async function insertRoutedEvent(
 ): Promise<number> {
   const { rows } = await tx.query<{ id: string }>(
     `insert into alert_event (key, step, facts, message, routed_at)
-     values ($1, 'opened', $2, $3, now()) returning id`,
+     values ($1, 'opened', $2, $3, $now) returning id`,
     [facts.key, JSON.stringify(facts), JSON.stringify(message)],
   );
   return Number(rows[0]?.id);

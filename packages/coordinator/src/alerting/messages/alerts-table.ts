@@ -160,7 +160,7 @@ export async function selectAlertEvents(tx: Queryable, limit: number): Promise<A
 export async function markRouted(tx: Queryable, news: readonly AlertChange[]): Promise<void> {
   if (news.length === 0) return;
   const ids = news.map(({ id }) => id);
-  await tx.query('update alert_event set routed_at = now() where id = any($1::bigint[])', [ids]);
+  await tx.query('update alert_event set routed_at = $now where id = any($1::bigint[])', [ids]);
 }
 
 export async function selectAlertMessages(
@@ -251,10 +251,10 @@ export async function upsertAlerts(
   if (alerts.length === 0) return;
   await tx.query(
     `insert into alert (key, state, ended_at)
-     select key, state, case when $3 then now() end
+     select key, state, case when $3 then $now end
        from unnest($1::text[], $2::jsonb[]) as a (key, state)
      on conflict (key) do update
-       set state = excluded.state, ended_at = excluded.ended_at, updated_at = now()`,
+       set state = excluded.state, ended_at = excluded.ended_at, updated_at = $now`,
     [alerts.map(({ facts }) => facts.key), alerts.map((alert) => JSON.stringify(alert)), isOver],
   );
 }
@@ -320,7 +320,7 @@ export async function upsertRouting(
   const definition = toStored(tree, everybody);
   await tx.query(
     `insert into routing (definition) values ($1)
-     on conflict (only_row) do update set definition = excluded.definition, updated_at = now()`,
+     on conflict (only_row) do update set definition = excluded.definition, updated_at = $now`,
     [definition],
   );
 }
@@ -364,7 +364,7 @@ export async function selectAckEnds(
 /** Its commit wakes the router. */
 export async function endAlertAck(tx: Queryable, keys: string | readonly string[]): Promise<void> {
   await tx.query(
-    `update alert_event set ack_until = least(ack_until, now())
+    `update alert_event set ack_until = least(ack_until, $now)
       where key = any($1::text[]) and step = 'acknowledged'`,
     [[keys].flat()],
   );
@@ -372,10 +372,10 @@ export async function endAlertAck(tx: Queryable, keys: string | readonly string[
 
 /** Deletes alerts that ended more than `days` ago. */
 export async function pruneAlerts(db: Queryable, days: number): Promise<void> {
-  await db.query('delete from alert where ended_at < now() - make_interval(days => $1)', [days]);
+  await db.query('delete from alert where ended_at < $settled - make_interval(days => $1)', [days]);
   await db.query(
     `delete from alert_event e
-      where routed_at < now() - make_interval(days => $1)
+      where routed_at < $settled - make_interval(days => $1)
         and not exists (select 1 from alert a where a.key = e.key)`,
     [days],
   );

@@ -26,7 +26,7 @@ export async function insertCarried(tx: Queryable, all: readonly Carried[]): Pro
 export async function selectCarried(tx: Queryable): Promise<{ id: string; carried: Carried }[]> {
   const { rows } = await tx.query<{ id: string; carried: Carried }>(
     `select id, carried from carried_alert
-      where carried is not null and stored_at > now() - make_interval(secs => $1) order by id`,
+      where carried is not null and stored_at > $now - make_interval(secs => $1) order by id`,
     [CARRIED_FOR_MS / 1_000],
   );
   return rows;
@@ -83,7 +83,8 @@ export async function dropCarried(tx: Queryable, key: string): Promise<void> {
 }
 
 export async function pruneCarried(db: Queryable, days: number): Promise<void> {
-  await db.query('delete from carried_alert where stored_at < now() - make_interval(days => $1)', [
-    days,
-  ]);
+  await db.query(
+    'delete from carried_alert where stored_at < $settled - make_interval(days => $1)',
+    [days],
+  );
 }

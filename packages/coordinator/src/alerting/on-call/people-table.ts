@@ -97,7 +97,9 @@ export async function updateFiledOwners(tx: Queryable, ids: readonly string[], o
 }
 
 export function hasShiftNotices(db: Queryable): Promise<boolean> {
-  return hasRows(db, 'select from account where announced_rotations is not null');
+  return hasRows(db, 'select from account where announced_rotations is not null', [], {
+    isCacheable: true,
+  });
 }
 
 /** False if it has changed since `before` was read. */

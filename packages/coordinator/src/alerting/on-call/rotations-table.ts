@@ -100,7 +100,7 @@ export async function updateCalendar(
   { events, skipped, error }: Partial<Pick<StoredRotation, 'events' | 'skipped' | 'error'>>,
 ): Promise<void> {
   await db.query(
-    `update rotation set events = coalesce($3::jsonb, events), error = $4, tried_at = now(),
+    `update rotation set events = coalesce($3::jsonb, events), error = $4, tried_at = $now,
             skipped = coalesce($5, skipped)
       where id = $1 and definition = $2::jsonb`,
     [
@@ -117,7 +117,7 @@ export async function updateCalendar(
 export async function insertOverride(tx: Queryable, rotation: string, span: Span): Promise<Uuid7> {
   const { rows } = await tx.query<{ id: Uuid7 }>(
     `with pruned as (
-       delete from rotation_override where rotation = $1 and until_at < now() - interval '31 days')
+       delete from rotation_override where rotation = $1 and until_at < $settled - interval '31 days')
      insert into rotation_override (rotation, person, from_at, until_at) values ($1, $2, $3, $4)
      returning id`,
     [rotation, span.person, new Date(span.fromMs), new Date(span.untilMs)],
@@ -134,12 +134,12 @@ export async function endOverridesOf(tx: Queryable, email: string): Promise<void
   await tx.query(
     `with ending as (
        select id, from_at from rotation_override
-        where person = $1 and until_at > now()
+        where person = $1 and until_at > $now
           and not exists (select from account where email = $1 and removed_at is null)),
      dropped as (
-       delete from rotation_override where id in (select id from ending where from_at >= now()))
-     update rotation_override set until_at = now()
-      where id in (select id from ending where from_at < now())`,
+       delete from rotation_override where id in (select id from ending where from_at >= $now))
+     update rotation_override set until_at = $now
+      where id in (select id from ending where from_at < $now)`,
     [email],
   );
 }

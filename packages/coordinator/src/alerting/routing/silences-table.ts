@@ -40,7 +40,7 @@ export async function selectSilencePage(
 ): Promise<StoredSilence[]> {
   const { rows } = await db.query<StoredSilence>(
     `select ${COLUMNS} from silence
-      where ($1::text is null or ($1 = 'open') = (ended_at is null and ends_at > now()))
+      where ($1::text is null or ($1 = 'open') = (ended_at is null and ends_at > $now))
         and ($2::uuid is null or id < $2)
       order by id desc limit $3`,
     [filter.state, filter.before, limit],
@@ -67,8 +67,8 @@ export async function selectOpenSilences(db: Queryable, at: Date): Promise<Store
 /** False if it has already ended. */
 export async function endSilence(tx: Queryable, id: Uuid7, by: string): Promise<boolean> {
   const { rowCount } = await tx.query(
-    `update silence set ended_at = now(), ended_by = $2
-      where id = $1 and ended_at is null and ends_at > now()`,
+    `update silence set ended_at = $now, ended_by = $2
+      where id = $1 and ended_at is null and ends_at > $now`,
     [id, by],
   );
   return rowCount === 1;

@@ -32,9 +32,9 @@ export async function upsertCoordinatorState(
   await db.query(
     `with forgotten as (
        delete from coordinator_state s
-        where name <> $1 and written_at < now() - interval '${FORGET_AFTER}'
+        where name <> $1 and written_at < $settled - interval '${FORGET_AFTER}'
           and not exists (select from coordinator where name = s.name))
-     insert into coordinator_state (name, state, written_at) values ($1, $2, now())
+     insert into coordinator_state (name, state, written_at) values ($1, $2, $now)
      on conflict (name) do update set state = excluded.state, written_at = excluded.written_at`,
     [name, JSON.stringify(state)],
   );
@@ -47,9 +47,9 @@ export async function selectCoordinatorStates(
 ): Promise<StoredCoordinatorState[]> {
   const { rows } = await db.query<{ name: string; state: CoordinatorState; isGone: boolean }>(
     `select name, state,
-            written_at not between now() - interval '${GONE_AFTER}' and now() + interval '${GONE_AFTER}'
+            written_at not between $now - interval '${GONE_AFTER}' and $now + interval '${GONE_AFTER}'
             and not exists (select from coordinator where name = s.name
-                               and expires_at > now() - interval '${GONE_AFTER}') as "isGone"
+                               and expires_at > $now - interval '${GONE_AFTER}') as "isGone"
        from coordinator_state s where name <> $1 order by name`,
     [except],
   );

@@ -22,7 +22,7 @@ export async function selectSystem(db: Queryable): Promise<StoredSystem> {
                       (select count(*) from shard
                         where owner = coordinator.id and shard.expires_at > clock_timestamp()) as shards
                  from coordinator where expires_at > clock_timestamp()) as one) as replicas,
-            (select count(*)::int from outbox where given_up_at > now() - interval '1 day'
+            (select count(*)::int from outbox where given_up_at > $now - interval '1 day'
                 and coalesce(last_error, '') <> all($1::text[])) as "givenUp"`,
     [NOT_MISSED],
   );

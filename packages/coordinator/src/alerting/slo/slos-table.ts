@@ -77,7 +77,7 @@ export async function upsertSlo(
   await tx.query(
     `insert into slo (id, definition, owner) values ($1, $2, $3)
      on conflict (id) do update
-       set definition = excluded.definition, owner = excluded.owner, updated_at = now()`,
+       set definition = excluded.definition, owner = excluded.owner, updated_at = $now`,
     [definition.id, definition, owner],
   );
 }
@@ -87,7 +87,7 @@ export async function updateSloOwners(
   ids: readonly string[],
   owner: OwnerName,
 ): Promise<void> {
-  await tx.query('update slo set owner = $2, updated_at = now() where id = any($1::text[])', [
+  await tx.query('update slo set owner = $2, updated_at = $now where id = any($1::text[])', [
     ids,
     owner,
   ]);

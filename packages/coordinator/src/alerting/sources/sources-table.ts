@@ -62,11 +62,11 @@ export async function upsertSource(
 ): Promise<void> {
   await tx.query(
     `insert into source as s (id, definition, owner, key_id, expected_since)
-     values ($1, $2, $3, $4, now())
+     values ($1, $2, $3, $4, $now)
      on conflict (id) do update
        set definition = $2, owner = $3,
            expected_since = case when s.definition -> 'expectWithin' = excluded.definition -> 'expectWithin'
-                                 then s.expected_since else now() end`,
+                                 then s.expected_since else $now end`,
     [definition.id, definition, owner, keyId],
   );
 }

@@ -193,6 +193,8 @@ export async function selectTrafficMonitors(db: Queryable): Promise<Monitor[]> {
                               union ${ALERTED_ON_TRAFFIC}))
         and (r.definition ? 'traffic' or m.id in (${ALERTED_ON_TRAFFIC}))
       order by m.id`,
+    [],
+    { isCacheable: true },
   );
   return rows.map(({ definition }) => definition);
 }
@@ -219,7 +221,7 @@ export async function selectAlerting(
   services: readonly string[],
 ): Promise<Monitor[]> {
   const open = "select from alert where ended_at is null and key like 'anomaly/' || $1 || '/%'";
-  if (services.length === 0 && !(await hasRows(db, open, [kind]))) return [];
+  if (services.length === 0 && !(await hasRows(db, open, [kind], { isCacheable: true }))) return [];
   const { rows } = await db.query<{ definition: Monitor }>(
     `select distinct on (r.definition -> 'labels' ->> $1) r.definition
        from monitor m
@@ -231,6 +233,7 @@ export async function selectAlerting(
                  and (r.definition ->> 'enabled')::boolean))
       order by r.definition -> 'labels' ->> $1, a.key is null, m.id`,
     [label, services, kind],
+    { isCacheable: true },
   );
   return rows.map(({ definition }) => definition);
 }

@@ -54,7 +54,7 @@ const COLUMNS = `
   w.id, w.kind, w.subject, w.is_shared as "isShared", w.alert_key as "alertKey", w.severity, w.stage,
   w.summary, w.reason, w.advice, w.regions, w.opened_at as "openedAt", w.resolved_at as "resolvedAt",
   w.resolution, w.inbound, w.teams, w.slo, w.slo_monitors as "sloMonitors",
-  case when (w.acknowledged ->> 'until')::timestamptz <= coalesce(w.resolved_at, now()) then null
+  case when (w.acknowledged ->> 'until')::timestamptz <= coalesce(w.resolved_at, $now) then null
        else w.acknowledged end as acknowledged`;
 
 export async function upsertWarnings(tx: Queryable, warnings: readonly StoredWarning[]) {
@@ -205,6 +205,7 @@ export async function selectUnreviewed(
       where s.is_seen and s.revision <> now.revision
       limit $1`,
     [limit],
+    { isCacheable: true },
   );
   return rows;
 }
@@ -325,7 +326,7 @@ export async function pruneWarnings(db: Queryable, days: number): Promise<void> 
   await db.query(
     `with forgotten as (delete from warning_memory k using monitor m
                          where m.id = k.monitor and m.deleted_at is not null)
-     delete from warning where resolved_at < now() - make_interval(days => $1)`,
+     delete from warning where resolved_at < $settled - make_interval(days => $1)`,
     [days],
   );
 }

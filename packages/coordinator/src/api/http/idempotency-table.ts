@@ -19,8 +19,8 @@ export async function claimKey(
     `insert into idempotency (token, key, request) values ($1, $2, decode($3, 'hex'))
      on conflict (token, key) do update
        set request = excluded.request, status = null, headers = null, sealed_body = null,
-           created_at = now()
-     where idempotency.created_at < now() - ${RETENTION}`,
+           created_at = $now
+     where idempotency.created_at < $now - ${RETENTION}`,
     [token, key, request],
   );
   return rowCount === 1;
@@ -46,7 +46,7 @@ export async function selectEntry(
 ): Promise<IdempotencyEntry | null> {
   const { rows } = await db.query<IdempotencyEntry>(
     `select encode(request, 'hex') as request,
-            (extract(epoch from now() - created_at) * 1000)::float8 as "ageMs",
+            (extract(epoch from $now - created_at) * 1000)::float8 as "ageMs",
             case when status is not null then
               json_build_object('status', status, 'headers', headers, 'sealedBody', sealed_body)
             end as response
@@ -74,5 +74,5 @@ export async function releaseKey(db: Queryable, { token, key }: IdempotencyKey):
 }
 
 export async function pruneIdempotency(db: Queryable): Promise<void> {
-  await db.query(`delete from idempotency where created_at < now() - ${RETENTION}`);
+  await db.query(`delete from idempotency where created_at < $settled - ${RETENTION}`);
 }

@@ -10,7 +10,7 @@ export async function upsertEnrolledAgent(
 ): Promise<void> {
   await tx.query(
     `insert into enrolled_agent (agent, nkey, waiting_witness_key) values ($1, $2, $3)
-     on conflict (agent) do update set nkey = excluded.nkey, enrolled_at = now(),
+     on conflict (agent) do update set nkey = excluded.nkey, enrolled_at = $now,
        waiting_witness_key = excluded.waiting_witness_key`,
     [agent, nkey, waitingWitnessKey],
   );

@@ -37,10 +37,10 @@ export async function upsertHeldFleet(
 export async function deleteHeldFleets(
   db: Queryable,
   coordinator: string,
-  before: Date,
+  olderThanMs: number,
 ): Promise<void> {
-  await db.query('delete from fleet_brake where coordinator = $1 or noted_at < $2', [
-    coordinator,
-    before,
-  ]);
+  await db.query(
+    `delete from fleet_brake where coordinator = $1 or noted_at < $settled - $2 * interval '1 ms'`,
+    [coordinator, olderThanMs],
+  );
 }

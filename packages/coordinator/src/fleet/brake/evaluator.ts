@@ -45,8 +45,8 @@ export class BrakeEvaluator extends BackgroundJob<BrakeEvaluatorDeps> {
 
   async #forget(): Promise<void> {
     if (this.#noted === null) return;
-    const { database, clock, me } = this.deps;
-    await deleteHeldFleets(database, me.id, new Date(clock() - FORGET_AFTER_MS));
+    const { database, me } = this.deps;
+    await deleteHeldFleets(database, me.id, FORGET_AFTER_MS);
     this.#noted = null;
   }
 }

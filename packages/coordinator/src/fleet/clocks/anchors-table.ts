@@ -21,7 +21,7 @@ export async function selectAnchors(db: Queryable): Promise<StoredAnchor[]> {
        from (select number, boot, uptime_ms, at_ms, step_ms, unconfirmed_ms, held_ms
                from clock_anchor
               union all
-             select 0, null, 0, extract(epoch from least(max(last_seen_at), now()))::bigint * 1000,
+             select 0, null, 0, extract(epoch from least(max(last_seen_at), $now))::bigint * 1000,
                     0, 0, 0
                from agent_status having count(*) > 0) as anchor
       order by number desc`,

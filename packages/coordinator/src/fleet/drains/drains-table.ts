@@ -19,7 +19,7 @@ export type Drains = Readonly<Record<DrainKind, ReadonlyMap<string, Drain>>>;
 export async function selectDrains(db: Queryable): Promise<Drains> {
   const { rows } = await db.query<
     Omit<Drain, 'sinceMs'> & { kind: DrainKind; name: string; since: Date }
-  >('select * from drain order by kind, name');
+  >('select * from drain order by kind, name', [], { isCacheable: true });
   const of = (kind: DrainKind): Map<string, Drain> =>
     new Map(
       rows

@@ -13,8 +13,8 @@ export async function insertJoinToken(
 ): Promise<Date> {
   const { rows } = await tx.query<{ expires_at: Date }>(
     `insert into join_token (hash, region, agent, created_by, expires_at, agent_limit, used_at)
-     values (decode($1, 'hex'), $2, $3, $4, now() + $5 * interval '1 second',
-             $6::integer, case when $6 is not null then now() end)
+     values (decode($1, 'hex'), $2, $3, $4, $now + $5 * interval '1 second',
+             $6::integer, case when $6 is not null then $now end)
      returning expires_at`,
     [token.hash, token.region, token.agent, token.createdBy, token.ttlSeconds, token.limit],
   );
@@ -28,8 +28,8 @@ export async function useJoinToken(
   usedBy: string,
 ): Promise<JoinGrant | null> {
   const { rows } = await tx.query<{ region: string; agent: string | null }>(
-    `update join_token set used_at = now(), used_by = $2
-      where hash = decode($1, 'hex') and used_at is null and expires_at > now()
+    `update join_token set used_at = $now, used_by = $2
+      where hash = decode($1, 'hex') and used_at is null and expires_at > $now
       returning region, agent`,
     [hash, usedBy],
   );
@@ -48,8 +48,8 @@ export interface StoredJoinToken extends JoinGrant {
 
 const ID = `left(encode(hash, 'hex'), 8)`;
 const COLUMNS = `${ID} as id, region, agent, agent_limit as "limit", created_by as "createdBy",
-  created_at as "createdAt", expires_at as "expiresAt", expires_at <= now() as "isExpired"`;
-const IS_LISTED = '(agent_limit is not null or (used_at is null and expires_at > now()))';
+  created_at as "createdAt", expires_at as "expiresAt", expires_at <= $now as "isExpired"`;
+const IS_LISTED = '(agent_limit is not null or (used_at is null and expires_at > $now))';
 
 /** Reusable tokens until they are revoked, and the others while they work. Oldest first. */
 export async function selectJoinTokens(db: Queryable): Promise<StoredJoinToken[]> {
@@ -93,7 +93,7 @@ export async function selectFreeSlot(
        left join enrolled_agent using (agent)
        left join agent_status using (agent)
       where nkey = $2
-         or greatest(enrolled_at, last_seen_at, '-infinity') < now() - $3 * interval '1 second'
+         or greatest(enrolled_at, last_seen_at, '-infinity') < $now - $3 * interval '1 second'
       order by nkey is distinct from $2, greatest(enrolled_at, last_seen_at) nulls first, number
       limit 1`,
     [slots, nkey, silentSeconds],

@@ -164,7 +164,7 @@ export async function startHeartbeat(
   await deleteHeartbeats(tx, [monitor]);
   await tx.query(
     `insert into heartbeat (monitor, window_ms, due_at)
-     select $1, greatest(1, extract(epoch from $2::timestamptz - now()) * 1000), $2`,
+     select $1, greatest(1, extract(epoch from $2::timestamptz - $now) * 1000), $2`,
     [monitor, await dueNow(tx, expected)],
   );
 }
@@ -178,7 +178,7 @@ export async function renewHeartbeat(
   await tx.query(
     `update heartbeat
         set due_at = $2, run_due_at = null,
-            window_ms = greatest(1, extract(epoch from $2::timestamptz - now()) * 1000)
+            window_ms = greatest(1, extract(epoch from $2::timestamptz - $now) * 1000)
       where monitor = $1`,
     [monitor, await dueNow(tx, expected)],
   );
@@ -186,7 +186,7 @@ export async function renewHeartbeat(
 }
 
 async function dueNow(tx: Queryable, expected: Expected): Promise<Date> {
-  const { rows } = await tx.query<{ now: Date }>('select now() as now');
+  const { rows } = await tx.query<{ now: Date }>('select $now as now');
   return new Date(dueAfter(expected, rows[0]?.now.getTime() ?? Date.now()));
 }
 
@@ -203,7 +203,7 @@ export async function selectListening(
 ): Promise<{ readonly untilMs: number; readonly hasPeer: boolean } | null> {
   const { rows } = await db.query<{ untilMs: number; hasPeer: boolean }>(
     `select ${epochMs('heard_until')} as "untilMs",
-            exists (select from coordinator where id <> $1 and expires_at > now()) as "hasPeer"
+            exists (select from coordinator where id <> $1 and expires_at > $now) as "hasPeer"
        from listening`,
     [me],
   );

@@ -16,6 +16,8 @@ export async function selectQuarantine(db: Queryable): Promise<Map<string, Regio
             ${epochMs('agreeing_since')} as "agreeingSinceMs",
             ${epochMs('released_at')} as "releasedAtMs", ${epochMs('withheld_at')} as "withheldAtMs"
        from quarantine order by region`,
+    [],
+    { isCacheable: true },
   );
   return new Map(rows.map((row) => [row.region, row]));
 }

@@ -31,7 +31,7 @@ export async function upsertImportedHistory(
 ): Promise<void> {
   await db.query(
     `insert into imported_history (monitor, source, days) values ($1, $2, $3::jsonb)
-     on conflict (monitor) do update set source = $2, days = $3::jsonb, imported_at = now()`,
+     on conflict (monitor) do update set source = $2, days = $3::jsonb, imported_at = $now`,
     [monitor, source, JSON.stringify(days)],
   );
 }

@@ -92,9 +92,9 @@ export async function upsertWindow(
     `insert into maintenance_window (id, definition, owner, planned_until) values ($1, $2, $3, $4)
      on conflict (id) do update
        set definition = excluded.definition, owner = excluded.owner,
-           planned_until = excluded.planned_until, updated_at = now(), removed_at = null,
+           planned_until = excluded.planned_until, updated_at = $now, removed_at = null,
            created_at = case when maintenance_window.removed_at is null
-                             then maintenance_window.created_at else now() end`,
+                             then maintenance_window.created_at else $now end`,
     [definition.id, definition, owner, new Date(plannedUntilMs)],
   );
 }
@@ -105,7 +105,7 @@ export async function updateWindowOwners(
   owner: OwnerName,
 ): Promise<void> {
   await tx.query(
-    'update maintenance_window set owner = $2, updated_at = now() where id = any($1::text[])',
+    'update maintenance_window set owner = $2, updated_at = $now where id = any($1::text[])',
     [ids, owner],
   );
 }
@@ -123,7 +123,7 @@ export async function updatePlannedUntil(
 
 export async function markWindowRemoved(tx: Queryable, id: string): Promise<void> {
   await tx.query(
-    'update maintenance_window set removed_at = now(), updated_at = now() where id = $1',
+    'update maintenance_window set removed_at = $now, updated_at = $now where id = $1',
     [id],
   );
 }

@@ -17,7 +17,7 @@ export async function selectResultDays(db: Queryable, { rawDays }: Setting): Pro
   // A deleted monitor's last report can still be audited.
   const { rows } = await db.query(
     `select from sla join monitor m on m.id = sla.monitor
-      where keeps_results and (m.deleted_at is null or m.deleted_at > now() - $1 * interval '1 day') limit 1`,
+      where keeps_results and (m.deleted_at is null or m.deleted_at > $settled - $1 * interval '1 day') limit 1`,
     [SLA_RESULT_DAYS],
   );
   return rows.length === 0 ? rawDays : Math.max(rawDays, SLA_RESULT_DAYS);

@@ -58,7 +58,7 @@ export async function deleteDone(tx: Queryable, beforeMs: number, limit: number)
        select id from outbox
         where coalesce(delivered_at, given_up_at) < $1
           and (delivered_at is not null or given_up_at is not null)
-          and not (channel like 'person-%' and created_at > now() - make_interval(days => $3))
+          and not (channel like 'person-%' and created_at > $settled - make_interval(days => $3))
         limit $2)`,
     [new Date(beforeMs), limit, LINK_DAYS],
   );

@@ -38,7 +38,7 @@ export async function selectLastBan(db: Queryable, subject: string): Promise<Sto
 
 export async function selectActiveBans(db: Queryable): Promise<StoredBan[]> {
   const { rows } = await db.query<StoredBan>(
-    `select ${COLUMNS} from ban where lifted_at is null and until > now()`,
+    `select ${COLUMNS} from ban where lifted_at is null and until > $now`,
   );
   return rows;
 }
@@ -64,13 +64,13 @@ export async function selectBan(db: Queryable, id: Uuid7): Promise<StoredBan | n
 /** Null if it does not exist. An expired or lifted ban is unchanged. */
 export async function liftBan(tx: Queryable, id: Uuid7, by: string): Promise<StoredBan | null> {
   await tx.query(
-    `update ban set lifted_at = now(), lifted_by = $2
-      where id = $1 and lifted_at is null and until > now()`,
+    `update ban set lifted_at = $now, lifted_by = $2
+      where id = $1 and lifted_at is null and until > $now`,
     [id, by],
   );
   return selectBan(tx, id);
 }
 
 export async function pruneBans(db: Queryable, days: number): Promise<void> {
-  await db.query('delete from ban where until < now() - make_interval(days => $1)', [days]);
+  await db.query('delete from ban where until < $settled - make_interval(days => $1)', [days]);
 }

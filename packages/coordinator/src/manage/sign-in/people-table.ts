@@ -30,7 +30,7 @@ export async function upsertPerson(tx: Queryable, person: PersonRow): Promise<vo
     `insert into person (issuer, subject, entries, token_id)
      select $1, $2, $3, id from token where uid = $4
      on conflict (issuer, subject) do update
-       set entries = excluded.entries, token_id = excluded.token_id, signed_in_at = now()`,
+       set entries = excluded.entries, token_id = excluded.token_id, signed_in_at = $now`,
     [person.issuer, person.subject, person.entries, person.token],
   );
 }
@@ -42,7 +42,7 @@ export async function renewPersonToken(
   hours: number,
 ): Promise<void> {
   await tx.query(
-    `update token set name = $2, scopes = $3, expires_at = now() + make_interval(hours => $4)
+    `update token set name = $2, scopes = $3, expires_at = $now + make_interval(hours => $4)
       where uid = $1`,
     [id, name, scopes, hours],
   );

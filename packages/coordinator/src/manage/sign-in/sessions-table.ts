@@ -11,9 +11,10 @@ import { VALID_TOKEN, type UsedToken } from '../../platform/accounts/tokens-tabl
 
 const IDLE_END = "session.last_used_at + interval '12 hours'";
 /** Unless its device is trusted, a session also ends when it is idle. */
-export const VALID_SESSION = `session.expires_at > now()
-  and (is_trusted or ${IDLE_END} > now())`;
-const STALE = "session.last_used_at < now() - interval '1 minute'";
+const isValidAt = (time: string): string =>
+  `session.expires_at > ${time} and (is_trusted or ${IDLE_END} > ${time})`;
+export const VALID_SESSION = isValidAt('$now');
+const STALE = "session.last_used_at < $now - interval '1 minute'";
 
 /** The session with this hash (hex), if it and its token are valid. Records use once a minute. */
 export async function useSession(
@@ -25,6 +26,7 @@ export async function useSession(
        from session join token on token.id = token_id
       where session.hash = decode($1, 'hex') and ${VALID_SESSION} and ${VALID_TOKEN}`,
     [hash],
+    { isPrepared: true },
   );
   if (rows[0] === undefined) return null;
   const { expiresAt, isStale } = rows[0];
@@ -61,7 +63,7 @@ export async function selectValidCallers(
 
 async function touchSession(db: Queryable, hash: string): Promise<void> {
   await db.query(
-    `update session set last_used_at = now() where hash = decode($1, 'hex') and ${STALE}`,
+    `update session set last_used_at = $now where hash = decode($1, 'hex') and ${STALE}`,
     [hash],
   );
 }
@@ -82,7 +84,7 @@ export async function insertSession(
 ): Promise<void> {
   await tx.query(
     `insert into session (hash, token_id, expires_at, is_trusted, device, address)
-     select decode($1, 'hex'), id, least(now() + make_interval(hours => $3), token.expires_at),
+     select decode($1, 'hex'), id, least($now + make_interval(hours => $3), token.expires_at),
             $4, $5, $6
        from token where uid = $2`,
     [hash, token, hours, isTrusted, device, address],
@@ -133,7 +135,7 @@ export async function insertSignInCode(
 ): Promise<Date> {
   const { rows } = await tx.query<{ expires_at: Date }>(
     `insert into sign_in_code (hash, token_id, expires_at)
-     select decode($1, 'hex'), id, now() + make_interval(mins => $3) from token where uid = $2
+     select decode($1, 'hex'), id, $now + make_interval(mins => $3) from token where uid = $2
      returning expires_at`,
     [hash, token, minutes],
   );
@@ -147,16 +149,16 @@ export async function takeSignInCode(tx: Queryable, hash: string): Promise<Store
     `with taken as (
        delete from sign_in_code where hash = decode($1, 'hex') returning token_id, expires_at)
      select ${TOKEN_COLUMNS} from taken join token on token.id = token_id
-      where taken.expires_at > now() and ${VALID_TOKEN}`,
+      where taken.expires_at > $now and ${VALID_TOKEN}`,
     [hash],
   );
   return rows[0] === undefined ? null : toToken(rows[0]);
 }
 
 export async function pruneSessions(db: Queryable): Promise<void> {
-  await db.query(`delete from session where not (${VALID_SESSION})`);
+  await db.query(`delete from session where not (${isValidAt('$settled')})`);
 }
 
 export async function pruneSignInCodes(db: Queryable): Promise<void> {
-  await db.query('delete from sign_in_code where expires_at < now()');
+  await db.query('delete from sign_in_code where expires_at < $settled');
 }

@@ -82,11 +82,11 @@ export async function upsertProviderAccount(
 ): Promise<void> {
   await tx.query(
     `insert into account (person_id, email, name, token_id, signed_in_at)
-     select person.id, $1, $2, token.id, now()
+     select person.id, $1, $2, token.id, $now
        from person join token on token.id = token_id where uid = $3
      on conflict (person_id) do update
        set email = excluded.email, name = excluded.name, token_id = excluded.token_id,
-           signed_in_at = now(), removed_at = null`,
+           signed_in_at = $now, removed_at = null`,
     [email, name, token],
   );
 }
@@ -101,11 +101,11 @@ export async function updateAccountName(tx: Queryable, id: Uuid7, name: string):
 }
 
 export async function noteSignIn(tx: Queryable, id: Uuid7): Promise<void> {
-  await tx.query('update account set signed_in_at = now() where id = $1', [id]);
+  await tx.query('update account set signed_in_at = $now where id = $1', [id]);
 }
 
 export async function markAccountRemoved(tx: Queryable, id: Uuid7): Promise<void> {
-  await tx.query('update account set removed_at = now() where id = $1', [id]);
+  await tx.query('update account set removed_at = $now where id = $1', [id]);
 }
 
 export async function replaceRoles(tx: Queryable, token: Uuid7, roles: readonly RoleGrant[]) {

@@ -86,7 +86,7 @@ export async function insertPasskey(tx: Queryable, account: Uuid7, key: NewPassk
 /** False if the passkey has been deleted. */
 export async function touchPasskey(tx: Queryable, id: Uuid7, counter: number): Promise<boolean> {
   const { rowCount } = await tx.query(
-    'update passkey set counter = greatest(counter, $2), last_used_at = now() where id = $1',
+    'update passkey set counter = greatest(counter, $2), last_used_at = $now where id = $1',
     [id, counter],
   );
   return rowCount === 1;
@@ -99,7 +99,7 @@ export async function deletePasskey(tx: Queryable, id: Uuid7): Promise<void> {
 /** False if it has been used. */
 export async function spendChallenge(tx: Queryable, challenge: string): Promise<boolean> {
   const { rowCount } = await tx.query(
-    `insert into spent_challenge (challenge, expires_at) values ($1, now() + interval '1 hour')
+    `insert into spent_challenge (challenge, expires_at) values ($1, $now + interval '1 hour')
      on conflict do nothing`,
     [challenge],
   );
@@ -123,7 +123,7 @@ export async function upsertLink(
 ): Promise<Date> {
   const { rows } = await tx.query<{ expires_at: Date }>(
     `insert into account_link (hash, account, purpose, expires_at, made_by)
-     values (decode($1, 'hex'), $2, $3, now() + make_interval(hours => $4),
+     values (decode($1, 'hex'), $2, $3, $now + make_interval(hours => $4),
              (select id from token where uid = $5))
      on conflict (account, purpose) do update
        set hash = excluded.hash, expires_at = excluded.expires_at, made_by = excluded.made_by
@@ -138,7 +138,7 @@ export async function selectLink(db: Queryable, hash: string): Promise<Link | nu
   const { rows } = await db.query<Link>(
     `select account, purpose, token.uid as "madeBy"
        from account_link link join token on token.id = link.made_by
-      where link.hash = decode($1, 'hex') and link.expires_at > now()`,
+      where link.hash = decode($1, 'hex') and link.expires_at > $now`,
     [hash],
   );
   return rows[0] ?? null;
@@ -152,11 +152,11 @@ export async function deleteLinks(tx: Queryable, account: Uuid7): Promise<void> 
 export async function countAttempt(db: Queryable, key: string, minutes: number) {
   const { rows } = await db.query<{ count: number; seconds: number }>(
     `insert into sign_in_attempt as a (key, count, ends_at)
-     values ($1, 1, now() + make_interval(mins => $2))
+     values ($1, 1, $now + make_interval(mins => $2))
      on conflict (key) do update
-       set count = case when a.ends_at > now() then a.count + 1 else 1 end,
-           ends_at = case when a.ends_at > now() then a.ends_at else excluded.ends_at end
-     returning count, ceil(extract(epoch from ends_at - now()))::int as seconds`,
+       set count = case when a.ends_at > $now then a.count + 1 else 1 end,
+           ends_at = case when a.ends_at > $now then a.ends_at else excluded.ends_at end
+     returning count, ceil(extract(epoch from ends_at - $now))::int as seconds`,
     [key, minutes],
   );
   if (rows[0] === undefined) throw new Error('an attempt was not counted');
@@ -175,8 +175,8 @@ export async function deleteAttempts(db: Queryable, key: string): Promise<void> 
 
 export async function pruneCredentials(db: Queryable): Promise<void> {
   await db.query(
-    `with links as (delete from account_link where expires_at < now()),
-          challenges as (delete from spent_challenge where expires_at < now())
-     delete from sign_in_attempt where ends_at < now()`,
+    `with links as (delete from account_link where expires_at < $settled),
+          challenges as (delete from spent_challenge where expires_at < $settled)
+     delete from sign_in_attempt where ends_at < $settled`,
   );
 }

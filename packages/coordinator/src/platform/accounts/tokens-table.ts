@@ -20,8 +20,8 @@ export interface ListedToken extends Omit<UsedToken, 'teamRoles' | 'account'> {
 }
 
 export const VALID_TOKEN =
-  'revoked_at is null and (token.expires_at is null or token.expires_at > now())';
-const STALE = "(last_used_at is null or last_used_at < now() - interval '1 minute')";
+  'revoked_at is null and (token.expires_at is null or token.expires_at > $now)';
+const STALE = "(last_used_at is null or last_used_at < $now - interval '1 minute')";
 
 /**
  * The valid token with this hash (hex). Use is recorded once a minute by a separate statement, so
@@ -32,6 +32,7 @@ export async function useToken(db: Queryable, hash: string): Promise<UsedToken |
     `select ${TOKEN_COLUMNS}, expires_at as "expiresAt", ${STALE} as "isStale"
        from token where hash = decode($1, 'hex') and ${VALID_TOKEN}`,
     [hash],
+    { isPrepared: true },
   );
   if (rows[0] === undefined) return null;
   const { id, isStale, expiresAt } = rows[0];
@@ -47,7 +48,7 @@ export async function selectCurrentToken(db: Queryable, id: Uuid7): Promise<Stor
   const { rows } = await db.query<TokenRow>(
     `select ${TOKEN_COLUMNS} from token
       where uid = $1 and revoked_at is null
-        and (expires_at is null or expires_at > now()
+        and (expires_at is null or expires_at > $now
              or exists (select from person where token_id = token.id))`,
     [id],
   );
@@ -60,7 +61,7 @@ export async function isAdmin(db: Queryable, id: Uuid7): Promise<boolean> {
 }
 
 async function touchToken(db: Queryable, id: Uuid7): Promise<void> {
-  await db.query(`update token set last_used_at = now() where uid = $1 and ${STALE}`, [id]);
+  await db.query(`update token set last_used_at = $now where uid = $1 and ${STALE}`, [id]);
 }
 
 export interface NewToken {
@@ -129,7 +130,7 @@ export async function selectToken(db: Queryable, id: Uuid7): Promise<ListedToken
 /** False if the token does not exist or is already revoked. */
 export async function revokeToken(tx: Queryable, id: Uuid7): Promise<boolean> {
   const { rowCount } = await tx.query(
-    'update token set revoked_at = now() where uid = $1 and revoked_at is null',
+    'update token set revoked_at = $now where uid = $1 and revoked_at is null',
     [id],
   );
   return rowCount === 1;

@@ -33,7 +33,7 @@ function statementOf(event: BackupEvent): [text: string, values: unknown[]] {
 /** Null where no backup was ever tried. A backup that hangs or is killed cannot report its failure. */
 export async function selectBackupStatus(db: Queryable): Promise<BackupStatus | null> {
   const { rows } = await db.query<BackupStatus>(
-    `select last, coalesce(failure, case when trying_since < now() - interval '6 hours'
+    `select last, coalesce(failure, case when trying_since < $now - interval '6 hours'
                                          then 'none has finished for more than 6 hours' end) as failure
        from backup`,
   );

@@ -63,7 +63,7 @@ export interface OrphanedAnomaly {
 
 /** Anomalies of monitors that are deleted or paused, have detection off, or have a new check. */
 export async function selectOrphanedAnomalies(db: Queryable): Promise<OrphanedAnomaly[]> {
-  if (!(await hasRows(db, 'select from monitor_anomaly'))) return [];
+  if (!(await hasRows(db, 'select from monitor_anomaly', [], { isCacheable: true }))) return [];
   const { rows } = await db.query<{
     kind: AnomalyKind;
     unwatched: boolean;

@@ -52,6 +52,8 @@ export async function selectReceivers(db: Queryable): Promise<Receiver[]> {
 export async function selectSealedChannels(db: Queryable): Promise<StoredChannel[]> {
   const { rows } = await db.query<Row>(
     'select definition, sealed_secrets from channel order by id',
+    [],
+    { isCacheable: true },
   );
   return rows.map(toStored);
 }
@@ -166,7 +168,7 @@ export async function upsertChannel(
   await tx.query(
     `insert into channel (id, definition, sealed_secrets, receiver) values ($1, $2, $3, $4)
      on conflict (id) do update set definition = excluded.definition,
-       sealed_secrets = excluded.sealed_secrets, receiver = excluded.receiver, updated_at = now(),
+       sealed_secrets = excluded.sealed_secrets, receiver = excluded.receiver, updated_at = $now,
        approved_by = null`,
     [definition.id, definition, sealedSecrets, receiver],
   );

@@ -1,4 +1,5 @@
 /** The connection pool, transactions, and the translation of driver errors. */
+import { hash } from 'node:crypto';
 import { RacingSocket } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { stretchIfStarved } from '@trustmonitor/timeouts';
@@ -14,17 +15,32 @@ import { Connector, type DatabaseAddress } from './connector.ts';
 import { asFault, isReadOnly, isUnanswered } from './faults.ts';
 import { FEW, FewConnections } from './few-connections.ts';
 import { Lanes, POOL_SIZE, type Lane } from './lanes.ts';
+import { atDatabaseTime } from './time-parameters.ts';
+
+export interface StatementOptions {
+  /**
+   * A poll may remember the answer (`has-rows.ts`). The select must read no clock, and only tables whose
+   * changes are counted.
+   */
+  readonly isCacheable?: boolean;
+  /**
+   * A direct connection keeps the statement and its plan. For a frequent statement with a constant text, whose best plan is the
+   * same for all values. It must name its columns: one that a later release adds would make `*` fail.
+   */
+  readonly isPrepared?: boolean;
+}
 
 /** What statements run on: the pool itself, or one client inside a transaction. */
 export interface Queryable {
   /**
    * Throws `postgres.unavailable` for transient errors, and the driver's error for permanent ones.
-   * `Row` is the caller's unchecked declaration of the row type.
+   * `Row` is the caller's unchecked declaration of the row type. For `$now` and `$settled`, see `time-parameters.ts`.
    */
   // eslint-disable-next-line @typescript-eslint/no-unnecessary-type-parameters
   query<Row extends pg.QueryResultRow>(
     text: string,
     values?: readonly unknown[],
+    options?: StatementOptions,
   ): Promise<{ rows: Row[]; rowCount: number | null }>;
 }
 
@@ -173,8 +189,8 @@ function shareOut(connections: Connections): Pool {
       return lane === null ? few.use(work) : lanes.use(lane, () => few.use(work));
     };
     return {
-      query: (text, values) =>
-        withConnection(() => inStatement(connections, (db) => db.query(text, values))),
+      query: (text, values, options) =>
+        withConnection(() => inStatement(connections, (db) => db.query(text, values, options))),
       transaction: (work) =>
         withConnection(async () => inTransaction(connections, await connections.checkOut(), work)),
       close: () => pool.end(),
@@ -188,9 +204,18 @@ const secondConnection = (): TrustMonitorError =>
     hint: 'Run the statement on the transaction, or before or after it.',
   });
 
-function onDriver(driver: pg.PoolClient): Queryable['query'] {
-  return <Row extends pg.QueryResultRow>(text: string, values?: readonly unknown[]) =>
-    driver.query<Row>(text, values as unknown[]).catch(rethrow);
+/** Behind a pooler nothing is prepared, because the next statement may run in another session. */
+function onDriver(driver: pg.PoolClient, direct: Connections['inspected']): Queryable['query'] {
+  return <Row extends pg.QueryResultRow>(
+    sql: string,
+    values?: readonly unknown[],
+    options?: StatementOptions,
+  ) => {
+    const text = atDatabaseTime(sql);
+    const isNamed = options?.isPrepared === true && direct.has(driver);
+    const statement = isNamed ? { name: hash('sha256', text, 'base64url'), text } : text;
+    return driver.query<Row>(statement, values as unknown[]).catch(rethrow);
+  };
 }
 
 async function checkVersion(db: Queryable): Promise<void> {
@@ -217,7 +242,7 @@ async function inStatement<T>(
   if (guard && !inspected.has(client)) return inTransaction(connections, client, work);
   let isBroken = true;
   try {
-    const value = await work({ query: onDriver(client) });
+    const value = await work({ query: onDriver(client, inspected) });
     isBroken = false;
     return value;
   } finally {
@@ -229,7 +254,7 @@ async function inStatement<T>(
 /** A pooler greets with a process id of its own. It can lead to another server at any time, so it is always inspected. */
 async function inspect({ guard, inspected }: Connections, client: pg.PoolClient): Promise<void> {
   if (guard === undefined || inspected.has(client)) return;
-  const backend = await guard.inspect({ query: onDriver(client) });
+  const backend = await guard.inspect({ query: onDriver(client, inspected) });
   if (backend !== null && 'processID' in client && client.processID === backend)
     inspected.add(client);
 }
@@ -239,8 +264,8 @@ async function inTransaction<T>(
   client: pg.PoolClient,
   work: (tx: Queryable) => Promise<T>,
 ): Promise<T> {
-  const { pool, begin } = connections;
-  const query = onDriver(client);
+  const { pool, begin, inspected } = connections;
+  const query = onDriver(client, inspected);
   let broken: Error | undefined;
   try {
     await query(begin);

@@ -50,7 +50,7 @@ export async function selectNewestEvent(db: Queryable): Promise<number> {
 export async function pruneEvents(db: Queryable, hours: number, rows: number): Promise<void> {
   await db.query(
     `delete from event
-      where at < now() - make_interval(hours => $1)
+      where at < $settled - make_interval(hours => $1)
          or seq <= (select max(seq) from event) - $2`,
     [hours, rows],
   );

@@ -1,29 +1,22 @@
 /**
  * Lets background jobs look for work without a statement of their own. Triggers count the changes of the tables that
- * rarely change (`0178_change_counter.sql`), and a select from only those is not repeated while that version stands.
+ * rarely change (`0178_change_counter.sql`), and a select that says `isCacheable` is not repeated while that version stands.
  * Any other select is first asked whether it has rows, in the statement that reads the version.
  *
  * The version is the sum of several rows. Each concurrent writer takes a free one, so no writer waits for another.
  */
 import { ask } from './ask-together.ts';
-import type { Queryable } from './database.ts';
+import type { Queryable, StatementOptions } from './database.ts';
 
 const VERSION = '(select sum(version) from change_counter)';
-const UNCOUNTED = `array(select relname::text from pg_class c
-  where relkind in ('r', 'p', 'v', 'm', 'f') and pg_table_is_visible(oid)
-    and not exists (select from pg_trigger where tgrelid = c.oid and tgname = 'count_change'))`;
-const READS_TIME = /now\(\)|clock_timestamp|current_(date|time)/;
 /** A change that bypassed the triggers is found within this time. */
 const REMEMBER_MS = 300_000;
 const MAX_REMEMBERED_ROWS = 200;
 
-interface Memory {
-  uncounted?: ReadonlySet<string>;
-  /** The last answer to each select. */
-  readonly answers: Map<string, { readonly stamp: string; readonly answer: unknown }>;
-}
+/** The last answer to each select. */
+type Answers = Map<string, { readonly stamp: string; readonly answer: unknown }>;
 
-const memories = new WeakMap<Queryable, Memory>();
+const memories = new WeakMap<Queryable, Answers>();
 
 class Poll implements Queryable {
   readonly #db: Queryable;
@@ -37,42 +30,41 @@ class Poll implements Queryable {
   readonly query: Queryable['query'] = async <Row>(
     text: string,
     values: readonly unknown[] = [],
+    options?: StatementOptions,
   ) => {
-    const read = async () => (await this.#db.query(text, values)).rows as Row[];
+    const read = async () => (await this.#db.query(text, values, options)).rows as Row[];
     let rows: Row[] = [];
-    if (await this.#isRepeatable(text, values)) rows = await this.#recall(text, values, read);
+    if (this.#mayRecall(options)) rows = await this.#recall(text, values, read);
     else if (await this.hasRows(text, values)) rows = await read();
     return { rows: [...rows], rowCount: rows.length };
   };
 
-  async hasRows(select: string, values: readonly unknown[]): Promise<boolean> {
+  hasRows(
+    select: string,
+    values: readonly unknown[],
+    options?: StatementOptions,
+  ): Promise<boolean> {
     const exists = `exists (select from (${select}) as found)`;
     const read = async () => (await ask(this.#db, exists, values)) === true;
-    return (await this.#isRepeatable(select, values)) ? this.#recall(exists, values, read) : read();
+    return this.#mayRecall(options) ? this.#recall(exists, values, read) : read();
   }
 
-  async #isRepeatable(text: string, values: readonly unknown[]): Promise<boolean> {
-    const db = this.#db;
-    // A transaction counts only its first change.
-    if (!('transaction' in db)) return false;
-    if (READS_TIME.test(text) || values.some((value) => value instanceof Date)) return false;
-    const memory: Memory = memories.get(db) ?? { answers: new Map() };
-    memories.set(db, memory);
-    const uncounted = (memory.uncounted ??= new Set((await ask(db, UNCOUNTED)) as string[]));
-    // A word before a parenthesis is a function, such as `round`.
-    return !text.match(/\w+\b(?!\()/g)?.some((word) => uncounted.has(word));
+  /** Never in a transaction, which counts only its first change. */
+  #mayRecall(options?: StatementOptions): boolean {
+    return options?.isCacheable === true && 'transaction' in this.#db;
   }
 
   /** The version is read before the answer, so a change between them only causes one more read. */
   async #recall<T>(text: string, values: readonly unknown[], read: () => Promise<T>): Promise<T> {
     const version = await (this.#version ??= ask(this.#db, VERSION));
     const stamp = JSON.stringify([version, Math.floor(performance.now() / REMEMBER_MS), values]);
-    const answers = memories.get(this.#db)?.answers;
-    const known = answers?.get(text);
+    const answers = memories.get(this.#db) ?? (new Map() as Answers);
+    memories.set(this.#db, answers);
+    const known = answers.get(text);
     if (known?.stamp === stamp) return known.answer as T;
     const answer = await read();
     if (!Array.isArray(answer) || answer.length <= MAX_REMEMBERED_ROWS)
-      answers?.set(text, { stamp, answer });
+      answers.set(text, { stamp, answer });
     return answer;
   }
 }
@@ -91,6 +83,7 @@ export function hasRows(
   db: Queryable,
   select: string,
   values: readonly unknown[] = [],
+  options?: StatementOptions,
 ): Promise<boolean> {
-  return (db instanceof Poll ? db : new Poll(db)).hasRows(select, values);
+  return (db instanceof Poll ? db : new Poll(db)).hasRows(select, values, options);
 }

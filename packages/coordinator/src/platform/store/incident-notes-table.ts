@@ -83,7 +83,7 @@ export async function selectAcks(
     `select ${COLUMNS} from incident_note n
       where incident = any($1::uuid[]) and kind = 'ack'
         and (until is null
-             or until > (select coalesce(resolved_at, now()) from incident i where i.id = n.incident))
+             or until > (select coalesce(resolved_at, $now) from incident i where i.id = n.incident))
         and (not exists (select from alert where key = n.incident::text and state -> 'over' = 'null'
                             and state -> 'acknowledged' = 'null')
              or exists (select from alert_event where key = n.incident::text

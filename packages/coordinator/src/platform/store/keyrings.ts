@@ -34,6 +34,7 @@ export async function selectKeyRings(db: Queryable, after = 0): Promise<StoredKe
     `select version, encode(digest, 'hex') as digest, envelope from keyring
       where version > $1 order by version`,
     [after],
+    { isCacheable: true },
   );
   return rows.map((row) => ({ ...row, version: Number(row.version) }));
 }

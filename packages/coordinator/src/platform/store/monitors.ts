@@ -132,7 +132,7 @@ export async function selectChangedMonitors(
 ): Promise<{ changed: ChangedMonitor[]; nowMs: number }> {
   const { rows } = await db.query<{ changed: [string, number, boolean][] | null; now: string }>(
     `select json_agg(json_build_array(id, revision, deleted_at is not null)) as changed,
-            extract(epoch from now()) * 1000 as now
+            extract(epoch from $now) * 1000 as now
        from monitor where shard = any($1::smallint[]) and updated_at >= $2`,
     [shards, new Date(sinceMs)],
   );
@@ -162,7 +162,8 @@ export async function selectFirstMonitorAt(db: Queryable): Promise<Date | null> 
 }
 
 export async function selectMonitor(db: Queryable, id: string): Promise<StoredMonitor | null> {
-  return (await selectMonitors(db, [id]))[0] ?? null;
+  const { rows } = await db.query<Row>(`${SELECT} and m.id = $1`, [id], { isPrepared: true });
+  return rows[0] === undefined ? null : toStored(rows[0]);
 }
 
 /** The given monitors that exist, ordered by id. */
@@ -296,7 +297,7 @@ export async function selectScheduledShards(
 /** Soft-deletes monitors and clears their owner. History and incidents are kept. */
 export async function markMonitorsDeleted(tx: Queryable, ids: readonly string[]): Promise<void> {
   await tx.query(
-    `update monitor set deleted_at = now(), updated_at = now(), owner = null
+    `update monitor set deleted_at = $now, updated_at = $now, owner = null
       where id = any($1::text[]) and deleted_at is null`,
     [ids],
   );

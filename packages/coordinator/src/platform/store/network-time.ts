@@ -1,9 +1,7 @@
-/**
- * Makes `now()` in statements and column defaults mean the coordinator's time whenever the
- * database's clock differs from it. `clock_timestamp()` stays the database's own, which leases use.
- */
+/** Gives statements and column defaults the coordinator's time whenever the database's clock differs from it. */
 import type { Clocks } from '../runtime/clock.ts';
 import type { Database, Queryable } from './database.ts';
+import { bindTimes } from './time-parameters.ts';
 
 export interface DatabaseTime extends Clocks {
   /** Whether the database's clock was off when it was last read. */
@@ -11,9 +9,6 @@ export interface DatabaseTime extends Clocks {
 }
 
 const SETTING = 'trustmonitor.time';
-const NOW = /(?<![\w.])now\(\)/g;
-/** A statement that inserts rows, or calls a function that does. */
-const INSERTS = /\binsert\b|\b(?:insert|commit)_\w+\(/;
 
 /** Replaces `default now()`. Outside a coordinator's transaction it is the same. */
 export const NETWORK_TIME_DEFAULT = `network_time(nullif(current_setting('${SETTING}', true), '')::float8)`;
@@ -26,22 +21,19 @@ export function onNetworkTime(database: Database, time: DatabaseTime): Database 
     });
   return {
     // Column defaults learn the time from a setting, which only a transaction can carry.
-    query: (text, values) =>
-      time.isDatabaseOff && INSERTS.test(text)
-        ? transaction((tx) => tx.query(text, values))
-        : atTime(database, time).query(text, values),
+    query: (text, values, options) =>
+      time.isDatabaseOff
+        ? transaction((tx) => tx.query(text, values, options))
+        : atTime(database, time).query(text, values, options),
     transaction,
     close: () => database.close(),
   };
 }
 
-/**
- * Gives all statements the same `now()`, as in a transaction. One that starts with `delete` cannot
- * be undone, and gets the settled time.
- */
+/** Gives all statements the same times, as in a transaction. */
 function atTime(db: Queryable, { clock, settled }: Clocks): Queryable {
-  const [nowMs, settledMs] = [clock(), settled()];
-  const dated = (text: string): string =>
-    text.replace(NOW, `network_time(${(/^\s*delete\b/.test(text) ? settledMs : nowMs) / 1_000})`);
-  return { query: (text, values) => db.query(text.includes('now()') ? dated(text) : text, values) };
+  const times = { $now: clock(), $settled: settled() };
+  return {
+    query: (text, values = [], options) => db.query(...bindTimes(text, values, times), options),
+  };
 }

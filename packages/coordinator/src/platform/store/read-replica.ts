@@ -43,16 +43,16 @@ export class ReadReplica implements Queryable {
     this.#deps = deps;
   }
 
-  readonly query: Queryable['query'] = async (text, values) => {
+  readonly query: Queryable['query'] = async (text, values, options) => {
     const { database, clock } = this.#deps;
     if (this.#replica !== null && clock() - this.#currentAtMs <= MAX_LAG_MS) {
       try {
-        return await this.#replica.query(text, values);
+        return await this.#replica.query(text, values, options);
       } catch (error) {
         this.#note(String(error));
       }
     }
-    return database.query(text, values);
+    return database.query(text, values, options);
   };
 
   /** Never rejects. */

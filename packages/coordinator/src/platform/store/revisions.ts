@@ -45,7 +45,7 @@ export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]
     `insert into monitor (id, revision, shard)
      select * from unnest($1::text[], $2::int[], $3::smallint[])
      on conflict (id) do update
-       set revision = excluded.revision, shard = excluded.shard, updated_at = now(),
+       set revision = excluded.revision, shard = excluded.shard, updated_at = $now,
            deleted_at = null`,
     [ids, revisions, all.map(({ definition }) => shardOfMonitor(definition, shards))],
   );

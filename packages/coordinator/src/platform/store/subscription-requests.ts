@@ -5,8 +5,9 @@ export const MAX_UNCONFIRMED = { client: 20, page: 500 } as const;
 export const PENDING_FOR = '2 days';
 export type SubscriptionLimit = keyof typeof MAX_UNCONFIRMED;
 
-const IS_PENDING = `confirmed_at is null and asked_at > now() - interval '${PENDING_FOR}'`;
-const IS_COUNTED = `asked_at > now() - interval '1 day'`;
+const IS_PENDING = `confirmed_at is null and asked_at > $now - interval '${PENDING_FOR}'`;
+const COUNTED_FOR = `interval '1 day'`;
+const IS_COUNTED = `asked_at > $now - ${COUNTED_FOR}`;
 
 /** Counts the request, or returns the limit that refuses it. */
 export async function admitRequest(
@@ -16,7 +17,10 @@ export async function admitRequest(
   address: string,
 ): Promise<SubscriptionLimit | null> {
   await tx.query('select from status_page where id = $1 for no key update', [page]);
-  await tx.query(`delete from subscription_request where page = $1 and not ${IS_COUNTED}`, [page]);
+  await tx.query(
+    `delete from subscription_request where page = $1 and asked_at <= $settled - ${COUNTED_FOR}`,
+    [page],
+  );
   const { rows } = await tx.query<{ reached: SubscriptionLimit | null }>(
     `select case
        when (select count(*) from subscription_request

@@ -157,7 +157,7 @@ export async function pauseTimelines(
 ): Promise<void> {
   if (monitors.length === 0) return;
   const { rows } = await tx.query<{ atMs: number; monitors: string[] }>(
-    `select ${epochMs('greatest(now(), i.resolved_at)')} as "atMs", array_agg(m.id) as monitors
+    `select ${epochMs('greatest($now, i.resolved_at)')} as "atMs", array_agg(m.id) as monitors
        from unnest($1::text[]) as m (id),
             lateral (select max(resolved_at) as resolved_at from incident
                       where monitor = m.id and resolved_at <= $2) as i
@@ -199,7 +199,7 @@ export async function overwriteSpan(
  */
 export const END_RESTORED_OUTAGES = `
   insert into timeline (monitor, at_ms, state)
-  select i.monitor, greatest(t.at_ms + 1, (${epochMs('least(s.stands_until, now())')})::bigint), 'unwatched'
+  select i.monitor, greatest(t.at_ms + 1, (${epochMs('least(s.stands_until, $now)')})::bigint), 'unwatched'
     from incident i
     join monitor_state s on s.monitor = i.monitor and s.traced_at = s.last_round_at
     join lateral (select at_ms, state from timeline where monitor = i.monitor

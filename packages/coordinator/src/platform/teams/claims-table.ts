@@ -16,7 +16,7 @@ const TABLES = {
   occurrence: {
     table: 'maintenance_occurrence',
     selectors: OWN_SELECTOR,
-    exists: 'ends_at > now()',
+    exists: 'ends_at > $now',
   },
   slo: { table: 'slo', selectors: OWN_SELECTOR, exists: 'true' },
   status_page: {
@@ -66,7 +66,7 @@ export async function updateClaim(
 export async function updateOccurrenceClaims(tx: Queryable, window: string): Promise<void> {
   await tx.query(
     `update maintenance_occurrence o set claim = w.claim from maintenance_window w
-      where w.id = $1 and o.window_id = w.id and o.ends_at > now()
+      where w.id = $1 and o.window_id = w.id and o.ends_at > $now
         and o.definition -> 'selector' = w.definition -> 'selector'`,
     [window],
   );

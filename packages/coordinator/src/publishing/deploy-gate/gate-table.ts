@@ -62,8 +62,8 @@ export async function selectGateView(
                 r.definition -> 'check' ->> 'type' as kind,
                 -- A job that is not due yet must not hold back the deployment that brings it.
                 coalesce(s.verdict, (select 'up' from heartbeat h
-                                      where h.monitor = m.id and h.due_at > now())) as verdict,
-                (extract(epoch from now() - s.last_round_at) * 1000)::float8 as "decidedMsAgo"
+                                      where h.monitor = m.id and h.due_at > $now)) as verdict,
+                (extract(epoch from $now - s.last_round_at) * 1000)::float8 as "decidedMsAgo"
            from monitor m
            join monitor_revision r on r.monitor = m.id and r.revision = m.revision
            left join lateral current_state(m.id) as s on true

@@ -23,7 +23,7 @@ export async function selectLatencyDelta(
   monitors: readonly string[],
   windowMs: number,
 ): Promise<LatencyDelta> {
-  const { rows } = await db.query<{ now: Date }>('select now() as now');
+  const { rows } = await db.query<{ now: Date }>('select $now as now');
   const since = new Date((rows[0]?.now.getTime() ?? 0) - windowMs);
   let all: Histogram = { buckets: [], counts: [] };
   const sampled = new Set<string>();

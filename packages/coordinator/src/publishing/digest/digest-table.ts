@@ -62,7 +62,7 @@ export async function claimRecipient(
 
 export async function markSent(db: Queryable, address: string, until: Date): Promise<void> {
   await db.query(
-    `update digest_recipient set sent_until = $2, sent_at = now(), retry_at = null, last_error = null,
+    `update digest_recipient set sent_until = $2, sent_at = $now, retry_at = null, last_error = null,
             failures = 0
       where address = $1`,
     [address, until],

@@ -22,11 +22,11 @@ export async function selectGauges(db: Queryable): Promise<StoredGauges> {
             (select coalesce(jsonb_object_agg(kind, count), '{}') from (
                select kind, count(*) from warning where resolved_at is null group by kind) w) as warnings,
             waiting.count::float8 as "outboxWaiting",
-            coalesce(extract(epoch from now() - waiting.oldest), 0)::float8 as "outboxOldestSeconds",
+            coalesce(extract(epoch from $now - waiting.oldest), 0)::float8 as "outboxOldestSeconds",
             (select coalesce(jsonb_object_agg(topic, count), '{}') from (
                select topic, count(*) from notice where ended_at is null group by topic) n) as notices,
             coalesce((select size from log_state), 0)::float8 as "logSize",
-            (select json_build_object('size', size, 'ageSeconds', extract(epoch from now() - created_at))
+            (select json_build_object('size', size, 'ageSeconds', extract(epoch from $now - created_at))
                from checkpoint where cosigned is not null order by size desc limit 1) as checkpoint
        from (select count(*), min(created_at) as oldest from outbox
               where delivered_at is null and given_up_at is null) waiting`,

@@ -38,6 +38,8 @@ export async function selectSla(db: Queryable, monitor: string): Promise<StoredS
 export async function selectRunningSlas(db: Queryable): Promise<StoredSla[]> {
   const { rows } = await db.query<Row>(
     `${SELECT} where m.deleted_at is null or m.deleted_at > next_from order by monitor`,
+    [],
+    { isCacheable: true },
   );
   return rows.map(toSla);
 }

@@ -317,7 +317,7 @@ test('a held fleet is notified once for all coordinators, until the last release
   await note('a');
   expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.failing fleet.held']);
   await note('b');
-  await deleteHeldFleets(database, 'a', new Date(0));
+  await deleteHeldFleets(database, 'a', Date.now());
   expect(await runChecks(by, 25, ...ALL)).toEqual([]);
   const [shown] = await selectNoticePage(database, { state: 'open', before: null }, 1);
   expect(shown?.detail).toContain('20 of 40 monitors');

@@ -3,6 +3,7 @@ import { createTestDatabase } from '@trustmonitor/testkit';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
 import { repairFutureTimes } from '../../../src/fleet/clocks/repair.ts';
+import { pruneCredentials } from '../../../src/platform/accounts/credentials-table.ts';
 import { shortenStretched } from '../../../src/platform/leases/coordinators-table.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
@@ -43,12 +44,30 @@ test('states, heartbeat deadlines and SLA days are brought back to today', async
   expect(await sql.count('sla_day')).toBe(14);
 });
 
-test('a statement reads the coordinator’s time, and one that deletes the settled time', async () => {
-  const time = { clock: () => FUTURE, settled: () => NOW, isDatabaseOff: true };
-  const dated = onNetworkTime(database, time);
-  await sql.rows("create table moments as select '2044-01-01Z'::timestamptz as at");
-  expect((await dated.query('select from moments where at < now()')).rowCount).toBe(1);
-  expect((await dated.query('delete from moments where at < now()')).rowCount).toBe(0);
+test.each([true, false])(
+  'a statement gets the times that it names; the database is known to be off: %s',
+  async (isDatabaseOff) => {
+    const dated = onNetworkTime(database, {
+      clock: () => FUTURE,
+      settled: () => NOW,
+      isDatabaseOff,
+    });
+    const { rows } = await dated.query(
+      'select $settled as settled, $1::text as given, $now as now',
+      ['$now'],
+    );
+    expect(rows).toEqual([{ settled: new Date(NOW), given: '$now', now: new Date(FUTURE) }]);
+  },
+);
+
+test('nothing is pruned by a date that is not confirmed', async () => {
+  await sql.rows(`insert into spent_challenge (challenge, expires_at) values ('a', '2044-01-01Z')`);
+  const prune = async (settledMs: number) => {
+    const time = { clock: () => FUTURE, settled: () => settledMs, isDatabaseOff: false };
+    await pruneCredentials(onNetworkTime(database, time));
+    return sql.count('spent_challenge');
+  };
+  expect([await prune(NOW), await prune(FUTURE)]).toEqual([1, 0]);
 });
 
 test('a dead coordinator’s registration from the future runs out', async () => {

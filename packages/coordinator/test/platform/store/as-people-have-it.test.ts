@@ -10,6 +10,8 @@ import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { asLibpqReads } from '../../../../cli/src/supervisor/server/database-url.ts';
 import { driverUrl } from '../../../src/platform/store/connection.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
+import { onNetworkTime } from '../../../src/platform/store/network-time.ts';
+import { RewindGuard } from '../../../src/platform/store/rewind-guard.ts';
 import { ensurePartitions } from '../../../src/platform/store/partitions.ts';
 import { Sql, testStore } from '../../support/database.ts';
 
@@ -101,6 +103,29 @@ test(
     expect(rows).toEqual([{ statement: '0' }]);
   },
 );
+
+/** How many statements the session keeps after two runs of one that may be prepared. */
+async function countPrepared(url: string): Promise<unknown> {
+  const guard = new RewindGuard('me', null, () => undefined);
+  const pool = await until('a connection', () => openDatabase({ url, guard, poolSize: 1 }));
+  onTestFinished(() => pool.close());
+  let nowMs = 0;
+  const clock = () => (nowMs += 1_000);
+  const dated = onNetworkTime(pool, { clock, settled: clock, isDatabaseOff: false });
+  const text = 'select count(*)::int as count, $now from pg_prepared_statements';
+  await dated.query(text, [], { isPrepared: true });
+  return (await dated.query<{ count: number }>(text, [], { isPrepared: true })).rows[0]?.count;
+}
+
+test('a direct connection prepares a statement once, whatever the time', async () => {
+  expect(await countPrepared(store.url)).toBe(1);
+});
+
+test('behind PgBouncer, nothing is prepared', { tags: 'scenario' }, async (context) => {
+  const url = await startPgBouncer();
+  if (url === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
+  expect(await countPrepared(url)).toBe(0);
+});
 
 test('a backup’s locks delay only the creation of partitions', async () => {
   const inAMonth = Date.now() + 30 * 86_400_000;

@@ -20,9 +20,12 @@ const database: Database = {
   },
 };
 
+const CACHEABLE = { isCacheable: true };
 const DRAINS = 'select name from drain order by name';
 const readDrains = async () =>
-  (await polled(database).query<{ name: string }>(DRAINS)).rows.map(({ name }) => name);
+  (await polled(database).query<{ name: string }>(DRAINS, [], CACHEABLE)).rows.map(
+    ({ name }) => name,
+  );
 const drain = (db: Queryable, name: string) =>
   db.query(
     "insert into drain (kind, name, since, by, reason) values ('agent', $1, now(), 'me', '')",
@@ -42,7 +45,8 @@ test('a select is repeated after each kind of write, and not while the version s
   expect(await readDrains()).toEqual(['a']);
   await writer.query("update drain set name = 'b'");
   expect(await readDrains()).toEqual(['b']);
-  const has = (name: string) => hasRows(database, 'select from drain where name = $1', [name]);
+  const has = (name: string) =>
+    hasRows(database, 'select from drain where name = $1', [name], CACHEABLE);
   expect([await has('a'), await has('b')]).toEqual([false, true]);
   await writer.query('delete from drain');
   expect([await readDrains(), await has('b')]).toEqual([[], false]);
@@ -93,7 +97,7 @@ test('a database that has lost a commit is read again, also after another change
   expect(await readDrains()).toEqual([]);
 });
 
-test('nothing is remembered of other tables, of the time, or in a transaction', async () => {
+test('nothing is remembered of a select that is not cacheable, or in a transaction', async () => {
   const joined = 'select from drain, revoked_broker_key';
   await drain(writer, 'a');
   expect(await hasRows(database, joined)).toBe(false);
@@ -106,9 +110,9 @@ test('nothing is remembered of other tables, of the time, or in a transaction', 
 
   await writer.transaction(async (tx) => {
     await tx.query('delete from drain');
-    expect(await hasRows(tx, DRAINS)).toBe(false);
+    expect(await hasRows(tx, DRAINS, [], CACHEABLE)).toBe(false);
     await drain(tx, 'b');
-    expect(await hasRows(tx, DRAINS)).toBe(true);
+    expect(await hasRows(tx, DRAINS, [], CACHEABLE)).toBe(true);
   });
 });
 
@@ -123,7 +127,9 @@ test('an idle coordinator reads the version, and not the tables that it stands f
   await until('three renewals of the leases with little else between them', async () => {
     // Without keepalives, the regions are soon lost, which is written down every few seconds.
     await Promise.all(THREE.map(({ agent }) => network.agent(agent).beat({ startedAt })));
-    const texts = query.mock.calls.map(([text]) => (typeof text === 'string' ? text : ''));
+    const texts = query.mock.calls.map(([one]: unknown[]) =>
+      typeof one === 'string' ? one : (one as pg.QueryConfig).text,
+    );
     const [from, , to] = texts.flatMap((text, i) => (isRenewal(text) ? i : [])).slice(-3);
     if (to === undefined) return false;
     const stretch = texts.slice(from, to);

@@ -1,5 +1,6 @@
 /** PostgreSQL prepares the SQL statements of the source against the migrated schema. */
 import { expect, test } from 'vitest';
+import { bindTimes } from '../../../src/platform/store/time-parameters.ts';
 import { testStore } from '../../support/database.ts';
 import { findStatements, type Given, type Statement } from '../../support/sql-statements.ts';
 
@@ -59,13 +60,55 @@ const LEFT_OUT = [
   'platform/store/read-replica.ts',
 ];
 
+/** These delete what they are asked to, and read `$now` for another purpose than a row's age. */
+const DELETE_BESIDE_NOW = [
+  'alerting/channels/questions-table.ts askAgain',
+  'alerting/channels/receipts-table.ts closeReceipt',
+  'alerting/on-call/rotations-table.ts endOverridesOf',
+  'fleet/enrolment/join-tokens-table.ts deleteJoinToken',
+  'manage/sign-in/sessions-table.ts takeSignInCode',
+];
+
+const statements = findStatements();
+const checked = statements.filter(({ name }) => !LEFT_OUT.includes(name));
+const evaluated = new Map<Statement, string[]>();
+
+function textsOf(statement: Statement): string[] {
+  const texts = evaluated.get(statement) ?? statement.texts(GIVEN[statement.name] ?? {});
+  evaluated.set(statement, texts);
+  return texts;
+}
+
+const namesWith = (isWanted: (text: string) => boolean, among = checked) =>
+  among
+    .filter((statement) => textsOf(statement).some(isWanted))
+    .map(({ name }) => name)
+    .toSorted();
+
 let prepared = 0;
+
+function prepare(text: string): string {
+  const length = Math.max(0, ...(text.match(/(?<=\$)\d+/g) ?? []).map(Number));
+  const [bound] = bindTimes(text, Array.from({ length }), { $now: 0, $settled: 0 });
+  return `prepare s${prepared++} as ${bound}`;
+}
+
+/** Parsing locks every table that a statement names. */
+function selectUncountedTables(text: string): Promise<string[]> {
+  return database.transaction(async (tx) => {
+    await tx.query(prepare(text));
+    const { rows } = await tx.query<{ relname: string }>(
+      `select relname from pg_locks join pg_class c on c.oid = relation
+        where pid = pg_backend_pid() and relnamespace = 'public'::regnamespace and relkind in ('r', 'p')
+          and not exists (select from pg_trigger where tgrelid = c.oid and tgname = 'count_change')`,
+    );
+    return rows.map(({ relname }) => relname);
+  });
+}
 
 async function faultsOf(statement: Statement): Promise<string[]> {
   try {
-    for (const text of statement.texts(GIVEN[statement.name] ?? {})) {
-      await database.query(`prepare s${prepared++} as ${text}`);
-    }
+    for (const text of textsOf(statement)) await database.query(prepare(text));
     return [];
   } catch (error) {
     return [`${statement.place} (${statement.name}): ${String(error)}`];
@@ -73,11 +116,8 @@ async function faultsOf(statement: Statement): Promise<string[]> {
 }
 
 test('every statement names only tables, columns and functions that exist', async () => {
-  const statements = findStatements();
   const faults: string[] = [];
-  for (const statement of statements) {
-    if (!LEFT_OUT.includes(statement.name)) faults.push(...(await faultsOf(statement)));
-  }
+  for (const statement of checked) faults.push(...(await faultsOf(statement)));
   expect(faults, 'for "depends on", list the values in GIVEN').toEqual([]);
   expect(prepared).toBeGreaterThan(400);
   const names = statements.map(({ name }) => name);
@@ -85,6 +125,28 @@ test('every statement names only tables, columns and functions that exist', asyn
 });
 
 test('a statement with a wrong column is reported', async () => {
-  const wrong = { place: 'a.ts:1', name: 'a.ts f', texts: () => ['select nam from monitor'] };
+  const wrong = {
+    place: 'a.ts:1',
+    name: 'a.ts f',
+    options: '',
+    texts: () => ['select nam from monitor'],
+  };
   expect(await faultsOf(wrong)).toEqual([expect.stringContaining('"nam" does not exist')]);
+});
+
+test('every statement names its clock, and a deletion by age the settled one', () => {
+  const readsDatabaseTime = (text: string) => /\bnow\(\)|current_(date|time)/.test(text);
+  expect(namesWith(readsDatabaseTime), 'write $now or $settled').toEqual([]);
+  const deletesByNow = (text: string) =>
+    text.includes('delete from') && text.includes('$now') && !text.includes('$settled');
+  expect(namesWith(deletesByNow), 'write $settled').toEqual(DELETE_BESIDE_NOW);
+});
+
+test('a cacheable select reads no clock, and only tables whose changes are counted', async () => {
+  const cacheable = checked.filter(({ options }) => options.includes('isCacheable'));
+  expect(cacheable).not.toEqual([]);
+  expect(namesWith((text) => /\$now|\$settled|clock_timestamp/.test(text), cacheable)).toEqual([]);
+  for (const text of cacheable.flatMap(textsOf))
+    expect(await selectUncountedTables(text), text).toEqual([]);
+  expect(await selectUncountedTables('select from drain, outbox')).toEqual(['outbox']);
 });

@@ -13,7 +13,7 @@ export async function selectExpiringTokens(db: Queryable): Promise<ExpiringToken
   const { rows } = await db.query<ExpiringToken>(
     `select uid as id, name, created_at as "createdAt", expires_at as "expiresAt" from token
       where revoked_at is null and expires_at > created_at + interval '49 hours'
-        and expires_at > now() - interval '7 days'
+        and expires_at > $now - interval '7 days'
       order by expires_at limit 100`,
   );
   return rows;

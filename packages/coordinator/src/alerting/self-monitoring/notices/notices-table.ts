@@ -36,6 +36,8 @@ async function selectOpenNotices(db: Queryable): Promise<FiringNotice[]> {
     `select topic, subject, detail, blinds, told as "isNotified", channels,
             ${epochMs('began_at')} as "sinceMs"
        from notice where ended_at is null order by topic, subject`,
+    [],
+    { isCacheable: true },
   );
   return rows.map(({ channels, ...row }) => ({ ...row, ...(channels && { channels }) }));
 }
@@ -43,6 +45,8 @@ async function selectOpenNotices(db: Queryable): Promise<FiringNotice[]> {
 async function selectUnknownNotice(db: Queryable): Promise<FiringNotice[]> {
   const { rows } = await db.query<{ unknown: number; at: Date }>(
     'select unknown, at from self_alert where unknown > 0',
+    [],
+    { isCacheable: true },
   );
   const size = rows[0]?.unknown ?? 0;
   const atMs = rows[0]?.at.getTime() ?? 0;
@@ -127,7 +131,9 @@ export async function selectNoticePage(
 
 /** Deletes notices that ended more than `days` ago. */
 export async function pruneNotices(db: Queryable, days: number): Promise<void> {
-  await db.query('delete from notice where ended_at < now() - make_interval(days => $1)', [days]);
+  await db.query('delete from notice where ended_at < $settled - make_interval(days => $1)', [
+    days,
+  ]);
 }
 
 /** Watched monitors that are overdue (`punctuality.ts`) at `nowMs`. */

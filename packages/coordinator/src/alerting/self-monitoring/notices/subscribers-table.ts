@@ -27,7 +27,7 @@ async function findFailingMail(db: Queryable): Promise<Notice[]> {
     `select page, error
        from (select page, min(failing_since) as since, max(last_error) as error
                from status_page_subscriber
-              where failing_since < now() - interval '5 minutes' and retry_at > now() - interval '1 hour'
+              where failing_since < $now - interval '5 minutes' and retry_at > $now - interval '1 hour'
                 and kind = 'email' and confirmed_at is not null and suspended_at is null
               group by page) f
       where not exists (select from status_page_subscriber s

@@ -82,7 +82,7 @@ export async function hasUnknown(db: Queryable): Promise<boolean> {
 }
 
 export function hasListedUnknown(db: Queryable): Promise<boolean> {
-  return hasRows(db, 'select from unknown_monitor');
+  return hasRows(db, 'select from unknown_monitor', [], { isCacheable: true });
 }
 
 /** Lists the monitors that are unknown now, forgets the others, and reads the reasons that are due. */
@@ -210,6 +210,7 @@ export async function selectUnreported(db: Queryable, limit: number): Promise<Un
               select from warning where kind = 'unconfirmed' and subject = m.id and resolved_at is null))
       order by warned.monitor is not null, m.id limit $1`,
     [limit],
+    { isCacheable: true },
   );
   return rows;
 }

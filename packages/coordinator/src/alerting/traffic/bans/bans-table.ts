@@ -9,11 +9,11 @@ import {
 import type { Queryable } from '../../../platform/store/database.ts';
 import { hasRows } from '../../../platform/store/has-rows.ts';
 
-const IS_OPEN = 'lifted_at is null and (until is null or until > now())';
+const IS_OPEN = 'lifted_at is null and (until is null or until > $now)';
 const COLUMNS = `id, agent, service, client, reason, offence, dry_run as "dryRun", error, until,
   started_at as "startedAt", lifted_at as "liftedAt", lifted_by as "liftedBy",
   case when lifted_at is not null then 'lifted'
-       when until <= now() then 'expired'
+       when until <= $now then 'expired'
        when lifted_by is not null then 'lifting'
        when dry_run then 'dry-run'
        when error is not null then 'failed'
@@ -63,7 +63,7 @@ export async function confirmLifts(
   ids: readonly Uuid7[],
 ): Promise<Uuid7[]> {
   const { rows } = await tx.query<{ id: Uuid7 }>(
-    `update traffic_ban set lifted_at = now(), lifted_by = coalesce(lifted_by, 'agent:' || agent)
+    `update traffic_ban set lifted_at = $now, lifted_by = coalesce(lifted_by, 'agent:' || agent)
       where agent = $1 and id = any ($2) and lifted_at is null returning id`,
     [agent, ids],
   );
@@ -140,7 +140,7 @@ export async function selectNotifiedBans(
 
 export async function pruneTrafficBans(db: Queryable, days: number): Promise<void> {
   await db.query(
-    'delete from traffic_ban where least(until, lifted_at) < now() - make_interval(days => $1)',
+    'delete from traffic_ban where least(until, lifted_at) < $settled - make_interval(days => $1)',
     [days],
   );
 }
@@ -169,5 +169,7 @@ export function hasBansToNotify(db: Queryable): Promise<boolean> {
     db,
     `select from traffic_ban where notified_at is null
      union all select from alert where ended_at is null and key like 'anomaly/ban/%'`,
+    [],
+    { isCacheable: true },
   );
 }

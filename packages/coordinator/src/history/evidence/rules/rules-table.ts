@@ -77,5 +77,7 @@ export function hasUnloggedRevisions(db: Queryable): Promise<boolean> {
   return hasRows(
     db,
     'select from monitor_revision where not is_logged order by monitor, revision limit 1',
+    [],
+    { isCacheable: true },
   );
 }

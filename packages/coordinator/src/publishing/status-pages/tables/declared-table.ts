@@ -40,8 +40,8 @@ export async function insertDeclared(
 ): Promise<Uuid7> {
   const { rows } = await tx.query<{ id: Uuid7 }>(
     `insert into declared_incident (page, title, impact, components, incidents, opened_at, backdated_at)
-     values ($1, $2, $3, $4, $5, coalesce($6::timestamptz, now()),
-             case when $6 is not null then date_trunc('milliseconds', now()) end)
+     values ($1, $2, $3, $4, $5, coalesce($6::timestamptz, $now),
+             case when $6 is not null then date_trunc('milliseconds', $now) end)
      returning id`,
     [page, title, impact, components, incidents, openedAt],
   );

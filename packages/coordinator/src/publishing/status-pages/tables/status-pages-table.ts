@@ -157,7 +157,7 @@ export async function upsertStatusPage(
   await tx.query(
     `insert into status_page (id, definition, password_digest) values ($1, $2, $3)
      on conflict (id) do update set definition = excluded.definition,
-       password_digest = excluded.password_digest, updated_at = now()`,
+       password_digest = excluded.password_digest, updated_at = $now`,
     [page.id, page, passwordDigest],
   );
 }

@@ -16,14 +16,14 @@ export async function requestSubscription(
 ): Promise<string | null> {
   await tx.query(
     `delete from status_page_subscriber
-      where confirmed_at is null and asked_at < now() - interval '${PENDING_FOR}'`,
+      where confirmed_at is null and asked_at < $settled - interval '${PENDING_FOR}'`,
   );
   const { rows } = await tx.query<{ secret: string }>(
     `insert into status_page_subscriber as s (secret, page, address, kind, sealed_url)
      values ($3, $1, $2, $4, $5)
-     on conflict (page, address) do update set asked_at = now()
+     on conflict (page, address) do update set asked_at = $now
       where (s.confirmed_at is null or s.suspended_at is not null)
-        and s.asked_at < now() - interval '${ASK_AGAIN}'
+        and s.asked_at < $now - interval '${ASK_AGAIN}'
      returning secret`,
     [page, address, secret, kind, sealedUrl],
   );
@@ -49,8 +49,8 @@ export async function confirmSubscription(
 ): Promise<void> {
   await db.query(
     `update status_page_subscriber
-        set confirmed_at = coalesce(confirmed_at, now()),
-            sent_until = case when confirmed_at is null or suspended_at is not null then now()
+        set confirmed_at = coalesce(confirmed_at, $now),
+            sent_until = case when confirmed_at is null or suspended_at is not null then $now
                               else sent_until end,
             components = $3, suspended_at = null, ${NO_FAILURE}
       where page = $1 and secret = $2`,
@@ -89,8 +89,8 @@ export async function selectSubscribers(db: Queryable): Promise<Subscriber[]> {
             components, confirmed_at is not null as "isConfirmed", failures
        from status_page_subscriber
       where (confirmed_at is not null
-             or kind = 'email' and failures > 0 and asked_at > now() - interval '${PENDING_FOR}')
-        and suspended_at is null and (retry_at is null or retry_at <= now())
+             or kind = 'email' and failures > 0 and asked_at > $now - interval '${PENDING_FOR}')
+        and suspended_at is null and (retry_at is null or retry_at <= $now)
       order by page, failures, id`,
   );
   return rows;
@@ -116,7 +116,7 @@ export async function markIdle(
 }
 
 export async function skipUnsent(tx: Queryable, page: string): Promise<void> {
-  await tx.query('update status_page_subscriber set sent_until = now() where page = $1', [page]);
+  await tx.query('update status_page_subscriber set sent_until = $now where page = $1', [page]);
 }
 
 /** Postpones the next attempt, by up to an hour. */
@@ -131,8 +131,8 @@ export async function markFailed(
 ): Promise<void> {
   await db.query(
     `update status_page_subscriber
-        set failures = failures + 1, retry_at = now() + make_interval(secs => $4),
-            last_error = $2, failing_since = case when $3 then coalesce(failing_since, now()) end
+        set failures = failures + 1, retry_at = $now + make_interval(secs => $4),
+            last_error = $2, failing_since = case when $3 then coalesce(failing_since, $now) end
       where secret = $1`,
     [secret, error, isOurs, retryInSeconds],
   );
@@ -145,7 +145,7 @@ export async function markSuspended(
   error: string,
 ): Promise<string | null> {
   const { rows } = await tx.query<{ id: string }>(
-    `update status_page_subscriber set suspended_at = now(), last_error = $2
+    `update status_page_subscriber set suspended_at = $now, last_error = $2
       where secret = $1 and suspended_at is null returning id`,
     [secret, error],
   );

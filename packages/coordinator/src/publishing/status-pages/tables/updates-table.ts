@@ -37,7 +37,7 @@ export async function insertUpdate(tx: Queryable, update: NewUpdate): Promise<St
   const { incident, isDeclared, by, phase, text, at = null } = update;
   const { rows } = await tx.query<StatusUpdate>(
     `insert into incident_note as n (incident, declared, kind, is_public, actor, phase, note, at)
-     values ($1, $2, 'note', true, $3, $4, $5, coalesce($6::timestamptz, now())) returning ${COLUMNS}`,
+     values ($1, $2, 'note', true, $3, $4, $5, coalesce($6::timestamptz, $now)) returning ${COLUMNS}`,
     [isDeclared ? null : incident, isDeclared ? incident : null, by, phase, text, at],
   );
   return rows[0] as StatusUpdate;
