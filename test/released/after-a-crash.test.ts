@@ -1,4 +1,4 @@
-/** 0.6.0 does not read signs of life. It must find exact states after a crash of this release, and beside it. */
+/** The previous release must find exact states after a crash of this release, and beside it. */
 // @module-tag scenario
 import { cp, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ const REGIONS = ['eu-west', 'us-east'];
 const MIGRATIONS = 'packages/coordinator/migrations';
 const HOLD_MS = 4_000;
 
-const released = await releasedProgram('0.6.0');
+const released = await releasedProgram('0.7.0');
 const { url: databaseUrl } = await createTestDatabase();
 const members = REGIONS.map((region) => ({ region, group: `provider-${region}` }));
 const network = released && (await startNetwork({ members, databaseUrl }));
@@ -33,7 +33,7 @@ async function installOlder({ folder: from, coordinator }: NonNullable<typeof re
 }
 
 test.skipIf(because(NOT_IN_CLONE, network === null))(
-  '0.6.0 ends the uptime of a crashed coordinator exactly, and then runs beside it',
+  '0.7.0 ends the uptime of a crashed coordinator exactly, and then runs beside it',
   async () => {
     showLogsOnFailure(network!, REGIONS);
     const sql = new Sql(databaseUrl);
@@ -51,7 +51,7 @@ test.skipIf(because(NOT_IN_CLONE, network === null))(
     const older = await network!.startReplica(script);
     const roundsAfter = async (at: Date, api = older.api) =>
       (await api.rounds('shop')).data.filter(({ openedAt }) => new Date(openedAt) > at).length;
-    await until('a round of 0.6.0', () => roundsAfter(killedAt));
+    await until('a round of 0.7.0', () => roundsAfter(killedAt));
     const { data } = await older.api.rounds('shop');
     const last = data.find(({ openedAt }) => new Date(openedAt) <= killedAt)!;
     const gaps = await sql.rows<{ at_ms: string }>(
@@ -60,12 +60,14 @@ test.skipIf(because(NOT_IN_CLONE, network === null))(
     expect(gaps.map((gap) => Number(gap.at_ms))).toContain(uuid7Time(last.id) + HOLD_MS);
 
     await network!.startCoordinator();
-    // From here on this release decides, and 0.6.0 only reads.
+    // From here on this release decides, and 0.7.0 only reads.
     older.process.signal('SIGSTOP');
     try {
       const since = new Date();
       await until('steady rounds', async () => (await roundsAfter(since, network!.api)) >= 5);
-      expect(await sql.count('sign_of_life')).toBe(0);
+      await until('a stored verdict that has expired again', () =>
+        sql.count('monitor_state', isBehind),
+      );
     } finally {
       older.process.signal('SIGCONT');
     }

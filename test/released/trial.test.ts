@@ -1,4 +1,4 @@
-/** From a release older than 0.6.0, as `trustmonitor upgrade` does it: a start that is rolled back, and one that lasts. */
+/** From a release older than 0.7.0, as `trustmonitor upgrade` does it: a start that is rolled back, and one that lasts. */
 // @module-tag scenario
 import { cp, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -39,7 +39,7 @@ async function install(released: Released) {
 }
 
 /** 0.1.0 has no installed server to upgrade. */
-const OLDER = VERSIONS.filter((version) => version >= '0.2.0' && version < '0.6.0');
+const OLDER = VERSIONS.filter((version) => version >= '0.2.0' && version < '0.7.0');
 
 describe.each(OLDER)('%s', async (version) => {
   const released = isLongRun ? await releasedProgram(version) : null;
@@ -57,23 +57,26 @@ describe.each(OLDER)('%s', async (version) => {
       await using _ = await outages.watch('shop');
       await outages.verdictOf('shop', 'up');
 
-      const migrations = await sql.count('migration');
       const starting = network.startReplica(join(next, MAIN));
       const isAsking =
-        "datname = current_database() and pid <> pg_backend_pid() and query like '%to_jsonb(c)%'";
+        "datname = current_database() and pid <> pg_backend_pid() and query like '%where version < %'";
       await until('the new coordinator to wait', () => sql.count('pg_stat_activity', isAsking));
-      expect(await sql.count('migration')).toBe(migrations);
       await network.coordinator.end('SIGTERM');
       const onTrial = await starting;
-      expect(onTrial.process.log).toContain('waiting for coordinators older than 0.6.0');
+      expect(onTrial.process.log).toContain('coordinators older than 0.7.0');
+
+      // 0.6.0 has written some of these itself.
+      const tables = ['journal', 'minute_sheet', 'sign_of_life', 'conversion', 'required_version'];
+      const countRows = () => Promise.all(tables.map((table) => sql.count(table)));
+      const before = await countRows();
+      expect(before.slice(version < '0.6.0' ? 0 : 2).filter(Boolean)).toEqual([]);
 
       // Longer than the wait before the first rollup.
       const lateAt = new Date(Date.now() + 25_000);
       await until('rounds on trial', () => sql.count('round', 'opened_at > $1', [lateAt]));
       const written = (await onTrial.api.rounds('shop')).data.map(({ id }) => id);
       await onTrial.process.end('SIGTERM');
-      for (const table of ['journal', 'minute_sheet', 'conversion'])
-        expect(await sql.count(table), table).toBe(0);
+      expect(await countRows()).toEqual(before);
 
       await writeFile(
         join(older, MIGRATIONS, 'tolerated.txt'),
@@ -96,6 +99,7 @@ describe.each(OLDER)('%s', async (version) => {
       await network.startCoordinator();
       await rm(mark);
       await until('the journal', () => sql.count('journal'));
+      await until('older releases to be refused', () => sql.count('required_version'));
       await until('a sheet', () => sql.count('minute_sheet'));
       await until('the timelines', () => sql.count('conversion', "name = 'timelines'"));
       expect(await sql.count('timeline', "state = 'legacy'")).toBe(0);

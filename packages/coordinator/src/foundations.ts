@@ -40,7 +40,12 @@ import { ensurePartitions } from './platform/store/partitions.ts';
 import { RewindGuard, selectWalTimeline } from './platform/store/rewind-guard.ts';
 import { migrate } from './platform/store/migrate.ts';
 import type { LeaderTask } from './platform/leases/leader-tasks.ts';
-import { convertOnce, waitForOlderCoordinators, watchTrial } from './platform/store/upgrade.ts';
+import {
+  convertOnce,
+  refuseOlderCoordinators,
+  waitForOlderCoordinators,
+  watchTrial,
+} from './platform/store/upgrade.ts';
 import { claimUnclaimed } from './platform/teams/review.ts';
 
 /**
@@ -83,7 +88,7 @@ export interface Foundations {
   readonly leaseDatabase: Database;
   /** This coordinator's identity. */
   readonly me: Registration;
-  /** Whether `trustmonitor upgrade` may still go back to a release older than 0.6.0. */
+  /** Whether `trustmonitor upgrade` may still go back to a release older than the previous one. */
   readonly isOnTrial: () => boolean;
 }
 
@@ -102,7 +107,7 @@ export async function openFoundations(
 ): Promise<Foundations> {
   const { clock } = time;
   const isOnTrial = watchTrial();
-  const timeline = await migrateDatabase(config, time, log, isOnTrial);
+  const timeline = await migrateDatabase(config, time, log);
   const me = registrationOf(config);
   const guard = new RewindGuard(me.id, timeline, reload);
   const pool = await openPool(config, time, guard, log, statementTimeoutMs);
@@ -138,6 +143,7 @@ export async function openFoundations(
 
   // Registering evicts an earlier process on this port, so it comes after everything that can fail.
   await requireFreePort(config.httpHost, config.httpPort);
+  await takeOver(database, isOnTrial(), log);
   const pings = new PingAddresses(secretBox, config.publicUrl);
   return {
     database,
@@ -158,6 +164,15 @@ export async function openFoundations(
     me,
     isOnTrial,
   };
+}
+
+/** Ends the work of coordinators that are too old, so call it only when this one is sure to start. */
+async function takeOver(database: Database, isOnTrial: boolean, log: Logger): Promise<void> {
+  if (!isOnTrial) await refuseOlderCoordinators(database);
+  await waitForOlderCoordinators(database, log);
+  // The API needs every row's teams from its first request.
+  const claim = () => claimUnclaimed(database).then(() => true);
+  await (isOnTrial ? claim() : convertOnce(database, 'teams', claim));
 }
 
 async function openPool(
@@ -195,17 +210,12 @@ async function migrateDatabase(
   { databaseUrl: url, databaseUrlFile: urlFile, confirmedDate }: CoordinatorConfig,
   time: NetworkTime,
   log: Logger,
-  isOnTrial: () => boolean,
 ): Promise<string | null> {
   const statementTimeoutMs = MIGRATION_TIMEOUT_MS;
   const database = await openDatabase({ url, urlFile, poolSize: 1, statementTimeoutMs });
   try {
-    await waitForOlderCoordinators(database, log);
     const applied = await migrate(database);
     if (applied.length > 0) log.info({ applied }, 'database migrated');
-    // The API needs every row's teams from its first request.
-    const claim = () => claimUnclaimed(database).then(() => true);
-    await (isOnTrial() ? claim() : convertOnce(database, 'teams', claim));
     time.resume(await selectAnchors(database), confirmedDate);
     return await selectWalTimeline(database);
   } finally {

@@ -1,4 +1,4 @@
-/** `upgrade` tells the new release while it may go back to one that is older than 0.6.0. */
+/** `upgrade` tells the new release while it may go back to one that is older than 0.7.0. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -8,8 +8,8 @@ import { writeWithFolder } from '../../../src/supervisor/server/service/service.
 import { scratchFolder } from '../../support/harness.ts';
 
 test.each([
-  ['0149_journal.sql', true],
-  ['0150_minute_sheets.sql', false],
+  ['0150_minute_sheets.sql', true],
+  ['0183_renewal_functions.sql', false],
 ])('from a release that ends with %s, the start is on trial: %s', async (migration, isOnTrial) => {
   const places = placesOf(await scratchFolder());
   const at = (release: string, file: string) =>

@@ -33,10 +33,3 @@ export async function swapChannel(
     [before.id, before.definition, before.sealedSecrets, after.definition, after.sealedSecrets],
   );
 }
-
-export async function hasEarlierRelease(db: Queryable): Promise<boolean> {
-  const { rows } = await db.query(
-    'select from coordinator where expires_at > clock_timestamp() and not reads_sealed_addresses',
-  );
-  return rows.length > 0;
-}

@@ -3,15 +3,12 @@ import { CONCEALED, listAddressSecrets } from '@trustmonitor/protocol';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { ownerOf, sealAddresses, unsealAddresses } from './address-secrets.ts';
-import { hasEarlierRelease, selectAllChannels, swapChannel } from './address-sealer-table.ts';
+import { selectAllChannels, swapChannel } from './address-sealer-table.ts';
 
-/** Returns false while one of those still runs. */
-export async function sealStoredAddresses(db: Queryable, box: SecretBox): Promise<boolean> {
-  if (await hasEarlierRelease(db)) return false;
+export async function sealStoredAddresses(db: Queryable, box: SecretBox): Promise<void> {
   for (const stored of await selectAllChannels(db)) {
     if (listAddressSecrets(stored.definition).every(({ value }) => value === CONCEALED)) continue;
     const seal = (name: string, value: string) => box.seal(ownerOf(stored.definition), name, value);
     await swapChannel(db, stored, sealAddresses(unsealAddresses(stored, box), seal));
   }
-  return true;
 }

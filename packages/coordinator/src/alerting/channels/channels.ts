@@ -136,7 +136,7 @@ export function sealChannel(
   const { channel: definition, secrets } = publishChannel(input, keep);
   const sealed = Object.entries(secrets).map(([name, value]) => [name, seal(name, value)] as const);
   const channel = { definition, sealedSecrets: Object.fromEntries(sealed) };
-  // An earlier release stored whole addresses. Unchanged, they stay readable for its coordinators.
+  // Before 0.7.0 addresses were stored whole. Sealing one here would show as a change, so a conversion does that.
   const isUnchanged = stored !== null && digestOfChannel(channel) === digestOfChannel(stored);
   return isUnchanged ? channel : sealAddresses(channel, seal);
 }

@@ -8,7 +8,7 @@ import {
   type RegionPlanInput,
 } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
-import { selectUnawareOfPrivateRegions } from '../../platform/leases/coordinators-table.ts';
+import { selectCoordinatorsBelow } from '../../platform/store/upgrade.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -189,7 +189,7 @@ function refuseStranded(region: string, ids: readonly string[], isRemoved: boole
 }
 
 async function refuseBesideOlder(db: Queryable): Promise<string | null> {
-  const older = await selectUnawareOfPrivateRegions(db);
+  const older = await selectCoordinatorsBelow(db, 8);
   if (older.length === 0) return null;
   return `Coordinators older than 0.8.0 would not follow this change. Upgrade or stop them first: ${listSome(older)}.`;
 }

@@ -65,11 +65,3 @@ export async function forgetDeadCoordinators(db: Queryable): Promise<void> {
      delete from turn using gone where coordinator = gone.id`,
   );
 }
-
-/** The names of the running coordinators that are older than 0.8.0. */
-export async function selectUnawareOfPrivateRegions(db: Queryable): Promise<string[]> {
-  const { rows } = await db.query<{ name: string }>(
-    'select name from coordinator where expires_at > clock_timestamp() and not knows_private_regions order by name',
-  );
-  return rows.map(({ name }) => name);
-}

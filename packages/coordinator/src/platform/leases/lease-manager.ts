@@ -81,7 +81,6 @@ export class LeaseManager {
   readonly #releasing = new Set<number>();
   #flushedAt = -Infinity;
   #shardCount = SHARD_COUNT;
-  #isBesideOlder = true;
 
   constructor(deps: LeaseManagerDeps) {
     this.#deps = deps;
@@ -99,11 +98,6 @@ export class LeaseManager {
   /** The total in the network. */
   get shardCount(): number {
     return this.#shardCount;
-  }
-
-  /** Whether a coordinator of 0.6.0 ran at the last renewal. */
-  get isBesideOlder(): boolean {
-    return this.#isBesideOlder;
   }
 
   /** Takes its share of the free shards, and resolves once they are loaded. */
@@ -147,7 +141,6 @@ export class LeaseManager {
     if (isFlushed) this.#renewed(askedAt);
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
     this.#shardCount = leases.length;
-    this.#isBesideOlder = renewal.isBesideOlder;
     const view = { leases, live, me: me.id, nowMs };
     const { take, release } = planLeases(view);
     for (const [shard, epoch] of await takeShards(database, me.id, take, ttlSeconds)) {

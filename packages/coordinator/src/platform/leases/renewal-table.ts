@@ -1,6 +1,7 @@
-/** A coordinator's registration and leases, renewed in one call (migrations 0183 and 0208). */
+/** A coordinator's registration and leases, renewed in one call. */
 import type { Queryable } from '../store/database.ts';
 import { callFunction } from '../store/functions.ts';
+import { COORDINATOR_VERSION } from '../store/upgrade.ts';
 import type { BrokerState } from './broker-link.ts';
 import type { Registration } from './coordinators-table.ts';
 import type { LeaseRow, LiveCoordinator } from './plan.ts';
@@ -12,8 +13,6 @@ export interface Renewal {
   readonly leases: LeaseRow[];
   /** This coordinator, and those that renewed within `liveSeconds`; by id. */
   readonly live: LiveCoordinator[];
-  /** Whether a coordinator of 0.6.0 has renewed its registration lately. */
-  readonly isBesideOlder: boolean;
   /** By the database's clock. */
   readonly nowMs: number;
 }
@@ -31,14 +30,15 @@ export async function renew(
   liveSeconds = ttlSeconds,
   isFlushed = true,
 ): Promise<Renewal> {
-  const rows = await callFunction<RenewalRow>(db, 'register_and_renew_leases', {
+  const rows = await callFunction<RenewalRow>(db, 'renew_leases', {
     coordinator_id: id,
     coordinator_name: name,
     broker_state: broker,
     ttl_seconds: ttlSeconds,
     live_seconds: liveSeconds,
     is_flushed: isFlushed,
+    coordinator_version: COORDINATOR_VERSION,
   });
-  const { owned = [], leases = [], live = [], isBesideOlder = true, nowMs = 0 } = rows[0] ?? {};
-  return { owned: new Map(owned), leases, live, isBesideOlder, nowMs };
+  const { owned = [], leases = [], live = [], nowMs = 0 } = rows[0] ?? {};
+  return { owned: new Map(owned), leases, live, nowMs };
 }

@@ -4,9 +4,6 @@
  *
  * So the times in `monitor_state` may be out of date: read them through `current_state()` or `LAST_ROUNDS`. A sign of life
  * lists its rounds, so a monitor without one is never counted as measured, whatever happens to its coordinator.
- *
- * When an upgrade is rolled back, a trigger settles all cohorts in the first lease renewal of 0.6.0. That takes about half a
- * second for 20,000 monitors, and the renewal times out after four. A much larger network needs `select settle_all_cohorts()` first.
  */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
@@ -54,7 +51,7 @@ export const LAST_ROUNDS = `(
       on latest.cohort = stored.cohort and latest.slot = stored.cohort_slot
          and stored.steady_round = stored.cohort_round)`;
 
-/** False if none was written: a cohort has ended, or an earlier release is running. Call before states are written. */
+/** False if none was written, because a cohort has ended. Call before states are written. */
 export async function appendSignsOfLife(
   tx: Queryable,
   signs: readonly SignOfLife[],

@@ -1,9 +1,10 @@
 /**
- * Taking over a database from an earlier release. Every form of history that is written here, 0.6.0 reads too.
+ * Taking over a database from an earlier release. Each coordinator registers its version, and works beside the previous
+ * one only, which reads all that is written here.
  *
- *     a coordinator older than 0.6.0 runs       -> waiting: nothing is migrated or written
- *     `trustmonitor upgrade` may go back to one -> on trial: every round is a row, and history is not rewritten
- *     otherwise                                 -> old data is converted, and older coordinators are refused (migration 0174)
+ *     `trustmonitor upgrade` may go back to an older one -> on trial: every round is a row, and history is not rewritten
+ *     otherwise                                          -> older ones cannot renew their leases, and old data is converted
+ *     an older one is still registered                   -> waiting: nothing is decided, and no request is served
  */
 import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,30 +13,43 @@ import type { Logger } from 'pino';
 import type { Queryable } from './database.ts';
 import { MIGRATIONS } from './migrate.ts';
 
+/** 8 is release 0.8.0. */
+export const COORDINATOR_VERSION = 8;
+const OLDEST_PEER = COORDINATOR_VERSION - 1;
+
 const POLL_MS = 1_000;
 const POLLS_PER_WARNING = 60;
 /** `upgrade` decides within five minutes of the start. If it was killed, its mark stays. */
 const LONGEST_TRIAL_MS = 15 * MINUTE_MS;
 
+/** Permanent, so never call it on trial. */
+export async function refuseOlderCoordinators(db: Queryable): Promise<void> {
+  await db.query('insert into required_version values ($1) on conflict do nothing', [OLDEST_PEER]);
+}
+
+/** Once they are refused, this takes no longer than a lease. */
 export async function waitForOlderCoordinators(db: Queryable, log: Logger): Promise<void> {
   for (let polls = 0; ; polls += 1) {
-    const names = await selectOlderCoordinators(db);
+    const names = await selectCoordinatorsBelow(db, OLDEST_PEER);
     if (names.length === 0) return;
     if (polls % POLLS_PER_WARNING === 0) {
-      const hint = 'Stop them, or upgrade them to 0.6.0 first. This coordinator then starts.';
-      log.warn({ hint }, `waiting for coordinators older than 0.6.0 to stop: ${names.join(', ')}`);
+      const hint = 'They cannot work beside this release. Upgrade or stop them.';
+      log.warn(
+        { hint },
+        `waiting for the leases of coordinators older than 0.${OLDEST_PEER}.0 to end: ${names.join(', ')}`,
+      );
     }
     await sleep(POLL_MS);
   }
 }
 
-/** On the schema of any release. A registration that lasts far longer than a lease is left over from a wrong clock. */
-async function selectOlderCoordinators(db: Queryable): Promise<string[]> {
-  if ((await db.query("select where to_regclass('coordinator') is null")).rowCount === 1) return [];
+/** The names of those that run. A registration that lasts far longer than a lease is left over from a wrong clock. */
+export async function selectCoordinatorsBelow(db: Queryable, version: number): Promise<string[]> {
   const { rows } = await db.query<{ name: string }>(
-    `select name from coordinator c
-      where expires_at between clock_timestamp() and clock_timestamp() + interval '1 minute'
-        and not to_jsonb(c) @> '{"reads_sheets": true}' order by name`,
+    `select name from coordinator
+      where version < $1 and expires_at between clock_timestamp() and clock_timestamp() + interval '1 minute'
+      order by name`,
+    [version],
   );
   return rows.map(({ name }) => name);
 }

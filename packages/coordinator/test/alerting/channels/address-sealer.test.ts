@@ -12,7 +12,7 @@ const { database } = await testStore();
 const secretBox = new SecretBox(Buffer.alloc(32, 7));
 const seal = () => sealStoredAddresses(database, secretBox);
 
-test('they are encrypted once no earlier release runs, and the addresses stay the same', async () => {
+test('they are encrypted once, and the addresses stay the same', async () => {
   const channel = { id: 'hook', type: 'webhook', url: 'https://ada:planted@hook.example/' };
   await database.query(`insert into channel (id, definition) values ('hook', $1)`, [channel]);
   const email = 'ada@example.com';
@@ -23,18 +23,10 @@ test('they are encrypted once no earlier release runs, and the addresses stay th
      select 'person-ada', id, 0, $1, '{}' from account`,
     [{ by: 'channel', channel }],
   );
-  await database.query(
-    `insert into coordinator (id, name, expires_at) values (gen_random_uuid(), 'old', now() + interval '1 hour')`,
-  );
-  const clear = await selectAllChannels(database);
-  expect(await seal()).toBe(false);
-  expect(await selectAllChannels(database)).toEqual(clear);
-
-  await database.query('delete from coordinator');
-  expect(await seal()).toBe(true);
+  await seal();
   const sealed = await selectAllChannels(database);
   expect(JSON.stringify(sealed)).not.toContain('planted');
   expect(sealed.map((one) => unsealChannel(one, secretBox))).toMatchObject([channel, channel]);
-  expect(await seal()).toBe(true);
+  await seal();
   expect(await selectAllChannels(database)).toEqual(sealed);
 });

@@ -22,6 +22,7 @@ import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { interruptTimelines, selectOpenSpans } from '../../../src/platform/store/timeline.ts';
 import { selectGateView } from '../../../src/publishing/deploy-gate/gate-table.ts';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
+import { settleAllCohorts } from '../../../src/platform/store/signs-of-life.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { batchOf, newId, resultOf } from '../../support/rows.ts';
 import { MEMBERS, scheduledMonitor } from '../../support/scheduled.ts';
@@ -29,7 +30,7 @@ import { MEMBERS, scheduledMonitor } from '../../support/scheduled.ts';
 const { database, url } = await testStore();
 const sql = new Sql(url);
 afterAll(() => sql.close());
-afterEach(() => sql.rows('delete from coordinator; update monitor set deleted_at = now()'));
+afterEach(() => sql.rows('update monitor set deleted_at = now()'));
 
 const log = pino({ level: 'silent' });
 const links = { apiUrl: 'https://tm.example', traceUrlTemplate: null, dashboardUrlTemplate: null };
@@ -190,7 +191,7 @@ const MUTE: Database = {
   transaction: (work) => database.transaction(work).then(loseAnswer),
 };
 
-/** What 0.6.0 reads. */
+/** Without the signs of life. */
 const selectStored = async (id: string) =>
   (
     await sql.rows<{ last_round_at: Date }>(
@@ -202,14 +203,6 @@ const selectStored = async (id: string) =>
 
 const countSigns = (id: string) =>
   sql.count('sign_of_life', 'cohort = (select cohort from monitor_state where monitor = $1)', [id]);
-
-/** As the renewal of 0.6.0 begins. */
-const registerOlder = (id: string) =>
-  sql.rows(
-    `insert into coordinator (id, name, reads_sheets, expires_at) values ($1, 'older', true, clock_timestamp() + '10 s')
-     on conflict (id) do update set expires_at = excluded.expires_at`,
-    [id],
-  );
 
 test('steady rounds append one row for their commit, and update no monitor', async () => {
   const fleet = await new Fleet(3).warmUp();
@@ -283,40 +276,34 @@ test('a starved monitor is not measured while the others of its cohort are', asy
   await fleet.expectLikeTwins();
 });
 
-test('while an earlier release is registered, every state is stored as it reads it', async () => {
+test('settling all cohorts stores every state, and new cohorts form', async () => {
   const fleet = await new Fleet().warmUp();
-  const [id = '', older] = [fleet.ids[0], randomUUID()];
+  const [id = ''] = fleet.ids;
   await fleet.check({ tookMs: 1_300 });
   expect(await selectStored(id)).not.toEqual(await selectStored(`${id}-twin`));
-  for (let i = 0; i < 5; i += 1) {
-    await registerOlder(older);
-    if (i > 0) await fleet.check();
-    expect(await selectStored(id)).toEqual(await selectStored(`${id}-twin`));
-  }
+  await database.transaction(settleAllCohorts);
+  expect(await selectStored(id)).toEqual(await selectStored(`${id}-twin`));
   expect(await sql.count('sign_of_life')).toBe(0);
-  await sql.rows('delete from coordinator');
   for (let i = 0; i < 4; i += 1) await fleet.check();
   expect(await countSigns(id)).toBeGreaterThan(0);
   await fleet.expectLikeTwins();
 });
 
-test('a commit that meets the registration of an earlier release waits for it', async () => {
+test('a commit that meets the settling of all cohorts waits for it', async () => {
   const fleet = await new Fleet().warmUp();
   const [id = ''] = fleet.ids;
-  const [registered, done] = [newSignal(), newSignal()];
-  const registering = database.transaction(async (tx) => {
-    await tx.query(
-      "insert into coordinator (id, name, reads_sheets, expires_at) values ('a', 'older', true, now())",
-    );
-    registered.resolve();
+  const [settled, done] = [newSignal(), newSignal()];
+  const settling = database.transaction(async (tx) => {
+    await settleAllCohorts(tx);
+    settled.resolve();
     await done.promise;
   });
-  await registered.promise;
+  await settled.promise;
   const checking = fleet.check();
   const isWaiting = "relation = 'monitor_state'::regclass";
   await expect.poll(() => sql.countBlocked(isWaiting)).toBeGreaterThan(0);
   done.resolve();
-  await Promise.all([registering, checking]);
+  await Promise.all([settling, checking]);
   expect(await selectStored(id)).toEqual(await selectStored(`${id}-twin`));
 });
 
@@ -356,7 +343,7 @@ const EVENTS = [
   'settle',
   'takeOver',
   'pause',
-  'older',
+  'settleAll',
 ] as const;
 const event = fc.record({
   is: fc.constantFrom(...EVENTS),
@@ -379,7 +366,7 @@ test('drawn histories read the same as without cohorts', async () => {
           settle: () => ((fleet.nowMs += afterMs), fleet.settle()),
           takeOver: () => ((fleet.nowMs += afterMs), fleet.takeOver()),
           pause: () => ((fleet.nowMs += afterMs), fleet.pause()),
-          older: () => registerOlder(randomUUID()).then(() => sql.rows('delete from coordinator')),
+          settleAll: () => database.transaction(settleAllCohorts),
         };
         await happen[is]();
         await fleet.expectLikeTwins();

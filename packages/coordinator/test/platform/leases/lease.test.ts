@@ -123,9 +123,7 @@ test('a coordinator is live while it renews, and evicts an earlier one with its 
     { id: 'x', broker: 'there' },
     { id: 'y', broker: 'away' },
   ]);
-  expect((await renewAs(first, 'me')).isBesideOlder).toBe(true);
   await deregister(first, 'older');
-  expect((await renewAs(first, 'me')).isBesideOlder).toBe(false);
   const x = await take(first, 'x', 10, 11);
   await evictNamesakes(first, { id: 'z', name: 'host:7070' });
   expect(await live()).toEqual(['y']);

@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import {
   convertOnce,
+  refuseOlderCoordinators,
   waitForOlderCoordinators,
   watchTrial,
 } from '../../../src/platform/store/upgrade.ts';
@@ -15,7 +16,7 @@ import { testStore } from '../../support/database.ts';
 
 const { database } = await testStore();
 
-/** As every release before 0.6.0 renews its registration. */
+/** As every release before 0.7.0 renews its registration. */
 const registerOlder = (name: string, lasts: string) =>
   database.query(
     `insert into coordinator (id, name, expires_at) values ($1, $1, clock_timestamp() + $2::interval)
@@ -23,8 +24,13 @@ const registerOlder = (name: string, lasts: string) =>
     [name, lasts],
   );
 
-test('a coordinator waits for those older than 0.6.0 that run, and names them', async () => {
+/** As 0.7.0 does. */
+const registerPrevious = () =>
+  database.query("select * from renew_leases('previous', 'previous', 'there', 55, 55, true)");
+
+test('a coordinator waits for those older than 0.7.0 that run, and names them', async () => {
   await renew(database, { id: 'recent', name: 'recent' }, 'there', 55);
+  await registerPrevious();
   await registerOlder('dead', '-1 second');
   await registerOlder('left by a wrong clock', '8 years');
   await registerOlder('old:7070', '55 seconds');
@@ -32,20 +38,32 @@ test('a coordinator waits for those older than 0.6.0 that run, and names them', 
   const log = pino({}, { write: (line: string) => void said.push(line) });
   let hasStarted = false;
   const waiting = waitForOlderCoordinators(database, log).then(() => (hasStarted = true));
-  expect(await until('a warning', () => said[0])).toContain('older than 0.6.0 to stop: old:7070"');
+  expect(await until('a warning', () => said[0])).toContain('older than 0.7.0 to end: old:7070"');
   expect(hasStarted).toBe(false);
   await database.query("delete from coordinator where name = 'old:7070'");
   await waiting;
 });
 
-test('a conversion runs until it is done, and then an older coordinator cannot return', async () => {
+test('once older coordinators are refused, only the previous release renews beside this one', async () => {
+  await registerOlder('running', '10 seconds');
+  await refuseOlderCoordinators(database);
+  await expect(registerOlder('running', '10 seconds')).rejects.toThrow('upgrade it too');
+  await renew(database, { id: 'recent', name: 'recent' }, 'there', 10);
+  expect((await registerPrevious()).rows).toMatchObject([{ isBesideOlder: false }]);
+  // 0.7.0 waits for peers without these flags.
+  const { rows } = await database.query(
+    'select name, version from coordinator where reads_sheets and reads_sealed_addresses order by name',
+  );
+  expect(rows).toEqual([
+    { name: 'previous', version: 7 },
+    { name: 'recent', version: 8 },
+  ]);
+});
+
+test('a conversion runs until it is done', async () => {
   let runs = 0;
   const convert = () => convertOnce(database, 'test', () => Promise.resolve(++runs === 2));
-  expect(await convert()).toBe(false);
-  await registerOlder('suspended', '10 seconds');
-  expect([await convert(), await convert(), runs]).toEqual([true, true, 2]);
-  await expect(registerOlder('suspended', '10 seconds')).rejects.toThrow('older than 0.6.0');
-  await renew(database, { id: 'recent', name: 'recent' }, 'there', 10);
+  expect([await convert(), await convert(), await convert(), runs]).toEqual([false, true, true, 2]);
 });
 
 test('a trial ends permanently when its mark is removed, or if the upgrade was killed long ago', async () => {
