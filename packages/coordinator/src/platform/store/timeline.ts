@@ -196,10 +196,12 @@ export async function overwriteSpan(
 /**
  * SQL, for a database that was just restored. An open incident counts as down until a round ends it, but nobody knows
  * what happened after the backup, so its last verdict expires like any other.
+ *
+ * It runs without a coordinator, and on earlier schemas too. A monitor that is down is in no cohort, so its times are current.
  */
 export const END_RESTORED_OUTAGES = `
   insert into timeline (monitor, at_ms, state)
-  select i.monitor, greatest(t.at_ms + 1, (${epochMs('least(s.stands_until, $now)')})::bigint), 'unwatched'
+  select i.monitor, greatest(t.at_ms + 1, (${epochMs('least(s.stands_until, now())')})::bigint), 'unwatched'
     from incident i
     join monitor_state s on s.monitor = i.monitor and s.traced_at = s.last_round_at
     join lateral (select at_ms, state from timeline where monitor = i.monitor
