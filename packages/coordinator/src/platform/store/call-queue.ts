@@ -75,7 +75,8 @@ export class CallQueue implements Queryable {
       return `when (select count(*) from ${text} as result where ${call.assumed.where}) <> $${values.length} then refute_assumption('${call.name}')`;
     });
     const text = `select case ${branches.join('\n')} end as ${this.#extent}_of_transaction`;
-    await this.#db.query(text, values);
+    // Whole transactions come in few forms, and are frequent.
+    await this.#db.query(text, values, { isPrepared: this.#extent === 'whole' });
   }
 }
 

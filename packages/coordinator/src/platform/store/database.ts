@@ -12,7 +12,7 @@ import {
   type SessionLimits,
 } from './connection.ts';
 import { Connector, type DatabaseAddress } from './connector.ts';
-import { asFault, isReadOnly, isUnanswered } from './faults.ts';
+import { asFault, isReadOnly, isUnanswered, isWrongAssumption } from './faults.ts';
 import { FEW, FewConnections } from './few-connections.ts';
 import { Lanes, POOL_SIZE, type Lane } from './lanes.ts';
 import { atDatabaseTime } from './time-parameters.ts';
@@ -240,13 +240,14 @@ async function inStatement<T>(
   const client = await connections.checkOut();
   const { guard, inspected } = connections;
   if (guard && !inspected.has(client)) return inTransaction(connections, client, work);
-  let isBroken = true;
+  let isBroken = false;
   try {
-    const value = await work({ query: onDriver(client, inspected) });
-    isBroken = false;
-    return value;
+    return await work({ query: onDriver(client, inspected) });
+  } catch (error) {
+    // After any other error it is discarded, because it may be broken or lead to a standby.
+    isBroken = !isWrongAssumption(error);
+    throw error;
   } finally {
-    // After an error it is discarded, because it may be broken or lead to a standby.
     client.release(isBroken);
   }
 }
