@@ -2,7 +2,7 @@
 // @module-tag scenario
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chown, mkdtemp, rm, stat } from 'node:fs/promises';
+import { chown, mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '@trustmonitor/testkit/targets';
@@ -21,6 +21,7 @@ import {
   selectResults,
 } from '../../../src/platform/store/rounds/index.ts';
 import { batchOf, resultOf, roundRow } from '../../support/rows.ts';
+import { describeSchema, SCHEMA_FILE } from '../../support/schema.ts';
 
 /** Where Debian and Ubuntu put it; set TM_TEST_POSTGRES_15 to its `bin` folder elsewhere. */
 const BIN = process.env['TM_TEST_POSTGRES_15'] ?? '/usr/lib/postgresql/15/bin';
@@ -49,6 +50,7 @@ test('the schema and its statements work on PostgreSQL 15', async ({ skip }) => 
   });
 
   expect((await migrate(database)).length).toBeGreaterThan(0);
+  expect(await describeSchema(database)).toBe(await readFile(SCHEMA_FILE, 'utf8'));
   await ensurePartitions(database, Date.now());
   await ensurePartitions(database, Date.now() + 40 * 86_400_000);
   await writeAll(database);

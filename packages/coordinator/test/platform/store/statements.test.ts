@@ -1,5 +1,5 @@
 /** PostgreSQL prepares the SQL statements of the source against the migrated schema. */
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { bindTimes } from '../../../src/platform/store/time-parameters.ts';
 import { testStore } from '../../support/database.ts';
 import { findStatements, type Given, type Statement } from '../../support/sql-statements.ts';
@@ -67,6 +67,17 @@ const DELETE_BESIDE_NOW = [
   'alerting/on-call/rotations-table.ts endOverridesOf',
   'fleet/enrolment/join-tokens-table.ts deleteJoinToken',
   'manage/sign-in/sessions-table.ts takeSignInCode',
+];
+
+/** These may name the columns of `monitor_state` that signs of life leave stale. */
+const READ_STALE_TIMES = [
+  // By `LAST_ROUNDS`, which adds the signs.
+  'alerting/self-monitoring/notices/notices-table.ts countOverdue',
+  // The repair also searches the signs, and settles them before it writes.
+  'fleet/clocks/repair-table.ts clampColumns',
+  'fleet/clocks/repair-table.ts hasFutureTimes',
+  // It compares two times that a sign moves together.
+  'history/timeline/timeline-table.ts hasLegacyTime',
 ];
 
 const statements = findStatements();
@@ -149,4 +160,35 @@ test('a cacheable select reads no clock, and only tables whose changes are count
   for (const text of cacheable.flatMap(textsOf))
     expect(await selectUncountedTables(text), text).toEqual([]);
   expect(await selectUncountedTables('select from drain, outbox')).toEqual(['outbox']);
+});
+
+test('no statement or function reads the stale times of monitor_state by mistake', async () => {
+  const { rows } = await database.query<{ name: string }>(
+    `select attname as name from pg_attribute
+      where attrelid = 'monitor_state'::regclass and col_description(attrelid, attnum) like 'May be stale%'`,
+  );
+  const stale = rows.map(({ name }) => name);
+  const rename = (from: string, to: string) =>
+    database.query(
+      stale.map((one) => `alter table monitor_state rename ${from}${one} to ${to}${one}`).join(';'),
+    );
+  await rename('', 'hidden_');
+  onTestFinished(async () => {
+    await rename('hidden_', '');
+  });
+  const readers: string[] = [];
+  for (const statement of checked) {
+    const isConcerned = textsOf(statement).some((text) => text.includes('monitor_state'));
+    if (isConcerned && (await faultsOf(statement)).length > 0) readers.push(statement.name);
+  }
+  expect(readers.toSorted(), 'read current_state(monitor)').toEqual(READ_STALE_TIMES);
+
+  const functions = await database.query<{ name: string }>(
+    "select proname as name from pg_proc where prosrc ~ 'monitor_state' and prosrc ~ $1 order by 1",
+    [stale.join('|')],
+  );
+  expect(
+    functions.rows.map(({ name }) => name),
+    'read current_state(monitor)',
+  ).toEqual(['advance_states', 'current_state', 'join_cohorts', 'settle_cohort', 'upsert_states']);
 });

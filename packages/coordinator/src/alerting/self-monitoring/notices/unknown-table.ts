@@ -95,7 +95,7 @@ export async function refreshUnknown(db: Queryable, nowMs: number): Promise<void
     [new Date(nowMs)],
   );
   const { rows } = await db.query<{ monitor: string }>(
-    `select u.monitor from unknown_monitor u join monitor_state s on s.monitor = u.monitor
+    `select u.monitor from unknown_monitor u, current_state(u.monitor) as s
       where u.read_at is null or (u.read_at < s.last_round_at and u.read_at <= $1)
       order by u.read_at nulls first, u.monitor limit $2`,
     [new Date(nowMs - READ_EVERY_MS), SAMPLE_SIZE],
@@ -150,7 +150,7 @@ export async function selectUnknownMonitors(db: Queryable): Promise<UnknownMonit
        from unknown_monitor u
        join (select s.monitor, (r.definition ->> 'intervalMs')::float8 as "intervalMs",
                     (s.state -> 'unknown' ->> 'since')::float8 as "sinceMs",
-                    ${epochMs('s.last_round_at')} as "lastRoundAtMs",
+                    (select ${epochMs('last_round_at')} from current_state(s.monitor)) as "lastRoundAtMs",
                     s.state -> 'unknown' ->> 'turnedAway' is not distinct from 'true' as "isTurnedAway",
                     case when ${NAMES_PRIVATE_REGION} then jsonb_build_object(
                       'regions', coalesce(r.regions, r.definition -> 'regions'),
