@@ -8,10 +8,10 @@ import type { TLSSocket } from 'node:tls';
 import { formatTimestamp, type Observation } from '@trustmonitor/protocol';
 import { BoundedCache } from '../cache.ts';
 import type { Issued } from '../x509.ts';
+import { MAX_CERTIFICATES, readChain, readFingerprint, readLinks } from './sent-chain.ts';
 import type { TlsProfile } from './tls-profile.ts';
 import { issuerAmong, type TrustAnchors } from './trust-anchors.ts';
 
-const MAX_CERTIFICATES = 10;
 const MAX_CACHED = 10_000;
 /** A server may get another chain for the same leaf. */
 const CACHE_MS = 600_000;
@@ -41,24 +41,40 @@ export interface PathCertificate {
 interface CacheEntry {
   readonly peer: Peer;
   readonly readAt: number;
+  /** The fingerprints of the links, if `peer` follows from those alone. */
+  readonly readFrom: string | null;
 }
 
 const cache = new WeakMap<TrustAnchors, Map<string, CacheEntry>>();
 
 /** Null if the peer sent no certificate. */
 export function peerOf(socket: TLSSocket, { anchors }: TlsProfile): Peer | null {
-  const leaf = socket.getPeerX509Certificate();
-  if (leaf === undefined) return null;
+  const fingerprint = readFingerprint(socket);
+  if (fingerprint === undefined) return null;
   const peers = cache.get(anchors) ?? new Map<string, CacheEntry>();
   cache.set(anchors, peers);
   // Servers with the same leaf may send different chains, so the key includes the verification result.
-  const key = `${leaf.fingerprint256} ${String(socket.authorizationError)}`;
+  const key = `${fingerprint} ${String(socket.authorizationError)}`;
   const found = peers.get(key);
   if (found !== undefined && performance.now() - found.readAt < CACHE_MS) return found.peer;
-  const peer = readPeer(leaf, anchors);
+  const entry = readEntry(socket, anchors, found);
+  if (entry === null) return null;
   if (peers.size >= MAX_CACHED) peers.clear();
-  peers.set(key, { peer, readAt: performance.now() });
-  return peer;
+  peers.set(key, entry);
+  return entry.peer;
+}
+
+function readEntry(socket: TLSSocket, anchors: TrustAnchors, last?: CacheEntry): CacheEntry | null {
+  const readAt = performance.now();
+  const links = readLinks(socket, anchors);
+  const readFrom = links?.map(({ fingerprint256 }) => fingerprint256).join() ?? null;
+  if (readFrom !== null && readFrom === last?.readFrom && last.peer.expiresAtMs > Date.now()) {
+    return { ...last, readAt };
+  }
+  const { chain, isLinked } = readChain(socket, links, anchors);
+  const [leaf, ...others] = chain;
+  if (leaf === undefined) return null;
+  return { peer: readPeer(leaf, others, anchors), readAt, readFrom: isLinked ? readFrom : null };
 }
 
 const ownCertificates = new BoundedCache<Peer>(MAX_CACHED);
@@ -67,18 +83,16 @@ const ownCertificates = new BoundedCache<Peer>(MAX_CACHED);
 export function ownCertificateOf({ clientCertificate: pem, anchors }: TlsProfile): Peer | null {
   if (pem === null) return null;
   return ownCertificates.get(pem, () => {
-    const whole = readPeer(new X509Certificate(pem), anchors);
+    const whole = readPeer(new X509Certificate(pem), [], anchors);
     return { ...whole, path: whole.path.slice(0, 1) };
   });
 }
 
-function readPeer(leaf: X509Certificate, anchors: TrustAnchors): Peer {
-  const others: X509Certificate[] = [];
-  let certificate = leaf.issuerCertificate;
-  while (certificate !== undefined && others.length < MAX_CERTIFICATES - 1) {
-    others.push(certificate);
-    certificate = certificate.issuerCertificate;
-  }
+function readPeer(
+  leaf: X509Certificate,
+  others: readonly X509Certificate[],
+  anchors: TrustAnchors,
+): Peer {
   const path = pathFrom(leaf, others, anchors);
   const expiries = path.map(({ validTo }) => millisOf(validTo));
   return {

@@ -125,7 +125,7 @@ function optionsFor(
 
 /**
  * Node parses the whole chain for `checkServerIdentity`, a fifth of a handshake's CPU time, so
- * `getPeerCertificate` is stubbed. `getPeerX509Certificate` still works.
+ * `getPeerCertificate` is stubbed. `sent-chain.ts` reads what is needed.
  */
 function startTls(options: tls.ConnectionOptions & { autoSelectFamily?: boolean }): TLSSocket {
   const socket = tls.connect(options);

@@ -9,20 +9,25 @@ export interface TrustAnchors {
   has(certificate: X509Certificate): boolean;
   /** Prefers a currently valid issuer. */
   issuerOf(certificate: X509Certificate): X509Certificate | undefined;
+  /** It takes two that are not roots to have issued each other. */
+  mayHaveCycle(): boolean;
 }
 
 /** With `pem` null, Node's defaults. Parsed lazily. */
 export function trustAnchors(pem: string | null): TrustAnchors {
   let known: ReadonlyMap<string, readonly X509Certificate[]> | undefined;
-  const named = (subject: string): readonly X509Certificate[] => {
-    known ??= bySubject(certificatesIn(pem ?? defaultBundle()));
-    return known.get(subject) ?? [];
-  };
+  let intermediates: number | undefined;
+  const all = () => (known ??= bySubject(certificatesIn(pem ?? defaultBundle())));
+  const named = (subject: string): readonly X509Certificate[] => all().get(subject) ?? [];
   return {
     areNamed: pem !== null,
     has: (certificate) =>
       named(certificate.subject).some((one) => one.fingerprint256 === certificate.fingerprint256),
     issuerOf: (certificate) => issuerAmong(named(certificate.issuer), certificate),
+    mayHaveCycle() {
+      intermediates ??= [...all().values()].flat().filter((one) => !one.checkIssued(one)).length;
+      return intermediates > 1;
+    },
   };
 }
 
@@ -36,7 +41,10 @@ export function issuerAmong(
   return issuers.find(isValidNow) ?? issuers[0];
 }
 
-function isValidNow({ validFrom, validTo }: X509Certificate): boolean {
+export function isValidNow({
+  validFrom,
+  validTo,
+}: Pick<X509Certificate, 'validFrom' | 'validTo'>): boolean {
   const now = Date.now();
   return Date.parse(validFrom) <= now && now <= Date.parse(validTo);
 }
