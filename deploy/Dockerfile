@@ -69,6 +69,8 @@ ENV TM_CONTAINER_IMAGE=${IMAGE}
 USER 10001:10001
 
 FROM system AS runtime
+# glibc then returns freed memory to the system.
+ENV MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=131072
 COPY --from=build /opt/trustmonitor /opt/trustmonitor
 ARG IMAGE=trustmonitor
 ENV TM_CONTAINER_IMAGE=${IMAGE}

@@ -20,7 +20,7 @@ import { repeatStep } from './steps.ts';
  * A round takes about 2 kB of memory. A row of the journal has rounds of up to several hundred neighbouring monitors, and
  * is decompressed again in each step that has one of them. So a large network spends memory on larger steps.
  */
-const AT_ONCE = { small: { hours: 64, rounds: 5_000 }, large: { hours: 512, rounds: 20_000 } };
+const AT_ONCE = { small: { hours: 64, rounds: 5_000 }, large: { hours: 512, rounds: 10_000 } };
 
 /** Alternates between due rounds and log tiles, which any coordinator may pack. */
 export async function packDue(

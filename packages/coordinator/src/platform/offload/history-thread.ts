@@ -15,8 +15,8 @@ import type { Pace, Task, TaskThread } from './task.ts';
 /** From `src` and from `dist` alike. */
 const SCRIPT = '../../../dist/history-thread.js';
 const MANY_MONITORS = 5_000;
-/** Room for a step's rounds, which would otherwise grow old and cause frequent full collections. */
-const HEAP = { maxYoungGenerationSizeMb: 96 };
+/** A step's rounds outlive any young generation, so a larger one saves no CPU time. */
+const HEAP = { maxYoungGenerationSizeMb: 12 };
 
 export interface HistoryThreadDeps {
   readonly settings: ThreadSettings;
