@@ -2,13 +2,15 @@
 //
 //     [--rows system,agent,start,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
 //     [--warm-up 90] [--window 120] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
-//     [--beside FOLDER]
+//     [--fleets real,steady,plain] [--beside VERSION|FOLDER] [--kuma FOLDER] [--statements] [--wait-for FILE]
 import { parseArgs } from 'node:util';
 import { buildProgram, PROGRAM } from '../../scripts/build-program.mjs';
+import { FLEETS } from '../fleets.mjs';
 import { measureCommands } from './commands.mjs';
 import { measureHours } from './hours.mjs';
 import { measureIdleAgent } from './idle-agent.mjs';
 import { measureMonth } from './month.mjs';
+import { locateProgram } from './release.mjs';
 import { measureStart } from './start.mjs';
 import { measureSystem, round, STACKS } from './system.mjs';
 
@@ -48,6 +50,10 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '8640000' },
     program: { type: 'string' },
     beside: { type: 'string' },
+    fleets: { type: 'string', default: 'real' },
+    kuma: { type: 'string' },
+    statements: { type: 'boolean', default: false },
+    'wait-for': { type: 'string' },
   },
 });
 
@@ -77,7 +83,11 @@ const options = {
   rate: numbersIn('quicken')[0],
   rounds: numbersIn('rounds')[0],
   program: values.program ?? PROGRAM,
-  beside: values.beside,
+  fleets: namesIn('fleets', FLEETS),
+  beside: values.beside && (await locateProgram(values.beside)),
+  kuma: values.kuma,
+  statements: values.statements,
+  waitFor: values['wait-for'],
 };
 if (values.program === undefined) await buildProgram();
 

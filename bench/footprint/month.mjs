@@ -3,7 +3,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@trustmonitor/testkit/until';
-import pg from 'pg';
+import { query } from './database.mjs';
 import { inScratch, readPids, startTarget, startUp } from './stack.mjs';
 import { round, STACKS } from './system.mjs';
 
@@ -60,18 +60,10 @@ async function untilProbed(target, wanted) {
 
 /** Ends all connections to the database, and kills the broker, which the supervisor starts again. */
 async function reconnect({ data }) {
-  const read = (file) => readFile(join(data, 'postgres', file), 'utf8');
-  const client = new pg.Client({
-    host: '127.0.0.1',
-    port: Number((await read('data/postmaster.pid')).split('\n')[3]),
-    user: 'postgres',
-    password: (await read('superuser.password')).trim(),
-  });
-  await client.connect();
-  await client.query(
+  await query(
+    data,
     "select pg_terminate_backend(pid) from pg_stat_activity where application_name like 'trustmonitor%'",
   );
-  await client.end();
   const { nats } = await readPids(data);
   process.kill(nats, 'SIGKILL');
   await until('a new broker', async () => ((await readPids(data)).nats ?? nats) !== nats, LIMIT_MS);

@@ -1,4 +1,4 @@
-// `trustmonitor up` with plain HTTP monitors at default settings, and the service that they check.
+// `trustmonitor up` with HTTP monitors, and the sites that they check.
 import { fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -6,6 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from '@trustmonitor/testkit/targets';
+import { FLEETS } from '../fleets.mjs';
+
+/** Each has its port and its certificate. Further sites share them. */
+const MAX_SERVERS = 1_000;
 
 export const commandOf = (program) => join(program, 'packages/cli/bin/trustmonitor.js');
 
@@ -14,26 +18,37 @@ export async function inScratch(use) {
   const folder = await mkdtemp(join(tmpdir(), 'tm-footprint-'));
   await chmod(folder, 0o755);
   const stops = [];
+  let ending;
+  async function end() {
+    while (stops.length > 0) await stops.shift()();
+    await rm(folder, { recursive: true });
+  }
+  // A mounted disk would outlast this process.
+  const interrupt = () => void (ending ??= end()).finally(() => process.exit(130));
+  process.on('SIGINT', interrupt).on('SIGTERM', interrupt);
   try {
     return await use(folder, (stop) => stops.unshift(stop));
   } finally {
-    for (const stop of stops) await stop();
-    await rm(folder, { recursive: true });
+    await (ending ??= end());
+    process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
   }
 }
 
-export async function startTarget(atEnd) {
-  const child = fork(join(import.meta.dirname, 'target.mjs'), { execArgv: [] });
+export async function startTarget(atEnd, fleet = 'plain', sites = 1) {
+  const args = [fleet, String(Math.min(sites, MAX_SERVERS))];
+  const child = fork(join(import.meta.dirname, 'target.mjs'), args, { execArgv: [] });
   atEnd(() => child.kill());
-  const [port] = await once(child, 'message');
+  const [{ port, ports, ca }] = await once(child, 'message');
+  const originOf = (site) => `${FLEETS[fleet].scheme}://127.0.0.1:${ports[site % ports.length]}`;
   return {
     port,
+    ca,
     urls: (caller, count) =>
-      Array.from({ length: count }, (_, i) => `http://127.0.0.1:${port}/${caller}/${i}`),
+      Array.from({ length: count }, (_, site) => `${originOf(site)}/${caller}/${site}`),
     /** Requests so far, by caller. */
     async counts() {
-      child.send('counts');
-      return (await once(child, 'message'))[0];
+      const headers = { connection: 'close' };
+      return (await fetch(`http://127.0.0.1:${port}/counts`, { headers })).json();
     },
   };
 }

@@ -1,17 +1,41 @@
-// The monitored service: it answers after 20 ms, and counts the requests by the first part of their path.
-import { createServer } from 'node:http';
+// The sites of a fleet: `target.mjs FLEET SERVERS`. A path is `/caller/site`, and requests are counted by caller.
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import http from 'node:http';
+import https from 'node:https';
+import { FLAP_MS, FLEETS, healthOf, makeBody, makeIssuer, SLOW_MS } from '../fleets.mjs';
 
 const ANSWER_MS = 20;
-const body = JSON.stringify({ ok: true, filler: 'x'.repeat(200) });
+const fleet = FLEETS[process.argv[2]];
+const isSecure = fleet.scheme === 'https';
+const body = makeBody(fleet);
+const { ca, issue } = makeIssuer();
 const counts = {};
 
-const server = createServer(({ url }, response) => {
-  const [, caller] = url.split('/');
+function answer({ url }, response) {
+  if (url === '/counts') return void response.end(JSON.stringify(counts));
+  const [, caller, site] = url.split('/');
   counts[caller] = (counts[caller] ?? 0) + 1;
-  setTimeout(() => response.setHeader('content-type', 'application/json').end(body), ANSWER_MS);
-});
-server.listen({ port: 0, host: '127.0.0.1', backlog: 4_096 }, () =>
-  process.send(server.address().port),
-);
-process.on('message', () => process.send(counts));
+  const health = healthOf(fleet, Number(site));
+  const isFlapDown = health === 'flapping' && Date.now() % (2 * FLAP_MS) < FLAP_MS;
+  response.statusCode = health === 'down' || isFlapDown ? 503 : 200;
+  // A real page differs each time, by a token or a date.
+  const [type, content] = isSecure
+    ? ['text/html', `<!doctype html><meta name="token" content="${randomUUID()}"><p>${body}`]
+    : ['application/json', JSON.stringify({ ok: true, filler: body })];
+  response.setHeader('content-type', type);
+  setTimeout(() => response.end(content), health === 'slow' ? SLOW_MS : ANSWER_MS);
+}
+
+async function listen(server) {
+  await once(server.listen({ port: 0, host: '127.0.0.1', backlog: 4_096 }), 'listening');
+  return server.address().port;
+}
+
+const port = await listen(http.createServer(answer));
+const listenSecurely = (_, i) => listen(https.createServer(issue(`site-${i}`), answer));
+const ports = isSecure
+  ? await Promise.all(Array.from({ length: Number(process.argv[3]) }, listenSecurely))
+  : [port];
+process.send({ port, ports, ca });
 process.on('disconnect', () => process.exit());

@@ -1,10 +1,9 @@
 // What process trees use, from /proc: CPU time and proportional memory.
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 
 const TICK_MS = 10;
-const SECTOR_BYTES = 512;
-const MEMORY_EVERY_MS = 5_000;
+const MEMORY_EVERY_MS = 10_000;
 
 /** Empty for a process that has just ended. */
 function read(pid, file) {
@@ -41,37 +40,47 @@ function cpuMs(pid) {
 export const readCpuMs = (pids) =>
   Object.fromEntries(Object.entries(pids).map(([name, pid]) => [name, cpuMs(pid)]));
 
-const pssMb = (pid) => (field(read(pid, 'smaps_rollup'), 'Pss') * 1_024) / 1e6;
+/**
+ * The PSS of each tree, as if no other process shared the pages of its files: a second Node.js on the machine would
+ * take half of the program's 45 MB.
+ */
+function readPssMb(trees) {
+  const files = trees.map((tree) => tree.flatMap(readMappedFiles));
+  const shared = new Map();
+  for (const { key, kb } of files.flat()) shared.set(key, [...(shared.get(key) ?? []), kb]);
+  const share = ({ key }) => Math.max(...shared.get(key)) / shared.get(key).length;
+  return trees.map((tree, i) => {
+    const rollups = tree.map((pid) => read(pid, 'smaps_rollup'));
+    const data = rollups.map((text) => field(text, 'Pss_Anon') + field(text, 'Pss_Shmem'));
+    return ((sum(data) + sum(files[i].map(share))) * 1_024) / 1e6;
+  });
+}
+
+function readMappedFiles(pid) {
+  return read(pid, 'smaps')
+    .split(/^(?=[\da-f]+-)/m)
+    .flatMap((text) => {
+      const [, , offset, , , path = ''] = text.split(/\s+/, 6);
+      if (!/^\/(?!dev\/|SYSV)/.test(path)) return [];
+      return { key: `${path} ${offset}`, kb: field(text, 'Rss') - field(text, 'Anonymous') };
+    });
+}
 
 /** For each name in `pids`: CPU time during the window, and the mean of the PSS. */
 export async function measureUsage(pids, windowMs) {
   const named = Object.values(pids);
-  const all = (measure) => named.map((pid) => sum(treeOf(pid, named).map(measure)));
-  const cpuBefore = all(cpuMs);
+  const trees = () => named.map((pid) => treeOf(pid, named));
+  const readCpu = () => trees().map((tree) => sum(tree.map(cpuMs)));
+  const cpuBefore = readCpu();
   const memory = [];
   for (const endsAt = performance.now() + windowMs; performance.now() < endsAt;) {
     await pause(Math.min(MEMORY_EVERY_MS, endsAt - performance.now() + 1));
-    memory.push(all(pssMb));
+    memory.push(readPssMb(trees()));
   }
-  const cpuAfter = all(cpuMs);
+  const cpuAfter = readCpu();
   const usageOf = (i) => ({
     cpuMs: cpuAfter[i] - cpuBefore[i],
     pssMb: sum(memory.map((sample) => sample[i])) / memory.length,
   });
   return Object.fromEntries(Object.keys(pids).map((name, i) => [name, usageOf(i)]));
-}
-
-/**
- * What the disk of `folder` has taken from all programs, with the file system's journal; NaN without a disk. The
- * `write_bytes` of a process will not do: it counts a whole folio of up to 2 MB for each small write.
- */
-export function writtenBytes(folder) {
-  const { dev } = statSync(folder);
-  const device = `${(dev >> 8) & 0xfff}:${(dev & 0xff) | ((dev >> 12) & 0xfff00)}`;
-  try {
-    const fields = readFileSync(`/sys/dev/block/${device}/stat`, 'utf8').trim().split(/\s+/);
-    return Number(fields[6]) * SECTOR_BYTES;
-  } catch {
-    return NaN;
-  }
 }

@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fnv1a } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
+import { lightly } from '../../packages/cli/src/supervisor/stack/memory.ts';
 import { readJournal } from '../../packages/coordinator/src/platform/store/rounds/journal-table.ts';
 import { ROUND_COLUMNS } from '../../packages/coordinator/src/platform/store/rounds/rounds.ts';
 import type { StoredRound } from '../../packages/coordinator/src/platform/store/rounds/index.ts';
@@ -13,10 +14,12 @@ import { metricsOf } from '../../test/faults/support/metrics.ts';
 import { fragileBroker, fragilePostgres } from '../../test/faults/support/servers.ts';
 import { DOWN, UP } from '../../test/faults/support/truth.ts';
 import { startWorld } from '../../test/faults/support/world.ts';
+import { FLAP_MS, FLEETS, healthOf, makeBody, makeIssuer, SLOW_MS } from '../fleets.mjs';
 import { NO_REFERENCE, measureReference } from '../reference/prometheus.mjs';
 import { Past } from './past.ts';
 import { bytesRead, cpuSeconds, peakMb } from './usage.ts';
 
+const FLEET = FLEETS[process.env['TM_LOAD_FLEET'] as keyof typeof FLEETS];
 const MONITORS = Number(process.env['TM_LOAD_MONITORS']);
 const INTERVAL_MS = Number(process.env['TM_LOAD_INTERVAL_S']) * 1_000;
 const MINUTES = Number(process.env['TM_LOAD_MINUTES']);
@@ -34,24 +37,34 @@ const PAUSE_MS = 2_000;
 const CLOSING_MS = 12_000;
 /** As docs/own-servers.md recommends. */
 const POSTGRES_SETTINGS = { shared_buffers: '1GB', max_wal_size: '8GB' };
+/** With the C library's settings that a stack, the systemd unit and the image give it. */
+const COORDINATOR_ENV = lightly({ NODE_OPTIONS, TM_METRICS_PUBLIC: '1' }).env as Record<
+  string,
+  string
+>;
 
 const postgres = await fragilePostgres(POSTGRES_SETTINGS);
+const issuer = FLEET.scheme === 'https' ? makeIssuer() : null;
 let brokerPid = 0;
 const world = await startWorld({
   regions: REGIONS,
+  site: { body: makeBody(FLEET), ...(issuer && { tls: issuer.issue('load') }) },
   databaseUrl: postgres.url,
   broker: async (config) => {
     const broker = await fragileBroker(config);
     brokerPid = broker.pid;
     return broker;
   },
-  env: (name) => (name.startsWith('coordinator') ? { NODE_OPTIONS, TM_METRICS_PUBLIC: '1' } : {}),
+  env: (name) => (name.startsWith('coordinator') ? COORDINATOR_ENV : {}),
   ...(ANSWERED ? { agentScript: resolve(import.meta.dirname, 'answering-agent.mjs') } : {}),
 });
 const { network, truth, sql } = world;
 const apis = [network.api];
 while (apis.length < COORDINATORS) apis.push((await network.startReplica()).api);
 const ids = Array.from({ length: MONITORS }, (_, i) => `load-${i}`);
+const withHealth = (health: ReturnType<typeof healthOf>): string[] =>
+  ids.filter((_, site) => healthOf(FLEET, site) === health);
+const untroubled = new Set(withHealth('healthy').slice(OUTAGES));
 const print = (line: string): boolean => process.stdout.write(`${line}\n`);
 
 test('load', async () => {
@@ -65,6 +78,8 @@ test('load', async () => {
     ([name, cpuS]) => `${name} ${Math.round(cpuS - (usedAtStart.cpu.get(name) ?? 0))} s`,
   );
   print(`CPU until then: ${spent.join(', ')}`);
+  for (const id of withHealth('down')) truth.set(id, DOWN);
+  for (const id of withHealth('slow')) truth.set(id, { ...UP, afterMs: SLOW_MS });
   await past?.addHour(ids.slice(-Math.ceil((MONITORS * MINUTES) / 60)));
   // Until agents have had every definition, and the first rounds are rolled up.
   await pause(Math.max(SETTLE_MS, started + REGIONS.length * INTERVAL_MS - performance.now()));
@@ -87,7 +102,7 @@ test('load', async () => {
   const used = await usage();
   const unrolled = await countUnrolled();
   const ranS = (performance.now() - began) / 1_000;
-  for (const id of ids) if (truth.isDown(id)) truth.set(id, UP);
+  for (const id of ids) if (!untroubled.has(id)) truth.set(id, UP);
   await pause(CLOSING_MS);
 
   const rounds = await report({ since, ranS, loads });
@@ -110,10 +125,11 @@ test('load', async () => {
   await expectInvariants(world, 'load', before, 2 * INTERVAL_MS + 60_000);
 });
 
-test.runIf(REFERENCE)('the same targets with Prometheus and blackbox_exporter', async () => {
+test.runIf(REFERENCE)('as many healthy targets with Prometheus and blackbox_exporter', async () => {
   for (const [, child] of network.running) await child.end('SIGKILL');
   const reference = await measureReference({
     targets: MONITORS,
+    scheme: FLEET.scheme,
     intervalMs: INTERVAL_MS,
     durationMs: 2 * INTERVAL_MS,
   });
@@ -137,9 +153,9 @@ function printCost(name: string, cpuMs: number, perSecond: number, mb: number | 
 
 async function watchAll(): Promise<void> {
   for (let from = 0; from < ids.length; from += PER_CALL) {
-    const monitors = ids.slice(from, from + PER_CALL).map((id, i) => {
+    const monitors = ids.slice(from, from + PER_CALL).map((id) => {
       truth.set(id, UP);
-      const url = truth.urlOf(id) + (ANSWERED && from + i >= OUTAGES ? '?answered' : '');
+      const url = truth.urlOf(id) + (ANSWERED && untroubled.has(id) ? '?answered' : '');
       return {
         id,
         name: id,
@@ -147,6 +163,8 @@ async function watchAll(): Promise<void> {
         interval: `${INTERVAL_MS / 1_000}s`,
         timeout: '5s',
         confirm: { rounds: 2, after: '5s' },
+        ...FLEET.settings,
+        ...(issuer && { tls: { ca: issuer.ca } }),
       };
     });
     expect((await network.api.call('POST', '/v1/apply', { monitors })).status).toBe(200);
@@ -187,6 +205,8 @@ const latenessOf = (monitor: string, atMs: number): number => (atMs - fnv1a(moni
 
 /** In the first half some go down, and in the second they come back. */
 function outages(minute: number): void {
+  const flap = (minute * 60_000) % (2 * FLAP_MS) < FLAP_MS ? DOWN : UP;
+  for (const id of withHealth('flapping')) truth.set(id, flap);
   for (const id of ids.slice(0, OUTAGES)) {
     if (minute === 0) truth.set(id, DOWN);
     if (minute === Math.ceil(MINUTES / 2)) truth.set(id, UP);
@@ -218,7 +238,7 @@ async function report(run: { since: number; ranS: number; loads: number[] }): Pr
   const { since, ranS, loads } = run;
   const rounds = await readRounds(since, since + ranS * 1_000);
   // A round of a monitor that is being confirmed is not aligned to the schedule.
-  const ofTicks = rounds.filter(({ monitor }) => !ids.slice(0, OUTAGES).includes(monitor));
+  const ofTicks = rounds.filter(({ monitor }) => untroubled.has(monitor));
   const late = ofTicks.map(({ monitor, at }) => latenessOf(monitor, at));
   const took = ofTicks.map(({ ms }) => ms);
   const undecided = rounds.filter(({ verdict }) => verdict === 'unknown').length;
@@ -230,7 +250,7 @@ async function report(run: { since: number; ranS: number; loads: number[] }): Pr
   print(`rounds ${(rounds.length / ranS).toFixed(1)}/s`);
   print(`lateness of rounds: ${quantiles(late)}; from opening to verdict: ${quantiles(took)}`);
   print(`rounds that could not be decided: ${undecided} of ${rounds.length}`);
-  print(`incidents: ${await sql.count('incident')} of ${OUTAGES} outages`);
+  print(`incidents: ${await sql.count('incident')} of ${truth.outages().length} outages`);
   return rounds.length;
 }
 

@@ -2,9 +2,9 @@
 // processes, broker and database, five regions; what it costs, how late rounds open, and whether every
 // invariant holds afterwards. Build first (npm run build).
 //
-//     npm run bench:load [-- --monitors 10000 --interval 60 --minutes 10 --answered]
+//     npm run bench:load [-- --fleet real --monitors 5000 --interval 60 --minutes 10 --answered]
 //
-// With `--answered` all targets but those that fail are probed once only; see answering-agent.mjs.
+// With `--answered` the healthy targets are probed once only; see answering-agent.mjs.
 // With `--aged` the coordinator also does the work of a network that has run for hours; see past.ts.
 // With `--coordinators 2` several share the monitors, and the CPU time of each is printed.
 // Prometheus with blackbox_exporter then probes as many targets, unless `--no-reference` is given.
@@ -14,10 +14,12 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { FLEETS } from '../fleets.mjs';
 
 const { values: options } = parseArgs({
   options: {
-    monitors: { type: 'string', default: '10000' },
+    monitors: { type: 'string', default: '5000' },
+    fleet: { type: 'string', default: 'real' },
     interval: { type: 'string', default: '60' },
     minutes: { type: 'string', default: '10' },
     coordinators: { type: 'string', default: '1' },
@@ -28,6 +30,10 @@ const { values: options } = parseArgs({
     answered: { type: 'boolean', default: false },
   },
 });
+if (!Object.hasOwn(FLEETS, options.fleet)) {
+  console.error(`--fleet takes one of ${Object.keys(FLEETS).join()}, not "${options.fleet}"`);
+  process.exit(2);
+}
 const root = join(import.meta.dirname, '../..');
 const args = ['run', '--config', 'bench/load/vitest.config.ts'];
 const child = spawn(process.execPath, [join(root, 'node_modules/vitest/vitest.mjs'), ...args], {
@@ -35,6 +41,7 @@ const child = spawn(process.execPath, [join(root, 'node_modules/vitest/vitest.mj
   stdio: 'inherit',
   env: {
     ...process.env,
+    TM_LOAD_FLEET: options.fleet,
     TM_LOAD_MONITORS: options.monitors,
     TM_LOAD_INTERVAL_S: options.interval,
     TM_LOAD_COORDINATORS: options.coordinators,

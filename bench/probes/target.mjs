@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import net from 'node:net';
 import tls from 'node:tls';
-import { makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
+import { makeIssuer } from '../fleets.mjs';
 
 const body = JSON.stringify({ ok: true, filler: 'x'.repeat(200) });
 const answer = Buffer.from(
@@ -13,11 +13,10 @@ const serve = (socket) => {
   socket.once('data', () => socket.end(answer));
 };
 
-const authority = makeAuthority();
-const identity = makeCertificate({ commonName: 'bench', names: ['127.0.0.1'], issuer: authority });
+const { ca, issue } = makeIssuer();
 const plain = net.createServer(serve).listen({ port: 0, host: '127.0.0.1', backlog: 4096 });
 const secure = tls
-  .createServer({ cert: identity.certificate, key: identity.key }, serve)
+  .createServer(issue('bench'), serve)
   .listen({ port: 0, host: '127.0.0.1', backlog: 4096 });
 secure.on('tlsClientError', () => undefined);
 
@@ -27,6 +26,6 @@ await Promise.all(
 process.send({
   http: plain.address().port,
   https: secure.address().port,
-  ca: authority.certificate,
+  ca,
 });
 process.on('disconnect', () => process.exit());

@@ -1,7 +1,9 @@
 /** The server of `truth.ts`. It has its own thread, so that a busy test cannot make a healthy target time out. */
-import { createServer } from 'node:http';
-import { parentPort, receiveMessageOnPort } from 'node:worker_threads';
+import http from 'node:http';
+import https from 'node:https';
+import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 
+const { tls, body = 'the truth' } = workerData;
 const conditions = new Map();
 /** By target, the region whose next request the test awaits; null for any. */
 const awaited = new Map();
@@ -26,7 +28,7 @@ function catchUp() {
   }
 }
 
-const server = createServer((request, response) => {
+const server = (tls ? https : http).createServer({ ...tls }, (request, response) => {
   catchUp();
   const id = new URL(request.url, 'http://localhost').pathname.slice(1);
   const region = /\(region ([a-z0-9-]+)\)/.exec(request.headers['user-agent'] ?? '')?.[1] ?? '';
@@ -37,7 +39,7 @@ const server = createServer((request, response) => {
   }
   const { is, regions, share = 1, afterMs = 0 } = conditions.get(id) ?? { is: 'up' };
   const isHit = (regions?.includes(region) ?? true) && Math.random() < share;
-  const answer = () => response.writeHead(isHit && is === 'failing' ? 503 : 200).end('the truth');
+  const answer = () => response.writeHead(isHit && is === 'failing' ? 503 : 200).end(body);
   if (isHit && is === 'hanging') hanging.add(response);
   else if (afterMs === 0) answer();
   else setTimeout(answer, afterMs);

@@ -20,6 +20,12 @@ export interface Condition {
 export const UP: Condition = { is: 'up' };
 export const DOWN: Condition = { is: 'failing' };
 
+/** How the server answers. By default it speaks plain HTTP, with a few bytes. */
+export interface Site {
+  readonly tls?: { readonly cert: string; readonly key: string };
+  readonly body?: string;
+}
+
 interface Change {
   readonly atMs: number;
   readonly isDown: boolean;
@@ -35,15 +41,18 @@ export class Truth {
   readonly #changes = new Map<string, Change[]>();
   readonly #onRequest = new Map<string, () => void>();
 
-  private constructor(server: Worker, port: number) {
-    this.url = `http://127.0.0.1:${port}`;
+  private constructor(server: Worker, url: string) {
+    this.url = url;
     this.#server = server.on('message', (id: string) => this.#onRequest.get(id)?.());
   }
 
-  static async start(): Promise<Truth> {
-    const server = new Worker(new URL('truth-server.mjs', import.meta.url), { execArgv: [] });
+  static async start(site: Site = {}): Promise<Truth> {
+    const server = new Worker(new URL('truth-server.mjs', import.meta.url), {
+      execArgv: [],
+      workerData: site,
+    });
     const [port] = (await once(server, 'message')) as [number];
-    return new Truth(server, port);
+    return new Truth(server, `${site.tls ? 'https' : 'http'}://127.0.0.1:${port}`);
   }
 
   async close(): Promise<void> {

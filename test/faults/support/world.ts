@@ -14,7 +14,7 @@ import {
   type NetworkOptions,
 } from '../../support/network.ts';
 import { startReceiver, type Receiver } from '../../support/receiver.ts';
-import { UP, Truth } from './truth.ts';
+import { UP, Truth, type Site } from './truth.ts';
 
 export const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 
@@ -34,13 +34,14 @@ export interface World {
 
 export interface WorldOptions extends Partial<NetworkOptions> {
   readonly regions?: readonly string[];
+  readonly site?: Site;
 }
 
 /** Call at the top level of a test file, outside hooks. Cleanup is automatic. */
 export async function startWorld(options: WorldOptions = {}): Promise<World> {
-  const { regions = REGIONS, ...rest } = options;
+  const { regions = REGIONS, site, ...rest } = options;
   const network = await startNetwork({ members: membersOf(regions), ...rest });
-  const truth = await Truth.start();
+  const truth = await Truth.start(site);
   const receiver = await startReceiver();
   const sql = new Sql(network.databaseUrl);
   afterAll(async () => {

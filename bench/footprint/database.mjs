@@ -1,0 +1,39 @@
+// The PostgreSQL of a stack.
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import pg from 'pg';
+
+const read = (data, file) => readFile(join(data, 'postgres', file), 'utf8');
+
+/** Runs a statement as the superuser, and returns its rows. */
+export async function query(data, text) {
+  const client = new pg.Client({
+    host: '127.0.0.1',
+    port: Number((await read(data, 'data/postmaster.pid')).split('\n')[3]),
+    user: 'postgres',
+    password: (await read(data, 'superuser.password')).trim(),
+  });
+  await client.connect();
+  try {
+    return (await client.query(text)).rows;
+  } finally {
+    await client.end();
+  }
+}
+
+/** Statements and flushes of the write-ahead log in the next minute. It leaves logging on, which costs CPU time. */
+export async function countMinute(data) {
+  const flushes = (await read(data, 'data/PG_VERSION')) < 18 ? WAL_SYNCS : WAL_SYNCS_FROM_18;
+  const countLogged = async () =>
+    (await read(data, 'postgres.log')).split(/LOG: {2}(?:statement|execute)/).length;
+  await query(data, "alter system set log_statement = 'all'");
+  await query(data, 'select pg_reload_conf()');
+  const [[before], logged] = [await query(data, flushes), await countLogged()];
+  await pause(60_000);
+  const [statements, [after]] = [(await countLogged()) - logged, await query(data, flushes)];
+  return { statements, flushes: after.n - before.n };
+}
+
+const WAL_SYNCS = 'select wal_sync as n from pg_stat_wal';
+const WAL_SYNCS_FROM_18 = "select sum(fsyncs) as n from pg_stat_io where object = 'wal'";
