@@ -214,6 +214,7 @@ function listQueries(monitor: string): Record<string, string> {
     '/v1/uptime': from(89),
     '/v1/reports': report,
     '/v1/reports/pdf': report,
+    '/v1/reports/preview': report,
     '/v1/dora': '?service=crowd-0',
     '/v1/status-pages/{id}/files': '?base=https://status.example/',
   };

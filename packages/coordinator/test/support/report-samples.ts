@@ -11,6 +11,10 @@ export const REPORT_SAMPLES = {
     status: 200,
   }),
   'GET /v1/reports': () => ({ path: '/v1/reports?monitor=shown&month=2020-01', status: 200 }),
+  'GET /v1/reports/preview': () => ({
+    path: '/v1/reports/preview?monitor=shown&month=2020-01',
+    status: 200,
+  }),
   'GET /v1/reports/pdf': () => ({
     path: '/v1/reports/pdf?monitor=shown&month=2020-01',
     status: 200,

@@ -101,7 +101,7 @@ export async function addVendor(
   return vendor === null ? selection : { ...selection, monitors: [own, vendor] };
 }
 
-interface PreviewDeps extends DraftingDeps {
+export interface PreviewDeps extends DraftingDeps {
   readonly retention: Pick<Retention, 'rawDays' | 'hourDays'>;
 }
 
@@ -144,11 +144,12 @@ export async function summariesOf(
   return summaries;
 }
 
-async function summaryOf(
-  { monitor, name, createdAtMs }: ReportedMonitor,
+/** The signed statement, or else the one that would be signed now. */
+export async function readOrDraft(
+  { monitor, createdAtMs }: ReportedMonitor,
   period: Span,
   deps: PreviewDeps,
-): Promise<ReportSummary> {
+) {
   const stored = await selectReport(deps.database, monitor, period);
   if (stored === null)
     requirePeriod(period, { ...deps.retention, nowMs: deps.clock(), createdAtMs });
@@ -162,11 +163,21 @@ async function summaryOf(
     predicate,
     incidents.map(({ steps }) => steps),
   );
+  return { subject, predicate, uncountedMs, isSigned: stored !== null };
+}
+
+async function summaryOf(
+  reported: ReportedMonitor,
+  period: Span,
+  deps: PreviewDeps,
+): Promise<ReportSummary> {
+  const { monitor, name } = reported;
+  const { subject, predicate, uncountedMs, isSigned } = await readOrDraft(reported, period, deps);
   const { figure, sla } = corrected(predicate, uncountedMs);
   return {
     monitor,
     name,
-    signedAt: stored === null ? null : predicate.recordedAt,
+    signedAt: isSigned ? predicate.recordedAt : null,
     availabilityPpm: figure.availabilityPpm,
     coveragePpm: coverageOf({ ...predicate, figure }),
     measuredMs: figure.countedMs,

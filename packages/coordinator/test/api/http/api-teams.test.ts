@@ -230,6 +230,7 @@ describe('the admin of one team', () => {
     ).toEqual(['shop']);
     for (const path of [
       '/v1/reports?group=okapi&',
+      '/v1/reports/preview?monitor=zebra&',
       '/v1/reports/pdf?monitor=zebra&',
       '/v1/monitors/zebra/report?',
     ]) {

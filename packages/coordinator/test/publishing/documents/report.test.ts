@@ -8,6 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import { renderPdf } from '../../../src/publishing/documents/pdf/render.ts';
 import { writeLetter } from '../../../src/publishing/documents/report/letter.ts';
+import { draftSheet } from '../../../src/publishing/documents/report/load.ts';
 import type { Report } from '../../../src/publishing/documents/report/model.ts';
 import { reportPage } from '../../../src/publishing/documents/report/page.ts';
 import { requireSender } from '../../../src/publishing/documents/report/sender.ts';
@@ -145,6 +146,12 @@ test.for([
   ['twenty-bad', 'Two of 20 services missed their target of 99.9 %: Checkout and Orders API.'],
 ] as const)('%s has its result in one sentence', ([name, sentence]) => {
   expect(REPORTS[name].result.sentence).toBe(sentence);
+});
+
+test('the preview is the first page of the report', async () => {
+  const named = [{ ...monitors[0]!, name: 'Checkout' }];
+  const sheet = await draftSheet(script.deps, { ...choose(1, MAY), monitors: named });
+  expect(REPORTS['one-bad']).toMatchObject(sheet);
 });
 
 test('the outages of a bad month add up to its downtime, on the days of its time zone', () => {

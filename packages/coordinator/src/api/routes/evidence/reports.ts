@@ -16,7 +16,13 @@ import Type, { type Static } from 'typebox';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
-import { loadReport, type DocumentDeps } from '../../../publishing/documents/report/load.ts';
+import { secured } from '../../http/browser.ts';
+import { previewPage } from '../../../publishing/documents/report/page.ts';
+import {
+  draftSheet,
+  loadReport,
+  type DocumentDeps,
+} from '../../../publishing/documents/report/load.ts';
 import { listSenders, requireSender } from '../../../publishing/documents/report/sender.ts';
 import { cosignBundleOf } from '../../../history/evidence/sigstore/export.ts';
 import { periodOfMonth } from '../../../publishing/reports/period.ts';
@@ -121,7 +127,7 @@ async function signDocument(context: ApiContext, selection: Selection, actor: Ac
 }
 
 export function reportRoutes(app: Router, context: ApiContext): void {
-  const { database, keyRings, clock } = context;
+  const { database, keyRings } = context;
   const parts = reportingParts(context);
   const api = endpoints(app, 'reports');
 
@@ -155,6 +161,28 @@ export function reportRoutes(app: Router, context: ApiContext): void {
     },
   });
 
+  previewRoutes(app, context);
+
+  api.get('/v1/reports/pdf', {
+    scope: 'incidents:read',
+    teams: 'filtered',
+    summary:
+      'Get one PDF for a monitor or a group, with the signed report of each monitor attached',
+    querystring: ReportChoice,
+    response: { 200: PDF_RESPONSE },
+    handler: async (request, reply) => {
+      const { query, actor } = request;
+      const selection = await selectionToSign(context, query, reachIn(request));
+      return sendPdf(reply, await signDocument(context, selection, actor));
+    },
+  });
+}
+
+function previewRoutes(app: Router, context: ApiContext): void {
+  const { database, clock } = context;
+  const parts = reportingParts(context);
+  const api = endpoints(app, 'reports');
+
   api.get('/v1/reports', {
     scope: 'incidents:read',
     teams: 'filtered',
@@ -171,17 +199,23 @@ export function reportRoutes(app: Router, context: ApiContext): void {
     },
   });
 
-  api.get('/v1/reports/pdf', {
+  api.get('/v1/reports/preview', {
     scope: 'incidents:read',
     teams: 'filtered',
-    summary:
-      'Get one PDF for a monitor or a group, with the signed report of each monitor attached',
+    summary: 'Show the first page of the report of a monitor or a group, without signing it',
     querystring: ReportChoice,
-    response: { 200: PDF_RESPONSE },
+    response: {
+      200: { description: 'A web page', content: { 'text/html': { schema: Type.Unknown() } } },
+    },
     handler: async (request, reply) => {
-      const { query, actor } = request;
-      const selection = await selectionToSign(context, query, reachIn(request));
-      return sendPdf(reply, await signDocument(context, selection, actor));
+      const period = requestedPeriod(request.query, clock());
+      const selection = await selectionOf(database, request.query, period, reachIn(request));
+      await requireSender(database, idsOf(selection), request.query.statusPage);
+      const { html, policy } = await previewPage(await draftSheet(parts, selection));
+      return secured(reply, policy)
+        .type('text/html; charset=utf-8')
+        .header('cache-control', 'no-store')
+        .send(html);
     },
   });
 }

@@ -28,7 +28,7 @@ const TARGET_SOURCES = {
 export type NameFile = (monitor: string) => string;
 
 export async function writeAppendix(
-  services: readonly Service[],
+  services: readonly Service<SignedReport>[],
   nameFile: NameFile,
   root: RootFile,
   publicUrl: string,
@@ -93,7 +93,7 @@ function findCommonRows(sections: readonly Section[]): Row[] {
   });
 }
 
-function listFacts({ signed, target }: Service, nameFile: NameFile): Row[] {
+function listFacts({ signed, target }: Service<SignedReport>, nameFile: NameFile): Row[] {
   const { predicate, facts, targets, incidents, digest } = signed;
   const { monitor, from, to, figure, time } = predicate;
   const times = [

@@ -1,21 +1,23 @@
 /** Turns signed reports into the one model that a download, a link and an email show. */
-import type { Span } from '@trustmonitor/evidence';
+import { corrected, type Span } from '@trustmonitor/evidence';
 import { TrustMonitorError, type ReportPresentation, type RootFile } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
-import { awaitSlice } from '../../../platform/runtime/yield.ts';
+import { awaitSlice, mapInSlices } from '../../../platform/runtime/yield.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import { findLinkUrl } from '../../reports/links.ts';
 import { selectReportedMonitors, type StoredReport } from '../../reports/reports-table.ts';
+import { incidentsOf } from '../../reports/make-report.ts';
+import { readOrDraft, type PreviewDeps, type Selection } from '../../reports/selection.ts';
 import { reportFilesOf } from '../../reports/signed-report.ts';
 import { writeAppendix } from './appendix.ts';
 import { describeAuditable, type AuditableDeps } from './auditable.ts';
-import { readCalendar } from './calendar.ts';
+import { readCalendar, type Calendar } from './calendar.ts';
 import { drawUpChart } from './chart.ts';
-import type { Report, ReportedFile } from './model.ts';
+import type { Report, ReportedFile, Sheet } from './model.ts';
 import { joinOutages, listOutages } from './outages.ts';
 import { loadSender } from './sender.ts';
 import { loadService, type Service } from './service.ts';
-import { readSignedReport, type SignedReport } from './signed.ts';
+import { outlineIncident, readSignedReport, type SignedReport } from './signed.ts';
 import { listFigures, listNotes, stateResult } from './summary.ts';
 import { describeVendor } from './vendor.ts';
 
@@ -51,7 +53,7 @@ export async function composeReport(
   const { group, period, presentation } = choice;
   const calendar = readCalendar(period, presentation.timezone ?? 'UTC');
   const nameFile = (what: string): string => `uptime-${what}-${calendar.firstDay}`;
-  const [services, files] = [[] as Service[], [] as ReportedFile[]];
+  const [services, files] = [[] as Service<SignedReport>[], [] as ReportedFile[]];
   for (const bytes of signedFiles) {
     const signed = await cache.read(bytes, keyRings.root);
     const { monitor } = signed.predicate;
@@ -62,10 +64,8 @@ export async function composeReport(
   }
   const [own, vendor] = files;
   if (own === undefined) throw new TrustMonitorError('internal', 'a document has no report');
-  const collator = new Intl.Collator('en', { numeric: true });
-  services.sort((a, b) => collator.compare(a.name, b.name));
-  const monitors = services.map(({ signed }) => signed.predicate.monitor);
-  const sender = await loadSender(database, monitors, presentation.statusPage);
+  services.sort(byName);
+  const sheet = await composeSheet(database, choice, services, calendar);
   const url = await findLinkUrl(deps, { ...choice, monitors: files.map(({ monitor }) => monitor) });
   const compared =
     group === null && vendor !== undefined
@@ -79,10 +79,8 @@ export async function composeReport(
     deps,
     services.map(({ signed }) => signed.predicate),
   );
-  await awaitSlice();
-  const outages = joinOutages(services);
-  const subject = group ?? own.label;
   return {
+    ...sheet,
     kind: 'report',
     name:
       group === null
@@ -93,10 +91,53 @@ export async function composeReport(
               .match(/[a-z0-9]+/g)
               ?.join('-') ?? 'group',
           ),
-    title: `Uptime of ${subject}, ${calendar.period}`,
     asOf: new Date(
       Math.max(...services.map(({ signed }) => Date.parse(signed.predicate.recordedAt))),
     ),
+    // The same in every month: no file proves the time between outages, or that none is left out.
+    trust: `You have to trust ${sheet.sender.name ?? 'the sender of this report'} to have measured correctly and left nothing out; a digital signature shows that the totals have not been changed since. ${auditable}`,
+    url,
+    appendix,
+    files,
+  };
+}
+
+/** The first page of reports that are signed, or as they would be signed now. Signs nothing. */
+export async function draftSheet(deps: PreviewDeps, selection: Selection): Promise<Sheet> {
+  const { database } = deps;
+  const { monitors, period, presentation } = selection;
+  const calendar = readCalendar(period, presentation.timezone ?? 'UTC');
+  const services: Service[] = [];
+  for (const one of monitors) {
+    const { predicate: stated, uncountedMs } = await readOrDraft(one, period, deps);
+    const listed = new Set(stated.incidents.map(({ incident }) => incident));
+    const all = (await incidentsOf(database, one.monitor, period)).map(({ steps }) => steps);
+    const steps = all.filter(([first]) => listed.has(first.incident));
+    const predicate = corrected(stated, uncountedMs);
+    const incidents = await mapInSlices(steps, (own) => outlineIncident(own, predicate));
+    services.push(
+      await loadService(database, one.name, { predicate, incidents, fault: null }, calendar.slots),
+    );
+  }
+  return composeSheet(database, selection, services.sort(byName), calendar);
+}
+
+const byName = (a: Service, b: Service): number =>
+  a.name.localeCompare(b.name, 'en', { numeric: true });
+
+async function composeSheet(
+  database: Database,
+  { group, presentation }: DocumentChoice,
+  services: readonly Service[],
+  calendar: Calendar,
+): Promise<Sheet> {
+  const monitors = services.map(({ signed }) => signed.predicate.monitor);
+  const sender = await loadSender(database, monitors, presentation.statusPage);
+  await awaitSlice();
+  const outages = joinOutages(services);
+  const subject = group ?? services[0]?.name ?? '';
+  return {
+    title: `Uptime of ${subject}, ${calendar.period}`,
     sender,
     subject,
     period: calendar.period,
@@ -106,10 +147,5 @@ export async function composeReport(
     chart: drawUpChart(services, calendar),
     notes: listNotes(services, calendar),
     outages: listOutages(services, outages, calendar),
-    // The same in every month: no file proves the time between outages, or that none is left out.
-    trust: `You have to trust ${sender.name ?? 'the sender of this report'} to have measured correctly and left nothing out; a digital signature shows that the totals have not been changed since. ${auditable}`,
-    url,
-    appendix,
-    files,
   };
 }

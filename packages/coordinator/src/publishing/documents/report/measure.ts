@@ -18,7 +18,7 @@ import { readSpans, readStableTimeline } from '../../../history/timeline/timelin
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import { selectUnobserved } from '../../../platform/store/unobserved-table.ts';
-import type { SignedIncident, SignedReport } from './signed.ts';
+import type { SignedIncident, StatedReport } from './signed.ts';
 
 /** From the first to the last moment of it that the report counts. */
 export interface Outage extends Span {
@@ -41,7 +41,7 @@ export interface Measures {
 
 export async function measureReport(
   database: Database,
-  { predicate, incidents }: SignedReport,
+  { predicate, incidents }: StatedReport,
   slots: readonly Span[],
 ): Promise<Measures> {
   const { monitor } = predicate;

@@ -1,13 +1,9 @@
 /** What a report says, in its final words. The PDF, the shared page and the email only lay it out. */
 import type { Section, SignedFile } from '../content.ts';
 
-export interface Report {
-  readonly kind: 'report';
-  /** Of its file, without an extension. */
-  readonly name: string;
+/** The first page, which can be shown before anything is signed. */
+export interface Sheet {
   readonly title: string;
-  /** When its newest statement was signed. */
-  readonly asOf: Date;
   readonly sender: Sender;
   /** The monitor or the group. */
   readonly subject: string;
@@ -21,6 +17,14 @@ export interface Report {
   /** What qualifies the figures, in sentences. */
   readonly notes: readonly string[];
   readonly outages: readonly OutageRow[];
+}
+
+export interface Report extends Sheet {
+  readonly kind: 'report';
+  /** Of its file, without an extension. */
+  readonly name: string;
+  /** When its newest statement was signed. */
+  readonly asOf: Date;
   /** Whom the reader has to trust, in one sentence. */
   readonly trust: string;
   /** Null unless the report is shared. */

@@ -12,6 +12,7 @@ const STYLE = `
 *{box-sizing:border-box}
 body{margin:0;background:#eef0f3;color:${COLOURS.ink};font:15px/1.5 Inter,system-ui,sans-serif;font-variant-numeric:tabular-nums;overflow-wrap:anywhere;print-color-adjust:exact}
 main{max-width:920px;margin:32px auto;padding:40px 56px 48px;border-top:6px solid var(--accent);border-radius:4px;background:#fff;box-shadow:0 1px 4px #0002}
+article{padding:20px 4% 28px;border-top:6px solid var(--accent);background:#fff}article header{margin-bottom:12px}
 header{display:flex;flex-wrap:wrap;align-items:center;gap:12px 16px;margin-bottom:36px}
 .sender{display:flex;flex:1 1 auto;align-items:center;gap:12px;color:var(--ink);font-size:19px;font-weight:650}
 .sender img{max-width:180px;max-height:40px}

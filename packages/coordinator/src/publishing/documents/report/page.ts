@@ -12,6 +12,7 @@ import {
   type OutageRow,
   type Report,
   type ServiceRow,
+  type Sheet,
 } from './model.ts';
 import { writeStyle } from './page-style.ts';
 import { keepUnits } from './words.ts';
@@ -22,7 +23,13 @@ export interface Page {
   readonly policy: string;
 }
 
-function writePage(title: string, style: string, head: Markup | null, body: Markup): Page {
+function writePage(
+  title: string,
+  style: string,
+  head: Markup | null,
+  body: Markup,
+  { isFramed = false } = {},
+): Page {
   const html = markup`<!doctype html>
 <html lang="en">
 <head>
@@ -33,13 +40,13 @@ function writePage(title: string, style: string, head: Markup | null, body: Mark
 <title>${title}</title>
 <style>${new Markup(style)}</style>
 </head>
-<body><main>${body}</main></body>
+<body>${isFramed ? markup`<article>${body}</article>` : markup`<main>${body}</main>`}</body>
 </html>
 `.text;
   const hash = createHash('sha256').update(style).digest('base64');
   const policy =
     `default-src 'none'; style-src 'sha256-${hash}'; script-src 'self'; connect-src 'self'; ` +
-    "img-src data: https: http:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+    `img-src data: https: http:; base-uri 'none'; form-action 'none'; frame-ancestors '${isFramed ? 'self' : 'none'}'`;
   return { html, policy };
 }
 
@@ -58,9 +65,8 @@ export function noticePage(why: keyof typeof NOTICES): Page {
   return writePage(title, style, head, markup`<h1>${title}</h1><p>${text}</p>`);
 }
 
-/** `id` is the link's: the page's files are below its path, so it works behind any prefix. */
-export async function reportPage(report: Report, id: string): Promise<Page> {
-  const { title, sender, subject, period, dates, result, figures, chart, notes } = report;
+async function writeSheet(sheet: Sheet, action: Markup | null): Promise<Markup> {
+  const { sender, subject, period, dates, result, figures, chart, notes } = sheet;
   const logo = sender.logo === null ? null : markup`<img src="${sender.logo}" alt="">`;
   const tiles = figures.map(
     ({ label, value, note, tone }) =>
@@ -69,14 +75,27 @@ export async function reportPage(report: Report, id: string): Promise<Page> {
   const legend = chart.legend.map(
     (state) => markup`<li><i class="${state}"></i>${BAR_STATES[state].label}</li>`,
   );
-  const body = markup`<header><div class="sender">${logo}${sender.name === null ? null : said(sender.name)}</div><span class="soft">${LABELS.kind}</span><a class="button" href="${id}/pdf">Download PDF</a></header>
+  return markup`<header><div class="sender">${logo}${sender.name === null ? null : said(sender.name)}</div><span class="soft">${LABELS.kind}</span>${action}</header>
 <h1>${said(subject)} <span>${period}</span></h1>
 <p class="soft">${dates}</p>
 <p class="result ${result.tone}"><svg viewBox="0 0 20 20" aria-hidden="true"><circle cx="10" cy="10" r="10"/><path d="${TONE_MARKS[result.tone]}"/></svg>${keepUnits(result.sentence)}</p>
 <dl class="figures">${tiles}</dl>
 <h2>${chart.heading}</h2>${await writeChart(chart)}
 <ul class="legend">${legend}</ul>${notes.map((note) => markup`<small>${note}</small>`)}
-<h2>${LABELS.outages}</h2>${await writeOutages(report)}
+<h2>${LABELS.outages}</h2>${await writeOutages(sheet)}`;
+}
+
+/** For a frame in the console. */
+export async function previewPage(sheet: Sheet): Promise<Page> {
+  const body = await writeSheet(sheet, null);
+  return writePage(sheet.title, writeStyle(sheet.sender), null, body, { isFramed: true });
+}
+
+/** `id` is the link's: the page's files are below its path, so it works behind any prefix. */
+export async function reportPage(report: Report, id: string): Promise<Page> {
+  const { title, sender } = report;
+  const download = markup`<a class="button" href="${id}/pdf">Download PDF</a>`;
+  const body = markup`${await writeSheet(report, download)}
 <section class="trust"><h2>${LABELS.trust}</h2><p>${report.trust}</p>
 <button class="button" id="verify" type="button" hidden>Verify this report</button>
 <noscript><p>Verifying it here needs JavaScript. The appendix says how to verify it offline.</p></noscript>
@@ -113,7 +132,7 @@ async function writeChart({ heading, ticks, columns, services }: Chart): Promise
   return markup`<table class="chart"><thead><tr><th scope="col">${LABELS.service}</th><th scope="col" class="days" aria-label="${heading}">${axis}</th>${headings}</tr></thead><tbody>${rows}</tbody></table>`;
 }
 
-async function writeOutages({ outages, chart }: Report): Promise<Markup> {
+async function writeOutages({ outages, chart }: Sheet): Promise<Markup> {
   if (outages.length === 0) return markup`<p class="soft">${LABELS.noOutages}</p>`;
   const [began, service, happened, length] = LABELS.outageColumns;
   const ofGroup = (cell: Markup): Markup | null => (chart.services.length > 1 ? cell : null);

@@ -11,13 +11,13 @@ import { selectUpdates } from '../../status-pages/tables/updates-table.ts';
 import { selectDeclaredFor } from '../../status-pages/tables/declared-table.ts';
 import { readGroupUpdates } from '../../status-pages/view/group-updates.ts';
 import { measureReport, type Measures } from './measure.ts';
-import type { SignedReport } from './signed.ts';
+import type { StatedReport } from './signed.ts';
 
 const MOST_CAUSE_LENGTH = 240;
 
-export interface Service extends Measures {
+export interface Service<S extends StatedReport = StatedReport> extends Measures {
   readonly name: string;
-  readonly signed: SignedReport;
+  readonly signed: S;
   readonly target: Target | null;
   /** The uptime that the target and the credit go by. An SLA may count more as down than the report does. */
   readonly judgedPpm: number | null;
@@ -39,12 +39,12 @@ export interface Cause {
   readonly seen: string;
 }
 
-export async function loadService(
+export async function loadService<S extends StatedReport>(
   database: Database,
   name: string,
-  signed: SignedReport,
+  signed: S,
   slots: readonly Span[],
-): Promise<Service> {
+): Promise<Service<S>> {
   const { predicate } = signed;
   const measures = await measureReport(database, signed, slots);
   const { sla, figure } = predicate;
@@ -62,7 +62,7 @@ export async function loadService(
 }
 
 /** An SLA's target is the uptime from which no credit is due. */
-async function findTarget(db: Queryable, { predicate }: SignedReport): Promise<Target | null> {
+async function findTarget(db: Queryable, { predicate }: StatedReport): Promise<Target | null> {
   const { sla, monitor } = predicate;
   if (sla !== undefined)
     return { ppm: Math.max(...sla.credits.map(({ belowPpm }) => belowPpm)), source: 'signed' };

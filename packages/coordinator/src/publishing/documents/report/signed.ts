@@ -42,6 +42,9 @@ export interface SignedReport {
   readonly incidents: readonly SignedIncident[];
 }
 
+/** What a report's first page needs, which a draft has too. */
+export type StatedReport = Pick<SignedReport, 'predicate' | 'incidents' | 'fault'>;
+
 /** From its first failed check until it was resolved, or without an end. */
 export interface SignedIncident extends Span {
   readonly id: Uuid7;
@@ -84,7 +87,10 @@ function stepsOf({ chain, incident }: ReportFile['incidents'][number]): Incident
   return [predicateOf(first), ...later.map(predicateOf)];
 }
 
-function outlineIncident(steps: IncidentSteps, { history }: UptimePredicate): SignedIncident {
+export function outlineIncident(
+  steps: IncidentSteps,
+  { history }: UptimePredicate,
+): SignedIncident {
   const [{ incident, openedAt, rounds }] = steps;
   const { resolvedAt, verdict } = steps.at(-1) ?? steps[0];
   return {
