@@ -11,6 +11,8 @@ export const DeliveryResource = Strict({
   incident: Nullable(Uuid7),
   /** `incident.opened`, `channel.test`, ... */
   type: Type.String(),
+  /** The title of the message. Only in lists, and with the scope `incidents:read`. */
+  subject: Type.Optional(Type.String()),
   state: DeliveryState,
   createdAt: Timestamp,
   attempts: Type.Integer({ minimum: 0 }),

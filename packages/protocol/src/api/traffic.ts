@@ -2,7 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { GateStage } from '../evidence-schemas/gate.ts';
 import { TrafficBan } from '../messages/traffic.ts';
-import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
+import { Count, Millis, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { ServiceName } from '../selectors/service.ts';
 import { LatencySummary } from './history.ts';
 import { RequestTime } from './request-time.ts';
@@ -22,6 +22,8 @@ export const TrafficFigures = Strict({
   saturation: Nullable(Type.Number({ minimum: 0 })),
   /** Log lines in no known format. */
   unread: Count,
+  /** The part of the period that agents reported: divide by it for a rate. Older servers omit it. */
+  reportedMs: Type.Optional(Millis),
 });
 export type TrafficFigures = Static<typeof TrafficFigures>;
 

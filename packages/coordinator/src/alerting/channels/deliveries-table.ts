@@ -34,9 +34,9 @@ export async function selectDeliveryPage(
   channel: string,
   before: string | null,
   limit: number,
-): Promise<StoredDelivery[]> {
-  const { rows } = await db.query<StoredDelivery>(
-    `select ${COLUMNS} from outbox
+): Promise<(StoredDelivery & { readonly payload: unknown })[]> {
+  const { rows } = await db.query<StoredDelivery & { payload: unknown }>(
+    `select ${COLUMNS}, payload from outbox
       where channel = $1 and ($2::bigint is null or number < $2) order by number desc limit $3`,
     [channel, before, limit],
   );

@@ -107,7 +107,7 @@ function byStage(rows: readonly TrafficRow[]): Record<string, TrafficFigures> {
 }
 
 export function figuresOf(rows: readonly TrafficRow[]): TrafficFigures {
-  const sum = (key: 'clientErrors' | 'totalUs' | 'unread'): number =>
+  const sum = (key: 'clientErrors' | 'totalUs' | 'unread' | 'steps'): number =>
     rows.reduce((total, row) => total + row[key], 0);
   const total = sumTraffic(rows);
   const { requests, errors, saturationPpm } = total;
@@ -119,6 +119,7 @@ export function figuresOf(rows: readonly TrafficRow[]): TrafficFigures {
     latency: latencyOf(total, sum('totalUs')),
     saturation: saturationPpm === null ? null : saturationPpm / PPM,
     unread: sum('unread'),
+    reportedMs: sum('steps') * TRAFFIC_STEP_MS,
   };
 }
 

@@ -96,6 +96,8 @@ export interface TrafficRow {
   readonly buckets: readonly number[];
   readonly counts: readonly number[];
   readonly saturationPpm: number | null;
+  /** How many of its ten-second steps were reported. */
+  readonly steps: number;
 }
 
 export interface TrafficSpan {
@@ -115,7 +117,7 @@ export async function selectTraffic(
   { service, fromMs, toMs, stepMs }: TrafficSpan,
 ): Promise<TrafficRow[]> {
   const columns = `stage, ${COUNTS.join(', ')}, total_us, buckets, counts, saturation_ppm`;
-  const steps = `select s.at, ${columns} from traffic_step s
+  const steps = `select s.at, ${columns}, null::smallint as steps from traffic_step s
                   where service = $1 and at >= $2 and at < $3`;
   const isDue = (at: string): string =>
     `exists (select from traffic_due d where d.service = $1 and d.at = ${at})`;
@@ -124,7 +126,7 @@ export async function selectTraffic(
       ? steps
       : `${steps} and ${isDue(`date_bin('1 hour', s.at, 'epoch')`)}
          union all
-         select h.at, ${columns} from traffic_hour h
+         select h.at, ${columns}, steps from traffic_hour h
           where service = $1 and at >= $2 and at < $3 and not ${isDue('h.at')}`;
   const { rows } = await db.query<TrafficRow>(
     `with part as materialized (
@@ -137,9 +139,11 @@ export async function selectTraffic(
                  from part, unnest(buckets, counts) as b (bucket, n) group by 1, 2, 3) as b
         group by 1, 2)
      select bucket_at as at, stage, requests, errors, client_errors as "clientErrors", unread,
-            total_us as "totalUs", saturation_ppm as "saturationPpm",
+            total_us as "totalUs", saturation_ppm as "saturationPpm", steps,
             coalesce(h.buckets, '[]') as buckets, coalesce(h.counts, '[]') as counts
-       from (select bucket_at, stage, ${sumsAs('float8')} from part group by 1, 2) as c
+       from (select bucket_at, stage, ${sumsAs('float8')},
+                    (coalesce(sum(steps), 0) + count(distinct at) filter (where steps is null))::int as steps
+               from part group by 1, 2) as c
        left join histogram h using (bucket_at, stage)
       order by 1, 2`,
     [service, new Date(fromMs), new Date(toMs), stepMs],

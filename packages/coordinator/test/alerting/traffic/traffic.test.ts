@@ -91,7 +91,7 @@ test('stores a report once, and shows it by stage', async () => {
   expect([step, buckets.length]).toEqual(['1h', 25]);
   expect(total).toMatchObject({
     stable: { requests: 100, errors: 9, errorRate: 0.09, latency: { count: 100 } },
-    canary: { requests: 10, errors: 0, errorRate: 0 },
+    canary: { requests: 10, errors: 0, errorRate: 0, reportedMs: 10_000 },
   });
   expect(total['canary']!.latency!.p99Us).toBeCloseTo(400_000, -4.3);
   const sources = await network.api.get<TrafficSource[]>('/v1/traffic');

@@ -227,6 +227,7 @@ describe('a channel', () => {
       'incident.acknowledged',
       'incident.opened',
     ]);
+    expect((await deliveries('hook')).at(-1)?.subject).toMatch(/ is down/);
     expect((await api.call('POST', '/v1/channels/nobody/test')).status).toBe(404);
   });
 

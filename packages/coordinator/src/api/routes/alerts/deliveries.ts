@@ -7,12 +7,14 @@ import {
   PageQuery,
   Slug,
   Strict,
+  covers,
 } from '@trustmonitor/protocol';
 import {
   selectDeliveryPage,
   type StoredDelivery,
 } from '../../../alerting/channels/deliveries-table.ts';
 import { requireChannel } from '../../../alerting/channels/change-channel.ts';
+import { buildStory, type Message } from '../../../alerting/messages/story.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { paginate } from '../../http/pagination.ts';
@@ -48,14 +50,28 @@ export function deliveryRoutes(app: Router, context: ApiContext): void {
     params: Path,
     querystring: PageQuery,
     response: { 200: PageOf(DeliveryResource) },
-    handler: async ({ params, query }) => {
+    handler: async ({ params, query, token }) => {
       await requireChannel(database, params.id);
       const page = await paginate(query, BY_NUMBER, (before, limit) =>
         selectDeliveryPage(database, params.id, before, limit),
       );
-      return { ...page, data: page.data.map(showDelivery) };
+      // A subject says what an incident is about.
+      const hasSubjects = covers(token?.scopes ?? [], 'incidents:read');
+      const data = page.data.map(({ payload, ...row }) =>
+        Object.assign(showDelivery(row), hasSubjects ? readSubject(payload) : {}),
+      );
+      return { ...page, data };
     },
   });
+}
+
+function readSubject(payload: unknown): Pick<DeliveryResource, 'subject'> {
+  try {
+    return { subject: buildStory(payload as Message).title };
+  } catch {
+    // A message that cannot be written must still be listed, with its error.
+    return {};
+  }
 }
 
 export function showDelivery({
