@@ -180,6 +180,7 @@ describe('a form', () => {
     answers.set('/v1/channels/ops', () => ({ body: stored, headers: { etag: '"seen"' } }));
     await go('/notifications');
     const section = page.getByRole('region', { name: 'ops' });
+    await section.getByRole('button', { name: 'ops' }).click();
     await section.getByRole('button', { name: 'Edit' }).click();
     expect(await section.getByLabel('URL').getAttribute('type')).toBe('password');
     await section.getByRole('button', { name: 'Save', exact: true }).click();

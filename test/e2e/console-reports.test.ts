@@ -115,7 +115,10 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
     120_000,
     1_000,
   );
-  expect(await preview.innerText()).toMatch(/Preview[^]*Incidents\s+1/);
+  const sheet = page.frameLocator('.report-sheet');
+  await sheet.getByText(/Invoices missed its target of 99.9\s%/).waitFor();
+  await sheet.locator('.outages tbody tr').waitFor();
+  expect(await preview.innerText()).toContain('Preview');
   expect((await downloaded(page, 'button', 'Download PDF')).toString('latin1')).toMatch(/^%PDF/);
   await preview.getByText(/^Signed \d/).waitFor();
   await page.getByRole('button', { name: 'Share link' }).click();
@@ -177,7 +180,7 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   await page.getByLabel('Monitor or group').selectOption({ label: `Group: ${GROUP}` });
   await page.getByLabel('Time zone').first().selectOption('Asia/Tokyo');
   await page.getByRole('heading', { name: /\(Asia\/Tokyo\)$/ }).waitFor();
-  await page.getByRole('rowheader', { name: 'Ledger' }).waitFor();
+  await sheet.getByRole('rowheader', { name: 'Ledger' }).waitFor();
   const pdf = (await downloaded(page, 'button', 'Download PDF')).toString('latin1');
   expect(pdf).toMatch(/uptime-invoices-[\d-]+\.json[^]*uptime-ledger-[\d-]+\.json/);
   await page.getByRole('button', { name: 'Share link' }).click();

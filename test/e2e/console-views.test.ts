@@ -117,7 +117,10 @@ describe('every day in the console', { tags: 'long' }, async () => {
     await page.locator('.small-charts canvas').nth(3).waitFor();
     await review(page, 'views-monitor');
     await page.goto('/slos/monitor:checkout');
-    await shows(/^Burn rate [23]\d\d× over 1 h$/);
+    await page
+      .locator('.budget-of')
+      .getByText(/^[23]\d\d×$/)
+      .waitFor();
     await page.locator('.chart canvas').waitFor();
     await review(page, 'views-slo');
   });

@@ -239,7 +239,7 @@ describe('the console', async () => {
   test('verifies evidence against a trusted key, and detects tampering', async () => {
     await page.locator('.proof > summary').click();
     await page.getByRole('link', { name: 'View proof' }).click();
-    await page.locator('[data-verdict="caution"]').waitFor();
+    await page.locator('[data-verdict="open"]').waitFor();
     await page
       .getByLabel('Fingerprint or root file')
       .fill(await readFile(network.rootFile, 'utf8'));

@@ -8,7 +8,7 @@ import { closedPort, freePort } from '@trustmonitor/testkit/targets';
 import { afterAll, describe, expect, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
-import { DESKTOP, review } from '../support/review-page.ts';
+import { DESKTOP, expectInFirstScreen, review } from '../support/review-page.ts';
 import { unfold } from '../support/first-sight.ts';
 
 const chromium = findChromium();
@@ -88,6 +88,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await page.goto('/notifications');
     await press('Approve channel');
     await press('Yes');
+    await press('mail');
     await shows('Approved for invitations');
   });
 
@@ -147,6 +148,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
       heartbeat: { period: '1d' },
     });
     await page.goto('/notifications');
+    await page.getByRole('link', { name: 'Edit rules' }).click();
     await field('Remind every').fill('2h');
     await api.call('PUT', '/v1/routing', { notify: ['mail'], groupBy: ['group'] });
     await page.reload();
@@ -165,6 +167,12 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await review(page, 'forms-routing');
     await press('Save routing rules');
     await shows('Routing rules saved.');
+    await shows('after 10m: ops-slack');
+    await expectInFirstScreen(page, [
+      page.getByRole('region', { name: 'ops-slack' }),
+      page.getByText('All other alerts → mail'),
+    ]);
+    await review(page, 'forms-channels');
     expect((await read('/v1/routing'))['spec']).toEqual({
       notify: ['mail'],
       groupBy: ['group'],
@@ -185,6 +193,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
 
   test('an SLO and recurring maintenance take neither YAML nor cron', async () => {
     await page.goto('/slos');
+    await page.getByRole('link', { name: 'Add SLO' }).click();
     await field('Name').fill('Paying customers');
     await field('Groups').fill('Payments');
     await field('Target, %').clear();
@@ -213,6 +222,50 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await shows('Every month on the last Sunday at 03:00');
     const next = new Date(String((await read('/v1/maintenance/database-upgrade'))['nextAt']));
     expect([next.getUTCDay(), next.getUTCDate() > 21]).toEqual([0, true]);
+    await page.getByRole('link', { name: 'Edit', exact: true }).click();
+    await field('Starts at').fill('04:30');
+    await field('Public description').fill('Index rebuild');
+    await press('Save changes');
+    await shows('Every month on the last Sunday at 04:30');
+    expect(await read('/v1/maintenance')).toMatchObject({
+      data: [{ id: 'database-upgrade', reason: 'Index rebuild' }],
+    });
+  });
+
+  test('an outage is traced to its release, found by a search, and acknowledged in the list', async () => {
+    await api.call('POST', '/v1/deployments', { service: 'till', version: 'v1' });
+    await api.call('POST', '/v1/deployments', { service: 'till', version: 'v2' });
+    await api.call('POST', '/v1/monitors', {
+      name: 'Till',
+      url: nowhere,
+      interval: '1s',
+      labels: { service: 'till' },
+      alerts: [{ notify: 'ops-slack' }],
+    });
+    await page.goto('/deployments');
+    const release = (version: string) => page.locator('.releases > li', { hasText: version });
+    await expectInFirstScreen(page, [
+      page.getByText('Change failure rate'),
+      release('v2').getByRole('link', { name: /^Till has been down/ }),
+      release('v1').getByText('Deployed'),
+    ]);
+    await api.call('POST', '/v1/gate', { service: 'till', version: 'v3' });
+    await page.reload();
+    await release('v3').getByText('Gate refused production').waitFor();
+    await review(page, 'forms-deployments');
+    await page.goto('/notifications');
+    await page
+      .getByRole('region', { name: 'ops-slack' })
+      .getByText(/^Till is down/)
+      .waitFor();
+
+    await page.goto('/incidents');
+    await field('Search incidents').fill('warehouse');
+    await shows('No incidents match “warehouse”');
+    await field('Search incidents').fill('TILL');
+    await page.locator('.incident-row').getByRole('button', { name: 'Acknowledge' }).click();
+    await shows('Acknowledged by');
+    await api.call('DELETE', '/v1/monitors/till');
   });
 
   test('an update is previewed and shown as the page renders it', async () => {

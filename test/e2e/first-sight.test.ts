@@ -160,7 +160,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     await expect
       .poll(() => field("Vendor's status").locator('option').allInnerTexts())
       .toEqual(['None', 'Payments status']);
-    await page.goto(paths.slos);
+    await page.goto(paths.newSlo);
     await page.getByRole('group', { name: 'Who is paged' }).getByText('ops').waitFor();
   });
 
@@ -198,7 +198,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
       await type.check({ force: true });
       await judge(String(await type.getAttribute('aria-label')));
     }
-    await page.goto(paths.notifications);
+    await page.goto(paths.newChannel);
     await field('Type').waitFor();
     for (const label of await field('Type').locator('option').allInnerTexts()) {
       await field('Type').selectOption({ label });
@@ -220,7 +220,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   });
 
   test('mail asks for an ordinary account, and for OAuth only when it is chosen', async () => {
-    await page.goto(paths.notifications);
+    await page.goto(paths.newChannel);
     await field('Type').selectOption('email');
     expect(await fieldsIn(page)).toContainEqual([
       'Type',
@@ -249,7 +249,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   });
 
   test('a nested webhook body takes no JSON', async () => {
-    await page.goto(paths.notifications);
+    await page.goto(paths.newChannel);
     await field('Type').selectOption('template');
     await field('URL').fill(receiver.url);
     await press('Add field');

@@ -47,6 +47,7 @@ const DiagnosticsPage = lazyPage(
 const DeploymentsPage = lazyPage(
   async () => (await import('./deployments/deployments.tsx')).DeploymentsPage,
 );
+const TrafficPage = lazyPage(async () => (await import('./traffic/traffic.tsx')).TrafficPage);
 const EvidencePage = lazyPage(async () => (await import('./evidence/evidence.tsx')).EvidencePage);
 const GroupPage = lazyPage(async () => (await import('./incidents/group.tsx')).GroupPage);
 const IncidentPage = lazyPage(async () => (await import('./incidents/incident.tsx')).IncidentPage);
@@ -87,6 +88,7 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   reports: ReportsPage,
   proofs: ProofsPage,
   deployments: DeploymentsPage,
+  traffic: TrafficPage,
   notifications: NotificationsPage,
   sources: SourcesPage,
   maintenance: MaintenancePage,

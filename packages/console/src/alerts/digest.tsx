@@ -23,7 +23,7 @@ export function DigestSection({ channels }: { readonly channels: readonly Channe
       <ErrorMessage error={error} retry={reload} />
       {senders.length === 0 && (
         <p className="muted">
-          <Link to={paths.notifications}>Add an email channel</Link> to send it.
+          <Link to={paths.newChannel}>Add an email channel</Link> to send it.
         </p>
       )}
       {mayWrite && data !== null && (senders.length > 0 || data.spec !== null) && (

@@ -5,23 +5,72 @@ import { History } from '../changes/history.tsx';
 import { DocumentForm } from '../monitor-editor/document-form.tsx';
 import { yamlOf } from '../model/written.ts';
 import { LoadState, Section } from '../parts/basics.tsx';
+import { Link } from '../navigation.tsx';
+import { Folded } from '../parts/fold.tsx';
+import { useRoutedRecipients } from '../recipients/recipients.ts';
+import { paths } from '../routes.ts';
+import { RuleSummary } from './rule-summary.tsx';
 import { RoutingFields } from './rule.tsx';
 import { WhoIsNotified } from './who.tsx';
 import { showToast } from '../model/toast.ts';
 
-export function RoutingSection({ mayWrite }: { readonly mayWrite: boolean }) {
-  const read = useRead('routing', (signal) => getVersioned('/v1/routing', signal), {
-    isCached: false,
-  });
+const useRouting = () =>
+  useRead('routing', (signal) => getVersioned('/v1/routing', signal), { isCached: false });
+
+const ORDER =
+  'The first matching rule wins, and inherits what it leaves out. A monitor’s own recipients override the rules.';
+
+export function RoutingSummary({ mayWrite }: { readonly mayWrite: boolean }) {
+  const read = useRouting();
   const { data, reload } = read;
-  const spec = data?.value.spec ?? {};
+  const recipients = useRoutedRecipients();
   return (
-    <Section title="Routing rules" aside="first match wins; monitor settings override">
+    <Section
+      title="Routing rules"
+      aside={
+        mayWrite && (
+          <Link to={paths.editRouting} className="button">
+            Edit rules
+          </Link>
+        )
+      }
+    >
       <LoadState of={read} />
-      {data !== null && mayWrite && (
+      {data !== null && (
+        <>
+          <RuleSummary rule={data.value.spec} at="" recipients={recipients} />
+          <p className="muted">{ORDER}</p>
+          <WhoIsNotified version={data.etag} routing={data.value.spec} />
+          {!mayWrite && (
+            <Folded title="As YAML">
+              <pre tabIndex={0}>{yamlOf(data.value.spec)}</pre>
+            </Folded>
+          )}
+        </>
+      )}
+      <History path="/v1/routing" mayRestore={mayWrite} version={data?.etag} onRestored={reload} />
+    </Section>
+  );
+}
+
+export function RoutingForm({ onClose }: { readonly onClose: () => void }) {
+  const read = useRouting();
+  const { data, reload } = read;
+  return (
+    <Section
+      title="Routing rules"
+      aside={
+        <button type="button" onClick={onClose}>
+          Close editor
+        </button>
+      }
+    >
+      <p className="muted">{ORDER}</p>
+      <LoadState of={read} />
+      {data !== null && (
         <DocumentForm
           name="routing"
-          initial={spec}
+          initial={data.value.spec}
           version={data.etag}
           yamlLabel="Routes (YAML)"
           action="Save routing rules"
@@ -31,18 +80,10 @@ export function RoutingSection({ mayWrite }: { readonly mayWrite: boolean }) {
             // After a conflict too: the form then offers the other version.
             await putVersioned('/v1/routing', routing, data.etag).finally(reload);
             showToast('Routing rules saved.');
+            onClose();
           }}
         />
       )}
-      {data !== null && !mayWrite && (
-        <div className="with-aside">
-          <pre tabIndex={0}>
-            {Object.keys(spec).length === 0 ? 'All alerts go to all channels.' : yamlOf(spec)}
-          </pre>
-          <WhoIsNotified version={data.etag} routing={spec} />
-        </div>
-      )}
-      <History path="/v1/routing" mayRestore={mayWrite} version={data?.etag} onRestored={reload} />
     </Section>
   );
 }

@@ -7,8 +7,7 @@ import { paths } from '../routes.ts';
 import { SelectorFields } from '../monitor-editor/selector-fields.tsx';
 import { useMonitorList } from '../api/overview.ts';
 import { ZoneSelect } from '../parts/zone-select.tsx';
-import { plural } from '../model/words.ts';
-import { asFields, asList, fieldText, valueAt, unlessEmpty } from '../model/fields.ts';
+import { asList, fieldText, valueAt, unlessEmpty } from '../model/fields.ts';
 import { moved } from '../model/steps.ts';
 import { OWN_ZONE } from '../recipients/times.ts';
 import { Checkbox } from '../parts/field.tsx';
@@ -24,8 +23,9 @@ import {
   type WrittenProps,
 } from '../parts/written-fields.tsx';
 import { DAYS } from '../parts/weekdays.ts';
-import { recipientName, useRoutedRecipients } from '../recipients/recipients.ts';
+import { useRoutedRecipients } from '../recipients/recipients.ts';
 import { ruleName } from './rule-name.ts';
+import { RuleSummary } from './rule-summary.tsx';
 import { Picker } from '../parts/picker.tsx';
 
 /** The schema's limit. */
@@ -194,32 +194,11 @@ function Reminders({ of, at }: RuleProps) {
 }
 
 function Closed({ of, at, recipients, onOpen }: RuleProps & { readonly onOpen: () => void }) {
-  const listAt = (pointer: string) => asList(valueAt(of.written, pointer)).map(fieldText);
-  const monitors = useMonitorList('1h').data ?? [];
-  const matches = [
-    listAt('/match/monitors').map(
-      (id) => monitors.find(({ monitor }) => monitor === id)?.name ?? id,
-    ),
-    listAt('/match/groups'),
-    ...Object.entries(asFields(valueAt(of.written, '/match/labels'))).map(([name, value]) => [
-      `${name}=${fieldText(value)}`,
-    ]),
-    listAt('/severity'),
-  ].flatMap((some) => some.join(' or ') || []);
-  const names = listAt('/notify').map((id) => recipientName(recipients, id));
-  const [steps, nested, fault] = [
-    listAt('/escalate').length,
-    listAt('/routes').length,
-    of.errorAt(''),
-  ];
+  const fault = of.errorAt('');
   return (
     <fieldset className="rule">
       <legend>{ruleName(at, of.written)}</legend>
-      <p>
-        {matches.join(', ') || 'All alerts'} → <b>{names.join(', ') || 'inherited recipients'}</b>
-        {steps > 0 && ` · ${plural(steps, 'later step')}`}
-        {nested > 0 && ` · ${plural(nested, 'nested rule')}`}
-      </p>
+      <RuleSummary rule={of.written} at={at} recipients={recipients} />
       {fault !== null && <p className="hint faulty">{fault}</p>}
       <div className="actions">
         <button type="button" onClick={onOpen}>

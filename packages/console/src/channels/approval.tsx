@@ -10,9 +10,11 @@ import { useSession } from '../session.tsx';
 interface Props {
   readonly channel: Extract<Channel, { type: 'email' }>;
   readonly reload: () => void;
+  /** Says nothing if it is approved. */
+  readonly isBrief: boolean;
 }
 
-export function Approval({ channel, reload }: Props) {
+export function Approval({ channel, reload, isBrief }: Props) {
   const { id, host } = channel;
   const isAdmin = useSession().scopes.includes('admin');
   // Any change of the settings ends or renews the approval.
@@ -31,7 +33,7 @@ export function Approval({ channel, reload }: Props) {
   };
   if (approval.data === null) return null;
   if (approval.data.approved) {
-    return <p className="muted">Approved for invitations and reset links.</p>;
+    return isBrief ? null : <p className="muted">Approved for invitations and reset links.</p>;
   }
   return (
     <div className="restored needs-care">

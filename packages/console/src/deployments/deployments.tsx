@@ -1,105 +1,136 @@
-/** Deployments, DORA metrics and gate decisions. */
+/** Which release broke it: deployments with their gate decisions and outages, under the DORA metrics. */
 import { route } from '@trustmonitor/client';
-import type { DoraMetrics, GateDecision } from '@trustmonitor/protocol';
-import { useFirstPage, useResource } from '../api/resource.ts';
-import { duration, percent } from '../model/words.ts';
+import { formatTimestamp, type DeploymentResource } from '@trustmonitor/protocol';
+import { get } from '../api/client.ts';
+import { INCIDENTS_REFRESH } from '../api/overview.ts';
+import { useLastSeen, useRead } from '../api/resource.ts';
+import { Link, setQuery, useQuery } from '../navigation.tsx';
 import {
+  Choice,
+  Copyable,
   Empty,
-  Facts,
   ErrorMessage,
   LoadState,
-  Loading,
   PageHead,
   Section,
-  Table,
-  type Fact,
 } from '../parts/basics.tsx';
-import { Moment } from '../parts/time.tsx';
+import { More, useList } from '../parts/more.tsx';
+import { paths } from '../routes.ts';
+import { Dora } from './dora.tsx';
+import { ReleaseRow } from './release-row.tsx';
+import { listReleases, type Release } from './releases.ts';
 
-const READ_EVERY_MS = 15_000;
-const SHOWN = 50;
+const REFRESH = { everyMs: 15_000 };
+const PAGE_SIZE = 50;
+const FILTERS = [
+  ['all', 'All'],
+  ['failed', 'Failed or refused'],
+] as const;
 
 export function DeploymentsPage() {
-  const refresh = { everyMs: READ_EVERY_MS };
-  const decisions = useFirstPage(route('/v1/gate/decisions', { limit: SHOWN }), refresh);
-  const deployed = useFirstPage(route('/v1/deployments', { limit: SHOWN }), refresh);
-  const failed = [decisions, deployed].find(({ error }) => error !== null);
-  const isRead = decisions.data !== null && deployed.data !== null;
-  const services = new Set(deployed.data?.map(({ service }) => service));
+  const service = useQuery().get('service') ?? undefined;
+  const deployed = useList(route('/v1/deployments', { service }), PAGE_SIZE, REFRESH);
+  const decided = useList(route('/v1/gate/decisions', { service }), 2 * PAGE_SIZE, REFRESH);
+  const all = listReleases(deployed.data ?? [], decided.data ?? []);
+  // An older decision may belong to a deployment that is not read yet.
+  const releases = deployed.hasMore
+    ? all.slice(0, all.findLastIndex((one) => one.deployment !== null) + 1)
+    : all;
+  const latest = releases.find(({ deployment }) => deployment !== null);
+  const more = (): void => {
+    deployed.more();
+    decided.more();
+  };
   return (
     <>
-      <PageHead title="Deployments" lead="DORA metrics, and decisions of the deployment gate." />
-      {failed === undefined ? !isRead && <Loading /> : <LoadState of={failed} />}
-      {isRead && services.size === 0 && (
-        <Empty>
-          No deployments yet. Record them with <code>trustmonitor deployments add</code>.
-        </Empty>
-      )}
-      <ul className="region-cards wide">
-        {[...services].toSorted().map((service) => (
-          <li key={service} className="card">
-            <h2>
-              <bdi>{service}</bdi>
-            </h2>
-            <Dora service={service} />
-          </li>
+      <PageHead
+        title="Deployments"
+        lead="Each release, what the gate decided, and any outage that followed within an hour."
+        actions={
+          service !== undefined && (
+            <Link to={paths.deployments} className="button">
+              Show all services
+            </Link>
+          )
+        }
+      />
+      <LoadState of={deployed} />
+      <ErrorMessage error={decided.error} retry={decided.reload} />
+      {latest !== undefined && <Dora service={latest.service} />}
+      {deployed.data !== null &&
+        (releases.length === 0 ? (
+          <NoDeployments />
+        ) : (
+          <Releases key={service} releases={releases} />
         ))}
-      </ul>
-      {decisions.data !== null && decisions.data.length > 0 && (
-        <Section title="Gate decisions">
-          <Decisions decisions={decisions.data} />
-        </Section>
-      )}
+      <More
+        list={{ ...deployed, data: releases, hasMore: deployed.hasMore || decided.hasMore, more }}
+        what="releases"
+      />
     </>
   );
 }
 
-function Dora({ service }: { readonly service: string }) {
-  const path = route('/v1/dora', { service });
-  const { data, error } = useResource(path, { everyMs: 60_000 });
-  if (data === null) return error === null ? <Loading /> : <ErrorMessage error={error} />;
-  const { deploymentFrequency, leadTime, changeFailureRate, timeToRestore } = data;
-  const perWeek = (perDay: number): string => `${Number((perDay * 7).toPrecision(2))} a week`;
+function NoDeployments() {
   return (
-    <Facts
-      facts={[
-        factOf('Deployment frequency', deploymentFrequency, perWeek),
-        factOf('Lead time', leadTime, duration),
-        factOf('Change failure rate', changeFailureRate, percent),
-        factOf('Time to restore', timeToRestore, duration),
-      ]}
-    />
+    <Empty>
+      <p>
+        No deployments yet. Add this step to your pipeline, and each outage is traced to its
+        release.
+      </p>
+      <Copyable
+        text="trustmonitor deployments add --service shop --release v1.4.0"
+        label="the command that records one"
+      />
+    </Empty>
   );
 }
 
-type Figure = DoraMetrics['leadTime' | 'changeFailureRate' | 'deploymentFrequency'];
-
-/** Shows the reason if there is too little data for a value. */
-function factOf(name: string, { value, reason }: Figure, format: (value: number) => string): Fact {
-  return { name, value: value === null ? <span className="muted">{reason}</span> : format(value) };
+/** The server attributes outages, so the list agrees with the change failure rate. */
+function useFailures(deployments: readonly DeploymentResource[]) {
+  // Deployments are newest first, so each service keeps its oldest.
+  const since = new Map(deployments.map(({ service, deployedAt }) => [service, deployedAt]));
+  const to = formatTimestamp(
+    Math.max(Date.now(), ...deployments.map((one) => Date.parse(one.deployedAt) + 1)),
+  );
+  const read = async (signal: AbortSignal) => {
+    const asked = [...since].map(([service, from]) =>
+      get(route('/v1/dora', { service, from, to }), signal),
+    );
+    const failures = (await Promise.all(asked)).flatMap((metrics) => metrics.failures);
+    return new Map(failures.map((one) => [one.deployment, one]));
+  };
+  const failures = useRead(`failures ${JSON.stringify([...since])}`, read, INCIDENTS_REFRESH);
+  return { ...failures, data: useLastSeen(failures) };
 }
 
-function Decisions({ decisions }: { readonly decisions: readonly GateDecision[] }) {
+function Releases({ releases }: { readonly releases: readonly Release[] }) {
+  const filter = useQuery().get('show') === 'failed' ? 'failed' : 'all';
+  const failures = useFailures(releases.flatMap(({ deployment }) => deployment ?? []));
+  const hasFailed = ({ id, decisions }: Release): boolean =>
+    failures.data?.has(id) === true || decisions.some(({ outcome }) => outcome !== 'allowed');
+  const shown = filter === 'all' ? releases : releases.filter(hasFailed);
+  const choose = (show: string): void => setQuery({ show: show === 'all' ? null : show });
   return (
-    <Table columns={['When', 'Service', 'Stage', 'Release', 'Outcome', 'Why']}>
-      {decisions.map(({ id, decidedAt, service, stage, facts, outcome, reasons }) => (
-        <tr key={id}>
-          <td>
-            <Moment at={decidedAt} />
-          </td>
-          <td>
-            <bdi>{service}</bdi>
-          </td>
-          <td>{stage}</td>
-          <td>
-            <bdi>{facts.version ?? '–'}</bdi>
-          </td>
-          <td>
-            <span className={outcome === 'allowed' ? 'tag' : 'tag alarming'}>{outcome}</span>
-          </td>
-          <td>{reasons.join('; ')}</td>
-        </tr>
-      ))}
-    </Table>
+    <Section
+      title="Releases"
+      aside={<Choice label="Which releases" value={filter} options={FILTERS} onValue={choose} />}
+    >
+      <LoadState of={failures} />
+      {failures.data !== null && shown.length === 0 && (
+        <Empty>None of these releases failed.</Empty>
+      )}
+      {(failures.data ?? failures.error) !== null && (
+        <ul className="rows releases">
+          {shown.map((release) => (
+            <ReleaseRow
+              key={release.id}
+              release={release}
+              failure={failures.data?.get(release.id)}
+            />
+          ))}
+        </ul>
+      )}
+    </Section>
   );
 }

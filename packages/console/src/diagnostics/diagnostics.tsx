@@ -1,9 +1,9 @@
 /** Diagnostics: the health of the monitoring itself, and its keys. */
 import { useResource } from '../api/resource.ts';
-import { bytes, duration, plural } from '../model/words.ts';
+import { bytes, capitalised, duration, plural } from '../model/words.ts';
 import { Facts, ErrorMessage, Loading, PageHead, Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
-import { Ago, Moment } from '../parts/time.tsx';
+import { Ago } from '../parts/time.tsx';
 import { Backup } from './backup.tsx';
 import { Keys } from './keys.tsx';
 
@@ -27,24 +27,46 @@ export function DiagnosticsPage() {
   );
 }
 
+const CHECKS: Readonly<Record<string, string>> = {
+  lease: 'Scheduling',
+  keyring: 'Regions',
+  watching: 'Alerting',
+};
+
+/** The readiness check counts shards, which an operator knows as a share of the monitors. */
+function describeShare(detail: string): string {
+  const [, own, all] = /(\d+) of (\d+) shards/.exec(detail) ?? [];
+  if (own === undefined) return capitalised(detail);
+  if (own === '0') return 'This coordinator is on standby';
+  const share =
+    own === all ? 'all' : `about ${Math.round((100 * Number(own)) / Number(all))} % of the`;
+  return `This coordinator checks ${share} monitors`;
+}
+
 function SystemStatus() {
   const system = useResource('/v1/system', { everyMs: 10_000 });
-  if (system.data === null) {
+  if (system.data === null || system.error !== null) {
     return (
       <Section title="System status">
         {system.error === null ? <Loading /> : <ErrorMessage error={system.error} />}
       </Section>
     );
   }
-  const { coordinator, health, broker, keyring, stored } = system.data;
+  const { coordinator, health, broker, stored } = system.data;
+  const failing = health.checks.filter(({ ok }) => !ok).length;
   return (
-    <Section title="System status">
-      <ul className="rows">
+    <Section
+      title="System status"
+      aside={failing === 0 ? 'All checks pass' : `${plural(failing, 'check')} failing`}
+    >
+      <ul className="rows health">
         {health.checks.map(({ name, ok, detail }) => (
           <li key={name}>
             <Mark tone={ok ? 'up' : 'down'} label={ok ? 'ok' : 'failing'} size={14} />
-            <b>{name}</b>
-            <span className="grow muted">{detail}</span>
+            <b>{CHECKS[name] ?? capitalised(name)}</b>
+            <span className="grow muted">
+              {name === 'lease' && ok ? describeShare(detail) : capitalised(detail)}
+            </span>
           </li>
         ))}
       </ul>
@@ -52,22 +74,10 @@ function SystemStatus() {
         facts={[
           { name: 'Version', value: `${coordinator.version}, Node ${coordinator.node}` },
           { name: 'Started', value: <Ago at={coordinator.startedAt} /> },
-          { name: 'Lag', value: duration(coordinator.lagMs) },
+          { name: 'Check delay', value: duration(coordinator.lagMs) },
           {
             name: 'Broker',
-            value: broker.rttMs === null ? 'no response' : `latency ${broker.rttMs} ms`,
-          },
-          {
-            name: 'Key ring',
-            value: (
-              <>
-                version {keyring.version}, until <Moment at={keyring.expiresAt} show="day" />
-              </>
-            ),
-          },
-          {
-            name: 'Root',
-            value: `${keyring.root.threshold} of ${plural(keyring.root.keys, 'key')}`,
+            value: broker.rttMs === null ? 'no response' : `answers in ${duration(broker.rttMs)}`,
           },
           stored !== null && {
             name: 'Database',
@@ -75,7 +85,7 @@ function SystemStatus() {
           },
           stored?.backup !== undefined && { name: 'Backup', value: <Backup {...stored.backup} /> },
           stored !== null && {
-            name: 'Outbox',
+            name: 'Notifications',
             value: `${stored.outbox.waiting} queued, ${stored.outbox.givenUp} failed today`,
           },
         ]}

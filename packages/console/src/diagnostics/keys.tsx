@@ -1,5 +1,5 @@
 /** The key ring: each key's role and validity. */
-import type { RingKey } from '@trustmonitor/protocol';
+import { isPush, type RingKey } from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
 import { newestRing, stateOfKey, type KeyState } from './key-ring.ts';
 import { plural, shortDigest } from '../model/words.ts';
@@ -20,15 +20,22 @@ export function Keys() {
   const versions = useResource(RING, { everyMs: 60_000 });
   const ring = newestRing(versions.data ?? []);
   return (
-    <Section title="Keys" aside={ring === null ? undefined : `version ${ring.version} of the ring`}>
+    <Section
+      title="Signing keys"
+      aside={ring === null ? undefined : `Key ring version ${ring.version}`}
+    >
       <LoadState of={versions} />
       {ring !== null && (
         <>
           <p className="muted">
-            {ring.root.threshold} of {plural(ring.root.keys.length, 'root key')} signed it, until{' '}
-            <Moment at={ring.expires} show="day" />.
+            These keys sign your evidence. The list expires on{' '}
+            <Moment at={ring.expires} show="day" />, and renewing it takes{' '}
+            {ring.root.keys.length === 1
+              ? 'the root key'
+              : `${ring.root.threshold} of the ${ring.root.keys.length} root keys`}
+            .
             {ring.delegation !== undefined &&
-              ` The enrolment key can add agents to ${plural(ring.delegation.regions.length, 'region')}.`}
+              ` Agents can join ${plural(ring.delegation.regions.length, 'region')} without a root key.`}
           </p>
           <ul className="rows">
             {ring.keys.map((key) => (
@@ -41,24 +48,40 @@ export function Keys() {
   );
 }
 
+const PURPOSES: Readonly<Record<RingKey['role'], string>> = {
+  root: 'approves the other keys',
+  'coordinator-report': 'signs incidents and reports',
+  log: 'signs the transparency log',
+  'agent-vote': 'signs check results',
+  'agent-witness': 'cosigns the transparency log',
+};
+
+function describeKey(key: RingKey): [holder: string, purpose: string] {
+  const { role, agent, region } = key;
+  if (isPush(key)) return ['Coordinator', 'signs the pings of heartbeats'];
+  if (agent === null) return [role === 'root' ? 'Root key' : 'Coordinator', PURPOSES[role]];
+  return [`Agent ${agent}`, PURPOSES[role] + (role === 'agent-vote' ? ` from ${region}` : '')];
+}
+
 function Key({ ringKey }: { readonly ringKey: RingKey }) {
-  const { kid, role, agent, region, group, validFor } = ringKey;
+  const { kid, validFor } = ringKey;
   const state = stateOfKey(ringKey, useNow());
-  const whose = [agent, region, group].filter((name) => name !== null).join(' · ');
+  const [holder, purpose] = describeKey(ringKey);
   return (
     <li>
       <Mark tone={TONES[state]} label="" size={14} />
       <div className="grow">
-        <b>{role}</b> {whose} {state !== 'in force' && <span className="tag">{state}</span>}
+        <b>{holder}</b> {purpose} {state !== 'in force' && <span className="tag">{state}</span>}
         <p className="muted">
-          <code title={kid}>{shortDigest(kid)}</code> {state} from{' '}
-          <Moment at={validFor.start} show="day" />
+          From <Moment at={validFor.start} show="day" />
           {validFor.end !== null && (
             <>
               {' '}
               to <Moment at={validFor.end} show="day" />
             </>
           )}
+          {' · '}
+          <code title={kid}>{shortDigest(kid)}</code>
         </p>
       </div>
     </li>

@@ -10,13 +10,16 @@ interface VerdictProps {
   readonly verified: Verified;
   /** The change made by the tamper test. */
   readonly forgery: Tampered | null;
+  /** What the file says. */
+  readonly answer: ReactNode;
   /** Where the reader names a key. */
   readonly children: ReactNode;
 }
 
-const TONES = { pass: 'good', warn: 'caution', fail: 'bad' } as const;
+/** A key that the reader has yet to compare is a step to take, and no fault of the proof. */
+const TONES = { pass: 'good', warn: 'open', fail: 'bad' } as const;
 
-export function Verdict({ verified, forgery, children }: VerdictProps) {
+export function Verdict({ verified, forgery, answer, children }: VerdictProps) {
   const { passed, integrity, key, checks, asOf, digest } = verified;
   const failed = checks.find(({ state }) => state === 'fail');
   return (
@@ -38,6 +41,7 @@ export function Verdict({ verified, forgery, children }: VerdictProps) {
           </p>
         )}
       </Banner>
+      {answer}
       {key !== null && forgery === null && (
         <Banner {...key}>
           {key.state !== 'other' && (
@@ -57,7 +61,7 @@ export function Verdict({ verified, forgery, children }: VerdictProps) {
 function Banner({ mark, title, text, children }: Assessment & { readonly children: ReactNode }) {
   return (
     <div className={`banner ${TONES[mark]}`}>
-      <CheckMark state={mark === 'warn' ? 'skip' : mark} size={22} />
+      <CheckMark state={mark === 'warn' ? 'not-made' : mark} size={22} />
       <div>
         <h2 aria-live="polite">{title}</h2>
         <p>{text}</p>

@@ -110,10 +110,13 @@ function Verification({ id, text }: VerificationProps) {
           </>
         ) : (
           <>
-            {outcome.answer?.outages.map((outage) => (
-              <Answer key={outage.incident} outage={outage} verifier={verifier} />
-            ))}
-            <Verdict verified={outcome} forgery={forgery}>
+            <Verdict
+              verified={outcome}
+              forgery={forgery}
+              answer={outcome.answer?.outages.map((outage) => (
+                <Answer key={outage.incident} outage={outage} verifier={verifier} />
+              ))}
+            >
               {choice}
             </Verdict>
             <Details verified={outcome} />

@@ -1,10 +1,16 @@
 /** Incidents, newest first. */
 import { route } from '@trustmonitor/client';
 import { outageStart, type IncidentResource } from '@trustmonitor/protocol';
+import type { ReactNode } from 'react';
+import { acknowledge } from '../api/actions.ts';
+import { reloadAll } from '../api/resource.ts';
 import { shortReason } from '../model/reason.ts';
 import { regionShare } from '../model/words.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { Choice, Empty, LoadState, PageHead } from '../parts/basics.tsx';
+import { ActionButton } from '../parts/act.tsx';
+import { Icon } from '../parts/icon.tsx';
+import { useSettled } from '../parts/settled.ts';
 import { Mark } from '../parts/mark.tsx';
 import { useNameOf } from '../parts/person.tsx';
 import { Moment } from '../parts/time.tsx';
@@ -13,7 +19,7 @@ import { DeclareButton, DeclaredList } from '../status-pages/declared-list.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { MonitorLink } from '../parts/monitor-link.tsx';
 import { FiringAlerts } from '../warnings/firing.tsx';
-import { groupOf, nameGroup } from '../model/incident-group.ts';
+import { groupOf, labelAcknowledge, nameGroup, needsAnswer } from '../model/incident-group.ts';
 import { useMay } from '../session.tsx';
 import { MergeForm } from './merge.tsx';
 import { Lasted, toneOf } from './outage.tsx';
@@ -27,17 +33,20 @@ export function IncidentsPage() {
   const asked = query.get('state');
   const shown: Shown = asked === 'open' || asked === 'resolved' ? asked : 'all';
   const monitor = query.get('monitor');
+  const typed = query.get('q') ?? '';
+  const text = useSettled(typed).trim();
   const filter = {
+    q: text || undefined,
     state: shown === 'all' ? undefined : shown,
     monitor: monitor ?? undefined,
-    grouped: monitor === null,
+    // A search names the monitors that it found, and not their groups.
+    grouped: monitor === null && text === '',
   };
   const incidents = useList(route('/v1/incidents', filter), PAGE_SIZE, {
     on: ({ type }) => type.startsWith('incident.'),
     everyMs: 30_000,
   });
-  const mayMerge =
-    useMay('incidents:write') && monitor === null && (incidents.data?.length ?? 0) > 1;
+  const mayMerge = useMay('incidents:write') && filter.grouped && (incidents.data?.length ?? 0) > 1;
   const merging = mayMerge ? query.get('merge') : null;
   return (
     <>
@@ -56,16 +65,6 @@ export function IncidentsPage() {
         }
         actions={
           <>
-            <Choice
-              label="Which incidents"
-              value={shown}
-              options={[
-                ['all', 'All'],
-                ['open', 'Open'],
-                ['resolved', 'Resolved'],
-              ]}
-              onValue={(chosen) => setQuery({ state: chosen === 'all' ? null : chosen })}
-            />
             {mayMerge && merging === null && (
               <button type="button" onClick={() => setQuery({ merge: 'any' })}>
                 Merge incidents
@@ -75,12 +74,13 @@ export function IncidentsPage() {
           </>
         }
       />
-      {monitor === null && shown !== 'resolved' && <FiringAlerts />}
-      {monitor === null && <DeclaredList state={filter.state} />}
+      <Filters typed={typed} shown={shown} />
+      {filter.grouped && shown !== 'resolved' && <FiringAlerts />}
+      {monitor === null && <DeclaredList state={filter.state} text={text} />}
       <LoadState of={incidents} />
       {incidents.data !== null &&
         (merging === null ? (
-          <IncidentList incidents={incidents.data} isGrouped={filter.grouped} />
+          <IncidentList incidents={incidents.data} isGrouped={filter.grouped} text={text} />
         ) : (
           <MergeForm incidents={incidents.data} group={merging} />
         ))}
@@ -89,21 +89,73 @@ export function IncidentsPage() {
   );
 }
 
+function Filters({ typed, shown }: { readonly typed: string; readonly shown: Shown }) {
+  return (
+    <div className="filters" role="search">
+      <label className="search">
+        <Icon name="search" />
+        <span className="spoken">Search incidents</span>
+        <input
+          type="search"
+          placeholder="Search"
+          title="Name, address or reason"
+          maxLength={200}
+          value={typed}
+          onChange={({ target }) => setQuery({ q: target.value })}
+        />
+      </label>
+      <Choice
+        label="Which incidents"
+        value={shown}
+        options={[
+          ['all', 'All'],
+          ['open', 'Open'],
+          ['resolved', 'Resolved'],
+        ]}
+        onValue={(chosen) => setQuery({ state: chosen === 'all' ? null : chosen })}
+      />
+    </div>
+  );
+}
+
+function Acknowledge({ incident }: { readonly incident: IncidentResource }) {
+  if (!useMay('incidents:write') || !needsAnswer(incident)) return null;
+  return (
+    <ActionButton className="primary" work={() => acknowledge(incident).then(reloadAll)}>
+      {labelAcknowledge(incident)}
+    </ActionButton>
+  );
+}
+
 interface ListProps {
+  /** What was searched for. */
+  readonly text?: string;
   readonly incidents: readonly IncidentResource[];
   /** Each stands for its group. */
   readonly isGrouped?: boolean;
   readonly hasProofLinks?: boolean;
 }
 
-export function IncidentList({ incidents, isGrouped = false, hasProofLinks = false }: ListProps) {
+export function IncidentList({
+  incidents,
+  isGrouped = false,
+  hasProofLinks = false,
+  text = '',
+}: ListProps) {
   const nameOf = useNameOf();
-  if (incidents.length === 0) return <Empty>No incidents</Empty>;
+  const answered = ({ acknowledged }: IncidentResource) =>
+    acknowledged && (
+      <>
+        {' '}
+        · Acknowledged by <bdi>{nameOf(acknowledged.by)}</bdi>
+      </>
+    );
+  if (incidents.length === 0) return <Empty>No incidents{text !== '' && ` match “${text}”`}</Empty>;
   return (
     <ul className="rows">
       {incidents.map((incident) =>
         isGrouped && groupOf(incident) !== null ? (
-          <GroupRow key={incident.id} incident={incident} />
+          <GroupRow key={incident.id} incident={incident} answered={answered(incident)} />
         ) : (
           <li key={incident.id} className="incident-row">
             <Mark tone={toneOf(incident)} label={incident.state} />
@@ -115,12 +167,7 @@ export function IncidentList({ incidents, isGrouped = false, hasProofLinks = fal
               <p className="muted">
                 <Moment at={outageStart(incident)} /> ·{' '}
                 {regionShare(incident.regionsDown.length, incident.regions.length)}
-                {incident.acknowledged !== null && (
-                  <>
-                    {' '}
-                    · Acknowledged by <bdi>{nameOf(incident.acknowledged.by)}</bdi>
-                  </>
-                )}
+                {answered(incident)}
               </p>
             </div>
             <span className={`lasting ${incident.planned === true ? '' : incident.state}`}>
@@ -129,10 +176,12 @@ export function IncidentList({ incidents, isGrouped = false, hasProofLinks = fal
                 : incident.state === 'open' && 'open for '}
               <Lasted incident={incident} />
             </span>
-            {hasProofLinks && (
+            {hasProofLinks ? (
               <Link to={paths.evidence(incident.id)} className="button">
                 View proof
               </Link>
+            ) : (
+              <Acknowledge incident={incident} />
             )}
           </li>
         ),
@@ -141,7 +190,13 @@ export function IncidentList({ incidents, isGrouped = false, hasProofLinks = fal
   );
 }
 
-function GroupRow({ incident }: { readonly incident: IncidentResource }) {
+function GroupRow({
+  incident,
+  answered,
+}: {
+  readonly incident: IncidentResource;
+  readonly answered: ReactNode;
+}) {
   const { size = 1, open = 0 } = incident.group ?? {};
   const state = open > 0 ? 'open' : 'resolved';
   return (
@@ -154,11 +209,13 @@ function GroupRow({ incident }: { readonly incident: IncidentResource }) {
         <span className="reason">{shortReason(incident.reason)}</span>
         <p className="muted">
           <Moment at={outageStart(incident)} />
+          {answered}
         </p>
       </div>
       <span className={`lasting ${state}`}>
         {open > 0 ? `${open} of ${size} open` : `all ${size} resolved`}
       </span>
+      <Acknowledge incident={incident} />
     </li>
   );
 }

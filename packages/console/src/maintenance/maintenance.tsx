@@ -8,6 +8,8 @@ import { namesOf } from '../model/selector.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { Empty, LoadState, Loading, PageHead, Section } from '../parts/basics.tsx';
 import { In, Moment } from '../parts/time.tsx';
+import { Link, setQuery, useQuery } from '../navigation.tsx';
+import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { History } from '../changes/history.tsx';
@@ -15,6 +17,7 @@ import { useMonitorNames } from '../api/overview.ts';
 
 const forms = () => import('./new-quiet-time.tsx');
 const NewMaintenance = lazyPart(async () => (await forms()).NewMaintenance, <Loading />);
+const EditMaintenance = lazyPart(async () => (await forms()).EditMaintenance, <Loading />);
 const NewSilence = lazyPart(async () => (await forms()).NewSilence, <Loading />);
 
 export function MaintenancePage() {
@@ -37,24 +40,37 @@ interface Named {
   readonly nameOf: (monitor: string) => string;
 }
 
+const STATES = ['running', 'planned', 'over'];
+const byStart = (a: MaintenanceResource, b: MaintenanceResource): number =>
+  STATES.indexOf(a.state) - STATES.indexOf(b.state) ||
+  (a.nextAt ?? '').localeCompare(b.nextAt ?? '');
+
 function Windows({ nameOf }: Named) {
   const mayWrite = useMay('maintenance:write');
   const windows = useAll('/v1/maintenance', 500, { everyMs: 15_000 });
   const { data, reload } = windows;
+  const edited = useQuery().get('edit');
+  const close = (): void => {
+    setQuery({ edit: null });
+    reload();
+  };
   return (
     <div>
+      {mayWrite && edited !== null && <EditMaintenance key={edited} id={edited} onClose={close} />}
       <Section title="Maintenance">
         <LoadState of={windows} />
         {data?.length === 0 && <Empty>No maintenance scheduled</Empty>}
         {data !== null && data.length > 0 && (
           <ul className="rows">
-            {data.map((one) => (
+            {data.toSorted(byStart).map((one) => (
               <WindowRow key={one.id} {...one} nameOf={nameOf} reload={reload} />
             ))}
           </ul>
         )}
       </Section>
-      {mayWrite && <NewMaintenance onCreated={reload} taken={data?.map(({ id }) => id) ?? []} />}
+      {mayWrite && edited === null && (
+        <NewMaintenance onCreated={reload} taken={data?.map(({ id }) => id) ?? []} />
+      )}
     </div>
   );
 }
@@ -65,7 +81,8 @@ function WindowRow({
   ...window
 }: MaintenanceResource & Named & { readonly reload: () => void }) {
   const mayWrite = useMay('maintenance:write');
-  const { id, state, reason, selector, schedule, uptime } = window;
+  const { id, state, reason, selector, schedule, uptime, owner } = window;
+  const isChangeable = mayWrite && (state === 'planned' || schedule.type === 'cron');
   return (
     <li>
       <div className="grow">
@@ -78,25 +95,35 @@ function WindowRow({
           <When {...window} /> · {namesOf(selector, nameOf)} · uptime{' '}
           {uptime === 'excluded' ? 'excluded' : 'included'}
         </p>
+        {isChangeable && owner !== null && (
+          <p className="muted">It was applied by “{owner}”: the next apply undoes an edit here.</p>
+        )}
       </div>
-      {mayWrite && state === 'running' && (
-        <ActionButton
-          confirm="End it now?"
-          work={() =>
-            write('POST', route('/v1/maintenance/{id}/end', { id }), undefined).then(reload)
-          }
-        >
-          End
-        </ActionButton>
-      )}
-      {mayWrite && state === 'planned' && (
-        <ActionButton
-          confirm="Cancel this maintenance?"
-          work={() => remove(route('/v1/maintenance/{id}', { id })).then(reload)}
-        >
-          Cancel maintenance
-        </ActionButton>
-      )}
+      <div className="actions">
+        {isChangeable && (
+          <Link to={`${paths.maintenance}?edit=${id}`} className="button">
+            Edit
+          </Link>
+        )}
+        {mayWrite && state === 'running' && (
+          <ActionButton
+            confirm="End it now?"
+            work={() =>
+              write('POST', route('/v1/maintenance/{id}/end', { id }), undefined).then(reload)
+            }
+          >
+            End
+          </ActionButton>
+        )}
+        {mayWrite && state === 'planned' && (
+          <ActionButton
+            confirm="Cancel this maintenance?"
+            work={() => remove(route('/v1/maintenance/{id}', { id })).then(reload)}
+          >
+            Cancel maintenance
+          </ActionButton>
+        )}
+      </div>
       <History
         path={route('/v1/maintenance/{id}', { id })}
         mayRestore={mayWrite && state !== 'over'}

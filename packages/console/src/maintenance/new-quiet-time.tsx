@@ -1,11 +1,14 @@
 /** Forms for maintenance windows and silences. */
-import { isEverything } from '@trustmonitor/protocol';
-import { write } from '../api/client.ts';
-import { noWindow, windowOf, type WindowText } from './quiet-time.ts';
+import { route } from '@trustmonitor/client';
+import { isEverything, type MaintenanceWindow } from '@trustmonitor/protocol';
+import { getVersioned, putVersioned, write } from '../api/client.ts';
+import { useRead } from '../api/resource.ts';
+import { OWN_ZONE } from '../recipients/times.ts';
+import { changeWindow, noWindow, readWindow, windowOf, type WindowText } from './quiet-time.ts';
 import { toggled } from '../model/sets.ts';
-import { Section } from '../parts/basics.tsx';
+import { LoadState, Section } from '../parts/basics.tsx';
 import { Checkbox, Field, Select } from '../parts/field.tsx';
-import { ActionForm, Submit, type Bind } from '../parts/form.tsx';
+import { ActionForm, Cancel, Submit, type Bind } from '../parts/form.tsx';
 import { useUnsaved } from '../parts/unsaved.tsx';
 import { MONTH_DAYS, WEEKDAYS, cronDay } from './recurrence.ts';
 import { showToast } from '../model/toast.ts';
@@ -34,8 +37,7 @@ export function NewMaintenance({
   onCreated,
   taken,
 }: FormProps & { readonly taken: readonly string[] }) {
-  const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
-  const { values, field, reset, notice } = useUnsaved('maintenance', noWindow(timeZone));
+  const { values, field, reset, notice } = useUnsaved('maintenance', noWindow(OWN_ZONE));
   const submit = async (): Promise<void> => {
     await write('POST', '/v1/maintenance', windowOf(values, taken));
     onCreated();
@@ -45,22 +47,7 @@ export function NewMaintenance({
     <Section title="Schedule maintenance" aside="published immediately; locked once started">
       <ActionForm className="form-grid" work={submit} hasErrorBelow>
         {notice}
-        <Field
-          label="Public description"
-          {...field('reason')}
-          required
-          placeholder="Database upgrade"
-          hint="Shown on status pages."
-        />
-        <SelectorPicker {...field('selector')} isShort />
-        <Select label="Repeats" {...field('schedule')} options={SCHEDULES} />
-        {values.schedule === 'once' ? <Once field={field} /> : <Recurring field={field} />}
-        <Folded
-          title="Effect on uptime"
-          note={values.uptime === 'excluded' ? 'excluded' : 'included'}
-        >
-          <Select label="Uptime during maintenance" {...field('uptime')} options={EFFECTS} />
-        </Folded>
+        <WindowFields field={field} />
         <div className="actions">
           <Submit>Schedule maintenance</Submit>
         </div>
@@ -69,8 +56,85 @@ export function NewMaintenance({
   );
 }
 
+interface EditProps {
+  readonly id: string;
+  readonly onClose: () => void;
+}
+
+/** Does not overwrite concurrent changes. */
+export function EditMaintenance({ id, onClose }: EditProps) {
+  const path = route('/v1/maintenance/{id}', { id });
+  const read = useRead(`edit ${path}`, (signal) => getVersioned(path, signal), { isCached: false });
+  const { data } = read;
+  return (
+    <Section
+      title="Edit maintenance"
+      aside={data?.value.state === 'running' && 'The running occurrence stays as announced.'}
+    >
+      <LoadState of={read} />
+      {data !== null && <EditForm id={id} stored={data.value} etag={data.etag} onClose={onClose} />}
+    </Section>
+  );
+}
+
+function EditForm({
+  id,
+  stored,
+  etag,
+  onClose,
+}: EditProps & { readonly stored: MaintenanceWindow; readonly etag: string }) {
+  const form = useUnsaved(`maintenance ${id}`, readWindow(stored, OWN_ZONE), { version: etag });
+  const close = (): void => {
+    form.reset();
+    onClose();
+  };
+  const submit = async (): Promise<void> => {
+    form.requireCurrent();
+    await putVersioned(
+      route('/v1/maintenance/{id}', { id }),
+      changeWindow(stored, form.values),
+      etag,
+    );
+    showToast('Maintenance saved.');
+    close();
+  };
+  return (
+    <ActionForm className="form-grid" work={submit} hasErrorBelow>
+      {form.notice}
+      <WindowFields key={form.resets} field={form.field} />
+      <div className="actions">
+        <Submit>Save changes</Submit>
+        <Cancel onClick={close} />
+      </div>
+    </ActionForm>
+  );
+}
+
 interface FieldsProps {
   readonly field: Bind<WindowText>;
+}
+
+function WindowFields({ field }: FieldsProps) {
+  return (
+    <>
+      <Field
+        label="Public description"
+        {...field('reason')}
+        required
+        placeholder="Database upgrade"
+        hint="Shown on status pages."
+      />
+      <SelectorPicker {...field('selector')} isShort />
+      <Select label="Repeats" {...field('schedule')} options={SCHEDULES} />
+      {field('schedule').value === 'once' ? <Once field={field} /> : <Recurring field={field} />}
+      <Folded
+        title="Effect on uptime"
+        note={field('uptime').value === 'excluded' ? 'excluded' : 'included'}
+      >
+        <Select label="Uptime during maintenance" {...field('uptime')} options={EFFECTS} />
+      </Folded>
+    </>
+  );
 }
 
 function Once({ field }: FieldsProps) {

@@ -1,7 +1,14 @@
 /** Form values for a maintenance window. */
-import type { MaintenanceInput, MaintenanceResource, Selector } from '@trustmonitor/protocol';
+import {
+  formatDuration,
+  type MaintenanceInput,
+  type MaintenanceResource,
+  type MaintenanceWindow,
+  type Selector,
+} from '@trustmonitor/protocol';
 import { duration } from '../model/words.ts';
-import { cronOf, describeCron, type Recurrence } from './recurrence.ts';
+import { cronOf, describeCron, readCron, type Recurrence } from './recurrence.ts';
+import { inputTime } from '../recipients/times.ts';
 import { freeIdOf } from '../model/new-id.ts';
 
 export interface WindowText extends Omit<Recurrence, 'schedule'> {
@@ -39,6 +46,30 @@ export function windowOf(text: WindowText, taken: readonly string[] = []): Maint
   return { id: freeIdOf(reason, taken), selector, ...whenOf(text), reason, uptime };
 }
 
+export function readWindow(
+  { selector, reason, uptime, schedule }: MaintenanceWindow,
+  ownZone: string,
+): WindowText {
+  const text = { ...noWindow(ownZone), selector, reason, uptime };
+  if (schedule.type === 'once')
+    return { ...text, from: localOf(schedule.from), until: localOf(schedule.until) };
+  const { cron, timezone, durationMs, endTime } = schedule;
+  const usual = readCron(cron) ?? { schedule: 'cron' as const };
+  return { ...text, ...usual, cron, timezone, duration: endTime ?? formatDuration(durationMs) };
+}
+
+/** An untouched time stays as it is stored: its input has no seconds, and is ambiguous when the clocks go back. */
+export function changeWindow(
+  { id, schedule }: MaintenanceWindow,
+  text: WindowText,
+): MaintenanceInput {
+  const window = { ...windowOf(text), id };
+  if (schedule.type !== 'once' || text.schedule !== 'once') return window;
+  for (const end of ['from', 'until'] as const)
+    if (text[end] === localOf(schedule[end])) window[end] = schedule[end];
+  return window;
+}
+
 function whenOf({ schedule, ...text }: WindowText) {
   if (schedule === 'once') return { from: instantOf(text.from), until: instantOf(text.until) };
   return {
@@ -51,6 +82,7 @@ function whenOf({ schedule, ...text }: WindowText) {
 const readEnd = (text: string) =>
   /^\d\d?:\d\d$/.test(text) ? { endTime: text.padStart(5, '0') } : { duration: text };
 
+const localOf = (instant: string): string => inputTime(Date.parse(instant));
 const instantOf = (local: string): string => new Date(local).toISOString();
 
 /** Describes the recurrence; empty for a one-off window. */

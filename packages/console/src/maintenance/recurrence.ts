@@ -51,18 +51,27 @@ export function cronOf({ schedule, time, weekdays, monthDay }: Recurrence): stri
   return `${minute} ${hour} ${days[schedule]}`;
 }
 
-/** In words; any other expression is returned as it is. */
-export function describeCron(cron: string): string {
+/** The inverse of `cronOf`; null for any other expression. */
+export function readCron(
+  cron: string,
+): (Pick<Recurrence, 'schedule' | 'time'> & Partial<Recurrence>) | null {
   const [, minute = '', hour = '', days = ''] = /^(\d\d?) (\d\d?) (.+)$/.exec(cron) ?? [];
-  const which = describeDays(days);
-  return which === null ? cron : `${which} at ${hour.padStart(2, '0')}:${minute.padStart(2, '0')}`;
+  const time = `${hour.padStart(2, '0')}:${minute.padStart(2, '0')}`;
+  if (days === '* * *') return { schedule: 'daily', time };
+  if (MONTH_DAYS.some(([fields]) => fields === days))
+    return { schedule: 'monthly', time, monthDay: days };
+  const weekdays = /^\* \* ([0-6](?:,[0-6])*)$/.exec(days)?.[1]?.split(',');
+  return weekdays === undefined ? null : { schedule: 'weekly', time, weekdays };
 }
 
-function describeDays(days: string): string | null {
-  if (days === '* * *') return 'Every day';
-  const monthly = MONTH_DAYS.find(([fields]) => fields === days);
-  if (monthly !== undefined) return `Every month on ${monthly[1]}`;
-  const numbers = /^\* \* ([0-6](?:,[0-6])*)$/.exec(days)?.[1]?.split(',');
-  if (numbers === undefined) return null;
-  return `Every ${WEEKDAYS.filter((_, i) => numbers.includes(cronDay(i))).join(', ')}`;
+/** In words; any other expression is returned as it is. */
+export function describeCron(cron: string): string {
+  const usual = readCron(cron);
+  if (usual === null) return cron;
+  const days = {
+    daily: 'day',
+    weekly: WEEKDAYS.filter((_, i) => usual.weekdays?.includes(cronDay(i))).join(', '),
+    monthly: `month on ${MONTH_DAYS.find(([fields]) => fields === usual.monthDay)?.[1]}`,
+  };
+  return `Every ${days[usual.schedule]} at ${usual.time}`;
 }

@@ -101,7 +101,7 @@ export function WhoIsPaged({
     >
       <p>
         <Link to={paths.onCall}>Escalations</Link> ·{' '}
-        <Link to={paths.notifications}>Add a channel</Link>
+        <Link to={paths.newChannel}>Add a channel</Link>
       </p>
     </PagedBox>
   );

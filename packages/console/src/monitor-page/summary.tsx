@@ -11,13 +11,13 @@ import {
   type Uptime,
   latencyUsOf,
 } from '@trustmonitor/protocol';
-import type { ReactNode } from 'react';
 import { useUptime, type ShownBars } from '../api/history.ts';
 import type { Cell, RangeName } from '../model/bars.ts';
 import { lowCoverage } from '../model/coverage.ts';
 import { useNow } from '../model/now.ts';
 import { SHORT_TIME, clockOf, lasted, latency, percent, plural } from '../model/words.ts';
 import { RangeChoice } from '../overview/filter-bar.tsx';
+import { Figure } from '../parts/figure.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { RegionFigures, regionsDiffer } from './regions.tsx';
 import { TimeAxis, TimeBars } from './time-bars.tsx';
@@ -103,22 +103,6 @@ function cellsOf(checks: readonly RoundDetail[], { monitor, incidents }: PastPro
     words: verdict,
   }));
   return [...made, ...coming];
-}
-
-interface FigureProps {
-  readonly name: string;
-  readonly value: ReactNode;
-  readonly children: ReactNode;
-}
-
-function Figure({ name, value, children }: FigureProps) {
-  return (
-    <div>
-      <dt>{name}</dt>
-      <dd>{value}</dd>
-      <dd className="basis">{children}</dd>
-    </div>
-  );
 }
 
 function UptimeFigure({

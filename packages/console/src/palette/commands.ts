@@ -69,6 +69,7 @@ const PAGES: readonly Command[] = [
   { words: 'SLOs', to: paths.slos, icon: 'slo', also: 'error budget' },
   { words: 'Reports', to: paths.reports, icon: 'report', also: 'uptime sla' },
   { words: 'Proofs', to: paths.proofs, icon: 'seal', also: 'evidence verify' },
+  { words: 'Traffic', to: paths.traffic, icon: 'pulse', also: 'requests golden signals' },
   { words: 'Deployments and gate', to: paths.deployments, icon: 'play' },
   { words: 'Status pages', to: paths.statusPages, icon: 'screen' },
   { words: 'Wall view', to: paths.wall, icon: 'screen' },
@@ -110,7 +111,7 @@ const TASKS: readonly Command[] = [
   task('Run a check', paths.check, 'check', 'checks:run', 'test'),
   task('Schedule maintenance', paths.maintenance, 'maintenance', 'maintenance:write'),
   task('Import monitors', paths.import, 'download', 'monitors:write', 'uptime kuma'),
-  task('Add channel', paths.notifications, 'bell', 'channels:write', 'slack email smtp webhook'),
+  task('Add channel', paths.newChannel, 'bell', 'channels:write', 'slack email smtp webhook'),
   task('Add rotation', paths.onCall, 'phone', 'channels:write', 'on call rota schedule'),
   task('Add override', paths.onCall, 'phone', 'incidents:write', 'on call swap shift cover'),
   {
@@ -118,7 +119,7 @@ const TASKS: readonly Command[] = [
     button: 'Add region',
   },
   task('Create status page', paths.newStatusPage, 'screen', 'pages:write'),
-  task('Create SLO', paths.slos, 'slo', 'monitors:write'),
+  task('Create SLO', paths.newSlo, 'slo', 'monitors:write'),
   {
     ...task('Create API token', paths.settings, 'settings', 'tokens:write'),
     button: 'Create token',

@@ -30,7 +30,7 @@ export function EmailForm({ value, onValue, work, children }: Props) {
   if (channel === undefined) {
     return (
       <p>
-        Email is not set up. First <Link to={paths.notifications}>add an email channel</Link>, or
+        Email is not set up. First <Link to={paths.newChannel}>add an email channel</Link>, or
         download the PDF and send it yourself.
       </p>
     );

@@ -18,9 +18,9 @@ import { useMay } from '../session.tsx';
 import { EmailNow } from './email-now.tsx';
 import { SharedLinks } from './links.tsx';
 import { monthOf, monthsSince, wallTimeOf, type Period } from './months.ts';
-import { GroupPreview, MonitorPreview } from './preview.tsx';
+import { Preview } from './preview.tsx';
 import { download, presentationOf, readSla, whenWitnessed, type Subject } from './requests.ts';
-import { NoSender, SenderSelect } from './sender.tsx';
+import { SenderSelect } from './sender.tsx';
 import { SlaSections } from './sla.tsx';
 import { showToast } from '../model/toast.ts';
 
@@ -159,19 +159,20 @@ function Reports(props: Props) {
           onSigned={onSigned}
           onOpen={(one) => setOpened({ path, panel: one })}
         />
-        {data?.senders?.length === 0 && <NoSender />}
       </div>
       {panel === 'email' && data !== null && (
         <EmailNow {...sharing} list={data} monthly={monthly.data} />
       )}
       {panel === 'link' && data !== null && <ShareReports {...sharing} list={data} />}
       <LoadState of={chosen.data === null ? chosen : reports} />
-      {data !== null &&
-        ('group' in subject ? (
-          <GroupPreview group={subject.group} month={month} list={data} zone={zone} />
-        ) : (
-          <MonitorPreview list={data} zone={zone} />
-        ))}
+      {data !== null && (
+        <Preview
+          key={JSON.stringify(monthly.data?.sla?.spec.credits)}
+          subject={subject}
+          list={data}
+          zone={zone}
+        />
+      )}
       <SharedLinks links={links} />
       {monitor !== undefined && <LoadState of={monthly} />}
       {monitor !== undefined && monthly.data !== null && (

@@ -25,6 +25,7 @@ const SECTIONS: readonly Section[] = [
       [paths.overview, 'Overview'],
       [paths.check, 'Run a check'],
       [paths.deployments, 'Deployments'],
+      [paths.traffic, 'Traffic'],
     ],
     details: ['monitor', 'new-monitor', 'editor', 'import'],
   },

@@ -5,15 +5,17 @@ import { remove } from '../api/client.ts';
 import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Loading, Section } from '../parts/basics.tsx';
+import { Folded } from '../parts/fold.tsx';
+import { Cancel } from '../parts/form.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { paths } from '../routes.ts';
 
 const SloForm = lazyPart(async () => (await import('./fields.tsx')).SloForm, <Loading />);
 
-export function NewSlo({ onCreated }: { readonly onCreated: () => void }) {
+export function NewSlo({ onClose }: { readonly onClose: () => void }) {
   return (
-    <Section title="New SLO" aside="for several monitors. For one, set it on the monitor.">
-      <SloForm slo={null} onSaved={onCreated} />
+    <Section title="New SLO" aside={<Cancel onClick={onClose} />}>
+      <SloForm slo={null} onSaved={onClose} />
     </Section>
   );
 }
@@ -39,7 +41,7 @@ export function ChangeSlo({ slo, reload }: Props) {
   }
   return (
     <Section
-      title="Edit SLO"
+      title="Settings"
       aside={
         <ActionButton
           className="danger"
@@ -53,7 +55,9 @@ export function ChangeSlo({ slo, reload }: Props) {
         </ActionButton>
       }
     >
-      <SloForm key={id} slo={slo} onSaved={reload} />
+      <Folded title="Edit SLO">
+        <SloForm key={id} slo={slo} onSaved={reload} />
+      </Folded>
     </Section>
   );
 }

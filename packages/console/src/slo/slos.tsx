@@ -1,10 +1,10 @@
 /** SLOs and their remaining error budgets. */
 import { route } from '@trustmonitor/client';
-import type { SliStatus, SloBudgetHistory, SloDetail } from '@trustmonitor/protocol';
+import type { SliStatus, SloDetail } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useAll, useResource } from '../api/resource.ts';
 import { capitalised, duration, percent, plural } from '../model/words.ts';
-import { Link } from '../navigation.tsx';
+import { Link, setQuery, useQuery } from '../navigation.tsx';
 import {
   Empty,
   ErrorMessage,
@@ -22,40 +22,62 @@ import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { WarningLine, useOpenWarnings } from '../warnings/list.tsx';
 import { budgetSeries, rateWords } from './budget-series.ts';
-import { Budget } from './monitor-slo.tsx';
+import { Budget, SloList } from './budget.tsx';
 import { ChangeSlo, NewSlo } from './form.tsx';
 import { History } from '../changes/history.tsx';
 import { MonitorLink } from '../parts/monitor-link.tsx';
 import { useMonitorNames } from '../api/overview.ts';
 import { shortReason } from '../model/reason.ts';
 
+const isBurning = ({ alert }: SliStatus): boolean => alert.state === 'burning';
+
+/** Those whose alert fires come first, and then those with the least budget. */
+const byUrgency = (a: SliStatus, b: SliStatus): number =>
+  Number(isBurning(b)) - Number(isBurning(a)) || a.budget.leftRatio - b.budget.leftRatio;
+
 export function SlosPage() {
   const mayWrite = useMay('monitors:write');
+  const isCreating = useQuery().has('new') && mayWrite;
   const slos = useAll('/v1/slos', 1_000, { everyMs: 30_000 });
+  const ranked = (slos.data ?? [])
+    .flatMap((slo) => slo.indicators.map((indicator) => ({ slo, indicator })))
+    .toSorted((a, b) => byUrgency(a.indicator, b.indicator));
+  const worst = ranked.find(({ indicator }) => indicator.ratio !== null);
+  const close = (): void => {
+    setQuery({ new: null });
+    slos.reload();
+  };
   return (
     <>
-      <PageHead title="SLOs" lead="Uptime and latency targets, and remaining error budget." />
+      <PageHead
+        title="SLOs"
+        lead="A burn rate of 1× spends the error budget in exactly one window."
+        actions={
+          mayWrite &&
+          !isCreating && (
+            <Link to={paths.newSlo} className="button primary">
+              Add SLO
+            </Link>
+          )
+        }
+      />
+      {isCreating && <NewSlo onClose={close} />}
       <LoadState of={slos} />
-      {slos.data?.length === 0 && <Empty>No SLOs yet. Create one below.</Empty>}
-      <ul className="region-cards wide">
-        {slos.data?.map((slo) => (
-          <li key={slo.id} className="card">
-            <h2>
-              <Link to={paths.slo(slo.id)}>
-                <bdi>{slo.name}</bdi>
-              </Link>
-            </h2>
-            <p className="muted">
-              {plural(slo.monitors, 'monitor')} · over {duration(slo.level.windowMs)}
-              {slo.level.regions && ` · from ${slo.level.regions.join(', ')}`}
-            </p>
-            {slo.indicators.map((indicator) => (
-              <Budget key={indicator.sli} indicator={indicator} />
-            ))}
-          </li>
-        ))}
-      </ul>
-      {mayWrite && <NewSlo onCreated={slos.reload} />}
+      {slos.data?.length === 0 && !isCreating && (
+        <Empty>
+          No SLOs yet. A target of 99.9 % over 30 days gives you a budget of 43 minutes of downtime.
+        </Empty>
+      )}
+      {ranked.length > 0 && (
+        <Section title="Error budgets" aside="most urgent first">
+          <SloList slos={[...new Set(ranked.map(({ slo }) => slo))]} />
+        </Section>
+      )}
+      {worst !== undefined && (
+        <Section title={`Budget of ${worst.slo.name}`} aside={worst.indicator.sli}>
+          <BudgetChart slo={worst.slo} sli={worst.indicator.sli} />
+        </Section>
+      )}
     </>
   );
 }
@@ -63,7 +85,6 @@ export function SlosPage() {
 export function SloPage({ id }: { readonly id: string }) {
   const mayWrite = useMay('monitors:write');
   const slo = useResource(route('/v1/slos/{id}', { id }), { everyMs: 30_000 });
-  const past = useResource(route('/v1/slos/{id}/budget', { id }), { everyMs: 30_000 });
   const burns = useOpenWarnings({ slo: id });
   if (slo.data === null) return <PageState of={slo} />;
   const { name, monitor, indicators, spending, level } = slo.data;
@@ -90,11 +111,8 @@ export function SloPage({ id }: { readonly id: string }) {
       )}
       {indicators.map((indicator) => (
         <Section key={indicator.sli} title={`${capitalised(indicator.sli)} error budget`}>
-          <Budget indicator={indicator} />
-          <LoadState of={past} />
-          {past.data !== null && indicator.ratio !== null && (
-            <BudgetChart name={name} past={past.data} sli={indicator.sli} />
-          )}
+          <Budget indicator={indicator} windowMs={level.windowMs} />
+          {indicator.ratio !== null && <BudgetChart slo={{ id, name }} sli={indicator.sli} />}
           <Burns indicator={indicator} />
         </Section>
       ))}
@@ -113,13 +131,14 @@ export function SloPage({ id }: { readonly id: string }) {
 }
 
 interface BudgetChartProps {
-  readonly name: string;
-  readonly past: SloBudgetHistory;
+  readonly slo: Pick<SloDetail, 'id' | 'name'>;
   readonly sli: SliStatus['sli'];
 }
 
-function BudgetChart({ name, past, sli }: BudgetChartProps) {
-  const series = useMemo(() => budgetSeries(past, sli), [past, sli]);
+function BudgetChart({ slo: { id, name }, sli }: BudgetChartProps) {
+  const past = useResource(route('/v1/slos/{id}/budget', { id }), { everyMs: 30_000 });
+  const series = useMemo(() => past.data && budgetSeries(past.data, sli), [past.data, sli]);
+  if (series === null) return <LoadState of={past} />;
   return (
     <Chart
       series={series}

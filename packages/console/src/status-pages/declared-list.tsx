@@ -24,17 +24,21 @@ export function DeclareButton() {
 
 interface ListProps {
   readonly state: DeclaredIncident['state'] | undefined;
+  /** Only those with this in their title. */
+  readonly text?: string;
 }
 
-export function DeclaredList({ state }: ListProps) {
+export function DeclaredList({ state, text = '' }: ListProps) {
   const declared = useList(route('/v1/declared-incidents', { state }), PAGE_SIZE, {
     everyMs: 60_000,
   });
-  if (declared.data === null || declared.data.length === 0) return null;
+  const found =
+    declared.data?.filter(({ title }) => title.toLowerCase().includes(text.toLowerCase())) ?? [];
+  if (found.length === 0 && !declared.hasMore) return null;
   return (
     <Section title="Declared incidents" aside="not measured">
       <ul className="rows">
-        {declared.data.map(({ id, title, impact, phase, page, openedAt, resolvedAt }) => (
+        {found.map(({ id, title, impact, phase, page, openedAt, resolvedAt }) => (
           <li key={id} className="incident-row">
             <Mark
               tone={resolvedAt !== null || impact === 'none' ? 'up' : impact}

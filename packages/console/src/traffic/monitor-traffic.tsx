@@ -1,39 +1,49 @@
 /** Real user traffic of the monitor's service. */
 import { route } from '@trustmonitor/client';
+import { TRAFFIC_STEP_MS, formatTimestamp } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
-import { useGrid } from '../api/history.ts';
-import { useLastSeen, useResource } from '../api/resource.ts';
-import { RANGES, type RangeName } from '../model/bars.ts';
-import { latency, percent } from '../model/words.ts';
-import { ErrorMessage, Section, Table, scrollable } from '../parts/basics.tsx';
+import { get } from '../api/client.ts';
+import { useRead } from '../api/resource.ts';
+import { gridOf, type RangeName } from '../model/bars.ts';
+import { clockOf, latency, percent } from '../model/words.ts';
+import { Empty, ErrorMessage, LoadState, Table, scrollable } from '../parts/basics.tsx';
 import { Chart } from '../parts/chart.tsx';
-import { trafficCharts } from './traffic-series.ts';
-
-/** Agents report every ten seconds. */
-const READ_EVERY_MS = 10_000;
+import { Signals } from './signals.tsx';
+import { fitTraffic, trafficCharts } from './traffic-series.ts';
 
 interface TrafficProps {
   /** The monitor's label that links it to traffic. */
   readonly service: string;
   readonly range: RangeName;
+  /** Otherwise it renders nothing unless an agent reports traffic for the service. */
+  readonly isExpected?: boolean;
 }
 
-/** Renders nothing if no agent reports traffic for the service. */
-export function MonitorTraffic({ service, range }: TrafficProps) {
-  const { fromMs } = useGrid(range);
-  const { step } = RANGES[range];
-  const from = new Date(fromMs).toISOString();
-  const path = service === '' ? null : route('/v1/traffic/{service}', { service, from, step });
-  const read = useResource(path, { everyMs: READ_EVERY_MS });
-  // Keep the previous charts while the period advances.
-  const last = useLastSeen(read);
-  const data = last?.service === service ? last : null;
-  const charts = useMemo(() => (data === null ? [] : trafficCharts(data, Date.now())), [data]);
-  const stages = Object.entries(data?.total ?? {});
-  if (stages.length === 0) return null;
+async function readTraffic(service: string, range: RangeName, signal: AbortSignal) {
+  const read = (period: { from: string; to?: string }) =>
+    get(route('/v1/traffic/{service}', { service, ...period }), signal);
+  return fitTraffic(await read({ from: formatTimestamp(gridOf(range, Date.now()).fromMs) }), read);
+}
+
+export function MonitorTraffic({ service, range, isExpected = false }: TrafficProps) {
+  const key = service === '' ? null : `traffic ${service} ${range}`;
+  const read = useRead(key, (signal) => readTraffic(service, range, signal), {
+    everyMs: TRAFFIC_STEP_MS,
+  });
+  const { data } = read;
+  const charts = useMemo(() => (data === null ? [] : trafficCharts(data)), [data]);
+  if (data === null) return isExpected && <LoadState of={read} />;
+  const stages = Object.entries(data.total);
+  if (stages.length === 0)
+    return isExpected && <Empty>No traffic was reported in this time.</Empty>;
   return (
-    <Section title="Users' requests" aside={service}>
+    <section className="section summary signals" aria-label="Users' requests">
+      <div className="section-head">
+        <h2>Users’ requests to {service}</h2>
+        <div className="aside">Charts from {clockOf(new Date(data.from))}</div>
+      </div>
       <ErrorMessage error={read.error} retry={read.reload} />
+      <Signals service={service} />
       <div className="small-charts">
         {charts.map(({ name, unit, series }) => (
           <div key={name}>
@@ -63,6 +73,6 @@ export function MonitorTraffic({ service, range }: TrafficProps) {
           </tr>
         ))}
       </Table>
-    </Section>
+    </section>
   );
 }

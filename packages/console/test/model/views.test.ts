@@ -6,6 +6,8 @@ import {
   type MonitorInput,
   type SliStatus,
   type StatusPage,
+  parseDuration,
+  type Traffic,
   type TrafficFigures,
 } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
@@ -13,9 +15,9 @@ import { describeCoverage, lowCoverage } from '../../src/model/coverage.ts';
 import { assertionLists } from '../../src/monitor-page/assertion-lists.ts';
 import { splitManaged } from '../../src/overview/managed.ts';
 import { search } from '../../src/palette/search.ts';
-import { burnWords } from '../../src/slo/budget-series.ts';
+import { describeBurn, forecast } from '../../src/slo/budget-series.ts';
 import { restoreQuestion } from '../../src/status-pages/page-draft.ts';
-import { trafficCharts } from '../../src/traffic/traffic-series.ts';
+import { fitTraffic, trafficCharts } from '../../src/traffic/traffic-series.ts';
 
 test.each([
   [0, 0, null],
@@ -29,37 +31,59 @@ test.each([
 
 test('the burn rate is the measured one, never the threshold', () => {
   const words = (pair: SliStatus['alert']['pair'], hour: number | null) =>
-    burnWords({
+    describeBurn({
       alert: { pair },
       burn: [
         { pair: '14.4x', longMs: HOUR_MS, longRate: hour },
         { pair: '6x', longMs: 6 * HOUR_MS, longRate: 49.97 },
       ],
-    } as SliStatus);
-  expect(words('14.4x', 299.86)).toBe('Burn rate 300× over 1 h');
-  expect(words('6x', 2)).toBe('Burn rate 50× over 6 h');
-  expect(words(null, 0.257)).toBe('Burn rate 0.26× over 1 h');
-  expect(words('14.4x', null)).toBe('Burn rate above 14.4×');
-  expect(words(null, null)).toBeNull();
+    } as SliStatus).join(' ');
+  expect(words('14.4x', 299.86)).toBe('300× over 1 h');
+  expect(words('6x', 2)).toBe('50× over 6 h');
+  expect(words(null, 0.257)).toBe('0.26× over 1 h');
+  expect(words('14.4x', null)).toBe('above 14.4× no recent data');
+  expect(words(null, null)).toBe('– no recent data');
 });
 
-test('traffic has gaps where nothing was reported, and no dip in the unfinished bucket', () => {
-  const figures = (requests: number) =>
-    ({ requests, errorRate: 0.25, latency: null, saturation: null }) as TrafficFigures;
-  const at = (hour: number): string => new Date(hour * HOUR_MS).toISOString();
-  const buckets = [{ stable: figures(7_200) }, {}, { stable: figures(1_800) }].map((stages, i) => ({
-    at: at(i),
-    stages,
-  }));
-  const total = { stable: figures(9_000) };
-  const charts = trafficCharts(
-    { service: 'shop', step: '1h', from: at(0), to: at(3), total, buckets },
-    2.25 * HOUR_MS,
-  );
+test.each([
+  [0.5, 10, 10, '1 d left'],
+  [0.5, 10, 1_000, '21 min left'],
+  [0.5, 10, 0, 'Holds'],
+  [0.5, 0.4, 0.4, 'Holds'],
+  [0.01, 0.9, 0.9, '8 h left'],
+  [-0.2, 0, 0, 'Spent'],
+  [1, null, null, '–'],
+])('a budget of %s that burns at %s and lately %s: %s', (leftRatio, longRate, shortRate, words) => {
+  const status = { budget: { leftRatio }, alert: { pair: null }, burn: [{ longRate, shortRate }] };
+  expect(forecast(status as SliStatus, 720 * HOUR_MS)[0]).toBe(words);
+});
+
+/** Each bucket has 15 requests a second for so many seconds. */
+function trafficOf(step: Traffic['step'], fromMs: number, seconds: readonly number[]): Traffic {
+  const at = (i: number): string => new Date(fromMs + i * parseDuration(step)).toISOString();
+  const stages = (s: number): Traffic['total'] =>
+    s === 0
+      ? {}
+      : { stable: { requests: 15 * s, reportedMs: s * 1_000, errorRate: 0.25 } as TrafficFigures };
+  const buckets = seconds.map((s, i) => ({ at: at(i), stages: stages(s) }));
+  const total = stages(seconds.reduce((sum, s) => sum + s));
+  return { service: 'shop', step, from: at(0), to: at(seconds.length), total, buckets };
+}
+
+test('traffic has gaps where nothing was reported, and no dip in a bucket that was reported in part', () => {
+  const charts = trafficCharts(trafficOf('1h', 0, [120, 3_600, 0, 10]));
   expect(charts.map(({ name, series }) => [name, series.lines[0]?.values])).toEqual([
-    ['Requests', [2, null, 2]],
-    ['Errors', [25, null, 25]],
+    ['Requests', [15, 15, null, 15]],
+    ['Errors', [25, 25, null, 25]],
   ]);
+});
+
+test('the axis of traffic fits its data, in fine steps while they are kept', async () => {
+  const day = trafficOf('1h', 0, [0, 0, 20, 0]);
+  const fit = (seconds: number[]) =>
+    fitTraffic(day, ({ from }) => Promise.resolve(trafficOf('10s', Date.parse(from), seconds)));
+  expect(await fit([0, 10, 10, 0])).toEqual(trafficOf('10s', 2 * HOUR_MS + 10_000, [10, 10]));
+  expect(await fit([0, 0, 10, 0])).toEqual(trafficOf('1h', 2 * HOUR_MS, [20]));
 });
 
 test('assertions include the default, warnings and those of steps', () => {

@@ -114,8 +114,8 @@ describe('paths', () => {
     }
     const all = Object.values(paths).map((path) => (typeof path === 'string' ? path : path('a')));
     const titles = all.map((path) => titleOf(routeOf(path.split('?')[0]!)));
-    // Cloning has the same title as adding.
-    expect(new Set(titles).size).toBe(all.length - 1);
+    // A query opens a form, and keeps the title of its page.
+    expect(new Set(titles).size).toBe(new Set(all.map((path) => path.split('?')[0])).size);
     expect(titleOf(routeOf('/incidents/01a1fb9d-1356-7795-9f3c-7659368e2423/evidence'))).toBe(
       'Evidence',
     );

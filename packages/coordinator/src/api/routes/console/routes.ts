@@ -20,6 +20,7 @@ export const CONSOLE_PATHS = [
   '/check',
   '/regions',
   '/deployments',
+  '/traffic',
   '/slos',
   '/slos/*',
   '/reports',
@@ -45,7 +46,7 @@ const LINKED: Readonly<Record<string, string>> = { '/': '/v1/notices', '/regions
 
 const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' blob:; manifest-src 'self'; " +
-  "font-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+  "font-src 'self'; frame-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
 export function consoleRoutes(app: Router): void {
   const site = new ConsoleSite(BUILT);

@@ -97,6 +97,6 @@ function keyRingCheck(
   return {
     name: 'keyring',
     ok: regions > 0 || scope === 'api',
-    detail: `${regions} regions enrolled${expiry}`,
+    detail: `${regions} ${regions === 1 ? 'region' : 'regions'} enrolled${expiry}`,
   };
 }

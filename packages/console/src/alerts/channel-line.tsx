@@ -1,0 +1,134 @@
+/** A channel in one line, which opens to its deliveries and settings. */
+import { route } from '@trustmonitor/client';
+import type { Channel, DeliveryResource } from '@trustmonitor/protocol';
+import { useState } from 'react';
+import { getVersioned, putVersioned, write } from '../api/client.ts';
+import { useRead } from '../api/resource.ts';
+import { History } from '../changes/history.tsx';
+import { Approval } from '../channels/approval.tsx';
+import { ChannelForm } from '../channels/channel-form.tsx';
+import { DeleteChannel } from '../channels/delete-channel.tsx';
+import { Deliveries, LastDelivery } from '../channels/deliveries.tsx';
+import { useAction } from '../parts/act.tsx';
+import { ErrorMessage, LoadState } from '../parts/basics.tsx';
+import { Icon, Logo } from '../parts/icon.tsx';
+import { Mark } from '../parts/mark.tsx';
+import { More, useList } from '../parts/more.tsx';
+import { useMay } from '../session.tsx';
+
+interface Props {
+  readonly channel: Channel;
+  readonly all: readonly Channel[];
+  readonly reload: () => void;
+}
+
+export function ChannelLine(props: Props) {
+  const { channel, reload } = props;
+  const { id } = channel;
+  const mayWrite = useMay('channels:write');
+  const deliveries = useList(route('/v1/channels/{id}/deliveries', { id }), 10, {
+    everyMs: 10_000,
+    on: ({ type }) => type.startsWith('incident.'),
+  });
+  const [tested, setTested] = useState<DeliveryResource | null>(null);
+  const [isOpen, setOpen] = useState(false);
+  const act = useAction();
+  const test = async (): Promise<void> => {
+    setTested(await write('POST', route('/v1/channels/{id}/test', { id }), undefined));
+    deliveries.reload();
+  };
+  return (
+    <section className="channel" aria-label={id}>
+      <div className="channel-line">
+        <button
+          type="button"
+          className="quiet"
+          aria-expanded={isOpen}
+          title={`${id} (${channel.type})`}
+          onClick={() => setOpen(!isOpen)}
+        >
+          <Icon name="chevron" />
+          <Logo type={channel.type} />
+          <b>{id}</b>
+        </button>
+        {deliveries.data !== null && <LastDelivery deliveries={deliveries.data} />}
+        {mayWrite && (
+          <button type="button" disabled={act.isBusy} onClick={() => act.run(test)}>
+            {act.isBusy ? 'Sending…' : 'Send test'}
+          </button>
+        )}
+      </div>
+      <ErrorMessage error={act.error ?? deliveries.error} />
+      {tested !== null && <Tested delivery={tested} />}
+      {isOpen && mayWrite && <Settings {...props} />}
+      {channel.type === 'email' && <Approval channel={channel} reload={reload} isBrief={!isOpen} />}
+      {isOpen && (
+        <>
+          <Deliveries deliveries={deliveries.data ?? []} />
+          <More list={deliveries} what={`messages to ${id}`} />
+          <History
+            path={route('/v1/channels/{id}', { id })}
+            mayRestore={mayWrite}
+            version={channel}
+            onRestored={reload}
+          />
+        </>
+      )}
+    </section>
+  );
+}
+
+function Tested({ delivery: { state, lastError } }: { readonly delivery: DeliveryResource }) {
+  return (
+    <p role="status">
+      <Mark tone={state === 'delivered' ? 'up' : 'down'} label="" size={14} />{' '}
+      {state === 'delivered' ? 'Test delivered.' : `Test not delivered: ${lastError ?? ''}`}
+    </p>
+  );
+}
+
+function Settings({ channel, all, reload }: Props) {
+  const [isEditing, setEditing] = useState(false);
+  const close = (): void => setEditing(false);
+  const onSaved = (): void => {
+    close();
+    reload();
+  };
+  if (isEditing) return <EditChannel id={channel.id} onSaved={onSaved} onCancel={close} />;
+  return (
+    <div className="actions">
+      <span className="grow muted">
+        {channel.type}
+        {'to' in channel && ` to ${[channel.to].flat().join(', ')}`}
+      </span>
+      <button type="button" onClick={() => setEditing(true)}>
+        Edit
+      </button>
+      <DeleteChannel channel={channel} all={all} onDeleted={reload} />
+    </div>
+  );
+}
+
+interface EditProps {
+  readonly id: string;
+  readonly onSaved: () => void;
+  readonly onCancel: () => void;
+}
+
+/** Does not overwrite concurrent changes. */
+function EditChannel({ id, onSaved, onCancel }: EditProps) {
+  const path = route('/v1/channels/{id}', { id });
+  const read = useRead(`edit ${path}`, (signal) => getVersioned(path, signal), {
+    isCached: false,
+  });
+  if (read.data === null) return <LoadState of={read} />;
+  const { value: channel, etag } = read.data;
+  return (
+    <ChannelForm
+      stored={channel}
+      version={etag}
+      save={(changed) => putVersioned(path, changed, etag).then(onSaved)}
+      onCancel={onCancel}
+    />
+  );
+}

@@ -1,0 +1,54 @@
+/** The traffic of one service at a time. */
+import { useResource } from '../api/resource.ts';
+import { readFilters } from '../model/monitor-filter-and-sort.ts';
+import { setQuery, useQuery } from '../navigation.tsx';
+import { RangeChoice } from '../overview/filter-bar.tsx';
+import { Empty, LoadState, PageHead } from '../parts/basics.tsx';
+import { TrafficBans } from './bans.tsx';
+import { MonitorTraffic } from './monitor-traffic.tsx';
+
+export function TrafficPage() {
+  const query = useQuery();
+  const { range } = readFilters(query, '24h');
+  const sources = useResource('/v1/traffic', { everyMs: 60_000 });
+  const services = sources.data?.map((source) => source.service) ?? [];
+  const service = query.get('service') ?? services[0];
+  if (service === undefined) {
+    return (
+      <>
+        <PageHead
+          title="Traffic"
+          lead="Requests, errors, latency and saturation, as your users meet them."
+        />
+        <LoadState of={sources} />
+        {sources.data !== null && (
+          <Empty>
+            No traffic in the last 24 hours. Run an agent beside your web server, and name the
+            access log in its <code>traffic.yaml</code>.
+          </Empty>
+        )}
+      </>
+    );
+  }
+  const actions = (
+    <>
+      <select
+        aria-label="Service"
+        value={service}
+        onChange={({ target }) => setQuery({ service: target.value })}
+      >
+        {[...new Set([...services, service])].map((one) => (
+          <option key={one}>{one}</option>
+        ))}
+      </select>
+      <RangeChoice label="Time shown" range={range} />
+    </>
+  );
+  return (
+    <>
+      <PageHead title="Traffic" actions={actions} />
+      <MonitorTraffic service={service} range={range} isExpected />
+      <TrafficBans service={service} />
+    </>
+  );
+}
