@@ -629,6 +629,17 @@ begin
   return null;
 end $function$;
 
+CREATE OR REPLACE FUNCTION public.tell_member_changed()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+begin
+  if exists (select from monitor_revision where definition #>> '{check,heartbeat,periodMs}' = '0') then
+    perform pg_notify('tm_member', coalesce(new.monitor, old.monitor));
+  end if;
+  return null;
+end $function$;
+
 CREATE OR REPLACE FUNCTION public.tell_monitor_changed()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -1526,6 +1537,7 @@ CREATE TABLE monitor_revision (
   CONSTRAINT monitor_revision_check_digest_check CHECK (octet_length(check_digest) = 32),
   CONSTRAINT monitor_revision_revision_check CHECK (revision > 0)
 );
+CREATE INDEX monitor_revision_composite ON monitor_revision USING btree (monitor, revision) WHERE (definition #>> '{check,heartbeat,periodMs}'::text[]) = '0'::text;
 CREATE INDEX monitor_revision_to_log ON monitor_revision USING btree (monitor, revision) WHERE NOT is_logged;
 CREATE INDEX monitor_revision_with_slo ON monitor_revision USING btree (monitor) WHERE (definition -> 'slo'::text) <> 'null'::jsonb;
 CREATE INDEX monitor_revision_with_traffic ON monitor_revision USING btree (monitor) WHERE definition ? 'traffic'::text;
@@ -1564,6 +1576,8 @@ COMMENT ON COLUMN monitor_state.traced_at IS 'May be stale: read current_state(m
 COMMENT ON COLUMN monitor_state.updated_at IS 'May be stale: read last_round_at of current_state(monitor).';
 CREATE INDEX monitor_state_by_cohort ON monitor_state USING btree (cohort, cohort_slot) WHERE cohort IS NOT NULL;
 CREATE INDEX monitor_state_unknown ON monitor_state USING btree (monitor) WHERE verdict = 'unknown'::text;
+CREATE TRIGGER member_changed AFTER UPDATE OF verdict ON monitor_state FOR EACH ROW WHEN (old.verdict IS DISTINCT FROM new.verdict) EXECUTE FUNCTION tell_member_changed();
+CREATE TRIGGER member_reset AFTER INSERT OR DELETE ON monitor_state FOR EACH ROW EXECUTE FUNCTION tell_member_changed();
 
 CREATE TABLE notice (
   id uuid NOT NULL DEFAULT uuid7(),
@@ -2291,6 +2305,7 @@ CREATE TABLE timeline (
 );
 CREATE INDEX timeline_legacy ON timeline USING btree (monitor) WHERE state = 'legacy'::text;
 CREATE INDEX timeline_regions ON timeline USING btree (monitor, at_ms) WHERE regions IS NOT NULL;
+CREATE TRIGGER member_measured AFTER INSERT ON timeline FOR EACH ROW EXECUTE FUNCTION tell_member_changed();
 CREATE TRIGGER timeline_deleted AFTER DELETE ON timeline REFERENCING OLD TABLE AS removed FOR EACH STATEMENT EXECUTE FUNCTION note_timeline_edit();
 CREATE TRIGGER timeline_inserted AFTER INSERT ON timeline REFERENCING NEW TABLE AS added FOR EACH STATEMENT EXECUTE FUNCTION note_timeline_edit();
 CREATE TRIGGER timeline_truncated AFTER TRUNCATE ON timeline FOR EACH STATEMENT EXECUTE FUNCTION note_timeline_edit();

@@ -203,3 +203,5 @@ export { instantOf, instantOn, wallTimeOf } from './wall-time.ts';
 export { relate, type Sign } from './incident-groups/relate.ts';
 export { mergeInto, splitOff } from './routing/regroup.ts';
 export type { InheritedAck, OtherMembers } from './routing/types.ts';
+export { findSpares } from './routing/spares.ts';
+export type { WatchingComposite } from './routing/types.ts';

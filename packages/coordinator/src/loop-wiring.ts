@@ -75,7 +75,7 @@ export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDe
   const share = createShare(common, deps, () => loop);
   const features = createFeatures(common, config, deps, share, () => loop);
   const loop: DecisionLoop = createLoop(common, config, deps, share, features);
-  const peers = listenToPeers(common, config, share, deps.listeners.onAlert);
+  const peers = listenToPeers(common, config, share, deps);
   const { scheduler, ownership, leases } = share;
   const { quarantine, brake, anomalies, warnings } = features;
 
@@ -273,8 +273,11 @@ function listenToPeers(
   { pool, me, log }: Common,
   { databaseUrl, databaseUrlFile }: CoordinatorConfig,
   { scheduler, ownership, leases }: Share,
-  onAlert: () => void,
+  { push, listeners: { onAlert } }: LoopDeps,
 ): PeerNotifications {
+  const hastenComposites = (member: string, change: 'state' | 'edit'): void => {
+    for (const id of push?.composites.listAffected(member, change) ?? []) ownership.hasten(id);
+  };
   return new PeerNotifications({
     database: pool.inLane('deciding'),
     databaseUrl,
@@ -287,7 +290,11 @@ function listenToPeers(
         if (by !== me.id) leases.wake();
       },
       alert: onAlert,
-      monitor: (id) => ownership.monitorsChanged([id]),
+      monitor: (id) => {
+        ownership.monitorsChanged([id]);
+        hastenComposites(id, 'edit');
+      },
+      member: (id) => hastenComposites(id, 'state'),
       hasten: (id) => ownership.hasten(id),
     },
   });

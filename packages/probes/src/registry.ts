@@ -30,8 +30,14 @@ import { probeSnmp } from './services/snmp.ts';
 
 type CheckOf<K extends CheckType> = Extract<
   CheckDefinition,
-  { type: K extends CheckDefinition['type'] ? K : 'plugin' }
+  { type: K extends CheckDefinition['type'] ? K : K extends 'composite' ? 'heartbeat' : 'plugin' }
 >;
+
+/** For the types on which the coordinator votes. */
+const refuse: Probe<CheckOf<'heartbeat'>> = (check, context) =>
+  attempt(check, context, () => {
+    throw new ProbeFailure('unsupported', `agents do not probe checks of type ${check.type}`);
+  });
 
 /** Behind a function, a bundled probe is loaded only when its type is first checked. */
 export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
@@ -58,11 +64,8 @@ export const PROBES: { readonly [K in CheckType]: Probe<CheckOf<K>> } = {
   snmp: (check, context) => probeSnmp(check, context),
   ntp: (check, context) => probeNtp(check, context),
   docker: (check, context) => probeDocker(check, context),
-  /** Heartbeats are pushed, not probed. */
-  heartbeat: (check, context) =>
-    attempt(check, context, () => {
-      throw new ProbeFailure('unsupported', `agents do not probe checks of type ${check.type}`);
-    }),
+  heartbeat: refuse,
+  composite: refuse,
 };
 
 export function probeOf(check: CheckDefinition): Probe<CheckDefinition> {

@@ -328,7 +328,7 @@ const CASES: readonly Case[] = [
 /** Raised by the agent, the coordinator, plugins or browsers, and tested there; or in `turned-away.test.ts`. */
 const TESTED_ELSEWHERE =
   `oauth_refused oauth_unavailable dnssec_bogus dnssec_unsigned step_failed browser_failed vendor_outage feed_unreadable
-  agent_offline agent_overloaded heartbeat_missed heartbeat_failed plugin_critical plugin_unknown blocked rate_limited
+  agent_offline agent_overloaded heartbeat_missed heartbeat_failed members_down members_unknown plugin_critical plugin_unknown blocked rate_limited
   login_refused service_error agent_dns_failed agent_route_failed`.split(/\s+/);
 
 describe('failure classes', () => {

@@ -150,6 +150,22 @@ export {
   REGIONS_FINDING,
   VENDOR_FINDING,
 } from './messages/vendor-reading.ts';
+export { takesPings } from './check-definitions/check.ts';
+export {
+  describeSubject,
+  isComposite,
+  readCompositeRule,
+  type CompositeRule,
+} from './check-definitions/composite.ts';
+export {
+  MEMBERS_FINDING,
+  countThreshold,
+  findRuleFault,
+  isMemberOf,
+  tallyMembers,
+  type Combinable,
+  type MemberState,
+} from './monitors/composites.ts';
 export { CHECK_KINDS } from './check-definitions/index.ts';
 export type { Embedded } from './check-definitions/embedded.ts';
 export type { CheckFacts, CheckKind } from './check-definitions/kind.ts';
@@ -210,7 +226,13 @@ export {
   writtenRouting,
 } from './resources/routing.ts';
 export { isTurnLength, parseTurn } from './api/turn.ts';
-export { GAPS_HEADER, REFUSE_GAPS, SILENT_LABEL, describeGap } from './api/gap-words.ts';
+export {
+  GAPS_HEADER,
+  REFUSE_GAPS,
+  SILENT_LABEL,
+  describeGap,
+  isIntendedGap,
+} from './api/gap-words.ts';
 export { ESCALATION_LABEL, EVERYBODY, escalationIdOf } from './resources/escalation.ts';
 export { completeAlert } from './monitors/monitor-alerts.ts';
 export { parseRecipient } from './resources/recipient.ts';

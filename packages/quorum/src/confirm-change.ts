@@ -110,8 +110,8 @@ export function noteDecided(draft: Draft, round: ClosedRound): void {
 function keepState(draft: Draft, round: ClosedRound, confirmed: ConfirmedState): void {
   const { streak, grey, upheldBy, incident, config } = draft.state;
   change(draft, { standing: confirmed, streak: null });
-  if (confirmed === 'up' && config.spacingMs !== undefined) {
-    // Spaced rounds have one vote each, and 35 votes clear the score. It would lag by half an hour, and delay the next page.
+  if (confirmed === 'up' && (config.spacingMs !== undefined || config.isDerived === true)) {
+    // Such rounds have one vote each, and 35 votes clear the score. It would lag by half an hour, and delay the next page.
     change(draft, { grey: { score: 0, on: round.verdict === 'degraded' } });
   } else if (confirmed === 'up') {
     change(draft, { grey: addHealthy(addTransient(grey, streak?.rounds.length ?? 0), round) });
@@ -193,13 +193,14 @@ function confirm(
   const last = rounds.at(-1);
   if (last === undefined) throw new RangeError('a state is confirmed by at least one round');
   if (confirmed === 'up' && confirmedStateOf(draft.state) === 'down') releaseSilent(draft, last);
+  const isDegraded = draft.state.config.isDerived === true && last.verdict === 'degraded';
   change(draft, {
     standing: confirmed,
     streak: null,
-    grey: NO_GREY,
+    grey: isDegraded ? { score: 0, on: true } : NO_GREY,
     upheldBy: confirmed === 'partial' ? failingThroughout(agreeing) : [],
   });
-  setVerdict(draft, confirmed, last);
+  setVerdict(draft, visibleVerdict(draft.state), last);
   moveIncident(draft, confirmed, rounds, last);
 }
 

@@ -32,6 +32,8 @@ export interface EngineConfig {
   readonly spacingMs?: number;
   /** Whether each region has a state: see `regions.ts`. */
   readonly followsRegions?: boolean;
+  /** Its votes follow from states that are confirmed already, so one round shows or ends `degraded`. */
+  readonly isDerived?: boolean;
 }
 
 /** A region's vote that was counted: the first final one of its region in the round. */

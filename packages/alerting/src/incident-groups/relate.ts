@@ -48,7 +48,10 @@ export function relate(outage: Outage, earlier: Outage): Relation | null {
 const isSame = (a: Sign, b: Sign): boolean =>
   a.place === b.place && a.failure === b.failure && a.reason === b.reason;
 
-function isDependent({ monitor, dependsOn }: Outage, { monitor: other }: Outage): boolean {
+export function isDependent(
+  { monitor, dependsOn }: Pick<Outage, 'monitor' | 'dependsOn'>,
+  { monitor: other }: Pick<Outage, 'monitor'>,
+): boolean {
   return dependsOn.some((one) =>
     typeof one === 'string'
       ? one === other.id

@@ -18,6 +18,7 @@ import { isOpen, type IncidentGroups } from './incident-groups.ts';
 import { findReceiver, isFiring, isPending, isUnrouted, logOf, withLog } from './receiver.ts';
 import { suppressAlert, type RoutingContext } from './suppression.ts';
 import type { AlertState, ItemStep, Receiver } from './types.ts';
+import { asRouted } from './find-receivers.ts';
 
 interface Notifying {
   readonly alert: AlertState;
@@ -66,11 +67,11 @@ function findPageCover(step: ItemStep, notifying: Notifying): Receiver | undefin
   const { config, atMs } = context;
   const isFirst = isPending(receiver);
   const isSeen = ({ facts }: AlertState): boolean => maySee(receiver.channel, facts, config);
+  const rate = ({ facts }: AlertState) => asRouted(facts, config).severity;
   return findFiring(notifying, (peer, theirs) => {
     if (!isOpen(peer) || isUnrouted(theirs) || !isRecent(step, receiver, theirs, atMs))
       return false;
-    if (isWorse(alert.facts.severity, peer.facts.severity) || isSeen(alert) !== isSeen(peer))
-      return false;
+    if (isWorse(rate(alert), rate(peer)) || isSeen(alert) !== isSeen(peer)) return false;
     // People have stopped attending to a peer that they acknowledged by itself, or silenced.
     const isSettled = peer.acknowledged !== null && alert.acknowledged === null;
     if (isSettled && !answersFor(peer, alert, config)) return false;

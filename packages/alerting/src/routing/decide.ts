@@ -4,6 +4,7 @@ import { awaitsHandover } from './handover.ts';
 import { suppressInQuietHours, suppressWhileFlapping, type RoutingContext } from './suppression.ts';
 import { isFiring, isPending, isUnrouted, logOf, withLog } from './receiver.ts';
 import type { AlertState, ItemStep, Receiver, Suppression } from './types.ts';
+import { asRouted } from './find-receivers.ts';
 
 export interface Decision {
   /** As it is after the notifications. */
@@ -41,7 +42,7 @@ function decideFirst(
     byEscalation ??
     ofAlert ??
     suppressWhileFlapping(alert, receiver, context) ??
-    suppressIfQuiet(alert, receiver, atMs);
+    suppressIfQuiet(alert, receiver, context);
   if (suppression !== null) return sendNothing(receiver, suppression);
   return {
     receiver: withLog(afterNotifying(alert, receiver, atMs), {
@@ -72,7 +73,7 @@ function decideFollowUp(
   // Flapping suppresses updates only. Otherwise a verdict that keeps changing would put off every reminder.
   const flapping = isUpdated && !isDue ? suppressWhileFlapping(alert, receiver, context) : null;
   const suppression =
-    isUpdated || isDue ? (ofAlert ?? flapping ?? suppressIfQuiet(alert, receiver, atMs)) : null;
+    isUpdated || isDue ? (ofAlert ?? flapping ?? suppressIfQuiet(alert, receiver, context)) : null;
   if (suppression === null && isUpdated) steps.push('updated');
   else if (suppression === null && isDue)
     steps.push((receiver.againAtMs ?? Infinity) <= atMs ? 'escalated' : 'reminder');
@@ -108,11 +109,12 @@ function afterNotifying(alert: AlertState, receiver: Receiver, atMs: number): Re
 }
 
 /** A receiver takes an alert for firing until it hears otherwise, so a silence does not suppress the recovery. */
-function decideResolved(alert: AlertState, receiver: Receiver, { atMs }: RoutingContext): Decision {
+function decideResolved(alert: AlertState, receiver: Receiver, context: RoutingContext): Decision {
+  const { atMs } = context;
   if (!isFiring(receiver)) return { receiver, steps: [] };
   const resolved = withLog(receiver, { status: 'resolved', suppression: null });
   if (!receiver.onResolve) return { receiver: resolved, steps: [] };
-  const suppression = suppressIfQuiet(alert, receiver, atMs);
+  const suppression = suppressIfQuiet(alert, receiver, context);
   if (suppression !== null) return sendNothing(receiver, suppression);
   return { receiver: withLog(resolved, { lastNotifiedAtMs: atMs }), steps: ['resolved'] };
 }
@@ -121,11 +123,11 @@ function decideResolved(alert: AlertState, receiver: Receiver, { atMs }: Routing
 function suppressIfQuiet(
   { facts }: AlertState,
   receiver: Receiver,
-  atMs: number,
+  { atMs, config }: RoutingContext,
 ): Suppression | null {
   const { suppression } = logOf(receiver);
   if (suppression?.kind === 'quiet_hours' && (suppression.untilMs ?? 0) > atMs) return suppression;
-  return suppressInQuietHours(receiver, facts, atMs);
+  return suppressInQuietHours(receiver, asRouted(facts, config), atMs);
 }
 
 function suppressIfAcknowledged(

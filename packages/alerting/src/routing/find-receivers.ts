@@ -1,16 +1,37 @@
 /** Matches an alert against the routing tree to find its receivers. */
 import { isSelected, type Routing } from '@trustmonitor/protocol';
 import { destinationOf, NOT_NOTIFIED } from './receiver.ts';
-import type { AlertFacts, OwnRoute, Page, RoutingConfig, Receiver } from './types.ts';
+import type {
+  AlertFacts,
+  OwnRoute,
+  Page,
+  RoutingConfig,
+  Receiver,
+  WatchingComposite,
+} from './types.ts';
 import { channelsFor, defaultChannels, reaches } from './callees.ts';
 import { isLowUrgency } from './escalation.ts';
 
 /** Sends the first message at once, and groups the rest of a burst. */
 const DEFAULT_GROUP = { groupWaitMs: 0, groupIntervalMs: 10_000 };
 
+/** The composite that pages in place of this alert: see `spares.ts`. */
+export function findStandIn(
+  { kind, monitor }: AlertFacts,
+  { spares }: RoutingConfig,
+): WatchingComposite | undefined {
+  return kind === 'incident' || kind === 'flapping' ? spares?.get(monitor?.id ?? '') : undefined;
+}
+
+/** The outage of a spare is routed as a warning. */
+export function asRouted(facts: AlertFacts, config: RoutingConfig): AlertFacts {
+  if (findStandIn(facts, config) === undefined) return facts;
+  return { ...facts, severity: 'warning', pagesBy: 'warning-route' };
+}
+
 /** The alert's receivers under the current settings, none of them notified yet. */
 export function findReceivers(facts: AlertFacts, config: RoutingConfig): Receiver[] {
-  const receivers = onePerChannel(facts, config).map((receiver): Receiver => {
+  const receivers = onePerChannel(asRouted(facts, config), config).map((receiver): Receiver => {
     const destination = destinationOf(config.channels.get(receiver.channel) ?? {});
     return destination === undefined ? receiver : { ...receiver, receiver: destination };
   });

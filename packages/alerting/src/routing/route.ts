@@ -61,9 +61,10 @@ import type {
   Send,
   Receiver,
 } from './types.ts';
+import { nameStandIn, withSpares } from './spares.ts';
 
 export function route(state: RoutingState, moment: Moment, config: RoutingConfig): Routed {
-  const turn = new Turn(state, moment.atMs, config);
+  const turn = new Turn(state, moment.atMs, withSpares(config, state, moment));
   for (const event of moment.news) turn.apply(event);
   turn.passTime();
   return turn.result();
@@ -351,6 +352,7 @@ class Turn {
       step,
       news: news ?? newest,
       ...this.#flapping.describe(facts, step),
+      ...nameStandIn(facts, this.#context.config),
       ...more,
     };
     const group = withItem(this.#groups.get(receiver.group), receiver, item, atMs);

@@ -2,6 +2,8 @@
 import { mergeReceivers } from './reroute.ts';
 import { withReceivers } from './receiver.ts';
 import type { AlertFacts, AlertState, RoutingConfig, Subject } from './types.ts';
+import { findStandIn } from './find-receivers.ts';
+import { endAck } from './acknowledgement.ts';
 
 function subjectOf(
   { subject, monitor }: AlertFacts,
@@ -22,9 +24,12 @@ export function currentFacts(facts: AlertFacts, config: RoutingConfig): AlertFac
   return { ...facts, monitor, dependsOn, settleMs, alerts, ...shared };
 }
 
+const AS_SPARE = ' spare';
+
 /** A version that changes whenever the alert's receivers must be rebuilt. */
 export function settingsOf(facts: AlertFacts, config: RoutingConfig): string {
-  return `${config.version} ${subjectOf(facts, config)?.revision ?? ''}`;
+  const role = findStandIn(facts, config) === undefined ? '' : AS_SPARE;
+  return `${config.version} ${subjectOf(facts, config)?.revision ?? ''}${role}`;
 }
 
 /** Returns the same object if nothing changed. */
@@ -36,5 +41,13 @@ export function upToDate(alert: AlertState, config: RoutingConfig, atMs: number)
 export function applySettings(alert: AlertState, config: RoutingConfig, atMs: number): AlertState {
   const settings = settingsOf(alert.facts, config);
   const facts = currentFacts(alert.facts, config);
-  return withReceivers({ ...alert, facts, settings }, mergeReceivers(alert, facts, config, atMs));
+  const next = withReceivers(
+    { ...alert, facts, settings },
+    mergeReceivers(alert, facts, config, atMs),
+  );
+  const isUrgentNow = alert.settings?.endsWith(AS_SPARE) === true && !settings.endsWith(AS_SPARE);
+  // Those who have only been warned are paged, and the escalation begins.
+  return isUrgentNow && alert.over === null && alert.acknowledged === null
+    ? endAck(next, atMs)
+    : next;
 }

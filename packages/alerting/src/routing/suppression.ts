@@ -66,12 +66,24 @@ function suppressMonitor(
   );
 }
 
-function maintenance({ monitor }: Dependent, { config, atMs }: RoutingContext): Suppression | null {
+/** Whether the monitor is in maintenance or silenced. */
+export function isMuted(
+  monitor: Dependent['monitor'],
+  config: RoutingConfig,
+  atMs: number,
+): boolean {
+  const one = { monitor, dependsOn: [] };
+  return (maintenance(one, { config, atMs }) ?? silence(one, { config, atMs })) !== null;
+}
+
+type Now = Pick<RoutingContext, 'config' | 'atMs'>;
+
+function maintenance({ monitor }: Dependent, { config, atMs }: Now): Suppression | null {
   const [longest] = config.mutesOf(monitor, atMs).toSorted((a, b) => b.untilMs - a.untilMs);
   return longest ?? null;
 }
 
-function silence({ monitor }: Dependent, { config, atMs }: RoutingContext): Suppression | null {
+function silence({ monitor }: Dependent, { config, atMs }: Now): Suppression | null {
   const [longest] = config.silences
     .filter(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs)
     .filter(({ match }) => isSelected(monitor, match))

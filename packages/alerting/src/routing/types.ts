@@ -7,6 +7,7 @@ import type {
   Selectable,
   ConfinedSelector,
   Verdict,
+  CompositeRule,
 } from '@trustmonitor/protocol';
 import type { Relation, Sign } from '../incident-groups/relate.ts';
 import type { Life } from '../monitor-lifecycle/life.ts';
@@ -36,6 +37,18 @@ export interface Subject {
   readonly about?: readonly string[];
   /** And all that have had it: see `AlertFacts`. */
   readonly covers?: readonly string[];
+  /** Only for a composite. */
+  readonly rule?: CompositeRule | null;
+}
+
+/** A composite that has a current verdict, so that it will open an incident when too many members are down. */
+export interface WatchingComposite {
+  readonly monitor: Selectable;
+  readonly alerts: readonly OwnRoute[] | null;
+  /** The ids of those whose failures it answers for. */
+  readonly members: ReadonlySet<string>;
+  /** Its page would not arrive there. */
+  readonly failingChannels: readonly string[];
 }
 
 /**
@@ -262,6 +275,8 @@ export interface Item {
   readonly others?: OtherMembers | undefined;
   /** Its only news is that others have joined. */
   readonly isSummary?: true;
+  /** It only warns, because this composite pages for its monitor. */
+  readonly composite?: { readonly id: string; readonly name: string };
 }
 
 /** The other monitors that one message stands for. */
@@ -425,6 +440,9 @@ export interface RoutingConfig {
   readonly regionsDown?: ReadonlyMap<string, readonly string[]>;
   /** Monitors whose last round was down, confirmed or not. */
   readonly failing?: ReadonlySet<string>;
+  readonly composites?: readonly WatchingComposite[];
+  /** By monitor. Each step derives it from `composites`: see `spares.ts`. */
+  readonly spares?: ReadonlyMap<string, WatchingComposite>;
   readonly silences: readonly Silence[];
   /** Regions that cannot judge now, and why. */
   readonly regionsOut: ReadonlyMap<string, string>;

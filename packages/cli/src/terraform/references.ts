@@ -13,7 +13,12 @@ type Target = 'recipient' | 'channel' | 'monitor' | 'rotation' | 'team' | 'user'
  * instead: it does not know what the same run creates, and takes no resource with unknown values.
  */
 const REFERENCES: Readonly<Record<string, Readonly<Record<string, Target>>>> = {
-  monitor: { 'alerts.notify': 'recipient', dependsOn: 'monitor', vendor: 'monitor' },
+  monitor: {
+    'alerts.notify': 'recipient',
+    dependsOn: 'monitor',
+    vendor: 'monitor',
+    members: 'monitor',
+  },
   slo: { 'alerts.notify': 'recipient' },
   rotation: { people: 'user', fallback: 'channel' },
   personal_channel: { person: 'user' },

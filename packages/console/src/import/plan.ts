@@ -79,10 +79,11 @@ export function candidatesOf(
 /** The body of `POST /v1/apply`. A separate owner protects it from `apply --prune` of a monitors file. */
 export function planOf(
   { imported }: Source,
-  { monitors, channels }: Candidates,
+  { monitors: chosen, channels }: Candidates,
   existing: Existing,
 ): PlanInput {
   const notified = new Set([...existing.channel, ...channels.map(({ id }) => id)]);
+  const monitors = narrowMembers(chosen, existing);
   const ids = monitors.map(({ id }) => id);
   const windows = [
     ...imported.maintenance.flatMap((window) => narrowed(window, ids)),
@@ -97,13 +98,23 @@ export function planOf(
     channels: channels.map(({ spec }) => spec),
     monitors: monitors.map(({ spec: { maintenance: _own, alerts, ...spec } }) => {
       const kept = alerts?.filter(({ notify }) => notified.has(notify)) ?? [];
-      // An empty list would disable notifications, even for channels added later.
-      return kept.length === 0 ? spec : { ...spec, alerts: kept };
+      // An empty list would disable notifications, even for channels added later. A composite leaves them to its members.
+      return kept.length === 0 && spec.members === undefined ? spec : { ...spec, alerts: kept };
     }),
     ...(windows.length === 0
       ? {}
       : { maintenance: windows.map((one) => ({ ...one, id: freeId(one.id, taken) })) }),
   };
+}
+
+/** A composite can name only the monitors that are imported with it, or exist. */
+function narrowMembers(chosen: Candidates['monitors'], existing: Existing): Candidates['monitors'] {
+  const known = new Set([...existing.monitor, ...chosen.map(({ id }) => id)]);
+  return chosen.flatMap((one) => {
+    if (!Array.isArray(one.spec.members)) return one;
+    const members = one.spec.members.filter((id) => known.has(id));
+    return members.length === 0 ? [] : { ...one, spec: { ...one.spec, members } };
+  });
 }
 
 /** An imported window for "all monitors" must not mute existing ones. */

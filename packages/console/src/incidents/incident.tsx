@@ -27,6 +27,7 @@ import { IncidentPicture } from './picture.tsx';
 import { MAX_ROUNDS, useRounds } from './rounds.ts';
 import { RelayedVotes, SecondOpinion } from './second-opinion.tsx';
 import { VoteMatrix } from './vote-matrix.tsx';
+import { MemberIncidents } from './member-incidents.tsx';
 
 export const MeasuredUpdates = lazyPart(
   async () => (await import('../status-pages/updates.tsx')).MeasuredUpdates,
@@ -69,7 +70,11 @@ function Shown({ incident, records }: ShownProps) {
   return (
     <div className="incident-body">
       {incident.monitor === DEMO_SHOP && <TourIncident incident={incident} />}
-      <IncidentCause incident={incident} changed={changed} />
+      {incident.memberIncidents ? (
+        <MemberIncidents incident={incident} />
+      ) : (
+        <IncidentCause incident={incident} changed={changed} />
+      )}
       {incident.secondOpinion && <SecondOpinion opinion={incident.secondOpinion} />}
       <Milestones events={events} incident={incident} />
       {/ \(browser[,)]/.test(incident.target) && <IncidentCaptures id={incident.id} />}

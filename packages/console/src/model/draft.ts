@@ -55,8 +55,8 @@ export const ONE_OFF_KINDS = KINDS.filter(([type]) => targetField(type) !== unde
 
 export const isPlugin = (type: string): boolean => targetField(type) === 'plugin';
 
-/** A heartbeat has no target, regions or assertions. */
-export const isHeartbeat = (type: string): boolean => kindOf(type)?.isPushed === true;
+/** A heartbeat or a composite has no target, regions or assertions. */
+export const isUnprobed = (type: string): boolean => kindOf(type)?.isPushed === true;
 
 /** Null if the port is required; undefined if the type takes none. */
 export function defaultPort(type: string): string | null | undefined {
@@ -165,7 +165,8 @@ function fieldsOfDraft(written: Fields, draft: Draft): Fields {
     interval: unless(draft.interval, defaultInterval(type)),
     timeout: unless(draft.timeout, defaultTimeout(draft)),
     mode: unless(draft.mode, EMPTY.mode),
-    ...(isHeartbeat(type) ? heartbeatFields(written, draft) : votingFields(written, draft)),
+    ...(type === 'heartbeat' && heartbeatFields(written, draft)),
+    ...(!isUnprobed(type) && votingFields(written, draft)),
     slo: sloOf(written['slo'], draft.slo),
     ...Object.fromEntries(Object.keys(kindOf(type)?.fixed ?? {}).map((name) => [name, undefined])),
   });

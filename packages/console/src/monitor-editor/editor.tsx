@@ -11,7 +11,7 @@ import {
   changedDraft,
   cloneOf,
   draftOf,
-  isHeartbeat,
+  isUnprobed,
   type Draft,
 } from '../model/draft.ts';
 import { fieldWords } from '../model/field-words.ts';
@@ -47,17 +47,19 @@ interface Initial {
 }
 
 export function EditorPage({ id }: { readonly id: string | null }) {
-  const from = useQuery().get('from');
+  const query = useQuery();
+  const [from, members] = [query.get('from'), query.get('combine')];
   const { data: format, error: loadError } = usePart(() => import('../model/written.ts'));
   const source = id ?? from;
   const session = useSession();
   // Editing and cloning need different keys: only editing keeps the id.
-  const editKey = id === null ? `clone ${from ?? ''}` : `edit ${id}`;
+  const editKey =
+    id === null ? `clone ${from ?? (members === null ? '' : `of ${members}`)}` : `edit ${id}`;
   const known = useRead<Initial>(
     format === null ? null : editKey,
     async () => {
       if (source === null || format === null)
-        return { written: teamFields(session), revision: null };
+        return { written: { ...teamFields(session), ...readCombined(query) }, revision: null };
       const { revision } = await get(route('/v1/monitors/{id}', { id: source }));
       const stored = await get(
         route('/v1/monitors/{id}/revisions/{revision}', { id: source, revision }),
@@ -72,7 +74,13 @@ export function EditorPage({ id }: { readonly id: string | null }) {
       <PageHead
         over={id === null ? <Link to={paths.overview}>Monitors</Link> : <MonitorLink id={id} />}
         title={id === null ? 'Add monitor' : 'Edit'}
-        lead={id === null ? 'An address is enough.' : 'Every save is kept as a version.'}
+        lead={
+          id === null
+            ? members === null
+              ? 'An address is enough.'
+              : 'It is up while enough of its members are.'
+            : 'Every save is kept as a version.'
+        }
       />
       {loadError !== null && <ReloadError error={loadError} />}
       {loadError === null && <LoadState of={known} />}
@@ -87,6 +95,13 @@ export function EditorPage({ id }: { readonly id: string | null }) {
       )}
     </>
   );
+}
+
+/** The composite of the monitors that were selected in the overview. */
+function readCombined(query: URLSearchParams): Fields {
+  const [members, group] = [query.get('combine'), query.get('group')];
+  if (members === null) return {};
+  return { type: 'composite', members: members.split(','), ...(group && { name: group, group }) };
 }
 
 interface EditorProps {
@@ -186,7 +201,7 @@ function Editor(props: EditorProps) {
         </button>
         <button
           type="button"
-          disabled={checking.isRunning || isBroken || isBlank || isHeartbeat(draft.type)}
+          disabled={checking.isRunning || isBroken || isBlank || isUnprobed(draft.type)}
           onClick={() => checking.start(format.checkOf(written, id))}
         >
           {checking.isRunning ? 'Running…' : `Run test from ${draft.regions || 'all regions'}`}

@@ -6,7 +6,7 @@ import { keepsObjects, kindOf, type Draft } from '../model/draft.ts';
 import { asFields } from '../model/fields.ts';
 import { nameFor } from '../model/new-id.ts';
 import { Field, Select, TextArea } from '../parts/field.tsx';
-import { Fold, withCurrent } from '../parts/written-fields.tsx';
+import { Fold, withCurrent, SelectAt } from '../parts/written-fields.tsx';
 import { Answer, MustContain } from './answer.tsx';
 import { bind, type FormProps, type PartProps } from './bind.ts';
 import { BrowserEditor } from './browser-steps.tsx';
@@ -28,6 +28,7 @@ import { useMonitorList } from '../api/overview.ts';
 import { useRegions } from '../api/regions.ts';
 import { Pairs, Suggestions } from '../parts/entries.tsx';
 import { Picker } from '../parts/picker.tsx';
+import { MemberFields } from './members.tsx';
 
 const STEP_EDITORS = { requests: StepsEditor, actions: BrowserEditor };
 
@@ -92,7 +93,8 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
       ) : (
         <TypeFields of={of} kind={kind} />
       )}
-      {!isProbed && <HeartbeatFields {...props} />}
+      {'heartbeat' in kind.input && <HeartbeatFields {...props} />}
+      {'members' in kind.input && <MemberFields {...of} />}
       <div className="pair">
         {isProbed && <Interval {...props} />}
         <MonitorNotify {...of} />
@@ -101,10 +103,12 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
       <div>
         <Grouping {...props} kind={kind} />
         {request !== undefined && <HttpOptions of={of} block={request} />}
-        {usesField(kind, 'quorum') && <VotingFields {...props} />}
-        <Confirmation of={of} kind={kind}>
-          {isProbed && <Field label="Timeout" {...bind(props, 'timeout')} hint="such as 10s" />}
-        </Confirmation>
+        {usesField(kind, 'quorum') && <VotingFields {...props} kind={kind} />}
+        {usesField(kind, 'confirm') && (
+          <Confirmation of={of} kind={kind}>
+            {isProbed && <Field label="Timeout" {...bind(props, 'timeout')} hint="such as 10s" />}
+          </Confirmation>
+        )}
         {isProbed && <WarningFields {...props} of={of} kind={kind} />}
         <TlsSettings key={kind.type} of={of} kind={kind} />
         <Fold of={of} title="Dependencies" places={['/dependsOn']}>
@@ -176,12 +180,17 @@ const QUORUMS = [
   ['3', 'at least 3'],
 ] as const;
 
-function VotingFields(props: FormProps) {
+const ADDRESSES = [
+  ['any', 'one that answers is enough'],
+  ['all', 'check each, and warn if some fail'],
+] as const;
+
+function VotingFields({ kind, ...props }: FormProps & Pick<KindProps, 'kind'>) {
   return (
     <Fold
       of={props}
       title="Assertions and regions"
-      places={['/assertions', '/mode', '/quorum', '/regions']}
+      places={['/assertions', '/mode', '/quorum', '/regions', '/addresses']}
     >
       {keepsObjects(props.written['assertions']) ? (
         <p className="muted">These assertions can only be edited as YAML.</p>
@@ -197,6 +206,15 @@ function VotingFields(props: FormProps) {
         />
         <Regions {...props} />
       </div>
+      {usesField(kind, 'addresses') && props.written['expect'] !== 'down' && (
+        <SelectAt
+          of={props}
+          at="/addresses"
+          label="If it has several IPs"
+          options={ADDRESSES}
+          usual="any"
+        />
+      )}
     </Fold>
   );
 }

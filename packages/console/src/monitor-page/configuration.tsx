@@ -3,6 +3,7 @@ import {
   takesExtraChecks,
   ESCALATION_LABEL,
   checkKindOf,
+  isComposite,
   type Dependency,
   type MonitorResource,
 } from '@trustmonitor/protocol';
@@ -23,8 +24,19 @@ function roundFacts({ intervalMs, mode, regions, policy, check }: MonitorResourc
   ];
 }
 
+function checkFacts(monitor: MonitorResource) {
+  const { check, policy } = monitor;
+  return [
+    ...('heartbeat' in check ? heartbeatFacts(check, monitor) : roundFacts(monitor)),
+    {
+      name: 'Confirmation',
+      value: `${plural(policy.confirmRounds, 'failed check')} over at least ${duration(policy.confirmAfterMs)}`,
+    },
+  ];
+}
+
 export function Configuration({ monitor }: { readonly monitor: MonitorResource }) {
-  const { policy, check, owner, labels, runbook, dependsOn = [] } = monitor;
+  const { check, owner, labels, runbook, dependsOn = [] } = monitor;
   const { label, hint } = checkKindOf(check);
   const names = new Map(useRecipients());
   const escalation = useEscalations().find(({ id }) => id === labels[ESCALATION_LABEL])?.name;
@@ -33,11 +45,7 @@ export function Configuration({ monitor }: { readonly monitor: MonitorResource }
     <Facts
       facts={[
         { name: 'Type', value: `${label} (${hint})` },
-        ...('heartbeat' in check ? heartbeatFacts(check, monitor) : roundFacts(monitor)),
-        {
-          name: 'Confirmation',
-          value: `${plural(policy.confirmRounds, 'failed check')} over at least ${duration(policy.confirmAfterMs)}`,
-        },
+        ...(isComposite(check) ? [] : checkFacts(monitor)),
         { name: 'Notifies', value: notified(monitor, names, escalation) },
         dependsOn.length > 0 && { name: 'Depends on', value: <Dependencies all={dependsOn} /> },
         pairs.length > 0 && { name: 'Labels', value: pairs.join(', ') },

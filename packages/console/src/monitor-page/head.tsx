@@ -4,6 +4,7 @@ import {
   checkKindOf,
   isProbed,
   targetOf,
+  takesPings,
   type MonitorResource,
   type SilenceResource,
 } from '@trustmonitor/protocol';
@@ -74,7 +75,11 @@ function Situation({ monitor, silence }: SituationProps) {
       )}
       <p>
         <Logo type={checkKindOf(check).type} />{' '}
-        {'heartbeat' in check ? `Expected ${expectation(check)}` : <bdi>{targetOf(check)}</bdi>}
+        {'heartbeat' in check && takesPings(check) ? (
+          `Expected ${expectation(check)}`
+        ) : (
+          <bdi>{targetOf(check)}</bdi>
+        )}
         {isProbed(check) && ` · every ${duration(monitor.intervalMs)}`}
         {isProbed(check) && monitor.lastRoundAt !== null && (
           <>

@@ -41,6 +41,7 @@ import { PublicPlaces } from '../status-pages/public-places.tsx';
 import { TrafficBans } from '../traffic/bans.tsx';
 import { WarningLine, useOpenWarnings } from '../warnings/list.tsx';
 import { ChangeList } from '../changes/history.tsx';
+import { MemberSection } from './members.tsx';
 
 const NONE: readonly RoundResource[] = [];
 
@@ -101,9 +102,9 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
         />
       )}
       <MonitorVendor monitor={monitor} shown={past} />
-      {isPushed ? (
-        <HeartbeatSection monitor={monitor} />
-      ) : (
+      {'members' in kind.input && <MemberSection id={id} />}
+      {'heartbeat' in kind.input && <HeartbeatSection monitor={monitor} />}
+      {!isPushed && (
         <MonitorLatency
           monitor={monitor}
           range={range}

@@ -3,10 +3,12 @@ import type { MonitorUptime } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { deleteAll, setPaused, subjectOf } from '../api/actions.ts';
 import { ActionButton } from '../parts/act.tsx';
-import { Icon } from '../parts/icon.tsx';
+import { Icon, Logo } from '../parts/icon.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { SilenceButton } from '../parts/silence-button.tsx';
 import type { EditName } from './bulk-edit.tsx';
+import { navigate } from '../navigation.tsx';
+import { paths } from '../routes.ts';
 
 const BulkEdit = lazyPart(async () => (await import('./bulk-edit.tsx')).BulkEdit);
 
@@ -15,6 +17,14 @@ const EDITS = [
   ['set-channels', 'bell', 'Set channels'],
   ['label', 'tag', 'Label'],
 ] as const;
+
+/** In their common group, it gets their routes and their place on status pages. */
+function linkToComposite(chosen: readonly MonitorUptime[]): string {
+  const [group, ...others] = new Set(chosen.map((one) => one.group));
+  const query = new URLSearchParams({ combine: chosen.map(({ monitor }) => monitor).join() });
+  if (group && others.length === 0) query.set('group', group);
+  return `${paths.newMonitor}?${query.toString()}`;
+}
 
 interface BulkProps {
   readonly chosen: readonly MonitorUptime[];
@@ -48,6 +58,11 @@ export function BulkActions({ chosen, all, onChange, onClear }: BulkProps) {
           <Icon name={icon} /> {words}
         </button>
       ))}
+      {chosen.length > 1 && chosen.every(({ type }) => type !== 'composite') && (
+        <button type="button" onClick={() => navigate(linkToComposite(chosen))}>
+          <Logo type="composite" /> Combine
+        </button>
+      )}
       <ActionButton
         confirm={`Delete ${subject.words}? History and incidents are kept.`}
         work={() => deleteAll(subject, onChange).then(onClear)}

@@ -1,6 +1,11 @@
 /** Everything that is open, in one list, with what needs a person first. */
 import { route } from '@trustmonitor/client';
-import { outageStart, type DeclaredIncident, type IncidentResource } from '@trustmonitor/protocol';
+import {
+  outageStart,
+  isIntendedGap,
+  type DeclaredIncident,
+  type IncidentResource,
+} from '@trustmonitor/protocol';
 import { useContext, useState } from 'react';
 import { acknowledge } from '../api/actions.ts';
 import { reloadAll, useFirstPage, useResource } from '../api/resource.ts';
@@ -139,7 +144,7 @@ function GapLine() {
   const path = useMay('channels:read') ? '/v1/gaps' : null;
   // The overview shows unknown monitors itself, and asks for the first channel.
   const [first, ...others] = (useResource(path, SLOWLY).data?.data ?? []).filter(
-    ({ id, kind }) => kind !== 'no_verdict' && id !== 'nobody/channels',
+    ({ id, kind }) => kind !== 'no_verdict' && !isIntendedGap({ kind }) && id !== 'nobody/channels',
   );
   if (first === undefined) return null;
   return (

@@ -22,6 +22,7 @@ import { SilenceButton } from '../parts/silence-button.tsx';
 import { HistoryStrip, LatencySpark } from './strip.tsx';
 import { Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
+import { useMembers } from '../api/members.ts';
 
 /** A row's index in the table, and its offset in pixels. */
 interface RowPosition {
@@ -155,14 +156,20 @@ function Reason({ monitor, incident }: ReasonProps) {
       </bdi>
     );
   }
+  if (monitor.type === 'composite' && monitor.state === 'degraded')
+    return <MemberSummary id={monitor.monitor} />;
   const from = monitor.regionsDown?.join(', ');
   const words = from ? `Down from ${from}` : WORDS[monitor.state];
   return words === undefined ? null : <span className="reason">{words}</span>;
 }
 
+function MemberSummary({ id }: { readonly id: string }) {
+  return <span className="reason">{useMembers(id).data?.summary}</span>;
+}
+
 const WORDS: Partial<Record<MonitorUptime['state'], string>> = {
   down: 'Down, being confirmed',
-  partial: 'Down in some regions',
+  partial: 'Partly down',
   degraded: 'Slow or failing now and then',
   unknown: 'Too few results to decide',
   pending: 'Waiting for first check',

@@ -84,7 +84,11 @@ describe('a form changes only what is edited', () => {
 
 test.each<CheckKind>([...CHECK_KINDS])('every place that $type gives the editor exists', (kind) => {
   const { fields = {}, tls } = kind.editor ?? {};
-  const places = [...Object.keys(fields), ...(tls ? [`${tls.at}/verify`] : []), '/confirm/rounds'];
+  const places = [
+    ...Object.keys(fields),
+    ...(tls ? [`${tls.at}/verify`] : []),
+    kind.type === 'composite' ? '/downWhen' : '/confirm/rounds',
+  ];
   expect(places.filter((at) => placeOf(kind, at) === null)).toEqual([]);
   expect(
     JSON.stringify(kind.input).includes('"serverName"') && kind.editor?.steps === undefined,

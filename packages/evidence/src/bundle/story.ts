@@ -3,6 +3,7 @@ import {
   targetOf,
   formatSpan,
   isPush,
+  warningsOf,
   type IncidentEvidence,
   type IncidentPredicate,
   type IncidentStatement,
@@ -202,11 +203,22 @@ const spanOf = (ms: number): string => formatSpan(Math.max(1_000, ms));
 
 function confirmationOf(first: IncidentPredicate, results: readonly Result[]): string {
   if (first.members.every(isPush)) {
-    return 'according to the coordinator that receives its heartbeats';
+    return findMembersDown(first, results) === undefined
+      ? 'according to the coordinator that receives its heartbeats'
+      : "according to the operator's rule";
   }
   const { down, members } = countOf(first);
   if (down > 1 && isOneMachine(first, results)) return 'seen from one machine only';
   return `confirmed from ${down === members ? regions(down) : `${down} of ${regions(members)}`}`;
+}
+
+/** For a composite: what its deciding vote says. */
+function findMembersDown(
+  { rounds }: IncidentPredicate,
+  results: readonly Result[],
+): string | undefined {
+  const vote = results.find((one) => isPush(one) && one.round === rounds.at(-1)?.round);
+  return vote?.failure?.class === 'members_down' ? vote.failure.detail : undefined;
 }
 
 /** Regions that share a machine are one point of view, whatever their names. */
@@ -236,9 +248,10 @@ function stepOf(
   const endedAt = before?.resolvedAt === null ? resolvedAt : null;
   const { down, members } = countOf(predicate);
   const count = members === 1 ? regions(down) : `${down} of ${regions(members)}`;
+  const why = findMembersDown(predicate, results) ?? `${count} could not use it`;
   const words = {
-    open: `Confirmed ${verdict}: ${count} could not use it`,
-    update: `Now ${verdict}: ${count} could not use it`,
+    open: `Confirmed ${verdict}: ${why}`,
+    update: `Now ${verdict}: ${why}`,
     resolve: 'Confirmed up again',
     amend: endedAt === null ? 'Noted manually' : 'Closed, without being seen up again',
   }[step];
@@ -318,8 +331,10 @@ function findSighting(results: readonly Result[], region: string, vote: Vote): S
     : { at: found.startedAt, vote: found.outcome, seen: seenBy(found) };
 }
 
-function seenBy({ failure, response, durationMs }: Result): string {
+function seenBy(result: Result): string {
+  const { failure, response, durationMs } = result;
   if (failure !== null) return failure.detail;
+  if (isPush(result)) return warningsOf(result)[0]?.detail ?? 'up';
   const status = response?.status ?? null;
   return `${status === null ? 'answered' : `answered ${status}`} in ${durationMs} ms`;
 }

@@ -2,6 +2,7 @@
 import {
   formatDuration,
   formatSpan,
+  describeSubject,
   type UptimePredicate,
   type UptimeStatement,
 } from '@trustmonitor/protocol';
@@ -59,7 +60,7 @@ export function answerReport(
 ): Answer {
   const shown = corrected(predicate, uncountedMs);
   const { monitor, from, to, figure, sla } = shown;
-  const target = [...new Set(subject.map(({ name }) => name))].join(', ');
+  const target = [...new Set(subject.map(({ name }) => describeSubject(name)))].join(', ');
   const told = stories.map((story) => ({ story, outage: describeOutage(story) }));
   return {
     headline: `Uptime of ${monitor}: ${uptimeInWords(shown)}`,

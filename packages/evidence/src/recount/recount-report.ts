@@ -190,7 +190,8 @@ function judgeUnconfirmed(run: FailureRun, { report, wasActive }: RecountInput):
 
 function judgeRule({ rule, ...span }: RuleSpan, isPushed: boolean): RecountFinding[] {
   if (isPushed) {
-    const detail = "the coordinator votes on a heartbeat itself, so there are no agents' results";
+    const detail =
+      "the coordinator votes on a heartbeat or a composite itself, so there are no agents' results";
     return [{ ...span, code: 'check.heartbeat', level: 'doubt', detail }];
   }
   if (rule.rule !== null || !rule.enabled) return [];

@@ -1,5 +1,11 @@
 /** The verified facts that a grade follows from. */
-import { isPush, parseTimestamp, type RingKey } from '@trustmonitor/protocol';
+import {
+  isPush,
+  parseTimestamp,
+  isComposite,
+  MEMBERS_FINDING,
+  type RingKey,
+} from '@trustmonitor/protocol';
 import { keyIdOf } from '../ed25519/public-key.ts';
 import { continuityNotes } from '../keyring/continuity.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
@@ -34,14 +40,16 @@ export function incidentBasis(
   const atEnd = outsideWitnesses(last, bundle.tlogProof, newest, options);
   const atStart = outsideWitnesses(first, bundle.openProof ?? bundle.tlogProof, newest, options);
   const ofVotes = isUnnamed ? 'unnamed' : doubts.length > 0 ? 'undated' : null;
+  const ofCoordinator = bundle.definitions.some(isComposite) ? 'composite' : 'heartbeat';
   return {
-    weakness: byAgents.length === 0 ? 'heartbeat' : (ringWeakness(records, options) ?? ofVotes),
+    weakness: byAgents.length === 0 ? ofCoordinator : (ringWeakness(records, options) ?? ofVotes),
     voters: mergeVoters(byAgents.map(({ batch, result }) => voterOf(batch.key, machineIn(result)))),
     witnesses: atStart.filter((name) => atEnd.includes(name)),
     ...stamps,
     continuity: [
       ...doubts.map(describeDoubt),
       ...operatorsSteps(proven),
+      ...nameMemberIncidents(proven),
       ...continuityNotes(records, newest),
     ],
   };
@@ -60,6 +68,18 @@ function operatorsSteps({ bundle, records }: Proven): string[] {
         ]
       : []),
   ];
+}
+
+function nameMemberIncidents({ votes }: Proven): string[] {
+  return votes
+    .flatMap(({ batch, result }) =>
+      isPush(batch.key) && result.v !== 1 ? (result.findings ?? []) : [],
+    )
+    .filter(({ code }) => code === MEMBERS_FINDING)
+    .map(({ values: { monitors = [], incidents = [] } }) => {
+      const names = incidents.map((id, i) => `${nameOf(id)} (${nameOf(monitors[i] ?? '')})`);
+      return `It rests on these incidents, whose evidence is not in this file: ${names.join(', ')}.`;
+    });
 }
 
 /** A report is worth as much as the weakest of its parts. */

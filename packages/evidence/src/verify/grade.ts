@@ -3,7 +3,14 @@
  * claims more than another.
  */
 
-export type Weakness = 'unvouched' | 'unnamed' | 'undated' | 'heartbeat' | 'unchecked' | 'unsigned';
+export type Weakness =
+  | 'unvouched'
+  | 'unnamed'
+  | 'undated'
+  | 'heartbeat'
+  | 'composite'
+  | 'unchecked'
+  | 'unsigned';
 
 /** The machine of agents that run beside the coordinator, which keeps their keys. */
 export const ON_SERVER = 'local';
@@ -56,6 +63,10 @@ const BECAUSE: Readonly<Record<Weakness, readonly [because: string, raise: strin
   heartbeat: [
     'only the coordinator receives and judges heartbeats',
     'A monitor that agents check themselves, such as an HTTP check, gives stronger evidence.',
+  ],
+  composite: [
+    'the operator chose the rule, and only the coordinator counts the members',
+    "Ask for the evidence of the members' incidents, which the votes name.",
   ],
   unchecked: [
     'the cosignatures of the witnesses were not checked',

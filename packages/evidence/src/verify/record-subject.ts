@@ -1,5 +1,5 @@
 /** Matches the records' subjects to the check definitions in the file. */
-import { subjectNameOf, type CheckDefinition } from '@trustmonitor/protocol';
+import { subjectNameOf, describeSubject, type CheckDefinition } from '@trustmonitor/protocol';
 import { checkDigest } from '../digest.ts';
 import { CheckFailed, checked, type Checked } from './checklist.ts';
 import { countOf, type VerifiedRecord, type VerifiedRecords } from './record-signature.ts';
@@ -35,7 +35,7 @@ export function checkSubject(
   return checked(
     subjects,
     named.length === 1 && first !== undefined
-      ? `${subjectNameOf(first.definition)}, check ${first.digest}`
+      ? `${describeSubject(subjectNameOf(first.definition))}, check ${first.digest}`
       : `${countOf(named.length, 'check definition')}, each named by its records`,
   );
 }

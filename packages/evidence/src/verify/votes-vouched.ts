@@ -48,7 +48,7 @@ function requireMinority(
 }
 
 function describe(votes: readonly ProvenVote[], newest: TrustedKeyRing): string {
-  if (votes.length === 0) return 'the coordinator itself votes on heartbeats';
+  if (votes.length === 0) return 'the coordinator itself votes on heartbeats and composites';
   const others = agentsOf(votes.filter(({ batch }) => !newest.vouchesFor(batch.key.kid)));
   if (others.length === 0) {
     return `the root vouches for ${countOf(agentsOf(votes).length, 'voter')}`;

@@ -1,6 +1,12 @@
 /** Uptime Kuma's monitor hierarchy. A group is a monitor with children. */
 import { isTrue, numberOf, textOf, type Fields } from '../values.ts';
 
+export const nameOf = (monitor: Fields): string =>
+  textOf(monitor['name']) ?? `monitor ${textOf(monitor['id']) ?? ''}`;
+
+export const placeOf = (monitor: Fields): string =>
+  `monitor ${textOf(monitor['id']) ?? '?'} "${nameOf(monitor)}"`;
+
 export class MonitorTree {
   readonly #byId: ReadonlyMap<number | null, Fields>;
 

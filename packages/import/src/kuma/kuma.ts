@@ -5,11 +5,12 @@ import { readFields } from '../read-fields.ts';
 import { given, isTrue, listOf, numberOf, orNull, rowsOf, textOf, type Fields } from '../values.ts';
 import { alertsOf, noteGroup, retryingOf } from './alerts.ts';
 import { GROUP, MAINTENANCE, monitorGuide } from './fields.ts';
-import { MonitorTree } from './groups.ts';
+import { MonitorTree, nameOf, placeOf } from './groups.ts';
 import { draftProbe } from './kinds.ts';
 import { whenOf, type Clock } from './maintenance.ts';
 import { readNotifications, type KumaChannels } from './notifications.ts';
 import { MAX_SELECTED, pagesOf, type PageRows } from './status-pages.ts';
+import { draftComposite } from './composites.ts';
 
 /** Rows of its tables, with the names of their columns: `ignore_tls`, `accepted_statuscodes_json`. */
 export interface KumaSource extends PageRows {
@@ -42,16 +43,24 @@ export function importKuma(source: KumaSource, nowMs: number): Imported {
       draftMonitor(monitor, { tree, channels, source }, note),
     );
   });
-  const settled = settle(drafts, notes, {
-    judgesAnyStatus: true,
-    defaults: DEFAULTS,
-    channels: channels.channels,
-  });
-  // Maintenance and pages refer to monitors, which have their ids only now.
+  const related = { judgesAnyStatus: true, defaults: DEFAULTS, channels: channels.channels };
+  const probed = settle(drafts, notes, related);
+  // Composites, maintenance and pages refer to monitors, which have their ids only now.
+  const shown = new Set(source.members.map((member) => numberOf(member['monitor_id'])));
+  const groups = source.monitors.filter(
+    (row) => row['type'] === 'group' && shown.has(numberOf(row['id'])),
+  );
+  const composites = groups.flatMap((row) =>
+    draftComposite(row, tree, probed.idAt, notesAt(notes, placeOf(row))),
+  );
+  const settled = groups.length === 0 ? probed : settle([...drafts, ...composites], notes, related);
+  const rows = new Map(
+    source.monitors.map((row) => [numberOf(row['id']), settled.idAt.get(placeOf(row))]),
+  );
   const idsOf = (monitor: number): string[] =>
     tree.within(monitor).flatMap((one) => settled.idAt.get(placeOf(one)) ?? []);
   const clock = { nowMs, timezone: source.timezone };
-  const context = { idsOf, clock, notes: [...settled.notes], all: settled.idAt.size };
+  const context = { idsOf, clock, notes: [...settled.notes], all: settled.monitors };
   const windows = source.maintenance.flatMap((row) =>
     readFields(row, MAINTENANCE, notesAt(context.notes, placeOfWindow(row)), (one) =>
       windowsOf(one, context),
@@ -59,7 +68,7 @@ export function importKuma(source: KumaSource, nowMs: number): Imported {
   );
   const { maintenance, notes: earlier } = settle([], context.notes, { maintenance: windows });
   const pageNotes: Note[] = [];
-  const statusPages = pagesOf(source, idsOf, pageNotes);
+  const statusPages = pagesOf(source, (id) => [rows.get(id) ?? []].flat(), pageNotes);
   return { ...settled, maintenance, statusPages, notes: [...earlier, ...pageNotes] };
 }
 
@@ -67,8 +76,7 @@ interface WindowContext {
   readonly idsOf: (monitor: number) => string[];
   readonly clock: Clock;
   readonly notes: Note[];
-  /** How many monitors there are. */
-  readonly all: number;
+  readonly all: Imported['monitors'];
 }
 
 const placeOfWindow = (row: Fields): string =>
@@ -78,24 +86,22 @@ function windowsOf(row: Fields, { idsOf, clock, notes, all }: WindowContext) {
   const title = textOf(row['title']) ?? 'maintenance';
   const where = placeOfWindow(row);
   const ids = listOf(row['monitors']).flatMap((id) => idsOf(numberOf(id) ?? 0));
-  const monitors = [...new Set(ids)];
+  // In Kuma, a member in maintenance does not take its group down.
+  const composites = all.flatMap(({ id, members }) =>
+    Array.isArray(members) && members.some((one) => ids.includes(one)) ? (id ?? []) : [],
+  );
+  const monitors = [...new Set([...ids, ...composites])];
   if (!isTrue(row['active'] ?? true) || monitors.length === 0) return [];
   const when = whenOf(row, clock, notesAt(notes, where));
   if (when === null) return [];
   const id = `maintenance-${textOf(row['id']) ?? '1'}`;
   const about = { ...when, reason: title.slice(0, 500) };
-  if (monitors.length === all) return [{ where, input: { id, selector: {}, ...about } }];
+  if (monitors.length === all.length) return [{ where, input: { id, selector: {}, ...about } }];
   return Array.from({ length: Math.ceil(monitors.length / MAX_SELECTED) }, (_, i) => {
     const selector = { monitors: monitors.slice(i * MAX_SELECTED, (i + 1) * MAX_SELECTED) };
     return { where, input: { id: i === 0 ? id : `${id}-${i + 1}`, selector, ...about } };
   });
 }
-
-const nameOf = (monitor: Fields): string =>
-  textOf(monitor['name']) ?? `monitor ${textOf(monitor['id']) ?? ''}`;
-
-const placeOf = (monitor: Fields): string =>
-  `monitor ${textOf(monitor['id']) ?? '?'} "${nameOf(monitor)}"`;
 
 interface MonitorContext {
   readonly tree: MonitorTree;

@@ -66,7 +66,7 @@ const SOURCE: KumaSource = {
   timezone: 'Asia/Tokyo',
 };
 
-test("a group's pause, maintenance and status page apply to its members", () => {
+test("a group's pause and maintenance apply to its members, and a status page shows it as one row", () => {
   const { monitors, maintenance, statusPages, notes } = importKuma(SOURCE, NOW);
   expect(monitors).toMatchObject([
     { id: 'port-3', group: 'Shop', confirm: { rounds: 4, after: '60s' } },
@@ -80,6 +80,7 @@ test("a group's pause, maintenance and status page apply to its members", () => 
         query: { token: { secretRef: 'http.query.token' } },
       },
     },
+    { id: 'shop', type: 'composite', members: ['port-3'], downWhen: 'any', alerts: [] },
   ]);
   expect(monitors[0]).not.toHaveProperty('enabled');
   const night = { duration: '2700s', timezone: 'Europe/Berlin' };
@@ -87,7 +88,7 @@ test("a group's pause, maintenance and status page apply to its members", () => 
     { from: '2027-07-01T08:00:00Z', until: '2027-07-01T10:00:00Z', reason: 'Window 1' },
     {
       id: 'maintenance-3',
-      selector: { monitors: ['port-3', 'port-4'] },
+      selector: { monitors: ['port-3', 'port-4', 'shop'] },
       cron: '30 23 * * *',
       ...night,
       timezone: 'Asia/Tokyo',
@@ -99,11 +100,12 @@ test("a group's pause, maintenance and status page apply to its members", () => 
       id: 'public',
       title: 'Our services',
       listed: false,
-      groups: [{ name: 'All', select: { monitors: ['port-3', 'port-4', 'port-5'] } }],
+      groups: [{ name: 'All', select: { monitors: ['shop', 'port-5'] } }],
     },
   ]);
   const messages = notes.map(({ where, what }) => `${where}: ${what}`);
   expect(messages).toEqual([
+    expect.stringMatching(/^monitor 1 "Shop": leaves out its paused monitors/),
     expect.stringMatching(/^HTTP 429 and bot challenges/),
     expect.stringMatching(/^maintenance "Window 5": .* cannot repeat every few days/),
     'maintenance "Window 6": was left out: it lasts until it is ended manually; silence its monitors instead',

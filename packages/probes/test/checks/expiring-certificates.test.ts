@@ -42,6 +42,7 @@ const WITHOUT_TLS = [
   'dns',
   'dnssec',
   'heartbeat',
+  'composite',
   'icmp',
   'plugin',
   'udp',

@@ -10,6 +10,10 @@ export const REFUSE_GAPS = 'handling=strict';
 /** Holds the gaps that a write has opened, as sentences with percent-encoding beyond ASCII. */
 export const GAPS_HEADER = 'x-trustmonitor-gaps';
 
+/** It is listed to be known, and needs no fix. */
+export const isIntendedGap = ({ kind }: Pick<GapResource, 'kind'>): boolean =>
+  kind === 'composite_member';
+
 const MAX_NAMED = 5;
 
 /** The summary, followed by the first of those that it is about. */

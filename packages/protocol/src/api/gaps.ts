@@ -7,6 +7,7 @@ export const GAP_KINDS = [
   'nobody',
   'failing_channels',
   'no_verdict',
+  'composite_rule',
   'not_on_call',
   'unreachable',
   'late',
@@ -14,6 +15,7 @@ export const GAP_KINDS = [
   'severity',
   'no_carrier',
   'unknown_name',
+  'composite_member',
 ] as const;
 
 export const GapResource = Strict({

@@ -219,6 +219,10 @@ export const IncidentDetail = Strict({
   findings: Type.Optional(Type.Array(IncidentFinding)),
   /** Warnings from the recorded checks, deduplicated per region. */
   warnings: Type.Optional(Type.Array(Strict({ region: Slug, ...Warning.properties }))),
+  /** For a composite: the outages of its members during this one. Their evidence has the agents' signatures. */
+  memberIncidents: Type.Optional(
+    Type.Array(Strict({ id: Uuid7, monitor: Slug, monitorName: Type.String() })),
+  ),
   /** Null where its proof is not shared. */
   proofLink: Type.Optional(Nullable(ProofLinkResource)),
 });

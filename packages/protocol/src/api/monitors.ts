@@ -9,6 +9,7 @@ import { PatchOf } from './patch.ts';
 import { OwnerName } from './owner.ts';
 import { SecondOpinionResource } from './second-opinion.ts';
 import { OwningTeams } from '../selectors/selector.ts';
+import { MEMBER_STATES } from '../monitors/composites.ts';
 
 /** A monitor's newest revision and current state. */
 export const MonitorResource = Strict({
@@ -75,3 +76,19 @@ export const MonitorRevisionResource = Strict({
   spec: MonitorSpec,
 });
 export type MonitorRevisionResource = Static<typeof MonitorRevisionResource>;
+
+/** A composite's members, as it counts them now. */
+export const CompositeMembers = Strict({
+  summary: Type.String({ examples: ['1 of 3 down'] }),
+  threshold: Type.Integer({ minimum: 0, description: 'How many members must be down.' }),
+  /** Without those that the caller may not see. */
+  data: Type.Array(
+    Strict({
+      id: Slug,
+      name: Type.String(),
+      state: Type.Enum([...MEMBER_STATES]),
+      openIncident: Nullable(Uuid7),
+    }),
+  ),
+});
+export type CompositeMembers = Static<typeof CompositeMembers>;

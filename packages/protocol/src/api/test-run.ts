@@ -1,6 +1,6 @@
 /** Turns a written monitor into the one-off check that gives the same verdict. */
 import { CheckInput } from './checks.ts';
-import { checkKindOf } from '../check-definitions/check.ts';
+import { checkKindOf, takesPings } from '../check-definitions/check.ts';
 import { completeMonitor } from '../monitors/complete-monitor.ts';
 import { formatDuration } from '../values/duration.ts';
 import { FIELD_ROWS, MONITOR_FIELDS, usesField } from '../monitors/fields-and-defaults.ts';
@@ -18,7 +18,8 @@ export const testedFields = (fields: Fields): Fields =>
 export function testRunOf(input: MonitorInput, defaults: MonitorDefaults = {}): CheckInput {
   const kind = checkKindOf(input);
   if (kind.isPushed === true) {
-    throw badField('/type', `${kind.type} has no test run: its job reports to the ping URL`);
+    const why = takesPings(input) ? 'its job reports to the ping URL' : 'test its members instead';
+    throw badField('/type', `${kind.type} has no test run: ${why}`);
   }
   const monitor = completeMonitor(input, defaults);
   // A default may apply in part or not at all, so it is read back from the complete monitor.

@@ -1,5 +1,6 @@
 /** The check definition: everything an agent needs to probe, and the subject of signed records. */
 import Type, { type Static } from 'typebox';
+import { isComposite } from './composite.ts';
 import { CHECK_KINDS } from './index.ts';
 import type { CheckFacts, CheckKind } from './kind.ts';
 import type { HostAndPort } from './service.ts';
@@ -41,7 +42,8 @@ export function checkKindOf(check: {
   readonly url?: string | undefined;
   readonly endpoint?: string | undefined;
 }): CheckKind<CheckType> {
-  const { type, plugin } = check;
+  const { plugin } = check;
+  const type = check.type === 'heartbeat' && isComposite(check) ? 'composite' : check.type;
   const builtIn = typeof plugin === 'object' ? BUILT_IN_PLUGINS.get(plugin.name) : undefined;
   const written = builtIn ?? type ?? serviceTypeOf(check.url ?? check.endpoint ?? '');
   return KINDS[written ?? DEFAULT_CHECK_TYPE] as CheckKind<CheckType>;
@@ -75,9 +77,13 @@ export function targetOf(check: CheckDefinition): string {
   return checkKindOf(check).describeTarget(check);
 }
 
-/** Whether agents probe it. Otherwise its target reports to the coordinator. */
+/** Whether agents probe it. Otherwise the coordinator votes on it. */
 export const isProbed = (check: { readonly type: CheckType }): boolean =>
   checkKindOf(check).isPushed !== true;
+
+/** Whether a job reports to it. `check.type` does not tell, because a composite is signed as a heartbeat too. */
+export const takesPings = (check: Parameters<typeof checkKindOf>[0]): boolean =>
+  checkKindOf(check).type === 'heartbeat';
 
 /** Whether its target may be asked more often than the interval says, or from more places. */
 export const takesExtraChecks = (check: CheckDefinition): boolean =>

@@ -1,5 +1,6 @@
 /** The check types, in display order. To add one, add a file and a line here, and its probe. */
 import { BROWSER } from './browser.ts';
+import { COMPOSITE } from './composite.ts';
 import { DNS } from './dns.ts';
 import { DNSSEC } from './dnssec.ts';
 import { GRPC } from './grpc.ts';
@@ -45,4 +46,5 @@ export const CHECK_KINDS = [
   SNMP,
   NTP,
   DOCKER,
+  COMPOSITE,
 ] as const;

@@ -83,7 +83,7 @@ export interface CheckFacts {
   readonly spacingMs?: number;
   /** In its written form, where the shared default is too short. */
   readonly defaultTimeout?: string;
-  /** The target reports to the coordinator, and no agent probes it. */
+  /** The coordinator votes on it, and no agent probes it. */
   readonly isPushed?: boolean;
   /** How it reaches its target, if not over TCP. `lookUp`: it asks a name server about `host`, and never contacts it. */
   readonly reachesBy?: 'udp' | 'icmp' | 'lookUp';

@@ -313,7 +313,8 @@ export const MONITOR_FIELDS = {
     role: 'schedule',
     default: 'on',
     inherited: true,
-    written: ({ warnings, check }: Monitor): unknown => writtenWarnings(warnings, check.type),
+    written: ({ warnings, check }: Monitor): unknown =>
+      writtenWarnings(warnings, checkKindOf(check).type),
     meaning: '`off`, or a setting for each kind of [warning](warnings.md#settings)',
   },
   anomalies: {

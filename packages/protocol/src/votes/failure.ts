@@ -126,6 +126,8 @@ const SINCE_FORMAT_2 = {
   /** It did not start, crashed, or reached a limit, which says nothing about what users get. */
   browser_failed: { ...own('the browser could not finish'), countsAs: 'internal_error' },
   vendor_outage: { ...application('the vendor reports an outage'), countsAs: 'assertion_failed' },
+  members_down: { ...application('too many members are down'), countsAs: 'assertion_failed' },
+  members_unknown: { ...own('the members do not decide it'), countsAs: 'unsupported' },
   login_refused: { ...application('the server refuses the login'), countsAs: 'client_error' },
   /** A database that is loading, a query that fails, a paused container, a clock that is not synchronised. */
   service_error: { ...application('the service reports a problem'), countsAs: 'server_error' },

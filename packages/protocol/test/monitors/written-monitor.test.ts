@@ -88,6 +88,8 @@ const SHORTEST: readonly MonitorInput[] = [
     plugin: 'mysql',
     arguments: { host: 'l.test', port: 3306, ssl: true, version: '010' },
   },
+  { id: 'web', name: 'Web', type: 'composite', members: ['a', 'b'], warnings: 'off' },
+  { id: 'half', name: 'Half', type: 'composite', members: { groups: ['Web'] }, downWhen: '50%' },
   { id: 'k', name: 'K', type: 'heartbeat', heartbeat: { period: '1d', grace: '5m' } },
 ];
 

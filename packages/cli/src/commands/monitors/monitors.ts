@@ -5,6 +5,7 @@ import {
   formatDuration,
   targetOf,
   MonitorResource,
+  isComposite,
   type RoundResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
@@ -110,6 +111,6 @@ function printMonitors(monitors: readonly MonitorResource[], { terminal }: Conte
 }
 
 function deciderCell({ check, policy, unconfirmed }: MonitorResource): Cell {
-  if (!isProbed(check)) return { text: 'its pings' };
+  if (!isProbed(check)) return { text: isComposite(check) ? 'its members' : 'its pings' };
   return { text: unconfirmed ? 'one location' : policy.quorum };
 }

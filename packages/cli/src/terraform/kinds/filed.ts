@@ -1,7 +1,7 @@
 /** The sections of a monitors file. Each resource is applied as a file of one entry. */
 import { at, checkItem, memberOf, schemaAt } from '@trustmonitor/import/monitors-file';
 import {
-  isProbed,
+  takesPings,
   MONITOR_KIND,
   monitorNameOf,
   newIdOf,
@@ -71,7 +71,7 @@ export function describeFiled(kind: ResourceKind): Kind {
   };
 }
 
-const hasPingUrl = ({ type = 'http' }: MonitorInput): boolean => !isProbed({ type });
+const hasPingUrl = ({ type = 'http' }: MonitorInput): boolean => takesPings({ type });
 
 function deriveId(input: Input): unknown {
   const { name } = input;

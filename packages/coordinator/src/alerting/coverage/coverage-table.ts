@@ -1,10 +1,17 @@
 /** What routing needs to know of monitors, and whether anything that it depends on has changed. */
-import type { Monitor, OwnerName } from '@trustmonitor/protocol';
+import type { Monitor, OwnerName, CompositeRule } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { SELECTABLE, type TeamMonitor } from '../../platform/store/selectable-table.ts';
+import {
+  COMPOSITE_CHECK,
+  withRule,
+  type CompositeColumn,
+} from '../../platform/store/composite-rules.ts';
 
 export interface RoutedMonitor extends TeamMonitor, Pick<Monitor, 'enabled' | 'alerts'> {
   readonly owner: OwnerName | null;
+  /** Only for a composite. */
+  readonly rule?: CompositeRule | null;
 }
 
 /** By id; null selects all. */
@@ -13,14 +20,14 @@ export async function selectRoutedMonitors(
   ids: readonly string[] | null,
 ): Promise<RoutedMonitor[]> {
   if (ids?.length === 0) return [];
-  const { rows } = await db.query<RoutedMonitor>(
+  const { rows } = await db.query<RoutedMonitor & CompositeColumn>(
     `select ${SELECTABLE}, m.owner, (r.definition ->> 'enabled')::boolean as enabled,
-            nullif(r.definition -> 'alerts', 'null') as alerts
+            nullif(r.definition -> 'alerts', 'null') as alerts, ${COMPOSITE_CHECK}
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.deleted_at is null and ($1::text[] is null or m.id = any($1)) order by m.id`,
     [ids],
   );
-  return rows;
+  return rows.map(withRule);
 }
 
 /** A condition on `monitor_state s`: its rounds stay undecided, or its target turns them away. */

@@ -10,6 +10,7 @@ import { readSettings } from './settings.ts';
 import { findStaffProblems } from './staff.ts';
 import { outageFacts } from './subjects.ts';
 import { survey } from './survey.ts';
+import { surveyComposites } from './composites.ts';
 
 /** A caller may have read the clock before the one whose survey it shares. */
 const CLOCK_SLACK_MS = 60_000;
@@ -62,6 +63,7 @@ export class GapList {
       ...subjects.flatMap(({ subject, problems }) =>
         problems.map((problem) => ({ problem, subject })),
       ),
+      ...(await surveyComposites(settings, monitors, nowMs, failing)),
       ...findStaffProblems(settings).map((problem) => ({ problem, subject: null })),
     ];
     return { findings, fromMs: nowMs, untilMs: validUntilMs };

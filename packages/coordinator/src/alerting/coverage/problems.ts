@@ -168,3 +168,23 @@ export const noVerdict: Problem = {
   ],
   remedy: 'Open the monitor to see why its agents abstain, then fix or pause it.',
 };
+
+export const brokenRule = (fault: string): Problem => ({
+  id: `composite_rule/${fault}`,
+  kind: 'composite_rule',
+  says: [`can never be down: ${fault}`, `can never be down. For each, ${fault}`],
+  remedy: 'Change `members` or `downWhen`. Until then, its members page for themselves.',
+  // It is announced as a monitor without a verdict.
+  notice: null,
+});
+
+export const onlyWarns = (composite: string): Problem => ({
+  id: `composite_member/${composite}`,
+  kind: 'composite_member',
+  says: [
+    `only warns, because the composite ${composite} pages for it`,
+    `only warn, because the composite ${composite} pages for them`,
+  ],
+  remedy: 'To be paged for a single member too, give it its own `alerts`.',
+  notice: null,
+});

@@ -1,4 +1,5 @@
 /** Finds the gaps that a change opens, by surveying what it concerns before and after. */
+import { isMemberOf } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectRoutedMonitors, type RoutedMonitor } from './coverage-table.ts';
@@ -8,6 +9,8 @@ import { readSettings, type Settings } from './settings.ts';
 import { findStaffProblems } from './staff.ts';
 import { keyOf } from './subjects.ts';
 import { survey, type Surveyed } from './survey.ts';
+import { surveyComposites } from './composites.ts';
+import { selectCompositeIds } from '../../platform/store/composite-rules.ts';
 
 /** One side of a change. */
 export interface Side {
@@ -22,15 +25,55 @@ export interface Opened extends Finding {
   readonly isOfNew: boolean;
 }
 
-/** A change of monitors alone costs only as much as those monitors. */
 export async function reviewChange(
   db: Queryable,
   before: Side,
   after: Side,
   nowMs: number,
 ): Promise<Opened[]> {
+  if (isSame(before, after)) return [];
+  return [
+    ...(await reviewRoutes(db, before, after, nowMs)),
+    ...(await reviewComposites(db, before, after, nowMs)),
+  ];
+}
+
+/** Reads all monitors, but only if the change concerns a composite. */
+async function reviewComposites(
+  db: Queryable,
+  before: Side,
+  after: Side,
+  nowMs: number,
+): Promise<Opened[]> {
+  const touched = [...before.monitors, ...after.monitors];
+  const stored = await selectRoutedMonitors(db, await selectCompositeIds(db));
+  const isConcerned = (composite: RoutedMonitor): boolean =>
+    after.settings !== null || touched.some((one) => isMemberOf(composite, one));
+  if (!touched.some(({ rule }) => rule) && !stored.some(isConcerned)) return [];
+  const ids = new Set(touched.map(({ id }) => id));
+  const others = (await selectRoutedMonitors(db, null)).filter(({ id }) => !ids.has(id));
+  const [was, earlier] = [
+    before.settings ?? (await readSettings(db)),
+    [...others, ...before.monitors],
+  ];
+  const known = new Set((await surveyComposites(was, earlier, nowMs)).map(nameFinding));
+  const watched = new Set(earlier.filter(({ enabled }) => enabled).map(({ id }) => id));
+  return (await surveyComposites(after.settings ?? was, [...others, ...after.monitors], nowMs))
+    .filter((finding) => !known.has(nameFinding(finding)))
+    .map((finding) => ({ ...finding, isOfNew: !watched.has(finding.subject?.id ?? '') }));
+}
+
+const nameFinding = ({ problem, subject }: Finding): string => `${problem.kind} ${subject?.id}`;
+
+/** A change of monitors alone costs only as much as those monitors. */
+async function reviewRoutes(
+  db: Queryable,
+  before: Side,
+  after: Side,
+  nowMs: number,
+): Promise<Opened[]> {
   const isIdle = after.settings === null && !after.monitors.some(({ enabled }) => enabled);
-  if (isIdle || isSame(before, after)) return [];
+  if (isIdle) return [];
   const was = before.settings ?? (await readSettings(db));
   const is = after.settings ?? was;
   const isWhole = !isDeepStrictEqual({ ...was, sources: [] }, { ...is, sources: [] });

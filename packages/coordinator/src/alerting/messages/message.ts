@@ -23,14 +23,16 @@ export function messageOf(item: Item, message: AlertMessage, context: ItemContex
   }
   if (item.step === 'acknowledged' && hasWarning(message)) return asWarning(message, item.step);
   if (!isIncident(message)) return { ...message, ...repeated(item, message, context) };
+  const standIn = item.composite && { composite: item.composite };
   // An alert about flapping is written from its incident's message as it is.
-  if (item.alert !== message.incident) return message;
+  if (item.alert !== message.incident) return { ...message, ...standIn };
   const type = `incident.${item.step}` as const;
   const { group, others, isSummary } = item;
   return {
     ...message,
     type,
     ...repeated(item, message, context),
+    ...standIn,
     ...(group && { group }),
     ...(others && { others }),
     ...(isSummary && { isSummary, at: formatTimestamp(context.atMs) }),

@@ -24,6 +24,8 @@ export function reasonIn(result: Result): string | null {
       return answer === null ? detailed(failure) : `${answer} (${failure.detail})`;
     case 'assertion_failed':
     case 'vendor_outage':
+    case 'members_down':
+    case 'members_unknown':
       return failure.detail;
     default:
       return detailed(failure);

@@ -16,6 +16,9 @@ import { isColleague, listUnreached } from '../on-call/unreached.ts';
 import { readRouting } from '../routing/config.ts';
 import { requireRecipients } from '../routing/routing.ts';
 import { imagineAlert } from './imagine.ts';
+import { CompositeReader } from '../../platform/store/composites.ts';
+import { readWatchingComposites } from '../routing/composites.ts';
+import { selectCompositeIds } from '../../platform/store/composite-rules.ts';
 
 export async function previewRouting(
   db: Queryable,
@@ -36,9 +39,16 @@ export async function previewRouting(
   const others = [...alerts].filter(
     ([, { facts: other }]) => other.kind === 'incident' && other.monitor?.id !== facts.monitor?.id,
   );
-  const config = (await readRouting(db, atMs, facts.covers ?? [], tree)).configAt(atMs, {
-    alerts: [facts.alerts],
+  const keys = [...(facts.covers ?? []), ...(await selectCompositeIds(db))];
+  const read = (await readRouting(db, atMs, keys, tree)).configAt(atMs, { alerts: [facts.alerts] });
+  // The stored settings of a composite must not replace those that are previewed.
+  const subjects = new Map([...read.subjects].filter(([id]) => id !== facts.monitor?.id));
+  const composites = await readWatchingComposites(db, new CompositeReader(), {
+    alerts: [facts],
+    subjects,
+    atMs,
   });
+  const config = { ...read, subjects, composites };
   const { receivers, callees } = forecast(facts, config, atMs, { alerts: new Map(others) });
   const people = await loadPeople(db);
   const [rotations, failing] = [await selectRotations(db), await selectFailingChannels(db)];

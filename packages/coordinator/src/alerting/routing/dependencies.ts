@@ -1,12 +1,14 @@
-/** Validates dependencies between monitors: they must exist and form no cycle, and a vendor must be one. */
+/** Validates dependencies between monitors: they must exist and form no cycle, and a vendor must be one. Members count too. */
 import {
-  type Monitor,
   checkKindOf,
   dependencyIdsOf,
   dependencyPath,
   TrustMonitorError,
   isSelected,
   areApart,
+  isComposite,
+  readCompositeRule,
+  type Monitor,
   type Selector,
 } from '@trustmonitor/protocol';
 import { lock } from '../../platform/store/advisory-locks.ts';
@@ -14,6 +16,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { selectMonitors, selectDependents, type Dependent } from '../../platform/store/monitors.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { placeMonitors, type Reach } from '../../platform/teams/index.ts';
+import { findMemberFaults, listMemberIds } from './members.ts';
 
 export interface FaultyDependency {
   readonly monitor: string;
@@ -63,15 +66,19 @@ export async function requireDependencies(tx: Queryable, change: DependencyChang
   throw new TrustMonitorError('input.invalid', `${pointer} of ${monitor} ${detail}`, {
     where: pointer,
     fields: [{ pointer, detail }],
-    hint:
-      pointer === '/vendor'
-        ? 'Write the id of a monitor of type vendor.'
-        : 'Name other monitors that do not depend on this one: [db], or [{labels: {host: web-1}}].',
+    hint: adviseOn(pointer),
   });
 }
 
-const isIndependent = ({ dependsOn = [], vendor }: Monitor): boolean =>
-  dependsOn.length === 0 && vendor === undefined;
+function adviseOn(pointer: string): string {
+  if (pointer === '/vendor') return 'Write the id of a monitor of type vendor.';
+  return pointer.startsWith('/dependsOn')
+    ? 'Name other monitors that do not depend on this one: [db], or [{labels: {host: web-1}}].'
+    : 'Create the members first, and name at least as many as `downWhen` asks for.';
+}
+
+const isIndependent = ({ dependsOn = [], vendor, check }: Monitor): boolean =>
+  dependsOn.length === 0 && vendor === undefined && !isComposite(check);
 
 async function findVendorFaults(
   db: Queryable,
@@ -102,7 +109,8 @@ async function readAfter(
 ): Promise<Dependents> {
   const all = new Map((await selectDependents(db)).map((one) => [one.id, one]));
   for (const id of removed) all.delete(id);
-  for (const one of await placeMonitors(db, reach, written)) all.set(one.id, one);
+  for (const one of await placeMonitors(db, reach, written))
+    all.set(one.id, { ...one, rule: readCompositeRule(one.check) });
   return all;
 }
 
@@ -114,13 +122,13 @@ function refuseNeeded({ written, removed, reach }: DependencyChange, all: Depend
   const others = [...all.values()].filter(({ id }) => !rewritten.has(id));
   const needed = removed.flatMap((id) => {
     const by = others
-      .filter((one) => one.vendor === id || dependencyIdsOf(one).includes(id))
+      .filter((one) => [one.vendor, ...dependencyIdsOf(one), ...listMemberIds(one)].includes(id))
       .map((other) => nameOf(other, reach));
     return by.length === 0 ? [] : [`${id} is needed by ${listSome(by)}`];
   });
   if (needed.length === 0) return;
   throw new TrustMonitorError('monitor.needed', listSome(needed), {
-    hint: 'Remove it from the dependsOn or vendor of those monitors first, or delete them with it.',
+    hint: 'Remove it from the members, dependsOn or vendor of those monitors first, or delete them with it.',
   });
 }
 
@@ -128,7 +136,10 @@ function faultsOf(
   { written, removed, reach }: DependencyChange,
   all: Dependents,
 ): FaultyDependency[] {
-  return written.flatMap(({ id, dependsOn = [] }) =>
+  const ofMembers = written.flatMap((one) =>
+    findMemberFaults(one, all, reach).map((fault) => ({ monitor: one.id, ...fault })),
+  );
+  const ofDependencies = written.flatMap(({ id, dependsOn = [] }) =>
     dependsOn.flatMap((other, i) => {
       const detail =
         typeof other !== 'string'
@@ -139,6 +150,7 @@ function faultsOf(
       return detail === null ? [] : [{ monitor: id, pointer: `/dependsOn/${i}`, detail }];
     }),
   );
+  return [...ofDependencies, ...ofMembers];
 }
 
 function faultOfSelector(

@@ -32,6 +32,8 @@ import { releaseRelapsed, takeUpCarried } from './take-up.ts';
 import { countUnreached } from './unreached.ts';
 import { inheritAcks } from '../incidents/notes.ts';
 import { storeGroups, withStoredGroups } from './regroup.ts';
+import { CompositeReader } from '../../platform/store/composites.ts';
+import { readWatchingComposites } from './composites.ts';
 
 export const MAX_EVENTS_PER_TURN = 500;
 
@@ -48,6 +50,7 @@ interface Known {
 
 export class PostgresStore implements RoutingStore {
   readonly #deps: Deps;
+  readonly #composites = new CompositeReader();
   #known: Known | null = null;
 
   constructor(deps: Deps) {
@@ -99,12 +102,17 @@ export class PostgresStore implements RoutingStore {
       : null;
     const before = await releaseRelapsed(tx, taken?.state ?? state);
     const { burns, ...conditions } = await readConditions(tx, before, events);
+    const composites = await readWatchingComposites(tx, this.#composites, {
+      alerts: [...before.alerts.values(), ...events].map(({ facts }) => facts),
+      subjects: config.subjects,
+      atMs,
+    });
     const input: RoutingInput = {
       atMs,
       before,
       events: taken?.events ?? events,
       isMore,
-      config: { ...config, ...burns, ...conditions },
+      config: { ...config, ...burns, ...conditions, composites },
       burns,
       readMessages: (ids) => selectAlertMessages(tx, ids),
       loadCompletions: (messages, after) => loadCompletions(tx, messages, after, { atMs, log }),

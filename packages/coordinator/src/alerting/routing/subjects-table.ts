@@ -4,8 +4,14 @@ import type { Dependency, Monitor, Selectable } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { ownRoutes, settleMsOf } from '../messages/facts.ts';
 import { SELECTABLE } from '../../platform/store/selectable-table.ts';
+import {
+  COMPOSITE_CHECK,
+  COMPOSITE_IDS,
+  withRule,
+  type CompositeColumn,
+} from '../../platform/store/composite-rules.ts';
 
-interface MonitorRow extends Required<Selectable> {
+interface MonitorRow extends Required<Selectable>, CompositeColumn {
   readonly revision: number;
   readonly is_deleted: boolean;
   readonly enabled: boolean;
@@ -23,7 +29,7 @@ interface SloRow {
   readonly alerts: readonly Pick<OwnRoute, 'notify' | 'onResolve'>[] | null;
 }
 
-/** `keys` are monitor ids, `slo/ID` or `warning/ID`. Unknown keys are omitted. */
+/** `keys` are monitor ids, `slo/ID` or `warning/ID`. Unknown keys are omitted, and all composites are added. */
 export async function selectSubjects(
   db: Queryable,
   keys: readonly string[],
@@ -35,9 +41,9 @@ export async function selectSubjects(
             (r.definition ->> 'enabled')::boolean as enabled,
             r.definition -> 'dependsOn' as depends_on, nullif(r.definition -> 'alerts', 'null') as alerts,
             (r.definition ->> 'intervalMs')::float8 as interval_ms,
-            (r.definition -> 'policy' ->> 'recoverRounds')::int as recover_rounds
+            (r.definition -> 'policy' ->> 'recoverRounds')::int as recover_rounds, ${COMPOSITE_CHECK}
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where m.id = any($1::text[])`,
+      where m.id = any($1::text[] || ${COMPOSITE_IDS})`,
     [[...keys, ...shared.flatMap(({ covers }) => covers)]],
   );
   // A monitor's SLO is routed like the monitor.
@@ -103,6 +109,7 @@ function subjectOfMonitor(row: MonitorRow): Subject {
     dependsOn: row.depends_on ?? [],
     settleMs: settleMsOf({ intervalMs: row.interval_ms, policy }),
     alerts: ownRoutes(row.alerts),
+    rule: withRule(row).rule,
   };
 }
 

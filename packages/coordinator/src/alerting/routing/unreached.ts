@@ -23,7 +23,12 @@ export async function countUnreached(
     if (step !== 'opened' || (facts.source ?? findSubject(facts)) === null) return false;
     // It may have ended in the same turn.
     const alert = alerts.get(facts.key);
-    const receivers = alert === undefined ? findReceivers(facts, config) : receiversOf(alert);
+    // The outage of a composite's member may be routed as a warning, which is no gap.
+    const isMember = config.composites?.some(({ members }) => members.has(facts.monitor?.id ?? ''));
+    const receivers =
+      alert === undefined || isMember === true
+        ? findReceivers({ ...facts, ...alert?.facts }, config)
+        : receiversOf(alert);
     return !receivers.some(({ channel }) => reaches(channel, facts, config));
   });
   const ids = unreached.flatMap(({ facts }) =>

@@ -4,6 +4,7 @@ import {
   isCheckedByRegions,
   takesExtraChecks,
   warningLimitMs,
+  isComposite,
   type Monitor,
 } from '@trustmonitor/protocol';
 import type { EngineConfig } from '@trustmonitor/quorum';
@@ -31,6 +32,7 @@ export function buildEngineConfig(monitor: Monitor): EngineConfig {
     overlaps: takesExtraChecks(monitor.check),
     ...(spacingMs !== undefined && { spacingMs }),
     ...(isCheckedByRegions(monitor) && { followsRegions: true }),
+    ...(isComposite(monitor.check) && { isDerived: true }),
     ...(looks && { lookMs }),
   };
 }

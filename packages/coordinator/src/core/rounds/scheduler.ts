@@ -5,6 +5,7 @@ import {
   isProbed,
   isPush,
   matchRegions,
+  isComposite,
   type Member,
   type Monitor,
   type Secrets,
@@ -287,7 +288,8 @@ function findNextTick(
   nowMs: number,
   slotMs: number,
 ): Resumption {
-  if (known.revision !== revision || lastRoundAt === null) {
+  // A composite's members may have changed while no coordinator followed them.
+  if (known.revision !== revision || lastRoundAt === null || isComposite(definition.check)) {
     return { nextTickAt: nowMs, isUrgent: true, missed: 0 };
   }
   const last = { lastRoundAtMs: lastRoundAt.getTime(), isSteady: isSteady(known) };
@@ -336,7 +338,7 @@ function dueAt({ nextTickAt, state, opinion }: ScheduledMonitor, slotMs: number)
 
 /**
  * The members of a monitor's rounds: all enrolled regions that it names. The coordinator is the
- * only voter on heartbeats, and votes on nothing else.
+ * only voter on heartbeats and composites, and votes on nothing else.
  */
 export function listMembers(
   { check, regions }: Pick<Monitor, 'check' | 'regions'>,

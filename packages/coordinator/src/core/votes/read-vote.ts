@@ -43,7 +43,7 @@ export function readVote(result: Result, check: CheckDefinition): CountedVote {
     ...(outcome === 'down' &&
       failure !== null && { failure: KINDS.get(failure.class) ?? failure.class }),
     ...(outcome === 'down' && DENIALS.has(result.response?.status) && { denied: true }),
-    ...(outcome === 'abstain' && agent === PUSH.agent && { waits: true }),
+    ...(outcome === 'abstain' && agent === PUSH.agent && failure === null && { waits: true }),
     ...(isFromOutside(result, check) && { outside: true }),
     ...(outcome === 'down' && isTargetsAnswer(result) && { certified: true }),
     ...readFinding(result, check),

@@ -1,5 +1,5 @@
 /** Updates ping deadlines in the transaction that writes heartbeat monitors. */
-import type { Monitor } from '@trustmonitor/protocol';
+import { takesPings, type Monitor } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
@@ -16,15 +16,15 @@ export async function expectReports(
   definitions: readonly Monitor[],
   stored: ReadonlyMap<string, StoredMonitor>,
 ): Promise<void> {
-  const others = definitions.filter(({ check }) => check.type !== 'heartbeat');
+  const others = definitions.filter(({ check }) => !takesPings(check));
   await deleteHeartbeats(
     tx,
     others.map(({ id }) => id),
   );
   for (const { id, check, enabled } of definitions) {
-    if (check.type !== 'heartbeat') continue;
+    if (check.type !== 'heartbeat' || !takesPings(check)) continue;
     const { definition: before, openIncident } = stored.get(id) ?? {};
-    if (before?.check.type !== 'heartbeat') {
+    if (before?.check.type !== 'heartbeat' || !takesPings(before.check)) {
       await startHeartbeat(tx, id, check.heartbeat);
       continue;
     }

@@ -1,5 +1,5 @@
 /**
- * The coordinator's votes on heartbeat monitors. Pings become signed results, which are processed
+ * The coordinator's votes on heartbeats and composites. They are signed results, which are processed
  * like any agent's. As with an agent, batches form one chain, and the next is sealed only after the
  * previous one is stored or refused.
  *
@@ -19,26 +19,28 @@ import {
   parseNote,
   sealBatch,
   type Signer,
-  type Span,
 } from '@trustmonitor/evidence';
 import {
   DUTY_SHARD,
   PUSH,
   formatTimestamp,
+  isComposite,
   type Receipt,
-  type ResultV1,
+  type Result,
   type SeenCheckpoint,
 } from '@trustmonitor/protocol';
 import type { MonitorEffect, Ask } from '../../core/rounds/effects.ts';
 import type { ReceivedBatch } from '../../core/votes/verify-batch.ts';
 import type { Database } from '../../platform/store/database.ts';
-import { selectHeartbeats, type StoredHeartbeat } from './heartbeats-table.ts';
+import { selectHeartbeats } from './heartbeats-table.ts';
 import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
 import { selectNewestBatch } from '../../platform/store/batches.ts';
 import { judge } from './judge.ts';
 import { extendDeadlines, readMaintenance } from './maintenance.ts';
 import type { PingAvailability } from './ping-availability.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
+import { CompositeReader } from '../../platform/store/composites.ts';
+import { judgeComposite } from '../composites/judge.ts';
 
 /** Well below the count and size limits of a batch. */
 const MAX_RESULTS = 500;
@@ -58,6 +60,7 @@ interface Head {
 }
 
 export class PushVoter {
+  readonly composites = new CompositeReader();
   readonly #deps: PushVoterDeps;
   #head: Head = { seq: 0, digest: null };
   #asked: MonitorEffect<Ask>[] = [];
@@ -102,7 +105,7 @@ export class PushVoter {
       try {
         await this.#answer(asks.filter((ask) => this.#isInTime(ask)));
       } catch (error) {
-        this.#deps.log.warn({ err: error }, 'cannot evaluate heartbeat monitors');
+        this.#deps.log.warn({ err: error }, 'cannot evaluate heartbeats and composites');
       }
     }
     this.#running = null;
@@ -113,16 +116,11 @@ export class PushVoter {
   }
 
   async #answer(asks: readonly MonitorEffect<Ask>[]): Promise<void> {
-    const { database, listening, clock, offer } = this.#deps;
-    const monitors = asks.map(({ scheduled }) => scheduled.definition.id);
-    if (monitors.length === 0) return;
-    // Judged as of now: if the process freezes below, that time is no job's fault.
-    const heardUntilMs = await listening.settle();
-    const heartbeats = await selectHeartbeats(database, monitors);
-    const windows = await readMaintenance(database, heartbeats, heardUntilMs);
-    const results = asks.flatMap(
-      (ask) => this.#resultOf(ask, heartbeats, windows, heardUntilMs) ?? [],
-    );
+    const { database, clock, offer } = this.#deps;
+    const results = [
+      ...(await this.#judgeHeartbeats(asks.filter((ask) => !isForComposite(ask)))),
+      ...(await this.#judgeComposites(asks.filter(isForComposite))),
+    ];
     if (results.length === 0) return;
     const { message, digest, seq } = this.#seal(results, await newestSeen(database));
     const receipt = this.#receipt();
@@ -140,7 +138,7 @@ export class PushVoter {
     });
   }
 
-  #seal(results: readonly ResultV1[], seen: SeenCheckpoint | null): ReturnType<typeof sealBatch> {
+  #seal(results: readonly Result[], seen: SeenCheckpoint | null): ReturnType<typeof sealBatch> {
     const { network, clock, signer } = this.#deps;
     const header = {
       network,
@@ -153,31 +151,55 @@ export class PushVoter {
     return sealBatch(header, results, signer);
   }
 
-  #resultOf(
-    { scheduled, effect }: MonitorEffect<Ask>,
-    heartbeats: ReadonlyMap<string, StoredHeartbeat>,
-    windows: ReadonlyMap<string, readonly Span[]>,
-    heardUntilMs: number,
-  ): ResultV1 | null {
-    const { id, check } = scheduled.definition;
-    const heartbeat = heartbeats.get(id);
-    if (check.type !== 'heartbeat' || heartbeat === undefined) return null;
-    const now = this.#deps.clock();
-    const deadlines = extendDeadlines(check.heartbeat, heartbeat, windows.get(id) ?? []);
+  async #judgeHeartbeats(asks: readonly MonitorEffect<Ask>[]): Promise<Result[]> {
+    if (asks.length === 0) return [];
+    const { database, listening } = this.#deps;
+    // Judged as of now: if the process freezes below, that time is no job's fault.
+    const heardUntilMs = await listening.settle();
+    const heartbeats = await selectHeartbeats(database, listMonitors(asks));
+    const windows = await readMaintenance(database, heartbeats, heardUntilMs);
+    return asks.flatMap((ask): Result[] => {
+      const { id, check } = ask.scheduled.definition;
+      const heartbeat = heartbeats.get(id);
+      if (check.type !== 'heartbeat' || heartbeat === undefined) return [];
+      const deadlines = extendDeadlines(check.heartbeat, heartbeat, windows.get(id) ?? []);
+      const judgement = judge(check.heartbeat, { ...heartbeat, ...deadlines }, heardUntilMs);
+      return [{ v: 1, ...this.#describe(ask), ...judgement }];
+    });
+  }
+
+  async #judgeComposites(asks: readonly MonitorEffect<Ask>[]): Promise<Result[]> {
+    const { database, clock } = this.#deps;
+    const counted = await this.composites.read(database, listMonitors(asks), clock());
+    return asks.flatMap((ask): Result[] => {
+      const { definition, revision } = ask.scheduled;
+      const composite = counted.find(({ monitor }) => monitor.id === definition.id);
+      // After an edit, the loop is about to drop this round.
+      if (composite?.monitor.revision !== revision) return [];
+      const { timeoutMs } = definition.check;
+      return [{ v: 2, ...this.#describe(ask), timeoutMs, ...judgeComposite(composite) }];
+    });
+  }
+
+  #describe({ scheduled, effect }: MonitorEffect<Ask>) {
     return {
-      v: 1,
       network: this.#deps.network,
       agent: PUSH.agent,
       region: PUSH.region,
-      monitor: id,
+      monitor: scheduled.definition.id,
       check: scheduled.checkDigest,
       round: effect.round,
       ...NOTHING_PROBED,
-      ...judge(check.heartbeat, { ...heartbeat, ...deadlines }, heardUntilMs),
-      startedAt: formatTimestamp(now),
+      startedAt: formatTimestamp(this.#deps.clock()),
     };
   }
 }
+
+const isForComposite = ({ scheduled }: MonitorEffect<Ask>): boolean =>
+  isComposite(scheduled.definition.check);
+
+const listMonitors = (asks: readonly MonitorEffect<Ask>[]): string[] =>
+  asks.map(({ scheduled }) => scheduled.definition.id);
 
 /** Like an agent's, the batch refers to a witnessed checkpoint to prove that it is newer. */
 async function newestSeen(database: Database): Promise<SeenCheckpoint | null> {

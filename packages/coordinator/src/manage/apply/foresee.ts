@@ -64,10 +64,12 @@ const SETTINGS: readonly ResourceKind[] = [
 export async function foreseeGaps(db: Queryable, plan: Planned): Promise<Opened[]> {
   const stored = await selectRoutedMonitors(db, plan.listIds(MONITOR_KIND));
   const owners = new Map(stored.map(({ id, owner }) => [id, owner]));
-  const monitors = plan.monitors.map(({ id, name, group, labels, teams, enabled, alerts }) => {
-    const owner = owners.has(id) ? (owners.get(id) ?? null) : plan.run.owner;
-    return { id, name, group, labels, teams, enabled, alerts, owner };
-  });
+  const monitors = plan.monitors.map(
+    ({ id, name, group, labels, teams, enabled, alerts, rule = null }) => {
+      const owner = owners.has(id) ? (owners.get(id) ?? null) : plan.run.owner;
+      return { id, name, group, labels, teams, enabled, alerts, rule, owner };
+    },
+  );
   const hasSettings = SETTINGS.some((kind) => plan.listIds(kind).length > 0);
   const settings = hasSettings ? await readSettings(db) : null;
   const after = { monitors, settings: settings && (await settingsAfter(db, settings, plan)) };

@@ -5,6 +5,7 @@ import {
   RESOURCE_KINDS,
   SLO_KIND,
   STATUS_PAGE_KIND,
+  readCompositeRule,
   type Published,
   type ResourceKind,
   type StatusPage,
@@ -163,6 +164,7 @@ export class Plan {
       run: this.#run,
       monitors: listed.map(({ definition }) => ({
         ...definition,
+        rule: readCompositeRule(definition.check),
         teams: teams.get(definition.id) ?? [],
       })),
       listItems: (kind) => this.#listItems(kind),

@@ -107,12 +107,12 @@ export function requireChannels(
   }
 }
 
-/** Only the coordinator sees pings, and it needs a key to vote. */
+/** The coordinator judges pings and members, and it needs a key to vote. */
 function requirePushKey({ check }: Monitor, enrolled: readonly EnrolledRegion[]): void {
   if (isProbed(check) || enrolled.some(isPush)) return;
   throw new TrustMonitorError(
     'input.invalid',
-    'heartbeat monitors are not enabled on this server',
+    `${checkKindOf(check).type} monitors are not enabled on this server`,
     {
       where: '/type',
       hint: 'Give the coordinator a vote key: TM_PUSH_KEY_FILE in docs/configuration.md.',

@@ -6,6 +6,7 @@ import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
 import { countAnswers } from './latency.ts';
 import { readStored } from './rollups/index.ts';
 import { SELECTABLE } from './selectable-table.ts';
+import { IS_COMPOSITE } from './composite-rules.ts';
 
 /** The state shown in lists. Paused and pending monitors have no current verdict. */
 export type ListedState = Verdict | 'pending' | 'paused';
@@ -56,7 +57,7 @@ const STATE = `case when (r.definition ->> 'enabled')::boolean is false then 'pa
 /** As `checkKindOf` decides it. */
 const TYPE = `case r.definition #>> '{check,plugin,name}'
                    ${[...BUILT_IN_PLUGINS].map(([name, type]) => `when '${name}' then '${type}'`).join(' ')}
-                   else r.definition #>> '{check,type}' end`;
+                   else case when ${IS_COMPOSITE} then 'composite' else r.definition #>> '{check,type}' end end`;
 
 const FROM = `
   from monitor m

@@ -1,5 +1,5 @@
 /** Monitors with their latest revision and engine state. */
-import type { Monitor, OwnerName, Uuid7, Verdict } from '@trustmonitor/protocol';
+import type { Monitor, OwnerName, Uuid7, Verdict, Combinable } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import { lock, lockById, shareLock } from './advisory-locks.ts';
 import { OPEN_ANOMALIES, type ShownAnomaly } from './anomalies.ts';
@@ -7,6 +7,7 @@ import { ENGINE_STATE } from './monitor-states.ts';
 import type { Queryable } from './database.ts';
 import { readDefinition, type DefinitionRow } from './revisions.ts';
 import { SELECTABLE, TEAMS, type TeamMonitor } from './selectable-table.ts';
+import { COMPOSITE_CHECK, withRule, type CompositeColumn } from './composite-rules.ts';
 
 export interface StoredMonitor {
   readonly definition: Monitor;
@@ -176,18 +177,19 @@ export async function selectMonitors(
 }
 
 export type Dependent = TeamMonitor &
+  Pick<Combinable, 'rule'> &
   Pick<Monitor, 'dependsOn'> & { readonly vendor?: string | null };
 
 /** Every monitor, with what it depends on. */
 export async function selectDependents(db: Queryable): Promise<Dependent[]> {
-  const { rows } = await db.query<Dependent>(
-    `select ${SELECTABLE},
+  const { rows } = await db.query<Dependent & CompositeColumn>(
+    `select ${SELECTABLE}, ${COMPOSITE_CHECK},
             coalesce(r.definition -> 'dependsOn', '[]') as "dependsOn", r.definition ->> 'vendor' as vendor
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.deleted_at is null`,
   );
-  return rows;
+  return rows.map(withRule);
 }
 
 /** The `vendor` of those monitors that name one. */

@@ -5,6 +5,8 @@ import type { Queryable } from './database.ts';
 export const CHANNELS = {
   /** A monitor was created, changed or deleted. The payload is its id. */
   monitor: 'tm_monitor',
+  /** A monitor's state changed, and there are composites. Sent by triggers, with its id. */
+  member: 'tm_member',
   /** A monitor needs an immediate round. The payload is its id. */
   hasten: 'tm_hasten',
   /** A coordinator joined, left or released a shard. */

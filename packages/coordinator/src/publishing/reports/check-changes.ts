@@ -1,6 +1,12 @@
 /** Says what differs between two checks. Reports go to outsiders, so headers, bodies and the like are only named. */
 import { isDeepStrictEqual } from 'node:util';
-import { formatAssertion, targetOf, type Assertion, type Monitor } from '@trustmonitor/protocol';
+import {
+  formatAssertion,
+  targetOf,
+  isComposite,
+  type Assertion,
+  type Monitor,
+} from '@trustmonitor/protocol';
 
 const MAX_CHANGES = 16;
 const MAX_LENGTH = 500;
@@ -13,11 +19,14 @@ const OF_TARGET = new Set(['url', 'host', 'port']);
 
 export function checkChanges(before: Monitor, after: Monitor): string[] {
   const [was, is] = [targetOf(before.check), targetOf(after.check)];
+  // A composite's rule is signed as an assertion.
+  const isTold = (path: string) =>
+    OF_TARGET.has(path) || (path === 'assertions' && isComposite(after.check));
   const changes = [
     ...(was === is ? [] : [`target changed from ${was} to ${is}`]),
     ...(before.mode === after.mode ? [] : [`mode changed from ${before.mode} to ${after.mode}`]),
     ...differences([], before.check, after.check)
-      .filter(({ path }) => was === is || !OF_TARGET.has(path))
+      .filter(({ path }) => was === is || !isTold(path))
       .map(({ words }) => words),
   ].map((text) =>
     text.length > MAX_LENGTH

@@ -13,6 +13,7 @@ import {
   MAX_GROUP_REPORTS,
   PAYLOAD_TYPES,
   TrustMonitorError,
+  describeSubject,
   type ReportPresentation,
   type ReportSummary,
 } from '@trustmonitor/protocol';
@@ -184,7 +185,7 @@ async function summaryOf(
     downMs: figure.downMs,
     incidents: predicate.incidents.length,
     incidentIds: predicate.incidents.map(({ incident }) => incident),
-    targets: [...new Set(subject.map((one) => one.name))],
+    targets: [...new Set(subject.map((one) => describeSubject(one.name)))],
     creditPpm: sla?.creditPpm ?? null,
     facts: headlineFacts(predicate, uncountedMs).map(([label, text]) => ({ name: label, text })),
     history: historyOf(predicate).map(({ at, words }) => ({ at, text: words })),

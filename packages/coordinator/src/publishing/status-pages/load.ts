@@ -15,7 +15,7 @@ import type { Site } from './render/site.ts';
 import { addressOf } from './definitions/address.ts';
 import { selectImportedHistory } from '../../history/imported/imported-table.ts';
 import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
-import { DAYS, measureDays } from './view/day-view.ts';
+import { DAYS, measureDays, withoutDegraded } from './view/day-view.ts';
 import { selectOccurrencesAround } from './subscribers/maintenance-table.ts';
 import { AHEAD_MS, pageView, selectedFor, type PageView } from './view/view.ts';
 import { projectWindows } from './view/project-windows.ts';
@@ -91,10 +91,11 @@ export async function loadView(
   );
   const others = await selectImportedHistory(database, ids, from.toISOString().slice(0, 10));
   const imported = new Map(others.map(({ monitor, days }) => [monitor, days]));
+  const composites = new Set(shown.monitors.flatMap(({ id, rule }) => (rule ? id : [])));
   const days = new Map(
     await mapInSlices(ids, (id) => {
       const own = measureDays((period) => measure(id, period), imported.get(id) ?? [], nowMs);
-      return [id, own] as const;
+      return [id, composites.has(id) ? withoutDegraded(own) : own] as const;
     }),
   );
   const announced = (await selectAnnounced(database, nowMs)).map(publicWindow);

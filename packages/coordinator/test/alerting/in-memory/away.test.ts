@@ -80,6 +80,22 @@ const isAcknowledged = (monitor: string) =>
     [monitor],
   );
 
+test('a member that has only warned pages while its composite cannot', async () => {
+  network.voteAll('main', 'up');
+  await api.create('main', { interval: '1h', timeout: '30s' });
+  network.voteAll('spare', 'up');
+  await api.create('spare');
+  const pair = { name: 'pair', type: 'composite', members: ['main', 'spare'] };
+  await callOk(api, 'PUT', '/v1/monitors/pair', pair);
+  await api.verdict('pair', 'up');
+  network.voteAll('spare', 'down');
+  expect((await heard('first', 'spare', 'incident.opened')).body).toHaveProperty('composite');
+  await copied();
+  proxy.cut();
+  const { body } = await heard('first', 'spare', 'incident.escalated');
+  expect(body).not.toHaveProperty('composite');
+});
+
 test('one fault is one call, whose key also answers for a monitor that joins later', async () => {
   const twilio = await startTwilio(toLocal);
   await callOk(api, 'PUT', '/v1/channels/desk', {

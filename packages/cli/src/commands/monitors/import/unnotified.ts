@@ -1,6 +1,7 @@
 /** Asks the router which imported monitors would notify nobody, on a server that has only what the import brings. */
 import { forecast, type AlertFacts, type RoutingConfig } from '@trustmonitor/alerting';
 import type { Imported } from '@trustmonitor/import';
+import { SILENT_LABEL } from '@trustmonitor/protocol';
 import { plural } from '../../../platform/output/words.ts';
 
 export function describeUnnotified({ monitors, channels }: Imported): string[] {
@@ -15,6 +16,7 @@ export function describeUnnotified({ monitors, channels }: Imported): string[] {
   };
   const silent = monitors
     .filter(({ enabled }) => enabled !== false)
+    .filter(({ labels }) => labels?.[SILENT_LABEL.name] !== SILENT_LABEL.value)
     .map(buildOutage)
     .filter((facts) => forecast(facts, config, 0).reached.length === 0);
   const muted = silent.filter(({ alerts }) => alerts?.length === 0).length;

@@ -1,5 +1,5 @@
 /** Findings about the ways in which an outage would not reach a person. Pure. */
-import { describeGap, type GapResource } from '@trustmonitor/protocol';
+import { describeGap, isIntendedGap, type GapResource } from '@trustmonitor/protocol';
 import { printable } from '../../../platform/output/printable.ts';
 import { plural } from '../../../platform/output/words.ts';
 import { warn, type Finding } from './finding.ts';
@@ -7,7 +7,7 @@ import { warn, type Finding } from './finding.ts';
 /** Monitors without a verdict are listed with their reasons by `unknown-monitors.ts`. */
 export function gapFindings(gaps: readonly GapResource[]): Finding[] {
   return gaps
-    .filter(({ kind }) => kind !== 'no_verdict')
+    .filter(({ kind }) => kind !== 'no_verdict' && !isIntendedGap({ kind }))
     .map((gap) => {
       const { unreachedAlerts: count } = gap;
       const lost = count === undefined ? '' : `; ${plural(count, 'alert')} reached nobody so far`;

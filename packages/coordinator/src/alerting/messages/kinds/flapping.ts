@@ -33,6 +33,7 @@ export interface FlappingMessage {
   /** Absent while the monitor is up. Acknowledging the message acknowledges this. */
   readonly openIncident?: Uuid7;
   readonly serverSays?: string;
+  readonly composite?: IncidentMessage['composite'];
   readonly acknowledged?: IncidentMessage['acknowledged'];
   /** While the monitor is up: how long its last outage lasted. */
   readonly outageMs?: number;
@@ -66,6 +67,7 @@ export function writeFlapping(
     reason,
     serverSays,
     acknowledged,
+    composite,
     outageMs,
     unobservedFrom,
     runbook,
@@ -87,6 +89,7 @@ export function writeFlapping(
     ...(isOpen && serverSays !== undefined && { serverSays }),
     ...(isOpen && acknowledged !== undefined && { acknowledged }),
     ...(verdict === 'up' && outageMs !== undefined && { outageMs }),
+    ...(composite && { composite }),
     ...(isUnobserved && { unobservedFrom }),
     runbook,
     summary: isOver
@@ -121,7 +124,7 @@ export const FLAPPING: AlertKind<FlappingMessage> = {
       facts: [...facts, ...factIf('Note', message.acknowledged?.note), ...runbookFacts(runbook)],
       fields: [...monitorFacts(monitor), fact('Verdict', verdictNow), ...timeFacts(message, false)],
       links: linksTo({ Open: links.incident, Runbook: runbookOf({ runbook, links }) }),
-      severity: severityOf(verdictNow),
+      severity: message.composite ? 'warning' : severityOf(verdictNow),
       alert: isOver || verdict === 'up' || verdictNow === 'up' ? 'close' : whileOpen,
       isStillFailing: verdictNow !== 'up' || message.unobservedFrom !== undefined,
       keys: [`flapping/${monitor.id}`],

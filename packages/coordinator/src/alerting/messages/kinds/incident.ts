@@ -57,6 +57,8 @@ export interface IncidentMessage {
   readonly others?: OtherMembers;
   /** Its only news is that others have joined. */
   readonly isSummary?: true;
+  /** It is only a warning: this composite pages if too many of its members are down. */
+  readonly composite?: Item['composite'];
   readonly acknowledged?: Acknowledgement;
   /** For a recovery that is delivered late, while the next incident is open: that one's verdict. */
   readonly verdictNow?: Verdict;
@@ -136,7 +138,7 @@ export const INCIDENT: AlertKind<IncidentMessage> = {
         Dashboard: links.dashboard,
         Trace: trace?.url,
       }),
-      severity: message.regionalOutage ? 'critical' : severityOf(message.verdict),
+      severity: rate(message),
       alert: isOver ? 'close' : type === 'incident.acknowledged' ? 'acknowledge' : 'open',
       ...(message.isSummary && { isQuiet: true }),
       keys: [message.incident],
@@ -144,6 +146,11 @@ export const INCIDENT: AlertKind<IncidentMessage> = {
     };
   },
 };
+
+function rate({ composite, regionalOutage, verdict }: IncidentMessage): Story['severity'] {
+  if (composite !== undefined) return 'warning';
+  return regionalOutage ? 'critical' : severityOf(verdict);
+}
 
 type Words = Pick<Story, 'title' | 'lead' | 'facts' | 'isStillFailing'>;
 
@@ -168,6 +175,10 @@ function describeOutage(message: IncidentMessage, time: LocalTime): Words {
       ...ackFacts(message, time),
       ...factIf('Note', message.acknowledged?.note),
       ...factIf('Began in maintenance', message.maintenance),
+      ...factIf(
+        'Member of',
+        message.composite && `${message.composite.name}, which pages if too many are down`,
+      ),
       ...factIf('Cause', shortenCause(message)),
       ...factIf('Users', message.users),
       ...factIf(

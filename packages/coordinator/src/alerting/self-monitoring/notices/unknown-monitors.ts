@@ -63,7 +63,10 @@ const RATE_LIMIT_HOLD_MS = 300_000;
 const SAME_FAULT_MS = 60_000;
 
 export function planAnnouncements(unknown: readonly UnknownMonitor[], scene: Scene): Announcements {
-  const all = unknown.filter((one) => !one.isTurnedAway || isLastingRefusal(one));
+  const all = unknown
+    .filter((one) => !one.isTurnedAway || isLastingRefusal(one))
+    // The members of an unknown composite page for themselves, so it is announced quietly.
+    .map((one) => (one.cause === 'members_unknown' ? { ...one, hadVerdict: false } : one));
   const before = all.filter(
     ({ announced }) => announced === 'together' || announced === 'before_upgrade',
   );

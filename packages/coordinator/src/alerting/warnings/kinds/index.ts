@@ -1,5 +1,5 @@
 /** The kinds of warning. To add one, add a file to this folder and a line here. */
-import { isProbed } from '@trustmonitor/protocol';
+import { takesPings } from '@trustmonitor/protocol';
 import type { WarningKind } from '../kind.ts';
 import { CERTIFICATE } from './certificate.ts';
 import { DNSSEC } from './dnssec.ts';
@@ -30,7 +30,7 @@ export const WARNING_KINDS: readonly WarningKind[] = [
   RATE_LIMITED,
   SECRET,
   // Reported by `unclear-ping.ts`.
-  { name: 'ping', appliesTo: ({ check }) => !isProbed(check) },
+  { name: 'ping', appliesTo: ({ check }) => takesPings(check) },
   LOSS,
   SERVER,
   SETUP,

@@ -1,10 +1,12 @@
 /** The monitor stays degraded: most regions need longer than `degradedAfter`, or a plugin warns. */
-import { formatDuration, warningsOf, type Result } from '@trustmonitor/protocol';
+import { formatDuration, warningsOf, isComposite, type Result } from '@trustmonitor/protocol';
 import type { WarningDetails, SeenRound } from '../kind.ts';
 import { lastingAcrossRestarts } from '../lasting.ts';
 
 export const SLOW = lastingAcrossRestarts({
   name: 'slow',
+  // The members of a degraded composite have warned already.
+  appliesTo: ({ check }) => !isComposite(check),
   look: (seen) => {
     const { verdict } = seen.round;
     if (verdict === 'degraded') return [problemOf(seen)];

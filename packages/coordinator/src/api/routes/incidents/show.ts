@@ -44,6 +44,7 @@ import { loadGroupMembers } from '../../../alerting/incidents/group-members.ts';
 import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { GroupMember } from '../../../platform/store/incident-groups.ts';
 import type { Reach } from '../../../platform/teams/index.ts';
+import { loadMemberIncidents } from '../../../alerting/incidents/member-incidents.ts';
 
 function showIncident(
   incident: StoredIncident & Outage,
@@ -169,6 +170,7 @@ export async function loadIncidentDetail(
     alerts: receiversOf(alert).map((receiver) => showReceiver(receiver, deliveries)),
     ...showNextStep(alert, clock()),
     findings: [...(incident.summary.explanation?.findings ?? [])],
+    ...(await loadMemberIncidents(db, incident, reach)),
     warnings: uniqueWarnings(warnings),
     proofLink: proofLink === null ? null : showProofLink(incident.id, proofLink, publicUrl),
     users,

@@ -2,7 +2,7 @@
 import {
   checkKindOf,
   formatTimestamp,
-  isProbed,
+  takesPings,
   uuid7Time,
   anomalyModeOf,
   writtenMonitor,
@@ -67,7 +67,7 @@ export function showMonitor(
       ? { unable: whyUnable(definition.check, isOld, lacks()) }
       : {};
   const overruled = stored.state?.overruled;
-  const showsPing = !isProbed(definition.check) && holds(token, 'monitors:write', stored);
+  const showsPing = takesPings(definition.check) && holds(token, 'monitors:write', stored);
   return {
     ...definition,
     spec: specOf(stored, database),

@@ -17,6 +17,7 @@ import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
   PAYLOAD_TYPES,
   uuid7Time,
+  describeSubject,
   type ReportFile,
   type RootFile,
   type UptimePredicate,
@@ -74,7 +75,7 @@ export async function readSignedReport(bytes: Uint8Array, root: RootFile): Promi
     predicate,
     claim: claimOf(predicate),
     digest: verified.bundleDigest,
-    targets: [...new Set(subject.map(({ name }) => name))],
+    targets: [...new Set(subject.map(({ name }) => describeSubject(name)))],
     facts: [...headlineFacts(signed, uncountedMs), asOfRow(file, predicate, root)],
     grade: verified.grade,
     fault: verified.passed ? null : (verified.checks.at(-1)?.detail ?? 'it cannot be read'),

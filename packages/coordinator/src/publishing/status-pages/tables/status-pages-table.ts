@@ -8,6 +8,7 @@ import {
   type Uuid7,
   type Verdict,
   type Claim,
+  type CompositeRule,
 } from '@trustmonitor/protocol';
 import type { Regional } from '@trustmonitor/quorum';
 import type { Queryable } from '../../../platform/store/database.ts';
@@ -16,6 +17,12 @@ import { groupKey, withMembers } from './groups-table.ts';
 import { TIMESTAMP, publicNotesWhere } from './updates-table.ts';
 import { SELECTABLE } from '../../../platform/store/selectable-table.ts';
 import { selectClaimed } from '../../../platform/teams/index.ts';
+import {
+  COMPOSITE_CHECK,
+  COMPOSITE_IDS,
+  withRule,
+  type CompositeColumn,
+} from '../../../platform/store/composite-rules.ts';
 
 export interface StoredPage {
   readonly page: StatusPage;
@@ -181,31 +188,33 @@ export interface PublicMonitor {
   readonly isOwnFault?: boolean;
   /** Paused or deleted: only its past incidents are shown. */
   readonly isRetired?: boolean;
+  /** Only for a composite. */
+  readonly rule?: CompositeRule | null;
 }
 
-/** The monitors of the page's teams that are active, or retired since it was created, by name. */
+/** The monitors of the page's teams that are active, or retired since it was created, by name. Composites are always among them. */
 export async function selectPublicMonitors(
   db: Queryable,
   page: string,
   among: readonly string[] | null = null,
 ): Promise<PublicMonitor[]> {
-  const { rows } = await db.query<PublicMonitor>(
+  const { rows } = await db.query<PublicMonitor & CompositeColumn>(
     `select ${SELECTABLE}, ${SHOWN_VERDICT} as verdict, s.state -> 'regional' as regional,
             (s.verdict = 'partial' and s.state #>> '{overruled,second,own}' = 'down'
                and s.state ->> 'incident' is null) is true as "isOwnFault",
-            m.created_at as "createdAt",
+            m.created_at as "createdAt", ${COMPOSITE_CHECK},
             m.deleted_at is not null or not (r.definition ->> 'enabled')::boolean as "isRetired"
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
        left join monitor_state s on s.monitor = m.id
-      where ($2::text[] is null or m.id = any($2))
+      where ($2::text[] is null or m.id = any($2 || ${COMPOSITE_IDS}))
         and (m.deleted_at is null and (r.definition ->> 'enabled')::boolean
              or coalesce(m.deleted_at, r.created_at) > (select created_at from status_page where id = $1))
       order by r.definition ->> 'name', m.id`,
     [page, among],
   );
   const [owned] = await selectClaimed(db, 'status_page', page);
-  return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim));
+  return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim)).map(withRule);
 }
 
 /** The monitors in the groups of open incidents, measured or declared. */

@@ -48,3 +48,11 @@ function findWorst({ measuredMs, timeMs }: Availability): DayView['worst'] {
   if (timeMs.partial > 0) return 'partial';
   return timeMs.degraded > 0 ? 'degraded' : 'operational';
 }
+
+/** For a composite, whose customers do not notice the loss of a spare. */
+export const withoutDegraded = (measured: MeasuredDays): MeasuredDays => ({
+  ...measured,
+  days: measured.days.map((day) =>
+    day.worst === 'degraded' ? { ...day, worst: 'operational' } : day,
+  ),
+});

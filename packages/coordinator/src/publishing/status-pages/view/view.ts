@@ -9,6 +9,7 @@ import {
   isSelected,
   orderInGroup,
   DAY_MS,
+  isMemberOf,
   type StatusPage,
   type Verdict,
 } from '@trustmonitor/protocol';
@@ -139,14 +140,22 @@ export const STATES: Readonly<Record<Verdict, State>> = {
   unknown: 'unknown',
 };
 
-/** The monitors of a page, each in the first group that selects it. */
+/** The monitors of a page, each in the first group that selects it. A composite replaces its members, unless a group names them. */
 export function selectedFor(
   { groups, names }: Pick<StatusPage, 'groups' | 'names'>,
   monitors: readonly PublicMonitor[],
 ): PublicMonitor[][] {
   const taken = new Set<string>();
+  const composites = monitors.filter(
+    (one) => one.rule && isActive(one) && groups.some((group) => isInGroup(one, group)),
+  );
   return groups.map((group) => {
-    const some = monitors.filter((one) => !taken.has(one.id) && isInGroup(one, group));
+    const hasRow = (one: PublicMonitor): boolean =>
+      !composites.some((composite) => isMemberOf(composite, one)) ||
+      group.select?.monitors?.some((name) => name === one.id || name === one.name) === true;
+    const some = monitors.filter(
+      (one) => !taken.has(one.id) && isInGroup(one, group) && hasRow(one),
+    );
     for (const { id } of some) taken.add(id);
     return orderInGroup(some, group, names);
   });
@@ -254,6 +263,8 @@ function measuredState(
   if (monitor === null) return 'operational';
   if (incident?.isPlanned ?? maintenanceOf(windows, monitor, nowMs) !== null) return 'maintenance';
   if (monitor.isOwnFault === true) return 'operational';
+  // Customers do not notice the loss of a spare.
+  if (monitor.rule && monitor.verdict === 'degraded') return 'operational';
   return monitor.verdict === null ? 'unknown' : STATES[monitor.verdict];
 }
 

@@ -1,0 +1,102 @@
+/** A composite takes a member's page only while it can page itself. */
+import { expect, test } from 'vitest';
+import type { ChannelFacts, RoutingConfig, WatchingComposite } from '../../src/index.ts';
+import { Bench, HOUR, MINUTE, T0 } from './bench.ts';
+
+const SITE: WatchingComposite = {
+  monitor: { id: 'site', group: null, labels: {} },
+  alerts: null,
+  members: new Set(['web-1', 'web-2']),
+  failingChannels: [],
+};
+const to = (notify: string) => [{ notify, afterMs: 0, remindEveryMs: null, onResolve: true }];
+const withSite = (changes: Partial<WatchingComposite>) => ({
+  composites: [{ ...SITE, ...changes }],
+});
+
+const benchOf = (config: Partial<RoutingConfig> = {}) =>
+  new Bench({
+    channels: new Map<string, ChannelFacts>([
+      ['chat', { maxItems: 100, perGroup: 'page' }],
+      ['pager', { maxItems: 100, isPaging: true }],
+      ['boss', { maxItems: 100, isPaging: true }],
+    ]),
+    tree: {
+      groupIntervalMs: 0,
+      notify: ['chat', 'pager'],
+      escalate: [{ afterMs: 10 * MINUTE, notify: ['boss'] }],
+    },
+    composites: [SITE],
+    ...config,
+  });
+
+test('members warn, and the composite pages', () => {
+  const bench = benchOf();
+  bench.open('web-1');
+  bench.wait(HOUR);
+  bench.open('web-2');
+  bench.open('site');
+  expect(bench.takeSent()).toEqual([
+    'chat opened web-1',
+    'chat opened web-2',
+    'chat opened site',
+    'pager opened site',
+  ]);
+});
+
+test.each<[string, Partial<RoutingConfig>]>([
+  ['is not seen by the router', { composites: [] }],
+  ['reaches nobody', withSite({ alerts: [] })],
+  ['wakes nobody', withSite({ alerts: to('chat') })],
+  ['has a failing pager', withSite({ alerts: to('boss'), failingChannels: ['boss'] })],
+  ['is of another team', withSite({ monitor: { ...SITE.monitor, teams: ['other'] } })],
+  [
+    'is silenced',
+    {
+      silences: [
+        { id: 's', match: { monitors: ['site'] }, fromMs: T0, untilMs: T0 + 9 * HOUR, reason: '' },
+      ],
+    },
+  ],
+  [
+    'is in maintenance',
+    {
+      mutesOf: ({ id }) =>
+        id === 'site' ? [{ kind: 'maintenance', by: 'w', untilMs: T0 + 9 * HOUR, why: '' }] : [],
+    },
+  ],
+])('a member that has warned pages and escalates once its composite %s', (_, config) => {
+  const bench = benchOf();
+  bench.open('web-1');
+  bench.wait(HOUR);
+  bench.takeSent();
+  bench.set(config);
+  bench.wait(0);
+  expect(bench.takeSent()).toEqual(['chat escalated web-1', 'pager opened web-1']);
+  bench.wait(10 * MINUTE);
+  expect(bench.takeSent()).toEqual(['boss escalated web-1']);
+});
+
+test('a member with its own alerts pages', () => {
+  const bench = benchOf();
+  bench.open('web-1', { alerts: to('pager') });
+  expect(bench.takeSent()).toEqual(['pager opened web-1']);
+});
+
+test.each(['shop', 'site'])('a member pages in place of %s, which it inhibits', (id) => {
+  const bench = benchOf();
+  bench.open('web-1');
+  bench.open('web-2', { dependsOn: ['web-1'] });
+  expect(bench.takeSent()).toEqual(['chat opened web-1']);
+  bench.open(id, { dependsOn: ['web-2'] });
+  expect(bench.takeSent()).toContain('pager opened web-1');
+});
+
+test("a member's warning does not stand for the page of an outage in its incident group", () => {
+  const bench = benchOf();
+  const signs = [{ reason: 'address', place: '192.0.2.1', failure: 'timeout' }] as const;
+  bench.open('web-1', { signs });
+  bench.open('shop', { signs });
+  expect(bench.state.alerts.get('shop')?.member).toMatchObject({ group: 'web-1' });
+  expect(bench.takeSent()).toEqual(['chat opened web-1', 'chat opened shop', 'pager opened shop']);
+});
