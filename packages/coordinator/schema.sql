@@ -695,6 +695,15 @@ CREATE OR REPLACE FUNCTION public.uuid7_time(id uuid)
  IMMUTABLE PARALLEL SAFE STRICT
 RETURN to_timestamp(((((('x'::text || "left"(replace((id)::text, '-'::text, ''::text), 12)))::bit(48))::bigint)::double precision / (1000.0)::double precision));
 
+CREATE OR REPLACE FUNCTION public.wake_jobs()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+begin
+  perform pg_notify('tm_change', '');
+  return null;
+end $function$;
+
 CREATE TABLE account (
   id uuid NOT NULL DEFAULT uuid7(),
   person_id bigint,
@@ -780,6 +789,7 @@ CREATE INDEX alert_event_new ON alert_event USING btree (id) WHERE routed_at IS 
 CREATE TRIGGER alert_event_ack_ended AFTER UPDATE OF ack_until ON alert_event FOR EACH STATEMENT EXECUTE FUNCTION tell_alerts_changed();
 CREATE TRIGGER alert_event_written AFTER INSERT ON alert_event FOR EACH STATEMENT EXECUTE FUNCTION tell_alerts_changed();
 CREATE TRIGGER resolve_burn_warning AFTER INSERT ON alert_event FOR EACH ROW WHEN (new.step = 'resolved'::text AND new.key ~~ 'slo/%'::text) EXECUTE FUNCTION resolve_burn_warning();
+CREATE TRIGGER wake_jobs AFTER INSERT ON alert_event FOR EACH ROW WHEN (new.key <> 'self-check'::text) EXECUTE FUNCTION wake_jobs();
 
 CREATE TABLE alert_group (
   key text NOT NULL,
@@ -822,6 +832,8 @@ CREATE INDEX audit_by_subject ON audit USING btree (subject, id);
 CREATE INDEX audit_discarded ON audit USING btree (id) WHERE action = 'incident.records_discarded'::text;
 CREATE TRIGGER audit_append_only BEFORE DELETE OR UPDATE ON audit FOR EACH ROW EXECUTE FUNCTION refuse_change();
 CREATE TRIGGER audit_no_truncate BEFORE TRUNCATE ON audit FOR EACH STATEMENT EXECUTE FUNCTION refuse_change();
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON audit FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON audit FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
 CREATE TABLE backup (
   only_row boolean NOT NULL DEFAULT true,
@@ -846,6 +858,8 @@ CREATE TABLE ban (
 );
 CREATE INDEX ban_by_end ON ban USING btree (until) WHERE lifted_at IS NULL;
 CREATE INDEX ban_by_subject ON ban USING btree (subject, started_at DESC);
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON ban FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON ban FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
 CREATE TABLE batch (
   digest bytea NOT NULL,
@@ -910,6 +924,7 @@ CREATE TABLE change_counter (
   version bigint NOT NULL,
   CONSTRAINT change_counter_pkey PRIMARY KEY (slot)
 ) WITH (vacuum_truncate=false);
+CREATE TRIGGER wake_jobs AFTER INSERT OR UPDATE ON change_counter FOR EACH STATEMENT EXECUTE FUNCTION wake_jobs();
 
 CREATE TABLE channel (
   id text NOT NULL,
@@ -1077,6 +1092,8 @@ CREATE TABLE enrolled_agent (
   waiting_witness_key jsonb,
   CONSTRAINT enrolled_agent_pkey PRIMARY KEY (agent)
 );
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON enrolled_agent FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON enrolled_agent FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
 CREATE TABLE event (
   seq bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
@@ -1377,6 +1394,7 @@ CREATE TABLE log_entry (
 ) WITH (autovacuum_vacuum_scale_factor=0.01);
 CREATE INDEX log_entry_by_agent ON log_entry USING btree (agent, idx) WHERE agent IS NOT NULL;
 CREATE INDEX log_entry_evidence ON log_entry USING btree (idx) WHERE kind = ANY (ARRAY['record'::text, 'report'::text]);
+CREATE TRIGGER wake_jobs AFTER INSERT ON log_entry FOR EACH ROW WHEN (new.kind <> 'batch'::text) EXECUTE FUNCTION wake_jobs();
 
 CREATE TABLE log_leaves (
   tile bigint NOT NULL,
@@ -1440,6 +1458,8 @@ CREATE TABLE maintenance_occurrence (
 );
 CREATE INDEX maintenance_occurrence_by_end ON maintenance_occurrence USING btree (ends_at);
 CREATE INDEX maintenance_occurrence_by_window ON maintenance_occurrence USING btree (window_id, starts_at);
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON maintenance_occurrence FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON maintenance_occurrence FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
 CREATE TABLE maintenance_statement (
   digest bytea NOT NULL,
@@ -1857,6 +1877,8 @@ CREATE TABLE revoked_broker_key (
   until timestamp with time zone NOT NULL,
   CONSTRAINT revoked_broker_key_pkey PRIMARY KEY (nkey)
 );
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON revoked_broker_key FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON revoked_broker_key FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
 CREATE TABLE role_grant (
   token_id bigint NOT NULL,
@@ -2003,6 +2025,8 @@ CREATE TABLE rotation (
   skipped text[] NOT NULL DEFAULT '{}'::text[],
   CONSTRAINT rotation_pkey PRIMARY KEY (id)
 );
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON rotation FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON rotation FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
 CREATE TABLE rotation_override (
   id uuid NOT NULL DEFAULT uuid7(),
@@ -2013,6 +2037,8 @@ CREATE TABLE rotation_override (
   CONSTRAINT rotation_override_pkey PRIMARY KEY (id)
 );
 CREATE INDEX rotation_override_by_rotation ON rotation_override USING btree (rotation);
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON rotation_override FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON rotation_override FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
 CREATE TABLE round (
   id uuid NOT NULL,
@@ -2052,6 +2078,8 @@ CREATE TABLE routing (
   CONSTRAINT routing_pkey PRIMARY KEY (only_row),
   CONSTRAINT routing_only_row_check CHECK (only_row)
 );
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON routing FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON routing FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 CREATE TRIGGER routing_written AFTER INSERT OR DELETE OR UPDATE ON routing FOR EACH STATEMENT EXECUTE FUNCTION tell_alerts_changed();
 
 CREATE TABLE self_alert (
@@ -2082,6 +2110,7 @@ CREATE TABLE session (
 );
 CREATE INDEX session_by_end ON session USING btree (expires_at);
 CREATE INDEX session_by_token ON session USING btree (token_id);
+CREATE TRIGGER count_validity AFTER INSERT OR DELETE OR UPDATE OF expires_at ON session FOR EACH ROW EXECUTE FUNCTION count_change();
 
 CREATE TABLE settled_team (
   id text NOT NULL,
@@ -2149,6 +2178,8 @@ CREATE TABLE silence (
   CONSTRAINT silence_check CHECK (starts_at < ends_at)
 );
 CREATE INDEX silence_by_end ON silence USING btree (ends_at) WHERE ended_at IS NULL;
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON silence FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON silence FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 CREATE TRIGGER silence_written AFTER INSERT OR UPDATE ON silence FOR EACH STATEMENT EXECUTE FUNCTION tell_alerts_changed();
 
 CREATE TABLE sla (
@@ -2194,6 +2225,8 @@ CREATE TABLE slo (
   CONSTRAINT slo_pkey PRIMARY KEY (id)
 );
 CREATE INDEX slo_by_owner ON slo USING btree (owner, id) WHERE owner IS NOT NULL;
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON slo FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON slo FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 CREATE TRIGGER slo_reselected BEFORE UPDATE OF definition ON slo FOR EACH ROW WHEN ((old.definition -> 'selector'::text) <> (new.definition -> 'selector'::text)) EXECUTE FUNCTION forget_claim();
 
 CREATE TABLE slo_alert (
@@ -2253,6 +2286,8 @@ CREATE TABLE status_page (
   claim jsonb,
   CONSTRAINT status_page_pkey PRIMARY KEY (id)
 );
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON status_page FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON status_page FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 CREATE TRIGGER page_reselected BEFORE UPDATE OF definition ON status_page FOR EACH ROW WHEN ((old.definition -> 'groups'::text) <> (new.definition -> 'groups'::text)) EXECUTE FUNCTION forget_claim();
 CREATE UNIQUE INDEX status_page_by_domain ON status_page USING btree ((definition ->> 'domain'::text));
 
@@ -2294,6 +2329,8 @@ CREATE TABLE team (
   channels text[] NOT NULL DEFAULT '{}'::text[],
   CONSTRAINT team_pkey PRIMARY KEY (id)
 );
+CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON team FOR EACH ROW EXECUTE FUNCTION count_change();
+CREATE TRIGGER count_truncation AFTER TRUNCATE ON team FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
 CREATE TABLE timeline (
   at_ms bigint NOT NULL,
@@ -2356,6 +2393,7 @@ CREATE TABLE token (
   CONSTRAINT token_hash_key UNIQUE (hash),
   CONSTRAINT token_uid_key UNIQUE (uid)
 );
+CREATE TRIGGER count_validity AFTER INSERT OR DELETE OR UPDATE OF name, hash, scopes, expires_at, revoked_at ON token FOR EACH ROW EXECUTE FUNCTION count_change();
 
 CREATE TABLE traffic_ban (
   id uuid NOT NULL,

@@ -34,6 +34,7 @@ import { conversionTasks } from './conversions.ts';
 import { openCommon, type Common } from './common.ts';
 import { historyTasks, notifyingTasks } from './leader-task-lists.ts';
 import { serve } from './serve.ts';
+import { calmOf } from './platform/runtime/calm.ts';
 
 export interface RunningCoordinator {
   /** Where the API listens. */
@@ -173,6 +174,9 @@ async function openListeners(
   return {
     onAlert: () => router.wake(),
     onCommitted: (written) => {
+      const { verdicts, incidents, regions, monitoring } = written;
+      if ([verdicts, incidents, regions, monitoring].some(({ length }) => length > 0))
+        calmOf(log).stir();
       newest.note(written.results, clock());
       causes.observe(written);
       own?.check.noteCommitted(written);

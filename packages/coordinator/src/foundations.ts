@@ -47,6 +47,8 @@ import {
   watchTrial,
 } from './platform/store/upgrade.ts';
 import { claimUnclaimed } from './platform/teams/review.ts';
+import { calmOf } from './platform/runtime/calm.ts';
+import { shareWhileCalm } from './platform/store/ask-together.ts';
 
 /**
  * The coordinator's name at the broker, which owns its inbox. Coordinators can share it and the
@@ -184,8 +186,9 @@ async function openPool(
 ): Promise<Foundations['pool']> {
   const onIdleError = (err: Error): void => log.warn({ err }, 'database connection lost');
   const pool = await openDatabase({ url, urlFile, statementTimeoutMs, guard, onIdleError });
+  const shared = { db: onNetworkTime(pool.inLane('background'), time), calm: calmOf(log) };
   return {
-    inLane: (lane: Lane) => onNetworkTime(pool.inLane(lane), time),
+    inLane: (lane: Lane) => shareWhileCalm(onNetworkTime(pool.inLane(lane), time), shared),
     countWaiting: pool.countWaiting,
   };
 }

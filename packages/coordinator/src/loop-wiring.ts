@@ -222,7 +222,10 @@ function createLoop(
     cohorts: new Cohorts(() => scheduler.size),
     isLogged,
     isOnTrial,
-    onStored: (turn: number) => guard.expectTurn(turn),
+    onStored(turn: number) {
+      guard.expectTurn(turn);
+      leases.noteCommitted();
+    },
     clock,
   };
   return new DecisionLoop({

@@ -27,6 +27,7 @@ import { routeUpgrades } from './http/upgrades.ts';
 import { validatorOf } from './http/validate.ts';
 import { installDryRuns } from './http/dry-run.ts';
 import { reportIgnored } from './http/ignored.ts';
+import { stirAfterWrites } from './http/stir-after-writes.ts';
 
 export type Api = FastifyInstance;
 
@@ -78,6 +79,7 @@ export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>)
   routeUpgrades(app);
   describeRoutes(app);
   supportReleasedCli(app);
+  stirAfterWrites(app, context.log);
   startHousekeeping(app, context);
   await guard.run();
   const review = new GapReview({ ...context, database: installDryRuns(app, context.database) });

@@ -169,12 +169,15 @@ export class TestNetwork {
     await this.stored();
   }
 
-  /** The same while nothing can be stored. */
-  async fastForwardUnstored(ms: number): Promise<void> {
+  /** The same without waiting for the database. Agents send this keepalive every second. */
+  async fastForwardUnstored(
+    ms: number,
+    keepalive: Parameters<HandAgent['beat']>[0] = { unrecorded: [] },
+  ): Promise<void> {
     if (this.#clock === undefined) throw new Error('give testNetwork the option movesClock');
     const answer = async (agent: HandAgent): Promise<void> => {
       await agent.bus.flush();
-      await agent.beat({ unrecorded: [] }).catch(() => undefined);
+      await agent.beat(keepalive).catch(() => undefined);
     };
     await this.#clock.advance(ms, () => Promise.all(this.agents.map(answer)));
   }

@@ -1,6 +1,7 @@
 /**
  * Maintains agents' trust scores. Each coordinator buffers its observations and adds them to the
- * table within five seconds, or thirty while every vote agrees, so a crash loses only those seconds.
+ * table within five seconds, or thirty while every vote agrees. A calm coordinator with few votes waits for minutes, so a
+ * crash may lose that many agreeing votes.
  *
  * Agents that are flagged together share one notification.
  */
@@ -19,10 +20,12 @@ import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { selectRegionTeams } from '../../platform/store/private-regions.ts';
 import { readTeamChannels } from '../on-call/notice-channels.ts';
+import { calmOf } from '../../platform/runtime/calm.ts';
 
 /** Bounds the buffer while the database is down; the oldest are dropped. */
 const MAX_WAITING = 100_000;
 const AGREEING_WAIT_MS = 30_000;
+const FEW_VOTES = 1_000;
 /** An agent is reported at most once in this time. */
 const QUIET_MS = 3_600_000;
 
@@ -47,7 +50,7 @@ export class TrustScorer extends BackgroundJob<TrustScorerDeps> {
     firstInMs: 5_000,
   };
   #waiting: Observation[] = [];
-  #flushedAtMs = -Infinity;
+  #flushedAt = -Infinity;
 
   /** Flushes the buffer if it can. */
   override async stop(): Promise<void> {
@@ -63,7 +66,9 @@ export class TrustScorer extends BackgroundJob<TrustScorerDeps> {
   }
 
   async run(): Promise<void> {
-    const isRecent = Math.abs(this.deps.clock() - this.#flushedAtMs) < AGREEING_WAIT_MS;
+    const isRecent =
+      performance.now() - this.#flushedAt < AGREEING_WAIT_MS ||
+      (this.#waiting.length < FEW_VOTES && calmOf(this.deps.log).hasLastedSince(this.#flushedAt));
     const isRoutine = this.#waiting.every((one) => one.type === 'vote' && one.stance === 'agrees');
     if (!isRecent || !isRoutine) await this.#flush();
   }
@@ -74,7 +79,7 @@ export class TrustScorer extends BackgroundJob<TrustScorerDeps> {
     const seen = this.#waiting.filter(({ agent }) => agent !== PUSH.agent && ring.hasAgent(agent));
     this.#waiting = [];
     if (seen.length === 0) return;
-    this.#flushedAtMs = this.deps.clock();
+    this.#flushedAt = performance.now();
     try {
       const flagged = await database.transaction((tx) => this.#add(tx, seen));
       if (flagged.length === 0) return;

@@ -38,6 +38,7 @@ import { ending, type AnomalyChange } from './changes.ts';
 import { AnomalyTracker, isLookedFor } from './tracker.ts';
 import { writeChanges } from './write.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { calmOf } from '../../platform/runtime/calm.ts';
 
 const LEARN_AT_ONCE = 500;
 const LONGEST_YIELD_MS = 3_000;
@@ -68,6 +69,8 @@ export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
   protected readonly plan = { name: 'detect-anomalies', everyMs: 1_000, firstInMs: 1_000 };
   readonly #tracker: AnomalyTracker;
   #sweptAtMs = -Infinity;
+  /** By the monotonic clock. Only a change makes an orphan. */
+  #orphansAt = -Infinity;
 
   constructor(deps: AnomalyDetectorDeps, tracker = new AnomalyTracker(deps.scheduler)) {
     super(deps);
@@ -143,9 +146,12 @@ export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
 
   /** Reads the database, because a monitor may have been deleted or changed while untracked. */
   async #endOrphaned(): Promise<void> {
-    const { database, clock, ownership } = this.deps;
-    const nowMs = clock();
-    for (const { kind, scheduled, isChanged } of await selectOrphanedAnomalies(database)) {
+    const { database, clock, ownership, log } = this.deps;
+    const [nowMs, at] = [clock(), performance.now()];
+    const isKnown = calmOf(log).hasLastedSince(this.#orphansAt);
+    const orphans = isKnown ? [] : await selectOrphanedAnomalies(database);
+    if (!isKnown && orphans.length === 0) this.#orphansAt = at;
+    for (const { kind, scheduled, isChanged } of orphans) {
       if (!ownership.owned.has(scheduled.shard)) continue;
       this.#tracker.changes.add(
         ending(scheduled, kind, nowMs, isChanged ? 'changed' : 'unwatched'),

@@ -2,9 +2,11 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
+import { UNFLUSHED } from '../../platform/store/unflushed.ts';
 
 /** Takes the self-check's messages, which go nowhere. No channel can have this id. */
 export const SELF_CHECK_CHANNEL = '(self-check)';
+const UNFLUSHED_IF_STAGED = `case when channel = '${SELF_CHECK_CHANNEL}' then ${UNFLUSHED} end`;
 
 /** The error of a message that was not sent on purpose. */
 export const WITHHELD = 'withheld: the person may no longer see this alert';
@@ -136,7 +138,7 @@ export async function claimOutbox(
            where w.channel = $1 and w.next_attempt_at <= $now and w.id <> all($3::uuid[])
              and (not $4 or w.attempts = 0 and not w.is_inbound) and ${HAS_TURN}
            order by w.is_inbound, w.next_attempt_at, w.number limit 1 for update of w skip locked)
-        returning *),
+        returning *, ${UNFLUSHED_IF_STAGED}),
      held as (
        update outbox_turn t set yields_until = null
          from m where ${OWN_TURNS} and t.yields_until is not null),
@@ -206,7 +208,7 @@ export async function releaseClaim(
 export async function markDelivered(db: Queryable, id: string): Promise<void> {
   await db.query(
     `update outbox set delivered_at = $now, given_up_at = null, last_error = null, phase = null
-      where id = $1`,
+      where id = $1 returning ${UNFLUSHED_IF_STAGED}`,
     [id],
   );
 }

@@ -11,6 +11,7 @@ import { findStaffProblems } from './staff.ts';
 import { outageFacts } from './subjects.ts';
 import { survey } from './survey.ts';
 import { surveyComposites } from './composites.ts';
+import { together } from '../../platform/store/ask-together.ts';
 
 /** A caller may have read the clock before the one whose survey it shares. */
 const CLOCK_SLACK_MS = 60_000;
@@ -43,8 +44,13 @@ export class GapList {
 
   /** Returns the same array while nothing has changed. Concurrent callers share one survey. */
   async find(nowMs: number): Promise<readonly Finding[]> {
-    const failing = (await selectFailingChannels(this.#db, 'all')).toSorted();
-    const mark = [await selectChangeMark(this.#db), ...failing].join(' ');
+    const db = together(this.#db);
+    const [channels, changes] = await Promise.all([
+      selectFailingChannels(db, 'all'),
+      selectChangeMark(db),
+    ]);
+    const failing = channels.toSorted();
+    const mark = [changes, ...failing].join(' ');
     if (this.#last?.mark === mark) {
       const last = await this.#last.found.catch(() => null);
       const isValid = last !== null && nowMs > last.fromMs - CLOCK_SLACK_MS && nowMs < last.untilMs;

@@ -113,6 +113,8 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
   readonly #receipts: ReceiptChecker;
   readonly #answers: AnswerChecker;
   #givenUp = 0;
+  /** After a wake-up, asking whether any message waits would only delay it. */
+  #expectsWork = false;
 
   constructor(deps: OutboxSenderDeps) {
     super(deps);
@@ -124,6 +126,11 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
   /** Messages given up since this process started. */
   get givenUp(): number {
     return this.#givenUp;
+  }
+
+  override wake(): void {
+    this.#expectsWork = true;
+    super.wake();
   }
 
   override start(): void {
@@ -149,7 +156,8 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
   /** Starts a worker for each channel with due messages. Returns the delay until the next poll. */
   async run(): Promise<number> {
     if (this.deps.isBehind?.() === true) return POLL_EVERY_MS;
-    if (!(await hasWaitingMessages(this.deps.database))) return POLL_EVERY_MS;
+    if (!this.#expectsWork && !(await hasWaitingMessages(this.deps.database))) return POLL_EVERY_MS;
+    this.#expectsWork = false;
     const due = await selectOutboxDue(this.deps.database);
     for (const { channel, dueInMs } of due) {
       if (dueInMs > 0 || this.#workers.has(channel) || this.isStopping) continue;

@@ -34,6 +34,7 @@ import {
   selectQueued,
   type QueuedMessage,
 } from './snapshot-table.ts';
+import { calmOf } from '../../platform/runtime/calm.ts';
 
 const POLL_MS = 1_000;
 /** What is not read before the database goes away is not routed meanwhile. */
@@ -81,6 +82,7 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
   furthest: Snapshot;
   readonly #tickMs: number;
   #lookedAt = performance.now();
+  #settingsAt = -Infinity;
 
   constructor(deps: TaskDeps, first: Snapshot, tickMs: number) {
     super(deps);
@@ -88,6 +90,7 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
       name: 'copy-alerts-to-memory',
       level: 'debug',
       everyMs: Math.min(POLL_MS, tickMs),
+      restMs: tickMs,
     };
     this.current = first;
     this.furthest = first;
@@ -103,6 +106,11 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
     return this.current.state.alerts.size + this.current.events.length > MAX_EVENTS_PER_TURN;
   }
 
+  protected override isIdle(): boolean {
+    const { events, queued } = this.current;
+    return events.length === 0 && queued.every(({ waiting }) => waiting === null);
+  }
+
   async run(): Promise<number> {
     const { database, clock } = this.deps;
     const { version, events, queued, state } = this.current;
@@ -111,8 +119,10 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
       haveAlertsChanged(database, version, Math.max(0, ...events.map(({ id }) => id))),
     ]);
     const beganAt = performance.now();
-    if (hasNewSettings)
+    if (hasNewSettings) {
       this.current = { ...this.current, ...(await readSettings(database, clock())) };
+      this.#settingsAt = beganAt;
+    }
     if (hasNewAlerts || events.length > 0 || (hasNewSettings && state.alerts.size > 0)) {
       this.current = { ...this.current, ...(await readAlerts(database, clock())) };
     } else if (queued.some(({ waiting }) => waiting !== null)) {
@@ -124,11 +134,15 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
   }
 
   async #hasNewSettings(): Promise<boolean> {
-    const { database, clock } = this.deps;
-    const { mark } = this.current;
+    const { database, clock, log } = this.deps;
+    const { mark, routing, state } = this.current;
     if (performance.now() - this.#lookedAt < this.#tickMs - this.plan.everyMs / 2) return false;
     this.#lookedAt = performance.now();
-    if (Math.abs(clock() - mark.atMs) >= READ_EVERY_TICKS * this.#tickMs) return true;
+    // Time alone changes who is on call, and the conditions of open alerts.
+    const isTimeless =
+      state.alerts.size === 0 && routing.people.every(({ channels }) => channels.length === 0);
+    const isCurrent = isTimeless && calmOf(log).hasLastedSince(this.#settingsAt);
+    if (!isCurrent && Math.abs(clock() - mark.atMs) >= READ_EVERY_TICKS * this.#tickMs) return true;
     return hasRoutingChanged(database, mark, clock());
   }
 }

@@ -14,6 +14,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import type { Dissent } from '../../platform/store/incidents.ts';
 import { fromStored, toStored } from './stored-routing.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
+import { UNFLUSHED } from '../../platform/store/unflushed.ts';
 
 export interface NewAlertEvent {
   readonly step: AlertChange['step'];
@@ -157,10 +158,22 @@ export async function selectAlertEvents(tx: Queryable, limit: number): Promise<A
   return rows.map(({ id, step, facts }) => ({ id: Number(id), step, facts }));
 }
 
-export async function markRouted(tx: Queryable, news: readonly AlertChange[]): Promise<void> {
+/** The key of the self-check's event. */
+export const STAGED_KEY = 'self-check';
+
+/** Unless `isFlushed`, a crash of the database may undo the whole transaction. */
+export async function markRouted(
+  tx: Queryable,
+  news: readonly AlertChange[],
+  isFlushed = true,
+): Promise<void> {
   if (news.length === 0) return;
   const ids = news.map(({ id }) => id);
-  await tx.query('update alert_event set routed_at = $now where id = any($1::bigint[])', [ids]);
+  await tx.query(
+    `update alert_event set routed_at = $now where id = any($1::bigint[])
+     returning case when not $2 then ${UNFLUSHED} end`,
+    [ids, isFlushed],
+  );
 }
 
 export async function selectAlertMessages(

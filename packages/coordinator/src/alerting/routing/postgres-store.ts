@@ -11,6 +11,7 @@ import { selectFailingMonitors } from '../../platform/store/monitor-states.ts';
 import { insertOutboxInOrder } from '../channels/outbox-table.ts';
 import { prepareMessage } from '../delivery/enqueue.ts';
 import {
+  STAGED_KEY,
   hasAlertEvents,
   lockAlertTurn,
   markRouted,
@@ -121,6 +122,8 @@ export class PostgresStore implements RoutingStore {
   }
 }
 
+const isStaged = ({ facts }: AlertChange): boolean => facts.key === STAGED_KEY;
+
 /** Returns whether the state has changed. */
 async function write(
   tx: Queryable,
@@ -136,7 +139,7 @@ async function write(
   await insertOutboxInOrder(tx, queued);
   const isChanged = await writeChanges(tx, stored, routed);
   await storeGroups(tx, stored, routed, atMs);
-  await markRouted(tx, events);
+  await markRouted(tx, events, isChanged || queued.length > 0 || !events.every(isStaged));
   await countUnreached(tx, events, routed.state, config);
   if (isChanged) await raiseAlertTurn(tx);
   await insertEvents(tx, flappingEvents(stored, routed.state, atMs));
@@ -179,7 +182,7 @@ function listRegional(alerts: readonly AlertFacts[]): string[] {
 function listAcknowledged({ alerts }: RoutingState, events: readonly AlertChange[]): string[] {
   return [
     ...[...alerts.values()].filter(({ acknowledged }) => acknowledged !== null),
-    ...events.filter(({ step }) => step === 'acknowledged'),
+    ...events.filter((event) => event.step === 'acknowledged' && !isStaged(event)),
   ].map(({ facts }) => facts.key);
 }
 

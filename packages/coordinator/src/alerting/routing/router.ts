@@ -13,6 +13,7 @@ import { messageOf } from '../messages/message.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import { withCurrentFigures } from '../slo/open-burns.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { BEAT_MS } from '../../platform/runtime/tick.ts';
 
 /** Polled this often, even without a wake-up. */
 const POLL_EVERY_MS = 1_000;
@@ -29,10 +30,11 @@ export interface AlertRouterDeps extends TaskDeps {
 }
 
 export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
-  protected readonly plan = { name: 'route-alerts', everyMs: POLL_EVERY_MS };
+  protected readonly plan = { name: 'route-alerts', everyMs: POLL_EVERY_MS, restMs: BEAT_MS };
   readonly #store: RoutingStore;
   #last: Routed | null = null;
-  #sweptAtMs = 0;
+  /** Null after a wake-up. */
+  #sweptAtMs: number | null = null;
   /** Those that the last turn had. */
   #answers: DependencyAsker['answers'] | undefined;
 
@@ -48,8 +50,13 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
 
   /** Call after a new alert event or silence. */
   override wake(): void {
-    this.#sweptAtMs = 0;
+    this.#sweptAtMs = null;
     super.wake();
+  }
+
+  protected override isIdle(): boolean {
+    const dueInMs = (this.#last?.nextAtMs ?? Infinity) - this.deps.clock();
+    return this.#last?.state.alerts.size === 0 && dueInMs > BEAT_MS;
   }
 
   async run(): Promise<number> {
@@ -88,7 +95,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
   #isDue(nowMs: number): boolean {
     if (this.#last === null || this.#answers !== this.deps.dependencies?.answers) return true;
     const { nextAtMs, state } = this.#last;
-    if (nowMs >= (nextAtMs ?? Infinity)) return true;
+    if (this.#sweptAtMs === null || nowMs >= (nextAtMs ?? Infinity)) return true;
     // Polls come on ticks, so the one at the right time may be a little early.
     return state.alerts.size > 0 && nowMs - this.#sweptAtMs >= SWEEP_EVERY_MS - POLL_EVERY_MS / 2;
   }

@@ -26,6 +26,7 @@ import { recordBurns } from './notify.ts';
 import { notifyOfExhaustion } from './exhausted.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { LONG_REST_MS } from '../../platform/runtime/calm.ts';
 
 /** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
 const SUSPECT_MS = 7 * 3_600_000;
@@ -35,16 +36,21 @@ const LATE_MS = 10 * 60_000;
 const BUDGETS_EVERY_MS = 5 * 60_000;
 
 export class SloWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly plan = { name: 'evaluate-burn-rates', everyMs: 60_000 };
+  protected readonly plan = { name: 'evaluate-burn-rates', everyMs: 60_000, restMs: LONG_REST_MS };
   /** The end of the last scan for slow responses. */
   #scannedUntilMs = -Infinity;
   #budgetsAtMs = -Infinity;
   /** The SLOs that were suspects since then. */
   readonly #spending = new Set<string>();
+  #isUnused = false;
 
   override start(): void {
     this.#scannedUntilMs = -Infinity;
     super.start();
+  }
+
+  protected override isIdle(): boolean {
+    return this.#isUnused;
   }
 
   async run(): Promise<void> {
@@ -52,6 +58,7 @@ export class SloWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: string
     const nowMs = clock();
     const objectives = await loadObjectives(database, {});
     const stored = await selectBurns(database);
+    this.#isUnused = objectives.length + stored.length === 0;
     const suspects = await this.#suspectsOf(objectives, stored, nowMs);
     const measurement = await measure(database, suspects, { nowMs, withBudgets: false });
     const measured = suspects.map(({ objective }) => objective);

@@ -3,13 +3,19 @@ import type { Database } from '../../platform/store/database.ts';
 import { rollTrafficHours } from './traffic-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { LONG_REST_MS } from '../../platform/runtime/calm.ts';
 
 /** Agents report within seconds, and a late report makes its hour due again. */
 const SETTLES_MS = 65 * 60_000;
 const HOURS_AT_ONCE = 200;
 
 export class TrafficRoller extends BackgroundJob<TaskDeps> {
-  protected readonly plan = { name: 'roll-up-traffic', everyMs: 60_000, firstInMs: 60_000 };
+  protected readonly plan = {
+    name: 'roll-up-traffic',
+    everyMs: 60_000,
+    restMs: LONG_REST_MS,
+    firstInMs: 60_000,
+  };
 
   run(): Promise<void> {
     return rollUpTraffic(this.deps.database, this.deps.clock());

@@ -14,16 +14,24 @@ import { emitLostAgents } from '../../publishing/events/agent-watch.ts';
 import { pruneCredentials } from '../../platform/accounts/credentials-table.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 import { runWhileOpen } from './run-while-open.ts';
+import { BEAT_MS } from '../../platform/runtime/tick.ts';
+import { LONG_REST_MS } from '../../platform/runtime/calm.ts';
 
 const EVENT_HOURS = 1;
 const EVENT_ROWS = 100_000;
 /** For bans, notices and alerts. */
 const RETENTION_DAYS = 90;
 
-const PRUNING = { name: 'prune-api-data', everyMs: 60_000, firstInMs: 60_000 };
+const PRUNING = {
+  name: 'prune-api-data',
+  everyMs: 60_000,
+  restMs: LONG_REST_MS,
+  firstInMs: 60_000,
+};
 const WATCHING = {
   name: 'announce-lost-agents',
   everyMs: 2_000,
+  restMs: BEAT_MS,
   /** Gives agents time to reconnect after this coordinator starts. */
   firstInMs: 30_000,
   mayOverlap: true,

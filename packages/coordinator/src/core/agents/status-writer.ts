@@ -3,7 +3,9 @@ import { isTrustMonitorError } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { upsertAgentStatuses, type AgentStatus } from '../../platform/store/agents.ts';
-import { WRITE_EVERY_MS } from './lost.ts';
+import { NO_VOTE_AFTER_MS, WRITE_EVERY_MS } from './lost.ts';
+import { calmOf } from '../../platform/runtime/calm.ts';
+import { together } from '../../platform/store/ask-together.ts';
 
 export class StatusWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'log'>> {
   protected readonly plan = {
@@ -15,6 +17,7 @@ export class StatusWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'log
   };
   readonly #latest = new Map<string, AgentStatus>();
   readonly #unwritten = new Set<string>();
+  #heard: readonly string[] = [];
 
   add(status: AgentStatus): void {
     this.#latest.set(status.agent, status);
@@ -29,10 +32,14 @@ export class StatusWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'log
   /** Stores the statuses that have changed. Never rejects. */
   async run(): Promise<void> {
     const agents = [...this.#unwritten];
+    // The jobs that find an agent lost must not rest until they have.
+    if (this.#heard.some((agent) => !this.#unwritten.has(agent)))
+      calmOf(this.deps.log).stir(NO_VOTE_AFTER_MS);
+    this.#heard = agents;
     this.#unwritten.clear();
     const rows = agents.flatMap((agent) => this.#latest.get(agent) ?? []);
     try {
-      await upsertAgentStatuses(this.deps.database, rows);
+      await upsertAgentStatuses(together(this.deps.database), rows);
     } catch (error) {
       await this.#writeApart(rows, error);
     }

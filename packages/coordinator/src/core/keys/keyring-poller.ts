@@ -10,6 +10,7 @@ import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { polled } from '../../platform/store/has-rows.ts';
 import { followPrivateRegions } from '../../platform/store/private-regions.ts';
+import { BEAT_MS } from '../../platform/runtime/tick.ts';
 
 /** A connection that fails silently hangs for half a minute. The next poll then uses another. */
 const POLL_LIMIT_MS = 1_000;
@@ -26,6 +27,7 @@ export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
     failure: 'new key ring versions cannot be read',
     /** Bounds how long other coordinators keep counting a revoked agent's votes. */
     everyMs: 1_000,
+    restMs: BEAT_MS,
     firstInMs: 1_000,
   };
   /** The version that the file holds, as far as we know. */
@@ -35,6 +37,12 @@ export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
   #following: Promise<unknown> | null = null;
   /** The last logged state of the report key. */
   #reported = '';
+
+  /** A new key file announces nothing. */
+  protected override isIdle(): boolean {
+    const { kid, missing } = this.deps.reportKey.state();
+    return kid !== null && missing.length === 0;
+  }
 
   async run(): Promise<void> {
     const { keyRings, database, log } = this.deps;

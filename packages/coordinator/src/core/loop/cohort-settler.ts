@@ -3,6 +3,7 @@ import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { selectExpiredCohorts, settleCohort } from '../../platform/store/signs-of-life.ts';
+import { together } from '../../platform/store/ask-together.ts';
 
 export class CohortSettler extends BackgroundJob<TaskDeps> {
   protected readonly plan = {
@@ -14,7 +15,7 @@ export class CohortSettler extends BackgroundJob<TaskDeps> {
 
   async run(): Promise<void> {
     const { database, clock } = this.deps;
-    for (const cohort of await selectExpiredCohorts(database, clock())) {
+    for (const cohort of await selectExpiredCohorts(together(database), clock())) {
       if (this.isStopping) return;
       await settleCohort(database, cohort, clock());
     }

@@ -14,6 +14,7 @@ import { BrokerConnections } from './connections.ts';
 import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { calmOf } from '../../platform/runtime/calm.ts';
 
 /** The interval without recent revocations. */
 const IDLE_EVERY_MS = 30_000;
@@ -44,7 +45,7 @@ export class BrokerAccess extends BackgroundJob<Deps> {
   readonly #askServers: () => void;
   #revoked: ReadonlyMap<string, number> = new Map();
   #isListAtBroker = false;
-  #loaded = { version: 0, atMs: 0 };
+  #loaded = { version: 0, at: -Infinity };
   #listedAtMs = 0;
   /** The last problem logged. */
   #problem: string | null = null;
@@ -82,19 +83,21 @@ export class BrokerAccess extends BackgroundJob<Deps> {
   }
 
   #isDue(): boolean {
-    const { keyRings, clock } = this.deps;
+    const { keyRings, log } = this.deps;
+    const { at } = this.#loaded;
     return (
       this.#revoked.size > 0 ||
       this.#revocations.isAnyExposed() ||
       // A slot changes hands without a new version of the key ring.
       keyRings.ring.voters().some(isEphemeral) ||
       this.#loaded.version !== keyRings.ring.version ||
-      Math.abs(clock() - this.#loaded.atMs) > IDLE_EVERY_MS
+      (performance.now() - at > IDLE_EVERY_MS && !calmOf(log).hasLastedSince(at))
     );
   }
 
   async #load(): Promise<void> {
     const { keyRings, database, clock } = this.deps;
+    const at = performance.now();
     // Read connections first, so that the key ring includes any of them that has just joined.
     const { agents } = this.connections;
     await keyRings.refresh(database);
@@ -103,7 +106,7 @@ export class BrokerAccess extends BackgroundJob<Deps> {
     const added = found.filter((nkey) => !this.#revoked.has(nkey));
     if (added.length > 0) await upsertRevokedKeys(database, added, clock() + EXPOSED_MS);
     this.#revoked = await selectRevokedKeys(database, clock());
-    this.#loaded = { version, atMs: clock() };
+    this.#loaded = { version, at };
   }
 
   /** Returns the reason for a failure, or null. */

@@ -11,6 +11,8 @@ import { isBacked, judge, type Move, type Reading } from './judge.ts';
 import { dateByNetworkTime, repairFutureTimes } from './repair.ts';
 import type { Run } from './restart.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
+import { BEAT_MS } from '../../platform/runtime/tick.ts';
+import { together } from '../../platform/store/ask-together.ts';
 
 const JUDGING = { name: 'compare-clocks', everyMs: 2_000, firstInMs: 2_000 };
 const STORING = {
@@ -18,6 +20,7 @@ const STORING = {
   level: 'debug',
   /** Also how long a step of the database's clock goes unnoticed. */
   everyMs: 2_000,
+  restMs: BEAT_MS,
   firstInMs: 2_000,
 } as const;
 /** Agents that are online send a keepalive in this time. */
@@ -154,7 +157,7 @@ export class ClockSkewDetector {
   async #store(): Promise<void> {
     const { time, database, me, log } = this.#deps;
     const askedAtMs = time.clock();
-    const { databaseMs, steps } = await upsertAnchor(database, me.name, time.anchor());
+    const { databaseMs, steps } = await upsertAnchor(together(database), me.name, time.anchor());
     // The database read its clock at some time during the statement.
     const offsetMs = databaseMs - Math.min(Math.max(databaseMs, askedAtMs), time.clock());
     const wasOff = time.isDatabaseOff;

@@ -3,9 +3,15 @@ import { selectDrains } from './drains-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { polled } from '../../platform/store/has-rows.ts';
+import { BEAT_MS } from '../../platform/runtime/tick.ts';
 
 export class DrainPoller extends BackgroundJob<TaskDeps> {
-  protected readonly plan = { name: 'read-drains', everyMs: 2_000, firstInMs: 2_000 };
+  protected readonly plan = {
+    name: 'read-drains',
+    everyMs: 2_000,
+    restMs: BEAT_MS,
+    firstInMs: 2_000,
+  };
   regions: ReadonlySet<string> = new Set();
   agents: ReadonlySet<string> = new Set();
 

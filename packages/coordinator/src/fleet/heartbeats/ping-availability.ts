@@ -14,6 +14,8 @@ import {
 } from './heartbeats-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
+import { together } from '../../platform/store/ask-together.ts';
+import type { Queryable } from '../../platform/store/database.ts';
 
 const NOTE_EVERY_MS = 5_000;
 /** The margin keeps a slow statement from counting as a gap. */
@@ -43,7 +45,7 @@ export class PingAvailability {
 
   constructor(deps: Deps) {
     this.#deps = deps;
-    this.#job = backgroundJob(deps.log, PLAN, () => this.#note(GAP_MS));
+    this.#job = backgroundJob(deps.log, PLAN, () => this.#note(GAP_MS, together(deps.database)));
   }
 
   /** Call once the API listens. The restart of a lone coordinator is a gap however short it was. */
@@ -69,12 +71,12 @@ export class PingAvailability {
     return nowMs;
   }
 
-  async #note(shortestGapMs: number): Promise<void> {
+  async #note(shortestGapMs: number, db: Queryable = this.#deps.database): Promise<void> {
     const { database, clock, log } = this.#deps;
     const toMs = clock();
     if (toMs - this.#ranAtMs >= GAP_MS) this.#runsSinceMs = toMs;
     this.#ranAtMs = toMs;
-    if (await extendListening(database, toMs - shortestGapMs, toMs)) return;
+    if (await extendListening(db, toMs - shortestGapMs, toMs)) return;
     const { gapMs, excused } = await database.transaction(async (tx) => {
       const fromMs = await noteListening(tx, toMs);
       const lengthMs = toMs - fromMs;

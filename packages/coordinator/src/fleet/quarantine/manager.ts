@@ -42,8 +42,10 @@ import { ASK_EARLY_MS, ASK_EVERY_MS, Probation, type ProbationAnswer } from './p
 import { CanaryWatch, candidatesOf, type Signs } from './symptoms.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
+import { BEAT_MS } from '../../platform/runtime/tick.ts';
+import { calmOf } from '../../platform/runtime/calm.ts';
 
-const PLAN = { name: 'evaluate-quarantine', everyMs: 2_000 };
+const PLAN = { name: 'evaluate-quarantine', everyMs: 2_000, restMs: BEAT_MS };
 
 export interface QuarantineDeps extends TaskDeps {
   readonly bus: Bus;
@@ -156,6 +158,9 @@ export class QuarantineManager {
         return;
       }
       await this.#judge(now, { records, flagged, mayHaveLost });
+      // Suspicion and probation end with time, which announces nothing.
+      if (this.#regions.size + this.#suspected.size + flagged.size > 0)
+        calmOf(this.#deps.log).stir();
       this.#ask(now);
     } catch (error) {
       this.#job.fail(error);

@@ -24,15 +24,18 @@ interface Pass {
   readonly sweep: Sweep;
   /** Whether it runs in the history thread, where long steps hold up nothing. */
   readonly isLarge: boolean;
+  /** Leaves hours, days and packing to a later pass. */
+  readonly isMinutesOnly?: boolean;
 }
 
 export const ROLL_PASS: Task<Pass, { readonly sweep: Sweep; readonly hasMore: boolean }> = {
   name: 'roll-pass',
-  async run(database, { owned, retention, nowMs, settledMs, sweep, isLarge }, mayGoOn) {
+  async run(database, pass, mayGoOn) {
+    const { owned, retention, nowMs, settledMs, sweep, isLarge, isMinutesOnly = false } = pass;
     const shards = await selectShare(database, owned);
     await rollUpMinutes(database, retention, nowMs, mayGoOn, shards);
     // Each of the following takes at least one step, which a shutdown would wait for.
-    if (!(await mayGoOn())) return { sweep, hasMore: false };
+    if (isMinutesOnly || !(await mayGoOn())) return { sweep, hasMore: false };
     const endsAt = performance.now() + SLICE_MS;
     const pace: Pace = async () => (await mayGoOn()) && performance.now() < endsAt;
     await rollUpCoarse(database, nowMs, pace, shards);

@@ -11,6 +11,7 @@ import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { hasDirtyMinutes } from '../../platform/store/rollups/index.ts';
 import { ROLL_PASS, type Sweep } from './pass.ts';
 import { firstOpenMinute } from './roll-up.ts';
+import { calmOf } from '../../platform/runtime/calm.ts';
 
 const EVERY_MS = 20_000;
 /** Hours and days are not urgent. Without a minute to roll up, only every third run looks for them. */
@@ -38,13 +39,21 @@ export class Roller extends BackgroundJob<RollerDeps> {
   #sweep: Sweep = { hour: 0, after: null };
   /** When the last pass began, if it left nothing to do. */
   #doneAtMs = -Infinity;
+  /** The same for the last pass beyond minutes, by the monotonic clock. */
+  #wholeAt = -Infinity;
 
   async run(): Promise<number> {
     const nowMs = this.deps.clock();
-    const mayRest = Math.abs(nowMs - this.#doneAtMs) < REST_MS;
+    const mayRest = Math.abs(nowMs - this.#doneAtMs) < REST_MS || this.#isMinutesOnly;
     if (mayRest && !(await hasDirtyMinutes(this.deps.database, firstOpenMinute(nowMs))))
       return EVERY_MS;
     return (await this.roll()) ? BETWEEN_SLICES_MS : EVERY_MS;
+  }
+
+  /** A small, calm coordinator lets the other work gather for some minutes. */
+  get #isMinutesOnly(): boolean {
+    const { thread, log } = this.deps;
+    return thread?.isWanted !== true && calmOf(log).hasLastedSince(this.#wholeAt);
   }
 
   /** One pass. Returns whether its slice was too short. */
@@ -54,6 +63,7 @@ export class Roller extends BackgroundJob<RollerDeps> {
     try {
       const owned = ownedShards();
       if (owned.length === 0 || isOnTrial()) return false;
+      const beganAt = performance.now();
       const pass = {
         owned,
         retention,
@@ -61,10 +71,12 @@ export class Roller extends BackgroundJob<RollerDeps> {
         settledMs: settled(),
         sweep: this.#sweep,
         isLarge: thread?.isWanted === true,
+        isMinutesOnly: this.#isMinutesOnly,
       };
       const { sweep, hasMore } = await runTask(this.deps, ROLL_PASS, pass, () => this.#yield());
       this.#sweep = sweep;
       if (!hasMore) this.#doneAtMs = pass.nowMs;
+      if (!hasMore && !pass.isMinutesOnly) this.#wholeAt = beganAt;
       return hasMore;
     } catch (error) {
       this.fail(error);

@@ -28,6 +28,7 @@ import {
 } from './totals-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 /** A total of several days replaces at most this many changes. */
 const FEW_CHANGES = 64;
@@ -53,7 +54,7 @@ export async function sumTimelines(
   pace = FULL_SPEED,
 ): Promise<void> {
   const todayMs = Math.floor(nowMs / DAY_MS) * DAY_MS;
-  for (const monitor of await selectEditedMonitors(database, todayMs)) {
+  for (const monitor of await selectEditedMonitors(polled(database), todayMs)) {
     await database.transaction(async (tx) => {
       // A former leader could store totals that lack an edit which this one has taken.
       if (await tryLock(tx, 'timelineTotals')) await sumTimeline(tx, monitor, todayMs);

@@ -9,6 +9,7 @@ import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { orRemembered } from '../../platform/store/or-remembered.ts';
 import { selectValidCallers, useSession } from './sessions-table.ts';
+import { LONG_REST_MS } from '../../platform/runtime/calm.ts';
 
 /** A coordinator that alone has lost the database misses revocations, so its memory must end. */
 const TTL_MS = HOUR_MS;
@@ -16,7 +17,12 @@ const TTL_MS = HOUR_MS;
 const LOOKUP_TIMEOUT_MS = 2_000;
 
 export class TokenCache extends BackgroundJob<TaskDeps> {
-  protected readonly plan = { name: 'read-valid-tokens', level: 'debug', everyMs: 10_000 } as const;
+  protected readonly plan = {
+    name: 'read-valid-tokens',
+    level: 'debug',
+    everyMs: 10_000,
+    restMs: LONG_REST_MS,
+  } as const;
   /** By kind and hash. A session's token has the session's expiry. */
   readonly #valid = new Map<string, { token: UsedToken; validAtMs: number }>();
 

@@ -13,6 +13,9 @@
  * Every second renewal waits for the disk, and only those keep it fresh. So a disk that hangs ends the
  * leases, and a crash of the database undoes no renewal that it relies on.
  *
+ * A calm coordinator has no peer that waits for its renewals, and leaves out those in between. A turn's commit
+ * shows that the disk works, so it renews after that commit, and waits for the disk only if none comes.
+ *
  * An expired lease that no other coordinator took is simply renewed.
  *
  * Each renewal also registers the broker state (`broker-link.ts`):
@@ -40,6 +43,7 @@ import type { BrokerLink } from './broker-link.ts';
 import { planLeases, untilExpiry } from './plan.ts';
 import { renew } from './renewal-table.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
+import { calmOf } from '../runtime/calm.ts';
 
 export interface LeaseTimes {
   readonly ttlMs: number;
@@ -55,6 +59,8 @@ const MARGIN = 0.1;
 const LIVE = 0.5;
 /** A renewal waits for the disk once this fraction of a lease has passed since the last that did. */
 const FLUSH_AFTER = 0.25;
+/** While calm, the steps from a flush to the next renewal. After a commit they outlast the five seconds between batches. */
+const CALM_STEPS = { afterRenewal: 2, afterCommit: 3 };
 
 export interface LeaseManagerDeps {
   /** Its own connection: a renewal must not wait for decisions. */
@@ -80,6 +86,7 @@ export class LeaseManager {
   readonly #mine = new Map<number, number>();
   readonly #releasing = new Set<number>();
   #flushedAt = -Infinity;
+  #committedAt = -Infinity;
   #shardCount = SHARD_COUNT;
 
   constructor(deps: LeaseManagerDeps) {
@@ -116,6 +123,15 @@ export class LeaseManager {
     this.#job.wake();
   }
 
+  /** A turn has reached the disk. */
+  noteCommitted(): void {
+    if (!calmOf(this.#deps.log).isCalm) return;
+    this.#committedAt = performance.now();
+    const isDue =
+      this.#committedAt - this.#flushedAt >= CALM_STEPS.afterRenewal * this.#times.stepMs;
+    if (isDue) this.#job.wake();
+  }
+
   /** Releases all shards for immediate takeover. Call only after the loop has stopped. */
   async stop(): Promise<void> {
     await this.#job.stop();
@@ -135,10 +151,15 @@ export class LeaseManager {
     const ttlSeconds = this.#times.ttlMs / 1_000;
     const askedAt = performance.now();
     const broker = brokerLink.at(askedAt);
-    const isFlushed = askedAt - this.#flushedAt >= this.#times.ttlMs * FLUSH_AFTER;
+    const calm = calmOf(this.#deps.log);
+    const committedAt = this.#committedAt;
+    const followsCommit = calm.isCalm && this.isFresh && committedAt > this.#flushedAt;
+    const isFlushed =
+      !followsCommit && askedAt - this.#flushedAt >= this.#times.ttlMs * FLUSH_AFTER;
     const renewal = await renew(database, me, broker, ttlSeconds, ttlSeconds * LIVE, isFlushed);
     const { owned, leases, live, nowMs } = renewal;
-    if (isFlushed) this.#renewed(askedAt);
+    if (isFlushed || followsCommit) this.#renewed(isFlushed ? askedAt : committedAt);
+    calm.note('alone', live.length === 1 && owned.size === leases.length && broker === 'there');
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
     this.#shardCount = leases.length;
     const view = { leases, live, me: me.id, nowMs };
@@ -148,7 +169,15 @@ export class LeaseManager {
     }
     const watched = Promise.all(this.#follow(owned));
     for (const shard of release) void this.#release(shard);
-    return { watched, nextInMs: Math.min(this.#times.stepMs, untilExpiry(view)) };
+    const waitMs = calm.isCalm ? this.#calmWaitMs(followsCommit) : this.#times.stepMs;
+    return { watched, nextInMs: Math.min(waitMs, untilExpiry(view)) };
+  }
+
+  #calmWaitMs(followsCommit: boolean): number {
+    const { stepMs, ttlMs } = this.#times;
+    const steps = followsCommit ? CALM_STEPS.afterCommit : CALM_STEPS.afterRenewal;
+    const dueAt = this.#flushedAt + Math.min(steps * stepMs, ttlMs - 2 * stepMs);
+    return Math.max(stepMs, dueAt - performance.now());
   }
 
   #renewed(askedAt: number): void {

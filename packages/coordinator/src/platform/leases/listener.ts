@@ -9,6 +9,8 @@ const TIMEOUT_MS = 5_000;
 export interface Listener {
   /** False once the connection is lost. */
   readonly isOpen: boolean;
+  /** False behind a pooler, which may accept `listen` and pass on nothing. */
+  readonly isDirect: boolean;
   close(): Promise<void>;
 }
 
@@ -16,6 +18,7 @@ export interface Listener {
 export async function openListener(
   address: DatabaseAddress,
   onNotice: (channel: Channel, payload: string) => void,
+  onLost?: () => void,
 ): Promise<Listener> {
   const client = await new Connector(address).openClient({
     stream: () => new RacingSocket(),
@@ -30,6 +33,7 @@ export async function openListener(
   const lose = (): void => {
     if (isClosed) return;
     isClosed = true;
+    onLost?.();
     client.end().catch(() => undefined);
   };
   client.on('error', lose);
@@ -38,13 +42,17 @@ export async function openListener(
     const found = NAMES.find((name) => CHANNELS[name] === channel);
     if (found !== undefined) onNotice(found, payload ?? '');
   });
+  let isDirect: boolean;
   try {
     for (const name of NAMES) await client.query(`listen ${CHANNELS[name]}`);
+    const { rows } = await client.query<{ pid: number }>('select pg_backend_pid() as pid');
+    isDirect = 'processID' in client && client.processID === rows[0]?.pid;
   } catch (error) {
     lose();
     throw asFault(error);
   }
   return {
+    isDirect,
     get isOpen() {
       return !isClosed;
     },

@@ -5,7 +5,7 @@
  *     listening -- connection lost --> away -- connected again --> listening
  *
  * Notifications are lost while disconnected, so monitors are also polled. Rows carry the start time
- * of their transaction, so polls overlap.
+ * of their transaction, so polls overlap. A new version of the counted tables stands in for a lost `change`.
  */
 import type { Logger } from 'pino';
 import type { Database } from '../store/database.ts';
@@ -14,15 +14,20 @@ import { openListener, type Listener } from './listener.ts';
 import { selectChangedMonitors, selectPausedIds } from '../store/monitors.ts';
 import type { Channel } from '../store/notifications.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
+import { LONG_REST_MS, calmOf } from '../runtime/calm.ts';
+import { BEAT_MS } from '../runtime/tick.ts';
+import { readVersion } from '../store/has-rows.ts';
 
 const LISTEN = { name: 'listen-for-database-notifications', everyMs: 1_000, firstInMs: 1_000 };
 const POLL = {
   name: 'read-changed-monitors',
   level: 'debug',
   everyMs: 5_000,
+  restMs: LONG_REST_MS,
   firstInMs: 5_000,
   mayOverlap: true,
 } as const;
+const COMPARE = { name: 'find-missed-changes', level: 'debug', everyMs: BEAT_MS } as const;
 /** Longer than a transaction that writes monitors takes. */
 const REACH_BACK_MS = 60_000;
 
@@ -33,7 +38,7 @@ export interface PeerNotificationDeps {
   readonly owned: () => Epochs;
   /** The loaded revision of a monitor, if any. */
   readonly revisionOf: (monitor: string) => number | undefined;
-  readonly on: Readonly<Record<Channel, (payload: string) => void>>;
+  readonly on: Readonly<Record<Exclude<Channel, 'change'>, (payload: string) => void>>;
   readonly log: Logger;
 }
 
@@ -41,6 +46,8 @@ export class PeerNotifications {
   readonly #deps: PeerNotificationDeps;
   readonly #listening: PlainJob;
   readonly #polling: PlainJob;
+  readonly #comparing: PlainJob;
+  #version: unknown;
   #listener: Listener | null = null;
   #polledAtMs: number | null = null;
 
@@ -48,6 +55,7 @@ export class PeerNotifications {
     this.#deps = deps;
     this.#listening = backgroundJob(deps.log, LISTEN, () => this.#listen());
     this.#polling = backgroundJob(deps.log, POLL, () => this.#poll());
+    this.#comparing = backgroundJob(deps.log, COMPARE, () => this.#compare());
   }
 
   async start(): Promise<void> {
@@ -55,23 +63,38 @@ export class PeerNotifications {
     await this.#poll();
     this.#listening.start();
     this.#polling.start();
+    this.#comparing.start();
   }
 
   async stop(): Promise<void> {
-    await Promise.all([this.#listening.stop(), this.#polling.stop()]);
+    await Promise.all([this.#listening.stop(), this.#polling.stop(), this.#comparing.stop()]);
+    calmOf(this.#deps.log).note('listening', false);
     await this.#listener?.close();
   }
 
   async #listen(): Promise<void> {
     if (this.#listener?.isOpen === true) return;
-    const { databaseUrl: url, databaseUrlFile: urlFile, on } = this.#deps;
+    const { databaseUrl: url, databaseUrlFile: urlFile, on, log } = this.#deps;
+    const calm = calmOf(log);
     try {
-      this.#listener = await openListener({ url, urlFile }, (channel, payload) =>
-        on[channel](payload),
+      this.#listener = await openListener(
+        { url, urlFile },
+        (channel, payload) => (channel === 'change' ? calm.stir() : on[channel](payload)),
+        () => calm.note('listening', false),
       );
+      calm.note('listening', this.#listener.isOpen && this.#listener.isDirect);
     } catch (error) {
       this.#listening.fail(error);
     }
+  }
+
+  async #compare(): Promise<void> {
+    const calm = calmOf(this.#deps.log);
+    if (!calm.isCalm) return;
+    const version = await readVersion(this.#deps.database);
+    // Also after a change that was announced: another one may have been lost since.
+    if (version !== this.#version) calm.stir(0);
+    this.#version = version;
   }
 
   /** Finds monitors whose loaded revision is outdated. */

@@ -6,6 +6,8 @@ import { formatTimestamp, type FailingJob, type JobStatus } from '@trustmonitor/
 import type { Logger } from 'pino';
 import { errorText } from './errors.ts';
 import { Wakeup } from './wakeup.ts';
+import { calmOf } from './calm.ts';
+import { untilBeat } from './tick.ts';
 
 /** What a run returns to end its job for good. Only another `start` runs it again. */
 export const DONE = Number.MAX_SAFE_INTEGER;
@@ -25,6 +27,11 @@ export interface JobPlan {
   readonly level?: 'debug' | 'warn' | 'error';
   /** The wait after a run, unless the run returns another. */
   readonly everyMs: number;
+  /**
+   * The longer wait of an idle job while the coordinator is calm (`calm.ts`). Whatever gives the job work sooner must
+   * stir the coordinator, or wake the job.
+   */
+  readonly restMs?: number;
   /** By default the first run starts at once. */
   readonly firstInMs?: number;
   /** The wait after a failed run; `everyMs` by default. */
@@ -66,6 +73,7 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
   };
   readonly #overlapping = new Set<Promise<unknown>>();
   #logged: Failure | null = null;
+  #isWoken = false;
   #stop = new AbortController();
   #repeating: Promise<void> = Promise.resolve();
 
@@ -85,6 +93,11 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
     return this.#stop.signal.aborted;
   }
 
+  /** False while time alone will give it work, so that it must not rest. */
+  protected isIdle(): boolean {
+    return true;
+  }
+
   start(firstInMs = this.plan.firstInMs ?? 0): void {
     const { log } = this.deps;
     const others = started.get(log) ?? new Map<string, Outcomes>();
@@ -95,6 +108,7 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
 
   /** Runs now, or again after the current run. */
   wake(): void {
+    this.#isWoken = true;
     this.#wakeup.wake();
   }
 
@@ -134,10 +148,12 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
   }
 
   async #repeat(firstInMs: number): Promise<void> {
-    for (let waitMs = firstInMs; waitMs !== DONE;) {
-      this.#outcomes.dueAtMs = Date.now() + waitMs;
-      await this.#wakeup.wait(waitMs);
+    for (let waitMs = firstInMs, ranAt: number | null = null; waitMs !== DONE;) {
+      if (ranAt === null || this.#outcomes.failingSinceMs !== null) await this.#wait(waitMs);
+      else await this.#waitAfterSuccess(waitMs, ranAt);
       if (this.isStopping) return;
+      this.#isWoken = false;
+      ranAt = performance.now();
       this.#outcomes.dueAtMs = Date.now();
       const run = this.#attempt();
       if (this.plan.mayOverlap === true) {
@@ -147,6 +163,23 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
       } else waitMs = await run;
     }
     this.#outcomes.dueAtMs = null;
+  }
+
+  #wait(ms: number): Promise<void> {
+    this.#outcomes.dueAtMs = Date.now() + ms;
+    return this.#wakeup.wait(ms);
+  }
+
+  /** The rest follows the usual wait, so that changes never make a job run more often. */
+  async #waitAfterSuccess(waitMs: number, ranAt: number): Promise<void> {
+    const { everyMs, restMs = 0 } = this.plan;
+    const restsUntil = Math.floor(performance.now()) + untilBeat(restMs);
+    await this.#wait(untilBeat(waitMs));
+    const leftMs = restsUntil - Math.floor(performance.now());
+    if (leftMs <= 0 || waitMs !== everyMs || this.#isWoken || this.isStopping) return;
+    const calm = calmOf(this.deps.log);
+    if (calm.hasLastedSince(ranAt) && this.isIdle() && this.#outcomes.failingSinceMs === null)
+      await calm.watch(this.#wait(leftMs), () => this.#wakeup.wake());
   }
 
   /** Returns the wait until the next run. Never rejects. */

@@ -1,5 +1,6 @@
 /** Storage of the transparency log's signed heads, and of their cosignatures. */
 import type { Queryable } from './database.ts';
+import { UNFLUSHED } from './unflushed.ts';
 
 export interface StoredCheckpoint {
   readonly size: number;
@@ -42,13 +43,17 @@ const toCosigned = (row: CosignedRow): CosignedCheckpoint => ({
   cosignedAtMs: row.cosigned_at?.getTime() ?? null,
 });
 
-/** Stores a signed head. The first for each size wins, so the log never signs two. */
+/**
+ * Stores a signed head. The first for each size wins, so the log never signs two. It reaches the disk with its
+ * cosignatures: its leaves are there already, so after a crash the same head is signed again.
+ */
 export async function insertCheckpoint(
   tx: Queryable,
   checkpoint: { size: number; root: Uint8Array; note: string },
 ): Promise<void> {
   await tx.query(
-    `insert into checkpoint (size, root, note) values ($1, $2, $3) on conflict do nothing`,
+    `insert into checkpoint (size, root, note) values ($1, $2, $3) on conflict do nothing
+     returning ${UNFLUSHED}`,
     [checkpoint.size, Buffer.from(checkpoint.root), checkpoint.note],
   );
 }
@@ -91,6 +96,17 @@ export async function updateCosigned(
     [size, cosigned, noteDigest, new Date(cosignedAtMs)],
   );
   return rowCount === 1;
+}
+
+/** The same, also if a crash of the database has undone `insertCheckpoint`. */
+export async function storeCosigned(
+  db: Queryable,
+  head: Parameters<typeof insertCheckpoint>[1],
+  cosigned: Cosigned,
+): Promise<boolean> {
+  if (await updateCosigned(db, cosigned)) return true;
+  await insertCheckpoint(db, head);
+  return updateCosigned(db, cosigned);
 }
 
 export async function selectNewestCheckpoint(

@@ -87,3 +87,6 @@ export function hasRows(
 ): Promise<boolean> {
   return (db instanceof Poll ? db : new Poll(db)).hasRows(select, values, options);
 }
+
+/** Differs after each change of a counted table. */
+export const readVersion = (db: Queryable): Promise<unknown> => ask(db, VERSION);

@@ -1,7 +1,7 @@
 /** LISTEN/NOTIFY channels between coordinators. */
 import type { Queryable } from './database.ts';
 
-/** `tm_monitor` and `tm_alert` are sent by table triggers, so every writer fires them. */
+/** `tm_monitor`, `tm_alert` and `tm_change` are sent by table triggers, so every writer fires them. */
 export const CHANNELS = {
   /** A monitor was created, changed or deleted. The payload is its id. */
   monitor: 'tm_monitor',
@@ -13,6 +13,8 @@ export const CHANNELS = {
   lease: 'tm_lease',
   /** An alert needs routing, or the routing rules changed. */
   alert: 'tm_alert',
+  /** A resting job may have work. */
+  change: 'tm_change',
 } as const;
 
 export type Channel = keyof typeof CHANNELS;

@@ -1,6 +1,7 @@
 /** Recipients of the weekly digest, and the rows that it is made of. */
 import type { Uuid7, WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 interface Recipient {
   readonly address: string;
@@ -107,3 +108,6 @@ export async function selectDigestMonitors(
   );
   return rows;
 }
+
+export const hasUnsentDigests = (db: Queryable, until: Date): Promise<boolean> =>
+  hasRows(db, 'select from digest_recipient where sent_until is null or sent_until < $1', [until]);

@@ -6,7 +6,7 @@
  */
 import { acceptUnconfirmed, sendMail } from '../../alerting/channels/send-mail.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
-import { claimRecipient, markFailed, markSent } from './digest-table.ts';
+import { hasUnsentDigests, claimRecipient, markFailed, markSent } from './digest-table.ts';
 import { writeDigest, type Week } from '../../alerting/messages/kinds/digest.ts';
 import { dueWeekEndMs, readWeek } from './week.ts';
 import { errorText } from '../../platform/runtime/errors.ts';
@@ -25,6 +25,7 @@ export class DigestSender extends BackgroundJob<DigestDeps> {
   async run(): Promise<void> {
     const { database, clock, log, publicUrl } = this.deps;
     const until = new Date(dueWeekEndMs(clock()));
+    if (!(await hasUnsentDigests(database, until))) return;
     let week: Week | null = null;
     while (!this.isStopping) {
       const recipient = await claimRecipient(database, until, new Date(clock()));

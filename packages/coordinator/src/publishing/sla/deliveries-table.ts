@@ -2,6 +2,7 @@
 import type { ReportPresentation, SlaResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { backOffSeconds } from '../../alerting/channels/delivery-backoff.ts';
+import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface ReportDelivery {
   readonly monitor: string;
@@ -69,3 +70,6 @@ export async function selectReportDeliveries(
     error,
   }));
 }
+
+export const hasUnsentDeliveries = (db: Queryable): Promise<boolean> =>
+  hasRows(db, 'select from sla_delivery where sent_at is null');

@@ -13,7 +13,7 @@ import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import { makeReport, type ReportingDeps } from '../reports/make-report.ts';
-import { claimDelivery, updateDelivery } from './deliveries-table.ts';
+import { hasUnsentDeliveries, claimDelivery, updateDelivery } from './deliveries-table.ts';
 import { acceptUnconfirmed } from '../../alerting/channels/send-mail.ts';
 import { emailReport } from './email.ts';
 import {
@@ -47,7 +47,12 @@ export class MonthlyReporter extends BackgroundJob<ReporterDeps> {
   async run(): Promise<void> {
     const { database, clock, log } = this.deps;
     const sending = { ...this.deps, publicUrl: this.deps.apiUrl };
-    for (const sla of await selectRunningSlas(polled(database))) {
+    const [slas, hasUnsent] = await Promise.all([
+      selectRunningSlas(polled(database)),
+      hasUnsentDeliveries(database),
+    ]);
+    if (slas.length === 0 && !hasUnsent) return;
+    for (const sla of slas) {
       if (this.isStopping) return;
       await this.#advance(sla).catch((error: unknown) => {
         log.error({ err: error, monitor: sla.monitor }, 'cannot make a monthly report');

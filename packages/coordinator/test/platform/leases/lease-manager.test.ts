@@ -6,6 +6,8 @@ import { BrokerLink } from '../../../src/platform/leases/broker-link.ts';
 import { LeaseManager } from '../../../src/platform/leases/lease-manager.ts';
 import { Wakeup } from '../../../src/platform/runtime/wakeup.ts';
 import { testStore } from '../../support/database.ts';
+import { calmOf } from '../../../src/platform/runtime/calm.ts';
+import { listJobs } from '../../../src/platform/runtime/background-job.ts';
 
 const { database } = await testStore();
 const HOUR_MS = 3_600_000;
@@ -30,7 +32,8 @@ test('a dead coordinator’s shards are taken when their leases expire, before t
   await expect.poll(() => taken.size).toBe(SHARD_COUNT);
 });
 
-test('only renewals that wait for the disk keep the leases fresh', async () => {
+/** A lone coordinator that renews only when the test says so. `waits`: whether each renewal waited for the disk. */
+async function startAlone(log = pino({ level: 'silent' })) {
   let nowMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
   onTestFinished(() => clock.mockRestore());
@@ -49,21 +52,43 @@ test('only renewals that wait for the disk keep the leases fresh', async () => {
     brokerLink: new BrokerLink(true, 0),
     tenant: { take: () => Promise.resolve(), drop: () => Promise.resolve() },
     onFresh: () => undefined,
-    log: pino({ level: 'silent' }),
+    log,
     times: { ttlMs: 5 * HOUR_MS, stepMs: HOUR_MS },
   });
   await manager.start();
-  for (const step of [1, 2, 3]) {
-    nowMs = step * HOUR_MS;
-    manager.wake();
-    await expect.poll(() => waits.length).toBe(step + 1);
-  }
+  const renewAt = async (hours: number, cause = () => manager.wake()) => {
+    const count = waits.length;
+    nowMs = hours * HOUR_MS;
+    cause();
+    await expect.poll(() => waits.length).toBe(count + 1);
+    await expect
+      .poll(() => Date.parse(listJobs(log)[0]!.dueAt!))
+      .toBeGreaterThan(Date.now() + HOUR_MS / 2);
+  };
+  const isFreshAt = (hours: number) => {
+    nowMs = hours * HOUR_MS;
+    return manager.isFresh;
+  };
+  return { manager, waits, renewAt, isFreshAt };
+}
+
+test('only renewals that wait for the disk keep the leases fresh', async () => {
+  const { manager, waits, renewAt, isFreshAt } = await startAlone();
+  for (const hours of [1, 2, 3]) await renewAt(hours);
   await manager.stop();
   expect(waits).toEqual(['on', 'off', 'on', 'off']);
-  nowMs = 6.4 * HOUR_MS;
-  expect(manager.isFresh).toBe(true);
-  nowMs = 6.6 * HOUR_MS;
-  expect(manager.isFresh).toBe(false);
+  expect([isFreshAt(6.4), isFreshAt(6.6)]).toEqual([true, false]);
+});
+
+test('a calm coordinator counts on the flush of a turn, and waits for the disk without one', async () => {
+  const log = pino({ level: 'silent' });
+  vi.spyOn(calmOf(log), 'isCalm', 'get').mockReturnValue(true);
+  const { manager, waits, renewAt, isFreshAt } = await startAlone(log);
+  for (const hours of [2.5, 5]) await renewAt(hours, () => manager.noteCommitted());
+  expect([isFreshAt(9.4), isFreshAt(9.6)]).toEqual([true, false]);
+  await renewAt(8);
+  await manager.stop();
+  expect(waits).toEqual(['on', 'off', 'off', 'on']);
 });
 
 /**

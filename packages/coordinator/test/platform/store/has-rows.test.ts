@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { mayHaveLostRegions } from '../../../src/fleet/quarantine/lost-regions.ts';
 import {
   hasRoutingChanged,
@@ -9,8 +9,11 @@ import { insertAudit, SYSTEM } from '../../../src/platform/store/audit.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
 import { hasRows, polled } from '../../../src/platform/store/has-rows.ts';
 import { testStore } from '../../support/database.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
+import { shareWhileCalm, together } from '../../../src/platform/store/ask-together.ts';
 
-const { database } = await testStore();
+const store = await testStore();
+const { database } = store;
 const BETWEEN = 'select from generate_series(1, 3) as n where n > $1 and n < $2';
 
 test('questions that are asked together share a statement, and each gets its own answer', async () => {
@@ -28,6 +31,48 @@ test('questions that are asked together share a statement, and each gets its own
     hasRows(counted, BETWEEN, [2, 9]),
   ]);
   expect([answers, statements]).toEqual([[true, false, false, true], 1]);
+});
+
+/** Two lanes of a calm coordinator, and the lanes on which statements were sent. */
+function openCalmLanes() {
+  const calm = new Calm();
+  vi.spyOn(calm, 'isCalm', 'get').mockReturnValue(true);
+  const used: string[] = [];
+  const lane = (name: string): Queryable => ({
+    query(text, values) {
+      used.push(name);
+      return database.query(text, values);
+    },
+  });
+  const shared = { db: lane('shared'), calm };
+  return {
+    used,
+    one: shareWhileCalm(lane('one'), shared),
+    other: shareWhileCalm(lane('other'), shared),
+  };
+}
+
+test('a write that fails in the statement of all lanes fails alone', async () => {
+  const { used, one, other } = openCalmLanes();
+  const answers = await Promise.allSettled([
+    together(one).query('insert into listening (heard_until) values ($1) returning 1', ['never']),
+    hasRows(other, BETWEEN, [1, 3]),
+  ]);
+  expect(answers).toMatchObject([{ status: 'rejected' }, { value: true }]);
+  expect(used).toEqual(['shared', 'one', 'other']);
+});
+
+test('a lock that holds up the statement of all lanes holds up only its own lane', async () => {
+  const { one, other } = openCalmLanes();
+  const locker = await store.open({ idleInTransactionMs: 0 });
+  await locker.transaction(async (tx) => {
+    await tx.query('lock table listening');
+    const held = hasRows(one, 'select from listening');
+    onTestFinished(async () => {
+      await held;
+    });
+    expect(await hasRows(other, BETWEEN, [1, 3])).toBe(true);
+  });
 });
 
 test('a faulty question fails alone', async () => {

@@ -48,6 +48,7 @@ const LEFT_OUT = [
   'platform/store/database.ts shareOut',
   'platform/store/ask-together.ts askTogether',
   'platform/store/call-queue.ts',
+  'platform/store/ask-together.ts submitToLane',
   'platform/store/functions.ts callFunction',
   'platform/store/has-rows.ts',
   'platform/store/migrate.ts applyMigrations',

@@ -16,6 +16,7 @@ import { deleteUnreached, selectUnreached } from '../../routing/unreached-table.
 import { selectKnownGaps, updateKnownGaps, type KnownGap } from './known-gaps-table.ts';
 import type { FiringNotice, Notice } from './notices.ts';
 import { SHIFT_TOPIC, findShiftNotices } from './shift-notices.ts';
+import { together } from '../../../platform/store/ask-together.ts';
 
 const TOPIC = 'paging.gap';
 /** The batch of what an upgrade has found. */
@@ -63,9 +64,12 @@ export class PagingGaps {
   }
 
   async #look(open: readonly FiringNotice[], nowMs: number): Promise<Look> {
-    // Before the gaps, which then include every subject that was counted.
-    const counts = await selectUnreached(this.#db);
-    const findings = await this.#list.find(nowMs);
+    const [counts, found] = await Promise.all([
+      selectUnreached(together(this.#db)),
+      this.#list.find(nowMs),
+    ]);
+    // Only gaps that are read afterwards include every subject that was counted.
+    const findings = counts.size === 0 ? found : await this.#list.find(nowMs);
     const unreached = [...counts.keys()].join();
     if (this.#last?.findings === findings && this.#last.unreached === unreached) return this.#last;
     const counted = findings.filter((finding) => countOf(finding, counts) > 0);

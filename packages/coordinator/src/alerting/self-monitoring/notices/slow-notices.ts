@@ -13,6 +13,8 @@ import {
 } from './notices-table.ts';
 import type { FiringNotice, Notice } from './notices.ts';
 import { findFailingPages } from './subscribers-table.ts';
+import { together } from '../../../platform/store/ask-together.ts';
+import { polled } from '../../../platform/store/has-rows.ts';
 
 /** A message that waits this long was tried several times. */
 const STUCK_AFTER_MS = 300_000;
@@ -30,13 +32,17 @@ export async function findSlowNotices(
   known: readonly FiringNotice[],
   nowMs: number,
 ): Promise<Notice[]> {
-  const lost = await selectGivenUp(database, new Date(nowMs - GIVEN_UP_FOR_MS));
-  const stuck = await selectStuckChannels(database, new Date(nowMs - STUCK_AFTER_MS));
+  const poll = polled(database);
+  const [lost, stuck, ...others] = await Promise.all([
+    selectGivenUp(poll, new Date(nowMs - GIVEN_UP_FOR_MS)),
+    selectStuckChannels(poll, new Date(nowMs - STUCK_AFTER_MS)),
+    findEvidenceNotices(poll, timestampUrls),
+    findFailingPages(poll),
+    findDiscardNotices(poll, known, nowMs),
+    findBackupNotices(together(database)),
+  ]);
   return [
-    ...(await findEvidenceNotices(database, timestampUrls)),
-    ...(await findFailingPages(database)),
-    ...(await findDiscardNotices(database, known, nowMs)),
-    ...(await findBackupNotices(database)),
+    ...others.flat(),
     ...(await withChannelNames(database, lost)).map(lostMessages),
     ...(await withChannelNames(database, stuck)).map(stuckChannel),
   ];

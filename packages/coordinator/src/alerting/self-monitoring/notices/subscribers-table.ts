@@ -6,7 +6,8 @@ import {
 import type { Notice } from './notices.ts';
 
 export async function findFailingPages(db: Queryable): Promise<Notice[]> {
-  const refusing = (await selectRefusingPages(db)).map(({ page, client }): Notice => {
+  const [pages, mail] = await Promise.all([selectRefusingPages(db), findFailingMail(db)]);
+  const refusing = pages.map(({ page, client }): Notice => {
     const whom =
       client === null
         ? `all new subscriptions: ${MAX_UNCONFIRMED.page} are unconfirmed`
@@ -15,7 +16,7 @@ export async function findFailingPages(db: Queryable): Promise<Notice[]> {
     const detail = `The status page ${page} refuses ${whom}`;
     return { topic: 'subscribers.failing', subject, detail, blinds: false };
   });
-  return [...(await findFailingMail(db)), ...refusing];
+  return [...mail, ...refusing];
 }
 
 /**

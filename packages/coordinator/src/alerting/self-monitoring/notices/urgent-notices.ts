@@ -68,24 +68,32 @@ export interface NoticeDeps {
   readonly clocks?: ComparedClocks;
 }
 
+/** One statement while all is well. */
+export function readUrgentFacts({ database, keyRings, name }: NoticeDeps, nowMs: number) {
+  const poll = polled(database);
+  return Promise.all([
+    mayHaveLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs),
+    selectDrains(poll),
+    selectQuarantine(poll),
+    selectHeldFleets(poll, new Date(nowMs - HELD_FOR_MS)),
+    selectCoordinatorStates(poll, name),
+    selectRefused(poll, new Date(nowMs - REFUSED_FOR_MS)),
+    selectCutOff(poll),
+  ]);
+}
+
+export type UrgentFacts = Awaited<ReturnType<typeof readUrgentFacts>>;
+
 /** Lists causes before their consequences. `known`: the open notices. */
 export async function findNotices(
   deps: NoticeDeps,
   known: readonly FiringNotice[],
   nowMs: number,
+  facts?: UrgentFacts,
 ): Promise<Notice[]> {
   const { database, keyRings } = deps;
-  const poll = polled(database);
   const [mayHaveLost, { region: drained }, quarantine, held, others, refused, cutOff] =
-    await Promise.all([
-      mayHaveLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs),
-      selectDrains(poll),
-      selectQuarantine(poll),
-      selectHeldFleets(poll, new Date(nowMs - HELD_FOR_MS)),
-      selectCoordinatorStates(poll, deps.name),
-      selectRefused(poll, new Date(nowMs - REFUSED_FOR_MS)),
-      selectCutOff(poll),
-    ]);
+    facts ?? (await readUrgentFacts(deps, nowMs));
   const lost = mayHaveLost
     ? await findLostRegions(database, keyRings, LOST_IN_DATABASE_AFTER_MS, nowMs)
     : [];

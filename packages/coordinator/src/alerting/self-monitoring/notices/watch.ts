@@ -33,7 +33,12 @@ import {
 } from './notices.ts';
 import type { ChannelsFile } from './channels-file.ts';
 import { findSlowNotices, type SlowNoticeDeps } from './slow-notices.ts';
-import { findNotices, type NoticeDeps } from './urgent-notices.ts';
+import {
+  readUrgentFacts,
+  type UrgentFacts,
+  findNotices,
+  type NoticeDeps,
+} from './urgent-notices.ts';
 import { planAnnouncements, type Announcements } from './unknown-monitors.ts';
 import { OUR_FAULT } from './unknown-reason.ts';
 import {
@@ -51,6 +56,8 @@ import { PagingGaps } from './paging-gaps.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 import { LostSites } from './lost-sites.ts';
 import { notifyTeams } from './team-notices.ts';
+import { untilBeat, BEAT_MS } from '../../../platform/runtime/tick.ts';
+import { together } from '../../../platform/store/ask-together.ts';
 
 const CHECK_EVERY_MS = 5_000;
 /** How often problems that arise slowly are looked for, while no problem is pending or open. */
@@ -77,6 +84,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     failure: 'the self-monitoring check failed',
     level: 'error',
     everyMs: POLL_EVERY_MS,
+    restMs: BEAT_MS,
     retryMs: CHECK_EVERY_MS,
   } as const;
   readonly #direct: DatabaseAwayNotice;
@@ -96,7 +104,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     super(deps);
     this.#direct = new DatabaseAwayNotice(deps);
     this.#gaps = new PagingGaps(deps.database, deps.log);
-    this.#overdue = new OverdueRounds(deps.database);
+    this.#overdue = new OverdueRounds(together(deps.database));
   }
 
   /** Forgets pending problems: another coordinator may have had the duty in between. */
@@ -143,7 +151,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
       }
     }
     // Between two polls, so that the one at the right time finds it due.
-    this.#nextCheckAt = performance.now() + CHECK_EVERY_MS - POLL_EVERY_MS / 2;
+    this.#nextCheckAt = performance.now() + untilBeat(CHECK_EVERY_MS) - POLL_EVERY_MS / 2;
   }
 
   async #isCheckDue(): Promise<boolean> {
@@ -170,14 +178,15 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     const readChannels = () => readNoticeChannels(database, nowMs);
     this.#direct.channels = own?.channels ?? (await readChannels());
     await this.deps.channelsFile?.keep(this.#direct.channels, readChannels);
-    const [stored, isAnyUnknown, isAnyListed] = await Promise.all([
+    const [stored, isAnyUnknown, isAnyListed, urgent] = await Promise.all([
       selectFailing(polled(database)),
       hasUnknown(database),
       hasListedUnknown(database),
+      readUrgentFacts(this.deps, nowMs),
     ]);
     this.#hadUnknown = isAnyUnknown;
     if (isAnyUnknown || isAnyListed) await refreshUnknown(database, nowMs);
-    const problems = await this.#findProblems(stored, nowMs, isRoutine);
+    const problems = await this.#findProblems(stored, urgent, nowMs, isRoutine);
     const unknown = await this.#planUnknown(database, problems, stored, nowMs);
     const all = [...problems, ...(await findLastingOutages(database, stored)), ...unknown.notices];
     const preview = evaluate(all, { pending: this.#pending, failing: stored }, nowMs);
@@ -196,21 +205,25 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
 
   async #findProblems(
     stored: readonly FiringNotice[],
+    urgent: UrgentFacts,
     nowMs: number,
     isRoutine: boolean,
   ): Promise<Notice[]> {
     const isStale = nowMs < this.#staleUntilMs;
-    const problems = (await findNotices({ ...this.deps, isStale }, stored, nowMs)).map((one) =>
-      isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
+    const problems = (await findNotices({ ...this.deps, isStale }, stored, nowMs, urgent)).map(
+      (one) =>
+        isStale && one.topic === 'resource.exhausted' ? { ...one, isConfirmed: false } : one,
     );
     problems.unshift(...this.#reconnection.hold(problems, stored, nowMs));
-    problems.push(...(await this.#overdue.findNotices(nowMs)));
     const isQuiet = isRoutine && stored.length + this.#pending.length === 0;
-    if (isQuiet && Math.abs(nowMs - this.#slowAtMs) < SLOW_EVERY_MS) return problems;
-    const slow = await findSlowNotices(this.deps, stored, nowMs);
-    const gaps = await this.#gaps.findNotices(stored, nowMs);
-    this.#slowAtMs = nowMs;
-    return [...problems, ...slow, ...gaps];
+    const isSlowDue = !isQuiet || Math.abs(nowMs - this.#slowAtMs) >= SLOW_EVERY_MS;
+    const others = await Promise.all([
+      this.#overdue.findNotices(nowMs),
+      isSlowDue ? findSlowNotices(this.deps, stored, nowMs) : [],
+      isSlowDue ? this.#gaps.findNotices(stored, nowMs) : [],
+    ]);
+    if (isSlowDue) this.#slowAtMs = nowMs;
+    return [...problems, ...others.flat()];
   }
 
   async #planUnknown(

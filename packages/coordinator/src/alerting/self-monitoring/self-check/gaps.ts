@@ -12,6 +12,7 @@ import {
   type LastWatched,
 } from './self-check-table.ts';
 import { GAP, writeGap, type GapEnd, type GapMessage } from '../../messages/kinds/gap.ts';
+import { together } from '../../../platform/store/ask-together.ts';
 
 const THIS_PROCESS = randomUUID();
 
@@ -28,7 +29,7 @@ export async function recordWatching(
   const { nowMs, gapMs } = now;
   const uptimeMs = uptime() * 1_000;
   const watched = { atMs: nowMs, process: THIS_PROCESS, uptimeMs };
-  if (await extendLastWatched(database, watched, nowMs - gapMs)) return null;
+  if (await extendLastWatched(together(database), watched, nowMs - gapMs)) return null;
   return database.transaction(async (tx) => {
     const last = await lockLastWatched(tx);
     await upsertLastWatched(tx, watched);

@@ -7,9 +7,10 @@ import { SELF_CHECK_CHANNEL } from '../../channels/outbox-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { epochMs } from '../../../platform/store/sql-time.ts';
 import { UNFLUSHED } from '../../../platform/store/unflushed.ts';
+import { STAGED_KEY } from '../../messages/alerts-table.ts';
 
 const STAGED_ALERT: AlertFacts = {
-  key: 'self-check',
+  key: STAGED_KEY,
   kind: 'self-check',
   monitor: null,
   severity: 'info',
@@ -20,23 +21,37 @@ const STAGED_ALERT: AlertFacts = {
   alerts: [],
 };
 
-/** Acknowledges an alert that never opened: routers of every release take a full turn, and notify nobody. */
-export async function insertStagedEvent(db: Queryable): Promise<string> {
-  const { rows } = await db.query<{ id: string }>(
-    `insert into alert_event (key, step, facts, message)
-     values ($1, 'acknowledged', $2, '{}') returning id, ${UNFLUSHED}`,
-    [STAGED_ALERT.key, JSON.stringify(STAGED_ALERT)],
-  );
-  return rows[0]?.id ?? '';
+interface StagedEvent {
+  readonly id: string;
+  /** The oldest event that was not routed yet, which may be this one. */
+  readonly first: string;
 }
 
-/** The oldest event up to `id` that is not routed yet. */
-export async function selectFirstUnrouted(db: Queryable, id: string): Promise<string | null> {
-  const { rows } = await db.query<{ id: string | null }>(
-    'select min(id) as id from alert_event where routed_at is null and id <= $1',
-    [id],
+/** Acknowledges an alert that never opened: routers of every release take a full turn, and notify nobody. */
+export async function insertStagedEvent(db: Queryable): Promise<StagedEvent> {
+  const { rows } = await db.query<StagedEvent>(
+    `insert into alert_event (key, step, facts, message) values ($1, 'acknowledged', $2, '{}')
+     returning id, least(id, (select min(id) from alert_event where routed_at is null)) as first, ${UNFLUSHED}`,
+    [STAGED_ALERT.key, JSON.stringify(STAGED_ALERT)],
   );
-  return rows[0]?.id ?? null;
+  return rows[0] as StagedEvent;
+}
+
+/** Whether the router has got past `first`. If so, the event is deleted. */
+export async function settleStagedEvent(
+  db: Queryable,
+  { id, first }: StagedEvent,
+): Promise<boolean> {
+  const { rows } = await db.query(
+    `with waiting as (select from alert_event where id = $3 and routed_at is null),
+     deleted as (
+       delete from alert_event
+        where id in (select id from alert_event
+                      where id = $1 and key = $2 and not exists (table waiting) for update skip locked))
+     select ${UNFLUSHED} where not exists (table waiting)`,
+    [id, STAGED_ALERT.key, first],
+  );
+  return rows.length > 0;
 }
 
 export async function deleteStagedEvent(db: Queryable, id: string): Promise<void> {
@@ -57,11 +72,12 @@ export async function insertStagedMessage(db: Queryable, payload: object): Promi
   return rows[0]?.id ?? '';
 }
 
-/** A coordinator of an earlier release gives the message up, which also shows that it was taken. */
-export async function isStagedMessageTaken(db: Queryable, id: string): Promise<boolean> {
+/** Whether it was taken, and so is deleted. A coordinator of an earlier release takes it by giving it up. */
+export async function settleStagedMessage(db: Queryable, id: string): Promise<boolean> {
   const { rows } = await db.query(
-    'select from outbox where id = $1 and coalesce(delivered_at, given_up_at) is not null',
-    [id],
+    `delete from outbox where id = $1 and channel = $2 and coalesce(delivered_at, given_up_at) is not null
+     returning ${UNFLUSHED}`,
+    [id, SELF_CHECK_CHANNEL],
   );
   return rows.length > 0;
 }

@@ -27,11 +27,12 @@ import {
   deleteStagedMessage,
   insertStagedEvent,
   insertStagedMessage,
-  isStagedMessageTaken,
-  selectFirstUnrouted,
+  settleStagedEvent,
+  settleStagedMessage,
 } from './self-check-table.ts';
 import { StagedOutage } from './staged-outage.ts';
 import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
+import { together } from '../../../platform/store/ask-together.ts';
 
 const SAMPLE_SIZE = 50;
 const POLL_MS = 100;
@@ -152,35 +153,40 @@ export class Stages {
   /** A router that works through a backlog passes. */
   async #router(): Promise<Failure | null> {
     const { database } = this.#deps;
-    const id = await insertStagedEvent(database);
-    try {
-      const first = await selectFirstUnrouted(database, id);
-      const hasMoved = async () => (await selectFirstUnrouted(database, id)) !== first;
-      if (first === null || (await this.#comesTrue(hasMoved))) return null;
-      return { stage: 'router', detail: 'alerts are raised but not routed to channels' };
-    } finally {
-      await deleteStagedEvent(database, id);
-    }
+    const event = await insertStagedEvent(database);
+    const isRouted = await this.#settles(
+      () => settleStagedEvent(database, event),
+      () => deleteStagedEvent(database, event.id),
+    );
+    return isRouted
+      ? null
+      : { stage: 'router', detail: 'alerts are raised but not routed to channels' };
   }
 
   async #outbox(): Promise<Failure | null> {
     const { database, onQueued } = this.#deps;
     const id = await insertStagedMessage(database, { type: 'channel.test', summary: 'Self-check' });
-    try {
-      onQueued();
-      if (await this.#comesTrue(() => isStagedMessageTaken(database, id))) return null;
-      return { stage: 'outbox', detail: 'notifications are queued but not sent' };
-    } finally {
-      await deleteStagedMessage(database, id);
-    }
+    onQueued();
+    const isSent = await this.#settles(
+      () => settleStagedMessage(database, id),
+      () => deleteStagedMessage(database, id),
+    );
+    return isSent ? null : { stage: 'outbox', detail: 'notifications are queued but not sent' };
   }
 
-  async #comesTrue(condition: () => Promise<boolean>): Promise<boolean> {
-    for (const endAt = performance.now() + this.#limitMs; performance.now() < endAt;) {
-      await pause(POLL_MS);
-      if (this.#isStopped || (await condition())) return true;
+  async #settles(settle: () => Promise<boolean>, withdraw: () => Promise<void>): Promise<boolean> {
+    const endAt = performance.now() + this.#limitMs;
+    let isSettled = false;
+    try {
+      while (!isSettled && performance.now() < endAt) {
+        await pause(POLL_MS);
+        if (this.#isStopped) return true;
+        isSettled = await settle();
+      }
+      return isSettled;
+    } finally {
+      if (!isSettled) await withdraw();
     }
-    return false;
   }
 
   /** Signs with the key for incidents, and verifies by the key ring. */
@@ -198,8 +204,10 @@ export class Stages {
   /** A few monitors without a verdict have notices of their own. */
   async #verdicts(): Promise<Failure | null> {
     const { database, clock } = this.#deps;
-    const unknown = await countUndecided(database);
-    const lacking = Math.max(unknown, await countOverdue(database, clock()));
+    const db = together(database);
+    const lacking = Math.max(
+      ...(await Promise.all([countUndecided(db), countOverdue(db, clock())])),
+    );
     if (lacking === 0) return null;
     const total = await countWatched(database, lacking * 2);
     if (total >= lacking * 2) return null;

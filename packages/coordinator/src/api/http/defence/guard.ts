@@ -11,6 +11,7 @@ import {
 import type { Logger } from 'pino';
 import { BanList, type BanListDeps } from '../../../manage/bans/ban-list.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
+import { BEAT_MS } from '../../../platform/runtime/tick.ts';
 
 /** How many offenders are tracked; the least recently seen is evicted. */
 const MAX_CALLERS = 20_000;
@@ -23,6 +24,7 @@ export class Guard extends BackgroundJob<GuardDeps> {
   protected readonly plan = {
     name: 'read-bans',
     everyMs: 2_000,
+    restMs: BEAT_MS,
     firstInMs: 2_000,
     mayOverlap: true,
   };

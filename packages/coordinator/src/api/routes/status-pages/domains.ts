@@ -6,11 +6,13 @@ import { type ApiContext, type Router } from '../../http/context.ts';
 import { backgroundJob } from '../../../platform/runtime/background-job.ts';
 import { runWhileOpen } from '../../http/run-while-open.ts';
 import { hostnameOf } from '../../http/public-address.ts';
+import { LONG_REST_MS } from '../../../platform/runtime/calm.ts';
 
 const PLAN = {
   name: 'read-page-domains',
   level: 'debug',
   everyMs: STALE_MS,
+  restMs: LONG_REST_MS,
   firstInMs: STALE_MS,
   mayOverlap: true,
 } as const;

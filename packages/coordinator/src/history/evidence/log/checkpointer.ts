@@ -23,7 +23,7 @@ import type { WitnessReply } from '@trustmonitor/protocol';
 import {
   insertCheckpoint,
   selectNewestCheckpoint,
-  updateCosigned,
+  storeCosigned,
   updateRefused,
 } from '../../../platform/store/checkpoints.ts';
 import { selectLogTree } from '../../../platform/store/log.ts';
@@ -35,6 +35,9 @@ import type { Transparency } from './transparency.ts';
 import { isEnough, nameOfKey, signerOf, type WitnessSet, type Witness } from './witnesses.ts';
 import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { backgroundJob, type PlainJob } from '../../../platform/runtime/background-job.ts';
+import { BEAT_MS } from '../../../platform/runtime/tick.ts';
+import type { TileReads } from './tile-cache.ts';
+import { calmOf } from '../../../platform/runtime/calm.ts';
 
 const PLAN = {
   name: 'sign-checkpoints',
@@ -42,7 +45,10 @@ const PLAN = {
   level: 'error',
   /** A busy log gets one head a second at most (`pace.ts`). */
   everyMs: 1_000,
+  restMs: BEAT_MS,
 } as const;
+/** More would queue for the lane's connections. */
+const ASKED_AT_ONCE = 3;
 /** Once the policy is met and all were asked, the slower witnesses get this long. */
 const LINGER_MS = 300;
 /** A head without a quorum is replaced after this time. */
@@ -72,6 +78,7 @@ interface PendingHead {
   /** The witnesses and policies at the time of signing. */
   readonly witnessSet: WitnessSet;
   readonly size: number;
+  readonly root: Uint8Array;
   readonly note: string;
   /** When the last witness was asked. Reading each one's proofs can take longer than the first need to reply. */
   askedAtMs: number;
@@ -97,6 +104,8 @@ export class Checkpointer {
   #published: PendingHead | null = null;
   #newestSize = 0;
   #publishedAtMs = -Infinity;
+  /** By the monotonic clock. */
+  #lookedAt = -Infinity;
   #subscription: { unsubscribe(): void } | null = null;
 
   constructor(deps: CheckpointerDeps) {
@@ -136,7 +145,12 @@ export class Checkpointer {
     try {
       const head = this.#pending;
       if (head !== null && this.#isDone(head)) await this.#publish(head);
-      if (this.#pending === null) await this.#askAboutNewest();
+      // Only batches have come since that head, and they wait for the next.
+      const isQuiet =
+        head !== null &&
+        head === this.#published &&
+        calmOf(this.#deps.log).hasLastedSince(this.#lookedAt);
+      if (this.#pending === null && !isQuiet) await this.#askAboutNewest();
     } catch (error) {
       this.#job.fail(error);
     }
@@ -157,6 +171,7 @@ export class Checkpointer {
 
   async #askAboutNewest(): Promise<void> {
     const { database, clock, transparency } = this.#deps;
+    this.#lookedAt = performance.now();
     const elapsedMs = Math.abs(clock() - this.#publishedAtMs);
     if (!(await isCheckpointDue(database, this.#newestSize, elapsedMs))) return;
     const tree = await selectLogTree(database);
@@ -169,6 +184,7 @@ export class Checkpointer {
     const head: PendingHead = {
       witnessSet,
       size: tree.size,
+      root,
       note,
       askedAtMs: clock(),
       lines: new Map(),
@@ -180,7 +196,11 @@ export class Checkpointer {
     for (const [agent, size] of this.#late) this.#known.set(agent, size);
     this.#late.clear();
     this.#askPublic(head);
-    for (const witness of witnessSet.witnesses) await this.#ask(head, witness);
+    const reads: TileReads = new Map();
+    for (let at = 0; at < witnessSet.witnesses.length; at += ASKED_AT_ONCE) {
+      const some = witnessSet.witnesses.slice(at, at + ASKED_AT_ONCE);
+      await Promise.all(some.map((witness) => this.#ask(head, witness, reads)));
+    }
     head.askedAtMs = clock();
   }
 
@@ -197,10 +217,10 @@ export class Checkpointer {
     }
   }
 
-  async #ask({ size, note }: PendingHead, { agent }: Witness): Promise<void> {
+  async #ask({ size, note }: PendingHead, { agent }: Witness, reads?: TileReads): Promise<void> {
     const { bus, database } = this.#deps;
     const oldSize = Math.min(this.#known.get(agent) ?? this.#newestSize, size);
-    const proof = await consistencyPath(database, oldSize, size);
+    const proof = await consistencyPath(database, oldSize, size, reads);
     sendWitnessRequest(bus, agent, {
       v: 1,
       note,
@@ -211,6 +231,7 @@ export class Checkpointer {
         agent,
         { from: oldSize, size },
         this.#missing.of(agent),
+        reads,
       ),
     });
   }
@@ -326,7 +347,7 @@ export class Checkpointer {
   async #publish(head: PendingHead): Promise<void> {
     const { database, bus, clock } = this.#deps;
     const note = addSignatureLines(head.note, [...head.lines.values()]);
-    const isFirst = await updateCosigned(database, {
+    const isFirst = await storeCosigned(database, head, {
       size: head.size,
       cosigned: note,
       noteDigest: digestOf(encodeUtf8(note)),

@@ -1,11 +1,12 @@
 /**
  * When the log needs another checkpoint. Each costs every witness a synced write, and takes about 1 kB for as
- * long as raw results are kept, so batches share one every ten seconds. Records and all other documents never wait.
+ * long as raw results are kept, so batches share one every 20 seconds. Records and all other documents never wait.
  */
 import type { Queryable } from '../../../platform/store/database.ts';
 import { hasRows } from '../../../platform/store/has-rows.ts';
 
-export const QUIET_HEAD_EVERY_MS = 10_000;
+/** With a beat's delay, still within the 30 s that an audit waits for a late batch. */
+export const QUIET_HEAD_EVERY_MS = 20_000;
 /** A new network shows at once that its witnesses work. */
 const NEW_LOG_LEAVES = 16;
 /** Well below the proofs that one request to a witness can carry. */

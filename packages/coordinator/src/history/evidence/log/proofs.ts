@@ -15,7 +15,8 @@ import { TrustMonitorError, type LogPlace, type WitnessRequest } from '@trustmon
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectCosignedPlaces } from '../../../platform/store/checkpoints.ts';
 import { selectLogIndexes, selectAgentBatchIndexes } from '../../../platform/store/log.ts';
-import { loadTiles } from './tile-cache.ts';
+import { type TileReads, loadTiles } from './tile-cache.ts';
+import { together } from '../../../platform/store/ask-together.ts';
 
 const { sha256 } = nodeVerifier;
 
@@ -27,9 +28,10 @@ export async function inclusionPaths(
   db: Queryable,
   indexes: readonly number[],
   size: number,
+  reads?: TileReads,
 ): Promise<Uint8Array[][]> {
   const plans = indexes.map((index) => planInclusion(index, size, sha256));
-  return buildProofs(db, plans);
+  return buildProofs(db, plans, reads);
 }
 
 /** Proof that the tree of `oldSize` leaves is a prefix of the tree of `size`. */
@@ -37,14 +39,19 @@ export async function consistencyPath(
   db: Queryable,
   oldSize: number,
   size: number,
+  reads?: TileReads,
 ): Promise<Uint8Array[]> {
-  const [path] = await buildProofs(db, [planConsistency(oldSize, size, sha256)]);
+  const [path] = await buildProofs(db, [planConsistency(oldSize, size, sha256)], reads);
   return path ?? [];
 }
 
-async function buildProofs(db: Queryable, plans: readonly ProofPlan[]): Promise<Uint8Array[][]> {
+async function buildProofs(
+  db: Queryable,
+  plans: readonly ProofPlan[],
+  reads?: TileReads,
+): Promise<Uint8Array[][]> {
   const tiles = plans.flatMap((plan) => plan.tiles.map((tile) => [tilePath(tile), tile] as const));
-  const tileAt = await loadTiles(db, [...new Map(tiles).values()]);
+  const tileAt = await loadTiles(db, [...new Map(tiles).values()], reads);
   return plans.map((plan) => plan.build(tileAt));
 }
 
@@ -107,6 +114,7 @@ export async function batchProofsFor(
   agent: string,
   { from, size }: { readonly from: number; readonly size: number },
   missing: readonly string[],
+  reads?: TileReads,
 ): Promise<WitnessRequest['batches']> {
   const depth = Math.ceil(Math.log2(size + 1));
   const room = Math.min(MAX_PROOFS, Math.floor(PROOFS_BYTES / (PROOF_BYTES + depth * HASH_BYTES)));
@@ -115,18 +123,19 @@ export async function batchProofsFor(
     const index = found?.get(digest) ?? size;
     return index < size ? { digest, index } : [];
   });
-  const added = await selectAgentBatchIndexes(db, agent, from, size, MAX_UNASKED);
+  const added = await selectAgentBatchIndexes(together(db), agent, from, size, MAX_UNASKED);
   const others = added.filter(({ digest }) => found?.has(digest) !== true);
-  return prove(db, [...asked, ...others].slice(0, room), size);
+  return prove(db, [...asked, ...others].slice(0, room), size, reads);
 }
 
 async function prove(
   db: Queryable,
   batches: readonly { readonly digest: string; readonly index: number }[],
   size: number,
+  reads?: TileReads,
 ): Promise<WitnessRequest['batches']> {
   const indexes = batches.map(({ index }) => index);
-  const paths = await inclusionPaths(db, indexes, size);
+  const paths = await inclusionPaths(db, indexes, size, reads);
   return batches.map(({ digest, index }, i) => ({
     batch: digest,
     index,

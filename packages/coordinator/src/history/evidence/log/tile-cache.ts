@@ -14,10 +14,14 @@ const MAX_TILES = 32;
 /** One cache per `Queryable`: tiles read in a transaction may be rolled back. */
 const caches = new WeakMap<Queryable, Map<string, Tile>>();
 
+/** Lets the proofs for one size of the tree share their reads of partial tiles. */
+export type TileReads = Map<string, ReturnType<typeof selectTiles>>;
+
 /** All these tiles, in one query at most. Throws `internal` for one that is not stored. */
 export async function loadTiles(
   db: Queryable,
   ids: readonly TileId[],
+  reads?: TileReads,
 ): Promise<(id: TileId) => Tile> {
   const cache = caches.get(db) ?? new Map<string, Tile>();
   caches.set(db, cache);
@@ -28,7 +32,13 @@ export async function loadTiles(
   }
   const missing = ids.filter(({ level, index }) => !at.has(tileKey(level, index)));
   if (missing.length > 0) {
-    for (const [key, bytes] of await selectTiles(db, missing)) {
+    const name = missing
+      .map(({ level, index }) => tileKey(level, index))
+      .toSorted()
+      .join();
+    const read = reads?.get(name) ?? selectTiles(db, missing);
+    reads?.set(name, read);
+    for (const [key, bytes] of await read) {
       at.set(key, new Tile(bytes, nodeVerifier.sha256));
     }
   }

@@ -27,6 +27,7 @@ import {
 import { logSigned } from '../../../core/signing/documents.ts';
 import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
+import { BEAT_MS } from '../../../platform/runtime/tick.ts';
 
 /** Decisions wait while the log is locked. */
 const AT_ONCE = 200;
@@ -41,6 +42,7 @@ export class Registrar extends BackgroundJob<RegistrarDeps> {
     name: 'log-rules',
     failure: 'cannot log the rules and markers of monitors',
     everyMs: 1_000,
+    restMs: BEAT_MS,
     retryMs: 10_000,
   };
 

@@ -13,6 +13,7 @@ import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-tabl
 import { errorText } from '../../../platform/runtime/errors.ts';
 import { outside } from '../../../platform/runtime/outside.ts';
 import { BackgroundJob, type JobPlan } from '../../../platform/runtime/background-job.ts';
+import { BEAT_MS } from '../../../platform/runtime/tick.ts';
 
 const POLL_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. */
@@ -30,7 +31,12 @@ export class Timestamper extends BackgroundJob<TaskDeps> {
     super(deps);
     this.#url = url;
     const name = `get-time-stamps-${number}`;
-    this.plan = { name, failure: 'cannot get a time-stamp', everyMs: POLL_EVERY_MS };
+    this.plan = {
+      name,
+      failure: 'cannot get a time-stamp',
+      everyMs: POLL_EVERY_MS,
+      restMs: BEAT_MS,
+    };
   }
 
   async run(): Promise<number> {

@@ -6,6 +6,7 @@ import { hasRows } from '../has-rows.ts';
 import { bucketKey, phaseMs, type MonitorBucket } from '../rounds/index.ts';
 import { isOwn, type Shards } from '../shards.ts';
 import type { CoarseLevel } from './rollup-rows.ts';
+import { UNFLUSHED } from '../unflushed.ts';
 
 /** Rows have no key, and a position can be reused, so the inserting transaction is part of the name. */
 const NOTE_ID = `ctid::text || xmin::text`;
@@ -50,14 +51,17 @@ export async function selectDirtyMinutes(
   return { notes: rows[0]?.notes ?? [], minutes };
 }
 
-/** Minutes that were left out are queued for packing instead, if the journal has them: see `trim-journal.ts`. */
+/**
+ * Minutes that were left out are queued for packing instead, if the journal has them: see `trim-journal.ts`.
+ * If a crash brings the notes back, their minutes are only built again.
+ */
 export async function deleteNotes(
   tx: Queryable,
   notes: readonly string[],
   since: Date,
 ): Promise<void> {
   await tx.query(
-    `with gone as (delete from rollup_dirty where ${NOTE_ID} = any ($1::text[]) returning *)
+    `with gone as (delete from rollup_dirty where ${NOTE_ID} = any ($1::text[]) returning *, ${UNFLUSHED})
      insert into block_due (monitor, hour, due_at)
      select distinct unnest(monitors), date_bin('1 hour', minute, 'epoch'), minute + interval '3 hours' from gone
       where case when minute < $2 then exists (

@@ -1,0 +1,6 @@
+-- Wakes the jobs of a calm coordinator (`runtime/calm.ts`), whoever writes.
+create or replace function wake_jobs() returns trigger language plpgsql as $$
+begin
+  perform pg_notify('tm_change', '');
+  return null;
+end $$;

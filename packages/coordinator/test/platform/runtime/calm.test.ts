@@ -1,0 +1,134 @@
+/** What 100 healthy monitors cost the database, and what ends a coordinator's calm. */
+import { ONE_OFF, type Job } from '@trustmonitor/protocol';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
+import { backgroundJob, listJobs } from '../../../src/platform/runtime/background-job.ts';
+import { calmOf } from '../../../src/platform/runtime/calm.ts';
+import { countLeast, prepareCensus, takeCensus } from '../../support/census.ts';
+import { THREE, testNetwork } from '../../support/network.ts';
+
+const network = await testNetwork(THREE.slice(0, 1), { movesClock: true, hasLog: true });
+const { sql } = network;
+const agent = network.agents[0]!;
+await prepareCensus(sql);
+const log = network.log();
+vi.spyOn(network, 'log').mockReturnValueOnce(log);
+await network.start({}, { selfCheckTimes: SELF_CHECK_TIMES });
+const calm = calmOf(log);
+const { startedAt } = agent.beatOf();
+const held: Job[] = [];
+network.voteAll(ONE_OFF, 'down');
+beforeEach(() => network.showLogsOnFailure());
+
+/** As a real agent does, it answers the jobs that come together in one batch. */
+async function passSecond(): Promise<void> {
+  await network.fastForwardUnstored(1_000, { startedAt });
+  const jobs = agent.jobs.splice(0);
+  const isComplete = held.length > 0;
+  held.push(...jobs);
+  if (isComplete) agent.send(...held.splice(0).map((job) => agent.resultOf(job)));
+  await agent.receipted();
+}
+
+async function pass(ms: number): Promise<void> {
+  for (const endsAt = performance.now() + ms; performance.now() < endsAt;) await passSecond();
+}
+
+async function passUntil(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
+  for (let seconds = 0; seconds < 600; seconds += 1) {
+    await passSecond();
+    if (await holds()) return;
+  }
+  throw new Error(`moved the clock in vain for: ${what}`);
+}
+
+const calmDown = () =>
+  passUntil('a calm that lasts', () => calm.hasLastedSince(performance.now() - 11_000));
+
+const WINDOW_MS = 70_000;
+const perMinute = (counts: Record<string, number>) =>
+  (Object.values(counts).reduce((sum, count) => sum + count, 0) * 60_000) / WINDOW_MS;
+
+/**
+ * A window holds two self-checks. A slow machine adds retries and polls to a window, and takes nothing away. So each
+ * statement counts as in the window that has it least, and another window can only remove such noise.
+ */
+test('100 healthy monitors cause at most 120 statements and 20 flushes a minute', async () => {
+  const monitors = Array.from({ length: 100 }, (_, i) => ({
+    id: `site-${i}`,
+    url: `https://shop.example/${i}`,
+  }));
+  expect((await network.api.call('POST', '/v1/apply', { body: { monitors } })).status).toBe(200);
+  await pass(WINDOW_MS);
+  const windows: Awaited<ReturnType<typeof takeCensus>>[] = [];
+  const count = (kind: 'statements' | 'flushes') => countLeast(windows.map((one) => one[kind]));
+  const isWithin = () => perMinute(count('statements')) <= 120 && perMinute(count('flushes')) <= 20;
+  do {
+    await calmDown();
+    windows.push(await takeCensus(sql, () => pass(WINDOW_MS)));
+  } while (!isWithin() && windows.length < 12);
+
+  expect(isWithin(), JSON.stringify([count('statements'), count('flushes')], null, 1)).toBe(true);
+  // The work was done, and both counters saw it.
+  expect(count('statements')['shared']).toBeGreaterThan(0);
+  expect(Object.keys(count('flushes'))).toEqual(expect.arrayContaining(['turn', 'checkpoint']));
+  await passUntil(
+    'all to be up',
+    async () => (await sql.count('monitor_state', "verdict = 'up'")) === 100,
+  );
+  await network.api.pauseAll();
+});
+
+/** Resolves once a job rests, with a function that tells whether it has run again. */
+async function startResting(): Promise<() => boolean> {
+  await calmDown();
+  let runs = 0;
+  const job = backgroundJob(
+    log,
+    { name: 'rest', everyMs: 10, restMs: 3_600_000 },
+    (): undefined => {
+      runs += 1;
+    },
+  );
+  job.start();
+  onTestFinished(() => job.stop());
+  const dueAt = () => listJobs(log).find(({ name }) => name === 'rest')!.dueAt!;
+  await passUntil('it to rest', () => Date.parse(dueAt()) > Date.now() + 60_000);
+  const before = runs;
+  return () => runs > before;
+}
+
+/** Keepalives go on, because an agent that falls silent wakes jobs too. */
+const untilWoken = (hasRun: () => boolean) => passUntil('the job to run', hasRun);
+
+test('a change whose notification is lost wakes resting jobs', async () => {
+  await sql.rows('alter table change_counter disable trigger wake_jobs');
+  onTestFinished(async () => {
+    await sql.rows('alter table change_counter enable trigger wake_jobs');
+  });
+  const hasRun = await startResting();
+  await sql.rows("update token set name = 'renamed'");
+  await untilWoken(hasRun);
+});
+
+test('an alert of another writer wakes them', async () => {
+  const hasRun = await startResting();
+  await sql.rows(`insert into alert_event (key, step, facts, message, routed_at)
+                  values ('other', 'acknowledged', '{}', '{}', now())`);
+  await untilWoken(hasRun);
+});
+
+test('a lost listener wakes them', async () => {
+  const hasRun = await startResting();
+  await sql.rows(`select pg_terminate_backend(pid) from pg_stat_activity
+                   where datname = current_database() and query = 'select pg_backend_pid() as pid'`);
+  await untilWoken(hasRun);
+});
+
+test('beside another coordinator, nothing rests', async () => {
+  const hasRun = await startResting();
+  await network.start();
+  await untilWoken(hasRun);
+  await pass(15_000);
+  expect(calm.isCalm).toBe(false);
+});
