@@ -371,7 +371,8 @@ begin
   return query
     with locked as materialized (
       select id, monitor from incident where monitor = any (monitors) and resolved_at is null
-       order by id for no key update)
+       -- The order of the ids. By `id` itself, a plan for a small table may scan the whole primary key.
+       order by uuid_send(id) for no key update)
     select monitor from unnest(monitors, incidents) as expected (monitor, id) left join locked using (monitor)
      where locked.id is not distinct from expected.id;
 end $function$;

@@ -1,6 +1,5 @@
 /** What an earlier release stored gives the same figures before, during and after its conversion. */
 import { readFileSync } from 'node:fs';
-import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { layOut, measureTimeline, type Span } from '@trustmonitor/evidence';
