@@ -1,8 +1,5 @@
 /** The previous release must find exact states after a crash of this release, and beside it. */
 // @module-tag scenario
-import { cp, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { uuid7Time } from '@trustmonitor/protocol';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
@@ -11,26 +8,15 @@ import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { NOT_IN_CLONE, releasedProgram } from './program.ts';
+import { installOlder } from './install-older.ts';
 
 const REGIONS = ['eu-west', 'us-east'];
-const MIGRATIONS = 'packages/coordinator/migrations';
 const HOLD_MS = 4_000;
 
 const released = await releasedProgram('0.7.0');
 const { url: databaseUrl } = await createTestDatabase();
 const members = REGIONS.map((region) => ({ region, group: `provider-${region}` }));
 const network = released && (await startNetwork({ members, databaseUrl }));
-
-/** A copy that accepts the newer schema, as `upgrade` leaves it after a rollback. */
-async function installOlder({ folder: from, coordinator }: NonNullable<typeof released>) {
-  const folder = await mkdtemp(join(tmpdir(), 'tm-after-a-crash-'));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  await cp(join(from, 'packages'), join(folder, 'packages'), { recursive: true });
-  await symlink(join(from, 'node_modules'), join(folder, 'node_modules'));
-  const names = await readdir(join(import.meta.dirname, '../..', MIGRATIONS));
-  await writeFile(join(folder, MIGRATIONS, 'tolerated.txt'), names.join('\n'));
-  return coordinator.replace(from, folder);
-}
 
 test.skipIf(because(NOT_IN_CLONE, network === null))(
   '0.7.0 ends the uptime of a crashed coordinator exactly, and then runs beside it',

@@ -11,6 +11,7 @@ import { Outages } from '../support/outages.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { NOT_IN_CLONE, releasedProgram } from './program.ts';
+import { installOlder } from './install-older.ts';
 
 const released = await releasedProgram('0.7.0');
 const network = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
@@ -34,7 +35,7 @@ test.skipIf(because(NOT_IN_CLONE, released === null))(
       groupInterval: '0s',
       routes: [{ severity: ['critical'], notify: ['pager'] }],
     });
-    const old = await network.startReplica(released!.coordinator);
+    const old = await network.startReplica(await installOlder(released!));
     await expect
       .poll(async () => (await fetch(`${old.api.url}/readyz`)).text(), { timeout: 60_000 })
       .toContain('8 of 16 shards');

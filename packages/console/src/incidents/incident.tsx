@@ -80,7 +80,7 @@ function Shown({ incident, records }: ShownProps) {
       {/ \(browser[,)]/.test(incident.target) && <IncidentCaptures id={incident.id} />}
       <div className="columns">
         <div>
-          <IncidentPicture incident={incident} events={events} />
+          {!incident.memberIncidents && <IncidentPicture incident={incident} events={events} />}
           <Section title="Notifications">
             <Notified alerts={incident.alerts} />
           </Section>

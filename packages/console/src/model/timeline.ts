@@ -2,7 +2,13 @@
  * An incident's events in order, each with the time since the first failure: votes, verdicts,
  * signed records, cosignatures and notifications.
  */
-import type { IncidentDetail, RoundDetail, TimelineEntry, Verdict } from '@trustmonitor/protocol';
+import {
+  isPush,
+  type IncidentDetail,
+  type RoundDetail,
+  type TimelineEntry,
+  type Verdict,
+} from '@trustmonitor/protocol';
 import { channelNameOf } from './channel-name.ts';
 import type { ReadRecord } from './statement.ts';
 import { capitalised, duration, plural, regionShare } from './words.ts';
@@ -71,8 +77,8 @@ function firstFailure(rounds: readonly RoundDetail[]): Bare | null {
     at: receivedAt,
     kind: 'failed',
     tone: 'down',
-    title: `First failure, from ${result.region}`,
-    detail: '',
+    title: isPush(result) ? 'First failure' : `First failure, from ${result.region}`,
+    detail: isPush(result) ? (result.failure?.detail ?? '') : '',
   };
 }
 
@@ -108,6 +114,7 @@ function roundEvents(records: readonly ReadRecord[]): Bare[] {
 
 const RECORD_TITLES: Readonly<Record<ReadRecord['step'], (record: ReadRecord) => string>> = {
   open: ({ predicate }) => {
+    if (predicate.members.every(isPush)) return `${capitalised(predicate.verdict)} confirmed`;
     const last = predicate.rounds.at(-1)?.round;
     const down = predicate.votes.filter(({ round, vote }) => round === last && vote === 'down');
     return `${capitalised(predicate.verdict)} confirmed by ${regionShare(down.length, predicate.members.length)}`;

@@ -55,9 +55,11 @@ export function MemberFields({ written, onWrite, errorAt }: WrittenProps) {
         onValue={(value) =>
           onWrite({ downWhen: value === 'all' ? undefined : Number(value) || value })
         }
-        hint="Until then, a failed member only warns, unless it has its own recipients."
         fault={errorAt('/downWhen')}
       />
+      <p className="muted">
+        Until then, a failed member only warns, unless it has its own recipients.
+      </p>
     </>
   );
 }

@@ -119,7 +119,7 @@ function Shown({ monitor, round, recent, reload }: ShownProps) {
       <SharedMachines
         regions={regions.filter(({ region }) => !isPushed && asked.includes(region))}
       />
-      {hasPast && (
+      {hasPast && !('members' in kind.input) && (
         <Section title="History">
           <MonitorLanes id={id} shown={past} />
         </Section>

@@ -69,8 +69,8 @@ export function BulkActions({ chosen, all, onChange, onClear }: BulkProps) {
       >
         <Icon name="bin" /> Delete
       </ActionButton>
-      <button type="button" className="quiet" onClick={onClear}>
-        Clear selection
+      <button type="button" className="quiet" aria-label="Clear selection" onClick={onClear}>
+        Clear
       </button>
       {edit !== null && (
         <BulkEdit

@@ -12,6 +12,7 @@ import { until } from '@trustmonitor/testkit/until';
 import fc from 'fast-check';
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeEach, expect, test } from 'vitest';
+import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { change, describeGaps } from '../../support/gaps.ts';
 import { DAILY, heartbeatsOf, pathOf } from '../../support/heartbeats.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
@@ -252,7 +253,7 @@ test(
       fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 10 }), (history) =>
         follow(`run${runs++}`, history),
       ),
-      { numRuns: process.env['TM_LONG'] === '1' ? 10 : 1, endOnFailure: true },
+      { numRuns: isLongRun ? 10 : 1, endOnFailure: true },
     );
     expect(await sql.count('incident', "monitor like 'run%-of-%'")).toBeGreaterThan(0);
   },
