@@ -254,9 +254,11 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await release('v3').getByText('Gate refused production').waitFor();
     await review(page, 'forms-deployments');
     await page.goto('/notifications');
+    await press('ops-slack');
     await page
       .getByRole('region', { name: 'ops-slack' })
       .getByText(/^Till is down/)
+      .first()
       .waitFor();
 
     await page.goto('/incidents');

@@ -167,7 +167,7 @@ function Reports(props: Props) {
       <LoadState of={chosen.data === null ? chosen : reports} />
       {data !== null && (
         <Preview
-          key={JSON.stringify(monthly.data?.sla?.spec.credits)}
+          key={JSON.stringify(monthly.data?.sla?.spec)}
           subject={subject}
           list={data}
           zone={zone}
