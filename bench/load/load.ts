@@ -164,7 +164,7 @@ async function watchAll(): Promise<void> {
         timeout: '5s',
         confirm: { rounds: 2, after: '5s' },
         ...FLEET.settings,
-        ...(issuer && { tls: { ca: issuer.ca } }),
+        ...(issuer && { http: { tls: { ca: issuer.ca } } }),
       };
     });
     expect((await network.api.call('POST', '/v1/apply', { monitors })).status).toBe(200);
