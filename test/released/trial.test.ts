@@ -86,8 +86,8 @@ describe.each(OLDER)('%s', async (version) => {
       for (const id of written)
         expect((await network.api.call('GET', `/v1/rounds/${id}`)).status).toBe(200);
       const backAt = new Date();
-      await until('a round after the rollback', () =>
-        sql.count('round', 'opened_at > $1', [backAt]),
+      await until('a round after the rollback', async () =>
+        (await network.api.rounds('shop')).data.some(({ openedAt }) => new Date(openedAt) > backAt),
       );
       await network.coordinator.end('SIGTERM');
 
