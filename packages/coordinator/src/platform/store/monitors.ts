@@ -172,6 +172,10 @@ export async function selectMonitors(
   db: Queryable,
   ids: readonly string[],
 ): Promise<StoredMonitor[]> {
+  // A list is planned for its length, which takes far longer than reading one monitor.
+  const [first] = ids;
+  if (first === undefined) return [];
+  if (ids.length === 1) return [await selectMonitor(db, first)].filter((one) => one !== null);
   const { rows } = await db.query<Row>(`${SELECT} and m.id = any($1::text[]) order by m.id`, [ids]);
   return rows.map(toStored);
 }
