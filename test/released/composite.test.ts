@@ -25,7 +25,7 @@ const listPaged = () =>
 
 test.skipIf(because(NOT_IN_CLONE, released === null))(
   'it follows members that 0.7.0 decides, verifies there, and gives their pages back',
-  { timeout: 240_000 },
+  { timeout: 360_000 },
   async () => {
     const { api, rootFile } = network;
     for (const [id, { url }] of Object.entries({ chat, pager }))
@@ -44,8 +44,10 @@ test.skipIf(because(NOT_IN_CLONE, released === null))(
       .filter((id) => shardOf(id) >= 8)
       .slice(0, 2);
     const outages = new Outages({ api: old.api, rootFile });
-    await using first = await outages.watch(members[0]!, { interval: '3s', timeout: '3s' });
-    await using second = await outages.watch(members[1]!, { interval: '3s', timeout: '3s' });
+    // A late vote would make one member unknown, and the other would then rightly page.
+    const patient = { interval: '15s', timeout: '15s' };
+    await using first = await outages.watch(members[0]!, patient);
+    await using second = await outages.watch(members[1]!, patient);
     await api.call('PUT', '/v1/monitors/site', { name: 'site', type: 'composite', members });
     await outages.verdictOf('site', 'up');
     first.fail('all');

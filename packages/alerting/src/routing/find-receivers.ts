@@ -25,9 +25,14 @@ export function findStandIn(
 
 /** The outage of a spare is routed as a warning. */
 export function asRouted(facts: AlertFacts, config: RoutingConfig): AlertFacts {
-  if (findStandIn(facts, config) === undefined) return facts;
-  return { ...facts, severity: 'warning', pagesBy: 'warning-route' };
+  return findStandIn(facts, config) === undefined ? facts : asWarning(facts);
 }
+
+export const asWarning = (facts: AlertFacts): AlertFacts => ({
+  ...facts,
+  severity: 'warning',
+  pagesBy: 'warning-route',
+});
 
 /** The alert's receivers under the current settings, none of them notified yet. */
 export function findReceivers(facts: AlertFacts, config: RoutingConfig): Receiver[] {

@@ -61,7 +61,7 @@ import type {
   Send,
   Receiver,
 } from './types.ts';
-import { nameStandIn, withSpares } from './spares.ts';
+import { limitAck, nameStandIn, withSpares } from './spares.ts';
 
 export function route(state: RoutingState, moment: Moment, config: RoutingConfig): Routed {
   const turn = new Turn(state, moment.atMs, withSpares(config, state, moment));
@@ -235,7 +235,7 @@ class Turn {
         if (alert.over !== null || id <= (alert.escalated?.news ?? -1)) return null;
         // A second acknowledgement changes nothing unless it expires, so only then is it notified.
         if (alert.acknowledged !== null && ackEndsAt(alert, config) === null) return alert;
-        return acknowledge(alert, { id, step, facts }, atMs);
+        return limitAck(acknowledge(alert, { id, step, facts }, atMs), this.#alerts, config);
       case 'resolved':
         return { ...alert, over: alert.over ?? { id, atMs } };
     }

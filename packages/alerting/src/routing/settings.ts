@@ -46,8 +46,7 @@ export function applySettings(alert: AlertState, config: RoutingConfig, atMs: nu
     mergeReceivers(alert, facts, config, atMs),
   );
   const isUrgentNow = alert.settings?.endsWith(AS_SPARE) === true && !settings.endsWith(AS_SPARE);
+  const isAnswered = alert.acknowledged !== null && !alert.acknowledged.isOfSpare;
   // Those who have only been warned are paged, and the escalation begins.
-  return isUrgentNow && alert.over === null && alert.acknowledged === null
-    ? endAck(next, atMs)
-    : next;
+  return isUrgentNow && alert.over === null && !isAnswered ? endAck(next, atMs) : next;
 }

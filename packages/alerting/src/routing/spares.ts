@@ -6,11 +6,12 @@
  */
 import { isDependent } from '../incident-groups/relate.ts';
 import { reaches } from './callees.ts';
-import { findReceivers, findStandIn } from './find-receivers.ts';
+import { asWarning, findReceivers, findStandIn } from './find-receivers.ts';
 import { currentFacts } from './settings.ts';
 import { isMuted, suppressInQuietHours } from './suppression.ts';
 import type {
   AlertFacts,
+  AlertState,
   RoutingConfig,
   WatchingComposite,
   Item,
@@ -41,6 +42,24 @@ export function nameStandIn(facts: AlertFacts, config: RoutingConfig): Pick<Item
   return monitor ? { composite: { id: monitor.id, name: monitor.name ?? monitor.id } } : {};
 }
 
+/** Marks a spare's new acknowledgement, unless it is that of a group with the composite's own outage. */
+export function limitAck(
+  alert: AlertState,
+  alerts: RoutingState['alerts'],
+  config: RoutingConfig,
+): AlertState {
+  const { acknowledged, member } = alert;
+  const composite = findStandIn(alert.facts, config);
+  if (composite === undefined || acknowledged === null) return alert;
+  const isItsOutage = (one: AlertState): boolean =>
+    one.over === null &&
+    one.facts.monitor?.id === composite.monitor.id &&
+    one.member?.group === member?.group;
+  if (acknowledged.isForGroup === true && member && [...alerts.values()].some(isItsOutage))
+    return alert;
+  return { ...alert, acknowledged: { ...acknowledged, isOfSpare: true } };
+}
+
 /** By monitor: the composite that stands in for it. `alerts`: the open ones, and those about to be routed. */
 export function findSpares(
   alerts: readonly AlertFacts[],
@@ -57,7 +76,7 @@ export function findSpares(
     );
     if (composite !== undefined) spares.set(monitor.id, composite);
   }
-  keepCausesPaging(spares, current);
+  keepCausesPaging(spares, current, config, atMs);
   return spares;
 }
 
@@ -78,24 +97,38 @@ function canStandIn(
         ({ channel }) => reaches(channel, facts, config) && !failingChannels.includes(channel),
       )
       .filter((receiver) => suppressInQuietHours(receiver, facts, atMs) === null)
-      .flatMap(({ channel }) => config.channels.get(channel) ?? []);
+      .map(({ channel }) => channel);
+  const canWake = (channel: string): boolean => wakes(config.channels.get(channel) ?? {});
   const outage = { ...member, kind: 'incident', severity: 'critical' } as const;
   const reached = listReached({ ...outage, monitor, alerts });
-  return reached.some(wakes) || (reached.length > 0 && !listReached(outage).some(wakes));
+  if (reached.some(canWake)) return true;
+  // A webhook or a mailbox may be a pager too, so the composite must reach each channel that the member loses.
+  const kept = new Set([...reached, ...listReached(asWarning(outage))]);
+  return reached.length > 0 && listReached(outage).every((one) => kept.has(one) && !canWake(one));
 }
 
 const wakes = ({ isPaging = false, isPersonal = false }): boolean => isPaging || isPersonal;
 
 /** An outage inhibits those that depend on it, so it must page in their place. */
-function keepCausesPaging(spares: Map<string, unknown>, alerts: readonly AlertFacts[]): void {
-  const urgent = alerts.flatMap(({ monitor, dependsOn, severity }) =>
-    monitor !== null && (severity === 'critical' || severity === 'error')
-      ? { monitor, dependsOn }
+function keepCausesPaging(
+  spares: Map<string, unknown>,
+  alerts: readonly AlertFacts[],
+  config: RoutingConfig,
+  atMs: number,
+): void {
+  if (spares.size === 0) return;
+  const urgent = alerts.flatMap(({ monitor, ...facts }) =>
+    monitor !== null && (facts.severity === 'critical' || facts.severity === 'error')
+      ? { ...facts, monitor }
       : [],
   );
-  const causes = urgent.filter(({ monitor }) => spares.has(monitor.id));
+  const paging = new Set(
+    urgent
+      .filter(({ monitor }) => !spares.has(monitor.id) && !isMuted(monitor, config, atMs))
+      .filter((facts) => facts.dependsOn.length > 0 && findReceivers(facts, config).length > 0),
+  );
+  const causes = urgent.filter((one) => !paging.has(one));
   // A Set iterates over what is added meanwhile, so this follows chains of dependencies.
-  const paging = new Set(urgent.filter(({ monitor }) => !spares.has(monitor.id)));
   for (const dependent of paging) {
     for (const cause of causes.filter((one) => isDependent(dependent, one))) {
       spares.delete(cause.monitor.id);

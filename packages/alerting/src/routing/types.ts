@@ -191,6 +191,8 @@ export interface Acknowledged {
   readonly by?: string;
   /** It also answers for incidents that join the group: see `group-acks.ts`. */
   readonly isForGroup?: boolean;
+  /** It answers only a spare's warning, so it ends when the outage pages: see `spares.ts`. */
+  readonly isOfSpare?: true;
 }
 
 /** An incident's place in its incident group: see `incident-groups.ts`. */

@@ -100,3 +100,63 @@ test("a member's warning does not stand for the page of an outage in its inciden
   expect(bench.state.alerts.get('shop')?.member).toMatchObject({ group: 'web-1' });
   expect(bench.takeSent()).toEqual(['chat opened web-1', 'chat opened shop', 'pager opened shop']);
 });
+
+test.each([
+  ['a warning', [SITE], true],
+  ['a page', [], false],
+])('when the page returns after %s was acknowledged', (_, composites, pages) => {
+  const bench = benchOf({ composites });
+  bench.open('web-1');
+  bench.emit(['acknowledged', 'web-1']);
+  bench.set({ composites: [SITE] });
+  bench.wait(HOUR);
+  bench.takeSent();
+  bench.set({ composites: [] });
+  bench.wait(0);
+  expect(bench.takeSent().includes('pager opened web-1')).toBe(pages);
+  expect(bench.state.alerts.get('web-1')?.acknowledged === null).toBe(pages);
+});
+
+test.each([
+  ['site', true],
+  ['web-2', false],
+])("a member's acknowledgement in a group with %s lasts: %s", (peer, lasts) => {
+  const bench = benchOf();
+  const signs = [{ reason: 'address', place: '192.0.2.1', failure: 'timeout' }] as const;
+  const ack = { by: 'ann', isForGroup: true };
+  for (const id of ['web-1', peer]) bench.open(id, { signs });
+  bench.emit(['acknowledged', 'web-1', { ack }], ['acknowledged', peer, { ack }]);
+  bench.set({ composites: [] });
+  bench.wait(0);
+  expect(bench.state.alerts.get('web-1')?.acknowledged !== null).toBe(lasts);
+});
+
+test.each([
+  ['chat', 'hook'],
+  ['hook', 'chat'],
+])('if the pager is a webhook and the composite notifies %s, a member notifies %s', (ours, its) => {
+  const bench = benchOf({
+    channels: new Map(['chat', 'hook'].map((id) => [id, { maxItems: 100 }])),
+    tree: { notify: ['chat'], routes: [{ severity: ['critical'], notify: ['hook'] }] },
+    ...withSite({ alerts: to(ours) }),
+  });
+  bench.open('web-1');
+  expect(bench.takeSent()).toEqual([`${its} opened web-1`]);
+});
+
+test.each(['silenced', 'serviced', 'unrouted'])(
+  'a dependent that is %s makes no spare page',
+  (id) => {
+    const untilMs = T0 + HOUR;
+    const bench = benchOf({
+      silences: [{ id: 's', match: { monitors: ['silenced'] }, fromMs: T0, untilMs, reason: '' }],
+      mutesOf: (one) =>
+        one.id === 'serviced' ? [{ kind: 'maintenance', by: 'w', untilMs, why: '' }] : [],
+    });
+    bench.open('web-1');
+    bench.open(id, { dependsOn: ['web-1'], alerts: id === 'unrouted' ? [] : null });
+    expect(bench.takeSent()).toEqual(['chat opened web-1']);
+    bench.open('shop', { dependsOn: [id] });
+    expect(bench.takeSent()).toContain('pager opened web-1');
+  },
+);

@@ -1,5 +1,5 @@
 /** Derives a composite's vote from its members. The text goes into the signed result. Pure. */
-import { MEMBERS_FINDING, tallyMembers, type ResultV2 } from '@trustmonitor/protocol';
+import { MEMBERS_FINDING, sharesTeam, tallyMembers, type ResultV2 } from '@trustmonitor/protocol';
 import { listSome } from '../../platform/runtime/text.ts';
 import type { CountedComposite, CountedMember } from '../../platform/store/composites.ts';
 
@@ -11,17 +11,18 @@ const MAX_INCIDENTS = 32;
 
 const UP: Judgement = { outcome: 'up', failure: null, warnings: [], durationMs: 0 };
 
-export function judgeComposite({
-  rule,
-  members,
-  stored,
-}: Omit<CountedComposite, 'monitor'>): Judgement {
+export function judgeComposite({ monitor, rule, members, stored }: CountedComposite): Judgement {
   const { verdict, summary } = tallyMembers(rule, members);
   if (verdict === 'up') return UP;
+  // A listed member may have moved to another team. It counts, but the composite's team must not see it.
+  const isVisible = (member: CountedMember): boolean =>
+    monitor.teams.length === 0 || sharesTeam(monitor, member);
   const impaired = members.filter(({ state }) => state !== 'up');
   if (verdict === 'degraded') {
     // Any duration makes it slow, which is how verifiers know `degraded`.
-    const warnings = [{ code: 'members_impaired', detail: describe(summary, impaired) }];
+    const warnings = [
+      { code: 'members_impaired', detail: describe(summary, impaired.filter(isVisible)) },
+    ];
     return { ...UP, durationMs: 1, warnings };
   }
   if (verdict === 'unknown') {
@@ -32,13 +33,14 @@ export function judgeComposite({
     const failure = {
       class: 'members_unknown',
       attribution: 'self',
-      detail: describe(summary, impaired),
+      detail: describe(summary, impaired.filter(isVisible)),
     } as const;
     return { ...UP, outcome: 'abstain', failure: waits ? null : failure };
   }
   const down = members.filter(({ state }) => state === 'down');
-  const detail = describe(`${down.length} of ${members.length} down`, down);
-  const linked = down.filter(({ openIncident }) => openIncident !== null).slice(0, MAX_INCIDENTS);
+  const named = down.filter(isVisible);
+  const detail = describe(`${down.length} of ${members.length} down`, named);
+  const linked = named.filter(({ openIncident }) => openIncident !== null).slice(0, MAX_INCIDENTS);
   const values = {
     monitors: linked.map(({ id }) => id),
     incidents: linked.flatMap(({ openIncident }) => openIncident ?? []),
@@ -47,7 +49,7 @@ export function judgeComposite({
     ...UP,
     outcome: 'down',
     failure: { class: 'members_down', attribution: 'target', detail },
-    findings: [{ code: MEMBERS_FINDING, detail, values }],
+    ...(linked.length > 0 && { findings: [{ code: MEMBERS_FINDING, detail, values }] }),
   };
 }
 

@@ -17,7 +17,8 @@ import { selectImportedHistory } from '../../history/imported/imported-table.ts'
 import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
 import { DAYS, measureDays, withoutDegraded } from './view/day-view.ts';
 import { selectOccurrencesAround } from './subscribers/maintenance-table.ts';
-import { AHEAD_MS, pageView, selectedFor, type PageView } from './view/view.ts';
+import { AHEAD_MS, pageView, type PageView } from './view/view.ts';
+import { selectedFor } from './view/rows.ts';
 import { projectWindows } from './view/project-windows.ts';
 import { awaitSlice, mapInSlices } from '../../platform/runtime/yield.ts';
 

@@ -150,7 +150,12 @@ test("at the threshold one page names the members, and the evidence is the opera
   );
 });
 
-test('a member gets its page back when the composite becomes unknown', async () => {
+test('a member gets its page back when the composite becomes unknown, although its warning was acknowledged', async () => {
+  const { id } = await api.incidentOf('web-1', 'open');
+  await change(api, 'POST', `/v1/incidents/${id}/ack`, {});
+  await until('the acknowledgement', () =>
+    receiver.of('/hook/chat').some(({ body }) => body['type'] === 'incident.acknowledged'),
+  );
   await set('web-3', 'paused');
   await api.verdict('site', 'unknown');
   await network.fastForward(6_000);
@@ -172,6 +177,50 @@ test('a selector follows edits, stays within its team, and is named when it matc
   expect(await change(api, 'PATCH', '/v1/monitors/db-1', { group: 'old' })).toBe(`${gap}.`);
   await api.verdict('db', 'unknown');
   expect(await describeGaps(api)).toContain(gap);
+  await api.pauseAll();
+});
+
+test('a listed member that has moved to another team counts, but is not named', async () => {
+  const [labels, members] = [{ team: 'data' }, ['queue-1', 'queue-2']];
+  await change(api, 'PUT', '/v1/teams/ops', {
+    name: 'Ops',
+    selector: { labels: { team: 'ops' } },
+    channels: [],
+  });
+  for (const id of members) await set(id, 'up', { labels });
+  await write('queues', { type: 'composite', labels, members });
+  await set('queue-1', 'down', { labels });
+  await set('queue-2', 'down', { labels: { team: 'ops' }, name: 'Secret' });
+  await notified('pager', 'queues');
+  expect(listOpened('pager')).toContain('queues is down: 2 of 2 down: queue-1');
+  const countNaming = (text: string) =>
+    sql.count('result', `leaf like '%"queues"%' and leaf like '%${text}%'`);
+  expect(await countNaming((await api.incidentOf('queue-1', 'open')).id)).toBeGreaterThan(0);
+  expect(await countNaming((await api.incidentOf('queue-2', 'open')).id)).toBe(0);
+  expect(await countNaming('Secret')).toBe(0);
+  await api.pauseAll();
+});
+
+test('a paused composite hides its members, except for the incidents that a page had published', async () => {
+  const groups = [{ name: 'Mail', select: { groups: ['mx'] } }];
+  const publish = (id: string) =>
+    change(api, 'PUT', `/v1/status-pages/${id}`, { id, title: id, groups });
+  const read = async (id: string) =>
+    (await api.call('GET', `/status/${id}/api/v2/summary.json`)).text;
+  await publish('earlier');
+  await set('mx-1', 'down');
+  await write('mail', {
+    type: 'composite',
+    group: 'mx',
+    members: { groups: ['mx'] },
+    enabled: false,
+  });
+  await network.fastForward(3_000);
+  await set('mx-2', 'down');
+  await publish('later');
+  expect(await read('earlier')).toContain('mx-1');
+  expect(await read('earlier')).not.toContain('mx-2');
+  expect(await read('later')).not.toContain('mx-');
   await api.pauseAll();
 });
 
@@ -223,9 +272,12 @@ async function follow(
     const settledMs = Date.now();
     await network.fastForward(3_000);
     const toMs = Date.now();
+    const earlyMs = SLACK_MS + (settledMs - fromMs);
     for (const [n, { model }] of all.entries()) {
       if (model.isDown) model.leastMs += toMs - (wasDown[n] ? fromMs : settledMs);
       if (model.isDown || wasDown[n]) model.mostMs += (model.isDown ? toMs : settledMs) - fromMs;
+      if (model.isDown && !wasDown[n]) model.mostMs += earlyMs;
+      if (!model.isDown && wasDown[n]) model.leastMs -= earlyMs;
     }
     fromMs = toMs;
   }
@@ -233,14 +285,14 @@ async function follow(
     const { quorum } = await api.get<Uptime>(`/v1/monitors/${id}/uptime?window=24h`);
     const { timeMs, uptime } = quorum!;
     const [downMs, measuredMs] = [timeMs.down, timeMs.down + timeMs.degraded + timeMs.up];
-    expect(downMs, id).toBeGreaterThanOrEqual(model.leastMs - SLACK_MS);
-    expect(downMs, id).toBeLessThanOrEqual(model.mostMs + SLACK_MS);
+    expect(downMs, id).toBeGreaterThanOrEqual(model.leastMs);
+    expect(downMs, id).toBeLessThanOrEqual(model.mostMs);
     expect(uptime).toBeCloseTo(1 - downMs / measuredMs, 3);
   }
   await api.pauseAll();
 }
 
-/** A verdict counts from the opening of its round, which may be just before the step. */
+/** Each transition counts from the opening of its round, which may be before the step: more so if steps are slow. */
 const SLACK_MS = 1_000;
 
 test(

@@ -111,3 +111,39 @@ describe('a view', () => {
     ]);
   });
 });
+
+describe('a composite', () => {
+  const rule = { members: ['api', 'web'], downWhen: 'all' };
+  const site = { ...monitorOf('site'), verdict: 'degraded' as const, rule };
+  const viewWith = (changes: Partial<PageParts['monitors'][number]>) => {
+    const monitors = [monitorOf('api'), monitorOf('web'), { ...site, ...changes }];
+    return pageView(PAGE, { ...NOTHING, monitors, incidents: [INCIDENT] }, NOW);
+  };
+
+  test('hides its members while it is paused, until it is deleted', () => {
+    expect(viewWith({ isRetired: true })).toMatchObject({
+      groups: [{ components: [] }],
+      incidents: [],
+    });
+    expect(viewWith({ isRetired: true, isDeleted: true }).groups[0]?.components).toHaveLength(2);
+  });
+
+  test('leaves the incidents that the page had published', () => {
+    const createdAt = new Date(NOW);
+    expect(viewWith({ createdAt }).incidents).toMatchObject([{ component: { name: 'The api' } }]);
+    expect(viewWith({ createdAt, isOlderThanPage: true }).incidents).toEqual([]);
+  });
+
+  test.each([
+    ['partial', 'partial'],
+    ['down', 'partial'],
+    ['up', 'operational'],
+  ] as const)('with one member partial and the other %s is %s', (verdict, state) => {
+    const monitors = [
+      { ...monitorOf('api'), verdict: 'partial' as const },
+      { ...monitorOf('web'), verdict },
+      site,
+    ];
+    expect(pageView(PAGE, { ...NOTHING, monitors }, NOW).state).toBe(state);
+  });
+});

@@ -20,6 +20,7 @@ import { selectClaimed } from '../../../platform/teams/index.ts';
 import {
   COMPOSITE_CHECK,
   COMPOSITE_IDS,
+  IS_COMPOSITE,
   withRule,
   type CompositeColumn,
 } from '../../../platform/store/composite-rules.ts';
@@ -188,6 +189,8 @@ export interface PublicMonitor {
   readonly isOwnFault?: boolean;
   /** Paused or deleted: only its past incidents are shown. */
   readonly isRetired?: boolean;
+  readonly isDeleted?: boolean;
+  readonly isOlderThanPage?: boolean;
   /** Only for a composite. */
   readonly rule?: CompositeRule | null;
 }
@@ -202,13 +205,14 @@ export async function selectPublicMonitors(
     `select ${SELECTABLE}, ${SHOWN_VERDICT} as verdict, s.state -> 'regional' as regional,
             (s.verdict = 'partial' and s.state #>> '{overruled,second,own}' = 'down'
                and s.state ->> 'incident' is null) is true as "isOwnFault",
-            m.created_at as "createdAt", ${COMPOSITE_CHECK},
+            m.created_at as "createdAt", ${COMPOSITE_CHECK}, m.deleted_at is not null as "isDeleted",
+            (m.created_at > (select created_at from status_page where id = $1)) is not true as "isOlderThanPage",
             m.deleted_at is not null or not (r.definition ->> 'enabled')::boolean as "isRetired"
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
        left join monitor_state s on s.monitor = m.id
       where ($2::text[] is null or m.id = any($2 || ${COMPOSITE_IDS}))
-        and (m.deleted_at is null and (r.definition ->> 'enabled')::boolean
+        and (m.deleted_at is null and ((r.definition ->> 'enabled')::boolean or ${IS_COMPOSITE})
              or coalesce(m.deleted_at, r.created_at) > (select created_at from status_page where id = $1))
       order by r.definition ->> 'name', m.id`,
     [page, among],
@@ -273,11 +277,18 @@ const VERDICT_OF_RECORD = `convert_from(decode(r.envelope ->> 'payload', 'base64
 /** However many members the groups have. Open groups come first. */
 const MAX_OUTAGES = 5_000;
 
+interface WantedIncidents {
+  readonly since: Date;
+  readonly also?: readonly string[];
+  /** Of these monitors, only incidents that opened before then. */
+  readonly before?: ReadonlyMap<string, Date>;
+}
+
 /** The incidents of up to `limit` groups that are open, were open or updated after `since`, or have one of `also`; newest first. */
 export async function selectPublicIncidents(
   db: Queryable,
   monitors: readonly string[],
-  { since, also = [] }: { readonly since: Date; readonly also?: readonly string[] },
+  { since, also = [], before = new Map() }: WantedIncidents,
   limit: number,
 ): Promise<PublicIncident[]> {
   const { rows } = await db.query<PublicIncident>(
@@ -295,6 +306,7 @@ export async function selectPublicIncidents(
               bool_or(i.resolved_at is null) as is_open, max(i.id::text) as newest
          from incident i
         where i.monitor = any($1) and i.id in (select unnest(${withMembers('ids')}) from recent)
+          and i.opened_at < coalesce(($5::jsonb ->> i.monitor)::timestamptz, 'infinity')
         group by 1 order by is_open desc, newest desc limit $3),
      wanted as (
        select key, id from groups, unnest(ids) with ordinality as member (id, place)
@@ -311,7 +323,7 @@ export async function selectPublicIncidents(
                from record r where r.incident = i.id) as steps,
             ${publicNotesWhere('n.incident = i.id')} as notes
        from wanted join incident i using (id)`,
-    [monitors, since, limit, also],
+    [monitors, since, limit, also, JSON.stringify(Object.fromEntries(before))],
   );
   return rows.toSorted((a, b) => (a.id < b.id ? 1 : -1));
 }

@@ -6,7 +6,7 @@ import type { Queryable } from '../../../platform/store/database.ts';
 import { selectDeclaredList } from '../tables/declared-table.ts';
 import { selectMembers } from '../tables/groups-table.ts';
 import { selectPublicMonitors } from '../tables/status-pages-table.ts';
-import { selectedFor } from '../view/view.ts';
+import { selectedFor } from '../view/rows.ts';
 
 interface Named {
   /** Of the declared incident, unless it is new. */

@@ -2,7 +2,7 @@
 import type { PageComponent, StatusPage } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectPublicMonitors } from '../tables/status-pages-table.ts';
-import { componentsOf } from './view.ts';
+import { componentsOf } from './rows.ts';
 
 export async function readComponents(db: Queryable, page: StatusPage): Promise<PageComponent[]> {
   const groups = componentsOf(page, await selectPublicMonitors(db, page.id));

@@ -10,7 +10,8 @@ import {
 } from '../tables/status-pages-table.ts';
 import { selectPublicDeclared } from '../tables/declared-table.ts';
 import { readGroupUpdates } from './group-updates.ts';
-import { selectedFor, type PublicWindow } from './view.ts';
+import { findReplaced, selectedFor } from './rows.ts';
+import type { PublicWindow } from './view.ts';
 
 const MAX_INCIDENTS = 500;
 
@@ -26,7 +27,9 @@ export async function loadIncidents(
   const ids = selectedFor(page, monitors).flatMap((some) => some.map(({ id }) => id));
   const declared = await selectPublicDeclared(db, page.id, since, MAX_INCIDENTS);
   const also = declared.flatMap(({ incidents }) => incidents);
-  return { monitors, ids, declared, ...(await loadOutages(db, ids, { since, also }, nowMs)) };
+  const before = findReplaced(page, monitors);
+  const outages = await loadOutages(db, [...ids, ...before.keys()], { since, also, before }, nowMs);
+  return { monitors, ids, declared, ...outages };
 }
 
 /** Whole groups, as far as they have these monitors, with their updates. */

@@ -4,15 +4,7 @@
  */
 import { measureTimeline } from '@trustmonitor/evidence';
 import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
-import {
-  isInGroup,
-  isSelected,
-  orderInGroup,
-  DAY_MS,
-  isMemberOf,
-  type StatusPage,
-  type Verdict,
-} from '@trustmonitor/protocol';
+import { isSelected, DAY_MS, type StatusPage, type Verdict } from '@trustmonitor/protocol';
 import { wordsOf, type Words } from '../languages/index.ts';
 import type { ResponseTimes } from '../response-times.ts';
 import type { PublicIncident, PublicMonitor, PublicNote } from '../tables/status-pages-table.ts';
@@ -20,16 +12,23 @@ import type { PublicDeclared } from '../tables/declared-table.ts';
 import type { Outage } from '../../../history/timeline/outages.ts';
 import { measureDays, type MeasuredDays } from './day-view.ts';
 import { namePlaces, narrowIncident, viewRegions, type RegionsView } from './regions.ts';
+import {
+  componentsOf,
+  findReplaced,
+  isActive,
+  isPartlyDown,
+  publicName,
+  selectedFor,
+  type Component,
+  type Named,
+} from './rows.ts';
 
 /** Maintenance that begins later is not announced yet. */
 export const AHEAD_MS = 30 * DAY_MS;
 
 export type State = (typeof ORDER)[number];
 
-export interface Named {
-  readonly id: string;
-  readonly name: string;
-}
+export type { Named };
 
 export interface ComponentView extends Named, MeasuredDays, RegionsView {
   readonly state: State;
@@ -140,58 +139,13 @@ export const STATES: Readonly<Record<Verdict, State>> = {
   unknown: 'unknown',
 };
 
-/** The monitors of a page, each in the first group that selects it. A composite replaces its members, unless a group names them. */
-export function selectedFor(
-  { groups, names }: Pick<StatusPage, 'groups' | 'names'>,
-  monitors: readonly PublicMonitor[],
-): PublicMonitor[][] {
-  const taken = new Set<string>();
-  const composites = monitors.filter(
-    (one) => one.rule && isActive(one) && groups.some((group) => isInGroup(one, group)),
-  );
-  return groups.map((group) => {
-    const hasRow = (one: PublicMonitor): boolean =>
-      !composites.some((composite) => isMemberOf(composite, one)) ||
-      group.select?.monitors?.some((name) => name === one.id || name === one.name) === true;
-    const some = monitors.filter(
-      (one) => !taken.has(one.id) && isInGroup(one, group) && hasRow(one),
-    );
-    for (const { id } of some) taken.add(id);
-    return orderInGroup(some, group, names);
-  });
-}
-
-interface Component extends Named {
-  readonly monitor: PublicMonitor | null;
-}
-
-/** The rows of each group. A shown monitor takes the place of a component with its id. */
-export function componentsOf(page: StatusPage, monitors: readonly PublicMonitor[]): Component[][] {
-  const selected = selectedFor(page, monitors.filter(isActive));
-  const taken = new Set(selected.flat().map(({ id }) => id));
-  return page.groups.map(({ components = [] }, i) => [
-    ...(selected[i] ?? []).map((monitor) => ({ ...publicName(page, monitor), monitor })),
-    ...components.filter(({ id }) => !taken.has(id)).map((one) => ({ ...one, monitor: null })),
-  ]);
-}
-
-const publicName = ({ names = {} }: StatusPage, { id, name }: Named): Named => ({
-  id,
-  name: (Object.hasOwn(names, id) ? names[id] : undefined) ?? name,
-});
-
 export function pageView(page: StatusPage, parts: PageParts, nowMs: number): PageView {
   const rows = componentsOf(page, parts.monitors);
   const shown = selectedFor(page, parts.monitors).flat();
   const names = new Map(shown.map((monitor) => [monitor.id, publicName(page, monitor).name]));
-  const partial = new Map(
-    shown.flatMap((one) => (one.verdict === 'partial' ? [[one.id, one]] : [])),
-  );
-  const incidents = parts.incidents.flatMap((one) => {
-    const notes = (one.isPlanned ? undefined : parts.updates?.get(groupOf(one))) ?? one.notes;
-    return incidentView(narrowIncident({ ...one, notes }, partial.get(one.monitor)), names, page);
-  });
-  const allNames = new Map([...names, ...rows.flat().map(({ id, name }) => [id, name] as const)]);
+  const incidents = viewIncidents(page, parts, names);
+  const others = [...incidents.map(({ component }) => component), ...rows.flat()];
+  const allNames = new Map([...names, ...others.map(({ id, name }) => [id, name] as const)]);
   const declared = (parts.declared ?? []).map((one) => declaredView(one, allNames, incidents));
   const recovered = new Set(declared.filter(hasRecovered).map(({ id }) => id));
   const open = (parts.declared ?? []).filter(
@@ -202,7 +156,7 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
       one.resolvedAtMs === null ? [[one.component.id, one] as const] : [],
     ),
   );
-  const running = parts.windows.filter(({ fromMs }) => fromMs <= nowMs);
+  const current = { ...parts, windows: parts.windows.filter(({ fromMs }) => fromMs <= nowMs) };
   const unmeasured = measureDays((period) => measureTimeline([], [], period), [], nowMs);
   const componentView = ({ id, name, monitor }: Component): ComponentView => ({
     id,
@@ -212,7 +166,7 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
     responseTimes: parts.responseTimes?.get(id),
     ...viewRegions(page, monitor, nowMs),
     ...summaryOf([
-      { state: measuredState(monitor, ongoing.get(id), running, nowMs), isDeclared: false },
+      { state: measuredState(monitor, ongoing.get(id), current, nowMs), isDeclared: false },
       ...open.filter(({ components }) => components.includes(id)).map(declaredState),
     ]),
     ...((monitor && parts.days?.get(id)) ?? unmeasured),
@@ -240,6 +194,27 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
   };
 }
 
+function viewIncidents(
+  page: StatusPage,
+  parts: PageParts,
+  shown: ReadonlyMap<string, string>,
+): IncidentView[] {
+  const monitors = new Map(parts.monitors.map((one) => [one.id, one]));
+  const replaced = findReplaced(page, parts.monitors);
+  return parts.incidents.flatMap((one) => {
+    const [monitor, replacedAt] = [monitors.get(one.monitor), replaced.get(one.monitor)];
+    const isPublic = replacedAt === undefined ? shown.has(one.monitor) : one.openedAt < replacedAt;
+    if (monitor === undefined || !isPublic) return [];
+    const notes = (one.isPlanned ? undefined : parts.updates?.get(groupOf(one))) ?? one.notes;
+    const partial = monitor.verdict === 'partial' ? monitor : undefined;
+    return incidentView(
+      narrowIncident({ ...one, notes }, partial),
+      publicName(page, monitor).name,
+      page,
+    );
+  });
+}
+
 type Summary = Pick<ComponentView, 'state' | 'isDeclared'>;
 
 /** The worst state, so that a declaration never hides what is measured. */
@@ -257,12 +232,13 @@ const declaredState = ({ impact }: PublicDeclared): Summary => ({
 function measuredState(
   monitor: PublicMonitor | null,
   incident: IncidentView | undefined,
-  windows: readonly PublicWindow[],
+  { windows, monitors }: PageParts,
   nowMs: number,
 ): State {
   if (monitor === null) return 'operational';
   if (incident?.isPlanned ?? maintenanceOf(windows, monitor, nowMs) !== null) return 'maintenance';
   if (monitor.isOwnFault === true) return 'operational';
+  if (isPartlyDown(monitor, monitors)) return 'partial';
   // Customers do not notice the loss of a spare.
   if (monitor.rule && monitor.verdict === 'degraded') return 'operational';
   return monitor.verdict === null ? 'unknown' : STATES[monitor.verdict];
@@ -302,8 +278,6 @@ export const named = (ids: readonly string[], names: ReadonlyMap<string, string>
     return name === undefined ? [] : [{ id, name }];
   });
 
-const isActive = ({ isRetired }: PublicMonitor): boolean => isRetired !== true;
-
 export const BLIP_MS = 120_000;
 
 /** In ms, as the API's `outageLength`. */
@@ -327,14 +301,12 @@ export function isHiddenBlip({ showBlips }: StatusPage, incident: IncidentView):
 
 function incidentView(
   { monitor, openedAt, resolvedAt, affected, ...incident }: PublicIncident & Outage,
-  names: ReadonlyMap<string, string>,
+  name: string,
   page: StatusPage,
-): IncidentView[] {
-  const name = names.get(monitor);
-  if (name === undefined) return [];
+): IncidentView {
   const times = { openedAtMs: openedAt.getTime(), resolvedAtMs: resolvedAt?.getTime() ?? null };
   const places = incident.kind === 'partial' ? namePlaces(page, affected) : [];
-  return [{ ...incident, ...times, places, component: { id: monitor, name } }];
+  return { ...incident, ...times, places, component: { id: monitor, name } };
 }
 
 function comingMaintenance(
