@@ -10,6 +10,8 @@ export interface FaultProxy {
   /** Connections open now, and accepted so far. */
   readonly open: number;
   readonly accepted: number;
+  /** Connections closed at once, while it was down. */
+  readonly refused: number;
   /** Rewrites a URL to go through this proxy. */
   through(url: string): string;
   /** Replaces the toxics of open and new connections. */
@@ -31,8 +33,10 @@ export async function startFaultProxy(
   const cuts = new Set<(how: 'close' | 'reset') => void>();
   let isDown = false;
   let accepted = 0;
+  let refused = 0;
   const server = createServer({ allowHalfOpen: true }, (client) => {
     if (isDown) {
+      refused += 1;
       client.destroy();
       return;
     }
@@ -52,6 +56,9 @@ export async function startFaultProxy(
     },
     get accepted() {
       return accepted;
+    },
+    get refused() {
+      return refused;
     },
     through(url) {
       const own = new URL(url);

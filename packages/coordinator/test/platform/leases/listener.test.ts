@@ -23,7 +23,6 @@ test('behind a proxy that closes new connections, attempts do not multiply', asy
   const { hostname: host, port } = new URL(store.url);
   const proxy = await startFaultProxy({ host, port: Number(port) });
   onTestFinished(() => proxy.close());
-  const failures: string[] = [];
   const heard: string[] = [];
   const hear = (payload: string) => void heard.push(payload);
   const peers = new PeerNotifications({
@@ -32,12 +31,12 @@ test('behind a proxy that closes new connections, attempts do not multiply', asy
     owned: () => new Map(),
     revisionOf: () => undefined,
     on: { monitor: hear, hasten: hear, lease: hear, alert: hear },
-    log: pino({ level: 'warn' }, { write: (line) => failures.push(line) }),
+    log: pino({ level: 'silent' }),
   });
   await peers.start();
   onTestFinished(() => peers.stop());
   proxy.down();
-  await until('three failed attempts', () => failures.length >= 3);
+  await until('three failed attempts', () => proxy.refused >= 3);
   proxy.up();
   await until('a notification', async () => {
     await notify(store.database, 'lease', 'back');
