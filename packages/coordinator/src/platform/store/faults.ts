@@ -37,24 +37,21 @@ export function hintFor(error: unknown): string {
 
 const READ_ONLY = '25006';
 const LOCK_NOT_AVAILABLE = '55P03';
+const DEADLOCK = '40P01';
+
+const hasState = (fault: unknown, code: string): boolean =>
+  isTrustMonitorError(fault, 'postgres.unavailable') &&
+  fault.cause instanceof pg.DatabaseError &&
+  fault.cause.code === code;
 
 /** Whether a lock was not free within the transaction's `lock_timeout`. */
-export function isLocked(fault: unknown): boolean {
-  return (
-    isTrustMonitorError(fault, 'postgres.unavailable') &&
-    fault.cause instanceof pg.DatabaseError &&
-    fault.cause.code === LOCK_NOT_AVAILABLE
-  );
-}
+export const isLocked = (fault: unknown): boolean => hasState(fault, LOCK_NOT_AVAILABLE);
+
+export const isDeadlock = (fault: unknown): boolean => hasState(fault, DEADLOCK);
 
 /** Whether the server refuses to write: it is a standby, or has become one. */
-export function isReadOnly(fault: unknown): fault is TrustMonitorError {
-  return (
-    isTrustMonitorError(fault, 'postgres.unavailable') &&
-    fault.cause instanceof pg.DatabaseError &&
-    fault.cause.code === READ_ONLY
-  );
-}
+export const isReadOnly = (fault: unknown): fault is TrustMonitorError =>
+  hasState(fault, READ_ONLY);
 
 /** Raised by `refute-assumption.sql`. */
 export const isWrongAssumption = (fault: unknown): boolean =>

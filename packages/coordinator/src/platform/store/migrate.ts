@@ -5,10 +5,13 @@ import { readdir, readFile } from 'node:fs/promises';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { lock } from './advisory-locks.ts';
 import type { Database, Queryable } from './database.ts';
+import { isDeadlock } from './faults.ts';
 
 export const MIGRATIONS = new URL('../../../migrations/', import.meta.url);
 /** The build joins the source's `.sql` files into this one. */
 const FUNCTIONS = new URL('../../../dist/functions.sql', import.meta.url);
+/** Migrations lock many tables, so they can deadlock with a coordinator of the previous release. */
+const ATTEMPTS = 5;
 
 /**
  * Applies missing migrations in one transaction, under a lock so that coordinators can start
@@ -19,7 +22,13 @@ const FUNCTIONS = new URL('../../../dist/functions.sql', import.meta.url);
  */
 export async function migrate(database: Database): Promise<string[]> {
   const files = await migrationFiles();
-  return database.transaction((tx) => applyMigrations(tx, files));
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await database.transaction((tx) => applyMigrations(tx, files));
+    } catch (error) {
+      if (!isDeadlock(error) || attempt === ATTEMPTS) throw error;
+    }
+  }
 }
 
 /** Applies those of `files` that are missing, and returns them. */

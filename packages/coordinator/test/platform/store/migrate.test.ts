@@ -1,7 +1,10 @@
 /** Migrations run once, and a schema from a newer version is rejected. */
 import { createTestDatabase } from '@trustmonitor/testkit';
+import { until } from '@trustmonitor/testkit/until';
 import { readdir } from 'node:fs/promises';
+import pg from 'pg';
 import { afterAll, describe, expect, test } from 'vitest';
+import { lock } from '../../../src/platform/store/advisory-locks.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { migrate } from '../../../src/platform/store/migrate.ts';
 import { ensurePartitions } from '../../../src/platform/store/partitions.ts';
@@ -32,6 +35,29 @@ describe('migrations', () => {
     expect(applied.flat().toSorted()).toEqual(files);
     expect(await migrate(first)).toEqual([]);
     expect(await sql.count('migration')).toBe(files.length);
+  });
+
+  test('begin again after a deadlock with another writer', async () => {
+    const waiting = "datname = current_database() and wait_event = 'advisory'";
+    const untilWaiting = (count: number) =>
+      until(
+        `${count} to wait`,
+        async () => (await sql.count('pg_stat_activity', waiting)) === count,
+      );
+    // The migration gets its lock first, and then needs the table of the writer that is next in line.
+    const gate = new pg.Client(url);
+    await gate.connect();
+    await gate.query('begin');
+    await lock({ query: (text, values = []) => gate.query(text, [...values]) }, 'migrations');
+    const migrated = migrate(first);
+    await untilWaiting(1);
+    const written = second.transaction(async (tx) => {
+      await tx.query("set local deadlock_timeout = '1h'; lock table migration");
+      await lock(tx, 'migrations');
+    });
+    await untilWaiting(2);
+    await gate.end();
+    expect(await Promise.all([migrated, written])).toEqual([[], undefined]);
   });
 
   test('have unique numbers', async () => {
