@@ -148,6 +148,12 @@ test.for([
   expect(REPORTS[name].result.sentence).toBe(sentence);
 });
 
+test('the result counts only the outages of the services that it names', async () => {
+  await script.addMonitor('blog', { name: 'Blog' }, WATCHED, OUTAGES['Orders API']);
+  const { result } = await script.report([IDS[0]!, 'blog'], choose(2));
+  expect(result.sentence).toBe('Checkout met its target of 99.9 %, despite one outage.');
+});
+
 test('the preview is the first page of the report', async () => {
   const named = [{ ...monitors[0]!, name: 'Checkout' }];
   const sheet = await draftSheet(script.deps, { ...choose(1, MAY), monitors: named });

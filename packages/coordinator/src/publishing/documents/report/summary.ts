@@ -51,7 +51,10 @@ export function stateResult(
     return { sentence: 'Nothing was measured in this period.', tone: 'plain' };
   const isPerfect = services.every((one) => figureOf(one).downMs === 0);
   const isWhole = !services.some((one) => isNotable(one, findUnmeasuredMs(one)));
-  const count = outages.filter(({ isPartial }) => !isPartial).length;
+  const named = met.length > 0 ? met : services;
+  const count = outages.filter(
+    ({ isPartial, parts }) => !isPartial && parts.some(({ service }) => named.includes(service)),
+  ).length;
   const tone = isPerfect || met.length > 0 ? 'good' : 'plain';
   const time = isWhole ? 'the time' : 'the time measured';
   const link = met.length === 0 ? 'with' : 'despite';
