@@ -14,7 +14,8 @@
  * leases, and a crash of the database undoes no renewal that it relies on.
  *
  * A calm coordinator has no peer that waits for its renewals, and leaves out those in between. A turn's commit
- * shows that the disk works, so it renews after that commit, and waits for the disk only if none comes.
+ * shows that the disk works, so it renews after that commit, and waits for the disk only if none comes. A crash may
+ * undo that renewal. A peer that starts just then can cause doubled jobs for some seconds, but no second decision.
  *
  * An expired lease that no other coordinator took is simply renewed.
  *
@@ -125,10 +126,10 @@ export class LeaseManager {
 
   /** A turn has reached the disk. */
   noteCommitted(): void {
-    if (!calmOf(this.#deps.log).isCalm) return;
-    this.#committedAt = performance.now();
-    const isDue =
-      this.#committedAt - this.#flushedAt >= CALM_STEPS.afterRenewal * this.#times.stepMs;
+    const now = performance.now();
+    if (calmOf(this.#deps.log).isCalm) this.#committedAt = now;
+    // Also when this turn has ended the calm, whose long wait may still run.
+    const isDue = now - this.#flushedAt >= CALM_STEPS.afterRenewal * this.#times.stepMs;
     if (isDue) this.#job.wake();
   }
 

@@ -16,8 +16,8 @@ import { BackgroundJob, type JobPlan } from '../../../platform/runtime/backgroun
 import { BEAT_MS } from '../../../platform/runtime/tick.ts';
 
 const POLL_EVERY_MS = 1_000;
-/** Between two requests: public authorities limit their rate. */
-const PAUSE_MS = 15_000;
+/** Between two requests: public authorities limit their rate. It ends on a beat, after 15 seconds or more. */
+const PAUSE_MS = 20_000;
 const RETRY_MS = 60_000;
 const TIMEOUT_MS = 30_000;
 const MAX_ANSWER_BYTES = 32 * 1024;
