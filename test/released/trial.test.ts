@@ -98,7 +98,7 @@ describe.each(OLDER)('%s', async (version) => {
       );
       await network.startCoordinator();
       await rm(mark);
-      await until('the journal', () => sql.count('journal'));
+      await until('the journal', async () => (await sql.count('journal')) > before[0]!);
       await until('older releases to be refused', () => sql.count('required_version'));
       await until('a sheet', () => sql.count('minute_sheet'));
       await until('the timelines', () => sql.count('conversion', "name = 'timelines'"));

@@ -67,7 +67,11 @@ test('after a restart, a check waits to hear who can run it, and does not lose i
   await network.restart();
   network.voteAll('early', 'up');
   network.voteAll('plain', 'up');
-  await network.api.create('early', { url: 'redis://cache.example' });
+  await network.api.create('early', {
+    url: 'redis://cache.example',
+    interval: '30s',
+    timeout: '20s',
+  });
   await network.api.create('plain', {});
   await network.api.verdict('plain', 'up');
   await beat();

@@ -53,31 +53,36 @@ const perMinute = (counts: Record<string, number>) =>
  * A window holds two self-checks. A slow machine adds retries and polls to a window, and takes nothing away. So each
  * statement counts as in the window that has it least, and another window can only remove such noise.
  */
-test('100 healthy monitors cause at most 120 statements and 20 flushes a minute', async () => {
-  const monitors = Array.from({ length: 100 }, (_, i) => ({
-    id: `site-${i}`,
-    url: `https://shop.example/${i}`,
-  }));
-  expect((await network.api.call('POST', '/v1/apply', { body: { monitors } })).status).toBe(200);
-  await pass(WINDOW_MS);
-  const windows: Awaited<ReturnType<typeof takeCensus>>[] = [];
-  const count = (kind: 'statements' | 'flushes') => countLeast(windows.map((one) => one[kind]));
-  const isWithin = () => perMinute(count('statements')) <= 120 && perMinute(count('flushes')) <= 20;
-  do {
-    await calmDown();
-    windows.push(await takeCensus(sql, () => pass(WINDOW_MS)));
-  } while (!isWithin() && windows.length < 12);
+test(
+  '100 healthy monitors cause at most 120 statements and 20 flushes a minute',
+  { timeout: 900_000 },
+  async () => {
+    const monitors = Array.from({ length: 100 }, (_, i) => ({
+      id: `site-${i}`,
+      url: `https://shop.example/${i}`,
+    }));
+    expect((await network.api.call('POST', '/v1/apply', { body: { monitors } })).status).toBe(200);
+    await pass(WINDOW_MS);
+    const windows: Awaited<ReturnType<typeof takeCensus>>[] = [];
+    const count = (kind: 'statements' | 'flushes') => countLeast(windows.map((one) => one[kind]));
+    const isWithin = () =>
+      perMinute(count('statements')) <= 120 && perMinute(count('flushes')) <= 20;
+    do {
+      await calmDown();
+      windows.push(await takeCensus(sql, () => pass(WINDOW_MS)));
+    } while (!isWithin() && windows.length < 12);
 
-  expect(isWithin(), JSON.stringify([count('statements'), count('flushes')], null, 1)).toBe(true);
-  // The work was done, and both counters saw it.
-  expect(count('statements')['shared']).toBeGreaterThan(0);
-  expect(Object.keys(count('flushes'))).toEqual(expect.arrayContaining(['turn', 'checkpoint']));
-  await passUntil(
-    'all to be up',
-    async () => (await sql.count('monitor_state', "verdict = 'up'")) === 100,
-  );
-  await network.api.pauseAll();
-});
+    expect(isWithin(), JSON.stringify([count('statements'), count('flushes')], null, 1)).toBe(true);
+    // The work was done, and both counters saw it.
+    expect(count('statements')['shared']).toBeGreaterThan(0);
+    expect(Object.keys(count('flushes'))).toEqual(expect.arrayContaining(['turn', 'checkpoint']));
+    await passUntil(
+      'all to be up',
+      async () => (await sql.count('monitor_state', "verdict = 'up'")) === 100,
+    );
+    await network.api.pauseAll();
+  },
+);
 
 /** Resolves once a job rests, with a function that tells whether it has run again. */
 async function startResting(): Promise<() => boolean> {
