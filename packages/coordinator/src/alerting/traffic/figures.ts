@@ -69,7 +69,9 @@ export async function trafficOf(
   const count = (toMs - fromMs) / stepMs;
   if (count > MAX_BUCKETS)
     throw refused('/step', `this step makes more than ${MAX_BUCKETS} buckets`);
-  const rows = await selectTraffic(db, { service, fromMs, toMs, stepMs });
+  // The running step holds only its first second, which would read as a drop in traffic.
+  const untilMs = Math.min(toMs, reportedUntilMs(nowMs));
+  const rows = await selectTraffic(db, { service, fromMs, toMs: untilMs, stepMs });
   const byTime = grouped(rows, ({ at }) => at.getTime());
   return {
     service,
@@ -88,7 +90,7 @@ export async function trafficOf(
 export async function trafficSources(db: Queryable, nowMs: number): Promise<TrafficSource[]> {
   const stages = await selectTrafficStages(db, new Date(nowMs - DEFAULT_SPAN_MS));
   const services = [...new Set(stages.map(({ service }) => service))];
-  const toMs = Math.ceil(nowMs / TRAFFIC_STEP_MS) * TRAFFIC_STEP_MS;
+  const toMs = reportedUntilMs(nowMs);
   const recent = new Map<string, Record<string, TrafficFigures>>();
   for (const service of services) {
     const span = { service, fromMs: toMs - RECENT_MS, toMs, stepMs: TRAFFIC_STEP_MS };

@@ -24,7 +24,7 @@ import { insertReport } from '../../../src/alerting/traffic/traffic-table.ts';
 import { usersFindings } from '../../../src/alerting/traffic/users.ts';
 import { TrafficWatch } from '../../../src/alerting/traffic/watch.ts';
 import { rollUpTraffic } from '../../../src/alerting/traffic/roller.ts';
-import { trafficOf } from '../../../src/alerting/traffic/figures.ts';
+import { trafficOf, trafficSources } from '../../../src/alerting/traffic/figures.ts';
 import { NETWORK } from '../../support/keys.ts';
 import { testStore } from '../../support/database.ts';
 import { insertMonitor } from '../../support/rows.ts';
@@ -357,4 +357,19 @@ test('each ban is notified, and agents learn which addresses to protect', async 
     { step: 'updated', reason: expect.stringContaining('Banned 203.0.113.2 permanently; Dry run') },
     { step: 'resolved' },
   ]);
+});
+
+test('the running step does not lower the rate of requests', async () => {
+  const at = floorTo(Date.now(), HOUR) + 3 * STEP;
+  const sums = [sumOf('even', at - STEP, { requests: 500 }), sumOf('even', at, { requests: 38 })];
+  await insertReport(database, reportOf(sums), new Date(0));
+  const whole = { requests: 500, reportedMs: STEP };
+  for (const step of ['10s', '1m', '1h'] as const) {
+    const asked = { fromMs: at - STEP, toMs: null, step };
+    expect((await trafficOf(database, 'shop', asked, at + 6_000)).total['even']).toMatchObject(
+      whole,
+    );
+  }
+  const sources = await trafficSources(database, at + 6_000);
+  expect(sources.find(({ stage }) => stage === 'even')?.recent).toMatchObject(whole);
 });
