@@ -1,10 +1,12 @@
 /** Diagnostics: the health of the monitoring itself, and its keys. */
+import { useRegions } from '../api/regions.ts';
 import { useResource } from '../api/resource.ts';
 import { bytes, capitalised, duration, plural } from '../model/words.ts';
 import { Facts, ErrorMessage, Loading, PageHead, Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Ago } from '../parts/time.tsx';
 import { Backup } from './backup.tsx';
+import { listFaults } from './faults.ts';
 import { Keys } from './keys.tsx';
 
 export function DiagnosticsPage() {
@@ -45,6 +47,7 @@ function describeShare(detail: string): string {
 
 function SystemStatus() {
   const system = useResource('/v1/system', { everyMs: 10_000 });
+  const regions = useRegions();
   if (system.data === null || system.error !== null) {
     return (
       <Section title="System status">
@@ -53,14 +56,15 @@ function SystemStatus() {
     );
   }
   const { coordinator, health, broker, stored } = system.data;
-  const failing = health.checks.filter(({ ok }) => !ok).length;
+  const checks = [...listFaults(stored, regions), ...health.checks];
+  const failing = checks.filter(({ ok }) => !ok).length;
   return (
     <Section
       title="System status"
       aside={failing === 0 ? 'All checks pass' : `${plural(failing, 'check')} failing`}
     >
       <ul className="rows health">
-        {health.checks.map(({ name, ok, detail }) => (
+        {checks.map(({ name, ok, detail }) => (
           <li key={name}>
             <Mark tone={ok ? 'up' : 'down'} label={ok ? 'ok' : 'failing'} size={14} />
             <b>{CHECKS[name] ?? capitalised(name)}</b>
@@ -86,7 +90,7 @@ function SystemStatus() {
           stored?.backup !== undefined && { name: 'Backup', value: <Backup {...stored.backup} /> },
           stored !== null && {
             name: 'Notifications',
-            value: `${stored.outbox.waiting} queued, ${stored.outbox.givenUp} failed today`,
+            value: `${stored.outbox.waiting} queued, ${stored.outbox.givenUp} given up in 24 h`,
           },
         ]}
       />
