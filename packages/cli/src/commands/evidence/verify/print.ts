@@ -16,6 +16,7 @@ import {
 } from '@trustmonitor/evidence';
 import {
   DAY_MS,
+  describeSubject,
   formatSpan,
   type IncidentPredicate,
   type IncidentStatement,
@@ -140,7 +141,7 @@ function factsOf({ subject, predicate }: IncidentStatement, counted = predicate)
     { name: 'Incident', text: incident },
     { name: 'Network', text: network },
     { name: 'Monitor', text: monitor },
-    { name: 'Target', text: subject.map(({ name }) => name).join(', ') },
+    { name: 'Target', text: subject.map(({ name }) => describeSubject(name)).join(', ') },
     { name: 'Step', text: step },
     ...(amendment === undefined ? [] : [{ name: 'By hand', text: printable(amendment.reason) }]),
     { name: 'Verdict', text: verdict, colour: COLOUR_OF_VERDICT[verdict] },
@@ -206,7 +207,10 @@ function uptimeFacts({ subject, predicate }: UptimeStatement, uncountedMs: numbe
   return [
     { name: 'Monitor', text: monitor },
     { name: 'Network', text: network },
-    { name: 'Target', text: [...new Set(subject.map(({ name }) => name))].join(', ') },
+    {
+      name: 'Target',
+      text: [...new Set(subject.map(({ name }) => describeSubject(name)))].join(', '),
+    },
     { name: 'From', text: instant(from) },
     { name: 'To', text: instant(to) },
     ...asFacts([
