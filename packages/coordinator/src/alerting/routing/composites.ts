@@ -8,18 +8,22 @@ import { notify } from '../../platform/store/notifications.ts';
 
 /** Closing an incident by hand deletes the monitor's state, and its next round follows at once. */
 const RESET_GRACE_MS = 10_000;
+/** Verdicts expire while no coordinator runs. This is the time for agents to reconnect, and for overdue checks. */
+const START_GRACE_MS = 45_000;
 
 interface Scene {
   readonly alerts: readonly AlertFacts[];
   readonly subjects: RoutingConfig['subjects'];
   readonly atMs: number;
+  /** The time of this coordinator's first turn at routing. */
+  readonly startedAtMs?: number;
 }
 
 /** Reads nothing unless a member has an outage. */
 export async function readWatchingComposites(
   db: Queryable,
   reader: CompositeReader,
-  { alerts, subjects, atMs }: Scene,
+  { alerts, subjects, atMs, startedAtMs = -Infinity }: Scene,
 ): Promise<WatchingComposite[]> {
   const failed = alerts
     .filter(({ kind }) => kind === 'incident' || kind === 'flapping')
@@ -29,7 +33,12 @@ export async function readWatchingComposites(
       ? monitor.id
       : [],
   );
-  const watching = (await reader.read(db, ids, atMs)).filter((one) => isWatching(one, atMs));
+  const isStarting = atMs < startedAtMs + START_GRACE_MS;
+  // As of time 0, no member's verdict has expired.
+  const composites = await reader.read(db, ids, isStarting ? 0 : atMs);
+  const watching = composites.filter(
+    (one) => isWatching(one, atMs) || (isStarting && canResume(one)),
+  );
   if (watching.length === 0) return [];
   // The notification of a member's change is lost if the listener was reconnecting.
   for (const { monitor } of watching.filter(isBehind)) await notify(db, 'hasten', monitor.id);
@@ -47,6 +56,9 @@ function isWatching({ monitor, stored }: CountedComposite, atMs: number): boolea
   if (stored.verdict === null) return atMs < (stored.resetAtMs ?? 0) + RESET_GRACE_MS;
   return atMs <= (stored.standsUntilMs ?? 0);
 }
+
+const canResume = ({ monitor, rule, members }: CountedComposite): boolean =>
+  monitor.enabled && tallyMembers(rule, members).verdict !== 'unknown';
 
 const isBehind = ({ rule, members, stored }: CountedComposite): boolean =>
   tallyMembers(rule, members).verdict === 'down' && stored?.isDown !== true;

@@ -53,6 +53,7 @@ export class PostgresStore implements RoutingStore {
   readonly #deps: Deps;
   readonly #composites = new CompositeReader();
   #known: Known | null = null;
+  #startedAtMs: number | undefined;
 
   constructor(deps: Deps) {
     this.#deps = deps;
@@ -103,10 +104,12 @@ export class PostgresStore implements RoutingStore {
       : null;
     const before = await releaseRelapsed(tx, taken?.state ?? state);
     const { burns, ...conditions } = await readConditions(tx, before, events);
+    this.#startedAtMs ??= atMs;
     const composites = await readWatchingComposites(tx, this.#composites, {
       alerts: [...before.alerts.values(), ...events].map(({ facts }) => facts),
       subjects: config.subjects,
       atMs,
+      startedAtMs: this.#startedAtMs,
     });
     const input: RoutingInput = {
       atMs,

@@ -310,3 +310,26 @@ test(
     expect(await sql.count('incident', "monitor like 'run%-of-%'")).toBeGreaterThan(0);
   },
 );
+
+test('a spare does not page because verdicts expired while no coordinator ran, unless they stay expired', async () => {
+  const hourly = { interval: '1h' };
+  for (const id of ['dns-1', 'dns-2']) await set(id, 'up', hourly);
+  await write('names', { type: 'composite', members: ['dns-1', 'dns-2'] });
+  await api.verdict('names', 'up');
+  await set('dns-1', 'down', hourly);
+  await api.verdict('names', 'degraded');
+  await notified('chat', 'dns-1');
+  const expire = () =>
+    sql.rows(
+      "update monitor_state set stands_until = last_round_at where monitor in ('names', 'dns-2')",
+    );
+  await network.stop();
+  await expire();
+  await network.start();
+  await network.fastForward(6_000);
+  expect(listOpened('pager').join()).not.toContain('dns-1');
+  await network.fastForwardUntil('its page', async () => {
+    await expire();
+    return listOpened('pager').join().includes('dns-1');
+  });
+});
