@@ -1,21 +1,20 @@
 /** Which members of an incident group an acknowledgement answers for, although it was made without them. */
 import { isWorse } from '../severity.ts';
+import { findStandIn } from './find-receivers.ts';
 import { isOpen } from './incident-groups.ts';
 import { findReceiver, receiversOf } from './receiver.ts';
 import type { AlertState, InheritedAck, RoutingConfig } from './types.ts';
 
 /** The member must be no worse, of the same teams, and routed to the person who acknowledged or to nobody new. */
-export function answersFor(
-  peer: AlertState,
-  alert: AlertState,
-  { channels }: RoutingConfig,
-): boolean {
+export function answersFor(peer: AlertState, alert: AlertState, config: RoutingConfig): boolean {
   const { isForGroup = false, by, severity = peer.facts.severity } = peer.acknowledged ?? {};
   if (!isForGroup || !isOpen(peer) || alert.member?.wasAcknowledged) return false;
   if (isWorse(alert.facts.severity, severity) || nameTeams(peer) !== nameTeams(alert)) return false;
+  // Whoever has acknowledged a warning has not taken on an outage.
+  if (peer.acknowledged?.isOfSpare && findStandIn(alert.facts, config) === undefined) return false;
   const routed = receiversOf(alert).map(({ channel }) => channel);
   return (
-    routed.some((channel) => by !== undefined && channels.get(channel)?.owner === by) ||
+    routed.some((channel) => by !== undefined && config.channels.get(channel)?.owner === by) ||
     routed.every((channel) => findReceiver(peer, channel) !== undefined)
   );
 }
@@ -39,8 +38,12 @@ const nameTeams = ({ facts }: AlertState): string => (facts.monitor?.teams ?? []
 
 /** Equal for peers that answer for the same members. */
 function nameAnswer(peer: AlertState): string {
-  const { by, severity } = peer.acknowledged ?? {};
-  return [by, severity, nameTeams(peer), ...receiversOf(peer).map(({ channel }) => channel)].join(
-    ' ',
-  );
+  const { by, severity, isOfSpare } = peer.acknowledged ?? {};
+  return [
+    by,
+    severity,
+    isOfSpare,
+    nameTeams(peer),
+    ...receiversOf(peer).map(({ channel }) => channel),
+  ].join(' ');
 }

@@ -160,3 +160,15 @@ test.each(['silenced', 'serviced', 'unrouted'])(
     expect(bench.takeSent()).toContain('pager opened web-1');
   },
 );
+
+test("a spare's acknowledgement answers for another spare, but not for an outage in its group", () => {
+  const bench = benchOf({
+    channels: new Map([['chat', { maxItems: 100 }]]),
+    tree: { notify: ['chat'] },
+  });
+  const signs = [{ reason: 'address', place: '192.0.2.1', failure: 'timeout' }] as const;
+  bench.open('web-1', { signs });
+  bench.emit(['acknowledged', 'web-1', { ack: { by: 'ann', isForGroup: true } }]);
+  for (const id of ['web-2', 'site']) bench.open(id, { signs });
+  expect([...new Set(bench.inheritedAcks.map(({ key }) => key))]).toEqual(['web-2']);
+});
