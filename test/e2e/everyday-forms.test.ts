@@ -235,25 +235,32 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
   test('an outage is traced to its release, found by a search, and acknowledged in the list', async () => {
     await api.call('POST', '/v1/deployments', { service: 'till', version: 'v1' });
     await api.call('POST', '/v1/deployments', { service: 'till', version: 'v2' });
+    for (let i = 0; i < 12; i++)
+      await api.call('POST', '/v1/deployments', { service: 'wiki', version: `r${i}` });
+    await api.call('POST', '/v1/channels', { id: 'void', type: 'webhook', url: nowhere });
     await api.call('POST', '/v1/monitors', {
       name: 'Till',
       url: nowhere,
       interval: '1s',
       labels: { service: 'till' },
-      alerts: [{ notify: 'ops-slack' }],
+      alerts: [{ notify: 'ops-slack' }, { notify: 'void' }],
     });
     await page.goto('/deployments');
+    await page.locator('.releases > li:first-child', { hasText: 'Till has been down' }).waitFor();
     const release = (version: string) => page.locator('.releases > li', { hasText: version });
     await expectInFirstScreen(page, [
       page.getByText('Change failure rate'),
       release('v2').getByRole('link', { name: /^Till has been down/ }),
-      release('v1').getByText('Deployed'),
+      release('r11').getByText('Deployed'),
     ]);
+    await release('v1').getByText('Deployed').waitFor();
     await api.call('POST', '/v1/gate', { service: 'till', version: 'v3' });
     await page.reload();
     await release('v3').getByText('Gate refused production').waitFor();
     await review(page, 'forms-deployments');
     await page.goto('/notifications');
+    await expectInFirstScreen(page, [page.getByText('Messages do not reach void.')]);
+    await review(page, 'forms-failing-channel');
     await press('ops-slack');
     await page
       .getByRole('region', { name: 'ops-slack' })
@@ -268,6 +275,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await page.locator('.incident-row').getByRole('button', { name: 'Acknowledge' }).click();
     await shows('Acknowledged by');
     await api.call('DELETE', '/v1/monitors/till');
+    await api.call('DELETE', '/v1/channels/void');
   });
 
   test('an update is previewed and shown as the page renders it', async () => {

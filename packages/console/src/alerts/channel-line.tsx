@@ -1,14 +1,14 @@
 /** A channel in one line, which opens to its deliveries and settings. */
 import { route } from '@trustmonitor/client';
 import type { Channel, DeliveryResource } from '@trustmonitor/protocol';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { getVersioned, putVersioned, write } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
 import { History } from '../changes/history.tsx';
 import { Approval } from '../channels/approval.tsx';
 import { ChannelForm } from '../channels/channel-form.tsx';
 import { DeleteChannel } from '../channels/delete-channel.tsx';
-import { Deliveries, LastDelivery } from '../channels/deliveries.tsx';
+import { Deliveries, LastDelivery, hasLastFailed } from '../channels/deliveries.tsx';
 import { useAction } from '../parts/act.tsx';
 import { ErrorMessage, LoadState } from '../parts/basics.tsx';
 import { Icon, Logo } from '../parts/icon.tsx';
@@ -22,7 +22,11 @@ interface Props {
   readonly reload: () => void;
 }
 
-export function ChannelLine(props: Props) {
+interface LineProps extends Props {
+  readonly onFailing: (id: string, isFailing: boolean) => void;
+}
+
+export function ChannelLine({ onFailing, ...props }: LineProps) {
   const { channel, reload } = props;
   const { id } = channel;
   const mayWrite = useMay('channels:write');
@@ -30,6 +34,8 @@ export function ChannelLine(props: Props) {
     everyMs: 10_000,
     on: ({ type }) => type.startsWith('incident.'),
   });
+  const isFailing = hasLastFailed(deliveries.data ?? []);
+  useEffect(() => onFailing(id, isFailing), [onFailing, id, isFailing]);
   const [tested, setTested] = useState<DeliveryResource | null>(null);
   const [isOpen, setOpen] = useState(false);
   const act = useAction();

@@ -1,4 +1,6 @@
 /** Who gets what, and whether it arrives: the channels, with the routing beside them. */
+import type { Channel } from '@trustmonitor/protocol';
+import { useCallback, useState } from 'react';
 import { Unchecked, write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
 import { ChannelForm } from '../channels/channel-form.tsx';
@@ -64,19 +66,42 @@ export function NotificationsPage() {
                   />
                 </Section>
               )}
-              <Section title="Channels" aside="Failed deliveries are retried.">
-                {data.length === 0 && (
-                  <p className="muted">No channels yet. Add one to get alerts.</p>
-                )}
-                {data.map((channel) => (
-                  <ChannelLine key={channel.id} channel={channel} all={data} reload={reload} />
-                ))}
-              </Section>
+              <Channels all={data} reload={reload} />
             </div>
             <RoutingSummary key={key} mayWrite={mayWrite} />
             <DigestSection channels={data} />
           </div>
         ))}
     </>
+  );
+}
+
+function Channels({
+  all,
+  reload,
+}: {
+  readonly all: readonly Channel[];
+  readonly reload: () => void;
+}) {
+  const [states, setStates] = useState<ReadonlyMap<string, boolean>>(new Map());
+  const onFailing = useCallback(
+    (id: string, isFailing: boolean) => setStates((old) => new Map(old).set(id, isFailing)),
+    [],
+  );
+  const failing = all.map(({ id }) => id).filter((id) => states.get(id) === true);
+  return (
+    <Section title="Channels" aside="Failed deliveries are retried.">
+      {all.length === 0 && <p className="muted">No channels yet. Add one to get alerts.</p>}
+      {failing.length > 0 && <p className="warn">Messages do not reach {failing.join(', ')}.</p>}
+      {all.map((channel) => (
+        <ChannelLine
+          key={channel.id}
+          channel={channel}
+          all={all}
+          reload={reload}
+          onFailing={onFailing}
+        />
+      ))}
+    </Section>
   );
 }

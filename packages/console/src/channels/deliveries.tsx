@@ -20,10 +20,17 @@ function describeState({ state, lastError }: DeliveryResource): [Tone, string] {
 const nameDelivery = ({ subject, type }: DeliveryResource): string => subject ?? eventWords(type);
 
 /** The newest one that was tried, since those behind it in the queue say nothing about the channel. */
+const findLastTried = (deliveries: Props['deliveries']): DeliveryResource | undefined =>
+  deliveries.find(({ state, lastError }) => state !== 'pending' || lastError !== null) ??
+  deliveries[0];
+
+export function hasLastFailed(deliveries: Props['deliveries']): boolean {
+  const last = findLastTried(deliveries);
+  return last !== undefined && describeState(last)[0] === 'down';
+}
+
 export function LastDelivery({ deliveries }: Props) {
-  const last =
-    deliveries.find(({ state, lastError }) => state !== 'pending' || lastError !== null) ??
-    deliveries[0];
+  const last = findLastTried(deliveries);
   if (last === undefined) return <p className="last-delivery muted">Nothing sent yet</p>;
   const [tone, words] = describeState(last);
   const what = (tone === 'down' ? last.lastError : null) ?? nameDelivery(last);

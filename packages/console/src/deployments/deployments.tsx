@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import { formatTimestamp, type DeploymentResource } from '@trustmonitor/protocol';
 import { get } from '../api/client.ts';
-import { INCIDENTS_REFRESH } from '../api/overview.ts';
+import { INCIDENTS_REFRESH, useOpenIncidents } from '../api/overview.ts';
 import { useLastSeen, useRead } from '../api/resource.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import {
@@ -109,7 +109,11 @@ function Releases({ releases }: { readonly releases: readonly Release[] }) {
   const failures = useFailures(releases.flatMap(({ deployment }) => deployment ?? []));
   const hasFailed = ({ id, decisions }: Release): boolean =>
     failures.data?.has(id) === true || decisions.some(({ outcome }) => outcome !== 'allowed');
-  const shown = filter === 'all' ? releases : releases.filter(hasFailed);
+  const open = new Set(useOpenIncidents().data?.map(({ id }) => id));
+  const isDown = ({ id }: Release): boolean => open.has(failures.data?.get(id)?.incident ?? '');
+  const shown = releases
+    .filter((one) => filter === 'all' || hasFailed(one))
+    .toSorted((a, b) => Number(isDown(b)) - Number(isDown(a)));
   const choose = (show: string): void => setQuery({ show: show === 'all' ? null : show });
   return (
     <Section
