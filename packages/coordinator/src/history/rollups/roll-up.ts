@@ -101,7 +101,6 @@ export async function rollUpMinutes(
       if (count === 0 || !(await pace())) return written;
     }
     await deleteNotes(database, notes, since);
-    if (notes.length < NOTES_AT_ONCE) return written;
   }
 }
 
