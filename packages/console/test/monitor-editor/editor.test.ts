@@ -134,7 +134,9 @@ describe('the editor', () => {
             : 'x.example';
     const port = defaultPort(type) === null ? '5432' : '';
     const draft = changedDraft(EMPTY, { name: 'It', type, target, port, period: '1h' });
-    expect(checkKindOf(validated(applyDraft({}, draft)).check)).toBe(checkKindOf({ type }));
+    // The form writes a composite's members without the draft.
+    const before = type === 'composite' ? { type, members: ['web-1', 'web-2'] } : {};
+    expect(checkKindOf(validated(applyDraft(before, draft)).check)).toBe(checkKindOf({ type }));
   });
 
   test('derives a one-off check, and clones under a new name', () => {

@@ -6,6 +6,7 @@
 import { parseStatement, payloadOf, provenDown, type VerdictSpan } from '@trustmonitor/evidence';
 import {
   PAYLOAD_TYPES,
+  describeSubject,
   formatTimestamp,
   parseTimestamp,
   uuid7Time,
@@ -134,7 +135,7 @@ function summarise({ name }: Monitor, { subject, predicate }: IncidentStatement)
   const down = predicate.votes.filter(({ vote }) => vote === 'down').map(({ region }) => region);
   return {
     monitorName: name,
-    target: subject[0]?.name ?? '',
+    target: describeSubject(subject[0]?.name ?? ''),
     regionsDown: [...new Set(down)].toSorted(),
     regions: predicate.members.map(({ region }) => region),
     reason: REASON,
