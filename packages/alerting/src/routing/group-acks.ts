@@ -10,7 +10,7 @@ export function answersFor(peer: AlertState, alert: AlertState, config: RoutingC
   const { isForGroup = false, by, severity = peer.facts.severity } = peer.acknowledged ?? {};
   if (!isForGroup || !isOpen(peer) || alert.member?.wasAcknowledged) return false;
   if (isWorse(alert.facts.severity, severity) || nameTeams(peer) !== nameTeams(alert)) return false;
-  // Whoever has acknowledged a warning has not taken on an outage.
+  // The acknowledgement of a warning does not cover an outage.
   if (peer.acknowledged?.isOfSpare && findStandIn(alert.facts, config) === undefined) return false;
   const routed = receiversOf(alert).map(({ channel }) => channel);
   return (
