@@ -1,7 +1,7 @@
 /**
  * Compiles the chunks of a bundled process (`scripts/build-services.mjs`), and makes its start cheap.
  *
- * While a process starts, chunks come from the code cache, and V8 optimizes nothing, because little of what runs then
+ * While a process starts, chunks come from the code cache, and V8's TurboFan is off, because little of what runs then
  * runs again. The start is over when no more chunks are loaded, and the process has real work or is a minute old.
  */
 import type { Script } from 'node:vm';
@@ -25,8 +25,11 @@ const BUILTINS = [
   'perf_hooks',
   'timers/promises',
 ];
-/** V8's default for `--max-optimized-bytecode-size`. */
-const OPTIMIZED_BYTES = 60 * 1_024;
+/**
+ * Other flags outlast the start. A function that ran under `--max-optimized-bytecode-size=0` stays unoptimized for
+ * millions of calls, and one that Maglev compiled under `--no-turbofan` never reaches TurboFan.
+ */
+const TURBOFAN = { off: '--turbo-filter=~', on: '--turbo-filter=*' };
 
 type Compiled = Map<string, readonly [source: string, code: Buffer]>;
 
@@ -72,7 +75,7 @@ class Start {
   readonly #ending: Generator<void>;
 
   constructor(digest: string, onEnd: () => void) {
-    v8.setFlagsFromString('--max-optimized-bytecode-size=0');
+    v8.setFlagsFromString(TURBOFAN.off);
     this.#cache = openCodeCache(digest, String(v8.cachedDataVersionTag()));
     const bytes = this.#cache?.read();
     this.compiled = (bytes === undefined ? new Map() : v8.deserialize(bytes)) as Compiled;
@@ -112,7 +115,7 @@ class Start {
       this.#cache.write(v8.serialize(this.compiled));
     }
     // Last, because compiled code is valid only with the flags under which it was written.
-    v8.setFlagsFromString(`--max-optimized-bytecode-size=${OPTIMIZED_BYTES}`);
+    v8.setFlagsFromString(TURBOFAN.on);
     process.off('exit', this.#endAtOnce);
   }
 }
