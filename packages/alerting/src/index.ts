@@ -132,6 +132,7 @@ export {
   withStoredEvents,
   type CarriedAlert,
 } from './routing/carry-over.ts';
+export { dropPending } from './routing/groups.ts';
 export { route } from './routing/route.ts';
 export { withoutPeople } from './rota/without-people.ts';
 export {

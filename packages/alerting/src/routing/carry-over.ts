@@ -4,7 +4,7 @@
  *
  * Every coordinator hands over its own copy, so merging twice changes nothing.
  */
-import { logOf, receiversOf, withLog, withReceivers } from './receiver.ts';
+import { isFiring, logOf, receiversOf, withLog, withReceivers } from './receiver.ts';
 import { resetReceiver } from './reroute.ts';
 import type { AlertChange, AlertState, Receiver, RoutingConfig } from './types.ts';
 
@@ -84,9 +84,13 @@ export function withStoredEvents(alert: AlertState, stored: number): AlertState 
 
 /** For each channel, the side that notified it last. */
 function mergeLogs(stored: AlertState, carried: AlertState): Receiver[] {
+  const isUnrecorded = carried.facts.key !== stored.facts.key;
   const merged = new Map(receiversOf(stored).map((one) => [one.channel, one]));
   for (const receiver of receiversOf(carried)) {
     const known = merged.get(receiver.channel);
+    // Memory did not know the incident, so its recovery has not closed the incident's page.
+    const isOwed = isUnrecorded && known !== undefined && isFiring(known);
+    if (isOwed && logOf(receiver).status === 'resolved') continue;
     if (known === undefined || notifiedAt(receiver) >= notifiedAt(known))
       merged.set(receiver.channel, receiver);
   }

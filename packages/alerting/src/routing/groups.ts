@@ -53,3 +53,13 @@ export function currentChannel(
   if (destination === undefined) return null;
   return [...channels].find(([, one]) => destinationOf(one) === destination)?.[0] ?? null;
 }
+
+/** Takes pending items out of a group, which stays the same object if there are none such. */
+export function dropPending(
+  group: GroupState,
+  isDropped: (item: Item, place: number) => boolean,
+): GroupState {
+  const pending = group.pending.filter((item, place) => !isDropped(item, place));
+  if (pending.length === group.pending.length) return group;
+  return { ...group, pending, readyAtMs: pending.length === 0 ? null : group.readyAtMs };
+}

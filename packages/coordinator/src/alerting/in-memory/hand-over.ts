@@ -1,6 +1,7 @@
 /** Stores the state of the router in memory, for the router over PostgreSQL to go on from (`routing/take-up.ts`). */
 import { isDeepStrictEqual } from 'node:util';
 import {
+  dropPending,
   FIRST_MEMORY_EVENT,
   withStoredEvents,
   type MonitorMemory,
@@ -51,13 +52,10 @@ function withoutSent(stored: RoutingState, handover: Handover): RoutingState['gr
   const groups = new Map(stored.groups);
   for (const [key, group] of stored.groups) {
     const sent = handover.groups.get(key)?.pending ?? [];
-    const pending = group.pending.filter((item, place) => !isDeepStrictEqual(item, sent[place]));
-    if (pending.length === group.pending.length) continue;
-    groups.set(key, {
-      ...group,
-      pending,
-      readyAtMs: pending.length === 0 ? null : group.readyAtMs,
-    });
+    groups.set(
+      key,
+      dropPending(group, (item, place) => isDeepStrictEqual(item, sent[place])),
+    );
   }
   return groups;
 }

@@ -36,6 +36,21 @@ export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promis
      on conflict do nothing`,
     [JSON.stringify(rows)],
   );
+  await markPassed(tx, pages);
+}
+
+/** What was queued after memory's last copy must not follow the later messages about the same. */
+async function markPassed(tx: Queryable, pages: readonly Page[]): Promise<void> {
+  await tx.query(
+    `update outbox set passed_by = passed_by || passed.by
+       from (select w.id, array_agg(p.id) as by
+               from outbox w join outbox p on p.channel = w.channel and p.keys && w.keys
+              where p.id = any($1::uuid[]) and p.delivered_at is not null and p.created_at > w.created_at
+                and w.delivered_at is null and w.given_up_at is null
+              group by w.id) as passed
+      where outbox.id = passed.id`,
+    [pages.map(({ id }) => id)],
+  );
 }
 
 export async function insertRoutedEvent(

@@ -13,6 +13,7 @@ import {
   CALM,
   carryInto,
   carryOver,
+  dropPending,
   FIRST_MEMORY_EVENT,
   type AlertChange,
   type AlertFacts,
@@ -170,5 +171,18 @@ export async function releaseRelapsed(tx: Queryable, state: RoutingState): Promi
         (failedAtMs.get(facts.monitor?.id ?? '') ?? 0) > recoveredAtMs,
     )
     .map((one): [string, AlertState] => [one.facts.key, { ...one, recoveredAtMs: undefined }]);
-  return { ...state, alerts: new Map([...state.alerts, ...released]) };
+  return withoutOutdated({ ...state, alerts: new Map([...state.alerts, ...released]) });
+}
+
+/** A page that still waits in a group must not follow its recovery, unless it stands for other monitors too. */
+function withoutOutdated(state: RoutingState): RoutingState {
+  const groups = new Map(state.groups);
+  for (const [key, group] of groups) {
+    const left = dropPending(group, ({ alert, others }) => {
+      const known = state.alerts.get(alert);
+      return known?.over === null && known.recoveredAtMs !== undefined && (others?.down ?? 0) === 0;
+    });
+    groups.set(key, left);
+  }
+  return { ...state, groups };
 }

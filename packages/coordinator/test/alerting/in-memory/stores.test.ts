@@ -250,6 +250,26 @@ test('an incident that is committed after its outage has ended in memory pages n
   expect(await after(5, 'db opened')).toEqual(['ops: db opened']);
 });
 
+test.for([
+  ['that has left gets its own recovery', 0, ['ops: db opened'], ['ops: db resolved']],
+  ['that waits in a group does not follow its recovery', 4_000, [], []],
+] as const)('a page from after the last copy %s', async ([, groupWaitMs, first, last]) => {
+  await setRouting({ notify: ['ops'], groupWaitMs });
+  if (groupWaitMs > 0) await happen('db', 'opened');
+  const connected = router;
+  await loseDatabase();
+  const unaware = [memory, router] as const;
+  [memory, router] = [null, connected];
+  if (groupWaitMs === 0) await happen('db', 'opened');
+  expect(await after(0)).toEqual(first);
+  [memory, router] = unaware;
+  const fromMemory = [await after(5, 'db opened'), await after(5, 'db resolved'), await after(5)];
+  expect(fromMemory.flat().at(-1)).toBe('ops: db resolved');
+  await regainDatabase();
+  expect(await after(1)).toEqual([]);
+  expect([...(await after(5, 'db resolved')), ...(await after(5))]).toEqual(last);
+});
+
 test('a handover that comes during a write waits for the next, whose caller knows of it', async () => {
   await loseDatabase();
   const unstored = new Unstored();
