@@ -4,6 +4,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import type pg from 'pg';
 import copy from 'pg-copy-streams';
 import { applyMigrations, migrationFiles, ownFunctions } from '../store/migrate.ts';
+import { RESTORED } from '../store/restored.ts';
 import { END_RESTORED_OUTAGES } from '../store/timeline.ts';
 import { columnsOf, selectOwnTables, selectTables, type DatabaseLayout } from './dump.ts';
 import { quoteName, UNLIMITED, withSession } from './session.ts';
@@ -34,6 +35,7 @@ export function loadDatabase(
   url: string,
   layout: DatabaseLayout,
   parts: AsyncIterable<TablePart>,
+  { isMove = false } = {},
 ): Promise<void> {
   return withSession(url, async (client) => {
     await client.query(`begin; ${UNLIMITED}; set local maintenance_work_mem = '256MB'`);
@@ -49,6 +51,8 @@ export function loadDatabase(
       await client.query('select setval(to_regclass($1), $2)', [quoteName(name), value]);
     }
     if (names.includes('timeline')) await client.query(END_RESTORED_OUTAGES);
+    if (!isMove && names.includes('last_watched'))
+      await client.query('update last_watched set reason = $1', [RESTORED]);
     // Without statistics, the first rounds would be planned for empty tables.
     await client.query(`set local default_statistics_target = 20`);
     await client.query(`analyze ${names.map(quoteName).join(', ')}`);

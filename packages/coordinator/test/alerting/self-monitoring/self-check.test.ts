@@ -94,6 +94,20 @@ test('a restart sends nothing, and a long stop sends one message', async () => {
   expect((await gaps()).slice(1)).toEqual([expect.stringMatching(/the coordinator was stopped$/)]);
 });
 
+test('a coordinator that was restarted without its database does not deny the time in memory', async () => {
+  await network.stop();
+  await sql.rows(
+    `update last_watched set at = at - interval '1 day', reason = null, process = gen_random_uuid()`,
+  );
+  await sql.rows(
+    `insert into notice (topic, subject, detail, blinds, told, began_at, ended_at)
+     select 'database.away', 'old', '', false, true, at + interval '5 s', now() from last_watched`,
+  );
+  await network.start({}, { selfCheckTimes });
+  await watching(/passed/);
+  expect((await gaps()).at(-1)).toMatch(/^No record from .* went on from memory only until/);
+});
+
 test('an outbox that sends nothing fails it, and calls for a restart', async () => {
   await sql.rows(`alter table outbox alter next_attempt_at set default now() + interval '1 day'`);
   expect(await watching(/queued but not sent/)).toBe(503);

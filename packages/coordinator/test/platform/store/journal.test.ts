@@ -65,13 +65,18 @@ test.each([1, 9, 300])('the rounds of %i monitors are found by time, and by id',
   }
 });
 
-test('a backup keeps the journal', async () => {
+test('a backup keeps the journal, and its restore explains the gap', async () => {
+  await database.query(
+    `insert into last_watched (at, process, uptime_ms) values ($now, gen_random_uuid(), 0)`,
+  );
   await withSnapshot(url, (snapshot) => loadDatabase(copy.url, snapshot.layout, partsOf(snapshot)));
   const restored = await selectJournalled(copy.database, ['m-0'], {
     fromMs: 0,
     beforeMs: Infinity,
   });
   expect(inOrder(restored)).toEqual(turns.map(([first]) => first));
+  const { rows } = await copy.database.query('select reason from last_watched');
+  expect(rows).toEqual([{ reason: 'the database was restored from a backup' }]);
 });
 
 async function* partsOf(snapshot: Snapshot) {

@@ -41,12 +41,14 @@ export async function planCopy(from: Installation, url: string): Promise<() => P
 
 async function copy(snapshot: Snapshot, url: string): Promise<void> {
   await requireLoadable(snapshot.layout);
-  await loadDatabase(url, snapshot.layout, readTables(snapshot)).catch((cause: unknown) => {
-    if (isTrustMonitorError(cause)) throw cause;
-    const message = `the database cannot be copied: ${asFailure(cause).message}`;
-    const hint = 'nothing was changed; remove the cause, and run this command again';
-    throw new TrustMonitorError('postgres.unavailable', message, { hint, cause });
-  });
+  await loadDatabase(url, snapshot.layout, readTables(snapshot), { isMove: true }).catch(
+    (cause: unknown) => {
+      if (isTrustMonitorError(cause)) throw cause;
+      const message = `the database cannot be copied: ${asFailure(cause).message}`;
+      const hint = 'nothing was changed; remove the cause, and run this command again';
+      throw new TrustMonitorError('postgres.unavailable', message, { hint, cause });
+    },
+  );
 }
 
 async function* readTables(snapshot: Snapshot): AsyncIterable<TablePart> {

@@ -1,12 +1,16 @@
 /** A time in which an outage would not have been notified, or not recorded. */
 import type { Span } from '@trustmonitor/evidence';
 import { formatTimestamp, formatDuration, type Timestamp } from '@trustmonitor/protocol';
+import { RESTORED } from '../../../platform/store/restored.ts';
 import type { MessageKind } from '../kind.ts';
 import { pagesOf } from '../links.ts';
 import { runbookUrl } from '../runbooks.ts';
 import { formatUtc, linksTo } from '../story-facts.ts';
 
 export const GAP = 'monitoring.gap';
+
+export const RESTARTED_IN_MEMORY =
+  'the database was unavailable, and checks and alerts went on from memory only until the coordinator stopped';
 
 export interface GapMessage {
   readonly type: typeof GAP;
@@ -38,11 +42,13 @@ export function writeGap(sinceMs: number, reason: string | null, now: GapEnd): G
   const unrecorded = `Not recording ${whole}${why}. Checks and alerts went on from memory, except for heartbeats`;
   const unwatched =
     blind.length === 0 ? '' : `. Not watching ${blind.map(describeSpan).join(' and ')}`;
+  // Nobody knows for how much of that time monitoring went on.
+  const lead = reason === RESTORED || reason === RESTARTED_IN_MEMORY ? 'No record' : 'Not watching';
   return {
     type: GAP,
     at,
     since,
-    summary: watched.length === 0 ? `Not watching ${whole}${why}` : unrecorded + unwatched,
+    summary: watched.length === 0 ? `${lead} ${whole}${why}` : unrecorded + unwatched,
     reason,
     links: { notices: pagesOf(now.apiUrl).overview, runbook: runbookUrl(now.apiUrl, GAP) },
   };

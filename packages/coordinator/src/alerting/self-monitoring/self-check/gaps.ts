@@ -2,16 +2,23 @@
 import { randomUUID } from 'node:crypto';
 import { uptime } from 'node:os';
 import { enqueueForAll } from '../../delivery/enqueue.ts';
-import type { Database } from '../../../platform/store/database.ts';
+import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { endNotices, upsertNotices } from '../notices/notices-table.ts';
 import {
   countWatched,
   extendLastWatched,
   lockLastWatched,
   upsertLastWatched,
+  wasDatabaseLost,
   type LastWatched,
 } from './self-check-table.ts';
-import { GAP, writeGap, type GapEnd, type GapMessage } from '../../messages/kinds/gap.ts';
+import {
+  GAP,
+  RESTARTED_IN_MEMORY,
+  writeGap,
+  type GapEnd,
+  type GapMessage,
+} from '../../messages/kinds/gap.ts';
 import { together } from '../../../platform/store/ask-together.ts';
 
 const THIS_PROCESS = randomUUID();
@@ -38,7 +45,7 @@ export async function recordWatching(
     const passedMs = last.process === THIS_PROCESS ? uptimeMs - last.uptimeMs : Infinity;
     const sinceMs = Math.round(Math.max(last.atMs, nowMs - passedMs));
     if (nowMs - sinceMs <= gapMs || (await countWatched(tx, 1)) === 0) return null;
-    const message = writeGap(sinceMs, reasonOf(last, now), now);
+    const message = writeGap(sinceMs, last.reason ?? (await findReason(tx, last, now)), now);
     const notice = { topic: GAP, subject: '', detail: message.summary, blinds: false } as const;
     await upsertNotices(tx, [{ ...notice, sinceMs, isNotified: true }]);
     await endNotices(tx, [notice], new Date(nowMs));
@@ -47,10 +54,14 @@ export async function recordWatching(
   });
 }
 
-function reasonOf({ reason, atMs, process: writer }: LastWatched, now: Watching): string | null {
+async function findReason(
+  tx: Queryable,
+  { atMs, process: writer }: LastWatched,
+  now: Watching,
+): Promise<string | null> {
   const isLater = writer !== THIS_PROCESS && now.nowMs - performance.now() > atMs;
-  return (
-    reason ??
-    (isLater ? 'the coordinator hung or crashed, or its machine stopped unexpectedly' : now.failure)
-  );
+  if (!isLater) return now.failure;
+  return (await wasDatabaseLost(tx, atMs, now.gapMs))
+    ? RESTARTED_IN_MEMORY
+    : 'the coordinator hung or crashed, or its machine stopped unexpectedly';
 }

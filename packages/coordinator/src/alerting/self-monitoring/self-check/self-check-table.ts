@@ -149,3 +149,16 @@ export async function extendLastWatched(
 export async function updateGapReason(db: Queryable, reason: string): Promise<void> {
   await db.query('update last_watched set reason = $1 where reason is null', [reason]);
 }
+
+/** Whether a coordinator has notified that it lost the database soon after `atMs`. */
+export async function wasDatabaseLost(
+  db: Queryable,
+  atMs: number,
+  withinMs: number,
+): Promise<boolean> {
+  const { rows } = await db.query(
+    `select from notice where topic = 'database.away' and began_at between $1 and $2 limit 1`,
+    [new Date(atMs), new Date(atMs + withinMs)],
+  );
+  return rows.length > 0;
+}
