@@ -82,6 +82,8 @@ export class DependencyChecker {
       effect: { round },
     } of rounds) {
       const known = this.#checked.get(scheduled.definition.id);
+      // It says nothing, and is repeated. After a second one, the monitor has no verdict and holds no dependent.
+      if (round.verdict === 'unknown') continue;
       // One region's `up` does not rule out a failure in the dependent's regions.
       if (known && (round.phase !== 'primary' || round.members.length === 1))
         known.checkedAtMs = round.openedAt;
@@ -155,9 +157,10 @@ function listFailures({
   definition: { id: monitor },
   state,
 }: ScheduledMonitor): DependencyAnswer['failing'] {
-  const { incident, streak, regional, verdict } = state;
+  const { incident, streak, regional, verdict, unknown } = state;
   if (incident?.kind === 'down') return [{ monitor, regions: null }];
-  if (verdict === 'unknown') return [];
+  // The verdict stays `unknown` while rounds that are decided again confirm an outage.
+  if (verdict === 'unknown' && unknown !== null) return [];
   if (streak?.towards === 'down') return [{ monitor, regions: null }];
   const regions = (regional?.regions ?? []).flatMap(({ region, failing }) =>
     failing ? region : [],
