@@ -1,9 +1,11 @@
 /** The router over either store. Both take their events from the database, and leave their messages in its outbox. */
+import { expect } from 'vitest';
 import { insertOutboxInOrder } from '../../src/alerting/channels/outbox-table.ts';
 import { prepareMessage } from '../../src/alerting/delivery/enqueue.ts';
 import { MemoryStore } from '../../src/alerting/in-memory/memory-store.ts';
 import { readSnapshot, type Snapshot } from '../../src/alerting/in-memory/snapshot.ts';
 import { groupMessages } from '../../src/alerting/messages/message.ts';
+import { PostgresStore } from '../../src/alerting/routing/postgres-store.ts';
 import { AlertRouter, type AlertRouterDeps } from '../../src/alerting/routing/router.ts';
 import type { Draft } from '../../src/alerting/routing/store.ts';
 
@@ -15,6 +17,22 @@ export function routerOver(name: StoreName, deps: AlertRouterDeps): TestRouter {
   if (name === 'PostgreSQL') return new AlertRouter(deps);
   const { database, clock } = deps;
   const drafts: Draft[] = [];
+  const router = routerInMemory(deps, drafts);
+  return {
+    async look() {
+      const isMore = await router.look();
+      const queued = drafts.splice(0).map(({ channel, alerts }) => {
+        const messages = alerts.map(({ message }) => message);
+        return prepareMessage([channel], groupMessages(messages, clock()));
+      });
+      await insertOutboxInOrder(database, queued);
+      return isMore;
+    },
+  };
+}
+
+function routerInMemory(deps: AlertRouterDeps, drafts: Draft[]): TestRouter {
+  const { database, clock } = deps;
   let snapshot: Snapshot;
   let store: MemoryStore | undefined;
   let router: AlertRouter | undefined;
@@ -29,13 +47,37 @@ export function routerOver(name: StoreName, deps: AlertRouterDeps): TestRouter {
       });
       router ??= new AlertRouter(deps, store);
       store.takeStoredAlerts();
-      const isMore = await router.look();
-      const queued = drafts.splice(0).map(({ channel, alerts }) => {
-        const messages = alerts.map(({ message }) => message);
-        return prepareMessage([channel], groupMessages(messages, clock()));
-      });
-      await insertOutboxInOrder(database, queued);
-      return isMore;
+      return router.look();
     },
   };
 }
+
+/** Sends what the router over PostgreSQL decides, and expects the same notifications from one over memory. */
+export function routerOverBoth(deps: AlertRouterDeps): TestRouter {
+  const [stored, remembered]: [Draft[], Draft[]] = [[], []];
+  const store = new PostgresStore(deps);
+  const memory = routerInMemory(deps, remembered);
+  const router = new AlertRouter(deps, {
+    hasEvents: () => store.hasEvents(),
+    async turn(decide) {
+      const output = await store.turn(decide);
+      stored.push(...output.drafts);
+      return output;
+    },
+  });
+  return {
+    async look() {
+      await memory.look();
+      while (await router.look()) continue;
+      expect(listNotifications(remembered.splice(0))).toEqual(listNotifications(stored.splice(0)));
+      return false;
+    },
+  };
+}
+
+const listNotifications = (drafts: readonly Draft[]): string[] =>
+  drafts
+    .flatMap(({ channel, alerts }) =>
+      alerts.map(({ item, message }) => `${channel} ${item.alert} ${message.type}`),
+    )
+    .toSorted();

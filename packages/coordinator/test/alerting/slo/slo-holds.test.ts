@@ -13,7 +13,6 @@ import { expect, test } from 'vitest';
 import { insertAlertEvents } from '../../../src/alerting/messages/alerts-table.ts';
 import { burnFacts } from '../../../src/alerting/messages/facts.ts';
 import type { SloMessage } from '../../../src/alerting/messages/kinds/slo.ts';
-import { AlertRouter } from '../../../src/alerting/routing/router.ts';
 import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
 import { readOpenBurns, withCurrentFigures } from '../../../src/alerting/slo/open-burns.ts';
 import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';
@@ -22,6 +21,7 @@ import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { insertResults } from '../../../src/platform/store/rounds/index.ts';
 import { testStore } from '../../support/database.ts';
+import { routerOverBoth } from '../../support/routers.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { insertTimedRounds } from '../../support/timeline.ts';
 
@@ -36,7 +36,7 @@ const deps = {
   onQueued: () => undefined,
   log: pino({ level: 'silent' }),
 };
-const [watch, router] = [new SloWatch(deps), new AlertRouter(deps)];
+const [watch, router] = [new SloWatch(deps), routerOverBoth(deps)];
 
 await ensurePartitionsBetween(database, T0 / DAY_MS - 1, T0 / DAY_MS + 2);
 await database.query(`insert into channel (id, definition) values ('ops', $1)`, [

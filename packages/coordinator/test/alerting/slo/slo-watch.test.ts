@@ -4,7 +4,6 @@ import type { Verdict } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { AlertRouter } from '../../../src/alerting/routing/router.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
 import { loadObjectives, type SloSelection } from '../../../src/alerting/slo/objectives.ts';
 import { budgetSpending } from '../../../src/alerting/slo/spending.ts';
@@ -26,6 +25,7 @@ import {
 } from '../../../src/alerting/warnings/warnings-table.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
 import { Sql, testStore } from '../../support/database.ts';
+import { routerOverBoth } from '../../support/routers.ts';
 import { insertMaintenance, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { monitorOf } from '../../support/scheduled.ts';
 
@@ -51,7 +51,7 @@ const watch = (on = database): SloWatch =>
     apiUrl: 'https://tm.example',
     log: pino({ level: 'silent' }),
   });
-const router = new AlertRouter({
+const router = routerOverBoth({
   database,
   clock: () => now,
   apiUrl: 'https://tm.example',
