@@ -1143,6 +1143,7 @@ CREATE TABLE heartbeat (
   run_due_at timestamp with time zone,
   exit_code smallint,
   run_started_at timestamp with time zone,
+  warn_at timestamp with time zone,
   CONSTRAINT heartbeat_pkey PRIMARY KEY (monitor),
   CONSTRAINT heartbeat_window_ms_check CHECK (window_ms > 0)
 );

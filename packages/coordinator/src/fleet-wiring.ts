@@ -1,5 +1,6 @@
 /** Composes what the coordinator knows of its agents, and the voters that are no agents. */
 import { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
+import { reportMissingPing } from './alerting/warnings/unclear-ping.ts';
 import type { Common } from './common.ts';
 import type { CoordinatorConfig } from './config.ts';
 import type { KeepaliveDeps } from './core/agents/keepalives.ts';
@@ -84,7 +85,7 @@ export async function openFleet(
 
 /** Votes that do not come over the broker: the coordinator's own on heartbeats, and borrowed ones. */
 export async function openVoters(
-  { pool, keyRings, pushSigner: signer, secretBox, network, me, clock, log }: Common,
+  { pool, keyRings, pushSigner: signer, secretBox, network, me, apiUrl, clock, log }: Common,
   { borrowed: settings }: CoordinatorConfig,
   closing: Closing,
   offer: PushVoterDeps['offer'],
@@ -99,7 +100,9 @@ export async function openVoters(
   if (signer !== null) {
     // Every coordinator accepts pings, so each records its own availability.
     listening = new PingAvailability({ database, me: me.id, clock, log });
-    push = new PushVoter({ database, listening, signer, network, offer, clock, log });
+    const onExcused: PushVoterDeps['onExcused'] = (monitor, reason) =>
+      reportMissingPing(pool.inLane('notifying'), { monitor, reason, atMs: clock() }, apiUrl);
+    push = new PushVoter({ database, listening, signer, network, offer, onExcused, clock, log });
   }
   const sender = { network, coordinator: me.id };
   const borrowed = new BorrowedPlaces({

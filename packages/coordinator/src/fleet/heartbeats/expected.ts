@@ -27,6 +27,9 @@ export interface Gap {
 /** A job that pings this often is frequent: waiting for its next ping delays an alert only a little. */
 export const NEXT_PING_MS = 900_000;
 
+/** `curl --retry 8` gives up after about this time. */
+export const LONG_GAP_MS = 240_000;
+
 export interface Deadline {
   readonly dueAtMs: number;
   readonly lastOkAtMs: number | null;
@@ -42,6 +45,18 @@ export function postpone(expected: Expected, deadline: Deadline, gap: Gap): numb
     (wasDueIn(expected, deadline, gap) && isNextSoon(expected, gap)) ||
     isExcused(expected, deadline, gap);
   return getsNext ? Math.max(laterMs, dueAfter(expected, toMs)) : laterMs;
+}
+
+/**
+ * A lost ping looks like a job that did not run. So if a gap moves a rare job's deadline, the old one still warns, once
+ * the job has had time to retry. Null if the new deadline is soon enough.
+ */
+export function planWarning(expected: Expected, deadline: Deadline, gap: Gap): number | null {
+  const { fromMs, toMs } = gap;
+  const warnAtMs = Math.max(deadline.dueAtMs, toMs) + Math.min(toMs - fromMs, LONG_GAP_MS);
+  return postpone(expected, deadline, gap) > warnAtMs && !isNextSoon(expected, gap)
+    ? warnAtMs
+    : null;
 }
 
 /** Whether a rare job's ping may have been lost. Never twice in a row, or a nightly restart would hide a dead job. */

@@ -5,6 +5,7 @@ import { UNFLUSHED } from '../../platform/store/unflushed.ts';
 import {
   dueAfter,
   isExcused,
+  planWarning,
   postpone,
   type Deadline,
   type Expected,
@@ -28,13 +29,18 @@ export interface StoredHeartbeat {
   readonly lastStartAtMs: number | null;
 }
 
+interface WatchedHeartbeat extends StoredHeartbeat {
+  /** See `planWarning`. */
+  readonly warnAtMs: number | null;
+}
+
 const END_RUN = 'run_due_at = case when given.has_own_run then before.run_due_at end';
 
 /** SQL for `updateHeartbeat`: the update for each kind, and whether it changes the job's state. */
 const EFFECTS = {
   ok: {
     set: `last_ok_at = given.at, failing = false, message = null, exit_code = null,
-          due_at = given.due_at, ${END_RUN}`,
+          due_at = given.due_at, warn_at = null, ${END_RUN}`,
     changes: `before.last_ok_at is null or before.failing or before.due_at < given.at
               or coalesce(before.run_due_at < given.at, false)`,
   },
@@ -51,6 +57,7 @@ const EFFECTS = {
                             else coalesce(before.run_due_at, given.due_at) end,
           run_started_at = case when before.run_due_at is null then given.at
                                 else before.run_started_at end,
+          warn_at = case when before.warn_at is not null then greatest(before.warn_at, given.due_at) end,
           due_at = case when before.due_at < given.at then before.due_at
                         else greatest(before.due_at, given.due_at) end`,
     changes: 'false',
@@ -115,13 +122,13 @@ export async function lockHeartbeat(tx: Queryable, monitor: string): Promise<Set
 export async function selectHeartbeats(
   db: Queryable,
   monitors: readonly string[],
-): Promise<Map<string, StoredHeartbeat>> {
-  const { rows } = await db.query<StoredHeartbeat & { monitor: string }>(
+): Promise<Map<string, WatchedHeartbeat>> {
+  const { rows } = await db.query<WatchedHeartbeat & { monitor: string }>(
     `select monitor, failing, message, exit_code as "exitCode",
             ${epochMs('h.due_at')} as "dueAtMs", ${epochMs('run.due_at')} as "runDueAtMs",
             ${epochMs('run.started_at')} as "runStartedAtMs",
             ${epochMs('last_ok_at')} as "lastOkAtMs", ${epochMs('last_fail_at')} as "lastFailAtMs",
-            ${epochMs('last_start_at')} as "lastStartAtMs"
+            ${epochMs('last_start_at')} as "lastStartAtMs", ${epochMs('warn_at')} as "warnAtMs"
        from heartbeat h
        left join lateral (
          select h.run_due_at as due_at, coalesce(h.run_started_at, h.last_start_at) as started_at
@@ -177,7 +184,7 @@ export async function renewHeartbeat(
 ): Promise<void> {
   await tx.query(
     `update heartbeat
-        set due_at = $2, run_due_at = null,
+        set due_at = $2, run_due_at = null, warn_at = null,
             window_ms = greatest(1, extract(epoch from $2::timestamptz - $now) * 1000)
       where monitor = $1`,
     [monitor, await dueNow(tx, expected)],
@@ -235,8 +242,8 @@ export async function extendListening(
   return rows.length > 0;
 }
 
-/** Postpones the deadlines that had not passed when the gap began. Returns the rare jobs whose ping is excused. */
-export async function postponeDeadlines(tx: Queryable, gap: Gap): Promise<string[]> {
+/** Postpones the deadlines that had not passed when the gap began. */
+export async function postponeDeadlines(tx: Queryable, gap: Gap): Promise<void> {
   const { fromMs, toMs } = gap;
   const { rows } = await tx.query<Deadline & { monitor: string; expected: Expected }>(
     `select h.monitor, ${epochMs('h.due_at')} as "dueAtMs", ${epochMs('h.last_ok_at')} as "lastOkAtMs",
@@ -249,16 +256,27 @@ export async function postponeDeadlines(tx: Queryable, gap: Gap): Promise<string
   );
   const gapMs = toMs - fromMs;
   const dueAt = rows.map((row) => new Date(postpone(row.expected, row, gap)));
+  const warnAt = rows
+    .map((row) => planWarning(row.expected, row, gap))
+    .map((ms) => (ms === null ? null : new Date(ms)));
   const excused = rows.flatMap((row) => (isExcused(row.expected, row, gap) ? row.monitor : []));
   await tx.query(
     `update heartbeat h
-        set due_at = given.due_at,
+        set due_at = given.due_at, warn_at = coalesce(h.warn_at, given.warn_at),
             run_due_at = case when h.run_due_at <= $3 then h.run_due_at
                               when h.monitor <> all($5) then h.run_due_at + $4 * interval '1 ms' end
-       from unnest($1::text[], $2::timestamptz[]) as given (monitor, due_at)
+       from unnest($1::text[], $2::timestamptz[], $6::timestamptz[]) as given (monitor, due_at, warn_at)
       where h.monitor = given.monitor`,
-    [rows.map(({ monitor }) => monitor), dueAt, new Date(fromMs), gapMs, excused],
+    [rows.map(({ monitor }) => monitor), dueAt, new Date(fromMs), gapMs, excused, warnAt],
   );
   await postponeRuns(tx, fromMs, gapMs, excused);
-  return excused;
+}
+
+/** False if a ping has come meanwhile. */
+export async function claimWarning(tx: Queryable, monitor: string): Promise<boolean> {
+  const { rows } = await tx.query(
+    'update heartbeat set warn_at = null where monitor = $1 and warn_at <= $now returning monitor',
+    [monitor],
+  );
+  return rows.length > 0;
 }

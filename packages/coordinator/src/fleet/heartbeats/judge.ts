@@ -28,6 +28,11 @@ export function judge(expected: Expected, heartbeat: StoredHeartbeat, nowMs: num
   return down('heartbeat_missed', detail);
 }
 
+export function describeExcuse(expected: Expected, heartbeat: StoredHeartbeat): string {
+  const due = formatTimestamp(heartbeat.dueAtMs);
+  return `${lastOk(heartbeat)}; ${expectation(expected)}. TrustMonitor was down in between and may have missed a ping, so the job counts as down only after ${due}`;
+}
+
 function expectation(expected: Expected): string {
   const when =
     'cron' in expected

@@ -5,7 +5,10 @@
  *     short gap --> deadlines are postponed by its length; a frequent job whose ping was due gets
  *                   until its next one, and so does a rare job if no coordinator ran
  *     long gap ---> deadlines restart with a full period
+ *
+ * A rare job that misses its old deadline gets a warning, because it may not have run.
  */
+import { LONG_GAP_MS } from './expected.ts';
 import {
   extendListening,
   postponeDeadlines,
@@ -20,8 +23,6 @@ import type { Queryable } from '../../platform/store/database.ts';
 const NOTE_EVERY_MS = 5_000;
 /** The margin keeps a slow statement from counting as a gap. */
 const GAP_MS = NOTE_EVERY_MS + 2_000;
-/** `curl --retry 8` gives up after about this time. */
-const LONG_GAP_MS = 240_000;
 const PLAN = {
   name: 'note-ping-availability',
   /** A database outage shows up as a gap afterwards. */
@@ -77,7 +78,7 @@ export class PingAvailability {
     if (toMs - this.#ranAtMs >= GAP_MS) this.#runsSinceMs = toMs;
     this.#ranAtMs = toMs;
     if (await extendListening(db, toMs - shortestGapMs, toMs)) return;
-    const { gapMs, excused } = await database.transaction(async (tx) => {
+    const gapMs = await database.transaction(async (tx) => {
       const fromMs = await noteListening(tx, toMs);
       const lengthMs = toMs - fromMs;
       const gap = {
@@ -86,13 +87,9 @@ export class PingAvailability {
         restart: lengthMs >= LONG_GAP_MS,
         isUnattended: this.#runsSinceMs > fromMs,
       };
-      return {
-        gapMs: lengthMs,
-        excused: lengthMs >= shortestGapMs ? await postponeDeadlines(tx, gap) : [],
-      };
+      if (lengthMs >= shortestGapMs) await postponeDeadlines(tx, gap);
+      return lengthMs;
     });
     if (gapMs >= GAP_MS) log.warn({ gapMs }, 'pings could not be stored; extending the deadlines');
-    if (excused.length > 0)
-      log.warn({ monitors: excused }, 'a ping may have been lost; waiting for the next one');
   }
 }

@@ -25,6 +25,7 @@ import {
   PUSH,
   formatTimestamp,
   isComposite,
+  type Monitor,
   type Receipt,
   type Result,
   type SeenCheckpoint,
@@ -35,7 +36,8 @@ import type { Database } from '../../platform/store/database.ts';
 import { selectHeartbeats } from './heartbeats-table.ts';
 import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
 import { selectNewestBatch } from '../../platform/store/batches.ts';
-import { judge } from './judge.ts';
+import { dueAfter } from './expected.ts';
+import { describeExcuse, judge } from './judge.ts';
 import { extendDeadlines, readMaintenance } from './maintenance.ts';
 import type { PingAvailability } from './ping-availability.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
@@ -44,6 +46,8 @@ import { judgeComposite } from '../composites/judge.ts';
 
 /** Well below the count and size limits of a batch. */
 const MAX_RESULTS = 500;
+/** Each takes a transaction, for which the next votes wait. The others follow with their next rounds. */
+const MAX_EXCUSED = 50;
 
 export interface PushVoterDeps extends TaskDeps {
   readonly listening: PingAvailability;
@@ -51,6 +55,8 @@ export interface PushVoterDeps extends TaskDeps {
   readonly network: string;
   /** False if the batch is not accepted; no receipt follows. */
   readonly offer: (batch: ReceivedBatch) => boolean;
+  /** Called for a job that would be late, had our own downtime not moved its deadline. */
+  readonly onExcused: (monitor: Monitor, reason: string) => Promise<void>;
 }
 
 /** The newest batch of the chain that is stored. */
@@ -64,6 +70,7 @@ export class PushVoter {
   readonly #deps: PushVoterDeps;
   #head: Head = { seq: 0, digest: null };
   #asked: MonitorEffect<Ask>[] = [];
+  readonly #excused: [monitor: Monitor, reason: string][] = [];
   #waiting: ((receipt: Receipt | null) => void) | null = null;
   #running: Promise<void> | null = null;
   #stopping = true;
@@ -104,6 +111,8 @@ export class PushVoter {
       const asks = this.#asked.splice(0, MAX_RESULTS);
       try {
         await this.#answer(asks.filter((ask) => this.#isInTime(ask)));
+        for (const one of this.#excused.splice(0).slice(0, MAX_EXCUSED))
+          await this.#deps.onExcused(...one);
       } catch (error) {
         this.#deps.log.warn({ err: error }, 'cannot evaluate heartbeats and composites');
       }
@@ -164,6 +173,14 @@ export class PushVoter {
       if (check.type !== 'heartbeat' || heartbeat === undefined) return [];
       const deadlines = extendDeadlines(check.heartbeat, heartbeat, windows.get(id) ?? []);
       const judgement = judge(check.heartbeat, { ...heartbeat, ...deadlines }, heardUntilMs);
+      const { warnAtMs, lastOkAtMs } = heartbeat;
+      const isExcused =
+        judgement.outcome !== 'down' &&
+        (warnAtMs ?? Infinity) < heardUntilMs &&
+        // A coordinator of the previous release leaves `warnAtMs` when it takes a ping.
+        (lastOkAtMs === null || dueAfter(check.heartbeat, lastOkAtMs) < heardUntilMs);
+      if (isExcused)
+        this.#excused.push([ask.scheduled.definition, describeExcuse(check.heartbeat, heartbeat)]);
       return [{ v: 1, ...this.#describe(ask), ...judgement }];
     });
   }

@@ -158,3 +158,31 @@ test('the first success shows at once, whatever the interval', async () => {
   await ping(path);
   await network.api.verdict('first', 'up');
 });
+
+test('a run that a restart has excused warns, unless its ping still comes', async () => {
+  const settings = { ...QUICK, heartbeat: { period: '1d', grace: '1h' } };
+  const dead = pathOf(await write('dead', settings));
+  const retrying = pathOf(await write('retrying', settings));
+  const pass = (time: string) =>
+    network.sql.rows(
+      `update heartbeat set due_at = due_at - $1::interval, last_ok_at = last_ok_at - $1::interval,
+              warn_at = warn_at - $1::interval where monitor in ('dead', 'retrying')`,
+      [time],
+    );
+  const listWarnings = () =>
+    network.sql.rows(
+      `select summary from warning where subject in ('dead', 'retrying') and resolved_at is null`,
+    );
+  for (const path of [dead, retrying]) await ping(path);
+  await pass('24 hours');
+  await network.restart();
+  await ping(retrying);
+  await network.stored();
+  expect(await listWarnings()).toEqual([]);
+  await pass('2 hours');
+  await until('the warning', async () => (await listWarnings()).length);
+  expect(await listWarnings()).toEqual([{ summary: 'dead may have missed a run' }]);
+  expect(await network.sql.count('incident', `monitor = 'dead'`)).toBe(0);
+  await ping(dead);
+  expect(await listWarnings()).toEqual([]);
+});

@@ -1,6 +1,6 @@
 /** Deadlines after no ping could be stored from second 100 to 130. */
 import { expect, test } from 'vitest';
-import { postpone } from '../../../src/fleet/heartbeats/expected.ts';
+import { planWarning, postpone } from '../../../src/fleet/heartbeats/expected.ts';
 
 test.each([
   ['a frequent job whose ping may be lost gets until its next', 60, 120, 200],
@@ -36,3 +36,15 @@ test.each([{ periodMs: DAY_MS }, { cron: '0 0 * * *', timezone: 'UTC' }])(
     expect(restartOn(2, excusedMs)).toBe(excusedMs + 30_000);
   },
 );
+
+test.each([
+  ['a daily job that was due in a restart', DAY_MS, 10_000, 30_000, 60_000],
+  ['a daily job that is due an hour after a long gap', DAY_MS, 4_200_000, 600_000, 4_440_000],
+  ['a daily job that gains only the gap', DAY_MS, 4_200_000, 30_000, null],
+  ['a daily job that was late before', DAY_MS, -1, 600_000, null],
+  ['a frequent job', 600_000, 10_000, 600_000, null],
+])('the time of the warning for %s', (_name, periodMs, dueAtMs, toMs, warnAtMs) => {
+  const gap = { fromMs: 0, toMs, restart: toMs > 240_000, isUnattended: true };
+  const deadline = { dueAtMs, lastOkAtMs: dueAtMs - periodMs };
+  expect(planWarning({ periodMs, graceMs: 0 }, deadline, gap)).toBe(warnAtMs);
+});
