@@ -36,6 +36,8 @@ export interface AlertsInMemory {
   readonly isDatabaseAway: boolean;
   findMessage(id: string, visitor?: Person['token']): LinkedMessage | null;
   acknowledge(alerts: readonly ToldAlert[], actor: Actor): void;
+  /** Call before a stored acknowledgement is confirmed, so that it outlasts a failover. Throws `postgres.unavailable`. */
+  catchUp(): Promise<void>;
 }
 
 interface Deps {
@@ -125,13 +127,14 @@ function numberOf(box: SecretBox, secret: string): string {
 }
 
 export async function acknowledgeLink(
-  { database, alertsInMemory: memory, settings, clock }: Deps,
+  { database, alertsInMemory: memory, settings, clock }: Omit<Deps, 'secretBox'>,
   { alerts, isFromMemory }: Pick<AckLink, 'alerts' | 'isFromMemory'>,
   actor: Actor,
 ): Promise<void> {
   try {
     if (!isFromMemory) {
       await acknowledgeAll(database, alerts, { actor, atMs: clock() }, settings.publicUrl);
+      await memory?.catchUp();
       return;
     }
   } catch (error) {

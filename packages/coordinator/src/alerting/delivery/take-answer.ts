@@ -4,9 +4,9 @@ import type { Actor } from '../../platform/store/audit.ts';
 import { channelIdOf } from '../../platform/store/channels.ts';
 import type { Database } from '../../platform/store/database.ts';
 import type { OutboxRow } from '../channels/outbox-table.ts';
-import type { AlertsInMemory } from './ack-link.ts';
+import { acknowledgeLink, type AlertsInMemory } from './ack-link.ts';
 import { reachToAnswer, type Addressee } from './addressee.ts';
-import { acknowledgeAll, isWaiting, loadToldAlerts, type ToldAlert } from './told-alerts.ts';
+import { isWaiting, loadToldAlerts, type ToldAlert } from './told-alerts.ts';
 
 /** Enough warnings to page the next step now. Each takes a turn of the router, and the rest follow in their time. */
 const MAX_ESCALATED = 20;
@@ -27,6 +27,7 @@ export interface AnswerDeps {
   readonly clock: () => number;
   readonly apiUrl: string;
   readonly escalate: Escalate;
+  readonly alertsInMemory?: AlertsInMemory | null;
 }
 
 interface GivenAnswer {
@@ -48,12 +49,14 @@ interface Outcome {
 
 /** A repeat of an answer changes nothing. */
 export async function takeAnswer(deps: AnswerDeps, answer: GivenAnswer): Promise<Outcome> {
-  const { database, clock, apiUrl, escalate } = deps;
+  const { database, clock, apiUrl, escalate, alertsInMemory = null } = deps;
+  const stores = { database, alertsInMemory, clock, settings: { publicUrl: apiUrl } };
   const { row, addressee } = answer;
   const reach = await reachToAnswer(database, addressee);
   const alerts = reach === null ? [] : await loadToldAlerts(database, row, reach);
   return applyAnswer(alerts, answer, {
-    acknowledge: (some, actor) => acknowledgeAll(database, some, { actor, atMs: clock() }, apiUrl),
+    acknowledge: (some, actor) =>
+      acknowledgeLink(stores, { alerts: some, isFromMemory: false }, actor),
     escalate: (request) => escalate(database, { ...request, atMs: clock(), channel: row.channel }),
   });
 }

@@ -31,6 +31,7 @@ import { grouped } from '../../platform/runtime/grouped.ts';
 
 interface Deps {
   readonly snapshot: () => Snapshot;
+  readonly catchUp: () => Promise<void>;
   /** The current one, or else the last, whose outages may still wait for their incidents. */
   readonly episode: () => Episode | null;
   readonly isInMemory: () => boolean;
@@ -56,6 +57,10 @@ export class MemoryAcks implements AlertsInMemory {
       !unstored.warnings.isEmpty ||
       [...unstored.acks.values()].some(({ of }) => of.kind !== 'outage')
     );
+  }
+
+  catchUp(): Promise<void> {
+    return this.#deps.catchUp();
   }
 
   /** Undefined unless it knows that incident or warning. */

@@ -123,7 +123,8 @@ export class MemoryOutbox {
       // The recovery of an unrecorded outage is left to its notice, which outlives this process.
     ].filter(({ isOver, notices }) => !isOver || notices.length === 0);
     for (const page of pages) this.#noteNotices(page);
-    return pages;
+    // The previous release's outbox would send this type as a page. The incident's acknowledgement follows anyway.
+    return pages.filter(({ payload }) => payload.type !== 'monitoring.acknowledged');
   }
 
   #release(waitMs: number, why: string): WrittenPage[] {
@@ -141,12 +142,8 @@ export class MemoryOutbox {
     });
   }
 
-  /** A notice has no form for an acknowledgement, and a repeat would page again. */
   #listOwed(lines: readonly Line[]): Line[] {
-    return lines.filter(
-      ({ mark, isUnrecorded, message }) =>
-        !this.#delivered.has(mark) && !(isUnrecorded && message.type === 'incident.acknowledged'),
-    );
+    return lines.filter(({ mark }) => !this.#delivered.has(mark));
   }
 
   #isAnswered({ alert, message }: Line): boolean {

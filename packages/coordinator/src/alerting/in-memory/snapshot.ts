@@ -3,7 +3,8 @@
  * A database that cannot be written often still answers, so the copy is kept current then too.
  */
 import type { AlertChange, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
-import { DAY_MS } from '@trustmonitor/protocol';
+import { DAY_MS, isTrustMonitorError } from '@trustmonitor/protocol';
+import { finishesWithin } from '@trustmonitor/timeouts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { LINK_DAYS } from '../../platform/retention-periods.ts';
 import { BackgroundJob, type JobPlan } from '../../platform/runtime/background-job.ts';
@@ -37,6 +38,8 @@ import {
 import { calmOf } from '../../platform/runtime/calm.ts';
 
 const POLL_MS = 1_000;
+/** A person waits for this. */
+const CATCH_UP_MS = 500;
 /** What is not read before the database goes away is not routed meanwhile. */
 const MAX_EVENTS = 5_000;
 const MAX_WARNINGS = 100_000;
@@ -83,6 +86,8 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
   readonly #tickMs: number;
   #lookedAt = performance.now();
   #settingsAt = -Infinity;
+  /** Each is given the next run. */
+  readonly #waiting: ((run: Promise<number>) => void)[] = [];
 
   constructor(deps: TaskDeps, first: Snapshot, tickMs: number) {
     super(deps);
@@ -102,6 +107,19 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
     if (!this.#isStorm) this.wake();
   }
 
+  /** Waits briefly until the copy has what is committed now, unless it rests in a storm. Throws `postgres.unavailable`. */
+  async catchUp(): Promise<void> {
+    if (this.#isStorm) return;
+    const read = new Promise<number>((resolve) => {
+      this.#waiting.push(resolve);
+    });
+    this.wake();
+    await finishesWithin(CATCH_UP_MS, read).catch((error: unknown) => {
+      // The job logs any other.
+      if (isTrustMonitorError(error, 'postgres.unavailable')) throw error;
+    });
+  }
+
   get #isStorm(): boolean {
     return this.current.state.alerts.size + this.current.events.length > MAX_EVENTS_PER_TURN;
   }
@@ -111,12 +129,19 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
     return events.length === 0 && queued.every(({ waiting }) => waiting === null);
   }
 
-  async run(): Promise<number> {
+  run(): Promise<number> {
+    const waiting = this.#waiting.splice(0);
+    const read = this.#read(waiting.length > 0);
+    for (const resolve of waiting) resolve(read);
+    return read;
+  }
+
+  async #read(isAwaited: boolean): Promise<number> {
     const { database, clock } = this.deps;
     const { version, events, queued, state } = this.current;
     const [hasNewSettings, hasNewAlerts] = await Promise.all([
       this.#hasNewSettings(),
-      haveAlertsChanged(database, version, Math.max(0, ...events.map(({ id }) => id))),
+      isAwaited || haveAlertsChanged(database, version, Math.max(0, ...events.map(({ id }) => id))),
     ]);
     const beganAt = performance.now();
     if (hasNewSettings) {

@@ -117,6 +117,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     this.acks = new MemoryAcks({
       ...deps,
       snapshot: () => this.#snapshots.current,
+      catchUp: () => this.#snapshots.catchUp(),
       episode: () => this.#episode ?? this.#last,
       isInMemory: () => this.#episode !== null,
       publish: (acks) => this.#publish(acks),

@@ -7,7 +7,13 @@ import { maySee, receiversOf, type AlertState, type RoutingConfig } from '@trust
 import { listSome } from '../../platform/runtime/text.ts';
 import { reachOf } from '../../platform/teams/index.ts';
 import { countOthers, describeVerdict, isIncident } from '../messages/kinds/incident.ts';
-import { failingMessages, recoveredMessages } from '../messages/kinds/notice.ts';
+import {
+  acknowledgedMessage,
+  failingMessages,
+  recoveredMessages,
+} from '../messages/kinds/notice.ts';
+import type { Acknowledgement } from '../messages/kind.ts';
+import { nameAcknowledger } from '../messages/story-facts.ts';
 import { groupMessages, isAcknowledgeable } from '../messages/message.ts';
 import type { AlertMessage, Message } from '../messages/story.ts';
 import { withhold } from '../messages/withheld.ts';
@@ -57,7 +63,9 @@ export function writePages(lines: readonly Line[], context: PageContext): Writte
       ? config.channels.get(channel)?.teams === undefined
       : reachOf(token, 'incidents:read')?.isLimited === false;
   const runs = splitIntoRuns(lines, (line) =>
-    line.isUnrecorded ? `${line.message.type} ${isSeen(line)}` : '',
+    line.isUnrecorded
+      ? `${line.message.type} ${isSeen(line)} ${JSON.stringify(findAck(line))}`
+      : '',
   );
   return runs.flatMap((run) => {
     const [first] = run;
@@ -117,6 +125,9 @@ const fitCause = (message: AlertMessage, seesAll: boolean): AlertMessage =>
 const wantsRecovery = ({ alert }: Line, channel: string): boolean =>
   receiversOf(alert).some((one) => one.channel === channel && one.onResolve);
 
+const findAck = ({ message }: Line): Acknowledgement | undefined =>
+  message.type === 'incident.acknowledged' ? message.acknowledged : undefined;
+
 function toNotice({ alert, message }: Line): FiringNotice[] {
   if (!isIncident(message)) return [];
   const { monitor, verdict, reason, others } = message;
@@ -138,6 +149,12 @@ function describeOutages(run: Run, { why, atMs, apiUrl }: PageContext): Message[
   const notices = run.flatMap(toNotice);
   const { type } = run[0].message;
   if (type === 'incident.resolved') return recoveredMessages(notices, atMs, apiUrl);
+  const acknowledged = findAck(run[0]);
+  if (acknowledged !== undefined) {
+    const names = run.flatMap(({ message }) => (isIncident(message) ? message.monitor.name : []));
+    const summary = `${nameAcknowledger(acknowledged)} acknowledged the outage of ${listSome(names)}`;
+    return [acknowledgedMessage(notices, { summary, acknowledged }, atMs, apiUrl)];
+  }
   return failingMessages(notices, atMs, apiUrl).map((message) => {
     const what =
       notices.length > MAX_DESCRIBED

@@ -27,6 +27,7 @@ export const RUNBOOK_BY_TYPE = {
   'warning.reminder': 'warning',
   'warning.acknowledged': 'warning',
   'monitoring.failing': null,
+  'monitoring.acknowledged': null,
   'monitoring.recovered': null,
   'monitoring.unknown': 'monitoring.unknown',
   'monitoring.restored': 'monitoring.unknown',

@@ -147,7 +147,15 @@ export function warningAckRoutes(
     handler: async ({ params: { id }, body, actor }) => {
       const ack = { ...readAckInput(body), actor, atMs: clock() };
       const [warning] = await orInMemory(memory, id, {
-        stored: () => acknowledgeWarnings(database, { ...ack, ids: [id] }, settings.publicUrl),
+        async stored() {
+          const all = await acknowledgeWarnings(
+            database,
+            { ...ack, ids: [id] },
+            settings.publicUrl,
+          );
+          await memory?.catchUp();
+          return all;
+        },
         remembered: (alerts) => [alerts.acknowledgeWarning({ ...ack, id })],
       });
       return showWarning(found(warning, `warning ${id}`));

@@ -199,6 +199,11 @@ test('links, keys, replies and the API acknowledge, and the incidents keep that'
     /during is down \(HTTP 5xx.*Not yet recorded, because the database/,
   );
   expect(await press(during)).toContain('<h1>Acknowledged');
+  expect((await heard('ada', 'during', 'monitoring.acknowledged')).body).toMatchObject({
+    topic: 'outage.unrecorded',
+    subjects: ['during'],
+    summary: expect.stringMatching(/ acknowledged the outage of .*during$/) as string,
+  });
   const call = await until('the call', () =>
     twilio.sent.find(({ form }) => form['Twiml']?.includes('called is down')),
   );

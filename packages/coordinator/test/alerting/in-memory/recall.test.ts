@@ -1,13 +1,16 @@
 /** What a coordinator takes from its last copy after a failover, with a real database. */
-import { expect, test } from 'vitest';
+import { until } from '@trustmonitor/testkit/until';
+import { pino } from 'pino';
+import { expect, onTestFinished, test } from 'vitest';
 import { recallAlerts } from '../../../src/alerting/in-memory/recall.ts';
-import { readSnapshot } from '../../../src/alerting/in-memory/snapshot.ts';
+import { readSnapshot, SnapshotReader } from '../../../src/alerting/in-memory/snapshot.ts';
 import { Unstored } from '../../../src/alerting/in-memory/unstored.ts';
 import { SentPages } from '../../../src/alerting/repair/sent-pages.ts';
 import { insertStagedEvent } from '../../../src/alerting/self-monitoring/self-check/self-check-table.ts';
 import { testStore } from '../../support/database.ts';
+import { startPostgresProxy } from '../../support/postgres-proxy.ts';
 
-const { database } = await testStore();
+const { database, url, open } = await testStore();
 
 test("the self-check's event is no acknowledgement to recall", async () => {
   await insertStagedEvent(database);
@@ -16,4 +19,25 @@ test("the self-check's event is no acknowledgement to recall", async () => {
   unstored.noteRewind(copy);
   await recallAlerts(database, unstored, new SentPages());
   expect([unstored.acks.size, unstored.beforeRewind]).toEqual([0, null]);
+});
+
+test('catching up copies what was just committed, or says that the database is lost', async () => {
+  const proxy = await startPostgresProxy(url);
+  const deps = {
+    database: await open({ url: proxy.url }),
+    clock: Date.now,
+    log: pino({ level: 'silent' }),
+  };
+  const reader = new SnapshotReader(deps, await readSnapshot(database, Date.now()), 5_000);
+  reader.start(3_600_000);
+  onTestFinished(() => reader.stop().then(() => proxy.close()));
+  // On a starved machine, the wait can end first.
+  await until('a copy in time', async () => {
+    const { id } = await insertStagedEvent(database);
+    await reader.catchUp();
+    return reader.furthest.events.some((event) => event.id === Number(id));
+  });
+  proxy.cut();
+  const error = await until('the failure', () => reader.catchUp().catch((one: unknown) => one));
+  expect(error).toMatchObject({ code: 'postgres.unavailable' });
 });

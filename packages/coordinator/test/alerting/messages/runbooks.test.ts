@@ -23,6 +23,8 @@ test('every message type declares its runbook', () => {
 test('every message that has one links to it, in every readable format', () => {
   const types = new Set<Message['type']>(PAYLOADS.map(({ type }) => type));
   expect(Object.keys(RUNBOOK_BY_TYPE).filter((type) => !types.has(type as never))).toEqual([
+    // It has the runbook of its topic, as `monitoring.failing` does.
+    'monitoring.acknowledged',
     // These share the runbook of `slo.burning`.
     'slo.recovered',
     'slo.exhausted',

@@ -1,13 +1,21 @@
 /** A problem of the monitoring itself, and its recovery. */
 import { formatTimestamp, type Timestamp, type NoticeTopic } from '@trustmonitor/protocol';
 import { listSome } from '../../../platform/runtime/text.ts';
-import type { MessageKind } from '../kind.ts';
+import type { Acknowledgement, MessageKind } from '../kind.ts';
 import { pagesOf } from '../links.ts';
 import { runbookUrl } from '../runbooks.ts';
-import { describeSpan, fact, linksTo, listFact, timeFacts } from '../story-facts.ts';
+import {
+  ackFacts,
+  describeSpan,
+  fact,
+  factIf,
+  linksTo,
+  listFact,
+  timeFacts,
+} from '../story-facts.ts';
 
 export interface NoticeMessage {
-  readonly type: 'monitoring.failing' | 'monitoring.recovered';
+  readonly type: 'monitoring.failing' | 'monitoring.acknowledged' | 'monitoring.recovered';
   readonly at: Timestamp;
   readonly since: Timestamp;
   readonly topic: NoticeTopic;
@@ -16,6 +24,8 @@ export interface NoticeMessage {
   readonly subjects: readonly string[];
   /** If several subjects fail: the summary of each. */
   readonly summaries?: Readonly<Record<string, string>>;
+  /** Only an unrecorded outage can be acknowledged. */
+  readonly acknowledged?: Acknowledgement;
   readonly links: { readonly notices: string; readonly runbook: string };
 }
 
@@ -88,6 +98,19 @@ export function splitBySubject(message: NoticeMessage): NoticeMessage[] {
   }));
 }
 
+export function acknowledgedMessage(
+  outages: readonly NoticeNews[],
+  words: Pick<NoticeMessage, 'summary' | 'acknowledged'>,
+  nowMs: number,
+  apiUrl: string,
+): NoticeMessage {
+  return {
+    type: 'monitoring.acknowledged',
+    ...common('outage.unrecorded', outages, nowMs, apiUrl),
+    ...words,
+  };
+}
+
 export function recoveredMessages(
   some: readonly NoticeNews[],
   nowMs: number,
@@ -141,7 +164,11 @@ function byTopic(some: readonly NoticeNews[]): [NoticeTopic, NoticeNews[]][] {
 }
 
 export const NOTICE: MessageKind<NoticeMessage> = {
-  types: { 'monitoring.failing': 'failing', 'monitoring.recovered': 'recovered' },
+  types: {
+    'monitoring.failing': 'failing',
+    'monitoring.acknowledged': 'acknowledged',
+    'monitoring.recovered': 'recovered',
+  },
   describe(message, time) {
     const { topic, subjects, links } = message;
     const isOver = message.type === 'monitoring.recovered';
@@ -150,6 +177,7 @@ export const NOTICE: MessageKind<NoticeMessage> = {
     const isQuiet = ['subscribers.failing', 'paging.gap', 'fleet.held'].includes(topic);
     return {
       lead: describeSpan(message, isOver, time),
+      facts: [...ackFacts(message, time), ...factIf('Note', message.acknowledged?.note)],
       fields: [
         fact('Topic', topic),
         ...listFact('About', listNamed(message, isOver)),
@@ -158,7 +186,7 @@ export const NOTICE: MessageKind<NoticeMessage> = {
       links: linksTo({ Open: links.notices, Runbook: links.runbook }),
       severity: isQuiet || topic === 'oncall.gap' ? 'warning' : 'error',
       ...(isQuiet && { isQuiet }),
-      alert: isOver ? 'close' : 'open',
+      alert: isOver ? 'close' : message.type === 'monitoring.acknowledged' ? 'acknowledge' : 'open',
       // Notified together, but resolved individually.
       keys: subjects.length === 0 ? [topic] : subjects.map((subject) => `${topic}/${subject}`),
     };

@@ -60,7 +60,13 @@ export function incidentAckRoutes(
         async stored() {
           const incident = (await selectContinuation(database, id)) ?? id;
           const peers = group && (await listOpenPeers(database, incident, group));
-          return acknowledge(database, { ...request, id: incident, peers }, settings.publicUrl);
+          const note = await acknowledge(
+            database,
+            { ...request, id: incident, peers },
+            settings.publicUrl,
+          );
+          await memory?.catchUp();
+          return note;
         },
         remembered: (alerts) => alerts.acknowledgeIncident(request, group),
       });

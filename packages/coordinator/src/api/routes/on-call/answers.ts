@@ -93,7 +93,13 @@ async function takeKey(request: FastifyRequest<Posted>, context: ApiContext): Pr
   const row = found(await selectOutboxRow(database, id), 'such message');
   // A key proves a person, even if Twilio took their voice for a mailbox.
   await closeReceipt(database, { message: row.id, recipient }, { isLost: false, note: null });
-  const deps = { database, clock, apiUrl, escalate: escalateAlert };
+  const deps = {
+    database,
+    clock,
+    apiUrl,
+    escalate: escalateAlert,
+    alertsInMemory: context.alertsInMemory,
+  };
   const taking = takeAnswer(deps, { act, row, addressee, recipient, origin });
   const outcome = await within(RESPOND_WITHIN_MS, taking, () => {
     taking.catch((err: unknown) => request.log.error({ err }, 'cannot take the key of a call'));
