@@ -11,7 +11,7 @@ import { useRead } from '../api/resource.ts';
 import { latency } from '../model/words.ts';
 import { LoadState } from '../parts/basics.tsx';
 import { Figure } from '../parts/figure.tsx';
-import { perSecond, requestRate, share } from './traffic-series.ts';
+import { meanRequestRate, perSecond, share } from './traffic-series.ts';
 
 type Signal = (figures: TrafficFigures) => number | null;
 
@@ -40,7 +40,7 @@ export function Signals({ service }: { readonly service: string }) {
   };
   return (
     <dl className="figures">
-      <Figure name="Requests" value={perSecond(sum(requestRate))}>
+      <Figure name="Requests" value={perSecond(meanRequestRate(read.data))}>
         last minute
       </Figure>
       <Figure name="Errors" value={requests === 0 ? '–' : share((100 * errors) / requests)}>

@@ -1,5 +1,10 @@
 /** A service's traffic as charts, with a line for each stage. */
-import { parseDuration, type Traffic, type TrafficFigures } from '@trustmonitor/protocol';
+import {
+  TRAFFIC_STEP_MS,
+  parseDuration,
+  type Traffic,
+  type TrafficFigures,
+} from '@trustmonitor/protocol';
 import { milliseconds, type Series } from '../model/latency.ts';
 
 export interface TrafficChart {
@@ -14,8 +19,34 @@ const scaled = (value: number | null | undefined, by: number): number | null =>
   value === null || value === undefined ? null : value * by;
 
 /** Over the time that was reported, which may be a small part of its bucket. */
-export const requestRate = ({ requests, reportedMs }: TrafficFigures): number | null =>
+const requestRate = ({ requests, reportedMs }: TrafficFigures): number | null =>
   reportedMs === undefined ? null : requests / (reportedMs / 1_000);
+
+/** A step that was watched in part lowers the rate of more steps than these by less than a tenth. */
+const FEW_STEPS = 10;
+
+/**
+ * A stage's requests a second in each bucket. An agent that starts or dies reports a step of which it saw an unknown
+ * part. So a short bucket where reports begin or end has no rate if that would show as a dip. A burst there is real.
+ */
+function requestRates(buckets: Traffic['buckets'], stage: string): (number | null)[] {
+  const all = buckets.map(({ stages }) => stages[stage]);
+  const rates = all.map((figures) => (figures === undefined ? null : requestRate(figures)));
+  return rates.map((rate, i) => {
+    const [inner = 0, outer] = [rates[i - 1], rates[i + 1]].flatMap((one) => one ?? []);
+    const isShort = (all[i]?.reportedMs ?? 0) <= FEW_STEPS * TRAFFIC_STEP_MS;
+    const isDip = rate !== null && rate < inner * (1 - 1 / FEW_STEPS);
+    return outer === undefined && isShort && isDip ? null : rate;
+  });
+}
+
+/** The requests a second of all stages together, from buckets of one step each. */
+export function meanRequestRate({ total, buckets }: Traffic): number {
+  return Object.keys(total).reduce((all, stage) => {
+    const rates = requestRates(buckets, stage).filter((rate) => rate !== null);
+    return rates.reduce((sum, rate) => sum + rate / rates.length, all);
+  }, 0);
+}
 
 const countRequests = (stages: Traffic['total']): number =>
   Object.values(stages).reduce((sum, { requests }) => sum + requests, 0);
@@ -51,20 +82,22 @@ export function trafficCharts({ total, buckets }: Traffic): TrafficChart[] {
     name: string,
     unit: string,
     words: Series['words'],
-    valueOf: (figures: TrafficFigures) => number | null,
+    valuesOf: (stage: string) => (number | null)[],
   ): TrafficChart => {
-    const lines = Object.keys(total).map((stage) => ({
-      name: stage,
-      values: buckets.map(({ stages: { [stage]: figures } }) =>
-        figures === undefined ? null : valueOf(figures),
-      ),
-    }));
+    const lines = Object.keys(total).map((stage) => ({ name: stage, values: valuesOf(stage) }));
     return { name, unit, series: { times, lines, words } };
   };
+  const each = (valueOf: (figures: TrafficFigures) => number | null) => (stage: string) =>
+    buckets.map(({ stages: { [stage]: figures } }) =>
+      figures === undefined ? null : valueOf(figures),
+    );
+  const errors = each(({ errorRate }) => scaled(errorRate, 100));
+  const latencies = each(({ latency }) => scaled(latency?.p95Us, 0.001));
+  const saturations = each(({ saturation }) => scaled(saturation, 100));
   return [
-    chart('Requests', 'per second', perSecond, requestRate),
-    chart('Errors', '%', share, ({ errorRate }) => scaled(errorRate, 100)),
-    chart('Latency (p95)', 'ms', milliseconds, ({ latency }) => scaled(latency?.p95Us, 0.001)),
-    chart('Saturation', '%', share, ({ saturation }) => scaled(saturation, 100)),
+    chart('Requests', 'per second', perSecond, (stage) => requestRates(buckets, stage)),
+    chart('Errors', '%', share, errors),
+    chart('Latency (p95)', 'ms', milliseconds, latencies),
+    chart('Saturation', '%', share, saturations),
   ].filter(({ series }) => series.lines.some(({ values }) => values.some((one) => one !== null)));
 }

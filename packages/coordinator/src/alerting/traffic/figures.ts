@@ -1,5 +1,11 @@
 /** Sums up traffic for the API, alerts and the gate. */
-import { countOf, mergeHistograms, quantile, type Observed } from '@trustmonitor/alerting';
+import {
+  brokenWords,
+  countOf,
+  mergeHistograms,
+  quantile,
+  type Observed,
+} from '@trustmonitor/alerting';
 import {
   TRAFFIC_STEP_MS,
   TrustMonitorError,
@@ -7,6 +13,7 @@ import {
   PPM,
   type LatencySummary,
   type Traffic,
+  type TrafficAssertion,
   type TrafficFigures,
   type TrafficQuery,
   type TrafficSource,
@@ -45,6 +52,22 @@ export function sumTraffic(rows: readonly TrafficRow[]): Observed {
     saturationPpm: full.length === 0 ? null : Math.max(...full),
     spanMs: new Set(rows.map(({ at }) => at.getTime())).size * TRAFFIC_STEP_MS,
   };
+}
+
+/**
+ * Null if the assertion holds for these steps, which are in the order of time. An agent that starts or dies sees only a
+ * part of its first or last step, so too few requests must also show without those two.
+ */
+export function describeBroken(
+  assertion: TrafficAssertion,
+  rows: readonly TrafficRow[],
+): string | null {
+  if (assertion.subject === 'requests' && assertion.op === '>') {
+    const ends = [rows[0], rows.at(-1)].map((row) => row?.at.getTime());
+    const whole = rows.filter(({ at }) => !ends.includes(at.getTime()));
+    if (brokenWords(assertion, sumTraffic(whole)) === null) return null;
+  }
+  return brokenWords(assertion, sumTraffic(rows));
 }
 
 export type AskedTraffic = Pick<TrafficQuery, 'step'> & {

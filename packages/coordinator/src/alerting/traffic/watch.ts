@@ -1,5 +1,4 @@
 /** Evaluates monitors' traffic assertions every ten seconds. It runs on one coordinator at a time. */
-import { brokenWords } from '@trustmonitor/alerting';
 import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { notifyOfTraffic, notifyOfBans } from './alerts.ts';
@@ -10,7 +9,7 @@ import {
   selectFloods,
   selectTraffic,
 } from './traffic-table.ts';
-import { sumTraffic, reportedUntilMs } from './figures.ts';
+import { describeBroken, reportedUntilMs } from './figures.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { hasBansToNotify } from './bans/bans-table.ts';
@@ -76,7 +75,6 @@ async function problemOf(db: Queryable, monitor: Monitor, nowMs: number): Promis
   const stepMs = TRAFFIC_STEP_MS;
   const toMs = reportedUntilMs(nowMs);
   const rows = await selectTraffic(db, { service, fromMs: toMs - WINDOW_MS, toMs, stepMs });
-  const observed = sumTraffic(rows);
-  const broken = (monitor.traffic ?? []).flatMap((one) => brokenWords(one, observed) ?? []);
+  const broken = (monitor.traffic ?? []).flatMap((one) => describeBroken(one, rows) ?? []);
   return broken.length === 0 ? null : broken.join('; ');
 }
