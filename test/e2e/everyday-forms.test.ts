@@ -8,7 +8,7 @@ import { closedPort, freePort } from '@trustmonitor/testkit/targets';
 import { afterAll, describe, expect, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
-import { DESKTOP, expectInFirstScreen, review } from '../support/review-page.ts';
+import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { unfold } from '../support/first-sight.ts';
 
 const chromium = findChromium();
@@ -230,6 +230,35 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     expect(await read('/v1/maintenance')).toMatchObject({
       data: [{ id: 'database-upgrade', reason: 'Index rebuild' }],
     });
+
+    const nowMs = Date.now();
+    const [from, until] = [24, 26].map((hours) =>
+      new Date(nowMs + hours * 3_600_000).toISOString(),
+    );
+    await api.call('POST', '/v1/maintenance', {
+      id: 'disks',
+      selector: {},
+      reason: 'Disks',
+      from,
+      until,
+    });
+    await page.reload();
+    await page.locator(`li:has-text("Ends") time[datetime="${until}"]`).waitFor();
+  });
+
+  test('the month of a report fits its field', async () => {
+    await page.goto('/reports');
+    for (const viewport of [PHONE, DESKTOP]) {
+      await page.setViewportSize(viewport);
+      const { width } = (await field('Month').boundingBox())!;
+      const needed = await field('Month').evaluate((select) => {
+        select.style.minWidth = 'max-content';
+        const { offsetWidth } = select as unknown as { offsetWidth: number };
+        select.style.minWidth = '';
+        return offsetWidth;
+      });
+      expect(needed).toBeLessThanOrEqual(Math.ceil(width));
+    }
   });
 
   test('an outage is traced to its release, found by a search, and acknowledged in the list', async () => {
@@ -260,6 +289,12 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await review(page, 'forms-deployments');
     await page.goto('/notifications');
     await expectInFirstScreen(page, [page.getByText('Messages do not reach void.')]);
+    await page.setViewportSize(PHONE);
+    await expectInFirstScreen(page, [
+      page.getByText('Messages do not reach void.'),
+      page.getByText('All other alerts → mail'),
+      page.getByRole('button', { name: 'mail', exact: true }),
+    ]);
     await review(page, 'forms-failing-channel');
     await press('ops-slack');
     await page

@@ -1,6 +1,6 @@
 /** Who gets what, and whether it arrives: the channels, with the routing beside them. */
 import type { Channel } from '@trustmonitor/protocol';
-import { useCallback, useState } from 'react';
+import { useCallback, useState, type ReactNode } from 'react';
 import { Unchecked, write } from '../api/client.ts';
 import { useAll } from '../api/resource.ts';
 import { ChannelForm } from '../channels/channel-form.tsx';
@@ -55,34 +55,35 @@ export function NotificationsPage() {
         (mayWrite && form === 'routing' ? (
           <RoutingForm key={key} onClose={closeForm} />
         ) : (
-          <div className="columns channels">
-            <div>
-              {isAdding && (
-                <Section title="Add a channel">
-                  <ChannelForm
-                    stored={null}
-                    save={add}
-                    {...(data.length > 0 && { onCancel: closeForm })}
-                  />
-                </Section>
-              )}
-              <Channels all={data} reload={reload} />
-            </div>
-            <RoutingSummary key={key} mayWrite={mayWrite} />
-            <DigestSection channels={data} />
-          </div>
+          <Channels
+            all={data}
+            reload={reload}
+            rules={<RoutingSummary key={key} mayWrite={mayWrite} />}
+          >
+            {isAdding && (
+              <Section title="Add a channel">
+                <ChannelForm
+                  stored={null}
+                  save={add}
+                  {...(data.length > 0 && { onCancel: closeForm })}
+                />
+              </Section>
+            )}
+          </Channels>
         ))}
     </>
   );
 }
 
-function Channels({
-  all,
-  reload,
-}: {
+interface ChannelsProps {
   readonly all: readonly Channel[];
   readonly reload: () => void;
-}) {
+  readonly rules: ReactNode;
+  /** The form for a new channel. */
+  readonly children: ReactNode;
+}
+
+function Channels({ all, reload, rules, children }: ChannelsProps) {
   const [states, setStates] = useState<ReadonlyMap<string, boolean>>(new Map());
   const onFailing = useCallback(
     (id: string, isFailing: boolean) => setStates((old) => new Map(old).set(id, isFailing)),
@@ -90,18 +91,29 @@ function Channels({
   );
   const failing = all.map(({ id }) => id).filter((id) => states.get(id) === true);
   return (
-    <Section title="Channels" aside="Failed deliveries are retried.">
-      {all.length === 0 && <p className="muted">No channels yet. Add one to get alerts.</p>}
-      {failing.length > 0 && <p className="warn">Messages do not reach {failing.join(', ')}.</p>}
-      {all.map((channel) => (
-        <ChannelLine
-          key={channel.id}
-          channel={channel}
-          all={all}
-          reload={reload}
-          onFailing={onFailing}
-        />
-      ))}
-    </Section>
+    <div className="columns channels">
+      <div>
+        <div>
+          {failing.length > 0 && (
+            <p className="section warn">Messages do not reach {failing.join(', ')}.</p>
+          )}
+          {children}
+        </div>
+        <Section title="Channels" aside="Failed deliveries are retried.">
+          {all.length === 0 && <p className="muted">No channels yet. Add one to get alerts.</p>}
+          {all.map((channel) => (
+            <ChannelLine
+              key={channel.id}
+              channel={channel}
+              all={all}
+              reload={reload}
+              onFailing={onFailing}
+            />
+          ))}
+        </Section>
+      </div>
+      <div>{rules}</div>
+      <DigestSection channels={all} />
+    </div>
   );
 }

@@ -25,31 +25,39 @@ export function RoutingSummary({ mayWrite }: { readonly mayWrite: boolean }) {
   const { data, reload } = read;
   const recipients = useRoutedRecipients();
   return (
-    <Section
-      title="Routing rules"
-      aside={
-        mayWrite && (
-          <Link to={paths.editRouting} className="button">
-            Edit rules
-          </Link>
-        )
-      }
-    >
-      <LoadState of={read} />
-      {data !== null && (
-        <>
-          <RuleSummary rule={data.value.spec} at="" recipients={recipients} />
-          <p className="muted">{ORDER}</p>
-          <WhoIsNotified version={data.etag} routing={data.value.spec} />
-          {!mayWrite && (
-            <Folded title="As YAML">
-              <pre tabIndex={0}>{yamlOf(data.value.spec)}</pre>
-            </Folded>
-          )}
-        </>
-      )}
-      <History path="/v1/routing" mayRestore={mayWrite} version={data?.etag} onRestored={reload} />
-    </Section>
+    <>
+      {' '}
+      <Section
+        title="Routing rules"
+        aside={
+          mayWrite && (
+            <Link to={paths.editRouting} className="button">
+              Edit rules
+            </Link>
+          )
+        }
+      >
+        <LoadState of={read} />
+        {data !== null && (
+          <>
+            <RuleSummary rule={data.value.spec} at="" recipients={recipients} />
+            <p className="muted">{ORDER}</p>
+            {!mayWrite && (
+              <Folded title="As YAML">
+                <pre tabIndex={0}>{yamlOf(data.value.spec)}</pre>
+              </Folded>
+            )}
+          </>
+        )}
+        <History
+          path="/v1/routing"
+          mayRestore={mayWrite}
+          version={data?.etag}
+          onRestored={reload}
+        />
+      </Section>
+      {data !== null && <WhoIsNotified version={data.etag} routing={data.value.spec} />}
+    </>
   );
 }
 

@@ -91,9 +91,11 @@ function WindowRow({
         </b>{' '}
         <span className="tag">{state}</span>
         {schedule.type === 'cron' && <p>{recurrenceOf({ schedule })}</p>}
+        <p>
+          <When {...window} />
+        </p>
         <p className="muted">
-          <When {...window} /> · {namesOf(selector, nameOf)} · uptime{' '}
-          {uptime === 'excluded' ? 'excluded' : 'included'}
+          {namesOf(selector, nameOf)} · uptime {uptime === 'excluded' ? 'excluded' : 'included'}
         </p>
         {isChangeable && owner !== null && (
           <p className="muted">It was applied by “{owner}”: the next apply undoes an edit here.</p>
@@ -133,7 +135,7 @@ function WindowRow({
   );
 }
 
-function When({ state, nextAt, occurrences }: MaintenanceResource) {
+function When({ state, nextAt, occurrences, schedule }: MaintenanceResource) {
   const endsAt = occurrences.at(-1)?.endsAt ?? null;
   if (state === 'running' && endsAt !== null) {
     return (
@@ -146,6 +148,12 @@ function When({ state, nextAt, occurrences }: MaintenanceResource) {
     return (
       <>
         Starts <Moment at={nextAt} /> (<In at={nextAt} />)
+        {schedule.type === 'once' && (
+          <>
+            <br />
+            Ends <Moment at={schedule.until} />
+          </>
+        )}
       </>
     );
   }

@@ -30,10 +30,7 @@ export function monthsSince(sinceMs: number, nowMs: number): (readonly [string, 
   const months = [monthOf(nowMs)];
   while (monthOf(nowMs, -months.length) >= monthOf(sinceMs))
     months.push(monthOf(nowMs, -months.length));
-  return months.map((month, i) => [
-    month,
-    NAME.format(Date.parse(month)) + (i === 0 ? ' (so far)' : ''),
-  ]);
+  return months.map((month, i) => [month, i === 0 ? 'This month' : NAME.format(Date.parse(month))]);
 }
 
 export interface Period {

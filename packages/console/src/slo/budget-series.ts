@@ -35,14 +35,23 @@ export function describeBurn(
   return [pair === null ? '–' : `above ${pair.replace('x', '×')}`, 'no recent data'];
 }
 
+interface Forecast {
+  readonly words: string;
+  readonly basis: string;
+  /** Until the budget runs out; infinite if it holds, or if that is not known. */
+  readonly leftMs: number;
+}
+
 /** When the budget runs out. A burn rate of 1 spends all of it in one window. */
-export function forecast(status: SliStatus, windowMs: number): [value: string, basis: string] {
+export function forecast(status: SliStatus, windowMs: number): Forecast {
   const { leftRatio } = status.budget;
   const { longRate = null, shortRate = null } = currentBurn(status) ?? {};
-  if (leftRatio <= 0) return ['Spent', 'until failures leave the window'];
-  if (longRate === null) return ['–', 'no recent data'];
-  if (longRate === 0) return ['Holds', 'nothing is being spent'];
-  if (shortRate === 0) return ['Holds', 'the burn has stopped'];
+  const holds = (basis: string): Forecast => ({ words: 'Holds', basis, leftMs: Infinity });
+  if (leftRatio <= 0)
+    return { words: 'Spent', basis: 'until failures leave the window', leftMs: 0 };
+  if (longRate === null) return { words: '–', basis: 'no recent data', leftMs: Infinity };
+  if (longRate === 0) return holds('nothing is being spent');
+  if (shortRate === 0) return holds('the burn has stopped');
   // In an outage that has just begun, the long window would promise far too much time.
   const { shortRate: latest = null, shortMs = 0 } = status.burn[0] ?? {};
   const rate = Math.max(longRate, latest ?? 0);
@@ -50,5 +59,20 @@ export function forecast(status: SliStatus, windowMs: number): [value: string, b
     rate > longRate
       ? `at ${rateWords(rate)}, as in the last ${duration(shortMs)}`
       : 'at this burn rate';
-  return [rate <= leftRatio ? 'Holds' : `${roughly((windowMs * leftRatio) / rate)} left`, basis];
+  const leftMs = (windowMs * leftRatio) / rate;
+  return rate <= leftRatio ? holds(basis) : { words: `${roughly(leftMs)} left`, basis, leftMs };
+}
+
+/** The most urgent first. */
+export const BUDGET_STATES = ['burning', 'spent', 'low', 'ample'] as const;
+/** Shares of the window, and of the budget. */
+const [SOON, LOW] = [1 / 30, 1 / 4];
+
+/** A budget is judged by how long it lasts, and not only by how much is left. */
+export function judgeBudget(status: SliStatus, windowMs: number): (typeof BUDGET_STATES)[number] {
+  const lasts = forecast(status, windowMs).leftMs / windowMs;
+  if (status.alert.state === 'burning') return 'burning';
+  if (lasts === 0) return 'spent';
+  if (lasts < SOON) return 'burning';
+  return Math.min(lasts, status.budget.leftRatio) < LOW ? 'low' : 'ample';
 }

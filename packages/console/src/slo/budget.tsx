@@ -5,7 +5,7 @@ import { capitalised, duration, percent, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Figure } from '../parts/figure.tsx';
 import { paths } from '../routes.ts';
-import { describeBurn, forecast } from './budget-series.ts';
+import { describeBurn, forecast, judgeBudget } from './budget-series.ts';
 
 export function SloList({ slos }: { readonly slos: readonly SloResource[] }) {
   return (
@@ -38,7 +38,8 @@ interface BudgetProps {
 export function Budget({ indicator, windowMs }: BudgetProps) {
   const { sli, target, ratio, budget, alert, measuredMs, unknownMs, from, to } = indicator;
   const [rate, rateBasis] = describeBurn(indicator);
-  const [outlook, outlookBasis] = forecast(indicator, windowMs);
+  const outlook = forecast(indicator, windowMs);
+  const state = judgeBudget(indicator, windowMs);
   const coverage = describeCoverage(
     measuredMs,
     measuredMs + unknownMs,
@@ -57,7 +58,7 @@ export function Budget({ indicator, windowMs }: BudgetProps) {
       ) : (
         <Figure name="Budget left" value={alarm(`${left} %`, isSpent)}>
           <div
-            className={isSpent ? 'budget spent' : left < 25 ? 'budget low' : 'budget'}
+            className={`budget ${state}`}
             role="meter"
             aria-label={`${sli}: budget left`}
             aria-valuemin={0}
@@ -75,8 +76,11 @@ export function Budget({ indicator, windowMs }: BudgetProps) {
         {rateBasis}
         {isBurning && ' · alert firing'}
       </Figure>
-      <Figure name="Forecast" value={outlook}>
-        {outlookBasis}
+      <Figure
+        name="Forecast"
+        value={alarm(outlook.words, state === 'burning' && outlook.leftMs < Infinity)}
+      >
+        {outlook.basis}
       </Figure>
       <Figure name={capitalised(sli)} value={percent(ratio)}>
         target {target} %{coverage !== null && <span className="warn"> · {coverage}</span>}

@@ -1,6 +1,6 @@
 /** SLOs and their remaining error budgets. */
 import { route } from '@trustmonitor/client';
-import type { SliStatus, SloDetail } from '@trustmonitor/protocol';
+import type { SliStatus, SloDetail, SloResource } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useAll, useResource } from '../api/resource.ts';
 import { capitalised, duration, percent, plural } from '../model/words.ts';
@@ -21,7 +21,7 @@ import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { WarningLine, useOpenWarnings } from '../warnings/list.tsx';
-import { budgetSeries, rateWords } from './budget-series.ts';
+import { BUDGET_STATES, budgetSeries, judgeBudget, rateWords } from './budget-series.ts';
 import { Budget, SloList } from './budget.tsx';
 import { ChangeSlo, NewSlo } from './form.tsx';
 import { History } from '../changes/history.tsx';
@@ -29,11 +29,16 @@ import { MonitorLink } from '../parts/monitor-link.tsx';
 import { useMonitorNames } from '../api/overview.ts';
 import { shortReason } from '../model/reason.ts';
 
-const isBurning = ({ alert }: SliStatus): boolean => alert.state === 'burning';
+interface Ranked {
+  readonly slo: SloResource;
+  readonly indicator: SliStatus;
+}
 
-/** Those whose alert fires come first, and then those with the least budget. */
-const byUrgency = (a: SliStatus, b: SliStatus): number =>
-  Number(isBurning(b)) - Number(isBurning(a)) || a.budget.leftRatio - b.budget.leftRatio;
+const rank = ({ slo, indicator }: Ranked): number =>
+  BUDGET_STATES.indexOf(judgeBudget(indicator, slo.level.windowMs));
+
+const byUrgency = (a: Ranked, b: Ranked): number =>
+  rank(a) - rank(b) || a.indicator.budget.leftRatio - b.indicator.budget.leftRatio;
 
 export function SlosPage() {
   const mayWrite = useMay('monitors:write');
@@ -41,7 +46,7 @@ export function SlosPage() {
   const slos = useAll('/v1/slos', 1_000, { everyMs: 30_000 });
   const ranked = (slos.data ?? [])
     .flatMap((slo) => slo.indicators.map((indicator) => ({ slo, indicator })))
-    .toSorted((a, b) => byUrgency(a.indicator, b.indicator));
+    .toSorted(byUrgency);
   const worst = ranked.find(({ indicator }) => indicator.ratio !== null);
   const close = (): void => {
     setQuery({ new: null });

@@ -1,4 +1,5 @@
 /** The traffic of one service at a time. */
+import { useEffect } from 'react';
 import { useResource } from '../api/resource.ts';
 import { readFilters } from '../model/monitor-filter-and-sort.ts';
 import { setQuery, useQuery } from '../navigation.tsx';
@@ -6,13 +7,19 @@ import { RangeChoice } from '../overview/filter-bar.tsx';
 import { Empty, LoadState, PageHead } from '../parts/basics.tsx';
 import { TrafficBans } from './bans.tsx';
 import { MonitorTraffic } from './monitor-traffic.tsx';
+import { rankServices } from './services.ts';
 
 export function TrafficPage() {
   const query = useQuery();
   const { range } = readFilters(query, '24h');
-  const sources = useResource('/v1/traffic', { everyMs: 60_000 });
-  const services = sources.data?.map((source) => source.service) ?? [];
-  const service = query.get('service') ?? services[0];
+  const sources = useResource('/v1/traffic', { everyMs: 60_000, isCached: false });
+  const services = rankServices(sources.data ?? []);
+  const chosen = query.get('service');
+  const service = chosen ?? services[0];
+  // The ranking changes, but the page stays with the service that it opened on.
+  useEffect(() => {
+    if (chosen === null && service !== undefined) setQuery({ service });
+  }, [chosen, service]);
   if (service === undefined) {
     return (
       <>

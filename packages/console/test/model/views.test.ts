@@ -9,15 +9,17 @@ import {
   parseDuration,
   type Traffic,
   type TrafficFigures,
+  type TrafficSource,
 } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { describeCoverage, lowCoverage } from '../../src/model/coverage.ts';
 import { assertionLists } from '../../src/monitor-page/assertion-lists.ts';
 import { splitManaged } from '../../src/overview/managed.ts';
 import { search } from '../../src/palette/search.ts';
-import { describeBurn, forecast } from '../../src/slo/budget-series.ts';
+import { describeBurn, forecast, judgeBudget } from '../../src/slo/budget-series.ts';
 import { restoreQuestion } from '../../src/status-pages/page-draft.ts';
-import { fitTraffic, trafficCharts } from '../../src/traffic/traffic-series.ts';
+import { rankServices } from '../../src/traffic/services.ts';
+import { fitTraffic, meanRequestRate, trafficCharts } from '../../src/traffic/traffic-series.ts';
 
 test.each([
   [0, 0, null],
@@ -46,16 +48,18 @@ test('the burn rate is the measured one, never the threshold', () => {
 });
 
 test.each([
-  [0.5, 10, 10, '1 d left'],
-  [0.5, 10, 1_000, '21 min left'],
-  [0.5, 10, 0, 'Holds'],
-  [0.5, 0.4, 0.4, 'Holds'],
-  [0.01, 0.9, 0.9, '8 h left'],
-  [-0.2, 0, 0, 'Spent'],
-  [1, null, null, '–'],
-])('a budget of %s that burns at %s and lately %s: %s', (leftRatio, longRate, shortRate, words) => {
+  [0.5, 10, 10, '1 d left', 'low'],
+  [0.5, 10, 1_000, '21 min left', 'burning'],
+  [0.5, 10, 0, 'Holds', 'ample'],
+  [0.5, 0.4, 0.4, 'Holds', 'ample'],
+  [0.2, 0, 0, 'Holds', 'low'],
+  [0.01, 0.9, 0.9, '8 h left', 'burning'],
+  [-0.2, 0, 0, 'Spent', 'spent'],
+  [1, null, null, '–', 'ample'],
+])('a budget of %s at %s and lately %s: %s', (leftRatio, longRate, shortRate, words, state) => {
   const status = { budget: { leftRatio }, alert: { pair: null }, burn: [{ longRate, shortRate }] };
-  expect(forecast(status as SliStatus, 720 * HOUR_MS)[0]).toBe(words);
+  expect(forecast(status as SliStatus, 720 * HOUR_MS).words).toBe(words);
+  expect(judgeBudget(status as SliStatus, 720 * HOUR_MS)).toBe(state);
 });
 
 /** Each bucket has 15 requests a second for so many seconds. */
@@ -76,6 +80,42 @@ test('traffic has gaps where nothing was reported, and no dip in a bucket that w
     ['Requests', [15, 15, null, 15]],
     ['Errors', [25, 25, null, 25]],
   ]);
+});
+
+test.each([
+  ['an agent starts and dies', '10s', [4, 15, 15, 1], [null, 15, 15, null]],
+  ['it comes back', '1m', [15, 13, null, 13, 15], [15, null, null, null, 15]],
+  ['users stay away', '10s', [15, 2, 15, 0, 0], [15, 2, 15, 0, 0]],
+  ['a burst begins', '10s', [15, 15, 90], [15, 15, 90]],
+  ['one step is known', '10s', [4], [4]],
+  ['a whole hour is quiet', '1h', [15, 15, 4], [15, 15, 4]],
+] as const)('the rate of requests when %s', (_story, step, rates, shown) => {
+  const seconds = parseDuration(step) / 1_000;
+  const traffic = trafficOf(
+    step,
+    0,
+    rates.map((rate) => (rate === null ? 0 : seconds)),
+  );
+  for (const [i, rate] of rates.entries())
+    if (rate !== null) traffic.buckets[i]!.stages['stable']!.requests = rate * seconds;
+  expect(trafficCharts(traffic)[0]?.series.lines[0]?.values).toEqual(shown);
+});
+
+test('the figure of the last minute leaves out the step in which the agent started', () => {
+  const traffic = trafficOf('10s', 0, [0, 10, 10, 10]);
+  traffic.buckets[1]!.stages['stable']!.requests = 7;
+  expect(meanRequestRate(traffic)).toBe(15);
+});
+
+test('traffic opens on the service whose requests fail', () => {
+  const sources = [
+    { service: 'archive', recent: null },
+    { service: 'auth', recent: { requests: 900, errors: 0 } },
+    { service: 'blog', recent: { requests: 2, errors: 1 } },
+    { service: 'shop', stage: 'stable', recent: { requests: 9_000, errors: 0 } },
+    { service: 'shop', stage: 'canary', recent: { requests: 300, errors: 90 } },
+  ];
+  expect(rankServices(sources as TrafficSource[])).toEqual(['shop', 'blog', 'auth', 'archive']);
 });
 
 test('the axis of traffic fits its data, in fine steps while they are kept', async () => {
