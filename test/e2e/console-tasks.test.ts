@@ -134,6 +134,9 @@ describe('tasks in the console', { tags: 'long' }, async () => {
     await page.locator('.picture .votes :is(.tone-down, .tone-partial)').nth(2).waitFor();
     await page.setViewportSize(DESKTOP);
     await meter.measure('why is it down?', () => page.goto('/').then(() => shows('HTTP 503')));
+    // The list draws only the rows near the screen, and the group Shop is near its end.
+    await page.locator('.monitor-row').first().waitFor();
+    await page.evaluate('scrollTo(0, document.documentElement.scrollHeight)');
     const silence = async (): Promise<void> => {
       await button('Silence Checkout').click();
       await button(/^1 hour/).click();

@@ -33,6 +33,7 @@ const PAST = [
           array[latency_bucket(80000 + n * 100)], array[requests], 400000 + n * 500
      from generate_series(1, 330) n, (values ('stable', 900), ('canary', 100)) s (stage, most),
           lateral (select (most * (0.8 + 0.2 * sin(n / 40.0)))::int as requests) r`,
+  `insert into traffic_due select distinct service, date_bin('1 hour', at, 'epoch') from traffic_step`,
 ];
 
 describe('every day in the console', { tags: 'long' }, async () => {
@@ -117,12 +118,15 @@ describe('every day in the console', { tags: 'long' }, async () => {
     await page.locator('.small-charts canvas').nth(3).waitFor();
     await review(page, 'views-monitor');
     await page.goto('/slos/monitor:checkout');
-    await page
-      .locator('.budget-of')
-      .getByText(/^[23]\d\d×$/)
-      .waitFor();
+    // Once the alert fires, the rate is that of its window.
+    const rate = /[23]\d\d×\s*over 1 h|[45]\d(\.\d)?×\s*over 6 h/;
+    await page.locator('.budget-of', { hasText: rate }).waitFor();
     await page.locator('.chart canvas').waitFor();
     await review(page, 'views-slo');
+    await page.goto('/traffic');
+    await page.waitForURL('**/traffic?service=shop');
+    await page.locator('.small-charts canvas').nth(3).waitFor();
+    await review(page, 'views-traffic');
   });
 
   test('select all, move and set channels: a file’s monitor stays, and publishing is announced', async () => {
