@@ -24,6 +24,18 @@ function dropComments(markdown: MarkdownRenderer): void {
   });
 }
 
+/** The two tags that documents need, because Markdown has neither an anchor without a heading nor a picture's width. */
+function keepAnchorsAndPictures(markdown: MarkdownRenderer): void {
+  markdown.inline.ruler.before('html_inline', 'anchors-and-pictures', (state, isSilent) => {
+    const [tag] = /^<(a id="[\w-]+"><\/a|img src="[^>]+)>/.exec(state.src.slice(state.pos)) ?? [];
+    if (tag === undefined) return false;
+    // The build takes a path without `./` for a package.
+    if (!isSilent) state.push('html_inline', '', 0).content = tag.replace('src="', 'src="./');
+    state.pos += tag.length;
+    return true;
+  });
+}
+
 export default defineConfig({
   title: 'TrustMonitor',
   description: 'Uptime monitoring by quorum, with evidence of every outage',
@@ -38,6 +50,7 @@ export default defineConfig({
     html: false,
     config(markdown) {
       dropComments(markdown);
+      keepAnchorsAndPictures(markdown);
       rewriteLinks(markdown);
     },
     anchor: { slugify },
