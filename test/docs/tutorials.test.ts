@@ -58,6 +58,7 @@ async function photograph(name: string, url: string, path?: string): Promise<voi
       .getByText(/eu-west/)
       .first()
       .waitFor({ state: 'attached' });
+    if (name === 'incident') await page.locator('.picture .votes .tone-down').nth(2).waitFor();
     await page.waitForFunction('document.querySelector("[aria-busy=true]") === null');
     await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) });
   } finally {
