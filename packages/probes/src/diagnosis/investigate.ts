@@ -41,11 +41,12 @@ export function planFor(
   attempt: Attempt,
   isCompared: boolean,
 ): Plan | null {
+  if (attempt.outcome === 'up' && !isCompared) return null;
   const endpoint = endpointOf(check, attempt);
   if (endpoint === null || check.expect === 'down') return null;
   const failure = attempt.outcome === 'down' ? (attempt.failure?.class ?? '') : '';
   const asksNames = /^(?:dns|connect|tls)_/.test(failure);
-  const isConnected = attempt.outcome === 'up' && isCompared;
+  const isConnected = attempt.outcome === 'up';
   const tracesPath = endpoint.port !== null && (UNREACHED.has(failure) || isConnected);
   return asksNames || tracesPath ? { ...endpoint, asksNames, tracesPath } : null;
 }
