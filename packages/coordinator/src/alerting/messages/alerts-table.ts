@@ -148,6 +148,11 @@ export function hasAlertEvents(db: Queryable): Promise<boolean> {
   return hasRows(db, 'select from alert_event where routed_at is null');
 }
 
+/** Whether the router's state still has this version. */
+export function isAlertTurnAt(db: Queryable, version: number): Promise<boolean> {
+  return hasRows(db, 'select from alert_turn where version = $1', [version]);
+}
+
 /** Unrouted events, oldest first, and those of sources last. */
 export async function selectAlertEvents(tx: Queryable, limit: number): Promise<AlertChange[]> {
   const { rows } = await tx.query<{ id: string; step: AlertChange['step']; facts: AlertFacts }>(
@@ -240,7 +245,18 @@ export async function writeChanges(
   await deleteAlertGroups(tx, groups.gone);
   await upsertAlertMonitors(tx, monitors.written);
   await deleteAlertMonitors(tx, monitors.gone);
-  const all = [alerts, groups, monitors];
+  return hasChanges(before, { state, ended });
+}
+
+export function hasChanges(
+  before: RoutingState,
+  { state, ended }: Pick<Routed, 'state' | 'ended'>,
+): boolean {
+  const all = [
+    changed(before.alerts, state.alerts),
+    changed(before.groups, state.groups),
+    changed(before.monitors, state.monitors),
+  ];
   return ended.length > 0 || all.some(({ written, gone }) => written.length + gone.length > 0);
 }
 

@@ -21,6 +21,7 @@ import {
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectDrains } from '../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../fleet/quarantine/quarantine-table.ts';
+import { selectSettingsInUse, type SettingsInUse } from './settings-table.ts';
 import { selectOpenSilences } from './silences-table.ts';
 import { selectSubjects } from './subjects-table.ts';
 import { quarantinedIn } from '../../fleet/quarantine/plan.ts';
@@ -85,10 +86,11 @@ export async function readRouting(
   keys: readonly string[] = [],
   unsaved?: Routing,
 ): Promise<ReadRouting> {
-  const written = unsaved ?? (await selectRouting(db)) ?? {};
-  const rules = await readRules(db, readAtMs, keys);
-  const stored = await selectSealedChannels(db);
-  const known = await readKnown(db, stored);
+  const uses = await selectSettingsInUse(db, readAtMs);
+  const written = unsaved ?? (uses.tree ? await selectRouting(db) : null) ?? {};
+  const rules = await readRules(db, readAtMs, keys, uses);
+  const stored = uses.channels ? await selectSealedChannels(db) : [];
+  const known = await readKnown(db, stored, uses);
   const tree = await confineRoutes(db, written, (name) => listCalleeTeams(name, known));
   const own = [...rules.subjects.values()].map(({ alerts }) => alerts);
   return {
@@ -104,15 +106,19 @@ export async function readRouting(
 }
 
 /** Who and what can be notified. `stored`: the shared channels. */
-export async function readKnown(db: Queryable, stored: readonly StoredChannel[]): Promise<Known> {
-  const people = await loadPeople(db, stored);
+export async function readKnown(
+  db: Queryable,
+  stored: readonly StoredChannel[],
+  uses = { people: true, rotations: true, teams: true },
+): Promise<Known> {
+  const people = uses.people ? await loadPeople(db, stored) : [];
   const personal = storedChannelsOf(people);
   return {
     people,
     personal,
-    rotations: await selectRotations(db),
+    rotations: uses.rotations ? await selectRotations(db) : [],
     channels: stored.length === 0 ? [] : await selectReceivers(db),
-    teams: stored.length === 0 ? [] : await selectTeams(db),
+    teams: uses.teams && stored.length > 0 ? await selectTeams(db) : [],
     failing: personal.length === 0 ? [] : await selectFailingChannels(db),
   };
 }
@@ -121,24 +127,24 @@ async function readRules(
   db: Queryable,
   atMs: number,
   keys: readonly string[],
+  uses: SettingsInUse,
 ): Promise<Omit<RoutingConfig, 'version' | 'channels' | 'tree'>> {
-  const windows = await runningWindows(db, atMs);
-  const quarantined = quarantinedIn(await selectQuarantine(db));
-  const { region: drained } = await selectDrains(db);
+  const windows = uses.maintenance ? await runningWindows(db, atMs) : [];
+  const quarantined = uses.quarantine ? quarantinedIn(await selectQuarantine(db)) : [];
+  const drained = uses.drains ? [...(await selectDrains(db)).region.keys()] : [];
+  const silences = uses.silences ? await selectOpenSilences(db, new Date(atMs)) : [];
   return {
     subjects: await selectSubjects(db, keys),
-    silences: (await selectOpenSilences(db, new Date(atMs))).map(
-      ({ id, match, claim, startsAt, endsAt, reason }) => ({
-        id,
-        match: confine(match, claim),
-        reason,
-        fromMs: startsAt.getTime(),
-        untilMs: endsAt.getTime(),
-      }),
-    ),
+    silences: silences.map(({ id, match, claim, startsAt, endsAt, reason }) => ({
+      id,
+      match: confine(match, claim),
+      reason,
+      fromMs: startsAt.getTime(),
+      untilMs: endsAt.getTime(),
+    })),
     regionsOut: new Map([
       ...quarantined.map(({ region, reason }): [string, string] => [region, REASONS[reason]]),
-      ...[...drained.keys()].map((region): [string, string] => [region, 'it is drained']),
+      ...drained.map((region): [string, string] => [region, 'it is drained']),
     ]),
     mutesOf: (monitor, at) => {
       const found = maintenanceOf(windows, monitor, at);

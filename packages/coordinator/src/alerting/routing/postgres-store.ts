@@ -13,6 +13,7 @@ import { prepareMessage } from '../delivery/enqueue.ts';
 import {
   STAGED_KEY,
   hasAlertEvents,
+  isAlertTurnAt,
   lockAlertTurn,
   markRouted,
   raiseAlertTurn,
@@ -67,10 +68,22 @@ export class PostgresStore implements RoutingStore {
     this.#known = null;
   }
 
+  async peek(): Promise<RoutingInput | null> {
+    const { database } = this.#deps;
+    const known = this.#known;
+    if (known === null || known.hasCarried) return null;
+    const [hasEvents, isCurrent] = await Promise.all([
+      this.hasEvents(),
+      isAlertTurnAt(database, known.version),
+    ]);
+    return hasEvents || !isCurrent ? null : (await this.#read(database, known, [])).input;
+  }
+
   async turn(decide: (input: RoutingInput) => Promise<RoutingOutput>): Promise<RoutingOutput> {
     const done = await this.#deps.database.transaction(async (tx) => {
       const stored = await this.#lock(tx);
-      const { input, hasCarried } = await this.#read(tx, stored);
+      const waiting = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
+      const { input, hasCarried } = await this.#read(tx, stored, waiting);
       const output = await decide(input);
       const isChanged = await write(tx, stored.state, input, output);
       await inheritAcks(tx, output.routed.inheritedAcks, this.#deps.apiUrl);
@@ -90,9 +103,9 @@ export class PostgresStore implements RoutingStore {
   async #read(
     tx: Queryable,
     { state, hasCarried }: Known,
+    waiting: readonly AlertChange[],
   ): Promise<{ input: RoutingInput; hasCarried: boolean }> {
     const { clock, log } = this.#deps;
-    const waiting = await selectAlertEvents(tx, MAX_EVENTS_PER_TURN);
     // An outage gets a short turn, without the events of a source's storm.
     const own = waiting.filter(({ facts }) => facts.source === undefined);
     const events = await withStoredGroups(tx, own.length > 0 ? own : waiting);

@@ -7,18 +7,19 @@ import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import type { DependencyAsker } from '../dependencies/asker.ts';
 import { PostgresStore } from './postgres-store.ts';
 import type { Draft, Notification, RoutingInput, RoutingStore } from './store.ts';
+import { hasChanges } from '../messages/alerts-table.ts';
 import { writeFlapping } from '../messages/kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
 import { messageOf } from '../messages/message.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import { withCurrentFigures } from '../slo/open-burns.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
-import { BEAT_MS } from '../../platform/runtime/tick.ts';
+import { BEAT_MS, untilBeat } from '../../platform/runtime/tick.ts';
 
 /** Polled this often, even without a wake-up. */
 const POLL_EVERY_MS = 1_000;
 /** A drain or a maintenance window ends without an event, so suppressions are evaluated again this often. */
-const SWEEP_EVERY_MS = 5_000;
+const SWEEP_EVERY_MS = BEAT_MS;
 
 export interface AlertRouterDeps extends TaskDeps {
   readonly apiUrl: string;
@@ -33,8 +34,8 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
   protected readonly plan = { name: 'route-alerts', everyMs: POLL_EVERY_MS, restMs: BEAT_MS };
   readonly #store: RoutingStore;
   #last: Routed | null = null;
-  /** Null after a wake-up. */
-  #sweptAtMs: number | null = null;
+  #isWoken = false;
+  #sweepAtMs = 0;
   /** Those that the last turn had. */
   #answers: DependencyAsker['answers'] | undefined;
 
@@ -50,13 +51,13 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
 
   /** Call after a new alert event or silence. */
   override wake(): void {
-    this.#sweptAtMs = null;
+    this.#isWoken = true;
     super.wake();
   }
 
   protected override isIdle(): boolean {
     const dueInMs = (this.#last?.nextAtMs ?? Infinity) - this.deps.clock();
-    return this.#last?.state.alerts.size === 0 && dueInMs > BEAT_MS;
+    return this.#last !== null && dueInMs > BEAT_MS;
   }
 
   async run(): Promise<number> {
@@ -72,19 +73,45 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
 
   /** Runs one turn if there may be work, and returns whether more is waiting. */
   async look(): Promise<boolean> {
-    const { clock, onQueued, dependencies } = this.deps;
-    if (!this.#isDue(clock()) && !(await this.#store.hasEvents())) return false;
-    this.#sweptAtMs = clock();
+    const { clock, onQueued } = this.deps;
+    if (!this.#isDue(clock()) && !(await this.#findWork())) return false;
+    this.#isWoken = false;
+    this.#planSweep();
     const turn = await this.#store.turn(async (input) => {
-      const { before, atMs, events, config, isMore } = input;
-      this.#answers = dependencies?.answers;
-      const routed = route(before, { atMs, news: events }, { ...config, answers: this.#answers });
-      dependencies?.ask(listDependencyQuestions(routed.state, config, atMs));
-      return { routed, drafts: await writeMessages(routed, input, this.deps), isMore };
+      const routed = this.#route(input);
+      const drafts = await writeMessages(routed, input, this.deps);
+      return { routed, drafts, isMore: input.isMore };
     });
     this.#last = turn.routed;
     if (turn.drafts.length > 0) onQueued();
     return turn.isMore;
+  }
+
+  /** Nearly every sweep changes nothing, and a turn's lock alone would make the database flush its log. */
+  async #findWork(): Promise<boolean> {
+    const before = this.#last?.state;
+    if (!before?.alerts.size || this.deps.clock() < this.#sweepAtMs) return this.#store.hasEvents();
+    this.#planSweep();
+    const input = await this.#store.peek?.();
+    if (!input) return true;
+    const routed = this.#route(input);
+    if (hasChanges(before, routed) || routed.sends.length + routed.inheritedAcks.length > 0)
+      return true;
+    this.#last = routed;
+    return false;
+  }
+
+  /** On the next beat, when a rest ends. Polls come on ticks, so the one at the right time may be a little early. */
+  #planSweep(): void {
+    this.#sweepAtMs = this.deps.clock() + untilBeat(SWEEP_EVERY_MS) - POLL_EVERY_MS / 2;
+  }
+
+  #route({ before, atMs, events, config }: RoutingInput): Routed {
+    const { dependencies } = this.deps;
+    this.#answers = dependencies?.answers;
+    const routed = route(before, { atMs, news: events }, { ...config, answers: this.#answers });
+    dependencies?.ask(listDependencyQuestions(routed.state, config, atMs));
+    return routed;
   }
 
   #forget(): void {
@@ -94,10 +121,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
 
   #isDue(nowMs: number): boolean {
     if (this.#last === null || this.#answers !== this.deps.dependencies?.answers) return true;
-    const { nextAtMs, state } = this.#last;
-    if (this.#sweptAtMs === null || nowMs >= (nextAtMs ?? Infinity)) return true;
-    // Polls come on ticks, so the one at the right time may be a little early.
-    return state.alerts.size > 0 && nowMs - this.#sweptAtMs >= SWEEP_EVERY_MS - POLL_EVERY_MS / 2;
+    return this.#isWoken || nowMs >= (this.#last.nextAtMs ?? Infinity);
   }
 
   #waitMs(): number {

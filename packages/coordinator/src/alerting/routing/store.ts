@@ -14,6 +14,8 @@ export interface RoutingStore {
   hasEvents(): Promise<boolean>;
   /** Keeps the new state together with its messages, or nothing if it rejects. */
   turn(decide: (input: RoutingInput) => Promise<RoutingOutput>): Promise<RoutingOutput>;
+  /** What a turn would be given, read without a lock. Null if a turn is needed anyway, as when events wait. */
+  peek?(): Promise<RoutingInput | null>;
   /** Drops what it has cached. */
   forget?(): void;
 }

@@ -46,8 +46,18 @@ export async function selectSubjects(
       where m.id = any($1::text[] || ${COMPOSITE_IDS})`,
     [[...keys, ...shared.flatMap(({ covers }) => covers)]],
   );
+  const slos = await selectSlos(db, keys);
+  return new Map([
+    ...monitors.map((row): [string, Subject] => [row.id, subjectOfMonitor(row)]),
+    ...slos.map((row): [string, Subject] => [row.id, subjectOfSlo(row)]),
+    ...shared.map(({ id, ...row }): [string, Subject] => [id, { ...NO_SETTINGS, ...row }]),
+  ]);
+}
+
+async function selectSlos(db: Queryable, keys: readonly string[]): Promise<SloRow[]> {
+  if (!keys.some((key) => key.startsWith('slo/'))) return [];
   // A monitor's SLO is routed like the monitor.
-  const { rows: slos } = await db.query<SloRow>(
+  const { rows } = await db.query<SloRow>(
     `select 'slo/' || id as id, updated_at::text as revision, null::jsonb as monitor,
             nullif(definition -> 'alerts', 'null') as alerts
        from slo where 'slo/' || id = any($1::text[])
@@ -61,11 +71,7 @@ export async function selectSubjects(
       where m.id = any($2::text[])`,
     [keys, keys.flatMap((key) => /^slo\/monitor:(.*)/.exec(key)?.[1] ?? [])],
   );
-  return new Map([
-    ...monitors.map((row): [string, Subject] => [row.id, subjectOfMonitor(row)]),
-    ...slos.map((row): [string, Subject] => [row.id, subjectOfSlo(row)]),
-    ...shared.map(({ id, ...row }): [string, Subject] => [id, { ...NO_SETTINGS, ...row }]),
-  ]);
+  return rows;
 }
 
 const NO_SETTINGS = {
