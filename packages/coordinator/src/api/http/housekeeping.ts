@@ -24,6 +24,13 @@ const RETENTION_DAYS = 90;
 
 const PRUNING = {
   name: 'prune-api-data',
+  everyMs: LONG_REST_MS,
+  retryMs: 60_000,
+  firstInMs: 60_000,
+};
+/** Only these can grow quickly. */
+const PRUNING_EVENTS = {
+  name: 'prune-live-events',
   everyMs: 60_000,
   restMs: LONG_REST_MS,
   firstInMs: 60_000,
@@ -45,7 +52,6 @@ export function startHousekeeping(
     work.catch((error: unknown) => pruning.fail(error));
   // One after the other: together they would open every connection of the pool.
   const pruning: PlainJob = backgroundJob(log, PRUNING, async () => {
-    await attempt(pruneEvents(database, EVENT_HOURS, EVENT_ROWS));
     await attempt(pruneIdempotency(database));
     await attempt(pruneBans(database, RETENTION_DAYS));
     await attempt(pruneTrafficBans(database, RETENTION_DAYS));
@@ -57,6 +63,9 @@ export function startHousekeeping(
     await attempt(pruneSignInCodes(database));
     await attempt(pruneCredentials(database));
   });
+  const events = backgroundJob(log, PRUNING_EVENTS, () =>
+    pruneEvents(database, EVENT_HOURS, EVENT_ROWS),
+  );
   const watching = backgroundJob(log, WATCHING, () => emitLostAgents(database, clock));
-  for (const job of [pruning, watching]) runWhileOpen(app, job);
+  for (const job of [pruning, events, watching]) runWhileOpen(app, job);
 }

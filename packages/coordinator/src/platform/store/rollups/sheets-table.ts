@@ -5,6 +5,7 @@ import { plainArray, textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
 import type { MonitorBucket } from '../rounds/index.ts';
 import { formatMinute, type MinuteSums } from './minute-sheet.ts';
+import { UNFLUSHED } from '../unflushed.ts';
 
 const ROWS_AT_ONCE = 5_000;
 
@@ -28,10 +29,11 @@ export async function upsertSheets(
     }),
   );
   if (rows.length === 0) return;
+  // The minutes' notes are deleted later, so what a crash undoes is summed again.
   await tx.query(
     `insert into minute_sheet (sheet, at, sums)
      select * from unnest($1::uuid[], $2::timestamptz[], $3::text[]::jsonb[]) order by 1, 2
-     on conflict (sheet, at) do update set sums = minute_sheet.sums || excluded.sums`,
+     on conflict (sheet, at) do update set sums = minute_sheet.sums || excluded.sums returning ${UNFLUSHED}`,
     [
       plainArray(rows.map(({ sheet }) => sheet)),
       timeArray(rows.map(({ atMs }) => atMs)),
