@@ -176,7 +176,7 @@ async function openListeners(
     onCommitted: (written) => {
       const { verdicts, incidents, regions, monitoring } = written;
       if ([verdicts, incidents, regions, monitoring].some(({ length }) => length > 0))
-        calmOf(log).stir();
+        calmOf(log).noteChange();
       newest.note(written.results, clock());
       causes.observe(written);
       own?.check.noteCommitted(written);

@@ -79,7 +79,7 @@ export class PeerNotifications {
     try {
       this.#listener = await openListener(
         { url, urlFile },
-        (channel, payload) => (channel === 'change' ? calm.stir() : on[channel](payload)),
+        (channel, payload) => (channel === 'change' ? calm.noteChange() : on[channel](payload)),
         () => calm.note('listening', false),
       );
       calm.note('listening', this.#listener.isOpen && this.#listener.isDirect);

@@ -2,14 +2,14 @@
  * Whether a coordinator may rely on being woken. While it is calm, jobs rest instead of polling (`restMs` in
  * `background-job.ts`), and what still repeats shares one statement (`store/ask-together.ts`).
  *
- *     stirred -- alone, notifications arrive, and nothing has changed for a beat --> calm
+ *     stirred -- alone, notifications arrive, and nothing has changed for a tick --> calm
  *     calm    -- a change, a peer, a lost listener or a slow database -------------> stirred: resting jobs run
  *
  * Triggers announce the changes of every writer (`store/wake-jobs.sql`). The loop and the API also stir directly, so their
  * pages never depend on a notification. Those of a peer would, so a coordinator with peers is never calm.
  */
 import type { Logger } from 'pino';
-import { BEAT_MS } from './tick.ts';
+import { BEAT_MS, TICK_MS } from './tick.ts';
 
 /** For work that only a change causes, or that nobody waits for. */
 export const LONG_REST_MS = 600_000;
@@ -27,6 +27,11 @@ export class Calm {
     return this.#unmet.size === 0 && performance.now() >= this.#stirredUntil;
   }
 
+  /** For jobs that wait for another job's response to a change, which announces nothing. */
+  get hasSettled(): boolean {
+    return this.hasLastedSince(performance.now() - BEAT_MS);
+  }
+
   /** Whether what was read at that time still stands. It does for `LONG_REST_MS` at most. */
   hasLastedSince(at: number): boolean {
     return this.isCalm && this.#stirredAt < at && performance.now() - at < LONG_REST_MS;
@@ -37,6 +42,11 @@ export class Calm {
     if (isMet) this.#unmet.delete(condition);
     else this.#unmet.add(condition);
     this.stir();
+  }
+
+  /** A change was committed, so one run of each job finds it. */
+  noteChange(): void {
+    this.stir(TICK_MS);
   }
 
   /** Something has changed, or may do so within `forMs`. */

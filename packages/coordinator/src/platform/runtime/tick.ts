@@ -2,7 +2,7 @@
  * The tick that background jobs share. Waking a process costs more than most of their runs do, so waits of
  * whole seconds end together, on whole seconds of the monotonic clock.
  */
-const TICK_MS = 1_000;
+export const TICK_MS = 1_000;
 /** Every fifth tick is a beat, on which the slower jobs meet. */
 export const BEAT_MS = 5_000;
 /** A timer can fire this much before its tick. */

@@ -27,6 +27,7 @@ import {
 import { logSigned } from '../../../core/signing/documents.ts';
 import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
+import { calmOf } from '../../../platform/runtime/calm.ts';
 import { BEAT_MS } from '../../../platform/runtime/tick.ts';
 
 /** Decisions wait while the log is locked. */
@@ -45,11 +46,18 @@ export class Registrar extends BackgroundJob<RegistrarDeps> {
     restMs: BEAT_MS,
     retryMs: 10_000,
   };
+  #hadWork = false;
+
+  /** Rules may wait for a new key ring's cosignatures. */
+  protected override isIdle(): boolean {
+    return !this.#hadWork || calmOf(this.deps.log).hasSettled;
+  }
 
   async run(): Promise<void> {
     const { database, keyRings } = this.deps;
     const found = await Promise.all([hasUnloggedRevisions(database), hasUnmarked(database)]);
-    if (!found.includes(true)) return;
+    this.#hadWork = found.includes(true);
+    if (!this.#hadWork) return;
     while (!this.isStopping) {
       const count = await underNewestRing(database, keyRings, () => this.#logNext());
       if (count < AT_ONCE) return;

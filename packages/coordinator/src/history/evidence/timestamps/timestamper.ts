@@ -13,6 +13,7 @@ import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-tabl
 import { errorText } from '../../../platform/runtime/errors.ts';
 import { outside } from '../../../platform/runtime/outside.ts';
 import { BackgroundJob, type JobPlan } from '../../../platform/runtime/background-job.ts';
+import { calmOf } from '../../../platform/runtime/calm.ts';
 import { BEAT_MS } from '../../../platform/runtime/tick.ts';
 
 const POLL_EVERY_MS = 1_000;
@@ -37,6 +38,11 @@ export class Timestamper extends BackgroundJob<TaskDeps> {
       everyMs: POLL_EVERY_MS,
       restMs: BEAT_MS,
     };
+  }
+
+  /** A record's checkpoint follows it. */
+  protected override isIdle(): boolean {
+    return calmOf(this.deps.log).hasSettled;
   }
 
   async run(): Promise<number> {
