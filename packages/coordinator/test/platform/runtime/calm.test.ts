@@ -1,4 +1,4 @@
-/** What 100 healthy monitors cost the database, and what ends a coordinator's calm. */
+/** What 100 monitors cost the database, and what ends a coordinator's calm. */
 import { ONE_OFF, type Job } from '@trustmonitor/protocol';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
@@ -17,6 +17,9 @@ await network.start({}, { selfCheckTimes: SELF_CHECK_TIMES });
 const calm = calmOf(log);
 const { startedAt } = agent.beatOf();
 const held: Job[] = [];
+const failing = new Set<string>();
+const answer = (job: Job) =>
+  agent.resultOf(job, { outcome: failing.has(job.monitor) ? 'down' : 'up' });
 network.voteAll(ONE_OFF, 'down');
 beforeEach(() => network.showLogsOnFailure());
 
@@ -26,7 +29,7 @@ async function passSecond(): Promise<void> {
   const jobs = agent.jobs.splice(0);
   const isComplete = held.length > 0;
   held.push(...jobs);
-  if (isComplete) agent.send(...held.splice(0).map((job) => agent.resultOf(job)));
+  if (isComplete) agent.send(...held.splice(0).map(answer));
   await agent.receipted();
 }
 
@@ -53,8 +56,24 @@ const perMinute = (counts: Record<string, number>) =>
  * A window holds two self-checks. A slow machine adds retries and polls to a window, and takes nothing away. So each
  * statement counts as in the window that has it least, and another window can only remove such noise.
  */
+async function expectAtMost(statements: number, flushes: number): Promise<void> {
+  const windows: Awaited<ReturnType<typeof takeCensus>>[] = [];
+  const count = (kind: 'statements' | 'flushes') => countLeast(windows.map((one) => one[kind]));
+  const isWithin = () =>
+    perMinute(count('statements')) <= statements && perMinute(count('flushes')) <= flushes;
+  do {
+    await calmDown();
+    windows.push(await takeCensus(sql, () => pass(WINDOW_MS)));
+  } while (!isWithin() && windows.length < 12);
+
+  expect(isWithin(), JSON.stringify([count('statements'), count('flushes')], null, 1)).toBe(true);
+  // The work was done, and both counters saw it.
+  expect(count('statements')['shared']).toBeGreaterThan(0);
+  expect(Object.keys(count('flushes'))).toEqual(expect.arrayContaining(['turn', 'checkpoint']));
+}
+
 test(
-  '100 healthy monitors cause at most 120 statements and 20 flushes a minute',
+  '100 monitors cause at most 115 statements and 20 flushes a minute, and a lasting outage only adds reads',
   { timeout: 900_000 },
   async () => {
     const monitors = Array.from({ length: 100 }, (_, i) => ({
@@ -63,23 +82,18 @@ test(
     }));
     expect((await network.api.call('POST', '/v1/apply', { body: { monitors } })).status).toBe(200);
     await pass(WINDOW_MS);
-    const windows: Awaited<ReturnType<typeof takeCensus>>[] = [];
-    const count = (kind: 'statements' | 'flushes') => countLeast(windows.map((one) => one[kind]));
-    const isWithin = () =>
-      perMinute(count('statements')) <= 120 && perMinute(count('flushes')) <= 20;
-    do {
-      await calmDown();
-      windows.push(await takeCensus(sql, () => pass(WINDOW_MS)));
-    } while (!isWithin() && windows.length < 12);
-
-    expect(isWithin(), JSON.stringify([count('statements'), count('flushes')], null, 1)).toBe(true);
-    // The work was done, and both counters saw it.
-    expect(count('statements')['shared']).toBeGreaterThan(0);
-    expect(Object.keys(count('flushes'))).toEqual(expect.arrayContaining(['turn', 'checkpoint']));
+    await expectAtMost(115, 20);
     await passUntil(
       'all to be up',
       async () => (await sql.count('monitor_state', "verdict = 'up'")) === 100,
     );
+
+    failing.add('site-0');
+    await passUntil(
+      'its alert',
+      async () => (await sql.count('alert', "state -> 'facts' ->> 'kind' = 'incident'")) > 0,
+    );
+    await expectAtMost(220, 20);
     await network.api.pauseAll();
   },
 );
