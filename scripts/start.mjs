@@ -1,26 +1,20 @@
 // `npm start`: installs and builds if needed, then runs `trustmonitor up` with the given arguments.
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
-import { join } from 'node:path';
-import { bootstrap } from './bootstrap.mjs';
-import { buildProgram, PROGRAM } from './build-program.mjs';
-import { runMain, withSeconds } from './steps.mjs';
+import { fileURLToPath } from 'node:url';
+
+const CLI = '../dist/program/packages/cli/dist/main.js';
 
 /**
- * Runs the command line and resolves to its exit code. It runs in a new session: on
- * Ctrl-C the terminal and npm both signal us, and it must be signalled once, by us.
+ * Runs a script, passes on the first signal, and resolves to its exit code.
+ * @param {string} script relative to this file
  * @param {readonly string[]} args
+ * @param {{ detached: boolean }} options
  * @returns {Promise<number>}
  */
-function up(args) {
-  const child = spawn(
-    process.execPath,
-    [join(PROGRAM, 'packages/cli/dist/main.js'), 'up', ...args],
-    {
-      stdio: 'inherit',
-      detached: true,
-    },
-  );
+function run(script, args, { detached }) {
+  const path = fileURLToPath(new URL(script, import.meta.url));
+  const child = spawn(process.execPath, [path, ...args], { stdio: 'inherit', detached });
   let isSignalled = false;
   const tell = (signal) => {
     if (!isSignalled) child.kill(signal);
@@ -35,9 +29,9 @@ function up(args) {
   });
 }
 
-await runMain(async () => {
-  await bootstrap();
-  // Bundled, it starts in a third of the CPU time, and has an agent that other machines can install.
-  await withSeconds('bundling (esbuild)', buildProgram);
-  return up(process.argv.slice(2));
-});
+// The bundlers keep hundreds of megabytes until their process ends, and this one lasts as long as the stack.
+process.exitCode = await run('./build-for-start.mjs', [], { detached: false });
+if (process.exitCode === 0) {
+  // In a new session: on Ctrl-C the terminal and npm both signal us, and it must be signalled once, by us.
+  process.exitCode = await run(CLI, ['up', ...process.argv.slice(2)], { detached: true });
+}

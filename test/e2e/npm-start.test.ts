@@ -1,6 +1,7 @@
 /** The README's first screen, by its own command. Outages and their evidence are in outage.test.ts. */
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { chmod, cp, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -92,4 +93,12 @@ test('Ctrl-C stops everything, and the data is kept', async () => {
   expect((await api.rounds('shop')).data.map(({ id }) => id)).toEqual(
     expect.arrayContaining(rounds),
   );
+});
+
+test('a failed build ends with its reason, and starts nothing', async () => {
+  const scripts = join(folder, 'incomplete/scripts');
+  await cp(join(ROOT, 'scripts'), scripts, { recursive: true });
+  const ended = spawnSync(process.execPath, [join(scripts, 'start.mjs')], { encoding: 'utf8' });
+  expect(ended.stderr.trim()).toMatch(/this is not a whole checkout\.$/);
+  expect(ended.status).toBe(1);
 });
