@@ -1,5 +1,5 @@
 /** The startup sequence of the local stack. */
-import { regions } from '../../platform/output/words.ts';
+import { plural, regions } from '../../platform/output/words.ts';
 import { allowedTargets, startAgents } from './agents.ts';
 import { stopOrphans } from './child.ts';
 import type { ApiAddress } from './chores/api.ts';
@@ -117,7 +117,10 @@ async function openKeyRing(
       `most agents have new keys, so ${paths.rootFile} has changed: give it to your readers`,
     );
   const what = isNew ? 'signed by the root' : 'as before';
-  return { value, summary: `version ${version}, ${what}: one report key, ${value.length} agents` };
+  return {
+    value,
+    summary: `version ${version}, ${what}: one report key, ${plural(value.length, 'agent')}`,
+  };
 }
 
 async function demoTargetStep(
