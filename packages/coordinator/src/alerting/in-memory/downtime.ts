@@ -63,7 +63,7 @@ export class DowntimeWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'l
       const span = { from: formatTimestamp(fromMs), toAtLatest: formatTimestamp(toMs) };
       this.deps.log.warn(
         { monitor, ...span },
-        'stopping before this downtime is stored; reports will lack it',
+        'this downtime is not stored yet; reports will lack it if the process ends',
       );
     }
   }

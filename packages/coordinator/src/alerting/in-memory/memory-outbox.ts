@@ -8,6 +8,7 @@ import { DirectSender } from '../delivery/direct-sender.ts';
 import { withPlainTexts } from '../delivery/enqueue.ts';
 import { writeAckUrl } from '../delivery/personal-message.ts';
 import { alertsIn } from '../delivery/team-message.ts';
+import { isIncident } from '../messages/kinds/incident.ts';
 import { isAcknowledgeable } from '../messages/message.ts';
 import { buildStory } from '../messages/story.ts';
 import type { Draft } from '../routing/store.ts';
@@ -97,7 +98,23 @@ export class MemoryOutbox {
     if (page.deliveredAtMs === null) return false;
     for (const mark of page.marks) this.#delivered.add(mark);
     this.#noteNotices(page);
+    this.#dropRecovered(page);
     return true;
+  }
+
+  /** Coordinators whose last copies differ mark a page differently. It must still not follow its recovery. */
+  #dropRecovered({ channel, payload }: Page): void {
+    const ends = new Map(
+      alertsIn(payload).flatMap((one) =>
+        one.type === 'incident.resolved' ? [[one.incident, one.at]] : [],
+      ),
+    );
+    if (ends.size === 0) return;
+    const isNews = ({ message }: Line): boolean =>
+      !isIncident(message) || message.at >= (ends.get(message.incident) ?? '');
+    this.#held = this.#held.map((one) =>
+      one.channel === channel ? { ...one, lines: one.lines.filter(isNews) } : one,
+    );
   }
 
   /** Sends what has been held for `waitMs`, and retries. */

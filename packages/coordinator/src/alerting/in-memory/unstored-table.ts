@@ -7,7 +7,6 @@ import type { Page } from './news.ts';
 
 /** One that is delivered joins the history, and keeps its link valid. Any other is left for the outbox to send. */
 export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promise<void> {
-  if (pages.length === 0) return;
   const rows = pages.map(({ id, channel, payload, atMs, deliveredAtMs, questions }) => ({
     ...prepareMessage([channel], payload),
     id,

@@ -5,6 +5,7 @@ import { selectAcks } from '../../platform/store/incident-notes-table.ts';
 import { closeQuestion, type OpenQuestion } from '../channels/questions-table.ts';
 import { acknowledge } from '../incidents/notes.ts';
 import { CARRIED_FOR_MS, selectContinuations } from '../messages/carried-table.ts';
+import { doubtLostIncidents } from '../repair/sent-pages.ts';
 import { acknowledgeWarnings } from '../warnings/acknowledge.ts';
 import { selectWarningPage } from '../warnings/warnings-table.ts';
 import type { Downtime } from './downtime.ts';
@@ -78,7 +79,7 @@ export class Unstored {
       if (!(isWaiting && isRecent) && this.acks.get(key) === ack) this.acks.delete(key);
     }
     const pages = [...this.pages.values()];
-    await orGiveUp(upsertPages(database, pages), 'messages', deps);
+    await orGiveUp(storePages(pages, deps), 'messages', deps);
     for (const page of pages) if (this.pages.get(page.id) === page) this.pages.delete(page.id);
     for (const question of this.questions) {
       await orGiveUp(closeQuestion(database, question), 'an answer', deps);
@@ -90,6 +91,15 @@ export class Unstored {
       this.handovers.delete(handover);
     }
   }
+}
+
+async function storePages(pages: readonly Page[], { database, clock }: Deps): Promise<void> {
+  if (pages.length === 0) return;
+  const unsent = pages.filter(({ deliveredAtMs }) => deliveredAtMs === null);
+  await database.transaction(async (tx) => {
+    await doubtLostIncidents(tx, unsent, clock());
+    await upsertPages(tx, pages);
+  });
 }
 
 function extendSpans(spans: OpenSpan[], atMs: number): void {

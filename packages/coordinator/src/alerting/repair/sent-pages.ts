@@ -5,6 +5,7 @@
 import { HOUR_MS } from '@trustmonitor/protocol';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertDoubts } from '../../platform/store/doubted-incidents.ts';
+import { selectIncidents } from '../../platform/store/incidents.ts';
 import { prepareMessage } from '../delivery/enqueue.ts';
 import type { Attempt } from '../delivery/outbox-sender.ts';
 import { alertsIn } from '../delivery/team-message.ts';
@@ -84,6 +85,37 @@ export class SentPages {
   }
 }
 
+const listPages = (message: SentMessage) =>
+  listIncidents(message).map(({ incident, monitor, type }) => ({
+    incident,
+    monitor: monitor.id,
+    channel: message.channel,
+    sentAtMs: message.sentAtMs,
+    needsPage: type === 'incident.resolved',
+    isRecovery: type === 'incident.resolved' && message.outcome !== 'sending',
+  }));
+
+/** For messages that the outbox has yet to send. No alert would end those of their incidents that are lost. */
+export async function doubtLostIncidents(
+  tx: Queryable,
+  messages: readonly Omit<Attempt, 'outcome'>[],
+  nowMs: number,
+): Promise<void> {
+  const pages = messages.flatMap((one) =>
+    listPages({ ...one, sentAtMs: nowMs, outcome: 'uncertain' }),
+  );
+  if (pages.length === 0) return;
+  await lockAlertTurn(tx);
+  const stored = await selectIncidents(
+    tx,
+    pages.map(({ incident }) => incident),
+  );
+  const ids = new Set(stored.map(({ id }) => id));
+  const lost = pages.filter(({ incident }) => !ids.has(incident));
+  await insertDoubts(tx, lost, nowMs);
+  await upsertPages(tx, lost);
+}
+
 async function restoreLost(tx: Queryable, messages: readonly SentMessage[], nowMs: number) {
   // Every coordinator restores the same rows, each in its own order.
   await lockAlertTurn(tx);
@@ -93,18 +125,7 @@ async function restoreLost(tx: Queryable, messages: readonly SentMessage[], nowM
     tx,
     messages.filter(({ outcome }) => outcome === 'delivered'),
   );
-  const pages = messages
-    .filter(({ id }) => lost.has(id))
-    .flatMap((message) =>
-      listIncidents(message).map(({ incident, monitor, type }) => ({
-        incident,
-        monitor: monitor.id,
-        channel: message.channel,
-        sentAtMs: message.sentAtMs,
-        needsPage: type === 'incident.resolved',
-        isRecovery: type === 'incident.resolved' && message.outcome !== 'sending',
-      })),
-    );
+  const pages = messages.filter(({ id }) => lost.has(id)).flatMap(listPages);
   await insertDoubts(tx, pages, nowMs);
   await upsertPages(tx, pages);
   await holdRecovered(

@@ -1,12 +1,17 @@
 /** How the messages that went past the outbox join it. */
 import { randomUUID } from 'node:crypto';
+import { pino } from 'pino';
 import { expect, test } from 'vitest';
 import { claimOutbox, selectPassers } from '../../../src/alerting/channels/outbox-table.ts';
 import { enqueue } from '../../../src/alerting/delivery/enqueue.ts';
+import { MemoryOutbox } from '../../../src/alerting/in-memory/memory-outbox.ts';
 import { upsertPages } from '../../../src/alerting/in-memory/unstored-table.ts';
+import { Unstored } from '../../../src/alerting/in-memory/unstored.ts';
+import { deleteDoubt } from '../../../src/alerting/repair/repair-table.ts';
+import { insertIncidents } from '../../../src/platform/store/incidents.ts';
 import { testStore } from '../../support/database.ts';
 import { incidentMessage } from '../../support/messages.ts';
-import { newId } from '../../support/rows.ts';
+import { incidentRow, insertMonitor, newId } from '../../support/rows.ts';
 
 const { database } = await testStore();
 const incident = newId(Date.now());
@@ -37,3 +42,29 @@ test.for([
     expect(passers.flatMap((one) => (one.hasArrived ? one.keys : []))).toEqual(keys);
   },
 );
+
+test('an unsent page of a lost incident is owed a recovery', async () => {
+  const [lost, kept] = [newId(earlier), newId(earlier)];
+  await insertMonitor(database, 'shop');
+  await insertIncidents(database, [incidentRow({ id: kept, monitor: 'shop' })]);
+  const unstored = new Unstored();
+  for (const id of [lost, kept]) {
+    const payload = incidentMessage({ incident: id });
+    unstored.pages.set(id, { ...recovery, id, channel: 'ops', payload, deliveredAtMs: null });
+  }
+  await unstored.store({ database, clock: Date.now, apiUrl: '', log: pino({ level: 'silent' }) });
+  expect(await deleteDoubt(database, lost)).toEqual([{ channel: 'ops', isRecovery: false }]);
+  expect(await deleteDoubt(database, kept)).toBeNull();
+});
+
+test('a page that waits for a peer is dropped when the peer has sent its recovery there', () => {
+  const store = { findAlert: () => ({}), isUnrecorded: () => false };
+  const outbox = new MemoryOutbox({ store } as never);
+  const message = incidentMessage({ incident, at: '2000-01-01T00:00:00.000Z' });
+  const item = { alert: incident, step: 'opened', news: 1 } as const;
+  outbox.add([{ channel: 'ops', alerts: [{ item, message }] }] as never, {} as never);
+  outbox.note({ ...recovery, id: randomUUID(), channel: 'other' });
+  expect(outbox.isSettled).toBe(false);
+  outbox.note({ ...recovery, id: randomUUID(), channel: 'ops' });
+  expect(outbox.isSettled).toBe(true);
+});
