@@ -29,7 +29,7 @@ export interface StoredHeartbeat {
   readonly lastStartAtMs: number | null;
 }
 
-interface WatchedHeartbeat extends StoredHeartbeat {
+export interface WatchedHeartbeat extends StoredHeartbeat {
   /** See `planWarning`. */
   readonly warnAtMs: number | null;
 }

@@ -6,7 +6,11 @@ import type { Span } from '@trustmonitor/evidence';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { NEXT_PING_MS, dueAfter, type Expected } from './expected.ts';
-import { selectMaintenanceSince, type StoredHeartbeat } from './heartbeats-table.ts';
+import {
+  selectMaintenanceSince,
+  type StoredHeartbeat,
+  type WatchedHeartbeat,
+} from './heartbeats-table.ts';
 
 type Deadlines = Pick<StoredHeartbeat, 'dueAtMs' | 'runDueAtMs'>;
 
@@ -30,14 +34,30 @@ export function extendDeadlines(
   return { dueAtMs: extend(dueAtMs), runDueAtMs: runDueAtMs === null ? null : extend(runDueAtMs) };
 }
 
+/** Whether only our own downtime excuses the missing ping: see `planWarning`. */
+export function isWarningDue(
+  expected: Expected,
+  { warnAtMs, lastOkAtMs }: Pick<WatchedHeartbeat, 'warnAtMs' | 'lastOkAtMs'>,
+  windows: readonly Span[],
+  nowMs: number,
+): boolean {
+  if (warnAtMs === null || warnAtMs >= nowMs) return false;
+  // A coordinator of the previous release leaves `warnAtMs` when it takes a ping.
+  const dueAtMs = lastOkAtMs === null ? warnAtMs : dueAfter(expected, lastOkAtMs);
+  return extendDeadlines(expected, { dueAtMs, runDueAtMs: null }, windows).dueAtMs < nowMs;
+}
+
 /** The maintenance that may extend the deadlines that have passed, by monitor. */
 export async function readMaintenance(
   db: Queryable,
-  heartbeats: ReadonlyMap<string, Deadlines>,
+  heartbeats: ReadonlyMap<string, Deadlines & { readonly warnAtMs?: number | null }>,
   nowMs: number,
 ): Promise<ReadonlyMap<string, readonly Span[]>> {
   const overdue = [...heartbeats]
-    .filter(([, { dueAtMs, runDueAtMs }]) => Math.min(dueAtMs, runDueAtMs ?? Infinity) < nowMs)
+    .filter(
+      ([, { dueAtMs, runDueAtMs, warnAtMs }]) =>
+        Math.min(dueAtMs, runDueAtMs ?? Infinity, warnAtMs ?? Infinity) < nowMs,
+    )
     .map(([monitor]) => monitor);
   return grouped(await selectMaintenanceSince(db, overdue), ({ monitor }) => monitor);
 }

@@ -36,9 +36,8 @@ import type { Database } from '../../platform/store/database.ts';
 import { selectHeartbeats } from './heartbeats-table.ts';
 import { selectNewestCheckpoint } from '../../platform/store/checkpoints.ts';
 import { selectNewestBatch } from '../../platform/store/batches.ts';
-import { dueAfter } from './expected.ts';
 import { describeExcuse, judge } from './judge.ts';
-import { extendDeadlines, readMaintenance } from './maintenance.ts';
+import { extendDeadlines, isWarningDue, readMaintenance } from './maintenance.ts';
 import type { PingAvailability } from './ping-availability.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { CompositeReader } from '../../platform/store/composites.ts';
@@ -173,13 +172,10 @@ export class PushVoter {
       if (check.type !== 'heartbeat' || heartbeat === undefined) return [];
       const deadlines = extendDeadlines(check.heartbeat, heartbeat, windows.get(id) ?? []);
       const judgement = judge(check.heartbeat, { ...heartbeat, ...deadlines }, heardUntilMs);
-      const { warnAtMs, lastOkAtMs } = heartbeat;
-      const isExcused =
+      if (
         judgement.outcome !== 'down' &&
-        (warnAtMs ?? Infinity) < heardUntilMs &&
-        // A coordinator of the previous release leaves `warnAtMs` when it takes a ping.
-        (lastOkAtMs === null || dueAfter(check.heartbeat, lastOkAtMs) < heardUntilMs);
-      if (isExcused)
+        isWarningDue(check.heartbeat, heartbeat, windows.get(id) ?? [], heardUntilMs)
+      )
         this.#excused.push([ask.scheduled.definition, describeExcuse(check.heartbeat, heartbeat)]);
       return [{ v: 1, ...this.#describe(ask), ...judgement }];
     });

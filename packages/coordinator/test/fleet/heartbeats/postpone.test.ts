@@ -1,6 +1,7 @@
 /** Deadlines after no ping could be stored from second 100 to 130. */
 import { expect, test } from 'vitest';
 import { planWarning, postpone } from '../../../src/fleet/heartbeats/expected.ts';
+import { isWarningDue } from '../../../src/fleet/heartbeats/maintenance.ts';
 
 test.each([
   ['a frequent job whose ping may be lost gets until its next', 60, 120, 200],
@@ -47,4 +48,12 @@ test.each([
   const gap = { fromMs: 0, toMs, restart: toMs > 240_000, isUnattended: true };
   const deadline = { dueAtMs, lastOkAtMs: dueAtMs - periodMs };
   expect(planWarning({ periodMs, graceMs: 0 }, deadline, gap)).toBe(warnAtMs);
+});
+
+test('a run that maintenance excuses too causes no warning', () => {
+  const expected = { periodMs: DAY_MS, graceMs: 0 };
+  const heartbeat = { lastOkAtMs: 0, warnAtMs: DAY_MS + 1_000 };
+  const window = { fromMs: DAY_MS - 500, toMs: DAY_MS + 500 };
+  expect(isWarningDue(expected, heartbeat, [], DAY_MS + 2_000)).toBe(true);
+  expect(isWarningDue(expected, heartbeat, [window], DAY_MS + 2_000)).toBe(false);
 });
