@@ -59,6 +59,7 @@ export function routerOverBoth(deps: AlertRouterDeps): TestRouter {
   const memory = routerInMemory(deps, remembered);
   const router = new AlertRouter(deps, {
     hasEvents: () => store.hasEvents(),
+    peek: () => store.peek(),
     async turn(decide) {
       const output = await store.turn(decide);
       stored.push(...output.drafts);

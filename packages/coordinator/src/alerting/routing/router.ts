@@ -64,6 +64,8 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
     if (this.deps.isBehind?.() === true) return POLL_EVERY_MS;
     try {
       const isMore = await this.look();
+      // A rest ends on the next beat.
+      this.#sweepAtMs = Math.min(this.#sweepAtMs, this.#planSweep(untilBeat(SWEEP_EVERY_MS)));
       return isMore ? 0 : this.#waitMs();
     } catch (error) {
       this.#forget();
@@ -76,7 +78,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
     const { clock, onQueued } = this.deps;
     if (!this.#isDue(clock()) && !(await this.#findWork())) return false;
     this.#isWoken = false;
-    this.#planSweep();
+    this.#sweepAtMs = this.#planSweep();
     const turn = await this.#store.turn(async (input) => {
       const routed = this.#route(input);
       const drafts = await writeMessages(routed, input, this.deps);
@@ -91,7 +93,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
   async #findWork(): Promise<boolean> {
     const before = this.#last?.state;
     if (!before?.alerts.size || this.deps.clock() < this.#sweepAtMs) return this.#store.hasEvents();
-    this.#planSweep();
+    this.#sweepAtMs = this.#planSweep();
     const input = await this.#store.peek?.();
     if (!input) return true;
     const routed = this.#route(input);
@@ -101,9 +103,9 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
     return false;
   }
 
-  /** On the next beat, when a rest ends. Polls come on ticks, so the one at the right time may be a little early. */
-  #planSweep(): void {
-    this.#sweepAtMs = this.deps.clock() + untilBeat(SWEEP_EVERY_MS) - POLL_EVERY_MS / 2;
+  /** Polls come on ticks, so the one at the right time may be a little early. */
+  #planSweep(inMs = SWEEP_EVERY_MS): number {
+    return this.deps.clock() + inMs - POLL_EVERY_MS / 2;
   }
 
   #route({ before, atMs, events, config }: RoutingInput): Routed {

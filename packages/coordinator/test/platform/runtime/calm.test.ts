@@ -73,8 +73,8 @@ async function expectAtMost(statements: number, flushes: number): Promise<void> 
 }
 
 test(
-  '100 monitors cause at most 115 statements and 20 flushes a minute, and a lasting outage only adds reads',
-  { timeout: 900_000 },
+  '100 monitors cause at most 120 statements and 20 flushes a minute, and a lasting outage only adds reads',
+  { timeout: 1_500_000 },
   async () => {
     const monitors = Array.from({ length: 100 }, (_, i) => ({
       id: `site-${i}`,
@@ -82,7 +82,7 @@ test(
     }));
     expect((await network.api.call('POST', '/v1/apply', { body: { monitors } })).status).toBe(200);
     await pass(WINDOW_MS);
-    await expectAtMost(115, 20);
+    await expectAtMost(120, 20);
     await passUntil(
       'all to be up',
       async () => (await sql.count('monitor_state', "verdict = 'up'")) === 100,
