@@ -166,7 +166,7 @@ export async function selectAwaitingChannels(
                from outbox o, unnest(o.keys) as one (key)
               where o.channel = any($1::text[]) and one.key = any($2::text[])
               order by o.channel, one.key, o.number desc) as latest
-      where type in ('monitoring.failing', 'monitoring.acknowledged', 'monitoring.unknown')`,
+      where type in ('monitoring.failing', 'monitoring.unknown')`,
     [channels, keys],
   );
   return rows.map(({ channel }) => channel);

@@ -140,8 +140,7 @@ export class MemoryOutbox {
       // The recovery of an unrecorded outage is left to its notice, which outlives this process.
     ].filter(({ isOver, notices }) => !isOver || notices.length === 0);
     for (const page of pages) this.#noteNotices(page);
-    // The previous release's outbox would send this type as a page. The incident's acknowledgement follows anyway.
-    return pages.filter(({ payload }) => payload.type !== 'monitoring.acknowledged');
+    return pages;
   }
 
   #release(waitMs: number, why: string): WrittenPage[] {

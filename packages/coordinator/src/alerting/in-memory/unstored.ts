@@ -93,7 +93,9 @@ export class Unstored {
   }
 }
 
-async function storePages(pages: readonly Page[], { database, clock }: Deps): Promise<void> {
+async function storePages(all: readonly Page[], { database, clock }: Deps): Promise<void> {
+  // The previous release would misread this type. The incident's acknowledgement follows anyway.
+  const pages = all.filter(({ payload }) => payload.type !== 'monitoring.acknowledged');
   if (pages.length === 0) return;
   const unsent = pages.filter(({ deliveredAtMs }) => deliveredAtMs === null);
   await database.transaction(async (tx) => {

@@ -15,6 +15,8 @@ import {
   carryOver,
   dropPending,
   FIRST_MEMORY_EVENT,
+  logOf,
+  receiversOf,
   type AlertChange,
   type AlertFacts,
   type AlertState,
@@ -23,6 +25,7 @@ import {
 } from '@trustmonitor/alerting';
 import { uuid7Time } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
+import { insertDoubts, type Doubt } from '../../platform/store/doubted-incidents.ts';
 import { selectLastRounds, selectRoundPage } from '../../platform/store/rounds/index.ts';
 import { markRouted, selectAlert } from '../messages/alerts-table.ts';
 import { markTaken, selectCarried, type Carried } from '../messages/carried-table.ts';
@@ -73,6 +76,7 @@ export async function takeUpCarried(
   }
   const waiting = rows.flatMap(({ id, carried }) => (taken.has(id) ? [] : carried));
   const monitors = await holdDependants(tx, state, waiting, atMs);
+  await insertDoubts(tx, listHalfRecovered(state, alerts), atMs);
   await markTaken(tx, taken);
   await markRouted(tx, [...routed]);
   return {
@@ -80,6 +84,24 @@ export async function takeUpCarried(
     events: events.filter((event) => !routed.has(event)),
     isAnyLeft: taken.size < rows.length,
   };
+}
+
+/** Their pages stay open, although people were told of a recovery. `repair.ts` pages them again if they last. */
+function listHalfRecovered(before: RoutingState, alerts: RoutingState['alerts']): Doubt[] {
+  return [...alerts].flatMap(([incident, alert]) => {
+    const {
+      facts: { monitor },
+      recoveredAtMs,
+    } = alert;
+    const isNew =
+      recoveredAtMs !== undefined && before.alerts.get(incident)?.recoveredAtMs === undefined;
+    const isOpen = receiversOf(alert).some(
+      (one) => one.onResolve && logOf(one).status === 'firing',
+    );
+    return isNew && isOpen && monitor !== null
+      ? { incident, monitor: monitor.id, needsPage: true }
+      : [];
+  });
 }
 
 /** Brings a warning's alert up to the steps that memory has routed, and returns their stored events. */

@@ -267,6 +267,10 @@ test.for([
   expect(fromMemory.flat().at(-1)).toBe('ops: db resolved');
   await regainDatabase();
   expect(await after(1)).toEqual([]);
+  const doubt = [incidents.get('db')];
+  expect(await sql.count('doubted_incident', 'needs_page and incident = $1', doubt)).toBe(
+    last.length,
+  );
   expect([...(await after(5, 'db resolved')), ...(await after(5))]).toEqual(last);
 });
 
