@@ -1,4 +1,5 @@
 /** One time without a database that can be written: the loop, the router and the outbox, over memory. */
+import type { SentPages } from '../repair/sent-pages.ts';
 import { AlertRouter } from '../routing/router.ts';
 import type { DirectDeps } from '../self-monitoring/notices/database-away.ts';
 import { Checks, type ChecksDeps } from './checks.ts';
@@ -14,6 +15,7 @@ import { MemoryWarnings } from './warnings.ts';
 export interface EpisodeDeps
   extends DirectDeps, Omit<ChecksDeps, 'store' | 'warnings' | 'onChanges'> {
   readonly snapshot: () => Snapshot;
+  readonly sent: SentPages;
   readonly unstored: Unstored;
   /** Gives news to every coordinator, this one included. */
   readonly publish: (news: readonly News[]) => void;

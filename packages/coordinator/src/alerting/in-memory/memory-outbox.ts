@@ -11,6 +11,7 @@ import { alertsIn } from '../delivery/team-message.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
 import { isAcknowledgeable } from '../messages/message.ts';
 import { buildStory } from '../messages/story.ts';
+import type { SentPages } from '../repair/sent-pages.ts';
 import type { Draft } from '../routing/store.ts';
 import type { DirectDeps } from '../self-monitoring/notices/database-away.ts';
 import type { MemoryStore } from './memory-store.ts';
@@ -24,6 +25,7 @@ const MAX_ATTEMPTS = 85;
 
 interface Deps extends DirectDeps {
   readonly snapshot: () => Snapshot;
+  readonly sent: Pick<SentPages, 'indexOpen'>;
   readonly store: Pick<MemoryStore, 'findAlert' | 'isUnrecorded'>;
   /** Called before the first attempt, so that its link works on every coordinator, and again when it has arrived. */
   readonly onPage: (page: Page) => void;
@@ -70,8 +72,24 @@ export class MemoryOutbox {
           ? []
           : [{ mark: `${name} ${count}`, alert, message, isUnrecorded }];
       });
+      lines.push(...this.#endUnknownIncidents(channel, lines));
       this.#held.push({ channel, lines, config, since: performance.now() });
     }
+  }
+
+  /** An incident that paged after the last copy goes on as an unrecorded outage, whose recovery must end both. */
+  #endUnknownIncidents(channel: string, lines: readonly Line[]): Line[] {
+    let open: ReturnType<SentPages['indexOpen']> | undefined;
+    return lines.flatMap(({ alert, message, isUnrecorded }): Line[] => {
+      if (!isUnrecorded || message.type !== 'incident.resolved') return [];
+      const paged = (open ??= this.#deps.sent.indexOpen(channel)).get(message.monitor.id);
+      if (paged === undefined) return [];
+      const { incident, since, links } = paged;
+      const mark = `${channel} ${incident} resolved 1`;
+      return [
+        { mark, alert, message: { ...message, incident, since, links }, isUnrecorded: false },
+      ];
+    });
   }
 
   /** The router counts what waits in the stored outbox as sent. It keeps its id, by which a receiver can tell a repeat. */

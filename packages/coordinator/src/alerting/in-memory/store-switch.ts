@@ -48,7 +48,7 @@ export interface StoreSwitchDeps extends Omit<
   'snapshot' | 'copies' | 'publish' | 'loop'
 > {
   readonly loop: () => DecisionLoop;
-  readonly sent: Pick<SentPages, 'note'>;
+  readonly sent: SentPages;
   readonly guard: { readonly hasRewound: boolean };
   /** For the copies, which must not delay a page. */
   readonly backgroundDatabase: Database;

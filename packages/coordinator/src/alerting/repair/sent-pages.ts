@@ -55,6 +55,17 @@ export class SentPages {
     return this.#messages.get(id)?.outcome === 'delivered';
   }
 
+  /** By monitor, the last message to a channel, unless that was a recovery. */
+  indexOpen(channel: string): Map<string, IncidentMessage> {
+    const open = new Map<string, IncidentMessage>();
+    const own = [...this.#messages.values()].filter((message) => message.channel === channel);
+    for (const one of own.flatMap(listIncidents)) {
+      if (one.type === 'incident.resolved') open.delete(one.monitor.id);
+      else open.set(one.monitor.id, one);
+    }
+    return open;
+  }
+
   /** The incidents that some channel takes to be over. */
   listRecovered(): string[] {
     const last = new Map<string, IncidentMessage>();

@@ -8,6 +8,7 @@ import { MemoryOutbox } from '../../../src/alerting/in-memory/memory-outbox.ts';
 import { upsertPages } from '../../../src/alerting/in-memory/unstored-table.ts';
 import { Unstored } from '../../../src/alerting/in-memory/unstored.ts';
 import { deleteDoubt } from '../../../src/alerting/repair/repair-table.ts';
+import { SentPages } from '../../../src/alerting/repair/sent-pages.ts';
 import { insertIncidents } from '../../../src/platform/store/incidents.ts';
 import { testStore } from '../../support/database.ts';
 import { incidentMessage } from '../../support/messages.ts';
@@ -66,5 +67,22 @@ test('a page that waits for a peer is dropped when the peer has sent its recover
   outbox.note({ ...recovery, id: randomUUID(), channel: 'other' });
   expect(outbox.isSettled).toBe(false);
   outbox.note({ ...recovery, id: randomUUID(), channel: 'ops' });
+  expect(outbox.isSettled).toBe(true);
+});
+
+test('the recovery of an unrecorded outage also ends an incident that paged after the last copy', () => {
+  const sent = new SentPages();
+  const payload = incidentMessage({ incident });
+  sent.note({ id: randomUUID(), channel: 'ops', payload, outcome: 'delivered', sentAtMs: earlier });
+  const store = { findAlert: () => ({}), isUnrecorded: () => true };
+  const outbox = new MemoryOutbox({ store, sent } as never);
+  const message = incidentMessage({ incident: newId(later), type: 'incident.resolved' });
+  const alerts = [{ item: { alert: 'outage', step: 'resolved' }, message }];
+  const deliver = (...marks: string[]) =>
+    outbox.note({ ...recovery, id: randomUUID(), channel: 'none', marks });
+  outbox.add(['ops', 'other'].map((channel) => ({ channel, alerts })) as never, {} as never);
+  deliver('ops outage resolved 1', 'other outage resolved 1');
+  expect(outbox.isSettled).toBe(false);
+  deliver(`ops ${incident} resolved 1`);
   expect(outbox.isSettled).toBe(true);
 });
