@@ -10,7 +10,8 @@ import { insertStagedEvent } from '../../../src/alerting/self-monitoring/self-ch
 import { testStore } from '../../support/database.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
 
-const { database, url, open } = await testStore();
+const store = await testStore();
+const { database, url } = store;
 
 test("the self-check's event is no acknowledgement to recall", async () => {
   await insertStagedEvent(database);
@@ -24,7 +25,7 @@ test("the self-check's event is no acknowledgement to recall", async () => {
 test('catching up copies what was just committed, or says that the database is lost', async () => {
   const proxy = await startPostgresProxy(url);
   const deps = {
-    database: await open({ url: proxy.url }),
+    database: await store.open({ url: proxy.url }),
     clock: Date.now,
     log: pino({ level: 'silent' }),
   };

@@ -18,13 +18,13 @@ import { AlertRouter } from '../../../src/alerting/routing/router.ts';
 import { createSilence } from '../../../src/alerting/routing/silences.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import { insertIncidents } from '../../../src/platform/store/incidents.ts';
-import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
-import { insertTeam, incidentRow, insertMonitor, newId, roundRow } from '../../support/rows.ts';
+import { insertTeam, incidentRow, insertMonitor, newId } from '../../support/rows.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { incidentMessage } from '../../support/messages.ts';
 import { STORES } from '../../support/routers.ts';
 import { monitorOf } from '../../support/scheduled.ts';
+import { insertLastRound, insertRotation } from './router-rows.ts';
 
 const { database, url } = await testStore();
 const sql = new Sql(url);
@@ -146,17 +146,8 @@ async function after(seconds: number, ...events: string[]): Promise<string[]> {
   return sent.splice(0).toSorted();
 }
 
-async function storeRound(monitor: string, verdict: Verdict): Promise<void> {
-  nowMs += 1_000;
-  await insertRounds(database, [
-    roundRow({ id: newId(nowMs), monitor, verdict, openedAtMs: nowMs, closedAtMs: nowMs }),
-  ]);
-  await sql.rows(
-    `insert into monitor_state (monitor, state, verdict, last_round_at, traced_at, stands_until)
-     values ($1, '{}', $2, $3, $3, $3) on conflict (monitor) do update set last_round_at = $3, traced_at = $3`,
-    [monitor, verdict, new Date(nowMs)],
-  );
-}
+const storeRound = (monitor: string, verdict: Verdict) =>
+  insertLastRound(database, monitor, verdict, (nowMs += 1_000));
 
 describe.each(STORES)('over %s', (store) => {
   const begin = async () => store === 'memory' && (await loseDatabase());
@@ -384,20 +375,7 @@ test('flapping that began in memory ends in the database', async () => {
 });
 
 test('in memory, a rotation hands over and a failing channel gives way', async () => {
-  for (const name of ['ada', 'ben']) {
-    await sql.rows(
-      `with t as (insert into token (name, hash, scopes) values ($1, sha256(convert_to($1, 'UTF8')), '{admin}') returning id),
-            a as (insert into account (name, email, token_id) select $1, $1 || '@example.com', id from t returning id)
-       insert into personal_channel (id, account, after_ms, definition, sealed_secrets, filed_id)
-       select 'person-' || $1, id, 0, $2, '{}', $1 from a`,
-      [name, { by: 'channel', channel: { id: name, type: 'webhook' } }],
-    );
-  }
-  const start = new Date(nowMs - 3_600_000).toISOString().slice(0, 16);
-  const people = ['ada@example.com', 'ben@example.com'];
-  await sql.rows(`insert into rotation (id, definition) values ('primary', $1)`, [
-    { id: 'primary', timezone: 'UTC', people, start, every: '4h' },
-  ]);
+  await insertRotation(sql, nowMs - 3_600_000);
   await setRouting({ notify: ['rotation:primary'] });
   await loseDatabase();
   expect(await after(0, 'db opened')).toEqual(['person-ada: db opened']);

@@ -1,0 +1,40 @@
+/** Rows that the router reads beside its events. */
+import type { Verdict } from '@trustmonitor/protocol';
+import type { Database } from '../../../src/platform/store/database.ts';
+import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
+import type { Sql } from '../../support/database.ts';
+import { newId, roundRow } from '../../support/rows.ts';
+
+export async function insertLastRound(
+  database: Database,
+  monitor: string,
+  verdict: Verdict,
+  atMs: number,
+): Promise<void> {
+  await insertRounds(database, [
+    roundRow({ id: newId(atMs), monitor, verdict, openedAtMs: atMs, closedAtMs: atMs }),
+  ]);
+  await database.query(
+    `insert into monitor_state (monitor, state, verdict, last_round_at, traced_at, stands_until)
+     values ($1, '{}', $2, $3, $3, $3) on conflict (monitor) do update set last_round_at = $3, traced_at = $3`,
+    [monitor, verdict, new Date(atMs)],
+  );
+}
+
+/** In `primary`, Ada and Ben take turns of four hours. */
+export async function insertRotation(sql: Sql, startMs: number): Promise<void> {
+  for (const name of ['ada', 'ben']) {
+    await sql.rows(
+      `with t as (insert into token (name, hash, scopes) values ($1, sha256(convert_to($1, 'UTF8')), '{admin}') returning id),
+            a as (insert into account (name, email, token_id) select $1, $1 || '@example.com', id from t returning id)
+       insert into personal_channel (id, account, after_ms, definition, sealed_secrets, filed_id)
+       select 'person-' || $1, id, 0, $2, '{}', $1 from a`,
+      [name, { by: 'channel', channel: { id: name, type: 'webhook' } }],
+    );
+  }
+  const start = new Date(startMs).toISOString().slice(0, 16);
+  const people = ['ada@example.com', 'ben@example.com'];
+  await sql.rows(`insert into rotation (id, definition) values ('primary', $1)`, [
+    { id: 'primary', timezone: 'UTC', people, start, every: '4h' },
+  ]);
+}
