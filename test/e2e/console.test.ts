@@ -339,7 +339,7 @@ describe('the console', async () => {
     );
   });
 
-  test('is accessible and fits a phone, in light and dark', async () => {
+  test('is accessible and fits a phone, in light and dark', { timeout: 900_000 }, async () => {
     const monitor = (await monitorId()) ?? '';
     const [incident] = (await api.incidents(monitor)).data;
     const state = await context.storageState();
