@@ -26,7 +26,6 @@ export function RoutingSummary({ mayWrite }: { readonly mayWrite: boolean }) {
   const recipients = useRoutedRecipients();
   return (
     <>
-      {' '}
       <Section
         title="Routing rules"
         aside={
