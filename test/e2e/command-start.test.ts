@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { CLI } from '../support/program.ts';
 
@@ -39,6 +39,17 @@ test('the first run writes a cache, which the second accepts', () => {
   expect(mode & 0o777).toBe(0o600);
   validate();
   expect(fs.statSync(cache()).ino).toBe(ino);
+});
+
+test('a service keeps its cache in the folder that systemd gives it, if it can use that', () => {
+  const [temporary, service] = [scratch(), scratch()];
+  temporary.validate({ CACHE_DIRECTORY: `${dirname(service.caches)}:/other` });
+  expect([fs.existsSync(temporary.caches), fs.readdirSync(service.caches).length]).toEqual([
+    false,
+    1,
+  ]);
+  temporary.validate({ CACHE_DIRECTORY: service.file });
+  expect(fs.readdirSync(temporary.caches)).toHaveLength(1);
 });
 
 test('a damaged cache is replaced, and old ones are deleted', () => {

@@ -1,5 +1,5 @@
 /**
- * Keeps the code that V8 compiled in one run for the next, in the temporary folder.
+ * Keeps the code that V8 compiled in one run for the next.
  * Node.js 20 has no compile cache, and that of later releases lacks the functions that a run calls.
  */
 // `import` would read every export of these modules, which loads streams and more.
@@ -19,7 +19,8 @@ export interface CodeCache {
 
 /** `digest` is that of the source. Null: run without a cache. */
 export function openCodeCache(digest: string, variant: string): CodeCache | null {
-  const folder = privateFolder();
+  if (process.env['NODE_DISABLE_COMPILE_CACHE']) return null;
+  const folder = privateFolder(lastingFolder()) ?? privateFolder(tmpdir());
   if (folder === null) return null;
   const name = `${digest}-${process.version}-${process.arch}-${variant}`;
   return {
@@ -28,12 +29,17 @@ export function openCodeCache(digest: string, variant: string): CodeCache | null
   };
 }
 
+/** A boot empties `/tmp`, and systemd empties both of a service's temporary folders at each restart. */
+function lastingFolder(): string {
+  const ofService = process.env['CACHE_DIRECTORY']?.split(':')[0];
+  return ofService || (tmpdir() === '/tmp' ? '/var/tmp' : tmpdir());
+}
+
 /** Compiled code is run as it is, so nobody else may be able to write it. */
-function privateFolder(): string | null {
-  if (process.env['NODE_DISABLE_COMPILE_CACHE']) return null;
+function privateFolder(parent: string): string | null {
   // Windows has neither user ids nor modes, and a temporary folder for each user.
   const user = process.geteuid?.();
-  const folder = path.join(tmpdir(), `trustmonitor-compiled-${user ?? 'code'}`);
+  const folder = path.join(parent, `trustmonitor-compiled-${user ?? 'code'}`);
   try {
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, { mode: 0o700 });
     if (user === undefined) return folder;
