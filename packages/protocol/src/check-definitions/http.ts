@@ -63,12 +63,17 @@ function httpUrlOf(target: TargetInput): string {
   );
   if (target.url === undefined) throw missing('/url', 'is required by http');
   if (!/^https?:\/\/[^/?#\s]+/i.test(target.url)) {
-    const isBare = /^[\w.-]+(:\d+)?([/?]|$)/.test(target.url);
-    const advice = connectionAdviceFor(target.url) ?? (isBare ? 'put https:// before it' : null);
+    const advice = connectionAdviceFor(target.url) ?? adviceFor(target.url);
     const fault = `"${maskAddress(target.url)}" is not an http or https URL`;
     throw badField('/url', advice === null ? fault : `${fault}: ${advice}`);
   }
   return target.url.replace(/^https?/i, (scheme) => scheme.toLowerCase());
+}
+
+function adviceFor(url: string): string | null {
+  const type = /^(tcp|tls|udp):\/\//i.exec(url)?.[1]?.toLowerCase();
+  if (type !== undefined) return `write \`type: ${type}\` with \`host\` and \`port\``;
+  return /^[\w.-]+(:\d+)?([/?]|$)/.test(url) ? 'put https:// before it' : null;
 }
 
 type AuthInput = NonNullable<HttpInput['auth']>;

@@ -43,6 +43,12 @@ describe('a second name', () => {
   });
 });
 
+it.each(['tcp', 'tls', 'udp'])('a %s address as `url` is refused with what to write', (type) => {
+  expect(() => complete({ url: `${type}://a.example:22` })).toThrow(
+    `write \`type: ${type}\` with \`host\` and \`port\``,
+  );
+});
+
 describe('expected_status', () => {
   it('overrides the inherited assertions that rule it out, also in a test run', () => {
     const input = { url: 'https://shop.example/', expected_status: 401 };
