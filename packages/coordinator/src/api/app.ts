@@ -6,6 +6,7 @@ import Fastify, { type FastifyInstance } from 'fastify';
 import type { TSchema } from 'typebox';
 import { randomBytes } from 'node:crypto';
 import { TokenCache } from '../manage/sign-in/token-cache.ts';
+import { startSlices } from '../platform/runtime/yield.ts';
 import { PageDirectory } from '../publishing/status-pages/definitions/directory.ts';
 import { pageAtDomain } from './routes/status-pages/domains.ts';
 import { requireTokens } from './http/access/auth.ts';
@@ -50,6 +51,8 @@ export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>)
     trustProxy: trustedProxies.length > 0 && [...trustedProxies],
     genReqId: () => makeUuid7(context.clock(), randomBytes(10)),
     schemaController: { compilersFactory: NO_COMPILERS },
+    // Its ten seconds would end the start of a starved coordinator.
+    pluginTimeout: 0,
     forceCloseConnections: true,
     frameworkErrors: handleFrameworkError,
     clientErrorHandler: handleClientError,
@@ -90,7 +93,10 @@ export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>)
 
 export async function addRoutes(app: Api, context: ApiContext, guard: Guard): Promise<void> {
   await app.register(swagger, SWAGGER);
+  // Checks are running already.
+  const pause = startSlices();
   for (const routes of [...URGENT_ROUTES, ...ROUTES]) {
+    await pause();
     const plugin = (scoped: Api, _options: unknown, done: () => void): void => {
       routes(scoped, URGENT_ROUTES.includes(routes) ? makeUrgent(scoped, context) : context, guard);
       done();

@@ -6,6 +6,8 @@ import type { Api } from './app.ts';
 
 /** Returns the URL. Throws `port.taken`, or `config.invalid` for an unusable address. */
 export async function listen(api: Api, host: string, port: number): Promise<string> {
+  // A hook that fails is no fault of the address.
+  await api.ready();
   try {
     return await api.listen({ host, port });
   } catch (cause) {
