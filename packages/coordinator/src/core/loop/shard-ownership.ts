@@ -117,7 +117,7 @@ export class ShardOwnership {
   async settle(): Promise<void> {
     if (!this.hasChanges) return;
     try {
-      await this.#settleHandover();
+      await this.#settleHandovers();
       await this.#reloadChanged();
     } catch (error) {
       this.#deps.log.error({ err: error }, 'monitors cannot be read yet');
@@ -142,14 +142,18 @@ export class ShardOwnership {
     });
   }
 
-  /** One at a time, so that turns come in between: a shard may have thousands of monitors. */
-  async #settleHandover(): Promise<void> {
-    const next = this.#handovers[0];
-    if (next === undefined) return;
-    // The loop does not wait for leader tasks to end: the shard's next owner does.
-    if (next.epoch === null) void this.#forget(next.shard).then(next.done);
-    else await this.#load(next.shard, next.epoch).then(next.done);
-    this.#handovers = this.#handovers.filter((handover) => handover !== next);
+  /** Turns come between large shards, but not between small ones: on a slow machine they would hold up the start. */
+  async #settleHandovers(): Promise<void> {
+    const { scheduler } = this.#deps;
+    const most = scheduler.size + MAX_CHANGES_PER_PASS;
+    while (scheduler.size < most) {
+      const next = this.#handovers[0];
+      if (next === undefined) return;
+      // The loop does not wait for leader tasks to end: the shard's next owner does.
+      if (next.epoch === null) void this.#forget(next.shard).then(next.done);
+      else await this.#load(next.shard, next.epoch).then(next.done);
+      this.#handovers = this.#handovers.filter((handover) => handover !== next);
+    }
   }
 
   async #load(shard: number, epoch: number): Promise<void> {
