@@ -16,6 +16,7 @@ export const WAITING = [
     'packets',
     'regions',
     'stack-clock',
+    'starved-start',
   ].map((name) => `test/faults/${name}.test.ts`),
   'test/e2e/console-regions.test.ts',
   'test/e2e/database-failover.test.ts',

@@ -1,5 +1,6 @@
 /** Polling, for conditions without an event. */
 import { setTimeout as pause } from 'node:timers/promises';
+import { stretchIfStarved } from '@trustmonitor/timeouts';
 
 const POLL_MS = 100;
 const SLOWEST_POLL_MS = 1_000;
@@ -25,6 +26,6 @@ export async function until<T>(
     if ((await clock()) >= deadline) return null;
     // On a slow machine, frequent polls would take the CPU time from what they wait for.
     const pauseMs = Math.min(SLOWEST_POLL_MS, POLL_MS + (performance.now() - beganAt) / 20);
-    await pause(pauseMs, undefined, { signal }).catch(() => undefined);
+    await pause(stretchIfStarved(pauseMs), undefined, { signal }).catch(() => undefined);
   }
 }

@@ -17,6 +17,8 @@ export interface Outcome<T> {
 }
 
 const NAME_WIDTH = 13;
+/** A log shows no progress line, and a slow start would look like a hung one. */
+const REMIND_MS = 60_000;
 
 /** `signal` aborts startup before the next step. */
 export function stepsOn(terminal: Terminal, signal: AbortSignal): Steps {
@@ -27,15 +29,18 @@ export function stepsOn(terminal: Terminal, signal: AbortSignal): Steps {
     if (inProgress.length > 0) terminal.progress(paint('dim', `  … ${inProgress.join(', ')}`));
   }
 
+  function note(line: string): void {
+    terminal.say(paint('dim', `    ${' '.repeat(NAME_WIDTH)}${printable(line)}`));
+    showProgress();
+  }
+
   return {
-    note(line) {
-      terminal.say(paint('dim', `    ${' '.repeat(NAME_WIDTH)}${printable(line)}`));
-      showProgress();
-    },
+    note,
     async step(name, work) {
       signal.throwIfAborted();
       inProgress.push(name);
       showProgress();
+      const reminder = setInterval(() => note(`still waiting: ${name}`), REMIND_MS).unref();
       try {
         const { value, summary } = await work();
         terminal.say(`  ${paint('green', '✓')} ${name.padEnd(NAME_WIDTH)} ${printable(summary)}`);
@@ -44,6 +49,7 @@ export function stepsOn(terminal: Terminal, signal: AbortSignal): Steps {
         if (!signal.aborted) terminal.say(`  ${paint('red', '✗')} ${name}`);
         throw error;
       } finally {
+        clearInterval(reminder);
         inProgress.splice(inProgress.indexOf(name), 1);
         showProgress();
       }

@@ -17,7 +17,8 @@
  * shows that the disk works, so it renews after that commit, and waits for the disk only if none comes. A crash may
  * undo that renewal. A peer that starts just then can cause doubled jobs for some seconds, but no second decision.
  *
- * An expired lease that no other coordinator took is simply renewed.
+ * An expired lease that no other coordinator took is simply renewed. So a starved coordinator without peers stays fresh
+ * for longer: it renews late, and nobody else would decide.
  *
  * Each renewal also registers the broker state (`broker-link.ts`):
  *
@@ -29,6 +30,7 @@
  * Nothing is handed over while no coordinator is connected.
  */
 import { SHARD_COUNT } from '@trustmonitor/protocol';
+import { stretchIfStarved } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import {
   deregister,
@@ -88,6 +90,7 @@ export class LeaseManager {
   readonly #releasing = new Set<number>();
   #flushedAt = -Infinity;
   #committedAt = -Infinity;
+  #hasPeers = true;
   #shardCount = SHARD_COUNT;
 
   constructor(deps: LeaseManagerDeps) {
@@ -100,7 +103,9 @@ export class LeaseManager {
 
   /** Whether its leases are known to be valid. */
   get isFresh(): boolean {
-    return performance.now() < this.#flushedAt + this.#times.ttlMs * (1 - MARGIN);
+    const validMs = this.#times.ttlMs * (1 - MARGIN);
+    const ageMs = performance.now() - this.#flushedAt;
+    return ageMs < (this.#hasPeers ? validMs : stretchIfStarved(validMs));
   }
 
   /** The total in the network. */
@@ -159,6 +164,7 @@ export class LeaseManager {
       !followsCommit && askedAt - this.#flushedAt >= this.#times.ttlMs * FLUSH_AFTER;
     const renewal = await renew(database, me, broker, ttlSeconds, ttlSeconds * LIVE, isFlushed);
     const { owned, leases, live, nowMs } = renewal;
+    this.#hasPeers = live.length > 1;
     if (isFlushed || followsCommit) this.#renewed(isFlushed ? askedAt : committedAt);
     calm.note('alone', live.length === 1 && owned.size === leases.length && broker === 'there');
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);

@@ -3,11 +3,12 @@
  * A run that fails is logged and retried. A job that has stopped can be started again.
  */
 import { formatTimestamp, type FailingJob, type JobStatus } from '@trustmonitor/protocol';
+import { stretchIfStarved } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import { errorText } from './errors.ts';
 import { Wakeup } from './wakeup.ts';
 import { calmOf } from './calm.ts';
-import { untilBeat } from './tick.ts';
+import { BEAT_MS, untilBeat } from './tick.ts';
 
 /** What a run returns to end its job for good. Only another `start` runs it again. */
 export const DONE = Number.MAX_SAFE_INTEGER;
@@ -174,7 +175,9 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
   async #waitAfterSuccess(waitMs: number, ranAt: number): Promise<void> {
     const { everyMs, restMs = 0 } = this.plan;
     const restsUntil = Math.floor(performance.now()) + untilBeat(restMs);
-    await this.#wait(untilBeat(waitMs));
+    // A starved coordinator would otherwise spend all its time on polls.
+    const isPoll = waitMs === everyMs && everyMs < BEAT_MS && restMs >= BEAT_MS;
+    await this.#wait(untilBeat(isPoll ? Math.min(stretchIfStarved(waitMs), BEAT_MS) : waitMs));
     const leftMs = restsUntil - Math.floor(performance.now());
     if (leftMs <= 0 || waitMs !== everyMs || this.#isWoken || this.isStopping) return;
     const calm = calmOf(this.deps.log);

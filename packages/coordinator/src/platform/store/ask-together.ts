@@ -5,7 +5,7 @@
  * lanes, and adds its signs of life. If that one fails or is slow, every lane asks again for itself.
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
-import { finishesWithin } from '@trustmonitor/timeouts';
+import { finishesWithin, stretchIfStarved } from '@trustmonitor/timeouts';
 import type { Calm } from '../runtime/calm.ts';
 import type { Queryable } from './database.ts';
 
@@ -96,7 +96,8 @@ async function askAllLanes(
   { db, calm }: SharedLane,
   questions: readonly Question[],
 ): Promise<void> {
-  if (await finishesWithin(SHARED_LIMIT_MS, askTogether(db, questions)).catch(() => false)) return;
+  const limitMs = stretchIfStarved(SHARED_LIMIT_MS);
+  if (await finishesWithin(limitMs, askTogether(db, questions)).catch(() => false)) return;
   calm.stir();
   for (const question of questions) submitToLane(question);
 }

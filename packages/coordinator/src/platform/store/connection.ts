@@ -1,4 +1,5 @@
 /** Connection settings for PostgreSQL: direct, with a provider's TLS, or behind a pooler. */
+import { stretchIfStarved } from '@trustmonitor/timeouts';
 import pg from 'pg';
 
 export interface SessionLimits {
@@ -29,12 +30,17 @@ export function startupParameters(limits: SessionLimits): pg.PoolConfig {
   };
 }
 
-/** Sets the limits per transaction, because a pooler may run the next one in another session. */
-export function beginWith(limits: SessionLimits): string {
+/**
+ * Sets the limits per transaction where the session's do not hold: a pooler may run the next one in another session,
+ * and a starved process needs longer ones.
+ */
+export function beginWith(limits: SessionLimits, hasSessionLimits: boolean): string {
+  const statementTimeoutMs = stretchIfStarved(limits.statementTimeoutMs);
+  if (hasSessionLimits && statementTimeoutMs === limits.statementTimeoutMs) return 'begin';
   return [
     'begin',
-    `set local statement_timeout = ${limits.statementTimeoutMs}`,
-    `set local idle_in_transaction_session_timeout = ${limits.idleInTransactionMs}`,
+    `set local statement_timeout = ${statementTimeoutMs}`,
+    `set local idle_in_transaction_session_timeout = ${stretchIfStarved(limits.idleInTransactionMs)}`,
     'set local jit = off',
   ].join('; ');
 }

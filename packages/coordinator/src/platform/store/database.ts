@@ -115,20 +115,20 @@ export async function openDatabase(options: DatabaseOptions): Promise<Pool> {
     idleInTransactionMs: options.idleInTransactionMs ?? IDLE_IN_TRANSACTION_MS,
   };
   try {
-    return await connect(options, limits, startupParameters(limits), 'begin');
+    return await connect(options, limits, startupParameters(limits));
   } catch (error) {
     if (!refusesParameters(error)) throw error;
-    return connect(options, limits, {}, beginWith(limits));
+    return connect(options, limits, null);
   }
 }
 
 async function connect(
   options: DatabaseOptions,
   limits: SessionLimits,
-  parameters: pg.PoolConfig,
-  begin: string,
+  parameters: pg.PoolConfig | null,
 ): Promise<Pool> {
   const connector = new Connector(options);
+  const answerMs = limits.statementTimeoutMs * ANSWER_SHARE;
   const pool = new pg.Pool({
     // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, whatever its types say.
     onConnect: (client) => {
@@ -140,7 +140,7 @@ async function connect(
     stream: () => new RacingSocket(),
     min: FEW,
     max: options.poolSize ?? POOL_SIZE,
-    query_timeout: limits.statementTimeoutMs * ANSWER_SHARE,
+    query_timeout: answerMs,
     idleTimeoutMillis: IDLE_MS,
     keepAlive: true,
     keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
@@ -161,7 +161,9 @@ async function connect(
       return pool.connect();
     });
   };
-  const connections = { pool, checkOut, begin, guard, inspected: new WeakSet<pg.PoolClient>() };
+  const begin = (): string => beginWith(limits, parameters !== null);
+  const inspected = new WeakSet<pg.PoolClient>();
+  const connections = { pool, checkOut, begin, answerMs, guard, inspected };
   try {
     await inStatement(connections, checkVersion);
   } catch (error) {
@@ -175,7 +177,8 @@ interface Connections {
   readonly pool: pg.Pool;
   /** Borrows a connection. Its errors are already translated. */
   readonly checkOut: () => Promise<pg.PoolClient>;
-  readonly begin: string;
+  readonly begin: () => string;
+  readonly answerMs: number;
   readonly guard: ConnectionGuard | undefined;
   /** Those that end with a server process which the guard has accepted. */
   readonly inspected: WeakSet<pg.PoolClient>;
@@ -205,15 +208,19 @@ const secondConnection = (): TrustMonitorError =>
   });
 
 /** Behind a pooler nothing is prepared, because the next statement may run in another session. */
-function onDriver(driver: pg.PoolClient, direct: Connections['inspected']): Queryable['query'] {
+function onDriver(driver: pg.PoolClient, { inspected, answerMs }: Connections): Queryable['query'] {
   return <Row extends pg.QueryResultRow>(
     sql: string,
     values?: readonly unknown[],
     options?: StatementOptions,
   ) => {
     const text = atDatabaseTime(sql);
-    const isNamed = options?.isPrepared === true && direct.has(driver);
-    const statement = isNamed ? { name: hash('sha256', text, 'base64url'), text } : text;
+    const isNamed = options?.isPrepared === true && inspected.has(driver);
+    const statement = {
+      text,
+      query_timeout: stretchIfStarved(answerMs),
+      ...(isNamed && { name: hash('sha256', text, 'base64url') }),
+    };
     return driver.query<Row>(statement, values as unknown[]).catch(rethrow);
   };
 }
@@ -242,7 +249,7 @@ async function inStatement<T>(
   if (guard && !inspected.has(client)) return inTransaction(connections, client, work);
   let isBroken = false;
   try {
-    return await work({ query: onDriver(client, inspected) });
+    return await work({ query: onDriver(client, connections) });
   } catch (error) {
     // After any other error it is discarded, because it may be broken or lead to a standby.
     isBroken = !isWrongAssumption(error);
@@ -253,9 +260,10 @@ async function inStatement<T>(
 }
 
 /** A pooler greets with a process id of its own. It can lead to another server at any time, so it is always inspected. */
-async function inspect({ guard, inspected }: Connections, client: pg.PoolClient): Promise<void> {
+async function inspect(connections: Connections, client: pg.PoolClient): Promise<void> {
+  const { guard, inspected } = connections;
   if (guard === undefined || inspected.has(client)) return;
-  const backend = await guard.inspect({ query: onDriver(client, inspected) });
+  const backend = await guard.inspect({ query: onDriver(client, connections) });
   if (backend !== null && 'processID' in client && client.processID === backend)
     inspected.add(client);
 }
@@ -265,11 +273,11 @@ async function inTransaction<T>(
   client: pg.PoolClient,
   work: (tx: Queryable) => Promise<T>,
 ): Promise<T> {
-  const { pool, begin, inspected } = connections;
-  const query = onDriver(client, inspected);
+  const { pool, begin } = connections;
+  const query = onDriver(client, connections);
   let broken: Error | undefined;
   try {
-    await query(begin);
+    await query(begin());
     await inspect(connections, client);
     const value = await caller.run(pool, () => work({ query }));
     await query('commit');

@@ -5,6 +5,7 @@
  * they come first for the shared ones. The other lanes have only shared ones. No lane can take all of these.
  */
 import { TrustMonitorError } from '@trustmonitor/protocol';
+import { stretchIfStarved } from '@trustmonitor/timeouts';
 import { runUrgently } from '../runtime/yield.ts';
 
 interface LaneLimits {
@@ -98,7 +99,7 @@ export class Lanes {
 
   #wait(name: Lane): Promise<void> {
     const lane = this.#lanes[name];
-    const limitMs = lane.reserved > 0 ? RESERVED_WAIT_MS : SHARED_WAIT_MS;
+    const limitMs = stretchIfStarved(lane.reserved > 0 ? RESERVED_WAIT_MS : SHARED_WAIT_MS);
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
         lane.waiters.delete(waiter);

@@ -5,7 +5,7 @@
  * It keeps running while the database is unreachable, since no coordinator may be able to take over.
  */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
-import { within } from '@trustmonitor/timeouts';
+import { stretchIfStarved, within } from '@trustmonitor/timeouts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import { enqueue, enqueueForAll } from '../../delivery/enqueue.ts';
 import { readNoticeChannels } from '../../on-call/notice-channels.ts';
@@ -167,7 +167,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     this.#inFlight ??= work().finally(() => {
       this.#inFlight = null;
     });
-    return within(DATABASE_TIMEOUT_MS, this.#inFlight, () => {
+    return within(stretchIfStarved(DATABASE_TIMEOUT_MS), this.#inFlight, () => {
       throw new DatabaseTimeout('the database does not answer');
     });
   }

@@ -14,7 +14,7 @@
  */
 import type { Span } from '@trustmonitor/evidence';
 import type { Shortage } from '@trustmonitor/protocol';
-import { finishesWithin } from '@trustmonitor/timeouts';
+import { finishesWithin, stretchIfStarved } from '@trustmonitor/timeouts';
 import type { Decisions } from '../../../core/rounds/decisions.ts';
 import { recordWatching } from './gaps.ts';
 import { updateGapReason } from './self-check-table.ts';
@@ -83,7 +83,7 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
     if (this.#failure !== null) {
       return now - this.#failure.since < failMs ? null : this.#explain(this.#failure);
     }
-    const isSilent = now - (this.#passedAt ?? this.#startedAt) > restartMs;
+    const isSilent = now - (this.#passedAt ?? this.#startedAt) > stretchIfStarved(restartMs);
     return isSilent ? 'the self-check does not run' : null;
   }
 
@@ -106,7 +106,7 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
   get isStuck(): boolean {
     const stage = this.#failure?.stage;
     const isOurs = stage === 'schedule' || stage === 'outbox';
-    return isOurs && performance.now() - this.#stageSince > this.#times.restartMs;
+    return isOurs && performance.now() - this.#stageSince > stretchIfStarved(this.#times.restartMs);
   }
 
   /** Whether the database refuses writes, even if it answers reads. */

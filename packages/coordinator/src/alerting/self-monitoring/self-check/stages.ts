@@ -11,7 +11,7 @@ import {
   type Result,
   type EnrolledRegion,
 } from '@trustmonitor/protocol';
-import { finishesWithin, within } from '@trustmonitor/timeouts';
+import { finishesWithin, stretchIfStarved, within } from '@trustmonitor/timeouts';
 import { listSome } from '../../../platform/runtime/text.ts';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
@@ -66,14 +66,18 @@ export interface StageDeps extends TaskDeps {
 
 export class Stages {
   readonly #deps: StageDeps;
-  readonly #limitMs: number;
+  readonly #usualLimitMs: number;
   #onResult: ((result: Result) => void) | null = null;
   #isStopped = false;
 
   /** Each stage may take `limitMs`. */
   constructor(deps: StageDeps, limitMs: number) {
     this.#deps = deps;
-    this.#limitMs = limitMs;
+    this.#usualLimitMs = limitMs;
+  }
+
+  get #limitMs(): number {
+    return stretchIfStarved(this.#usualLimitMs);
   }
 
   /** Receives results once they are verified and committed. */

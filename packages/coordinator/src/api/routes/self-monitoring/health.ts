@@ -1,7 +1,7 @@
 /** Liveness (`/healthz`) and readiness (`/readyz`). */
 import { HealthResource, Strict, isPush } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { within } from '@trustmonitor/timeouts';
+import { stretchIfStarved, within } from '@trustmonitor/timeouts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
@@ -55,7 +55,7 @@ async function sparesBalancer(
 export async function healthOf(context: ApiContext, scope: Scope = 'all'): Promise<HealthResource> {
   const { bus, selfCheck } = context;
   const checks: Check[] = [
-    await databaseCheck(context, DATABASE_LIMIT_MS[scope]),
+    await databaseCheck(context, stretchIfStarved(DATABASE_LIMIT_MS[scope])),
     leaseCheck(context),
     { name: 'broker', ok: bus.connected, detail: bus.connected ? 'connected' : 'away' },
     keyRingCheck(context, scope),
