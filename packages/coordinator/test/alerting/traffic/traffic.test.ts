@@ -16,7 +16,7 @@ import {
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
 import { beforeEach, expect, test } from 'vitest';
-import { AlertRouter } from '../../../src/alerting/routing/router.ts';
+import { routerOverBoth } from '../../support/routers.ts';
 import { BanIntake } from '../../../src/alerting/traffic/bans/intake.ts';
 import { notifyOfBans } from '../../../src/alerting/traffic/alerts.ts';
 import { SYSTEM, insertAudit } from '../../../src/platform/store/audit.ts';
@@ -339,7 +339,7 @@ test('each ban is notified, and agents learn which addresses to protect', async 
     expect(protect).toEqual(['192.0.2.1', '192.0.2.3']);
     await notify(minute);
   }
-  const router = new AlertRouter({
+  const router = routerOverBoth({
     database,
     clock: () => Date.now(),
     apiUrl: 'https://tm.example',
