@@ -42,6 +42,7 @@ function privateFolder(parent: string): string | null {
   const folder = path.join(parent, `trustmonitor-compiled-${user ?? 'code'}`);
   try {
     if (!fs.existsSync(folder)) fs.mkdirSync(folder, { mode: 0o700 });
+    fs.accessSync(folder, fs.constants.W_OK);
     if (user === undefined) return folder;
     const found = fs.lstatSync(folder);
     const isPrivate = found.isDirectory() && found.uid === user && (found.mode & 0o077) === 0;
