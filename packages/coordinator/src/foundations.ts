@@ -140,7 +140,7 @@ export async function openFoundations(
   const expiries = new Expiries({ ...parts, leaves, settings: config, authoritiesFile });
   await launch(expiries, closing);
 
-  const leaseDatabase = await openLeaseDatabase(config, guard);
+  const leaseDatabase = await openLeaseDatabase(config, guard, log);
   closing.add(() => leaseDatabase.close());
 
   // Registering evicts an earlier process on this port, so it comes after everything that can fail.
@@ -185,7 +185,15 @@ async function openPool(
   statementTimeoutMs: number | undefined,
 ): Promise<Foundations['pool']> {
   const onIdleError = (err: Error): void => log.warn({ err }, 'database connection lost');
-  const pool = await openDatabase({ url, urlFile, statementTimeoutMs, guard, onIdleError });
+  const hasPeers = (): boolean => calmOf(log).hasPeers;
+  const pool = await openDatabase({
+    url,
+    urlFile,
+    statementTimeoutMs,
+    hasPeers,
+    guard,
+    onIdleError,
+  });
   const shared = { db: onNetworkTime(pool.inLane('background'), time), calm: calmOf(log) };
   return {
     inLane: (lane: Lane) => shareWhileCalm(onNetworkTime(pool.inLane(lane), time), shared),
@@ -268,8 +276,16 @@ async function ownCredential({
 function openLeaseDatabase(
   { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
   guard: RewindGuard,
+  log: Logger,
 ): Promise<Database> {
-  return openDatabase({ url, urlFile, poolSize: 1, statementTimeoutMs: LEASE_TIMEOUT_MS, guard });
+  return openDatabase({
+    url,
+    urlFile,
+    poolSize: 1,
+    statementTimeoutMs: LEASE_TIMEOUT_MS,
+    hasPeers: () => calmOf(log).hasPeers,
+    guard,
+  });
 }
 
 /** Named by its address, which is unique while this process lives. */

@@ -1,4 +1,5 @@
 /** Time limits for a process that gets little of a core, as on a small machine after a power cut. */
+import { isMainThread } from 'node:worker_threads';
 
 /** Limits leave room for a process that is this much slower than it could be. */
 const TOLERATED_SLOWDOWN = 10;
@@ -8,7 +9,10 @@ const SAMPLE_CPU_MS = 100;
 /** The least slowdown of this many counts, so that one stall changes no limit. */
 const SAMPLES = 2;
 
-let last = { awakeMs: 0, cpuMs: 0 };
+const readAwakeMs = (): number => process.uptime() * 1_000 - performance.nodeTiming.idleTime;
+
+/** A worker's idle time counts only from its own start. */
+let last = { awakeMs: isMainThread ? 0 : readAwakeMs(), cpuMs: 0 };
 let slowdowns: readonly number[] = [];
 let stretch = 1;
 
@@ -17,7 +21,7 @@ let stretch = 1;
  * for a server's silence. Waiting for a server does not count as starvation.
  */
 export function stretchIfStarved(limitMs: number): number {
-  const awakeMs = process.uptime() * 1_000 - performance.nodeTiming.idleTime;
+  const awakeMs = readAwakeMs();
   if (awakeMs - last.awakeMs >= SAMPLE_CPU_MS) sample(awakeMs);
   return limitMs * stretch;
 }

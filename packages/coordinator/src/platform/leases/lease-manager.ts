@@ -90,7 +90,6 @@ export class LeaseManager {
   readonly #releasing = new Set<number>();
   #flushedAt = -Infinity;
   #committedAt = -Infinity;
-  #hasPeers = true;
   #shardCount = SHARD_COUNT;
 
   constructor(deps: LeaseManagerDeps) {
@@ -105,7 +104,7 @@ export class LeaseManager {
   get isFresh(): boolean {
     const validMs = this.#times.ttlMs * (1 - MARGIN);
     const ageMs = performance.now() - this.#flushedAt;
-    return ageMs < (this.#hasPeers ? validMs : stretchIfStarved(validMs));
+    return ageMs < (calmOf(this.#deps.log).hasPeers ? validMs : stretchIfStarved(validMs));
   }
 
   /** The total in the network. */
@@ -164,7 +163,7 @@ export class LeaseManager {
       !followsCommit && askedAt - this.#flushedAt >= this.#times.ttlMs * FLUSH_AFTER;
     const renewal = await renew(database, me, broker, ttlSeconds, ttlSeconds * LIVE, isFlushed);
     const { owned, leases, live, nowMs } = renewal;
-    this.#hasPeers = live.length > 1;
+    calm.hasPeers = live.length > 1;
     if (isFlushed || followsCommit) this.#renewed(isFlushed ? askedAt : committedAt);
     calm.note('alone', live.length === 1 && owned.size === leases.length && broker === 'there');
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);

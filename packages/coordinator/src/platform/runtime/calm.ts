@@ -18,6 +18,8 @@ type Condition = 'alone' | 'listening';
 
 /** All times are monotonic. */
 export class Calm {
+  /** As of the last renewal of the leases. */
+  hasPeers = false;
   readonly #unmet = new Set<Condition>(['alone', 'listening']);
   readonly #resting = new Set<() => void>();
   #stirredAt = -Infinity;

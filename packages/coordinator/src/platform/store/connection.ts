@@ -30,17 +30,19 @@ export function startupParameters(limits: SessionLimits): pg.PoolConfig {
   };
 }
 
-/**
- * Sets the limits per transaction where the session's do not hold: a pooler may run the next one in another session,
- * and a starved process needs longer ones.
- */
-export function beginWith(limits: SessionLimits, hasSessionLimits: boolean): string {
+/** Null unless this process is starved. */
+export function stretchLimits(limits: SessionLimits): SessionLimits | null {
   const statementTimeoutMs = stretchIfStarved(limits.statementTimeoutMs);
-  if (hasSessionLimits && statementTimeoutMs === limits.statementTimeoutMs) return 'begin';
+  if (statementTimeoutMs === limits.statementTimeoutMs) return null;
+  return { statementTimeoutMs, idleInTransactionMs: stretchIfStarved(limits.idleInTransactionMs) };
+}
+
+/** Sets the limits for one transaction: a pooler may run the next in another session. */
+export function beginWith(limits: SessionLimits): string {
   return [
     'begin',
-    `set local statement_timeout = ${statementTimeoutMs}`,
-    `set local idle_in_transaction_session_timeout = ${stretchIfStarved(limits.idleInTransactionMs)}`,
+    `set local statement_timeout = ${limits.statementTimeoutMs}`,
+    `set local idle_in_transaction_session_timeout = ${limits.idleInTransactionMs}`,
     'set local jit = off',
   ].join('; ');
 }

@@ -9,6 +9,7 @@ import {
   beginWith,
   refusesParameters,
   startupParameters,
+  stretchLimits,
   type SessionLimits,
 } from './connection.ts';
 import { Connector, type DatabaseAddress } from './connector.ts';
@@ -96,6 +97,8 @@ export interface DatabaseOptions extends DatabaseAddress {
   readonly statementTimeoutMs?: number | undefined;
   /** See `IDLE_IN_TRANSACTION_MS`. */
   readonly idleInTransactionMs?: number;
+  /** With peers, even a starved process keeps to the limits: they wait for its locks to take over. */
+  readonly hasPeers?: () => boolean;
   readonly guard?: ConnectionGuard;
   /** Called when an idle connection breaks; the pool replaces it. */
   readonly onIdleError?: (error: Error) => void;
@@ -161,7 +164,11 @@ async function connect(
       return pool.connect();
     });
   };
-  const begin = (): string => beginWith(limits, parameters !== null);
+  const usualBegin = parameters === null ? beginWith(limits) : 'begin';
+  const begin = (): string => {
+    const longer = options.hasPeers?.() === true ? null : stretchLimits(limits);
+    return longer === null ? usualBegin : beginWith(longer);
+  };
   const inspected = new WeakSet<pg.PoolClient>();
   const connections = { pool, checkOut, begin, answerMs, guard, inspected };
   try {
