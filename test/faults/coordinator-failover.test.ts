@@ -142,7 +142,9 @@ async function failOver(
     ({ id }) => id,
   );
   await scene.promote();
-  if (losesLeader) await scene.network.startCoordinator();
+  // As its supervisor would: a coordinator exits while a pooler still holds back new connections.
+  const restart = () => scene.network.startCoordinator().then(() => true);
+  if (losesLeader) await soon('the lost coordinator to start', restart);
   await soon(
     'both coordinators to reload',
     async () => (await scene.onStandby.count('coordinator', 'id <> all($1)', [before])) >= 2,
