@@ -196,10 +196,11 @@ describe('the console', async () => {
     // The record has only the votes that came in time, and the incident also the late ones.
     await page.getByText(/^Down confirmed by [23] of 3 regions$/).waitFor();
     await page.getByText(/^Evidence sealed \([23] witnesses\)/).waitFor();
-    await page.locator('.proof > summary').click();
+    // By keyboard: the parts above are still loading, and can move these from under a click.
+    await page.locator('.proof > summary').press('Enter');
     const failed = `(?:${regionsDown.join('|')})`;
     const cells = page.getByRole('button', { name: new RegExp(`^${failed}, round of .*: down$`) });
-    await cells.first().click();
+    await cells.first().press('Enter');
     const seen = page.getByRole('region', { name: new RegExp(`^What ${failed} saw`) });
     await seen.getByText('Attempt 1').first().waitFor();
     expect(await seen.textContent()).toMatch(/server_error.*503.*127\.0\.0\.1/);
@@ -237,7 +238,7 @@ describe('the console', async () => {
   });
 
   test('verifies evidence against a trusted key, and detects tampering', async () => {
-    await page.locator('.proof > summary').click();
+    await page.locator('.proof > summary').press('Enter');
     await page.getByRole('link', { name: 'View proof' }).click();
     await page.locator('[data-verdict="open"]').waitFor();
     await page
