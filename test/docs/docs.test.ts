@@ -69,14 +69,26 @@ test('docs/README.md lists every guide and reference page', () => {
   expect(pages.filter((page) => !index.includes(`](${page})`))).toEqual(['README.md']);
 });
 
-test('docs/monitors.md keeps the anchors that 0.6.0 had, for links from elsewhere', ({ skip }) => {
-  const shown = spawnSync('git', ['show', '5f71ff84:docs/monitors.md'], {
+function leadsNowhere(address: string): boolean {
+  const [page = '', anchor] = address.split('#');
+  if (!existsSync(join(ROOT, page))) return true;
+  return anchor !== undefined && !anchorsOf(page).includes(anchor);
+}
+
+test('the pages and anchors that released programs print still exist', () => {
+  const addresses = read('test/docs/released-addresses.txt').trim().split('\n');
+  expect(addresses).toContain('docs/log.md#if-witnesses-are-lost-permanently');
+  expect(addresses.filter(leadsNowhere)).toEqual([]);
+});
+
+test('the pages that the sources and deploy/ name exist', ({ skip }) => {
+  const address = String.raw`docs/[a-z_./-]+\.md(#[a-z0-9-]+)?`;
+  const found = spawnSync('git', ['grep', '-hoE', address, 'packages/*/src/*', 'deploy'], {
     cwd: ROOT,
     encoding: 'utf8',
   });
-  if (shown.status !== 0) skip('the released commit is not in this clone (git fetch --unshallow)');
-  const kept = anchorsOf('docs/monitors.md');
-  expect(listAnchors(shown.stdout).filter((anchor) => !kept.includes(anchor))).toEqual([]);
+  if (found.status !== 0) skip('this is not a git clone');
+  expect(found.stdout.trim().split('\n').filter(leadsNowhere)).toEqual([]);
 });
 
 test('ARCHITECTURE.md has a row for every package', () => {
