@@ -4,16 +4,18 @@ interface Fleet {
   /** Of each monitor. */
   readonly settings: { readonly degradedAfter?: string };
   readonly hasTrouble: boolean;
+  /** The sites that keep failing and recovering. */
+  readonly flapping: readonly number[];
 }
 
-export const FLEETS: Readonly<Record<'real' | 'steady' | 'plain', Fleet>>;
+export const FLEETS: Readonly<Record<'real' | 'flapping' | 'plain', Fleet>>;
 
 /** How long a slow site takes. */
 export const SLOW_MS: number;
 /** A flapping site fails for this long, and then works for as long. */
 export const FLAP_MS: number;
 
-/** In a fleet with trouble, 1 % of the sites are down, 2 % are slow, and three flap. */
+/** In a fleet with trouble, 1 % of the sites are down and 2 % are slow. */
 export function healthOf(fleet: Fleet, site: number): 'healthy' | 'down' | 'slow' | 'flapping';
 
 export function makeBody(fleet: Fleet): string;

@@ -5,20 +5,27 @@ import { makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
 const SITES = { scheme: 'https', bodyBytes: 30_000, settings: { degradedAfter: '1s' } };
 
 export const FLEETS = {
-  real: { ...SITES, hasTrouble: true },
-  steady: { ...SITES, hasTrouble: false },
-  plain: { scheme: 'http', bodyBytes: 200, settings: {}, hasTrouble: false },
+  real: { ...SITES, hasTrouble: true, flapping: [] },
+  flapping: { ...SITES, hasTrouble: true, flapping: [60, 70, 80] },
+  plain: { scheme: 'http', bodyBytes: 200, settings: {}, hasTrouble: false, flapping: [] },
 };
 
+export const INTERVAL_MS = 30_000;
+export const DOMAIN = 'fleet.test';
 export const SLOW_MS = 1_500;
 export const FLAP_MS = 60_000;
-const FLAPPING = [60, 70, 80];
 
-export function healthOf({ hasTrouble }, site) {
+export function healthOf({ hasTrouble, flapping }, site) {
   if (!hasTrouble) return 'healthy';
   if (site % 100 === 50) return 'down';
   if (site % 50 === 25) return 'slow';
-  return FLAPPING.includes(site) ? 'flapping' : 'healthy';
+  return flapping.includes(site) ? 'flapping' : 'healthy';
+}
+
+/** A third of the HTTPS sites redirect to a large, compressed page. Half of those pages never change. */
+export function pageOf({ scheme }, site) {
+  const isLarge = scheme === 'https' && site % 3 === 0;
+  return { isLarge, isConstant: isLarge && site % 2 === 0 };
 }
 
 export const makeBody = ({ bodyBytes }) => randomBytes(bodyBytes / 2).toString('hex');
@@ -27,7 +34,8 @@ export function makeIssuer() {
   const root = makeAuthority();
   const issuer = makeCertificate({ commonName: 'Issuer', isAuthority: true, issuer: root });
   function issue(commonName) {
-    const { certificate, key } = makeCertificate({ commonName, names: ['127.0.0.1'], issuer });
+    const names = ['127.0.0.1', `*.${DOMAIN}`];
+    const { certificate, key } = makeCertificate({ commonName, names, issuer });
     return { cert: certificate + issuer.certificate, key };
   }
   return { ca: root.certificate, issue };

@@ -1,5 +1,5 @@
 // The PostgreSQL of a stack.
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import pg from 'pg';
@@ -21,6 +21,21 @@ export async function query(data, text) {
     await client.end();
   }
 }
+
+export const WAL_SEGMENT_BYTES = 16 * 1_024 * 1_024;
+
+/** Ends a checkpoint cycle, and returns what the database then holds. A reused WAL segment keeps its inode. */
+export async function endCycle(data) {
+  await query(data, 'checkpoint');
+  const folder = join(data, 'postgres/data/pg_wal');
+  const files = await Promise.all((await readdir(folder)).map((name) => stat(join(folder, name))));
+  const segments = files.filter(({ size }) => size === WAL_SEGMENT_BYTES).map(({ ino }) => ino);
+  const [counts] = await query(data, COUNTS);
+  return { ...counts, segments };
+}
+
+const COUNTS = `select (select count(*) from incident) as incidents,
+  (select count(*) from log_entry where agent is not null) as batches`;
 
 /** Statements and flushes of the write-ahead log in the next minute. It leaves logging on, which costs CPU time. */
 export async function countMinute(data) {

@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { inScratch, readPids, startTarget, startUp } from './stack.mjs';
-import { round, STACKS } from './system.mjs';
+import { round } from './figures.mjs';
+import { STACKS } from './system.mjs';
 import { measureUsage, sum } from './usage.mjs';
 
 const HOUR_MS = 3_600_000;

@@ -1,7 +1,7 @@
 // An installed agent that has no jobs.
 import { setTimeout as pause } from 'node:timers/promises';
 import { withInstalledAgents } from '../agent/installed.mjs';
-import { round } from './system.mjs';
+import { round } from './figures.mjs';
 import { measureUsage } from './usage.mjs';
 
 export function measureIdleAgent({ program, warmUpMs, windowMs }) {

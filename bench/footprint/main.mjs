@@ -1,18 +1,19 @@
 // `npm run bench:footprint`: what the whole system costs. Linux only; see docs/benchmarks/footprint.md.
 //
 //     [--rows system,agent,start,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
-//     [--warm-up 90] [--window 120] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
-//     [--fleets real,steady,plain] [--beside VERSION|FOLDER] [--kuma FOLDER] [--statements] [--wait-for FILE]
+//     [--warm-up 90] [--window 1800] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
+//     [--fleets real,flapping,plain] [--beside VERSION|FOLDER] [--kuma FOLDER] [--statements] [--wait-for FILE]
 import { parseArgs } from 'node:util';
 import { buildProgram, PROGRAM } from '../../scripts/build-program.mjs';
 import { FLEETS } from '../fleets.mjs';
 import { measureCommands } from './commands.mjs';
+import { round } from './figures.mjs';
 import { measureHours } from './hours.mjs';
 import { measureIdleAgent } from './idle-agent.mjs';
 import { measureMonth } from './month.mjs';
 import { locateProgram } from './release.mjs';
 import { measureStart } from './start.mjs';
-import { measureSystem, round, STACKS } from './system.mjs';
+import { measureSystem, STACKS } from './system.mjs';
 
 /** Each returns rows of the summary: `what`, `ours`, and perhaps `reference` and `wanted`. */
 const ROWS = {
@@ -42,9 +43,9 @@ const { values } = parseArgs({
         .join(),
     },
     monitors: { type: 'string', default: '100,1000' },
-    stacks: { type: 'string', default: Object.keys(STACKS).join() },
+    stacks: { type: 'string', default: 'one-agent' },
     'warm-up': { type: 'string', default: '90' },
-    window: { type: 'string', default: '120' },
+    window: { type: 'string', default: '1800' },
     hours: { type: 'string', default: '6' },
     quicken: { type: 'string', default: '20' },
     rounds: { type: 'string', default: '8640000' },
@@ -74,6 +75,10 @@ function numbersIn(option) {
 }
 
 const chosen = namesIn('rows', ROWS);
+if (chosen.includes('system') && process.getuid() !== 0) {
+  console.error('The row "system" gives each system a disk and a name server: run it as root.');
+  process.exit(2);
+}
 const options = {
   monitors: numbersIn('monitors'),
   stacks: namesIn('stacks', STACKS),

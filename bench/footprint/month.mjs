@@ -5,7 +5,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '@trustmonitor/testkit/until';
 import { query } from './database.mjs';
 import { inScratch, readPids, startTarget, startUp } from './stack.mjs';
-import { round, STACKS } from './system.mjs';
+import { round } from './figures.mjs';
+import { STACKS } from './system.mjs';
 
 const DAYS = 30;
 const REQUESTS_A_DAY = 1_440;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from '@trustmonitor/testkit/targets';
-import { FLEETS } from '../fleets.mjs';
+import { DOMAIN, FLEETS } from '../fleets.mjs';
 
 /** Each has its port and its certificate. Further sites share them. */
 const MAX_SERVERS = 1_000;
@@ -39,13 +39,15 @@ export async function startTarget(atEnd, fleet = 'plain', sites = 1) {
   const child = fork(join(import.meta.dirname, 'target.mjs'), args, { execArgv: [] });
   atEnd(() => child.kill());
   const [{ port, ports, ca }] = await once(child, 'message');
-  const originOf = (site) => `${FLEETS[fleet].scheme}://127.0.0.1:${ports[site % ports.length]}`;
+  const { scheme } = FLEETS[fleet];
+  const hostOf = (site) => (scheme === 'https' ? `site-${site}.${DOMAIN}` : '127.0.0.1');
+  const originOf = (site) => `${scheme}://${hostOf(site)}:${ports[site % ports.length]}`;
   return {
     port,
     ca,
     urls: (caller, count) =>
       Array.from({ length: count }, (_, site) => `${originOf(site)}/${caller}/${site}`),
-    /** Requests so far, by caller. */
+    /** Probes so far, by caller. */
     async counts() {
       const headers = { connection: 'close' };
       return (await fetch(`http://127.0.0.1:${port}/counts`, { headers })).json();
@@ -57,13 +59,15 @@ export const readPids = async (data) =>
   JSON.parse(await readFile(join(data, 'stack.json'), 'utf8')).pids;
 
 /** Resolves after the first verdict, with the process ids by name. Writes `monitors.json` in `folder`. */
-export async function startUp({ program, folder, flags, urls, settings, canaryPort, env }, atEnd) {
+export async function startUp(options, atEnd) {
+  const { program, folder, flags, urls, settings, canaryPort, env, wrapper = [] } = options;
   const [data, file] = [join(folder, 'stack'), join(folder, 'monitors.json')];
   const monitors = urls.map((url, i) => ({ id: `site-${i}`, url, ...settings }));
   await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors }));
   const address = `127.0.0.1:${await freePort()}`;
   const args = ['up', ...flags, '--monitors', file, '--data', data, '--http-addr', address];
-  const child = spawn(process.execPath, [commandOf(program), ...args], {
+  const [command, ...rest] = [...wrapper, process.execPath, commandOf(program), ...args];
+  const child = spawn(command, rest, {
     env: { ...process.env, ...env, TM_CANARIES: `tcp://127.0.0.1:${canaryPort}` },
     stdio: ['ignore', 'ignore', 'pipe'],
   });

@@ -1,9 +1,9 @@
-// The sites of a fleet: `target.mjs FLEET SERVERS`. A path is `/caller/site`, and requests are counted by caller.
-import { randomUUID } from 'node:crypto';
+// The sites of a fleet: `target.mjs FLEET SERVERS`. A path is `/caller/site`, and probes are counted by caller.
 import { once } from 'node:events';
 import http from 'node:http';
 import https from 'node:https';
-import { FLAP_MS, FLEETS, healthOf, makeBody, makeIssuer, SLOW_MS } from '../fleets.mjs';
+import { FLAP_MS, FLEETS, healthOf, makeBody, makeIssuer, pageOf, SLOW_MS } from '../fleets.mjs';
+import { headOf, largePage } from './pages.mjs';
 
 const ANSWER_MS = 20;
 const fleet = FLEETS[process.argv[2]];
@@ -14,17 +14,25 @@ const counts = {};
 
 function answer({ url }, response) {
   if (url === '/counts') return void response.end(JSON.stringify(counts));
-  const [, caller, site] = url.split('/');
+  const [, caller, site, landing] = url.split('/');
+  const page = pageOf(fleet, Number(site));
+  if (page.isLarge && landing === undefined) {
+    response.writeHead(302, { location: `${url}/home`, 'content-length': 0 });
+    return void setTimeout(() => response.end(), ANSWER_MS);
+  }
   counts[caller] = (counts[caller] ?? 0) + 1;
   const health = healthOf(fleet, Number(site));
   const isFlapDown = health === 'flapping' && Date.now() % (2 * FLAP_MS) < FLAP_MS;
   response.statusCode = health === 'down' || isFlapDown ? 503 : 200;
-  // A real page differs each time, by a token or a date.
-  const [type, content] = isSecure
-    ? ['text/html', `<!doctype html><meta name="token" content="${randomUUID()}"><p>${body}`]
-    : ['application/json', JSON.stringify({ ok: true, filler: body })];
-  response.setHeader('content-type', type);
-  setTimeout(() => response.end(content), health === 'slow' ? SLOW_MS : ANSWER_MS);
+  response.setHeader('content-type', isSecure ? 'text/html' : 'application/json');
+  if (page.isLarge) response.setHeader('content-encoding', 'gzip');
+  setTimeout(() => response.end(contentOf(page, site)), health === 'slow' ? SLOW_MS : ANSWER_MS);
+}
+
+function contentOf({ isLarge, isConstant }, site) {
+  if (!isSecure) return JSON.stringify({ ok: true, filler: body });
+  const head = isConstant ? headOf(site) : headOf();
+  return isLarge ? largePage(head) : `${head}<p>${body}`;
 }
 
 async function listen(server) {

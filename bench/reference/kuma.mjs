@@ -25,7 +25,7 @@ const PREPARE = `
   })();`;
 
 /** It starts about 90 monitors a minute. */
-export async function startKuma({ checkout, folder, urls, intervalMs, env }, atEnd) {
+export async function startKuma({ checkout, folder, urls, intervalMs, env, wrapper }, atEnd) {
   const interval = intervalMs / 1_000;
   const settings = { type: 'http', interval, retry_interval: interval, timeout: 10 };
   const monitors = urls.map((url, i) => ({ name: `site-${i}`, url, ...settings }));
@@ -36,7 +36,8 @@ export async function startKuma({ checkout, folder, urls, intervalMs, env }, atE
   };
   await promisify(execFile)(process.execPath, ['-e', PREPARE], options);
   const args = ['server/server.js', '--host=127.0.0.1', `--port=${await freePort()}`];
-  const child = spawn(process.execPath, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
+  const [command, ...rest] = [...wrapper, process.execPath, ...args];
+  const child = spawn(command, rest, { ...options, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   const exited = once(child, 'exit');
   atEnd(() => child.kill() && exited);

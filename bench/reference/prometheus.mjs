@@ -5,7 +5,6 @@ import { mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { rootCertificates } from 'node:tls';
 import { cpuMs, findBlackbox, findProgram, rssMb, serve, startBlackbox } from './programs.mjs';
 
 export const NO_REFERENCE =
@@ -15,15 +14,20 @@ export const NO_REFERENCE =
 const DISCOVERY_LIMIT_MS = 120_000;
 
 /** Starts both programs on `urls`, with their files in `folder`. Null if they are unavailable. */
-export async function startReference(folder, urls, intervalMs, ca = rootCertificates[0]) {
+export async function startReference(
+  folder,
+  urls,
+  intervalMs,
+  { ca, wrapper, isCompressed = () => false },
+) {
   const [prometheusBinary, blackboxBinary] = [
     await findProgram('prometheus'),
     await findBlackbox(),
   ];
   if (prometheusBinary === null || blackboxBinary === null) return null;
-  const blackbox = await startBlackbox(blackboxBinary, folder, ca);
+  const blackbox = await startBlackbox(blackboxBinary, folder, ca, {}, wrapper);
   const startedAt = Date.now();
-  const job = scrapeJob(blackbox.port, urls, intervalMs);
+  const job = scrapeJob(blackbox.port, urls, intervalMs, isCompressed);
   const prometheus = await startPrometheus(prometheusBinary, folder, job).catch(async (error) => {
     await blackbox.stop();
     throw error;
@@ -34,6 +38,7 @@ export async function startReference(folder, urls, intervalMs, ca = rootCertific
     startedAt,
     untilAllScraped: () =>
       untilScraped(prometheus, urls.length, startedAt + intervalMs + DISCOVERY_LIMIT_MS),
+    countUp: () => valueOf(prometheus, 'sum(probe_success)'),
     stop: () => prometheus.stop().then(blackbox.stop),
   };
 }
@@ -49,7 +54,7 @@ export async function measureReference({ targets, intervalMs, durationMs, scheme
       { length: targets },
       (_, i) => `${scheme}://127.0.0.1:${site[scheme]}/${i}`,
     );
-    reference = await startReference(folder, urls, intervalMs, site.ca);
+    reference = await startReference(folder, urls, intervalMs, { ca: site.ca });
     if (reference === null) return null;
     const { servers, startedAt } = reference;
     await reference.untilAllScraped();
@@ -63,14 +68,16 @@ export async function measureReference({ targets, intervalMs, durationMs, scheme
   }
 }
 
-function scrapeJob(blackboxPort, urls, intervalMs) {
+function scrapeJob(blackboxPort, urls, intervalMs, isCompressed) {
   return {
     job_name: 'blackbox',
     scrape_interval: `${intervalMs}ms`,
     scrape_timeout: `${Math.min(intervalMs, 10_000)}ms`,
     metrics_path: '/probe',
-    params: { module: ['http'] },
-    static_configs: [{ targets: urls }],
+    static_configs: urls.map((url, i) => ({
+      targets: [url],
+      labels: { __param_module: isCompressed(i) ? 'gzip' : 'http' },
+    })),
     relabel_configs: [
       { source_labels: ['__address__'], target_label: '__param_target' },
       { source_labels: ['__address__'], target_label: 'instance' },

@@ -3,8 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { withResolver } from '@trustmonitor/testkit/internet';
-import { startNameServer, type NameAnswer } from '@trustmonitor/testkit/targets';
+import { startNameServer, withResolver, type NameAnswer } from '@trustmonitor/testkit/targets';
 import { afterAll } from 'vitest';
 
 export interface NameServers {

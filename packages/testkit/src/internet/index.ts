@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { makeAuthority, makeCertificate } from '@trustmonitor/servers';
 import { afterAll } from 'vitest';
 import { startFaultProxy } from '../faults/index.ts';
-import { startNameServer, type NameAnswer } from '../targets/name-server.ts';
+import { startNameServer, withResolver, type NameAnswer } from '../targets/name-server.ts';
 import {
   addressOf,
   asIpv6,
@@ -54,12 +54,6 @@ export async function startInternet(
     await undoAll(undo);
     throw error;
   }
-}
-
-/** The command prefix that runs a program with this file as its /etc/resolv.conf. */
-export function withResolver(path: string): string[] {
-  const script = 'mount --bind "$1" /etc/resolv.conf && shift && exec "$@"';
-  return ['unshare', '--mount', 'sh', '-c', script, 'sh', path];
 }
 
 export class Internet {

@@ -19,4 +19,4 @@ export { startOtlpCollector, type CollectedSpan, type OtlpCollector } from './ot
 export { freePort, isFree } from './free-port.ts';
 export { startStatusPage, STATUS_FEEDS } from './status-page.ts';
 export * as vendorFeeds from './vendor-feeds.ts';
-export { startNameServer, type NameAnswer } from './name-server.ts';
+export { startNameServer, withResolver, type NameAnswer } from './name-server.ts';

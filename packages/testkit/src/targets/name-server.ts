@@ -32,6 +32,12 @@ export async function startNameServer(
   return { server: `${host}:${socket.address().port}`, close: () => void socket.close() };
 }
 
+/** The command prefix that runs a program with this file as its /etc/resolv.conf. */
+export function withResolver(path: string): string[] {
+  const script = 'mount --bind "$1" /etc/resolv.conf && shift && exec "$@"';
+  return ['unshare', '--mount', 'sh', '-c', script, 'sh', path];
+}
+
 function nameIn(query: Buffer): string {
   const labels: string[] = [];
   for (let at = HEADER_BYTES; query.readUInt8(at) > 0; at += query.readUInt8(at) + 1) {

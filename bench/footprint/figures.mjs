@@ -1,0 +1,64 @@
+// The tables of the row `system`.
+import { INTERVAL_MS } from '../fleets.mjs';
+
+export const [OURS, BESIDE, REFERENCE] = ['TrustMonitor', 'beside', 'reference'];
+const DAY_MS = 86_400_000;
+
+export const round = (value, digits) => Number(value.toFixed(digits));
+
+export function printSystems(measured, windowMs) {
+  const cells = ({ cpuMs, pssMb }) => ({
+    'CPU, % of a core': round((100 * cpuMs) / windowMs, 1),
+    'memory, MB': round(pssMb, 0),
+  });
+  const table = {};
+  for (const one of measured) {
+    const { label, written, probes, incidents, batches, newSegments } = one;
+    table[label] = {
+      ...cells(one),
+      'GB written a day': round((written * DAY_MS) / windowMs / 1e9, 2),
+      probes,
+      ...(one.data && { batches, incidents, 'new WAL segments': newSegments }),
+    };
+    for (const [part, usage] of Object.entries(one.processes)) {
+      table[`${label}: ${part}`] = cells(usage);
+    }
+  }
+  console.table(table);
+}
+
+/** The rows of the summary, for the first fleet. */
+export function summarise(measured, title) {
+  const [ours] = measured;
+  const find = (name, fleet = ours.fleet) =>
+    measured.find((one) => one.name === name && one.fleet === fleet);
+  const row = (what, read, other) => ({
+    what: `${what}, ${title}`,
+    ours: round(read(ours), 1),
+    reference: other && round(read(other), 1),
+  });
+  const [reference, beside] = [find(REFERENCE), find(BESIDE)];
+  const cpuS = ({ cpuMs }) => cpuMs / 1_000;
+  const rows = [
+    row('CPU in s', cpuS, reference),
+    row('memory in MB', ({ pssMb }) => pssMb, reference),
+    row('CPU in s, to --beside', cpuS, beside),
+    row('MB written, to --beside', ({ written }) => written / 1e6, beside),
+    row('monitors that fill a core of the agent, to --beside', monitorsPerCore, beside),
+  ];
+  if (!find(OURS, 'real') || !find(OURS, 'flapping')) return rows;
+  function perIncident(name, field) {
+    const [real, flapping] = [find(name, 'real'), find(name, 'flapping')];
+    return (flapping[field] - real[field]) / (flapping.incidents - real.incidents);
+  }
+  return [
+    ...rows,
+    row('CPU in ms an incident, to --beside', ({ name }) => perIncident(name, 'cpuMs'), beside),
+    row('kB an incident, to --beside', ({ name }) => perIncident(name, 'written') / 1e3, beside),
+  ];
+}
+
+function monitorsPerCore({ processes, probes }) {
+  const [, agent] = Object.entries(processes).find(([name]) => name.includes('agent'));
+  return INTERVAL_MS / (agent.cpuMs / probes);
+}
