@@ -63,7 +63,7 @@ GRAFANA_PASSWORD=$(random)
 # The broker address for remote agents.
 #TM_NATS_ADVERTISE=tls://${1:-nats.example}:4222
 #TM_DEADMAN_URL=https://heartbeat.example/ping/SECRET
-# Sign-in with an identity provider (docs/console.md).
+# Sign-in with an identity provider (docs/people.md).
 #TM_OIDC_ISSUER=https://id.example/realms/acme
 #TM_OIDC_CLIENT_ID=trustmonitor
 #TM_OIDC_CLIENT_SECRET=SECRET

@@ -8,45 +8,29 @@ import { code, tableOf } from './markdown.mjs';
 
 const POLICY = completeMonitor({ name: 'example', url: 'https://example.com/' }).check.retries;
 
-const WHY_NOT = {
-  transport: 'the same request would fail the same way',
-  application: 'the result is real, and a retry would hide it',
-  own: 'it says nothing about the target',
-  policy: 'asking again at once would be refused too',
-};
+/** The first attempt gets the whole timeout, so these leave no time for another. */
+const OUT_OF_TIME = ['connect_timeout', 'read_timeout'];
 
-const TIME_SPENT =
-  'the check’s time is spent; the other regions and the confirming round are the retry';
-
-/** The first attempt gets the whole timeout. Only a lookup can give up sooner. */
-const TIMEOUTS = {
-  dns_timeout: ['only if time is left', 'a lookup can give up before the check’s time is spent'],
-  connect_timeout: ['no', TIME_SPENT],
-  read_timeout: ['no', TIME_SPENT],
-};
-
-function rowOf([name, { kind, attribution, transient, words }]) {
-  const isDown = attribution === 'target' || attribution === 'resolver';
-  const countsAs = failureClassV1(name);
-  const isRetried = isDown && POLICY.classes.includes(countsAs);
-  const why = transient
-    ? 'a lost packet or a restart can cause it once'
-    : `retry policies count it as ${code(countsAs)}`;
-  return [
-    code(name),
-    words,
-    isDown ? 'down' : 'abstains',
-    ...(TIMEOUTS[name] ?? (isRetried ? ['yes, with backoff', why] : ['no', WHY_NOT[kind]])),
-  ];
+function findOutcome(name, { attribution }) {
+  if (attribution !== 'target' && attribution !== 'resolver') return 'abstaining';
+  const isRetried = POLICY.classes.includes(failureClassV1(name)) && !OUT_OF_TIME.includes(name);
+  return isRetried ? 'retried' : 'final';
 }
+
+const listClasses = (outcome) =>
+  tableOf(
+    ['class', 'meaning'],
+    Object.entries(FAILURE_CLASSES)
+      .filter(([name, about]) => findOutcome(name, about) === outcome)
+      .map(([name, { words }]) => [code(name), words]),
+  );
 
 export const failureTables = () => ({
   policy: [
     `- A monitor's ${code('retries')} says how often a check is tried again. The default is ${POLICY.count}.\n`,
     `- The first retry waits for a random time of up to ${POLICY.backoffMs} ms. That limit doubles with each further one.\n`,
   ].join(''),
-  classes: tableOf(
-    ['class', 'meaning', 'the region', 'retried', 'why'],
-    Object.entries(FAILURE_CLASSES).map(rowOf),
-  ),
+  retried: listClasses('retried'),
+  final: listClasses('final'),
+  abstaining: listClasses('abstaining'),
 });

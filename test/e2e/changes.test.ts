@@ -1,6 +1,6 @@
 /**
  * Changes to a monitor with an open incident, with real processes. All rows of the table in
- * `docs/alerts.md` run concurrently on one stack. Expected outcomes come from the state machine.
+ * `docs/edits.md` run concurrently on one stack. Expected outcomes come from the state machine.
  */
 // @module-tag scenario
 import { CHANGE_NAMES, effectOf, type ChangeName } from '@trustmonitor/alerting';

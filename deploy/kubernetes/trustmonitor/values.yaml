@@ -57,7 +57,7 @@ coordinator:
     secret: ''
     key: url
   # Sign-in with an identity provider: a Secret with the client secret. Put the rest in
-  # `settings`: TM_OIDC_ISSUER, TM_OIDC_CLIENT_ID, TM_OIDC_ADMINS, ... (docs/console.md).
+  # `settings`: TM_OIDC_ISSUER, TM_OIDC_CLIENT_ID, TM_OIDC_ADMINS, ... (docs/people.md).
   oidc:
     secret: ''
     key: client-secret

@@ -1,6 +1,6 @@
 /**
  * The changes that users can make to a monitor, and their effect on an open incident. A test keeps
- * the table in `docs/alerts.md` equal to this.
+ * the table in `docs/edits.md` equal to this.
  */
 import { LIVES, type Closing, type Life, type Meaning, type Notifications } from './life.ts';
 

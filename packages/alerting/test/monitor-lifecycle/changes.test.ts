@@ -1,4 +1,4 @@
-/** The table of changes in `docs/alerts.md` says what the state machine does. */
+/** The table of changes in `docs/edits.md` says what the state machine does. */
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
 import { CHANGE_NAMES, effectOf, type ChangeName, type Effect } from '../../src/index.ts';
@@ -45,7 +45,7 @@ function rowOf(name: ChangeName): string[] {
 }
 
 test('the documented table matches the state machine', async () => {
-  const docs = await readFile(new URL('../../../../docs/alerts.md', import.meta.url), 'utf8');
+  const docs = await readFile(new URL('../../../../docs/edits.md', import.meta.url), 'utf8');
   const [, section = ''] = docs.split('## Changes while an incident is open\n');
   const rows = section
     .split('\n## ')[0]!

@@ -67,7 +67,6 @@ describe.each(FILES)('%s', (file) => {
   });
 
   test('leaves what differs between installations to their page', () => {
-    expect(page).toContain('](installations.md)');
     expect(page).not.toMatch(/journalctl -u|systemctl|\$DATABASE_URL|\.env|server (restart|stop)`/);
   });
 

@@ -79,7 +79,7 @@ export const MONITOR_FIELDS = {
     ),
     role: 'describe',
     written: ({ labels }: Monitor): unknown => labels,
-    meaning: 'names and values that [selectors](reference/routes.md#selectors) match',
+    meaning: 'names and values that [selectors](#selectors) match',
   },
   enabled: {
     schema: Type.Boolean(),
@@ -213,7 +213,7 @@ export const MONITOR_FIELDS = {
     inherited: true,
     only: 'listed',
     written: ({ pingMethod }: Monitor): unknown => pingMethod ?? 'any',
-    meaning: '`POST`: a [heartbeat](reference/heartbeats.md) refuses pings by GET and HEAD',
+    meaning: '`POST`: a [heartbeat](cron-jobs.md) refuses pings by GET and HEAD',
   },
   mode: {
     schema: Type.Enum(['rotate', 'all']),
@@ -306,7 +306,7 @@ export const MONITOR_FIELDS = {
     role: 'schedule',
     inherited: true,
     written: ({ slo }: Monitor): unknown => slo && writtenLevel(slo),
-    meaning: 'see [SLO fields](reference/slos.md)',
+    meaning: 'see [SLO fields](slos.md#fields)',
   },
   warnings: {
     schema: WarningsInput,

@@ -9,7 +9,7 @@ import { scratchFolder } from '../../support/harness.ts';
 
 const DOCS = new URL('../../../../../docs/', import.meta.url);
 const GUIDES =
-  'alerts anomalies assertions channels cron-jobs reliability slos status-pages warnings';
+  'alerts anomalies assertions channels cron-jobs on-call reliability slos status-pages warnings';
 const REFERENCE = (await readdir(new URL('reference', DOCS))).map(
   (name) => `reference/${basename(name, '.md')}`,
 );

@@ -99,6 +99,7 @@ describe('a browser', () => {
     for (const name of RUNBOOK_NAMES) {
       const page = await open(`${name}.md?incident=1&monitor=shop`);
       expect(/<h2.*?>(.*?)</.exec(page)?.[1], name).toBe('First three steps');
+      expect(page, name).toMatch(/<\/ol>\n<p>See how to <a href="installations.md">/);
       expect(page.slice(page.indexOf('<body>')), name).not.toMatch(/`|##|\]\(/);
       const files = [...page.matchAll(/href="([^"]+\.md)/g)].map(([, file]) => file);
       expect(served, name).toEqual(expect.arrayContaining(files));

@@ -34,6 +34,8 @@ export const runbookPolicy = (): string =>
   "font-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 const STEPS = '## First three steps\n';
+const ADVICE =
+  'See how to [run commands and change settings](installations.md) on your installation.\n';
 
 export function renderRunbook(text: string, reading: Reading): string {
   const [, heading = '', body = ''] = /^# (?:`[^`]+`: )?(.*)\n([^]*)$/.exec(text) ?? [];
@@ -42,7 +44,7 @@ export function renderRunbook(text: string, reading: Reading): string {
   // Somebody who was just woken needs the steps first, and the advice on terminals after them.
   const steps = sections
     .filter((section) => section.startsWith(STEPS))
-    .map((section) => section.replace(/^(.*\n)([^]*?)(\n1\. [^]*)$/, '$1$3\n$2'));
+    .map((section) => section + ADVICE);
   const others = sections.filter((section) => !section.startsWith(STEPS));
   const about = reading.monitor === null ? '' : ` for ${reading.monitor}`;
   return markup`<!doctype html>
