@@ -25,10 +25,10 @@ export async function startStack(folder, { ports }, clock) {
   // With a file, `up` starts the demo's regions without its monitors.
   const file = join(folder, 'channels.yaml');
   const mail = { type: 'email', host: '127.0.0.1', port: ports.mail, security: 'none' };
-  const notifications = [
+  const channels = [
     { id: 'ops-mail', ...mail, from: 'alerts@acme.example', to: ['ops@acme.example'] },
   ];
-  await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', notifications }));
+  await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', channels }));
   const args = [join(ROOT, 'bin/trustmonitor.js'), 'up', '--monitors', file];
   const child = spawn(process.execPath, args, { env });
   const ended = once(child, 'exit');

@@ -39,7 +39,7 @@ export function noteNewPingUrl(note: AddNote): void {
 
 /** For a source whose recipients cannot be imported. If it names none, none is known to be lost. */
 export function noteRecipients(note: AddNote, isAnyNamed: boolean): void {
-  note('are not in the file: write `notifications`', isAnyNamed ? 'recipient' : 'remark');
+  note('are not in the file: write `channels`', isAnyNamed ? 'recipient' : 'remark');
 }
 
 /** Other tools fall back to plain text. A server that takes a password on port 587 has STARTTLS. */

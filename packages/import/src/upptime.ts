@@ -36,7 +36,7 @@ const configGuide = (templates: string): Guide => ({
   },
   instead: {
     'create a status page': 'status-website',
-    'write `notifications`': 'notifications assignees',
+    'write `channels`': 'notifications assignees',
   },
 });
 

@@ -161,10 +161,7 @@ test('advice names only settings that exist', () => {
       [...advice.matchAll(/`([\w.]+)/g)].flatMap(([, name]) => name!.split('.')),
     );
   expect(named).toContain('remindEvery');
-  // The API calls the file's section `channels`.
-  const unknown = named.filter(
-    (name) => name !== 'notifications' && !schema.includes(`"${name}":`),
-  );
+  const unknown = named.filter((name) => !schema.includes(`"${name}":`));
   expect(unknown).toEqual([]);
 });
 

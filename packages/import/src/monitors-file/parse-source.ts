@@ -11,7 +11,7 @@ import { findInvisible } from './invisible.ts';
 import { readLogoFiles } from './logo-files.ts';
 import { fieldName, pathOf } from './pointer.ts';
 import { coerceTypes } from './types-wanted.ts';
-import { publishedSchema } from './published-schema.ts';
+import { fileSchema } from './published-schema.ts';
 import { readSchemaFiles } from './schema-files.ts';
 
 export function parseSource(
@@ -38,10 +38,10 @@ export function parseSource(
       what,
     }));
   };
-  const invisible = findInvisible(document, publishedSchema);
+  const invisible = findInvisible(document, fileSchema);
   if (invisible.length > 0) return locate(invisible);
   const { faults: unset, ...substituted } = substituteEnvironment(document, host);
-  coerceTypes(document, publishedSchema);
+  coerceTypes(document, fileSchema);
   // A logo whose variable is unset has no path to read.
   const logos = unset.length > 0 ? [] : readLogoFiles(document, file, host.readFile);
   const unresolved = [...unset, ...readSchemaFiles(document, file, host.readFile), ...logos];

@@ -5,6 +5,7 @@ import {
   MONITOR_KIND,
   MonitorDefaults,
   monitorInputParser,
+  nearest,
   OwnerName,
   parserOf,
   RESOURCE_KINDS,
@@ -20,6 +21,7 @@ import { copyDeeply } from '../values.ts';
 import { at, type Path } from './pointer.ts';
 import { findViolations, type Violation } from './violations.ts';
 import { branchesOf, type SchemaNode } from './schema-node.ts';
+import { findKindUnder, listSectionNames } from './section-names.ts';
 import { findUnknownKeys, unknown, type UnknownKey } from './unknown-keys.ts';
 
 export const API_VERSION = 'trustmonitor/v1';
@@ -33,6 +35,8 @@ const SECTIONS = [
   ...RESOURCE_KINDS.map(({ section }) => section),
 ];
 
+const FORMER_SECTIONS = RESOURCE_KINDS.flatMap(({ formerSection }) => formerSection ?? []);
+
 const ownerParser = parserOf(OwnerName);
 const defaultsParser = parserOf(MonitorDefaults);
 
@@ -44,7 +48,8 @@ export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean 
     return false;
   }
   for (const key of Object.keys(value)) {
-    if (!SECTIONS.includes(key)) faults.push(source.keyFault([key], unknown(key, SECTIONS)));
+    const what = checkKey(key, value);
+    if (what !== null) faults.push(source.keyFault([key], what));
   }
   const path = ['apiVersion'];
   const version = at(value, path);
@@ -54,6 +59,18 @@ export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean 
     faults.push(source.fault(path, `must be ${API_VERSION}, the only supported version`));
   }
   return true;
+}
+
+function checkKey(key: string, file: object): string | null {
+  if (SECTIONS.includes(key)) return null;
+  const section = findKindUnder(key)?.section;
+  if (section === undefined) {
+    const meant = findKindUnder(nearest(key, FORMER_SECTIONS));
+    return unknown(meant?.section ?? key, SECTIONS);
+  }
+  return section in file
+    ? `is another name for "${section}", which this file also has; move its items there`
+    : null;
 }
 
 export function readOwner(source: SourceDocument, faults: Fault[]): OwnerName | null {
@@ -104,7 +121,7 @@ export function readSection(
   faults: Fault[],
   checks: Checks,
 ): Placed<unknown>[] {
-  const items = readItems(kind, source, faults);
+  const items = listSectionNames(kind).flatMap((name) => readItems(kind, name, source, faults));
   if (items.length === 0) return items;
   const check = checkOf(kind, defaults, checks);
   const inherited = kind === MONITOR_KIND ? defaults : {};
@@ -115,7 +132,8 @@ export function readSection(
 }
 
 function readItems(
-  { section, isSingle }: ResourceKind,
+  { isSingle }: ResourceKind,
+  section: string,
   source: SourceDocument,
   faults: Fault[],
 ): Placed<unknown>[] {

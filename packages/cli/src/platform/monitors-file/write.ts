@@ -21,6 +21,8 @@ export interface ExportOptions {
   readonly keepOwners?: boolean;
   /** Keeps references to stored secrets, so only the same server can apply the file. */
   readonly keepsSecrets: boolean;
+  /** Names the sections as released programs expect them. */
+  readonly usesFormerNames?: boolean;
 }
 
 export interface Exported {
@@ -31,7 +33,7 @@ export interface Exported {
 /** `shown`: what the API lists of each kind. Empty sections are left out, except the monitors. */
 export function exportFile(
   shown: ReadonlyMap<ResourceKind, readonly unknown[]>,
-  { owner, keepOwners = false, keepsSecrets }: ExportOptions,
+  { owner, keepOwners = false, keepsSecrets, usesFormerNames = false }: ExportOptions,
 ): Exported {
   const names = new SecretNames();
   const withVariables = (monitor: { readonly id?: string }) =>
@@ -46,7 +48,8 @@ export function exportFile(
     if (kind === MONITOR_KIND) return [[kind.section, written.map(withVariables)]];
     if (written.length === 0) return [];
     const ordered = written.map((one) => inSchemaOrder(one, kind.input));
-    return [[kind.section, escaped(kind.isSingle ? ordered[0] : ordered)]];
+    const name = usesFormerNames ? (kind.formerSection ?? kind.section) : kind.section;
+    return [[name, escaped(kind.isSingle ? ordered[0] : ordered)]];
   });
   const document = {
     apiVersion: API_VERSION,

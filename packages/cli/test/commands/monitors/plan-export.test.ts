@@ -38,7 +38,7 @@ function listOf(always: Record<string, fc.Arbitrary<unknown>>, atTimes: typeof a
 const channels = listOf({ type: one('webhook'), url: one(`${HERE}/a`, `${HERE}/b`) });
 /** Equal values are also drawn in different spellings. */
 const SECTIONS = {
-  notifications: channels.map((some) => [{ id: 'ops', type: 'webhook', url: HERE }, ...some]),
+  channels: channels.map((some) => [{ id: 'ops', type: 'webhook', url: HERE }, ...some]),
   personalChannels: listOf(
     {
       person: one(ADA, BEN),
@@ -98,7 +98,7 @@ const SECTIONS = {
 
 /** The exported resources, by kind and id. */
 async function exported(): Promise<Map<string, Fields>> {
-  const file = JSON.parse(await run('export', '--all', '--json')) as Record<
+  const file = JSON.parse(await run('export', '--all', '--channels', '--json')) as Record<
     string,
     Fields | Fields[]
   >;

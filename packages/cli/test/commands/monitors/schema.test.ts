@@ -20,4 +20,11 @@ test('the published schema equals the printed one, and accepts only valid files'
   expect(() => parser.parse(withMonitor({ ...shop, interval: '30s' }), 'the file')).not.toThrow();
   expect(() => parser.parse(withMonitor({ ...shop, intervall: '30s' }), 'the file')).toThrow();
   expect(() => parser.parse({ monitors: [shop] }, 'the file')).toThrow();
+
+  const channels = [{ id: 'ops', type: 'webhook', url: 'https://hooks.example/' }];
+  const parseWith = (sections: object) => () => parser.parse({ ...withMonitor(shop), ...sections });
+  expect(parseWith({ channels })).not.toThrow();
+  expect(parseWith({ notifications: channels })).not.toThrow();
+  expect(parseWith({ notifications: [{ id: 'ops' }] })).toThrow();
+  expect(parseWith({ channels, notifications: channels })).toThrow();
 });

@@ -15,7 +15,7 @@ export function fileOf(
   const variable = (of: string, secret: string) => `\${${names.nameOf(of, secret)}}`;
   const sections = {
     defaults,
-    notifications: channels.map((channel) =>
+    channels: channels.map((channel) =>
       isLiteral ? escaped(channel, (secret) => variable(channel.id, secret)) : channel,
     ),
     rotations: rotations.map((rotation) => (isLiteral ? escaped(rotation) : rotation)),

@@ -22,7 +22,7 @@ export function describeUnnotified({ monitors, channels }: Imported): string[] {
   const muted = silent.filter(({ alerts }) => alerts?.length === 0).length;
   const lines: [count: number, rest: string][] = [
     [muted, ': replace or remove `alerts: []`.'],
-    [silent.length - muted, ' unless the server has a channel: write `notifications`.'],
+    [silent.length - muted, ' unless the server has a channel: write `channels`.'],
   ];
   return lines
     .filter(([count]) => count > 0)

@@ -33,7 +33,7 @@ export const STATUS_PAGES: Resource<StatusPage, StatusPage, OwnedPage> = {
     if (domain !== undefined) requireOtherHost(domain, hostnames);
     const mail = item.updates?.channel;
     if (mail === undefined || channels.find(({ id }) => id === mail)?.type === 'email') return;
-    const hint = 'Add it under `notifications`.';
+    const hint = 'Add it under `channels`.';
     throw invalidInput('/updates/channel', `there is no email channel ${mail}`, hint);
   },
   async validateAll(db, { items, ids, pruned }, { reach }) {
