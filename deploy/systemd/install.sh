@@ -134,6 +134,6 @@ echo "  - write your settings into /etc/trustmonitor/$role.env"
 if [ "$role" = agent ]; then
   echo '  - trustmonitor-agent-join https://monitor.example NAME (it asks for the token)'
 elif [ -z "$keys" ]; then
-  echo '  - put the keys into /etc/trustmonitor (docs/operations.md), or use --keys'
+  echo '  - put the keys into /etc/trustmonitor (docs/keys.md), or use --keys'
 fi
 echo "  - systemctl daemon-reload && systemctl enable $unit && systemctl restart $unit"

@@ -10,7 +10,7 @@ import { CLI } from '../support/program.ts';
 import { startStack } from '../support/stack.ts';
 import { shell } from './tutorial.ts';
 
-test('the README verifies a proof, calls the API, and adds a region that keeps the grade', async ({
+test('the README verifies evidence, calls the API, and adds a region that keeps the grade', async ({
   skip,
 }) => {
   const env = { PATH: process.env['PATH'] ?? '' };

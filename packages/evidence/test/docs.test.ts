@@ -15,8 +15,6 @@ import {
   nobleVerifier,
   verifyBundle,
 } from '@trustmonitor/evidence';
-import { ResultV1, ResultV2 } from '@trustmonitor/protocol';
-import { rowsOf } from './fixture/schema-table.ts';
 import { OPERATOR_ROWS } from './fixture/attempts.ts';
 import { CLAIM_COLUMNS, CLAIM_ROWS } from './fixture/claims.ts';
 import { REPORT_ROWS } from './fixture/report-attempts.ts';
@@ -27,8 +25,8 @@ const PAGE = new URL('../../../docs/evidence.md', import.meta.url);
 const { blocks, bundle, rootFile } = workedExample();
 
 const LIMITS = [
-  ['a bundle', `${MAX_BUNDLE_BYTES} bytes`],
-  ['objects and lists in a bundle', String(MAX_BUNDLE_CONTAINERS)],
+  ['a file', `${MAX_BUNDLE_BYTES} bytes`],
+  ['objects and lists in a file', String(MAX_BUNDLE_CONTAINERS)],
   ['commas between its values', String(MAX_BUNDLE_VALUES)],
   ['a key ring', `${MAX_KEYRING_BYTES} bytes`],
   ['all key rings, rebuilt', `${MAX_EXPANDED_BYTES} bytes`],
@@ -37,11 +35,6 @@ const LIMITS = [
   ['a result', `${MAX_LEAF_BYTES} bytes`],
   ["an agent's clock against the coordinator's", `${MAX_CLOCK_SKEW_MS} ms`],
 ];
-/** Fields of format 2, each with the format that it came with. */
-const RESULT_FIELDS = rowsOf(ResultV2).map(([path, value]) => {
-  const isOld = rowsOf(ResultV1).some(([old]) => old === path);
-  return [path, isOld ? '1' : '2', path === '`v`' ? '`1` or `2`' : value];
-});
 const tableOf = (rows: readonly (readonly string[])[]) =>
   rows.map((cells) => `| ${cells.join(' | ')} |\n`).join('');
 
@@ -59,7 +52,6 @@ function written(page: string): string {
       [['code', 'what holds'], ['---', '---'], ...rowsOf({ ...CHECKS, ...FURTHER_CHECKS })],
     ],
     ['report-checks', [['code', 'what holds'], ['---', '---'], ...rowsOf(REPORT_CHECKS)]],
-    ['result-fields', [['field', 'since', 'value'], ['---', '---', '---'], ...RESULT_FIELDS]],
     [
       'operator',
       [['who holds', 'tries', 'result'], ['---', '---', '---'], ...OPERATOR_ROWS, ...REPORT_ROWS],

@@ -38,7 +38,7 @@ export const COMMAND_SETTINGS = {
     },
     TM_BACKUP_TO: {
       unset: '`backups` in the data folder',
-      what: 'Where daily [backups](operations.md#back-up) go: a full path, `s3://BUCKET/FOLDER`, or `off`.',
+      what: 'Where daily [backups](backups.md#back-up) go: a full path, `s3://BUCKET/FOLDER`, or `off`.',
     },
     TM_LOG_LEVEL: { fallback: 'info', what: 'The log level of the processes that it starts.' },
   },

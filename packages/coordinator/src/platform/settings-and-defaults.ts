@@ -43,7 +43,9 @@ const NETWORK = {
   TM_FORMER_HOSTS: {
     what: 'Earlier host names of the API or the broker. Agents that use one [move](operations.md#rename-the-server) to the current addresses.',
   },
-  TM_TRUSTED_PROXIES: { what: 'Addresses or CIDR blocks of [proxies](api.md#behind-a-proxy).' },
+  TM_TRUSTED_PROXIES: {
+    what: 'Addresses or CIDR blocks of [proxies](proxies.md#behind-a-reverse-proxy).',
+  },
   TM_SUBSCRIBER_NETWORKS: {
     what: 'Private networks that [webhooks of subscribers](status-pages.md#subscribers) may be in.',
   },
@@ -55,7 +57,7 @@ const NETWORK = {
 const KEYS = {
   TM_ROOT_FILE: { unset: 'required', what: '`root.json`.' },
   TM_ROOT_KEY_FILE: {
-    what: 'A copy of the root key. While the file exists, the console can [add regions](operations.md#add-a-region).',
+    what: 'A copy of the root key. While the file exists, the console can [add regions](agents.md#add-a-region).',
   },
   TM_KEYRING_FILE: { unset: 'required', what: '`keyring.json`.' },
   TM_REPORT_KEY_FILE: { unset: 'required', what: '`coordinator-report.key`.' },

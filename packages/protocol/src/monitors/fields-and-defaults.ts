@@ -339,7 +339,7 @@ export const MONITOR_FIELDS = {
     role: 'probe',
     inherited: true,
     written: ({ lenient }: Monitor): unknown => lenient && writeChoices(lenient, false),
-    meaning: 'turns [stricter judgements](upgrades.md#stricter-judgements) on or off',
+    meaning: 'turns [stricter judgements](upgrades.md#stricter-rules) on or off',
     defaultText: 'on for a new monitor; otherwise unchanged',
   },
   evidence: {

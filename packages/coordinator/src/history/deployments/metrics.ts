@@ -1,4 +1,4 @@
-/** The DORA metrics of a service, from what is stored. docs/deployments.md has the definitions. */
+/** The DORA metrics of a service, from what is stored. docs/rollouts.md has the definitions. */
 import { doraOf, type Deployed, type Dora, type Figure } from '@trustmonitor/alerting';
 import {
   SERVICE_LABEL,
