@@ -11,8 +11,16 @@ export class BoundedCache<T> {
     const cached = this.#values.get(key);
     if (cached !== undefined) return cached;
     const value = compute(key);
-    if (this.#values.size >= this.#maxSize) this.#values.clear();
-    this.#values.set(key, value);
+    this.set(key, value);
     return value;
+  }
+
+  find(key: string): T | undefined {
+    return this.#values.get(key);
+  }
+
+  set(key: string, value: T): void {
+    if (this.#values.size >= this.#maxSize && !this.#values.has(key)) this.#values.clear();
+    this.#values.set(key, value);
   }
 }

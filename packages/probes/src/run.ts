@@ -176,6 +176,32 @@ export class Run {
     delete this.seen.shape;
   }
 
+  /** Returns a function that forgets what is seen from here on, and gives the target that time again. */
+  savepoint(): () => void {
+    const [seen, answer, phases] = [{ ...this.seen }, { ...this.answer }, { ...this.phases }];
+    const [at, warnings] = [performance.now(), this.warnings.length];
+    return () => {
+      delete this.seen.shape;
+      Object.assign(this.seen, seen);
+      Object.assign(this.answer, answer);
+      Object.assign(this.phases, phases);
+      this.warnings.length = warnings;
+      this.exclude(at);
+      this.deadlineAt += Math.min(this.spareMs(), microsBetween(at, performance.now()) / 1_000);
+      clearTimeout(this.timer);
+      this.startTimer();
+    };
+  }
+
+  /** How long the job lasts beyond this attempt's deadline. */
+  spareMs(): number {
+    return Math.max(0, this.context.deadlineAt - this.deadlineAt);
+  }
+
+  get isStopped(): boolean {
+    return this.stopped !== null;
+  }
+
   /** Sets the attempt's duration, where a program has measured it. */
   endAfter(ms: number): void {
     this.endedAt = this.startedAt + ms;

@@ -6,8 +6,9 @@ import { ProbeFailure } from '../failure.ts';
 import { AccessToken } from '../access-token.ts';
 import type { Cookies } from '../http/cookies.ts';
 import { codingsOf } from '../http/codings.ts';
-import { connectFor, noHttp2, speaksPlainHttp2 } from '../http/connection.ts';
+import { noHttp2, speaksPlainHttp2 } from '../http/connection.ts';
 import { ContentCollector } from '../http/content.ts';
+import { KeepAlive } from '../http/keep-alive.ts';
 import type { ResponseHead } from '../http/response-head.ts';
 import { plainUrl } from '../http/past-caches.ts';
 import { loginRefusal } from '../http/proxy.ts';
@@ -61,17 +62,23 @@ function follow(run: Run, check: HttpCheck, cookies?: Cookies): Promise<URL> {
 
 async function sendHops(run: Run, check: HttpCheck, redirects: Redirects): Promise<URL> {
   const send = check.http.version === '2' ? sendHopByHttp2 : sendHop;
-  while (await send(run, check, redirects));
+  const keepAlive = new KeepAlive(run, redirects);
+  while (await send(run, check, redirects, keepAlive));
   run.finalUrl = plainUrl(redirects.request.url);
   return run.finalUrl;
 }
 
 /** A site that speaks HTTP/2 over TLS may redirect to it from a plain port that only knows 1.1. */
-async function sendHopByHttp2(run: Run, check: HttpCheck, redirects: Redirects): Promise<boolean> {
+async function sendHopByHttp2(
+  run: Run,
+  check: HttpCheck,
+  redirects: Redirects,
+  keepAlive: KeepAlive,
+): Promise<boolean> {
   const { url, method } = redirects.request;
   const { status } = run.seen;
   try {
-    return await sendHop(run, check, redirects);
+    return await sendHop(run, check, redirects, keepAlive);
   } catch (error) {
     const isUnanswered =
       error instanceof ProbeFailure &&
@@ -80,18 +87,21 @@ async function sendHopByHttp2(run: Run, check: HttpCheck, redirects: Redirects):
     const mayRedirect = check.http.followRedirects && (method === 'GET' || method === 'HEAD');
     if (!isUnanswered || !mayRedirect || !speaksPlainHttp2(run, check.http, url)) throw error;
     const older: HttpCheck = { ...check, http: { ...check.http, version: '1.1' } };
-    if (await sendHop(run, older, redirects)) return true;
+    if (await sendHop(run, older, redirects, new KeepAlive(run, redirects))) return true;
     throw noHttp2();
   }
 }
 
-/** Sends one request over a new connection and records the response. True if another must follow. */
-async function sendHop(run: Run, check: HttpCheck, redirects: Redirects): Promise<boolean> {
-  const { socket, exchange, request: sent } = await connectFor(run, check, redirects.request);
-  const { proxy, idempotent } = check.http;
-  if (idempotent !== true && !isIdempotent(sent.method)) run.context.forbidRetry?.();
+/** Sends one request and records the response. True if another must follow. */
+async function sendHop(
+  run: Run,
+  check: HttpCheck,
+  redirects: Redirects,
+  keepAlive: KeepAlive,
+): Promise<boolean> {
+  const { proxy } = check.http;
   let isLast = true;
-  const { content } = await exchange(run, socket, sent, (head) => {
+  const { content } = await keepAlive.send(check, (head) => {
     recordHead(run, check.assertions, head);
     if (head.status === 407 && proxy !== undefined) throw loginRefusal(proxy);
     const challenge = challengeIn(head, run.context);
@@ -101,7 +111,6 @@ async function sendHop(run: Run, check: HttpCheck, redirects: Redirects): Promis
     recordShape(run, head);
     return collectorFor(run, check, head);
   });
-  socket.destroy();
   if (content !== null) await recordContent(run, content, check.http.captureBody);
   return !isLast;
 }
@@ -119,6 +128,7 @@ export function collectorFor(
     keepBytes: bytesToKeep(check, head, run.context),
     isJudged,
     codings: codingsOf(head),
+    url: check.url,
     warn: run.warn,
   });
 }

@@ -8,6 +8,8 @@ import type { ResponseHead, Warn } from './response-head.ts';
 const MAX_CODINGS = 5;
 /** Smaller bodies are decompressed synchronously: a thread would cost more. */
 const SYNC_BYTES = 16_384;
+/** So are those that decode to no more than this, which takes about as long as a TLS handshake. */
+const SYNC_DECODED_BYTES = 524_288;
 
 type Decompress = (data: Buffer, options: ZlibOptions) => Promise<Buffer>;
 
@@ -111,10 +113,30 @@ export async function decoded(
   throw new ProbeFailure('protocol_error', `the ${coding} content does not decompress: ${reason}`);
 }
 
+/**
+ * Decodes a regular body of about `likelyBytes` into one buffer. Otherwise zlib returns 16 kB at a time, each from a trip to
+ * its thread. Null for any other body, which `decoded` must judge.
+ */
+export async function decodedAtOnce(
+  compressed: Buffer,
+  coding: string,
+  limit: number,
+  likelyBytes: number,
+): Promise<Buffer | null> {
+  const maxOutputLength = Math.min(limit, Math.ceil(likelyBytes * 1.125));
+  // zlib allocates another buffer if it fills one.
+  const options = { maxOutputLength, chunkSize: maxOutputLength + zlib.constants.Z_MIN_CHUNK };
+  const strict = DECODERS.get(coding)?.[0];
+  return (await strict?.decompress(compressed, options).catch(() => null)) ?? null;
+}
+
 function decompressWith(later: typeof zlib.gunzip, now: typeof zlib.gunzipSync): Decompress {
   const inThread = promisify(later) as Decompress;
-  return async (data, options) =>
-    data.length <= SYNC_BYTES ? now(data, options) : inThread(data, options);
+  return async (data, options) => {
+    const mostBytes = Math.max(data.length, options.maxOutputLength ?? Infinity);
+    const isQuick = data.length <= SYNC_BYTES || mostBytes <= SYNC_DECODED_BYTES;
+    return isQuick ? now(data, options) : inThread(data, options);
+  };
 }
 
 /** RFC 1952 section 2.3. */

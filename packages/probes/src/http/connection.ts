@@ -1,38 +1,38 @@
-/** Opens the connection for one request, directly or through the monitor's proxy. */
-import type { Socket } from 'node:net';
+/** Opens the connection for a request, directly or through the monitor's proxy. */
 import type { TLSSocket } from 'node:tls';
-import { type HttpCheck, isStrictAbout } from '@trustmonitor/protocol';
+import { type HttpCheck, isIdempotent, isStrictAbout } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import { connectTcp, connectTls, upgradeToTls } from '../net/connect.ts';
 import { hostAndPort } from '../net/host-name.ts';
 import { tlsProfile } from '../net/tls-profile.ts';
 import type { Run } from '../run.ts';
-import type { Exchange, WireRequest } from './exchange.ts';
-import { exchangeHttp1 } from './http1.ts';
-import { exchangeHttp2 } from './http2.ts';
+import type { Connection } from './exchange.ts';
+import { Http1Connection } from './http1.ts';
+import { Http2Connection } from './http2.ts';
 import { connectToProxy, openTunnel, requestThrough } from './proxy.ts';
 import type { Hop } from './request.ts';
 
 const ALPN = { '1.1': [], '2': ['h2'], auto: ['h2', 'http/1.1'] } as const;
 
-export interface Connection {
-  readonly socket: Socket;
-  readonly exchange: Exchange;
-  /** Rewritten for the proxy, if needed. */
-  readonly request: WireRequest;
+export async function connectFor(run: Run, check: HttpCheck, hop: Hop): Promise<Connection> {
+  const connection = await open(run, check, hop);
+  if (check.http.idempotent !== true && !isIdempotent(hop.method)) run.context.forbidRetry?.();
+  return connection;
 }
 
-export async function connectFor(run: Run, { http }: HttpCheck, hop: Hop): Promise<Connection> {
+async function open(run: Run, { http }: HttpCheck, hop: Hop): Promise<Connection> {
   const { ipFamily, proxy, version } = http;
   const { host, port } = hostAndPort(hop.url);
   const target = { host, port, ipFamily };
   if (hop.url.protocol !== 'https:') {
-    const request = proxy === undefined ? hop : requestThrough(run, proxy, hop);
-    const socket = await (proxy === undefined
-      ? connectTcp(run, target)
-      : connectToProxy(run, proxy, host));
-    const exchange = speaksPlainHttp2(run, http, hop.url) ? exchangeHttp2 : exchangeHttp1;
-    return { socket, exchange, request };
+    if (proxy !== undefined) {
+      const socket = await connectToProxy(run, proxy, host);
+      return new Http1Connection(run, socket, (request) => requestThrough(run, proxy, request));
+    }
+    const socket = await connectTcp(run, target);
+    return speaksPlainHttp2(run, http, hop.url)
+      ? new Http2Connection(run, socket)
+      : new Http1Connection(run, socket);
   }
 
   // The client certificate is sent only to the monitor's own host.
@@ -45,8 +45,8 @@ export async function connectFor(run: Run, { http }: HttpCheck, hop: Hop): Promi
     await openTunnel(run, proxy, tunnel, target);
     socket = await upgradeToTls(run, tunnel, target, profile, ALPN[version]);
   }
-  if (socket.alpnProtocol === 'h2') return { socket, exchange: exchangeHttp2, request: hop };
-  if (version !== '2') return { socket, exchange: exchangeHttp1, request: hop };
+  if (socket.alpnProtocol === 'h2') return new Http2Connection(run, socket);
+  if (version !== '2') return new Http1Connection(run, socket);
   throw noHttp2();
 }
 

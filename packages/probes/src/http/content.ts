@@ -1,7 +1,8 @@
 /** A response's content within its limits: counted, hashed, decompressed, and kept if wanted. */
 import { createHash, hash, type Hash } from 'node:crypto';
 import { closedFailure, ProbeFailure } from '../failure.ts';
-import { decoded } from './codings.ts';
+import { decoded, decodedAtOnce } from './codings.ts';
+import { compareWithLast, type Decoded } from './last-body.ts';
 import type { Warn } from './response-head.ts';
 
 /** Limit on the decompression ratio; small bodies are exempt. */
@@ -23,6 +24,8 @@ export interface ContentPlan {
   readonly isJudged: boolean;
   /** In decoding order. */
   readonly codings: readonly string[];
+  /** A compressed body is compared with the last one of this URL. */
+  readonly url?: string;
   readonly warn: Warn;
 }
 
@@ -81,36 +84,61 @@ export class ContentCollector {
   async finish(): Promise<Content> {
     const { codings, keepBytes } = this.plan;
     const [first = EMPTY] = this.chunks;
-    let content = this.chunks.length > 1 ? Buffer.concat(this.chunks) : first;
+    const content = this.chunks.length > 1 ? Buffer.concat(this.chunks) : first;
     if (!this.isComplete)
       return { bytes: null, sha256: null, kept: codings.length === 0 ? content : null };
     if (this.hasher !== null) {
       this.hasher.update(content);
       return { bytes: this.bytes, sha256: this.hasher.digest('hex'), kept: null };
     }
+    const whole = codings.length === 0 ? summarise(content, keepBytes) : await this.decode(content);
+    if (whole === null) return { bytes: null, sha256: null, kept: null };
+    if (this.declaredBytes !== null && this.declaredBytes !== whole.bytes) {
+      throw closedFailure('exchange');
+    }
+    return whole;
+  }
+
+  /** Null if it is too large. Only a body that decodes is remembered. */
+  private async decode(body: Buffer): Promise<Content | null> {
+    const { url = '', codings, maxBytes, keepBytes, warn } = this.plan;
+    const source = `${codings.join()} ${maxBytes} ${keepBytes} ${url}`;
+    const { last, isSame, remember } = compareWithLast(source, body, keepBytes);
+    if (last !== undefined && isSame) {
+      for (const warning of last.warnings) warn(...warning);
+      return { bytes: last.bytes, sha256: last.sha256, kept: null };
+    }
+    const warnings: Parameters<Warn>[] = [];
+    const content = await this.decompress(body, last, (...warning) => {
+      warnings.push(warning);
+      warn(...warning);
+    });
+    if (content === null) return null;
+    const whole = summarise(content, keepBytes);
+    remember({ bytes: whole.bytes, sha256: whole.sha256, warnings });
+    return whole;
+  }
+
+  private async decompress(
+    body: Buffer,
+    last: Decoded | undefined,
+    warn: Warn,
+  ): Promise<Buffer | null> {
+    const { codings, maxBytes } = this.plan;
+    let content = body;
     for (const coding of codings) {
       // Some servers announce a coding for content that they then leave empty.
       if (content.length === 0) break;
-      const next = await this.decompress(content, coding);
-      if (next === null) return { bytes: null, sha256: null, kept: null };
+      const limit = Math.min(maxBytes, Math.max(RATIO_FREE_BYTES, content.length * MAX_RATIO));
+      const next =
+        (last && (await decodedAtOnce(content, coding, limit, last.bytes))) ??
+        (await decoded(content, coding, limit, warn));
+      if (next === null) {
+        this.stop(`${content.length} bytes decompress to more than ${limit}`);
+        return null;
+      }
       content = next;
     }
-    if (this.declaredBytes !== null && this.declaredBytes !== content.length) {
-      throw closedFailure('exchange');
-    }
-    const sha256 = hash('sha256', content);
-    return {
-      bytes: content.length,
-      sha256,
-      kept: keepBytes > 0 && content.length <= keepBytes ? content : null,
-    };
-  }
-
-  private async decompress(compressed: Buffer, coding: string): Promise<Buffer | null> {
-    const { maxBytes, warn } = this.plan;
-    const limit = Math.min(maxBytes, Math.max(RATIO_FREE_BYTES, compressed.length * MAX_RATIO));
-    const content = await decoded(compressed, coding, limit, warn);
-    if (content === null) this.stop(`${compressed.length} bytes decompress to more than ${limit}`);
     return content;
   }
 
@@ -124,4 +152,9 @@ export class ContentCollector {
     this.chunks = [];
     this.merged = 0;
   }
+}
+
+function summarise(content: Buffer, keepBytes: number): Content & Omit<Decoded, 'warnings'> {
+  const kept = keepBytes > 0 && content.length <= keepBytes ? content : null;
+  return { bytes: content.length, sha256: hash('sha256', content), kept };
 }

@@ -1,5 +1,4 @@
 /** One request and its response over one connection, whatever HTTP version carries them. */
-import type { Socket } from 'node:net';
 import { isStrictAbout } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
@@ -24,16 +23,17 @@ export interface Response {
 /** Called when the head has arrived. Returns null to skip the body. */
 export type ContentOf = (head: ResponseHead) => ContentCollector | null;
 
-/**
- * Sends the request and reads as much of the response as is needed, timing `processing` and
- * `transfer`. The connection is not reused.
- */
-export type Exchange = (
-  run: Run,
-  socket: Socket,
-  request: WireRequest,
-  contentOf: ContentOf,
-) => Promise<Response>;
+export interface Connection {
+  /**
+   * Sends the request and reads as much of the response as is needed, timing `processing` and
+   * `transfer`. Only a request that `staysOpen` may be followed by another.
+   */
+  exchange(request: WireRequest, contentOf: ContentOf, staysOpen: boolean): Promise<Response>;
+  /** Whether it can take another request. Never waits for the server. */
+  isIdle(): Promise<boolean>;
+  /** A request that has no response yet fails. */
+  close(): void;
+}
 
 /** Bytes of all heads of one response, as in Chromium (`kMaxHeaderBufSize`). */
 export const MAX_HEAD_BYTES = 262_144;

@@ -1,5 +1,6 @@
-/** HTTP/2 over an existing connection: one request, one stream. */
+/** HTTP/2 over an existing connection: one request at a time. */
 import {
+  type ClientHttp2Session,
   type ClientHttp2Stream,
   connect,
   constants,
@@ -7,9 +8,12 @@ import {
   type IncomingHttpStatusHeader,
   type OutgoingHttpHeaders,
 } from 'node:http2';
+import type { Socket } from 'node:net';
 import { closedFailure, codeOf, ProbeFailure, socketFailure } from '../failure.ts';
+import type { Run } from '../run.ts';
 import {
-  type Exchange,
+  type Connection,
+  type ContentOf,
   type Response,
   Intake,
   lengthOf,
@@ -28,45 +32,79 @@ const MAX_INTERIM_RESPONSES = 64;
  * Node's own client. undici's would do, but in 7.30 it throws an uncatchable error when the socket
  * under an HTTP/2 session is closed, which would crash the agent.
  */
-export const exchangeHttp2: Exchange = (run, socket, request, contentOf) => {
-  const intake = new Intake(run, contentOf);
-  const exchange = run.step<Response>('exchange', (done, fail) => {
-    const session = connect(request.url.origin, {
-      createConnection: () => socket,
+export class Http2Connection implements Connection {
+  readonly #run: Run;
+  readonly #socket: Socket;
+  #session: ClientHttp2Session | undefined;
+  #stream: ClientHttp2Stream | undefined;
+
+  constructor(run: Run, socket: Socket) {
+    this.#run = run;
+    this.#socket = socket;
+  }
+
+  exchange(request: WireRequest, contentOf: ContentOf): Promise<Response> {
+    const intake = new Intake(this.#run, contentOf);
+    const exchange = this.#run.step<Response>('exchange', (done, fail) => {
+      const session = (this.#session ??= this.#open(request.url));
+      // A redirect's unread body must not use up the session's window.
+      this.#stream
+        ?.removeAllListeners('data')
+        .removeAllListeners('end')
+        .resume()
+        .close(constants.NGHTTP2_CANCEL);
+      const stream = session.request(headersOf(request), { endStream: request.body === null });
+      this.#stream = stream;
+      const take = (isComplete: () => boolean): void => {
+        try {
+          const response = isComplete() ? intake.end() : null;
+          if (response === null) return;
+          stream.removeAllListeners('close').pause();
+          done(response);
+        } catch (error) {
+          fail(error);
+        }
+      };
+      let interim = 0;
+      session
+        .removeAllListeners('error')
+        .on('error', (error: Error) => fail(http2Failure(error, stream)));
+      stream.on('error', (error: Error) => fail(http2Failure(error, stream)));
+      stream.on('close', () => fail(closedFailure('exchange')));
+      stream.on('headers', () => {
+        interim += 1;
+        if (interim > MAX_INTERIM_RESPONSES) fail(malformed('too many interim responses'));
+      });
+      stream.on('response', (fields) => {
+        intake.begin();
+        take(() => !intake.takeHead(headOf(fields)));
+      });
+      stream.on('data', (chunk: Buffer) => take(() => !intake.takeContent(chunk)));
+      stream.on('end', () => take(() => true));
+      if (request.body !== null) stream.end(request.body);
+    });
+    return intake.excuseStall(exchange);
+  }
+
+  isIdle(): Promise<boolean> {
+    return Promise.resolve(this.#session?.closed === false && !this.#session.destroyed);
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #open({ origin }: URL): ClientHttp2Session {
+    const session = connect(origin, {
+      createConnection: () => this.#socket,
       maxSessionMemory: MAX_SESSION_MB,
       maxHeaderListPairs: MAX_HEADER_LINES,
       settings: { enablePush: false, maxHeaderListSize: MAX_HEAD_BYTES },
     });
-    run.onClose(() => session.destroy());
-    const stream = session.request(headersOf(request), { endStream: request.body === null });
-    const take = (isComplete: () => boolean): void => {
-      try {
-        const response = isComplete() ? intake.end() : null;
-        if (response === null) return;
-        stream.removeAllListeners('close').pause();
-        done(response);
-      } catch (error) {
-        fail(error);
-      }
-    };
-    let interim = 0;
-    session.on('error', (error: Error) => fail(http2Failure(error, stream)));
-    stream.on('error', (error: Error) => fail(http2Failure(error, stream)));
-    stream.on('close', () => fail(closedFailure('exchange')));
-    stream.on('headers', () => {
-      interim += 1;
-      if (interim > MAX_INTERIM_RESPONSES) fail(malformed('too many interim responses'));
-    });
-    stream.on('response', (fields) => {
-      intake.begin();
-      take(() => !intake.takeHead(headOf(fields)));
-    });
-    stream.on('data', (chunk: Buffer) => take(() => !intake.takeContent(chunk)));
-    stream.on('end', () => take(() => true));
-    if (request.body !== null) stream.end(request.body);
-  });
-  return intake.excuseStall(exchange);
-};
+    this.#run.onClose(() => session.destroy());
+    return session;
+  }
+}
 
 /** Not allowed in HTTP/2 (RFC 9113 section 8.2.2). */
 const CONNECTION_HEADERS: ReadonlySet<string> = new Set([

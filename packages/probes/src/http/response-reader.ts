@@ -1,6 +1,6 @@
 /**
- * Parses a single HTTP/1 response per connection. `node:http` accepts less than browsers do,
- * reports no anomalies, and is slower (docs/benchmarks/probes.md). A differential test compares the
+ * Parses a single HTTP/1 response. `node:http` accepts less than browsers do,
+ * reports no anomalies, and is slower. A differential test compares the
  * results with curl's and Chromium's.
  */
 import { MAX_HEAD_BYTES } from './exchange.ts';
@@ -43,6 +43,9 @@ export class ResponseReader {
   private headBytes = 0;
   /** Bytes remaining in the body or the current chunk. */
   private left = 0;
+  private framing: Framing = 'close';
+  /** What was fed after the response was complete. */
+  private unread: Buffer = EMPTY;
 
   constructor(method: string, events: ReaderEvents) {
     this.method = method;
@@ -53,7 +56,20 @@ export class ResponseReader {
   feed(data: Buffer): boolean {
     let rest = data;
     while (rest.length > 0 && this.state !== 'done') rest = this.advance(rest);
+    this.unread = rest;
     return this.state === 'done';
+  }
+
+  /** Reads a body that was skipped, from what came with the head and `later`. True if exactly that body has arrived. */
+  drain(later: Buffer | null): boolean {
+    const reader = new ResponseReader(this.method, { ...this.events, onContent: () => true });
+    reader.state = reader.begin(this.framing);
+    try {
+      const data = later === null ? this.unread : Buffer.concat([this.unread, later]);
+      return reader.feed(data) && reader.unread.length === 0;
+    } catch {
+      return false;
+    }
   }
 
   /**
@@ -120,8 +136,8 @@ export class ResponseReader {
     const head = readHead(text, events.warn);
     // An interim response: the real one follows.
     if (head.status >= 100 && head.status < 200 && head.status !== 101) return;
-    const framing = framingOf(method, head, events.warn);
-    this.state = events.onHead(head) ? this.begin(framing) : 'done';
+    this.framing = framingOf(method, head, events.warn);
+    this.state = events.onHead(head) ? this.begin(this.framing) : 'done';
   }
 
   private begin(framing: Framing): State {

@@ -59,9 +59,11 @@ export function askForRecords(
       if (asked < servers.length) timer = setTimeout(askNext, NEXT_SERVER_AFTER_MS);
       askOne(server, question, signal).then((found) => end(() => done(found)), onFailure);
     };
-    signal.addEventListener('abort', () =>
-      fail(new ProbeFailure('dns_timeout', `no name server answered about ${question.name}`)),
-    );
+    signal.addEventListener('abort', () => {
+      // Every attempt ends with an abort, and an unused error would cost a stack trace.
+      if (isOver) return;
+      fail(new ProbeFailure('dns_timeout', `no name server answered about ${question.name}`));
+    });
     if (servers.length === 0) fail(unreachable());
     askNext();
   });

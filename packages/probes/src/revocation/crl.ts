@@ -2,7 +2,7 @@
 import { X509Certificate } from 'node:crypto';
 import { itemsOf, readDer, TAG, timeMsOf, writeDer } from '@trustmonitor/evidence/der';
 import { ContentCollector } from '../http/content.ts';
-import { exchangeHttp1 } from '../http/http1.ts';
+import { Http1Connection } from '../http/http1.ts';
 import { connectTcp } from '../net/connect.ts';
 import { hostAndPort } from '../net/host-name.ts';
 import type { ProbeContext } from '../probe.ts';
@@ -58,11 +58,10 @@ async function download(url: URL, context: ProbeContext): Promise<Buffer> {
       ['user-agent', userAgent],
     ]);
     const plan = { maxBytes: MAX_BYTES, keepBytes: MAX_BYTES, isJudged: true, codings: [] };
-    const { content } = await exchangeHttp1(
-      run,
-      socket,
+    const { content } = await new Http1Connection(run, socket).exchange(
       { method: 'GET', url, headers, body: null },
       ({ status }) => (status === 200 ? new ContentCollector({ ...plan, warn: run.warn }) : null),
+      false,
     );
     return (await content?.finish())?.kept ?? Buffer.alloc(0);
   } finally {
