@@ -19,6 +19,8 @@ export const BackupStatus = Strict({
       isOnSameDisk: Type.Boolean(),
       /** A sentence for each file that it does not hold; absent if it holds all. */
       omitted: Type.Optional(Type.Array(Type.String())),
+      /** When and where an older backup was last deleted early, for lack of space. */
+      dropped: Type.Optional(Strict({ at: Timestamp, folder: Type.String() })),
     }),
   ),
   /** Why the daily backup fails; null if it does not. */

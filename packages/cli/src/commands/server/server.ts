@@ -126,6 +126,7 @@ function backupCommand(context: Context): Command {
     .option(...dataOption)
     .addOption(new Option('--daily').hideHelp())
     .addOption(new Option('--after-change').hideHelp())
+    .addOption(new Option('--make-room').hideHelp())
     .action(async (destination: string | undefined, options: BackupOptions) => {
       const { backUp } = await import('./backup/backup.ts');
       await backUp(destination, options, context);

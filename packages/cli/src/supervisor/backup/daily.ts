@@ -1,7 +1,7 @@
 /**
  * Makes a backup every day while a server or `up` runs, and within an hour of a change that agents
  * depend on. Each is a process of low priority, so that neither its work nor its failure reaches
- * the monitoring.
+ * the monitoring. In between, older backups give way when their disk runs short of space.
  */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -13,12 +13,15 @@ import { DAY_MS, HOUR_MS, TrustMonitorError } from '@trustmonitor/protocol';
 import type { StackPaths } from '../../platform/data-folder/paths.ts';
 import type { Runtime } from '../stack/runtime.ts';
 import { commandScript } from '../stack/scripts.ts';
+import { readKeyId } from './key-id.ts';
+import { findSurplus, measureRoom } from './room.ts';
 
 const RETRY_MS = HOUR_MS;
 const LIMIT_MS = 6 * HOUR_MS;
+const ROOM_EVERY_MS = 60_000;
 const NICE = 15;
 
-type AutomaticKind = 'daily' | 'after-change';
+type Task = 'daily' | 'after-change' | 'make-room';
 
 /** Where daily backups go; null if they are off. Throws `config.invalid`. */
 export function regularDestination(
@@ -53,12 +56,44 @@ export function keepBackingUp(runtime: Runtime, firstAfterMs: number): void {
         else runtime.say('the daily backup failed; next try in an hour', failure);
       }
       const leftMs = await timeUntilDue(paths.backupStampFile, destination);
-      await pause(leftMs > 0 ? Math.min(leftMs, RETRY_MS) : RETRY_MS, undefined, { signal });
+      await watchRoom(runtime, leftMs > 0 ? Math.min(leftMs, RETRY_MS) : RETRY_MS);
     }
   }
   keep().catch((error: unknown) => {
     if (!signal.aborted) runtime.say('daily backups have stopped', [String(error)]);
   });
+}
+
+/** The folders with backups that must go. The data folder has some even when the daily ones go elsewhere. */
+export async function findCrowdedFolders(
+  env: Readonly<NodeJS.ProcessEnv>,
+  paths: StackPaths,
+): Promise<string[]> {
+  const isCrowded = async (folder: string): Promise<boolean> => {
+    const room = await measureRoom(folder, paths.root);
+    return (await findSurplus(folder, await readKeyId(paths), room)).length > 0;
+  };
+  const crowded: string[] = [];
+  for (const folder of new Set([paths.backupsFolder, env['TM_BACKUP_TO'] ?? ''])) {
+    // The next backup reports a folder that cannot be read.
+    if (isAbsolute(folder) && (await isCrowded(folder).catch(() => false))) crowded.push(folder);
+  }
+  return crowded;
+}
+
+async function watchRoom(runtime: Runtime, forMs: number): Promise<void> {
+  const { paths, settings, signal } = runtime;
+  let failure: string[] | null = null;
+  for (let leftMs = forMs; leftMs > 0; leftMs -= ROOM_EVERY_MS) {
+    const crowded = failure === null ? await findCrowdedFolders(settings.environment, paths) : [];
+    if (crowded.length > 0) {
+      runtime.say('deleting older backups, because their disk is short of space', crowded);
+      failure = await runBackup(runtime, 'make-room');
+      signal.throwIfAborted();
+      if (failure !== null) runtime.say('making room did not finish', failure);
+    }
+    await pause(Math.min(leftMs, ROOM_EVERY_MS), undefined, { signal });
+  }
 }
 
 const readOrNull = (file: string) => readFile(file, 'utf8').catch(() => null);
@@ -79,11 +114,8 @@ async function timeUntilDue(stampFile: string, destination: string): Promise<num
 }
 
 /** Returns what it said if it failed. */
-function runBackup(
-  { paths, settings, signal }: Runtime,
-  kind: AutomaticKind,
-): Promise<string[] | null> {
-  const args = [commandScript(), 'server', 'backup', `--${kind}`, '--data', paths.root];
+function runBackup({ paths, settings, signal }: Runtime, task: Task): Promise<string[] | null> {
+  const args = [commandScript(), 'server', 'backup', `--${task}`, '--data', paths.root];
   const options = { env: settings.environment, signal, timeout: LIMIT_MS };
   return new Promise((resolve) => {
     const { pid } = execFile(process.execPath, args, options, (error, _stdout, stderr) => {

@@ -1,17 +1,16 @@
 /** Backups in a folder. */
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readdir, rename, rm, stat, statfs, writeFile } from 'node:fs/promises';
+import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { identityOf } from '@trustmonitor/locks';
-import type { Bytes } from './archive.ts';
+import { megabytes } from '../../platform/output/words.ts';
 import { inPieces } from './in-pieces.ts';
 import { giveToOwnerOf } from './owner.ts';
+import { measureRoom } from './room.ts';
 import type { Store } from './store.ts';
 
 const PIECE_BYTES = 4 << 20;
-/** Left free on the database's disk: a backup must not be what stops the server. */
-const RESERVED_BYTES = 512_000_000;
 const DRAFT = /\.age\.(\d+)\.partial$/;
 
 /** `data` is the server's data folder. */
@@ -22,15 +21,19 @@ export function folderStore(folder: string, data: string): Store {
     if (path.startsWith(`${data}/`)) await giveToOwnerOf(data, path);
   };
   return {
+    folder,
     placeOf: (name) => join(folder, name),
-    async write(name, bytes) {
+    async write(name, bytes, makeRoom) {
       if ((await mkdir(folder, { recursive: true, mode: 0o700 })) !== undefined) await give(folder);
       await removeDrafts(folder);
       const draft = join(folder, `${name}.${process.pid}.partial`);
-      const pieces = inPieces(bytes, PIECE_BYTES);
       const file = await open(draft, 'wx', 0o600);
       try {
-        await writeFile(file, (await sharesDiskWith(data)) ? whileRoom(pieces, folder) : pieces);
+        for await (const piece of inPieces(bytes, PIECE_BYTES)) {
+          await makeRoom?.(piece.length);
+          await requireRoom(folder, data, piece.length);
+          await file.writeFile(piece);
+        }
         await file.sync();
         await give(draft);
         await rename(draft, join(folder, name));
@@ -56,15 +59,12 @@ async function removeDrafts(folder: string): Promise<void> {
   }
 }
 
-async function* whileRoom(pieces: Bytes, folder: string): Bytes {
-  for await (const piece of pieces) {
-    const { bavail, bsize } = await statfs(folder);
-    if (bavail * bsize < RESERVED_BYTES) {
-      throw new TrustMonitorError('backup.failed', 'it would fill the disk of the server’s data', {
-        where: folder,
-        hint: 'free some space, or set TM_BACKUP_TO to another disk or to s3://BUCKET',
-      });
-    }
-    yield piece;
-  }
+async function requireRoom(folder: string, data: string, bytes: number): Promise<void> {
+  const { freeBytes, reservedBytes } = await measureRoom(folder, data, bytes);
+  if (freeBytes >= reservedBytes) return;
+  const message = `there is no room in ${folder}: a backup must leave ${megabytes(reservedBytes)} of its disk free`;
+  throw new TrustMonitorError('backup.failed', message, {
+    where: folder,
+    hint: 'free some space, or set TM_BACKUP_TO to another disk or to s3://BUCKET',
+  });
 }

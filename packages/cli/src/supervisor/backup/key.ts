@@ -2,15 +2,15 @@
  * The key of a server's backups: an age identity. The server keeps it to read its backups back; the
  * operator needs a copy elsewhere, since it is lost with the server.
  */
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { decodeText, TrustMonitorError } from '@trustmonitor/protocol';
+import { TrustMonitorError } from '@trustmonitor/protocol';
 import { generateX25519Identity, identityToRecipient } from 'age-encryption';
 import type { Places } from '../../platform/data-folder/installed-server.ts';
 import { writeAtomically } from '../../platform/data-folder/files.ts';
 import { pathsOf, type StackPaths } from '../../platform/data-folder/paths.ts';
+import { findKey } from './key-id.ts';
 import { giveToOwnerOf } from './owner.ts';
 
 /** Creates it on first use. */
@@ -43,7 +43,7 @@ export async function readBackupKey(file: string): Promise<string> {
       cause,
     });
   });
-  const key = /^\s*(AGE-SECRET-KEY-1\w+)\s*$/m.exec(decodeText(bytes, file))?.[1] ?? '';
+  const key = findKey(bytes, file);
   try {
     await identityToRecipient(key);
     return key;
@@ -52,7 +52,3 @@ export async function readBackupKey(file: string): Promise<string> {
     throw new TrustMonitorError('config.invalid', `${file} does not hold a backup key`, { hint });
   }
 }
-
-/** Part of the names of backups, so that servers that share a folder keep their own. */
-export const keyIdOf = (key: string): string =>
-  createHash('sha256').update(key).digest('hex').slice(0, 8);

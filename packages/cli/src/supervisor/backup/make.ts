@@ -1,4 +1,4 @@
-/** Makes one backup: written, read back, recorded, and only then are older ones deleted. */
+/** Makes one backup: written, read back, and only then may the one before it be deleted. */
 import { withSnapshot } from '@trustmonitor/coordinator/backups';
 import {
   formatTimestamp,
@@ -9,9 +9,11 @@ import {
 import { currentRelease } from '../server/release.ts';
 import { writeArchive, type Bytes, type Entry } from './archive.ts';
 import { entriesOf, FORMAT, readDataFiles, readSettingsFiles } from './contents.ts';
+import { dropSurplus } from './drop.ts';
 import { inspectBackup } from './inspect.ts';
 import type { Installation } from './installation.ts';
-import { ensureBackupKey, keyIdOf } from './key.ts';
+import { keyIdOf } from './key-id.ts';
+import { ensureBackupKey } from './key.ts';
 import { backupName, backupsAmong, type BackupKind, type Store } from './store.ts';
 
 export type Made = NonNullable<BackupStatus['last']>;
@@ -43,17 +45,23 @@ export async function backUpTo(
     const key = await ensureBackupKey(paths);
     const name = given ?? backupName(keyIdOf(key), new Date(), kind);
     const place = store.placeOf(name);
-    const made = await streamBackup(job, (bytes) => store.write(name, bytes));
+    const kept = KEPT[kind];
+    // Only automatic ones displace others: a restore may be reading the oldest.
+    const makeRoom = async (bytes: number): Promise<void> => {
+      if (kept !== undefined && store.folder !== undefined)
+        await dropSurplus(store.folder, job, bytes);
+    };
+    const made = await streamBackup(job, (bytes) => store.write(name, bytes, makeRoom));
     await inspectBackup(store.read(name), key, place).catch(async (error: unknown) => {
       // A damaged file must not pass for the newest backup.
       if (isTrustMonitorError(error, 'backup.invalid')) await store.remove(name);
       throw error;
     });
-    const kept = KEPT[kind];
     if (kept !== undefined) {
       const others = backupsAmong(await store.list(), keyIdOf(key), kind).filter((n) => n !== name);
       for (const old of others.slice(kept - 1)) await store.remove(old);
     }
+    await makeRoom(0);
     const isOnSameDisk = await store.sharesDiskWith(paths.root);
     return { ...made, place, isReadBack: true, isOnSameDisk };
   } catch (error) {

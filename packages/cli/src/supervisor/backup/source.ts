@@ -8,7 +8,8 @@ import type { StackPaths } from '../../platform/data-folder/paths.ts';
 import { readArchive, type Piece } from './archive.ts';
 import { inspectBackup, type Inspected } from './inspect.ts';
 import { storeAt } from './installation.ts';
-import { keyIdOf, readBackupKey } from './key.ts';
+import { keyIdOf } from './key-id.ts';
+import { readBackupKey } from './key.ts';
 import { asFailure } from './make.ts';
 import { backupsAmong } from './store.ts';
 

@@ -2,10 +2,12 @@
 import type { Bytes } from './archive.ts';
 
 export interface Store {
+  /** Absent unless it is on a disk. */
+  readonly folder?: string;
   /** The full path or URL of a backup, for people. */
   placeOf(name: string): string;
-  /** The backup appears under its name only when it is complete. */
-  write(name: string, bytes: Bytes): Promise<void>;
+  /** The backup appears under its name only when it is complete. On a disk, `makeRoom` precedes each write. */
+  write(name: string, bytes: Bytes, makeRoom?: (bytes: number) => Promise<void>): Promise<void>;
   read(name: string): Bytes;
   list(): Promise<string[]>;
   remove(name: string): Promise<void>;

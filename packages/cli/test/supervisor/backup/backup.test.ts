@@ -1,14 +1,16 @@
 /** Backup and restore of a data folder with a real database. test/e2e/restore.test.ts has a running server. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, statfs, symlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { generateX25519Identity } from 'age-encryption';
 import { expect, onTestFinished, test } from 'vitest';
+import { findBackupNotices } from '../../../../coordinator/src/alerting/self-monitoring/notices/backup-notices.ts';
 import { selectBackupStatus } from '../../../../coordinator/src/platform/backups/backup-table.ts';
 import { openDatabase } from '../../../../coordinator/src/platform/store/database.ts';
 import { template } from '../../../../coordinator/test/support/database.ts';
@@ -190,6 +192,55 @@ test(
     expect((await selectBackupStatus(database))?.failure).toContain('none has finished');
     await backUp(['--daily'], { TM_BACKUP_TO: 'off' });
     expect(await selectBackupStatus(database)).toBeNull();
+  },
+);
+
+/** A file system of 4 MB, which ends with the process that holds it. */
+async function smallDisk(): Promise<string> {
+  const folder = await scratchFolder();
+  const script = 'mount -t tmpfs -o size=4m tmpfs "$0" && echo && exec cat';
+  const holder = spawn('unshare', ['-Urm', 'sh', '-c', script, folder]);
+  onTestFinished(() => void holder.kill());
+  await once(holder.stdout, 'data');
+  return `/proc/${holder.pid}/root${folder}`;
+}
+
+test.skipIf(because('it cannot mount', spawnSync('unshare', ['-Urm', 'true']).status !== 0))(
+  'on a small disk, older backups give way with a notice, and the last good one never does',
+  { tags: 'scenario' },
+  async () => {
+    const [{ backUp, database }, disk] = [await stack(), await smallDisk()];
+    const run = (flag: string) => backUp([flag], { TM_BACKUP_TO: disk });
+    const listed = async () => (await readdir(disk)).filter((name) => name !== 'filler').toSorted();
+    const topics = async (atMs = Date.now()) =>
+      (await findBackupNotices(database, atMs)).map(({ topic }) => topic);
+    const leaveFree = async (bytes: number) => {
+      const { bavail, bsize } = await statfs(disk);
+      await writeFile(join(disk, 'filler'), Buffer.alloc(bavail * bsize - bytes), { flag: 'a' });
+    };
+    const first = basename((await run('--daily')).stdout.trim());
+    const days = [1, 2, 3].map((day) => first.replace(/\d{8}T/, `2020010${day}T`));
+    for (const name of days) await writeFile(join(disk, name), Buffer.alloc(900_000));
+    expect(await topics()).toEqual([]);
+
+    // The reserve is 419 kB.
+    await leaveFree(425_000);
+    const { stdout, stderr } = await run('--after-change');
+    const second = basename(stdout.trim());
+    expect(stderr).toContain(`${days[0]} early`);
+    expect(await listed()).toEqual([...days.slice(1), first, second].toSorted());
+    expect(await topics()).toEqual(['disk.filling']);
+
+    for (const left of [days.slice(2), []]) {
+      await leaveFree(0);
+      expect((await run('--make-room')).code).toBe(0);
+      expect(await listed()).toEqual([...left, first, second].toSorted());
+    }
+
+    await leaveFree(0);
+    expect((await run('--daily')).stderr).toContain('there is no room in');
+    expect(await listed()).toEqual([first, second].toSorted());
+    expect(await topics(Date.now() + 3 * 86_400_000)).toEqual(['backup.failing']);
   },
 );
 

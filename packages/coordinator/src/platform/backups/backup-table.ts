@@ -1,5 +1,5 @@
 /** The state of backups: one row, which the command line writes and coordinators read. */
-import type { BackupStatus } from '@trustmonitor/protocol';
+import { formatTimestamp, type BackupStatus } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 import { withSession } from './session.ts';
 
@@ -8,6 +8,7 @@ export type BackupEvent =
   | { readonly type: 'begun' }
   | { readonly type: 'failed'; readonly failure: string }
   | { readonly type: 'made'; readonly last: BackupStatus['last']; readonly isRegular: boolean }
+  | { readonly type: 'dropped'; readonly folder: string }
   | { readonly type: 'off' };
 
 /** Does nothing in the database of a version that has no such table. */
@@ -26,8 +27,13 @@ function statementOf(event: BackupEvent): [text: string, values: unknown[]] {
   if (event.type === 'begun') {
     return ['update backup set trying_since = coalesce(trying_since, now())', []];
   }
+  if (event.type === 'dropped') {
+    const dropped = { at: formatTimestamp(Date.now()), folder: event.folder };
+    return ['update backup set last = last || $1::jsonb', [JSON.stringify({ dropped })]];
+  }
+  const dropped = "jsonb_strip_nulls(jsonb_build_object('dropped', last -> 'dropped'))";
   const ended = event.isRegular ? ', trying_since = null, failure = null' : '';
-  return [`update backup set last = $1${ended}`, [JSON.stringify(event.last)]];
+  return [`update backup set last = $1::jsonb || ${dropped}${ended}`, [JSON.stringify(event.last)]];
 }
 
 /** Null where no backup was ever tried. A backup that hangs or is killed cannot report its failure. */

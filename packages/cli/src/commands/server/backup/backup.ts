@@ -8,7 +8,8 @@ import type { Context } from '../../../platform/context.ts';
 import { megabytes } from '../../../platform/output/words.ts';
 import { serverCommand, type Places } from '../../../platform/data-folder/installed-server.ts';
 import { quoted } from '../../../platform/quoted.ts';
-import { regularDestination } from '../../../supervisor/backup/daily.ts';
+import { findCrowdedFolders, regularDestination } from '../../../supervisor/backup/daily.ts';
+import { dropSurplus } from '../../../supervisor/backup/drop.ts';
 import {
   findInstallation,
   installationAt,
@@ -30,6 +31,7 @@ export interface BackupOptions extends WhereOptions {
   /** Set by the server itself. */
   readonly daily?: boolean;
   readonly afterChange?: boolean;
+  readonly makeRoom?: boolean;
 }
 
 export async function backUp(
@@ -44,8 +46,15 @@ export async function backUp(
     });
   }
   const installation = await findInstallation(options, settings);
+  const note = (line: string): void => terminal.say(line);
+  if (options.makeRoom) {
+    for (const folder of await findCrowdedFolders(installation.environment, installation.paths)) {
+      await dropSurplus(folder, { installation, note });
+    }
+    return;
+  }
   const made = await withDatabase(installation, async (databaseUrl) => {
-    const job = { installation, databaseUrl, note: (line: string) => terminal.say(line) };
+    const job = { installation, databaseUrl, note };
     if (destination === undefined) return backUpRegularly(job, kindOf(options));
     const last = await (destination === '-' ? toStdout(job) : toPlace(destination, job, context));
     await recordBackup(databaseUrl, { type: 'made', last, isRegular: false });

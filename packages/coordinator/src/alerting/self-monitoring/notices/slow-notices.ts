@@ -40,7 +40,7 @@ export async function findSlowNotices(
     findEvidenceNotices(poll, timestampUrls),
     findFailingPages(poll),
     findDiscardNotices(poll, known, nowMs),
-    findBackupNotices(together(database)),
+    findBackupNotices(together(database), nowMs),
     findCheckNotices(together(database)),
   ]);
   return [
