@@ -1,122 +1,74 @@
-// Probes per second and their cost, next to the bare socket, plain undici and blackbox_exporter.
+// The CPU time of one probe, for each kind of page. docs/benchmarks/probes.md has the method and the figures.
 //
-//     npm run build && node bench/probes/main.mjs [--seconds 3] [--rounds 3] [--only TLS]
-//       [--engines ours,blackbox] [--json]
-//
-// Each engine runs in a separate process and opens fresh connections to one target on loopback. Engines
-// take turns, so background load affects them equally, and the table shows medians. CPU time excludes
-// the target. docs/benchmarks/probes.md has the figures.
+//     npm run build && node bench/probes/main.mjs [--beside BUILT_CHECKOUT] [--rounds 30]
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import os from 'node:os';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findBlackbox } from '../reference/programs.mjs';
-import { measureBlackbox } from './blackbox.mjs';
+import { lightly } from '../../packages/cli/dist/supervisor/stack/memory.js';
+import { DOMAIN } from '../fleets.mjs';
 
 const { values: options } = parseArgs({
-  options: {
-    seconds: { type: 'string', default: '3' },
-    rounds: { type: 'string', default: '3' },
-    only: { type: 'string', default: '' },
-    engines: { type: 'string', default: 'bare,ours,undici,blackbox' },
-    json: { type: 'boolean', default: false },
-  },
+  options: { beside: { type: 'string' }, rounds: { type: 'string', default: '30' } },
 });
-const seconds = Number(options.seconds);
-const rounds = Number(options.rounds);
 
-const SCENARIOS = [
-  { name: 'plain, 50 at once', scheme: 'http', concurrency: 50 },
-  { name: 'plain, 500 at once', scheme: 'http', concurrency: 500 },
-  { name: 'TLS, 50 at once', scheme: 'https', concurrency: 50 },
-  { name: 'TLS, 500 at once', scheme: 'https', concurrency: 500 },
-  { name: 'plain, 500 a second', scheme: 'http', concurrency: 50, perSecond: 500 },
-].filter(({ name }) => name.includes(options.only));
-const ENGINES = options.engines.split(',');
+const WARM_UP_ROUNDS = 12;
+const PROBES = 10;
+/** `share` is its part of the real fleet. */
+const PAGES = [
+  { name: '200 bytes without TLS', scheme: 'http', path: '/' },
+  { name: '30 kB', path: '/small', share: 2 / 3 },
+  { name: 'a redirect, then 30 kB', path: '/to/small' },
+  { name: '200 kB of gzip, unchanged', path: '/constant' },
+  { name: '200 kB of gzip, changing', path: '/changing' },
+  { name: 'a redirect, then 200 kB unchanged', path: '/to/constant', share: 1 / 6 },
+  { name: 'a redirect, then 200 kB changing', path: '/to/changing', share: 1 / 6 },
+];
 
-const target = fork(new URL('./target.mjs', import.meta.url));
-const [ports] = await once(target, 'message');
-const blackbox = await findBlackbox();
-if (blackbox === null) console.error('blackbox_exporter was not found: it is left out');
+const target = start('target.mjs');
+const [site] = await once(target, 'message');
+const engines = [];
+for (const checkout of [join(import.meta.dirname, '../..'), options.beside].filter(Boolean)) {
+  const { flags, env } = lightly(process.env);
+  const child = start('engine.mjs', [checkout], { execArgv: flags, env });
+  await once(child, 'message');
+  engines.push({ child, costs: PAGES.map(() => []) });
+}
 
-const runs = [];
-try {
-  for (let round = 1; round <= rounds; round += 1) {
-    for (const scenario of SCENARIOS) {
-      for (const engine of ENGINES) {
-        if (engine === 'blackbox' && blackbox === null) continue;
-        console.error(`round ${round} of ${rounds}: ${scenario.name}, ${engine}`);
-        runs.push({ scenario: scenario.name, engine, ...(await measure(engine, scenario)) });
-      }
+for (let round = -WARM_UP_ROUNDS; round < Number(options.rounds); round += 1) {
+  for (const [page, { scheme = 'https', path }] of PAGES.entries()) {
+    for (const { child, costs } of round % 2 === 0 ? engines : engines.toReversed()) {
+      const url = `${scheme}://site.${DOMAIN}:${site[scheme]}${path}`;
+      child.send({ ...site, url, probes: PROBES });
+      const [ms] = await once(child, 'message');
+      if (round >= 0) costs[page].push(ms);
     }
   }
-} finally {
-  target.kill();
 }
+for (const child of [target, ...engines.map((engine) => engine.child)]) child.disconnect();
 
-const rows = SCENARIOS.flatMap(({ name }) => ENGINES.flatMap((engine) => summary(name, engine)));
-const machine = { cpu: os.cpus()[0]?.model, cores: os.cpus().length, node: process.version };
-if (options.json) console.log(JSON.stringify({ machine, seconds, rounds, rows }, null, 2));
-else printTable();
-
-async function measure(engine, scenario) {
-  const job = {
-    ...scenario,
-    seconds,
-    url: `${scenario.scheme}://127.0.0.1:${ports[scenario.scheme]}/`,
-    ca: ports.ca,
-  };
-  if (engine === 'blackbox') return measureBlackbox(blackbox, job);
-  const child = fork(new URL('./engine.mjs', import.meta.url));
-  child.send({ ...job, engine });
-  const [result] = await once(child, 'message');
-  await once(child, 'exit');
-  return result;
-}
-
-function summary(scenario, engine) {
-  const mine = runs.filter((run) => run.scenario === scenario && run.engine === engine);
-  if (mine.length === 0) return [];
-  const median = (key) => mine.map((run) => run[key]).toSorted((a, b) => a - b)[mine.length >> 1];
-  const keys = ['perSecond', 'cpuMsPer1000', 'p50Ms', 'p99Ms', 'rssMb', 'failed'];
-  return [
-    {
-      scenario,
-      engine,
-      cpuRatios: cpuRatios(mine),
-      ...Object.fromEntries(keys.map((key) => [key, median(key)])),
-    },
-  ];
-}
-
-/** CPU against blackbox_exporter's in the same round, in ascending order. */
-function cpuRatios(mine) {
-  return runs
-    .filter(({ scenario, engine }) => scenario === mine[0].scenario && engine === 'blackbox')
-    .map((theirs, round) => mine[round].cpuMsPer1000 / theirs.cpuMsPer1000)
-    .toSorted((a, b) => a - b);
-}
-
-function printTable() {
-  console.log(
-    `${machine.cpu}, ${machine.cores} cores, Node ${machine.node}; medians of ${rounds} x ${seconds} s\n`,
+// Not medians, which would leave out garbage collection.
+const means = engines.map(({ costs }) =>
+  costs.map((all) => all.reduce((a, b) => a + b) / all.length),
+);
+const mix = (costs) => PAGES.reduce((sum, { share = 0 }, page) => sum + share * costs[page], 0);
+console.log(`${os.cpus()[0]?.model}, Node ${process.version}, ${options.rounds} rounds\n`);
+console.log('| CPU ms a probe | this checkout | the other | ratio |\n|---|---:|---:|---:|');
+for (const [page, { name }] of PAGES.entries())
+  printRow(
+    name,
+    means.map((costs) => costs[page]),
   );
-  console.log(
-    '| scenario | engine | probes/s | CPU ms per 1,000 | CPU : blackbox, each round | p50 ms | p99 ms | RSS MB | failed |',
-  );
-  console.log('|---|---|---:|---:|---:|---:|---:|---:|---:|');
-  for (const row of rows) {
-    const cells = [
-      row.scenario,
-      row.engine,
-      row.perSecond.toFixed(0),
-      row.cpuMsPer1000.toFixed(0),
-      row.cpuRatios.map((ratio) => ratio.toFixed(2)).join(' '),
-      row.p50Ms.toFixed(2),
-      row.p99Ms.toFixed(2),
-      row.rssMb.toFixed(0),
-      row.failed,
-    ];
-    console.log(`| ${cells.join(' | ')} |`);
-  }
+printRow('the mix of the real fleet', means.map(mix));
+
+function start(file, args = [], settings = {}) {
+  return fork(join(import.meta.dirname, file), args, settings).on('exit', (code) => {
+    if (code !== 0) process.exit(1);
+  });
+}
+
+function printRow(name, [ours, other]) {
+  const cells = [ours, other, other && ours / other].map((value) => value?.toFixed(2) ?? '');
+  console.log(`| ${[name, ...cells].join(' | ')} |`);
 }
