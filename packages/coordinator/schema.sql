@@ -110,9 +110,14 @@ begin
   insert into log_entry (idx, kind, digest, body, agent)
   select first_index + n - 1, kind, digest, body, (select agent from batch b where b.digest = leaf.digest)
     from unnest(leaf_kinds, leaf_digests, leaf_bodies) with ordinality as leaf (kind, digest, body, n);
+  -- An append writes the whole row again, 4 kB on average. So a tile of level 0 gets its row when it is full, with the
+  -- earlier hashes from `complete_tile`. A row that exists is never left behind.
   insert into log_tile (level, idx, hashes)
-  select level, at / 256, string_agg(hash, '' order by at)
-    from unnest(new_levels, new_places, new_hashes) as node (level, at, hash) group by 1, 2
+  select level, tile, string_agg(hash, '' order by at)
+    from unnest(new_levels, new_places, new_hashes) as node (level, at, hash), lateral (select at / 256) as its (tile)
+   group by level, tile
+  having level > 0 or max(at) % 256 = 255 or needs_open_tile()
+      or (select true from log_tile t where t.level = 0 and t.idx = tile)
   on conflict (level, idx) do update set hashes = log_tile.hashes || excluded.hashes;
   update log_state set size = first_index + cardinality(leaf_bodies), frontier = heads;
   return first_index;
@@ -162,6 +167,17 @@ begin
   return true;
 exception when raise_exception then
   return false;
+end $function$;
+
+CREATE OR REPLACE FUNCTION public.complete_tile()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+begin
+  if not exists (select from log_tile where level = 0 and idx = new.idx) then
+    new.hashes := coalesce(hash_leaves(new.idx), new.hashes);
+  end if;
+  return new;
 end $function$;
 
 CREATE OR REPLACE FUNCTION public.confirm_open_spans(monitors text[], starts_ms bigint[], states text[], marks text[], last_rounds timestamp with time zone[], expiries timestamp with time zone[], now_ms bigint)
@@ -242,6 +258,19 @@ AS $function$
 begin
   new.teams := null;
   return new;
+end $function$;
+
+CREATE OR REPLACE FUNCTION public.hash_leaves(tile bigint)
+ RETURNS bytea
+ LANGUAGE plpgsql
+ STABLE
+ SET plan_cache_mode TO 'force_generic_plan'
+ SET enable_seqscan TO 'off'
+ SET jit TO 'off'
+AS $function$
+begin
+  return (select string_agg(sha256('\x00'::bytea || body), '' order by idx) from log_entry
+           where idx >= tile * 256 and idx < (tile + 1) * 256);
 end $function$;
 
 CREATE OR REPLACE FUNCTION public.insert_batches(batch_digests bytea[], batch_agents text[], batch_seqs bigint[], batch_envelopes text[], batch_leaf_hashes bytea[], archive_buckets smallint[], archive_marks integer[])
@@ -401,6 +430,17 @@ begin
     select id from shard
      where owner = coordinator_id and epoch = shard_epochs[array_position(shard_ids, id)]
      order by id for key share;
+end $function$;
+
+CREATE OR REPLACE FUNCTION public.needs_open_tile()
+ RETURNS boolean
+ LANGUAGE plpgsql
+AS $function$
+begin
+  return exists (select from coordinator where version < 9)
+      or exists (select from migration upgraded, migration created
+                  where upgraded.name = '0270_open_tile.sql' and created.name = '0002_log.sql'
+                    and upgraded.applied_at > greatest(created.applied_at, clock_timestamp() - interval '1 hour'));
 end $function$;
 
 CREATE OR REPLACE FUNCTION public.network_time(seconds double precision)
@@ -633,6 +673,20 @@ begin
     from clock_anchor other
    where other.coordinator <> coordinator_name
      and other.coordinator = any (array(select name from coordinator where expires_at > clock_timestamp()));
+end $function$;
+
+CREATE OR REPLACE FUNCTION public.store_open_tile()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+declare
+  tile bigint;
+begin
+  select size / 256 into tile from log_state for update;
+  insert into log_tile (level, idx, hashes)
+  select 0, tile, hashes from hash_leaves(tile) as hashes where hashes is not null
+  on conflict do nothing;
+  return null;
 end $function$;
 
 CREATE OR REPLACE FUNCTION public.take_outbox_turn()
@@ -1042,6 +1096,7 @@ CREATE TABLE coordinator (
   CONSTRAINT coordinator_pkey PRIMARY KEY (id),
   CONSTRAINT coordinator_broker_check CHECK (broker = ANY (ARRAY['there'::text, 'doubtful'::text, 'away'::text]))
 );
+CREATE CONSTRAINT TRIGGER store_open_tile AFTER INSERT ON coordinator DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.version < 9) EXECUTE FUNCTION store_open_tile();
 CREATE TRIGGER refuse_older_coordinator BEFORE INSERT ON coordinator FOR EACH ROW EXECUTE FUNCTION refuse_older_coordinator();
 
 CREATE TABLE coordinator_state (
@@ -1530,6 +1585,7 @@ CREATE TABLE log_tile (
   CONSTRAINT log_tile_pkey PRIMARY KEY (level, idx),
   CONSTRAINT log_tile_hashes_check CHECK (octet_length(hashes) >= 32 AND octet_length(hashes) <= 8192 AND (octet_length(hashes) % 32) = 0)
 );
+CREATE TRIGGER complete_tile BEFORE INSERT ON log_tile FOR EACH ROW WHEN (new.level = 0 AND octet_length(new.hashes) < 8192) EXECUTE FUNCTION complete_tile();
 
 CREATE TABLE log_timestamp (
   authority text NOT NULL,

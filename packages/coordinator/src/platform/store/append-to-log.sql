@@ -37,9 +37,14 @@ begin
   insert into log_entry (idx, kind, digest, body, agent)
   select first_index + n - 1, kind, digest, body, (select agent from batch b where b.digest = leaf.digest)
     from unnest(leaf_kinds, leaf_digests, leaf_bodies) with ordinality as leaf (kind, digest, body, n);
+  -- An append writes the whole row again, 4 kB on average. So a tile of level 0 gets its row when it is full, with the
+  -- earlier hashes from `complete_tile`. A row that exists is never left behind.
   insert into log_tile (level, idx, hashes)
-  select level, at / 256, string_agg(hash, '' order by at)
-    from unnest(new_levels, new_places, new_hashes) as node (level, at, hash) group by 1, 2
+  select level, tile, string_agg(hash, '' order by at)
+    from unnest(new_levels, new_places, new_hashes) as node (level, at, hash), lateral (select at / 256) as its (tile)
+   group by level, tile
+  having level > 0 or max(at) % 256 = 255 or needs_open_tile()
+      or (select true from log_tile t where t.level = 0 and t.idx = tile)
   on conflict (level, idx) do update set hashes = log_tile.hashes || excluded.hashes;
   update log_state set size = first_index + cardinality(leaf_bodies), frontier = heads;
   return first_index;

@@ -54,19 +54,21 @@ export async function insertLeaves(tx: Queryable, leaves: readonly Leaf[]): Prom
   });
 }
 
-/** The bytes of tiles, at least as wide as asked for; missing ones are left out. */
+/** The bytes of tiles, at least as wide as asked for; missing ones are left out. The open one is computed. */
 export async function selectTiles(
   db: Queryable,
   tiles: readonly TileId[],
 ): Promise<Map<string, Uint8Array>> {
-  const { rows } = await db.query<{ level: number; idx: string; hashes: Buffer }>(
-    `select level, idx, hashes from log_tile
-      where (level, idx) in (select * from unnest($1::smallint[], $2::bigint[]))`,
+  const { rows } = await db.query<{ level: number; idx: string; hashes: Buffer | null }>(
+    `select level, idx, coalesce(hashes, case when level = 0 and idx = (select size / ${TILE_WIDTH} from log_state)
+                                              then hash_leaves(idx) end) as hashes
+       from unnest($1::smallint[], $2::bigint[]) as wanted (level, idx) left join log_tile using (level, idx)`,
     [tiles.map(({ level }) => level), tiles.map(({ index }) => index)],
   );
-  const found = new Map<string, Uint8Array>(
-    rows.map(({ level, idx, hashes }) => [tileKey(level, Number(idx)), hashes]),
-  );
+  const found = new Map<string, Uint8Array>();
+  for (const { level, idx, hashes } of rows) {
+    if (hashes !== null) found.set(tileKey(level, Number(idx)), hashes);
+  }
   for (const { level, index } of tiles) {
     if (level > 0 || found.has(tileKey(level, index))) continue;
     // An archived tile is stored as its leaves only.

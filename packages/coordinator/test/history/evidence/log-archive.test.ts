@@ -68,7 +68,7 @@ test('expired tiles are archived in order', async () => {
   await applyRetention(database, KEEP, Date.now() + 20 * DAY_MS);
   await archiveLog(database);
   expect(await sql.count('log_entry')).toBe(SIZE - 2 * TILE_WIDTH + 1);
-  expect(await sql.count('log_tile', 'level = 0')).toBe(1);
+  expect(await sql.count('log_tile', 'level = 0')).toBe(0);
   expect(await answers()).toEqual(before);
 });
 
