@@ -1,7 +1,7 @@
 /** Connects the parties through the simulated network. */
 import type { Job } from '@trustmonitor/protocol';
 import { SecretBox } from '../../packages/coordinator/src/platform/runtime/secret-box.ts';
-import { buildJobs } from '../../packages/coordinator/src/core/jobs/dispatch.ts';
+import { buildHoldEnds, buildJobs } from '../../packages/coordinator/src/core/jobs/dispatch.ts';
 import type { AgentPorts } from './model/agent.ts';
 import type { Coordinator, CoordinatorPorts } from './model/coordinator.ts';
 import { NETWORK } from './model/notary.ts';
@@ -80,6 +80,18 @@ export function coordinatorPorts(world: World): CoordinatorPorts {
         recheckCanaries,
       };
       for (const job of asks.flatMap((ask) => buildJobs(ask, sender))) sendJob(world, from, job);
+    },
+    endHolds(from, ended) {
+      const sender = { network: NETWORK, coordinator: from.name };
+      for (const job of ended.flatMap((one) => buildHoldEnds(one, sender))) {
+        const to = world.agents.filter(({ region }) => region === job.region);
+        network.publish(
+          from,
+          'ends a hold',
+          () => to,
+          (agent) => agent.takeJob(job),
+        );
+      }
     },
     ...regionPorts(world),
     receipt(from, receipt, sealed) {

@@ -130,7 +130,7 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
   // The default canary is the broker, which has just been reached.
   if (config.canaries.length > 0) void probing.selfTests.testAtStart(deps.guard.isPrivate, log);
   const traffic = await assembleTraffic(deps, clock);
-  const intake = { ...config, bus, clock, queue, repeats, abstain, drained, log };
+  const intake = { ...config, bus, clock, queue, repeats, abstain, attest, drained, log };
   const jobs = takeJobs({ ...intake, ...keepalives, canReport: () => !attest.blocked });
   // Wait until the broker has the subscriptions. If it is down, reconnecting restores them.
   await bus.flush().catch(() => undefined);

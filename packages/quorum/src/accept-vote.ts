@@ -26,12 +26,13 @@ export function countVote(draft: Draft, id: Uuid7, vote: CountedVote): boolean {
   return true;
 }
 
-function withVote(round: OpenRound, vote: CountedVote, at: number): OpenRound {
+function withVote(round: OpenRound, { tookMs, ...vote }: CountedVote, at: number): OpenRound {
   const votes = [...round.votes, vote];
   if (vote.vote !== 'up' || round.answeredInMs !== undefined) return { ...round, votes };
   const isFirstAsked = vote.region === round.asked[0];
   const askedAt = isFirstAsked ? Math.min(round.openedAt, round.askedAt) : round.askedAt;
-  return Object.assign(copyRound(round), { votes, answeredInMs: at - askedAt });
+  const answeredInMs = Math.min(at - askedAt, (round.hold && tookMs) ?? Infinity);
+  return Object.assign(copyRound(round), { votes, answeredInMs });
 }
 
 function refusal(

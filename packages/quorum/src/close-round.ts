@@ -14,6 +14,7 @@ import { applyRound } from './confirm-change.ts';
 import { decideRound } from './decide-round.ts';
 import { pauseAfter } from './turned-away.ts';
 import type { ClosedRound, MonitorState, OpenRound, Opinion } from './types.ts';
+import { isHolding } from './unchanged.ts';
 
 /** Enough to name a round whose jobs may still be running: a job never outlives a few rounds. */
 const PAST_ROUNDS = 8;
@@ -45,7 +46,8 @@ export function closeIfDecided(
  * unanimous.
  */
 function linger(draft: Draft, round: OpenRound, lingerMs: number): void {
-  const deadlineAt = Math.min(round.deadlineAt, draft.state.clock + lingerMs);
+  const heldUntil = isHolding(draft.state) ? (round.hold?.dueAt ?? 0) : 0;
+  const deadlineAt = Math.min(round.deadlineAt, Math.max(heldUntil, draft.state.clock + lingerMs));
   change(draft, { round: { ...round, resendAt: null, deadlineAt } });
 }
 

@@ -6,6 +6,7 @@ import type {
   ClosedRound,
   CountedVote,
   EngineConfig,
+  Hold,
   MonitorState,
   OpenIncident,
   Opinion,
@@ -31,7 +32,11 @@ export type EngineEvent =
       readonly borrowed?: Borrowed | undefined;
       /** Asks every region, although the monitor is healthy. */
       readonly asksAll?: boolean | undefined;
+      /** How long a vote that changes nothing may wait in its agent; absent if somebody awaits the round. */
+      readonly longestHoldMs?: number | undefined;
     } & Excluded)
+  /** The next round is wanted, so the open one must not wait for held votes. */
+  | { readonly type: 'hurry'; readonly at: number }
   /** All borrowed places have answered, and the functions' votes are cast. */
   | ({ readonly type: 'opinion'; readonly at: number; readonly round: Uuid7 } & Opinion)
   /** A region's final vote, verified. `region` comes from the signing key. */
@@ -88,6 +93,14 @@ export type Effect =
       readonly expiresInMs: number;
       /** `hedge`: the primary is late. `ahead`: the round has not opened yet. */
       readonly early?: 'hedge' | 'ahead';
+      readonly hold?: Pick<Hold, 'failure' | 'forMs'>;
+    }
+  /** Tell the agents of `regions` to send their votes without waiting. */
+  | {
+      readonly type: 'hold.ended';
+      readonly round: Uuid7;
+      readonly regions: readonly string[];
+      readonly at: number;
     }
   /** Ask the borrowed places, and answer with `opinion` within `expiresInMs`. */
   | ({

@@ -75,6 +75,14 @@ export function confirmsFrom({ config }: MonitorState, first: ClosedRound): numb
   return beganAt + config.policy.confirmAfterMs;
 }
 
+/** How long a first round that asks all regions can be silent, and its last confirming round still be asked on time. */
+export function longestSilenceMs(state: MonitorState): number {
+  if (state.config.overlaps !== true || confirmedStateOf(state) === 'down') return Infinity;
+  const { confirmRounds, confirmAfterMs } = state.config.policy;
+  const gaps = confirmRounds + extraRounds(state.grey) - 2;
+  return Math.max(lateAfterMs(state), confirmAfterMs - gaps * SHORTEST_GAP_MS);
+}
+
 /** Spaces the missing rounds evenly, as `confirm-change.ts` does for those that do not overlap. */
 function aheadAt(state: MonitorState, round: OpenRound): number | null {
   const { members, votes, required, unasked, ahead = [], askedAt, openedAt } = round;
@@ -94,6 +102,7 @@ function aheadAt(state: MonitorState, round: OpenRound): number | null {
   return Math.max(
     lastAt + Math.max(SHORTEST_GAP_MS, Math.ceil((finalAt - lastAt) / missing)),
     isKnownSlow ? 0 : askedAt + lateAfterMs(state),
+    round.hold?.dueAt ?? 0,
     earliestOpening(round) - LONGEST_LEAD_MS,
   );
 }

@@ -35,6 +35,7 @@ import { NO_ANSWER } from './second-opinion.ts';
 import { requiredOf } from './decide-round.ts';
 import { deferWhilePaused, isRateLimited, wasReached } from './turned-away.ts';
 import type { CountedVote, MonitorState, OpenRound, Phase } from './types.ts';
+import { endHold, isUnchanged, planHold } from './unchanged.ts';
 import { close, closeIfDecided, takeOpinion } from './close-round.ts';
 import { countVote } from './accept-vote.ts';
 import {
@@ -61,6 +62,7 @@ export function openRound(draft: Draft, due: RoundDue): void {
   const unasked = unaskedOf(members, withRefused(state, due), required);
   const asksOne = isSpaced(state) || (rotates(state) && !inside.asksAll && due.asksAll !== true);
   const primary = asksOne ? nextPrimary(members, unasked, state.rotation) : undefined;
+  const hold = asksOne ? undefined : planHold(state, due.longestHoldMs);
   const round: OpenRound = {
     id: due.round,
     openedAt: at,
@@ -74,6 +76,7 @@ export function openRound(draft: Draft, due: RoundDue): void {
     deadlineAt: at,
     askedAt: at,
     ...(due.borrowed && { borrowed: due.borrowed }),
+    ...(hold && { hold }),
   };
   change(draft, { round, wantsRoundAt: null });
   // Without members, or with fewer groups than k, there is nothing to ask for.
@@ -87,12 +90,20 @@ export function castVotes(draft: Draft, round: Uuid7, votes: readonly CountedVot
   const counted = votes.filter(
     (vote) => leaves(draft, round, vote) || countVote(draft, round, vote),
   );
+  const hold = draft.state.round?.hold;
+  if (hold !== undefined && !counted.every((vote) => isUnchanged(hold, vote))) endHold(draft);
   const { round: open } = draft.state;
   if (open?.id !== round || counted.length === 0 || open.borrowing !== undefined) return;
   if (isSpaced(draft.state)) closeOrPassOn(draft, open);
   else if (open.phase === 'primary' && counted.some(isPlainUp)) close(draft, open, 'up');
   else if (open.phase === 'primary' && isRateLimited(open)) close(draft, open, 'unknown');
   else if (!closeIfDecided(draft, open) && open.phase === 'primary') askMore(draft, open);
+}
+
+export function hurry(draft: Draft): void {
+  endHold(draft);
+  const { round } = draft.state;
+  if (round?.hold !== undefined && round.borrowing === undefined) closeIfDecided(draft, round);
 }
 
 const isSpaced = ({ config }: MonitorState): boolean => config.spacingMs !== undefined;
@@ -189,6 +200,7 @@ function ask(draft: Draft, round: OpenRound, phase: Phase, regions?: readonly st
     at,
     expiresInMs: config.jobMs,
     ...(round.hedged !== undefined && { early: 'hedge' }),
+    ...(round.hold && { hold: { failure: round.hold.failure, forMs: round.hold.forMs } }),
   });
 }
 

@@ -8,7 +8,7 @@
  * `grey-failure.ts` (failures that come and go), `overlap-timeouts.ts` (targets that hang),
  * `intermittent.ts` (many failing requests), `reason.ts` (an incident's reason),
  * `second-opinion.ts` (borrowed places), `outside-regions.ts` and `lan.ts` (private targets),
- * `regions.ts` (the state in each region).
+ * `regions.ts` (the state in each region), `unchanged.ts` (votes that may wait).
  */
 import { change, type Draft } from './draft.ts';
 import { NO_GREY } from './grey-failure.ts';
@@ -16,7 +16,7 @@ import { learnFrom } from './outside-regions.ts';
 import { lateAt } from './overlap-timeouts.ts';
 import { reviseRegions } from './regions.ts';
 import { takeOpinion, withPastRound } from './close-round.ts';
-import { askEarly, castVotes, endOverduePhase, openRound, resendWhenDue } from './round.ts';
+import { askEarly, castVotes, endOverduePhase, hurry, openRound, resendWhenDue } from './round.ts';
 import type { EngineEvent, Stepped } from './events.ts';
 import type { CountedVote, EngineConfig, MonitorState } from './types.ts';
 
@@ -79,6 +79,9 @@ export function step(
       endOverduePhase(draft, { inclusive: true });
       resendWhenDue(draft);
       break;
+    case 'hurry':
+      hurry(draft);
+      break;
     case 'revised':
       revise(draft, event);
       break;
@@ -119,6 +122,7 @@ function castOf(cast: CountedVote): CountedVote {
     region,
     vote,
     slow,
+    ...(cast.tookMs !== undefined && { tookMs: cast.tookMs }),
     ...(partly === true && { partly }),
     ...(retried === true && { retried }),
     ...(failure !== undefined && { failure }),

@@ -43,6 +43,8 @@ export interface CountedVote {
   readonly vote: Vote;
   /** `up`, but above the monitor's latency limit. */
   readonly slow: boolean;
+  /** How long a slow answer took, which its arrival does not tell if it was held. Rounds do not keep it. */
+  readonly tookMs?: number;
   /** `up` at only some addresses. */
   readonly partly?: boolean;
   /** `up`, after an attempt that failed. */
@@ -113,6 +115,16 @@ export interface Overruled {
   readonly askAt: number;
 }
 
+/** Which votes may wait in their agents: see `unchanged.ts`. */
+export interface Hold {
+  /** A `down` of this kind; null for a slow `up`. */
+  readonly failure: string | null;
+  /** From the round's opening; 0 once the hold has been ended. */
+  readonly forMs: number;
+  /** When held votes should have arrived. */
+  readonly dueAt: number;
+}
+
 /** The round being decided. */
 export interface OpenRound {
   readonly id: Uuid7;
@@ -142,6 +154,7 @@ export interface OpenRound {
   readonly ahead?: readonly OpenRound[];
   /** It was late and got no spare id, so it waits for its deadline. */
   readonly patient?: boolean;
+  readonly hold?: Hold;
   readonly borrowed?: Borrowed | undefined;
   readonly borrowing?: Borrowing;
 }

@@ -158,6 +158,8 @@ class Machine {
     switch (effect.type) {
       case 'ask':
         return `ask ${effect.phase} ${effect.regions.join(' ')} for ${seconds(effect.expiresInMs)}`;
+      case 'hold.ended':
+        return `end hold ${effect.regions.join(' ')}`;
       case 'borrow':
         return `borrow for ${seconds(effect.expiresInMs)}`;
       case 'vote.counted':

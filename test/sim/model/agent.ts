@@ -101,6 +101,11 @@ export class Agent extends Party {
 
   takeJob(job: Job): void {
     const { sim } = this.#ports;
+    if (job.endsHold === true) {
+      this.#gather.endHold(job.round, sim.now);
+      this.#scheduleSeal();
+      return;
+    }
     const admission = admit(job, {
       network: NETWORK,
       region: this.region,
@@ -127,13 +132,8 @@ export class Agent extends Party {
     for (const { result, provenance } of results) this.#provenance.set(result, provenance);
     const inBacklog = (this.#lanes.get(job.shard)?.size ?? 0) >= BACKLOG;
     const seen = results.map(({ result }) => result);
-    const kept = this.#gather.add(
-      job.shard,
-      seen,
-      this.#ports.sim.now,
-      paceOf(job, inBacklog),
-      heldUntil(job, seen),
-    );
+    const [{ now }, until] = [this.#ports.sim, heldUntil(job, seen)];
+    const kept = this.#gather.add(job.shard, seen, now, paceOf(job, inBacklog, until > now), until);
     if (kept) this.#scheduleSeal();
   }
 

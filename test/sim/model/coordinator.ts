@@ -61,6 +61,7 @@ export interface CoordinatorPorts {
   ): void;
   /** Jobs; `isBraking`: whether agents are to ask their canaries again. */
   dispatch(from: Coordinator, asks: readonly MonitorEffect<Ask>[], isBraking: boolean): void;
+  endHolds(from: Coordinator, ended: Decisions['endedHolds']): void;
   reachesBroker(from: Coordinator): boolean;
   /** Stores agent keepalives and observations, and reads the state of regions. */
   lookAtRegions(
@@ -334,6 +335,7 @@ export class Coordinator extends Party {
     this.#memory.regions.observe(decisions, this.#clock());
     this.#memory.brake.observe(decisions.rounds);
     this.#ports.dispatch(this, decisions.asks, decisions.brakeSinceMs !== null);
+    this.#ports.endHolds(this, decisions.endedHolds);
     this.#receipt(turn);
   }
 

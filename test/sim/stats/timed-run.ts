@@ -16,13 +16,16 @@ import { buildEngineConfig } from '../../../packages/coordinator/src/core/rounds
 import { groups } from './engine-run.ts';
 
 /** From the coordinator to an agent and back. */
-const TRANSPORT_MS = 50;
+export const TRANSPORT_MS = 50;
 
 export interface Answer {
   readonly vote: Vote;
   /** Longer than the timeout: it is `down` at the timeout. */
   readonly afterMs: number;
   readonly retried?: boolean;
+  readonly slow?: boolean;
+  /** The kind of a `down`. */
+  readonly failure?: string;
 }
 
 /** What a region's request at that time gets; null if its agent is dead. */
@@ -32,17 +35,22 @@ export interface Setting {
   readonly config: EngineConfig;
   readonly regions: number;
   readonly intervalMs: number;
+  /** How long a vote that changes nothing may wait. Agents use all of it, unless they ignore it as earlier releases do. */
+  readonly longestHoldMs?: number;
+  readonly ignoresHolds?: boolean;
 }
 
 export class TimedRun {
   state: MonitorState;
   atMs = 0;
   requests = 0;
+  heldVotes = 0;
   excluded: Excluded = {};
   readonly incidents: Extract<Effect, { type: 'incident' }>[] = [];
   readonly #setting: Setting;
   readonly #answers: Answers;
-  #votes: EngineEvent[] = [];
+  /** `readyAt` is when a vote would arrive if it were not held. */
+  #votes: (Extract<EngineEvent, { type: 'vote' }> & { readonly readyAt: number })[] = [];
   /** The regions that took a job, by round: an agent refuses the same round again. */
   #taken = new Set<string>();
   #nextTickMs = 0;
@@ -70,7 +78,7 @@ export class TimedRun {
   }
 
   #open(): void {
-    const { regions, intervalMs } = this.#setting;
+    const { regions, intervalMs, longestHoldMs } = this.#setting;
     const at = this.atMs;
     while (this.#nextTickMs <= at) this.#nextTickMs += intervalMs;
     this.#taken = new Set();
@@ -79,6 +87,7 @@ export class TimedRun {
       at,
       round: this.#id(at),
       members: groups(regions),
+      longestHoldMs,
       ...this.excluded,
     });
   }
@@ -100,26 +109,53 @@ export class TimedRun {
     this.state = state;
     for (const effect of effects) {
       if (effect.type === 'incident') this.incidents.push(effect);
+      if (effect.type === 'hold.ended') this.#endHold(effect.round);
       if (effect.type === 'ask') for (const region of effect.regions) this.#probe(effect, region);
     }
   }
 
+  #endHold(round: string): void {
+    const soonest = this.atMs + TRANSPORT_MS;
+    this.#votes = this.#votes
+      .map((vote) =>
+        vote.round === round
+          ? { ...vote, at: Math.min(vote.at, Math.max(vote.readyAt, soonest)) }
+          : vote,
+      )
+      .toSorted((a, b) => a.at - b.at);
+  }
+
   #probe(
-    { round, phase, at, expiresInMs }: Extract<Effect, { type: 'ask' }>,
+    { round, phase, at, expiresInMs, hold }: Extract<Effect, { type: 'ask' }>,
     region: string,
   ): void {
     if (this.#taken.has(round + region)) return;
     this.#taken.add(round + region);
     const answer = this.#answers(Number(region.slice(1)), at);
     if (answer === null) return;
-    const { retried = false } = answer;
+    const { retried = false, slow = false, failure } = answer;
     this.requests += retried ? 2 : 1;
     const vote = answer.afterMs > expiresInMs ? 'down' : answer.vote;
-    const isHeld = phase === 'primary' && vote === 'up' && !retried;
+    const isHeld = phase === 'primary' && vote === 'up' && !retried && !slow;
     const heldMs = isHeld ? holdMs(this.#setting.intervalMs, expiresInMs) : 0;
     const tookMs = Math.max(heldMs, Math.min(answer.afterMs, expiresInMs)) + TRANSPORT_MS;
-    const cast = { agent: region, region, vote, slow: false, retried };
-    this.#votes.push({ type: 'vote', at: at + Math.ceil(tookMs), round, ...cast });
+    const cast = {
+      agent: region,
+      region,
+      vote,
+      slow,
+      retried,
+      tookMs: answer.afterMs,
+      ...(failure !== undefined && { failure }),
+    };
+    const readyAt = at + Math.ceil(tookMs);
+    const waits =
+      hold !== undefined &&
+      hold.failure === (slow ? null : failure) &&
+      this.#setting.ignoresHolds !== true;
+    const arrivesAt = waits ? Math.max(readyAt, at + hold.forMs + TRANSPORT_MS) : readyAt;
+    if (arrivesAt > readyAt) this.heldVotes += 1;
+    this.#votes.push({ type: 'vote', at: arrivesAt, readyAt, round, ...cast });
     this.#votes.sort((a, b) => a.at - b.at);
   }
 }

@@ -53,7 +53,7 @@ const LIMITS: GatherLimits = {
 };
 /**
  * Small batches behind a full window would deliver few results per receipt. Shorter than a decided
- * round waits for its last votes; failures never wait.
+ * round waits for its last votes; new failures never wait.
  */
 const FULL_WINDOW_LINGER_MS = 200;
 const RETRY_MS = 1_000;
@@ -103,12 +103,18 @@ export class Attest {
     until = -Infinity,
   ): void {
     if (results.length === 0) return;
-    const pace = paceOf(job, this.#options.inBacklog(job.shard));
     const now = performance.now();
+    const pace = paceOf(job, this.#options.inBacklog(job.shard), until > now);
     const sendableAt = this.#options.isWindowFull(job.shard) ? now + FULL_WINDOW_LINGER_MS : now;
     const heldUntil = Math.max(until, sendableAt);
     if (this.#gather.add(job.shard, results, now, pace, heldUntil)) this.#schedule();
     else this.#limited('full', {}, 'result buffer is full; dropping results', 'error');
+  }
+
+  /** Sends the round's result without waiting for a batch to share. */
+  endHold(round: string): void {
+    this.#gather.endHold(round, performance.now());
+    this.#schedule();
   }
 
   /** Seals all pending results. Resolves when they are spooled, or a write has failed. */

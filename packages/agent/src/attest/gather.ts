@@ -1,6 +1,11 @@
 /** Results waiting to be sealed, by shard, and when each shard is due. */
 import { isSlow } from '@trustmonitor/evidence';
-import { isPartlyUp } from '@trustmonitor/protocol';
+import {
+  failureKindOf,
+  isPartlyUp,
+  type CheckDefinition,
+  type Result,
+} from '@trustmonitor/protocol';
 import type { AdmittedJob } from '../jobs/admit.ts';
 import type { JobResults, Parcel } from './chain.ts';
 
@@ -20,32 +25,49 @@ export interface GatherLimits {
 /**
  * `calm`: the monitor is healthy and only this region checks it. `alert`: a verdict may depend on
  * the result. `backlog`: the shard's receipts are overdue. `repeated`: the agent is cut off.
+ * `unchanged`: the monitor is still down or slow, and the coordinator expects the result to wait.
  */
-export type Pace = 'calm' | 'alert' | 'backlog' | 'repeated';
+export type Pace = 'calm' | 'alert' | 'backlog' | 'repeated' | 'unchanged';
 
 /** Nobody waits for these results, and fuller batches take less of the spool. */
 const REPEATED_LINGER_MS = 3_000;
+/** Longer than any hold. */
+const ENDED_KEPT_MS = 10_000;
 
 export function paceOf(
   { phase, isRepeated }: Pick<AdmittedJob, 'phase' | 'isRepeated'>,
   inBacklog: boolean,
+  isHeld: boolean,
 ): Pace {
   if (isRepeated) return 'repeated';
   if (inBacklog) return 'backlog';
-  return phase === 'primary' ? 'calm' : 'alert';
+  if (phase === 'primary') return 'calm';
+  return isHeld ? 'unchanged' : 'alert';
 }
 
-/** Until when these results may be held. Results that trigger checks in other regions never are. */
+/** Until when these results may be held. Only those that the coordinator expects ever are. */
 export function heldUntil(
-  job: Pick<AdmittedJob, 'check' | 'deadlineAt' | 'expiresInMs' | 'holdMs'>,
+  job: Pick<AdmittedJob, 'check' | 'deadlineAt' | 'expiresInMs' | 'holdMs' | 'holdUnchanged'>,
   results: JobResults,
 ): number {
-  const { definition } = job.check;
-  const isPlain = results.every(
-    (one) => one.outcome === 'up' && !isSlow(one, definition) && !isPartlyUp(one, definition),
+  const { failure, forMs = job.holdMs } = job.holdUnchanged ?? {};
+  const isExpected = results.every((one) => shows(one, failure, job.check.definition));
+  if (!isExpected || forMs === undefined) return -Infinity;
+  return job.deadlineAt - Math.max(0, job.expiresInMs - forMs);
+}
+
+/** `expected` is a kind of failure, null for a slow `up`, or undefined for a plain one. */
+function shows(
+  result: Result,
+  expected: string | null | undefined,
+  check: CheckDefinition,
+): boolean {
+  const { outcome, failure } = result;
+  if (typeof expected === 'string')
+    return outcome === 'down' && failure !== null && failureKindOf(failure.class) === expected;
+  return (
+    outcome === 'up' && !isPartlyUp(result, check) && isSlow(result, check) === (expected === null)
   );
-  if (!isPlain || job.holdMs === undefined) return -Infinity;
-  return job.deadlineAt - Math.max(0, job.expiresInMs - job.holdMs);
 }
 
 interface Lane {
@@ -61,6 +83,8 @@ export class Gather {
   readonly #failures: Lanes = new Map();
   readonly #others: Lanes = new Map();
   readonly #repeated: Lanes = new Map();
+  /** When the holds of rounds ended, oldest first. Their probes may still be running. */
+  readonly #ended = new Map<string, number>();
   #results = 0;
 
   constructor(limits: GatherLimits) {
@@ -77,16 +101,31 @@ export class Gather {
   }
 
   /**
-   * Adds the results of one job; false if there is no room. Except in a backlog, a failure is due
+   * Adds the results of one job; false if there is no room. Except in a backlog, a new failure is due
    * at once and shares its batch only with other failures, because a verdict may depend on it.
    */
   add(shard: number, job: JobResults, now: number, pace: Pace, until = -Infinity): boolean {
     if (this.#results >= this.#limits.maxResults) return false;
+    if (until > now && job.some(({ round }) => this.#ended.has(round)))
+      return this.add(shard, job, now, pace === 'unchanged' ? 'alert' : pace);
     const failed = job.some(({ outcome }) => outcome === 'down');
     if (pace === 'repeated') this.#put(this.#repeated, shard, [job], now + REPEATED_LINGER_MS);
+    else if (pace === 'unchanged') this.#put(this.#others, shard, [job], until);
     else if (failed && pace !== 'backlog') this.#put(this.#failures, shard, [job], -Infinity);
     else this.#put(this.#others, shard, [job], Math.max(until, this.#dueAt(job, now, pace)));
     return true;
+  }
+
+  /** The round's result waits no longer, whether it is here or still to come. */
+  endHold(round: string, now: number): void {
+    for (const [old, endedAt] of this.#ended) {
+      if (now - endedAt < ENDED_KEPT_MS) break;
+      this.#ended.delete(old);
+    }
+    this.#ended.set(round, now);
+    for (const lane of this.#others.values()) {
+      if (lane.jobs.some(([first]) => first?.round === round)) lane.dueAt = -Infinity;
+    }
   }
 
   #dueAt(job: JobResults, now: number, pace: Pace): number {

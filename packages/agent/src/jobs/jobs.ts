@@ -22,6 +22,7 @@ export interface JobIntake {
   readonly canReport: () => boolean;
   /** Reports an abstention for a job that does not fit in the queue. */
   readonly abstain: (job: AdmittedJob) => void;
+  readonly attest: { endHold(round: string): void };
   /** Requests full jobs for these monitors. */
   readonly requestChecks: (monitors: readonly string[]) => void;
   readonly repeats: Pick<Repeats, 'take' | 'isCutOff' | 'noteContact'>;
@@ -76,7 +77,8 @@ export function takeJobs(intake: JobIntake): { run(job: OwnJob): void; stop(): v
 
   const refuse: OnMalformed = (subject, error) =>
     limited('malformed', { subject, code: error.code, reason: error.message }, 'job refused');
-  const handleFull = (job: OwnJob): void => handle(job, known);
+  const handleFull = (job: OwnJob): void =>
+    job.endsHold === true ? intake.attest.endHold(job.round) : handle(job, known);
   const open = () => [
     onJob(bus, region, handleFull, refuse, handleShort),
     onDirectJob(bus, intake.agent, handleFull, refuse),

@@ -56,6 +56,16 @@ async function handled(): Promise<void> {
   await arrived(send(httpCheck(target.url)).round);
 }
 
+test('a held failure is sent when its hold ends, without another probe', async () => {
+  const check = httpCheck(`http://127.0.0.1:${await closedPort()}/`);
+  const holdUnchanged = { failure: 'connection', forMs: 600_000 };
+  const job = send(check, { phase: 'verify', expiresInMs: 600_000, holdUnchanged });
+  network.coordinator.send({ ...job, expiresInMs: 0, endsHold: true });
+  expect((await arrived(job.round)).filter(({ final }) => final)).toMatchObject([
+    { outcome: 'down' },
+  ]);
+});
+
 describe('a short job', () => {
   const short = (job: Job) => ({ ...job, check: job.check.digest });
 

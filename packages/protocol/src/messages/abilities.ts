@@ -19,6 +19,9 @@ export { bypassesCache };
 /** An agent with this ability takes `Job.warn`. Others get the job without it. */
 export const WARN_ABILITY = 'warn';
 
+/** It takes `Job.holdUnchanged` and `Job.endsHold`. */
+export const HOLD_ABILITY = 'hold-unchanged';
+
 /** As a witness, it keeps the log's tail and can cross a gap; see `witness-tail.ts`. */
 export const TAIL_ABILITY = 'log-tail';
 
@@ -59,6 +62,7 @@ export const AGENT_ABILITIES: readonly string[] = [
   VENDOR_FEEDS_ABILITY,
   ...REQUEST_ABILITIES.map(([ability]) => ability),
   WARN_ABILITY,
+  HOLD_ABILITY,
   TAIL_ABILITY,
   RINGS_ABILITY,
   RING_DIFFERENCES_ABILITY,

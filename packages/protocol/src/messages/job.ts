@@ -3,7 +3,16 @@ import { Assertion } from '../assertions/assertion.ts';
 import { CheckDefinition } from '../check-definitions/check.ts';
 import { Secrets } from '../check-definitions/common.ts';
 import { messageParserOf } from '../parsing/parse.ts';
-import { CoordinatorId, Millis, Sha256Hex, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import {
+  CoordinatorId,
+  Millis,
+  Nullable,
+  Sha256Hex,
+  Slug,
+  Strict,
+  Timestamp,
+  Uuid7,
+} from '../schema.ts';
 import { Lenient } from '../monitors/judgements.ts';
 
 /** One region's self-contained work for one round. Sent on `tm.v1.job.<region>`, at most once. */
@@ -23,6 +32,10 @@ export const Job = Strict({
   expiresInMs: Millis,
   /** From `issuedAt`: how long a plain `up` may wait to share a batch. */
   holdMs: Type.Optional(Millis),
+  /** The same for a result that changes nothing: a failure of this kind or, with null, a slow `up`. */
+  holdUnchanged: Type.Optional(Strict({ failure: Nullable(Type.String()), forMs: Millis })),
+  /** Asks for no probe, but for the round's result without a wait. Only for agents with `HOLD_ABILITY`. */
+  endsHold: Type.Optional(Type.Boolean()),
   check: Strict({
     /** `sha256(JCS(definition))`; the agent refuses a job whose digest does not fit. */
     digest: Sha256Hex,

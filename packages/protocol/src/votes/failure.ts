@@ -200,3 +200,19 @@ export type Failure = Static<typeof Failure>;
 export const RETRIED_BY_DEFAULT = (Object.keys(FAILURE_CLASSES) as FailureClass[])
   .filter((name) => FAILURE_CLASSES[name].transient && name === failureClassV1(name))
   .map(failureClassV1);
+
+/** Classes that one fault produces by turns. Any other class is a kind of its own. */
+const KINDS: ReadonlyMap<string, string> = new Map<FailureClass, string>([
+  ['dns_nxdomain', 'dns'],
+  ['dns_timeout', 'dns'],
+  ['dns_failure', 'dns'],
+  ['connect_refused', 'connection'],
+  ['connect_reset', 'connection'],
+  ['connect_unreachable', 'connection'],
+  ['read_reset', 'connection'],
+  ['connect_timeout', 'timeout'],
+  ['read_timeout', 'timeout'],
+]);
+
+/** A failure of another kind is a new reason for an incident. */
+export const failureKindOf = (name: string): string => KINDS.get(name) ?? name;

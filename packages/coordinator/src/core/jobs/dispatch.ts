@@ -12,7 +12,7 @@ import { confirmedStateOf, LONGEST_HOLD_MS, type MonitorState } from '@trustmoni
 import type { Logger } from 'pino';
 import type { AgentRoster } from '../agents/roster.ts';
 import type { ResultRow } from '../../platform/store/rounds/index.ts';
-import type { MonitorEffect, Ask } from '../rounds/effects.ts';
+import type { MonitorEffect, Ask, HoldEnded } from '../rounds/effects.ts';
 import type { ScheduledMonitor } from '../rounds/scheduler.ts';
 
 /** On whose behalf jobs are sent. */
@@ -47,14 +47,18 @@ export interface DispatchContext extends Sender {
  * an undecided one also share it, because imports and overloads produce thousands of them at once.
  */
 export function chooseResultShard(
-  { phase }: Pick<Ask, 'phase'>,
+  { phase, hold }: Pick<Ask, 'phase' | 'hold'>,
   {
     shard,
     state,
   }: { readonly shard: number; readonly state: Pick<MonitorState, 'pastRounds' | 'unknown'> },
   owned: readonly number[] = [],
 ): number {
-  const isShared = phase === 'primary' || state.pastRounds.length === 0 || state.unknown !== null;
+  const isShared =
+    phase === 'primary' ||
+    hold !== undefined ||
+    state.pastRounds.length === 0 ||
+    state.unknown !== null;
   return isShared ? Math.min(shard, ...owned) : shard;
 }
 
@@ -97,6 +101,7 @@ export function buildJobs(
     ...(effect.phase === 'primary'
       ? { holdMs: holdMs(scheduled.definition.intervalMs, effect.expiresInMs, effect.at) }
       : {}),
+    ...(effect.hold && { holdUnchanged: effect.hold }),
     check: { digest: scheduled.checkDigest, definition: scheduled.definition.check },
     secrets: scheduled.secrets,
     ...(warn !== undefined && context.roster?.takesWarn(region) === true ? { warn } : {}),
@@ -107,6 +112,16 @@ export function buildJobs(
     ...(tracePath ? { tracePath } : {}),
     ...(recheckCanaries ? { recheckCanaries } : {}),
   }));
+}
+
+/** One for each region. They have expired, so that no agent probes for them. */
+export function buildHoldEnds(
+  { scheduled, effect }: MonitorEffect<HoldEnded>,
+  sender: Sender,
+): Job[] {
+  const ask: Ask = { ...effect, type: 'ask', phase: 'verify', expiresInMs: 0 };
+  const jobs = buildJobs({ scheduled, effect: ask }, sender);
+  return jobs.map((job) => ({ ...job, secrets: {}, endsHold: true }));
 }
 
 /** True until a round fails. Only the first failing round is investigated. */
@@ -171,7 +186,7 @@ export function dispatchAgain(
   for (const job of buildJobs({ scheduled, effect }, context)) sendFull(job, agent, context);
 }
 
-function sendFull(job: Job, agent: string | null, { bus, log }: DispatchContext): void {
+export function sendFull(job: Job, agent: string | null, { bus, log }: DispatchContext): void {
   try {
     sendJob(bus, job, agent);
   } catch (error) {

@@ -1,16 +1,27 @@
 /** Sends short jobs to agents that should have the definition, and full jobs on request. */
+import { HOLD_ABILITY } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../agents/roster.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Decisions } from '../rounds/decisions.ts';
-import type { MonitorEffect, Ask } from '../rounds/effects.ts';
-import { dispatch, dispatchAgain, type DispatchContext, type Sender } from './dispatch.ts';
+import type { MonitorEffect, Ask, HoldEnded } from '../rounds/effects.ts';
+import {
+  buildHoldEnds,
+  dispatch,
+  dispatchAgain,
+  sendFull,
+  type DispatchContext,
+  type Sender,
+} from './dispatch.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
 
 export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log' | 'isUnrecorded'> {
   readonly sender: Sender;
-  readonly roster: Pick<AgentRoster, 'chooseAgent' | 'takesWarn' | 'keepsChecksSince'>;
+  readonly roster: Pick<
+    AgentRoster,
+    'chooseAgent' | 'takesWarn' | 'keepsChecksSince' | 'announces'
+  >;
   readonly scheduler: Pick<Scheduler, 'get'>;
   readonly ownership: { readonly owned: Epochs };
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
@@ -27,8 +38,12 @@ export class JobSender {
     this.#deps = deps;
   }
 
-  send(asks: readonly MonitorEffect<Ask>[], { states, results, brakeSinceMs }: Decisions): void {
+  send(
+    asks: readonly MonitorEffect<Ask>[],
+    { states, results, brakeSinceMs, endedHolds }: Decisions,
+  ): void {
     this.#decided = states;
+    for (const ended of endedHolds) this.#endHold(ended);
     if (asks.length === 0) return;
     const { roster, keyRings, clock, isUnrecorded = false } = this.#deps;
     const { members } = keyRings;
@@ -58,6 +73,17 @@ export class JobSender {
       const { state } = this.#decided.get(id) ?? scheduled;
       if (state.revision === scheduled.revision)
         dispatchAgain({ ...scheduled, state }, voter, context);
+    }
+  }
+
+  /** Only the broker knows which agent of a region has the job, so all are told. */
+  #endHold(ended: MonitorEffect<HoldEnded>): void {
+    const { sender, keyRings, roster } = this.#deps;
+    const context = this.#context(null);
+    const jobs = buildHoldEnds(ended, sender);
+    for (const { agent, region } of keyRings.ring.voters()) {
+      const job = jobs.find((one) => one.region === region);
+      if (job && roster.announces(agent, HOLD_ABILITY) === true) sendFull(job, agent, context);
     }
   }
 

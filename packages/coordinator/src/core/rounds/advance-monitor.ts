@@ -1,9 +1,9 @@
 /** What happens when a monitor is due: the open round's deadline passes, or the next round opens. */
-import type { Member, Uuid7 } from '@trustmonitor/protocol';
-import { spareIdAt, type Excluded } from '@trustmonitor/quorum';
+import { isProbed, type Member, type Uuid7 } from '@trustmonitor/protocol';
+import { isHolding, spareIdAt, type Excluded } from '@trustmonitor/quorum';
 import type { Decisions } from './decisions.ts';
 import { chooseRegions, type Exclusions, type SecondOpinionSource } from './round-members.ts';
-import { missedTicks, nextTick } from './schedule.ts';
+import { missedTicks, nextTick, unchangedHoldMs } from './schedule.ts';
 import { hasAskedEarly, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
 
 const AWAIT_ABILITIES_MS = 1_000;
@@ -28,6 +28,10 @@ export function advanceMonitor(
   passTime(decisions, scheduled, nowMs, deps);
   const { state, nextTickAt } = decisions.read(scheduled);
   const isTick = nextTickAt <= nowMs;
+  if (isTick && isHolding(state)) {
+    decisions.apply(scheduled, { type: 'hurry', at: nowMs });
+    return;
+  }
   // The engine wants a round before the tick to confirm a change.
   const isWanted = state.wantsRoundAt !== null && state.wantsRoundAt <= nowMs;
   if (isTick) scheduleNextTick(decisions, scheduled, nowMs, deps);
@@ -96,7 +100,7 @@ function openRound(
   decisions: Decisions,
   scheduled: ScheduledMonitor,
   nowMs: number,
-  { enrolled, exclusions, secondOpinions, newRoundId }: RoundDeps,
+  { scheduler, enrolled, exclusions, secondOpinions, newRoundId }: RoundDeps,
 ): void {
   const { definition } = scheduled;
   const asksAll = scheduled.asksAll === true || decisions.recoveries?.needsQuorum(definition.id);
@@ -111,8 +115,16 @@ function openRound(
     round,
     borrowed,
     asksAll,
+    longestHoldMs: asksAll === true ? 0 : longestHoldMs(scheduled, scheduler.slotMs),
     members,
     quarantined,
     drained,
   });
+}
+
+/** A round that is off the schedule was requested, so somebody waits for it. */
+function longestHoldMs({ definition, nextTickAt }: ScheduledMonitor, slotMs: number): number {
+  const { id, intervalMs, check } = definition;
+  const isOnSchedule = nextTick(id, intervalMs, nextTickAt - 1, slotMs) === nextTickAt;
+  return isOnSchedule && isProbed(check) ? unchangedHoldMs(intervalMs) : 0;
 }

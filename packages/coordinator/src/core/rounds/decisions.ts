@@ -36,6 +36,7 @@ import type {
   Ask,
   Borrow,
   ClosedRoundEffect,
+  HoldEnded,
   IncidentEffect,
   MonitoringEffect,
   RegionsEffect,
@@ -70,6 +71,7 @@ export class Decisions {
   readonly shards = new Set<number>();
 
   readonly asks: MonitorEffect<Ask>[] = [];
+  readonly endedHolds: MonitorEffect<HoldEnded>[] = [];
   readonly borrows: MonitorEffect<Borrow>[] = [];
   readonly votes: MonitorEffect<VoteEffect>[] = [];
   readonly rounds: MonitorEffect<ClosedRoundEffect>[] = [];
@@ -145,6 +147,9 @@ export class Decisions {
     switch (effect.type) {
       case 'ask':
         this.asks.push({ scheduled, effect });
+        return;
+      case 'hold.ended':
+        this.endedHolds.push({ scheduled, effect });
         return;
       case 'borrow':
         this.borrows.push({ scheduled, effect });

@@ -3,6 +3,7 @@ import type { Effect } from '@trustmonitor/quorum';
 import type { ScheduledMonitor } from './scheduler.ts';
 
 export type Ask = Extract<Effect, { type: 'ask' }>;
+export type HoldEnded = Extract<Effect, { type: 'hold.ended' }>;
 export type Borrow = Extract<Effect, { type: 'borrow' }>;
 export type ClosedRoundEffect = Extract<Effect, { type: 'round.closed' }>;
 export type VoteEffect = Extract<Effect, { type: 'vote.counted' }>;

@@ -1,5 +1,6 @@
 /** When rounds are due: pure arithmetic on the interval, so that ticks never drift. */
 import { fnv1a } from '@trustmonitor/protocol';
+import { LONGEST_HOLD_MS } from '@trustmonitor/quorum';
 
 /**
  * A batch, its commit and its checkpoint cost more than the few results that a small network has in a
@@ -25,6 +26,10 @@ export function slotMsAt(roundsPerSecond: number, regions: number): number {
     ? LONGEST_SLOT_MS
     : SHORTER_SLOT_MS;
 }
+
+/** How long a result that changes nothing may wait. A slow one misses the batch of its slot, and takes the next. */
+export const unchangedHoldMs = (intervalMs: number): number =>
+  Math.min(SHORTER_SLOT_MS + LONGEST_HOLD_MS, intervalMs / 4);
 
 /** How much earlier the monitor's ticks are with this slot than without one. */
 export function leadMs(monitor: string, intervalMs: number, slotMs = LONGEST_SLOT_MS): number {

@@ -14,6 +14,7 @@ import {
 import {
   hasConfirmedState,
   initialState,
+  isHolding,
   nextWake,
   step,
   suspend,
@@ -338,6 +339,7 @@ export function trySchedule(
 /** The earliest of: the next tick, a round the engine asks for, and a deadline it waits for. */
 function dueAt({ nextTickAt, state, opinion }: ScheduledMonitor, slotMs: number): number {
   const wake = opinion?.at ?? nextWake(state);
+  if (isHolding(state)) return Math.min(nextTickAt, wake ?? Infinity);
   if (state.round !== null) return wake ?? nextTickAt;
   const tickAt = isSteady(state) ? steadyStartAt(nextTickAt, slotMs) : nextTickAt;
   return Math.min(tickAt, state.wantsRoundAt ?? Infinity, wake ?? Infinity);

@@ -3,30 +3,17 @@ import { isFresh, isSlow } from '@trustmonitor/evidence';
 import {
   PUSH,
   failedStepOf,
+  failureKindOf,
   isPartlyUp,
   isTargetsAnswer,
   parseTimestamp,
   uuid7Time,
   type CheckDefinition,
-  type FailureClass,
   type Result,
 } from '@trustmonitor/protocol';
 import { OPENS_WITHIN_MS, type CountedVote, type MonitorState } from '@trustmonitor/quorum';
 import { isFromOutside, readFinding } from '../rounds/private-targets.ts';
 import { readRefusal } from './turned-away.ts';
-
-/** Classes that one fault produces by turns. Any other class is a kind of its own. */
-const KINDS: ReadonlyMap<string, string> = new Map<FailureClass, string>([
-  ['dns_nxdomain', 'dns'],
-  ['dns_timeout', 'dns'],
-  ['dns_failure', 'dns'],
-  ['connect_refused', 'connection'],
-  ['connect_reset', 'connection'],
-  ['connect_unreachable', 'connection'],
-  ['read_reset', 'connection'],
-  ['connect_timeout', 'timeout'],
-  ['read_timeout', 'timeout'],
-]);
 
 /** Forbidden, and Unavailable For Legal Reasons: what geo-blocks answer. */
 const DENIALS: ReadonlySet<number | null | undefined> = new Set([403, 451]);
@@ -40,8 +27,7 @@ export function readVote(result: Result, check: CheckDefinition): CountedVote {
     slow: outcome === 'up' && isSlow(result, check),
     partly: isPartlyUp(result, check),
     retried: outcome === 'up' && attempt > 1,
-    ...(outcome === 'down' &&
-      failure !== null && { failure: KINDS.get(failure.class) ?? failure.class }),
+    ...(outcome === 'down' && failure !== null && { failure: failureKindOf(failure.class) }),
     ...(outcome === 'down' && DENIALS.has(result.response?.status) && { denied: true }),
     ...(outcome === 'abstain' && agent === PUSH.agent && failure === null && { waits: true }),
     ...(isFromOutside(result, check) && { outside: true }),

@@ -1,0 +1,68 @@
+/** A result that repeats "down" or "slow" shares the batch of healthy ones, if its job allows that. */
+import { failureKindOf, type Job, type Result } from '@trustmonitor/protocol';
+import { expect, test } from 'vitest';
+import { Gather, heldUntil, paceOf } from '../../src/attest/gather.ts';
+import { httpCheck } from '../kit/network.ts';
+import { aFailure, someResult } from '../kit/results.ts';
+
+const LIMITS = {
+  lingerMs: 25,
+  calmLingerMs: 500,
+  backlogLingerMs: 1_000,
+  batchResults: 100,
+  maxResults: 1_000,
+};
+const check = {
+  digest: '',
+  definition: { ...httpCheck('http://127.0.0.1/'), degradedAfterMs: 1_000 },
+};
+
+const [down, slow] = [aFailure(), someResult({ durationMs: 1_500 })];
+const expecting = (failure: string | null) => ({ holdUnchanged: { failure, forMs: 3_500 } });
+const STILL_DOWN = expecting(failureKindOf(down.failure!.class));
+const STILL_SLOW = expecting(null);
+
+function add(gather: Gather, fields: Partial<Job>, results: Result[], now = 0): Gather {
+  const job = {
+    phase: 'verify' as const,
+    check,
+    expiresInMs: 10_000,
+    deadlineAt: 10_000,
+    ...fields,
+  };
+  const until = heldUntil(job, results);
+  gather.add(1, results, now, paceOf(job, false, until > now), until);
+  return gather;
+}
+
+test.each([
+  ['the same failure', 3_500, STILL_DOWN, [down, down]],
+  ['another slow answer', 3_500, STILL_SLOW, [slow]],
+  ['a failure of another kind', -Infinity, expecting('other'), [down]],
+  ['a failure of a slow target', -Infinity, STILL_SLOW, [down]],
+  ['a slow answer after a failed attempt', -Infinity, STILL_SLOW, [down, slow]],
+  ['a recovery', 25, STILL_DOWN, [slow]],
+  ['a quick answer of a slow target', 25, STILL_SLOW, [someResult()]],
+  ['an abstention', 25, STILL_DOWN, [{ ...down, outcome: 'abstain' as const }]],
+  ['a failure for a released coordinator', -Infinity, {}, [down]],
+  ['a slow answer for a released coordinator', 25, {}, [slow]],
+])('%s is due at %d', (_name, dueAt, job, results) => {
+  expect(add(new Gather(LIMITS), job, results).nextDueAt()).toBe(dueAt);
+});
+
+test('held results leave with the next healthy ones', () => {
+  const gather = add(new Gather(LIMITS), STILL_DOWN, [down]);
+  add(gather, STILL_SLOW, [slow], 1_500);
+  add(gather, { phase: 'primary', holdMs: 3_000 }, [someResult()], 2_600);
+  expect(gather.takeDue(3_000).map(({ jobs }) => jobs.length)).toEqual([3]);
+});
+
+test('the end of a hold frees its result, also one that is still to come', () => {
+  const gather = add(new Gather(LIMITS), STILL_DOWN, [down]);
+  gather.endHold('another', 10);
+  expect(gather.takeDue(10)).toEqual([]);
+  gather.endHold(down.round, 20);
+  expect(gather.takeDue(20)).toHaveLength(1);
+  gather.endHold(slow.round, 30);
+  expect(add(gather, STILL_SLOW, [slow], 1_500).nextDueAt()).toBe(1_525);
+});
