@@ -274,6 +274,9 @@ export {
   PUBLIC_URL_ADVICE,
   VOUCH_ADVICE,
 } from './api/advice.ts';
+export { ago, formatCoarsely, megabytes, plural } from './values/amounts.ts';
+export { replaceTimes, replaceTimesOfCause } from './values/times-in-text.ts';
+export { isSupportedNats, isVersionAtLeast } from './values/versions.ts';
 export { CompositeLogResource } from './api/composite-log.ts';
 export { AwaitedJoinsInput, AwaitedJoinsResource, type AwaitedJoin } from './api/vouching.ts';
 export { describeHttpAnswer, describeHttpError, describeHttpStatus } from './api/http-status.ts';

@@ -3,7 +3,7 @@ export { spawnDaemon } from './daemon.ts';
 export { LogFile } from './log-file.ts';
 export { findExposedNatsServer, findNatsServer, type NatsBinary } from './nats/find.ts';
 export { PINNED_NATS_SERVER } from './nats/releases.ts';
-export { isSupportedNats } from './nats/version.ts';
+export { isSupportedNats } from '@trustmonitor/protocol';
 export type { SearchContext } from './nats/source.ts';
 export { renderTrust, type NatsConfig, type NatsTrust, type NatsUser } from './nats/config.ts';
 export { startNatsServer, type RunningNats, type StartNatsOptions } from './nats/start.ts';

@@ -1,13 +1,14 @@
 /** Diagnostics: the health of the monitoring itself, and its keys. */
-import { useRegions } from '../api/regions.ts';
-import { useResource } from '../api/resource.ts';
-import { bytes, capitalised, duration, plural } from '../model/words.ts';
+import { summariseFindings, titleFinding, type Finding } from '@trustmonitor/protocol/diagnosis';
+import { useRead } from '../api/resource.ts';
+import { served } from '../base.ts';
+import { capitalised, duration, withLocalTimes } from '../model/words.ts';
 import { Facts, ErrorMessage, Loading, PageHead, Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Ago } from '../parts/time.tsx';
-import { Backup } from './backup.tsx';
-import { listFaults } from './faults.ts';
+import { may, useSession } from '../session.tsx';
 import { Keys } from './keys.tsx';
+import { readDiagnosis } from './read-diagnosis.ts';
 
 export function DiagnosticsPage() {
   return (
@@ -16,8 +17,8 @@ export function DiagnosticsPage() {
         title="Diagnostics"
         lead={
           <p>
-            The health of TrustMonitor itself. For more checks, run <code>trustmonitor doctor</code>
-            .
+            The health of TrustMonitor itself. On the server, <code>trustmonitor doctor</code> also
+            checks its files and processes.
           </p>
         }
       />
@@ -29,71 +30,66 @@ export function DiagnosticsPage() {
   );
 }
 
-const CHECKS: Readonly<Record<string, string>> = {
-  lease: 'Scheduling',
-  keyring: 'Regions',
-  watching: 'Alerting',
-};
-
-/** The readiness check counts shards, which an operator knows as a share of the monitors. */
-function describeShare(detail: string): string {
-  const [, own, all] = /(\d+) of (\d+) shards/.exec(detail) ?? [];
-  if (own === undefined) return capitalised(detail);
-  if (own === '0') return 'This coordinator is on standby';
-  const share =
-    own === all ? 'all' : `about ${Math.round((100 * Number(own)) / Number(all))} % of the`;
-  return `This coordinator checks ${share} monitors`;
-}
+const LEVELS = {
+  fail: { rank: 0, tone: 'down', label: 'failing' },
+  warn: { rank: 1, tone: 'degraded', label: 'warning' },
+  ok: { rank: 2, tone: 'up', label: 'ok' },
+} as const;
 
 function SystemStatus() {
-  const system = useResource('/v1/system', { everyMs: 10_000 });
-  const regions = useRegions();
-  if (system.data === null || system.error !== null) {
+  const session = useSession();
+  const read = (signal: AbortSignal) => readDiagnosis((scope) => may(session, scope), signal);
+  const { data, error } = useRead('diagnosis', read, { everyMs: 30_000 });
+  if (data === null || error !== null) {
     return (
       <Section title="System status">
-        {system.error === null ? <Loading /> : <ErrorMessage error={system.error} />}
+        {error === null ? <Loading /> : <ErrorMessage error={error} />}
       </Section>
     );
   }
-  const { coordinator, health, broker, stored } = system.data;
-  const checks = [...listFaults(stored, regions), ...health.checks];
-  const failing = checks.filter(({ ok }) => !ok).length;
+  const { coordinator, findings } = data;
   return (
-    <Section
-      title="System status"
-      aside={failing === 0 ? 'All checks pass' : `${plural(failing, 'check')} failing`}
-    >
+    <Section title="System status" aside={capitalised(summariseFindings(findings))}>
       <ul className="rows health">
-        {checks.map(({ name, ok, detail }) => (
-          <li key={name}>
-            <Mark tone={ok ? 'up' : 'down'} label={ok ? 'ok' : 'failing'} size={14} />
-            <b>{CHECKS[name] ?? capitalised(name)}</b>
-            <span className="grow muted">
-              {name === 'lease' && ok ? describeShare(detail) : capitalised(detail)}
-            </span>
-          </li>
-        ))}
+        {findings
+          .toSorted((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank)
+          .map((finding, i) => (
+            <FindingRow key={i} {...finding} />
+          ))}
       </ul>
       <Facts
         facts={[
           { name: 'Version', value: `${coordinator.version}, Node ${coordinator.node}` },
           { name: 'Started', value: <Ago at={coordinator.startedAt} /> },
           { name: 'Check delay', value: duration(coordinator.lagMs) },
-          {
-            name: 'Broker',
-            value: broker.rttMs === null ? 'no response' : `answers in ${duration(broker.rttMs)}`,
-          },
-          stored !== null && {
-            name: 'Database',
-            value: `PostgreSQL ${stored.database.version}, ${bytes(stored.database.bytes)}`,
-          },
-          stored?.backup !== undefined && { name: 'Backup', value: <Backup {...stored.backup} /> },
-          stored !== null && {
-            name: 'Notifications',
-            value: `${stored.outbox.waiting} queued, ${stored.outbox.givenUp} given up in 24 h`,
-          },
         ]}
       />
     </Section>
   );
 }
+
+function FindingRow({ name, level, seen, advice }: Finding) {
+  const { tone, label } = LEVELS[level];
+  return (
+    <li>
+      <Mark tone={tone} label={label} size={14} />
+      <b>{capitalised(titleFinding(name))}</b>
+      <div className="grow">
+        <p className="muted">{withLocalTimes(seen)}</p>
+        {advice !== null && <p>{markUp(capitalised(advice))}</p>}
+      </div>
+    </li>
+  );
+}
+
+/** Advice is plain text, with commands in backticks and runbooks by their paths. */
+const markUp = (advice: string) =>
+  advice.split(/(`[^`]+`|docs\/runbooks\/[\w.-]+\.md)/).map((part, i) => {
+    if (i % 2 === 0) return part;
+    if (part.startsWith('`')) return <code key={i}>{part.slice(1, -1)}</code>;
+    return (
+      <a key={i} href={served(part.slice('docs'.length))}>
+        the runbook
+      </a>
+    );
+  });

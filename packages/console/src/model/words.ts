@@ -1,5 +1,5 @@
 /** Formats times, durations and numbers. */
-import { MINUTE_MS, formatSpan, percentOf } from '@trustmonitor/protocol';
+import { MINUTE_MS, formatSpan, percentOf, replaceTimes } from '@trustmonitor/protocol';
 import { serverNow } from './server-time.ts';
 
 const SECOND = 1_000;
@@ -75,14 +75,24 @@ export const SHORT_DATE = dateFormat({ day: 'numeric', month: 'short' });
 export const DATE_TIME = dateFormat({ dateStyle: 'medium', timeStyle: 'long' });
 
 const ZONED = { hour: '2-digit', minute: '2-digit', timeZoneName: 'short' } as const;
-const CLOCK = dateFormat(ZONED);
+export const CLOCK = dateFormat(ZONED);
 const DAY_AND_CLOCK = dateFormat({ ...ZONED, day: 'numeric', month: 'short' });
+const DATE_AND_CLOCK = dateFormat({ ...ZONED, day: 'numeric', month: 'short', year: 'numeric' });
 
 /** `04:41 CET`, with the date if it is not today: `22 Dec, 04:41 CET`. */
 export function clockOf(at: Date, nowMs: number = serverNow()): string {
   const isToday = at.toDateString() === new Date(nowMs).toDateString();
   return (isToday ? CLOCK : DAY_AND_CLOCK).format(at);
 }
+
+/** A sentence of the server's, with its times in the reader's zone. */
+export const withLocalTimes = (text: string): string =>
+  replaceTimes(text, (atMs) => {
+    const at = new Date(atMs);
+    return at.getFullYear() === new Date(serverNow()).getFullYear()
+      ? clockOf(at)
+      : DATE_AND_CLOCK.format(at);
+  });
 
 /** A list that is read for its count ends here. */
 export const MAX_COUNTED = 100;

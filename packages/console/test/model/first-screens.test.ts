@@ -1,6 +1,5 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { listFaults } from '../../src/diagnostics/faults.ts';
 import { fittedGrid } from '../../src/model/bars.ts';
 import { refusalWords } from '../../src/model/field-words.ts';
 import { countStates } from '../../src/model/monitor-filter-and-sort.ts';
@@ -53,17 +52,4 @@ test('the required text is one assertion among others', () => {
 test('planned work is not counted as down', () => {
   const counts = countStates([{ state: 'down', planned: true }, { state: 'up' }]);
   expect(headlineOf(counts)).toEqual({ tone: 'maintenance', words: '1 monitor in maintenance' });
-});
-
-test('diagnostics fail for a lost region, stuck messages and a failing job', () => {
-  const region = { region: 'eu', agents: 2, alive: 1, drain: null };
-  const outbox = { waiting: 8, oldestSeconds: 5, givenUp: 0 };
-  expect(listFaults({ outbox }, [region])).toEqual([]);
-  const job = { coordinator: 'a', name: 'prune', failure: 'cannot prune', error: '', since: '' };
-  const stored = { outbox: { ...outbox, oldestSeconds: 300 }, failingJobs: [job] };
-  expect(listFaults(stored, [{ ...region, alive: 0 }]).map(({ detail }) => detail)).toEqual([
-    'No agent is online in eu',
-    '8 messages not delivered, the oldest for 5 min',
-    'cannot prune',
-  ]);
 });

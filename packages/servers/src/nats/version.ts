@@ -1,3 +1,4 @@
+import { isVersionAtLeast } from '@trustmonitor/protocol';
 import { runCommand } from '../run-command.ts';
 import type { SourceResult } from './source.ts';
 
@@ -10,21 +11,8 @@ export async function natsServerVersion(binary: string): Promise<string | undefi
   return /^nats-server: v?(\d+\.\d+\.\d+\S*)/m.exec(answer.stdout)?.[1];
 }
 
-export const isNewEnough = (version: string): boolean => isAtLeast(version, OLDEST_NATS_SERVER);
-
-/**
- * The NATS project maintains its two newest minor series (RELEASES.md of nats-server): 2.14 and 2.15.
- * 2.14.3 is the first with the fixes of all advisories up to secnote-2026-28 (advisories.nats.io),
- * among them a crash before authentication in operator mode (2026-23).
- */
-export const isSupportedNats = (version: string): boolean => isAtLeast(version, '2.14.3');
-
-function isAtLeast(version: string, oldest: string): boolean {
-  const found = numbers(version);
-  const needed = numbers(oldest);
-  const decisive = needed.findIndex((part, index) => part !== found[index]);
-  return decisive === -1 || (found[decisive] ?? 0) > (needed[decisive] ?? 0);
-}
+export const isNewEnough = (version: string): boolean =>
+  isVersionAtLeast(version, OLDEST_NATS_SERVER);
 
 /** Accepts a binary that runs and is new enough. */
 export async function inspectBinary(path: string): Promise<SourceResult> {
@@ -36,8 +24,4 @@ export async function inspectBinary(path: string): Promise<SourceResult> {
   if (isNewEnough(version)) return { found: true, path, version };
   const reason = `${path} is nats-server ${version}; ${OLDEST_NATS_SERVER} or newer is needed`;
   return { found: false, reason };
-}
-
-function numbers(version: string): number[] {
-  return version.split(/[.-]/, 3).map(Number);
 }

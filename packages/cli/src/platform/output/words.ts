@@ -1,16 +1,16 @@
 /** Formats times, verdicts and votes for the terminal. */
 import {
-  DAY_MS,
-  formatDuration,
-  HOUR_MS,
-  MINUTE_MS,
+  formatCoarsely,
   percentOf,
+  plural,
   type Verdict,
   type Vote,
   type Warning,
 } from '@trustmonitor/protocol';
 import type { Colour } from './paint.ts';
 import type { Cell } from './table.ts';
+
+export { ago, megabytes, plural } from '@trustmonitor/protocol';
 
 export const COLOUR_OF_VOTE = { up: 'green', down: 'red', abstain: 'dim' } as const;
 
@@ -48,33 +48,10 @@ export function warningText({ code, detail }: Warning): string {
 
 export const regions = (count: number): string => plural(count, 'region');
 
-export function plural(count: number, one: string, many = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`;
-}
-
-/** `12 MB`, `3.4 GB`: decimal units, as disks are sold. */
-export function megabytes(bytes: number): string {
-  return bytes < 1e9 ? `${Math.ceil(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
-}
-
-/** `just now`, `12s ago`, `3h ago`: the largest unit only. */
-export function ago(timestamp: string | null, nowMs: number): string {
-  if (timestamp === null) return 'never';
-  const elapsedMs = Math.max(0, nowMs - Date.parse(timestamp));
-  return elapsedMs < 1_000 ? 'just now' : `${coarse(elapsedMs)} ago`;
-}
-
 /** From one instant to another, or until now. */
 export function lasted(from: string, to: string | null, nowMs: number): string {
   const endMs = to === null ? nowMs : Date.parse(to);
-  return coarse(Math.max(1_000, endMs - Date.parse(from)));
-}
-
-const UNITS_MS = [DAY_MS, HOUR_MS, MINUTE_MS];
-
-function coarse(ms: number): string {
-  const unit = UNITS_MS.find((size) => ms >= size) ?? 1_000;
-  return formatDuration(Math.floor(ms / unit) * unit);
+  return formatCoarsely(Math.max(1_000, endMs - Date.parse(from)));
 }
 
 /** `2026-01-31 12:00:00Z`: sortable, with an explicit zone. */

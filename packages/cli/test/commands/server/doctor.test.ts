@@ -3,12 +3,16 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { credentialFindings } from '../../../src/commands/server/doctor/credentials.ts';
-import { fail, warn } from '../../../src/commands/server/doctor/finding.ts';
-import { jobFindings } from '../../../src/commands/server/doctor/jobs.ts';
+import {
+  credentialFindings,
+  fail,
+  warn,
+  jobFindings,
+  examineNetwork,
+  unknownFindings,
+} from '@trustmonitor/protocol/diagnosis';
+import { examineConnection } from '../../../src/commands/server/doctor/connection.ts';
 import { diskFinding, nodeFinding } from '../../../src/commands/server/doctor/machine.ts';
-import { examineNetwork } from '../../../src/commands/server/doctor/network.ts';
-import { unknownFindings } from '../../../src/commands/server/doctor/unknown-monitors.ts';
 import { EXIT } from '../../../src/platform/exit.ts';
 import { fakeApi, problem, type FakeResponse } from '../../support/fake-api.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
@@ -82,7 +86,7 @@ interface Changes {
 function wrong({ system = {}, stored = {}, agents = AGENTS, nowMs = Date.parse(NOW) }: Changes) {
   const whole = { ...SYSTEM, stored: { ...STORED, ...stored }, ...system };
   const parts = { system: whole, agents, nowMs, version: '0.0.0-test', url: 'http://a', tookMs: 2 };
-  const findings = examineNetwork(parts);
+  const findings = [...examineConnection(parts), ...examineNetwork(parts)];
   for (const { level, advice } of findings) expect(advice === null).toBe(level === 'ok');
   return findings
     .filter(({ level }) => level !== 'ok')
@@ -304,16 +308,17 @@ describe('the command', () => {
         : answers(SYSTEM)(asked),
     );
     expect(ran.stdout).toMatch(
-      /warn +gap +1 monitor notifies nobody \(shop\)\n +try: Fix or pause it/,
+      /warn +paging +1 monitor notifies nobody \(shop\)\n +try: Fix or pause it/,
     );
-    expect(ran.stdout.match(/warn +gap/g)).toHaveLength(1);
+    expect(ran.stdout.match(/warn +paging/g)).toHaveLength(1);
   });
 
   test('reports a healthy network as text and as JSON', async () => {
     const ran = await ask(answers(SYSTEM));
     expect(ran).toMatchObject({ code: EXIT.ok, stderr: '' });
     expect(ran.stdout).toMatch(/^ok {4}api +http:\S+ answers for the network local in \d+ms\n/);
-    expect(ran.stdout).toContain('3 of 3 witnesses can cosign; 1 can still be lost');
+    expect(ran.stdout).toContain('3 agents can sign the log; 1 can still be lost');
+    expect(ran.stdout).not.toMatch(/key ring|witness|vouch|judgement/);
     expect(ran.stdout).toMatch(/\nno problems found\n$/);
     const json = JSON.parse((await ask(answers(SYSTEM), '--json')).stdout) as { level: string };
     expect(json.level).toBe('ok');

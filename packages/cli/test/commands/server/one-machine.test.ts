@@ -3,7 +3,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { RegionResource } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { browserFindings } from '../../../src/commands/server/doctor/browser.ts';
+import { browserFindings } from '@trustmonitor/protocol/diagnosis';
 import { examineServer } from '../../../src/commands/server/doctor/machine.ts';
 import { mentionSharedMachines } from '../../../src/platform/output/shared-machines.ts';
 import { pathsOf } from '../../../src/platform/data-folder/paths.ts';

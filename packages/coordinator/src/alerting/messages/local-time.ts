@@ -1,7 +1,10 @@
 /** Shows times in the reader's zone. Payloads are written once for all channels, in UTC. */
-import type { Timestamp } from '@trustmonitor/protocol';
-
-const IN_UTC = /\b(\d{4}-\d\d-\d\d)[ T](\d\d:\d\d)(?::\d\d(?:\.\d+)?)?(?: UTC|Z)\b/g;
+import {
+  formatTimestamp,
+  replaceTimes,
+  replaceTimesOfCause,
+  type Timestamp,
+} from '@trustmonitor/protocol';
 
 export class LocalTime {
   readonly #nowMs: number;
@@ -22,10 +25,12 @@ export class LocalTime {
 
   /** Converts the times in a sentence of ours. */
   convert(text: string): string {
-    return text.replace(IN_UTC, (whole, day: string, minute: string) => {
-      const at = `${day}T${minute}Z`;
-      return Number.isNaN(Date.parse(at)) ? whole : this.show(at);
-    });
+    return replaceTimes(text, (ms) => this.show(formatTimestamp(ms)));
+  }
+
+  convertCause(cause: string, beganAt: Timestamp): string {
+    const show = (ms: number): string => `${this.#readWall(ms).slice(11)} ${this.#nameZone(ms)}`;
+    return replaceTimesOfCause(cause, Date.parse(beganAt), show);
   }
 
   #readWall(ms: number): string {

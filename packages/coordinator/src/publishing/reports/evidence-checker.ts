@@ -116,7 +116,7 @@ export class EvidenceChecker extends BackgroundJob<Deps> {
     };
     const { current } = keyRings;
     const checks = new Map<string, () => Promise<void>>();
-    checks.set(`key ring version ${current.ring.version}`, async () => {
+    checks.set(`version ${current.ring.version} of the keys`, async () => {
       const rings = await keyRingEvidenceOf(database, current, root);
       (await learnKeyRings(rings, root, this.stopSignal)).witnessed();
     });

@@ -9,6 +9,7 @@ import {
   isTrustMonitorError,
   SharingResource,
 } from '@trustmonitor/protocol';
+import { diagnose, fail, worst, type Finding } from '@trustmonitor/protocol/diagnosis';
 import { Command } from 'commander';
 import { ApiClient } from '../../../platform/api/client.ts';
 import { localPaths, locateApi, type ApiOptions } from '../../../platform/api/locate.ts';
@@ -20,21 +21,11 @@ import { withApiData, type ApiDataOptions } from '../../../platform/input/option
 import { asInstalled, exitCodeOf } from '../../../platform/output/report-error.ts';
 import type { Settings } from '../../../platform/settings.ts';
 import { hasOwnAgent } from '../../../supervisor/stack/own-agent.ts';
-import { backupFindings, backupKeyFindings } from './backup.ts';
-import { borrowedFindings } from './borrowed.ts';
-import { browserFindings } from './browser.ts';
-import { evidenceFindings } from './evidence.ts';
-import { fail, renderFindings, worst, type Finding } from './finding.ts';
-import { jobFindings } from './jobs.ts';
+import { backupKeyFindings } from './backup-key.ts';
+import { examineConnection } from './connection.ts';
 import { examineMachine } from './machine.ts';
-import { examineNetwork } from './network.ts';
 import { examinePing } from './ping.ts';
-import { unknownFindings } from './unknown-monitors.ts';
-import { versionFindings } from './versions.ts';
-import { gapFindings } from './gaps.ts';
-import { examineWatching } from './watching.ts';
-import { joinTokenFindings, witnessFindings } from './witnesses.ts';
-import { linkFindings } from './links.ts';
+import { renderFindings } from './render.ts';
 
 const HELP = `
 Exit codes: 0 nothing is wrong (there may be warnings)   1 something is wrong
@@ -78,39 +69,26 @@ async function askNetwork(options: ApiOptions, settings: Settings): Promise<Find
   const began = Date.now();
   const system = await api.system();
   const tookMs = Date.now() - began;
-  const agents = await api.agents();
-  const notices = await api.list('/v1/notices', NoticeResource, { state: 'open' });
-  // The token may lack the scope, and early releases lack the filter.
-  const monitors = await api
-    .list('/v1/monitors', MonitorResource, { verdict: 'unknown' })
-    .catch(() => []);
-  const borrowed = await api.get('/v1/borrowed-places', BorrowedPlacesResource).catch(() => null);
-  const gaps = (await api.list('/v1/gaps', GapResource).catch(nullIfWithheld)) ?? [];
-  const witnesses = await api.get('/v1/log/witnesses', WitnessesResource).catch(nullIfWithheld);
-  const tokens = await api.list('/v1/agents/join-tokens', JoinTokenSummary).catch(nullIfWithheld);
-  const sharing = await api.get('/v1/sharing', SharingResource).catch(() => null);
-  const network = examineNetwork({
+  const connection = examineConnection({
     system,
-    agents,
     version: settings.version,
     url: location.url.origin,
     tookMs,
     nowMs: began + tookMs / 2,
   });
-  return [
-    ...examineWatching(system.health, notices),
-    ...gapFindings(gaps),
-    ...unknownFindings(monitors.filter(({ enabled }) => enabled)),
-    ...network,
-    // Without the broker, every agent looks lost.
-    ...witnessFindings(system.broker.connected ? witnesses : null),
-    ...joinTokenFindings(tokens ?? []),
-    ...linkFindings(sharing?.publicUrl),
-    ...jobFindings(system),
-    ...browserFindings(agents),
-    ...borrowedFindings(borrowed),
-    ...evidenceFindings(system, Boolean(witnesses?.blockedBy)),
-    ...backupFindings(system),
-    ...versionFindings(system),
-  ];
+  const network = diagnose({
+    system,
+    agents: await api.agents(),
+    openNotices: await api.list('/v1/notices', NoticeResource, { state: 'open' }),
+    // The token may lack the scope, and early releases lack the filter.
+    unknownMonitors: await api
+      .list('/v1/monitors', MonitorResource, { verdict: 'unknown' })
+      .catch(() => null),
+    borrowed: await api.get('/v1/borrowed-places', BorrowedPlacesResource).catch(() => null),
+    gaps: await api.list('/v1/gaps', GapResource).catch(nullIfWithheld),
+    witnesses: await api.get('/v1/log/witnesses', WitnessesResource).catch(nullIfWithheld),
+    joinTokens: await api.list('/v1/agents/join-tokens', JoinTokenSummary).catch(nullIfWithheld),
+    sharing: await api.get('/v1/sharing', SharingResource).catch(() => null),
+  });
+  return [...connection, ...network];
 }

@@ -7,7 +7,7 @@ import { certificateFiles } from '../../../supervisor/server/certificate.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
 import { identityOf } from '@trustmonitor/locks';
 import { readStackFile, type StackDescription } from '../../../platform/data-folder/stack-file.ts';
-import { fail, ok, warn, type Finding } from './finding.ts';
+import { fail, ok, warn, type Finding } from '@trustmonitor/protocol/diagnosis';
 import { hasOwnAgent } from '../../../supervisor/stack/own-agent.ts';
 
 const OLDEST_NODE = [20, 19] as const;

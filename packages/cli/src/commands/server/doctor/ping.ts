@@ -1,7 +1,7 @@
 /** Whether the agent of this machine can run `icmp` checks. */
 import { whyNoPing } from '@trustmonitor/probes';
 import type { Settings } from '../../../platform/settings.ts';
-import { ok, type Finding } from './finding.ts';
+import { ok, type Finding } from '@trustmonitor/protocol/diagnosis';
 
 /** No warning, as for a missing browser: an `icmp` monitor that no region can run is notified itself. */
 export async function examinePing({ isInContainer }: Settings): Promise<Finding[]> {

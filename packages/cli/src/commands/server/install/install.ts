@@ -25,8 +25,11 @@ import {
 } from '../../../supervisor/server/certificate.ts';
 import { requireServerPlatform } from '../../../supervisor/stack/require-platform.ts';
 import { writeCommand } from './command-file.ts';
-import { lastResortFindings, votingGroupFindings } from '../doctor/survival.ts';
-import { versionFindings } from '../doctor/versions.ts';
+import {
+  lastResortFindings,
+  votingGroupFindings,
+  versionFindings,
+} from '@trustmonitor/protocol/diagnosis';
 import { printJoinCommands, waitForRegions } from './first-agents.ts';
 import { placesOf, type Places } from '../../../platform/data-folder/installed-server.ts';
 import {

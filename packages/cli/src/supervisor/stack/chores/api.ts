@@ -16,7 +16,7 @@ import type { StackPaths } from '../../../platform/data-folder/paths.ts';
 import type { DemoDescription } from '../../../platform/data-folder/stack-file.ts';
 import { stackIdleClock } from '../../../platform/data-folder/starting.ts';
 import { until, type Limits } from '../../../platform/until.ts';
-import { missingBrowser } from '../../../platform/output/missing-browser.ts';
+import { missingBrowser } from '@trustmonitor/protocol/diagnosis';
 
 const ANSWER_LIMIT_MS = 30_000;
 const ALIVE_LIMIT_MS = 30_000;

@@ -174,7 +174,7 @@ function describeOutage(message: IncidentMessage, time: LocalTime): Words {
         'Member of',
         message.composite && `${message.composite.name}, which pages if too many are down`,
       ),
-      ...factIf('Cause', shortenCause(message)),
+      ...causeFacts(message, time),
       ...factIf('Users', message.users),
       ...factIf(
         'Second opinion',
@@ -222,6 +222,11 @@ function describeWitnesses({
   return `, seen from ${down} of ${all} regions${where}`;
 }
 
+function causeFacts(message: IncidentMessage, time: LocalTime): Words['facts'] {
+  const cause = shortenCause(message);
+  return factIf('Cause', cause && time.convertCause(cause, findStart(message)));
+}
+
 /** Leaves out the grounds of a cause where they repeat the server's words. */
 function shortenCause({ cause, serverSays }: IncidentMessage): string | null {
   if (serverSays === undefined || !cause?.includes(serverSays)) return cause;
@@ -260,7 +265,7 @@ function listFields(message: IncidentMessage, isOver: boolean): Fact[] {
     ...(isOver ? [] : listVotes(message)),
     fact(isOver ? 'Original reason' : 'Reason', message.reason),
     ...factIf('Server says', message.serverSays),
-    ...factIf('Cause', shortenCause(message)),
+    ...causeFacts(message, time),
     ...factIf('Incident group', message.group?.id),
     ...listFact('Changed', message.changes, '; '),
     ...timeFacts(message, isOver),

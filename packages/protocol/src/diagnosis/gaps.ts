@@ -1,7 +1,7 @@
 /** Findings about the ways in which an outage would not reach a person. Pure. */
-import { describeGap, isIntendedGap, type GapResource } from '@trustmonitor/protocol';
-import { printable } from '../../../platform/output/printable.ts';
-import { plural } from '../../../platform/output/words.ts';
+import { describeGap, isIntendedGap } from '../api/gap-words.ts';
+import type { GapResource } from '../api/gaps.ts';
+import { plural } from '../values/amounts.ts';
 import { warn, type Finding } from './finding.ts';
 
 /** Monitors without a verdict are listed with their reasons by `unknown-monitors.ts`. */
@@ -11,6 +11,6 @@ export function gapFindings(gaps: readonly GapResource[]): Finding[] {
     .map((gap) => {
       const { unreachedAlerts: count } = gap;
       const lost = count === undefined ? '' : `; ${plural(count, 'alert')} reached nobody so far`;
-      return warn('gap', describeGap(gap) + lost, printable(gap.remedy));
+      return warn('gap', describeGap(gap) + lost, gap.remedy);
     });
 }

@@ -1,5 +1,5 @@
 /** Whether others can open the links in alerts, invitations and reports. Pure. */
-import { describeLoopback, PUBLIC_URL_ADVICE } from '@trustmonitor/protocol';
+import { describeLoopback, PUBLIC_URL_ADVICE } from '../api/advice.ts';
 import { ok, warn, type Finding } from './finding.ts';
 
 /** Older coordinators do not report the address. */
@@ -7,6 +7,6 @@ export function linkFindings(publicUrl: string | undefined): Finding[] {
   if (publicUrl === undefined) return [];
   const problem = describeLoopback(publicUrl);
   if (problem === null) return [ok('links', publicUrl)];
-  const seen = `${problem} That concerns alerts, invitations, proofs and reports.`;
+  const seen = `${problem} That concerns alerts, invitations, evidence and reports.`;
   return [warn('links', seen, PUBLIC_URL_ADVICE)];
 }

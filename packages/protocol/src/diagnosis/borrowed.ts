@@ -1,5 +1,5 @@
 /** Borrowed places are asked only when a check fails, so one that is gone is easily missed. */
-import type { BorrowedPlacesResource } from '@trustmonitor/protocol';
+import type { BorrowedPlacesResource } from '../api/second-opinion.ts';
 import { warn, type Finding } from './finding.ts';
 
 /** Null: the coordinator is too old to say, or the token may not ask. */

@@ -1,5 +1,6 @@
 /** Findings about whether an outage would be notified. Pure. */
-import type { HealthResource, NoticeResource } from '@trustmonitor/protocol';
+import type { HealthResource } from '../api/network.ts';
+import type { NoticeResource } from '../api/notices.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
 
 /** Older coordinators have no self-check. Every open notice is a finding too, except those that the list of gaps has. */

@@ -1,5 +1,6 @@
 /** Credentials of leaf servers, API tokens and join tokens that expire within 30 days. */
-import { DAY_MS, type SystemResource } from '@trustmonitor/protocol';
+import type { SystemResource } from '../api/system.ts';
+import { DAY_MS } from '../values/duration.ts';
 import { fail, warn, type Finding } from './finding.ts';
 
 const WARN_MS = 30 * DAY_MS;

@@ -1,6 +1,6 @@
 /** Warnings about programs that their makers do not support. Pure. */
-import type { SystemResource } from '@trustmonitor/protocol';
-import { isSupportedNats, PINNED_NATS_SERVER } from '@trustmonitor/servers';
+import type { SystemResource } from '../api/system.ts';
+import { isSupportedNats, OLDEST_SUPPORTED_NATS } from '../values/versions.ts';
 import { warn, type Finding } from './finding.ts';
 
 /** The last day of security fixes, by major version: postgresql.org/support/versioning. */
@@ -50,7 +50,7 @@ function natsFindings(version: string | undefined): Finding[] {
   if (version === undefined || isSupportedNats(version)) return [];
   const seen = `nats-server ${version} lacks security fixes: anyone who reaches its port may be able to crash it`;
   const advice =
-    `set TM_NATS_SERVER to a nats-server ${PINNED_NATS_SERVER}, or let an installed server reach github.com, ` +
+    `set TM_NATS_SERVER to a nats-server ${OLDEST_SUPPORTED_NATS} or newer, or let an installed server reach github.com, ` +
     'and restart it; until then, if its port is open, admit only agents to it';
   return [warn('NATS version', seen, advice)];
 }

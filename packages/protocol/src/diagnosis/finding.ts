@@ -1,7 +1,5 @@
-/** A finding of `doctor` has a level, an observation and advice. */
-import type { Colour, Paint } from '../../../platform/output/paint.ts';
-import { printable } from '../../../platform/output/printable.ts';
-import { plural } from '../../../platform/output/words.ts';
+/** A finding has a level, an observation and advice. */
+import { plural } from '../values/amounts.ts';
 
 export type Level = 'ok' | 'warn' | 'fail';
 
@@ -31,19 +29,16 @@ export function worst(findings: readonly Finding[]): Level {
   return ORDER[Math.max(0, ...findings.map(({ level }) => ORDER.indexOf(level)))] ?? 'ok';
 }
 
-const COLOURS: Readonly<Record<Level, Colour>> = { ok: 'green', warn: 'yellow', fail: 'red' };
+const TITLES: ReadonlyMap<string, string> = new Map([
+  ['gap', 'paging'],
+  ['key ring', 'keys'],
+  ['witnesses', 'log signers'],
+]);
 
-export function renderFindings(findings: readonly Finding[], paint: Paint): string {
-  const width = Math.max(...findings.map(({ name }) => name.length));
-  const lines = findings.flatMap(({ name, level, seen, advice }) => {
-    const line = `${paint(COLOURS[level], level.padEnd(4))}  ${printable(name).padEnd(width)}  ${printable(seen)}`;
-    const indent = ' '.repeat(width + 8);
-    return advice === null ? [line] : [line, `${indent}${paint('bold', 'try:')} ${advice}`];
-  });
-  return [...lines, '', summaryOf(findings)].join('\n');
-}
+/** What people read. Programs find a finding by its name, which never changes. */
+export const titleFinding = (name: string): string => TITLES.get(name) ?? name;
 
-function summaryOf(findings: readonly Finding[]): string {
+export function summariseFindings(findings: readonly Finding[]): string {
   const count = (level: Level) => findings.filter((finding) => finding.level === level).length;
   if (count('fail') > 0)
     return `${plural(count('fail'), 'thing')} wrong, ${plural(count('warn'), 'warning')}`;

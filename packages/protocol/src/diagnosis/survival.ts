@@ -1,5 +1,6 @@
 /** Findings on what the network survives: the loss of its server, and of a voting group. Pure. */
-import type { AgentResource, SystemResource } from '@trustmonitor/protocol';
+import type { AgentResource } from '../api/network.ts';
+import type { SystemResource } from '../api/system.ts';
 import { ok, warn, type Finding } from './finding.ts';
 
 const NAME = 'last resort';

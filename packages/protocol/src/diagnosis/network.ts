@@ -1,31 +1,21 @@
 /** Derives findings from the API's system status. Pure. */
-import {
-  DAY_MS,
-  EXPIRY_WARNING_DAYS,
-  RENEW_ADVICE,
-  formatDuration,
-  type AgentResource,
-  type SystemResource,
-} from '@trustmonitor/protocol';
-import { megabytes, plural } from '../../../platform/output/words.ts';
+import { EXPIRY_WARNING_DAYS, RENEW_ADVICE } from '../api/enrolment.ts';
+import type { AgentResource } from '../api/network.ts';
+import type { SystemResource } from '../api/system.ts';
+import { DAY_MS, formatDuration } from '../values/duration.ts';
+import { megabytes, plural } from '../values/amounts.ts';
 import { credentialFindings } from './credentials.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
 import { lastResortFindings, votingGroupFindings } from './survival.ts';
 
 export interface NetworkSnapshot {
   readonly system: SystemResource;
-  readonly agents: readonly AgentResource[];
-  /** The version of this CLI. */
-  readonly version: string;
-  readonly url: string;
-  /** The response time of `/v1/system`. */
-  readonly tookMs: number;
-  /** The local time halfway through that request. */
-  readonly nowMs: number;
+  /** Null if they cannot be read. */
+  readonly agents: readonly AgentResource[] | null;
 }
 
 /** Beyond this skew, timestamps in logs and records no longer show the order of events. */
-const CLOCK_WARN_MS = 2_000;
+export const CLOCK_WARN_MS = 2_000;
 /** Half of the 120 s after which a verifier rejects an agent's votes. */
 const CLOCK_FAIL_MS = 60_000;
 const SLOW_BROKER_MS = 250;
@@ -41,14 +31,11 @@ const UNWITNESSED_FAIL_S = 600;
 
 export function examineNetwork(seen: NetworkSnapshot): Finding[] {
   return [
-    apiFinding(seen),
-    versionFinding(seen),
-    clockFinding(seen),
     databaseFinding(seen.system),
     brokerFinding(seen.system),
     coordinatorFinding(seen.system),
     ...agentFindings(seen),
-    ...votingGroupFindings(seen.agents),
+    ...votingGroupFindings(seen.agents ?? []),
     ...lastResortFindings(seen.system),
     keyRingFinding(seen),
     ...delegationFindings(seen),
@@ -60,25 +47,6 @@ export function examineNetwork(seen: NetworkSnapshot): Finding[] {
     ...strictFindings(seen.system),
     outboxFinding(seen.system),
   ];
-}
-
-function apiFinding({ url, tookMs, system }: NetworkSnapshot): Finding {
-  return ok('api', `${url} answers for the network ${system.network} in ${Math.round(tookMs)}ms`);
-}
-
-function versionFinding({ version, system: { coordinator } }: NetworkSnapshot): Finding {
-  const seen = `coordinator ${coordinator.version} on Node ${coordinator.node}, this command ${version}`;
-  return coordinator.version === version
-    ? ok('versions', seen)
-    : warn('versions', seen, 'upgrade the older of the two');
-}
-
-function clockFinding({ system, nowMs }: NetworkSnapshot): Finding {
-  const aheadMs = Date.parse(system.at) - nowMs;
-  const seen = `the coordinator's is ${apart(aheadMs)} this machine's`;
-  return Math.abs(aheadMs) <= CLOCK_WARN_MS
-    ? ok('clock', seen)
-    : warn('clock', seen, 'sync both with NTP: relative times shown here are off by as much');
 }
 
 function databaseFinding({ health, stored }: SystemResource): Finding {
@@ -123,6 +91,7 @@ function coordinatorFinding({ health, coordinator, stored }: SystemResource): Fi
 
 /** One finding per problem, or a single one if all agents are healthy. */
 function agentFindings({ agents, system }: NetworkSnapshot): Finding[] {
+  if (agents === null) return [];
   if (agents.length === 0) {
     return [
       fail('agents', 'none is enrolled', 'add one: `trustmonitor agents invite --region REGION`'),
@@ -286,7 +255,7 @@ function logFinding({ stored }: SystemResource): Finding {
   }
   const { size, witnesses, checkpoint } = log;
   const advice =
-    'a majority of the witnesses must cosign it: see the finding "witnesses", and their logs';
+    'a majority of the agents must sign it: see the finding "log signers", and their logs';
   if (checkpoint === null) {
     const seen = `${plural(size, 'leaf', 'leaves')}, and no head is cosigned yet`;
     return size === 0 ? ok('log', 'empty') : warn('log', seen, advice);
@@ -294,7 +263,7 @@ function logFinding({ stored }: SystemResource): Finding {
   const waiting = size - checkpoint.size;
   const seen = `${plural(size, 'leaf', 'leaves')}, the newest cosigned head has ${checkpoint.size}, by ${
     checkpoint.cosignatures
-  } of ${plural(witnesses, 'witness', 'witnesses')}, ${formatDuration(
+  } of ${plural(witnesses, 'signer')}, ${formatDuration(
     Math.round(checkpoint.ageSeconds) * 1_000,
   )} ago`;
   if (waiting > 0 && checkpoint.ageSeconds > UNWITNESSED_FAIL_S) return fail('log', seen, advice);
@@ -325,7 +294,7 @@ function outboxFinding({ stored }: SystemResource): Finding {
   }
   const { waiting, oldestSeconds, givenUp } = stored.outbox;
   const since = formatDuration(Math.round(oldestSeconds) * 1_000);
-  const advice = 'see `GET /v1/channels/ID/deliveries` for what the receiver answers';
+  const advice = 'see the channel’s deliveries in the console for what the receiver answers';
   if (waiting > 0 && oldestSeconds > OUTBOX_WARN_S) {
     const seen = `${plural(waiting, 'message')} not delivered, the oldest for ${since}`;
     return (oldestSeconds > OUTBOX_FAIL_S ? fail : warn)(name, seen, advice);
@@ -337,7 +306,7 @@ function outboxFinding({ stored }: SystemResource): Finding {
 }
 
 /** `340ms ahead of`, `2s behind`. */
-function apart(aheadMs: number): string {
+export function apart(aheadMs: number): string {
   if (aheadMs === 0) return 'equal to';
   const unitMs = Math.abs(aheadMs) < CLOCK_FAIL_MS ? 1 : 1_000;
   const by = formatDuration(Math.abs(Math.round(aheadMs / unitMs) * unitMs));

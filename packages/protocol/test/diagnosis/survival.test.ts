@@ -1,10 +1,7 @@
 /** What `doctor` says about the loss of the server and of a voting group. */
-import type { SystemResource } from '@trustmonitor/protocol';
+import type { SystemResource } from '../../src/index.ts';
 import { expect, test } from 'vitest';
-import {
-  lastResortFindings,
-  votingGroupFindings,
-} from '../../../src/commands/server/doctor/survival.ts';
+import { lastResortFindings, votingGroupFindings } from '../../src/diagnosis/survival.ts';
 
 const agent = { channel: 'ops', agent: 'eu-1', isOnServer: false };
 const NOBODY = 'warn nobody is notified if the server';

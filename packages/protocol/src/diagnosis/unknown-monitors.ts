@@ -1,6 +1,6 @@
 /** Findings about monitors without a verdict. Pure. */
-import type { MonitorResource } from '@trustmonitor/protocol';
-import { plural } from '../../../platform/output/words.ts';
+import type { MonitorResource } from '../api/monitors.ts';
+import { plural } from '../values/amounts.ts';
 import { fail, type Finding } from './finding.ts';
 
 type Unknown = Pick<MonitorResource, 'id' | 'unable' | 'unknownReason'>;

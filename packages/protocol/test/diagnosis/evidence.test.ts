@@ -1,6 +1,6 @@
-import type { EvidenceCheck } from '@trustmonitor/protocol';
+import type { EvidenceCheck } from '../../src/index.ts';
 import { expect, test } from 'vitest';
-import { evidenceFindings } from '../../../src/commands/server/doctor/evidence.ts';
+import { evidenceFindings } from '../../src/diagnosis/evidence.ts';
 
 const at = '2026-01-31T12:00:00.000Z';
 const keyring = { version: 7 };
@@ -15,7 +15,7 @@ function find(change: Partial<EvidenceCheck>, level = 2, isLogBlocked = false) {
   const evidenceCheck = {
     at,
     keyring: 7,
-    verified: ['key ring version 7'],
+    verified: ['version 7 of the keys'],
     failure: null,
     limits: [],
     ...change,
@@ -28,7 +28,7 @@ function find(change: Partial<EvidenceCheck>, level = 2, isLogBlocked = false) {
 
 test('doctor states the grade and what was verified, and warns of the lowest grade', () => {
   const seen =
-    'Grade 2 of 3: Signed. One machine. Verified at 2026-01-31 12:00 UTC: key ring version 7.';
+    'Grade 2 of 3: Signed. One machine. Verified at 2026-01-31 12:00 UTC: version 7 of the keys.';
   expect(find({})).toEqual([{ name: 'evidence', level: 'ok', seen, advice: 'Add a witness.' }]);
   expect(find({}, 1)).toMatchObject([{ level: 'warn' }]);
   expect(evidenceFindings({ at, keyring, stored: null })).toEqual([]);
@@ -40,7 +40,7 @@ test('evidence is ok only after a recent check that passed', () => {
   ]);
   expect(find({ at: '2026-01-29T11:00:00.000Z' })).toMatchObject([{ level: 'warn' }]);
   expect(find({ keyring: 6 })).toMatchObject([
-    { level: 'warn', advice: expect.stringContaining('version 7 is not verified yet') },
+    { level: 'warn', advice: expect.stringContaining('version 7 of the keys is not verified yet') },
   ]);
   expect(find({}, 2, true)).toMatchObject([{ level: 'warn' }]);
   expect(find({ failure: 'Broken', limits: ['Nearly full'] })).toMatchObject([

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { borrowedFindings } from '../../../src/commands/server/doctor/borrowed.ts';
+import { borrowedFindings } from '../../src/diagnosis/borrowed.ts';
 
 test('doctor names a function that is gone, and not a Globalping that is off', () => {
   const use = { lastAskedAt: null, lastProblem: 'HTTP 403', budget: 0 };

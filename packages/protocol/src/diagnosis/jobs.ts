@@ -1,5 +1,5 @@
 /** Findings about background jobs that keep failing. Pure. */
-import type { SystemResource } from '@trustmonitor/protocol';
+import type { SystemResource } from '../api/system.ts';
 import { fail, type Finding } from './finding.ts';
 
 /** Older coordinators do not report this. Without the database every job fails, which has its own finding. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { examineWatching } from '../../../src/commands/server/doctor/watching.ts';
+import { examineWatching } from '../../src/diagnosis/watching.ts';
 
 test.each([
   ['selfcheck.failing', 'warn'],

@@ -1,9 +1,7 @@
 /** Findings on whether the server could be restored. */
-import { existsSync } from 'node:fs';
-import { DAY_MS, type BackupStatus, type SystemResource } from '@trustmonitor/protocol';
-import { ago, megabytes } from '../../../platform/output/words.ts';
-import { serverAround } from '../../../platform/data-folder/installed-server.ts';
-import type { StackPaths } from '../../../platform/data-folder/paths.ts';
+import type { BackupStatus, SystemResource } from '../api/system.ts';
+import { DAY_MS } from '../values/duration.ts';
+import { ago, megabytes } from '../values/amounts.ts';
 import { ok, warn, type Finding } from './finding.ts';
 
 const NAME = 'backup';
@@ -29,11 +27,4 @@ function lastFinding(last: NonNullable<BackupStatus['last']>, nowMs: number): Fi
   if (nowMs - Date.parse(last.at) > 2 * DAY_MS) return warn(NAME, seen, RUN);
   const elsewhere = 'set TM_BACKUP_TO to s3://BUCKET or to a folder on another disk';
   return last.isOnSameDisk ? warn(NAME, seen, elsewhere) : ok(NAME, seen);
-}
-
-export function backupKeyFindings(paths: StackPaths): Finding[] {
-  const copy = serverAround(paths.root)?.backupKey;
-  if (copy === undefined || !existsSync(copy)) return [];
-  const advice = 'no backup opens without it: copy it to two other places, then delete it here';
-  return [warn('backup key', `${copy} has not been taken off this machine`, advice)];
 }

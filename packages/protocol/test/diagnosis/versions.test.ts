@@ -1,8 +1,8 @@
 /** What `doctor` says of old programs and of backups. */
-import type { SystemResource } from '@trustmonitor/protocol';
+import type { SystemResource } from '../../src/index.ts';
 import { expect, test } from 'vitest';
-import { backupFindings } from '../../../src/commands/server/doctor/backup.ts';
-import { versionFindings } from '../../../src/commands/server/doctor/versions.ts';
+import { backupFindings } from '../../src/diagnosis/backup.ts';
+import { versionFindings } from '../../src/diagnosis/versions.ts';
 
 function warned(day: string, nats: string, postgres: string, node: string): string[] {
   const system = {

@@ -1,5 +1,6 @@
 /** Says whether the network's evidence verifies, and what it is worth. Pure. */
-import { DAY_MS, type EvidenceCheck, type SystemResource } from '@trustmonitor/protocol';
+import type { EvidenceCheck, SystemResource } from '../api/system.ts';
+import { DAY_MS } from '../values/duration.ts';
 import { fail, warn, type Finding } from './finding.ts';
 
 /** The server checks daily. */
@@ -22,7 +23,7 @@ export function evidenceFindings(
   if (check === undefined || Date.parse(at) - Date.parse(check.at) > STALE_MS) {
     const when = check === undefined ? 'yet' : `since ${check.at.slice(0, 10)}`;
     const advice =
-      'a server of 0.9.0 or later does so soon after its start, once the witnesses have cosigned';
+      'a server of 0.9.0 or later does so soon after its start, once the agents have signed the log';
     return [
       warn(
         'evidence',
@@ -36,7 +37,7 @@ export function evidenceFindings(
     ? 'bring the witnesses back: until then, no newer evidence is issued'
     : check.keyring === keyring.version
       ? null
-      : `run this again in a minute: key ring version ${keyring.version} is not verified yet`;
+      : `run this again in a minute: version ${keyring.version} of the keys is not verified yet`;
   const passed: Finding =
     wait === null || level === 1
       ? { name: 'evidence', level: level === 1 ? 'warn' : 'ok', seen, advice: raise }

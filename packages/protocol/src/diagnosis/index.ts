@@ -1,0 +1,20 @@
+/** Judges the health of the monitoring itself. Start at `diagnose`. */
+export { browserFindings, missingBrowser } from './browser.ts';
+export { credentialFindings } from './credentials.ts';
+export { diagnose } from './diagnose.ts';
+export {
+  fail,
+  ok,
+  summariseFindings,
+  titleFinding,
+  type Finding,
+  type Level,
+  warn,
+  worst,
+} from './finding.ts';
+export { jobFindings } from './jobs.ts';
+export { CLOCK_WARN_MS, apart, examineNetwork } from './network.ts';
+export { lastResortFindings, votingGroupFindings } from './survival.ts';
+export { unknownFindings } from './unknown-monitors.ts';
+export { versionFindings } from './versions.ts';
+export { describeWitnesses } from './witnesses.ts';

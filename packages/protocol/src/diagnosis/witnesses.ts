@@ -1,0 +1,82 @@
+/** Findings on whether the agents can keep evidence coming: as witnesses, and as voters that the root vouches for. */
+import type { JoinTokenSummary } from '../api/enrolment.ts';
+import type { WitnessesResource } from '../api/log.ts';
+import { plural } from '../values/amounts.ts';
+import { fail, ok, warn, type Finding } from './finding.ts';
+
+export function witnessFindings(witnesses: WitnessesResource | null): Finding[] {
+  const words = witnesses && describeWitnesses(witnesses);
+  if (witnesses === null || words === null) return [];
+  if (words.advice === null) {
+    const { alive, spare } = witnesses;
+    return [
+      ok(
+        'witnesses',
+        `${plural(alive.length, 'agent')} can sign the log; ${describeSpare(spare ?? 0)}`,
+      ),
+    ];
+  }
+  return [(witnesses.blockedBy === null ? warn : fail)('witnesses', words.seen, words.advice)];
+}
+
+export function joinTokenFindings(tokens: readonly JoinTokenSummary[]): Finding[] {
+  return tokens.flatMap(({ id, region, warning }) =>
+    warning === undefined ? [] : warn('join token', `${id} admits agents to ${region}`, warning),
+  );
+}
+
+interface Description {
+  readonly seen: string;
+  /** Null if there is nothing to do. */
+  readonly advice: string | null;
+}
+
+const MANUAL = 'see "If witnesses are lost permanently" in docs/log.md';
+
+/** Null if the log needs no agent. */
+export function describeWitnesses(witnesses: WitnessesResource): Description | null {
+  const { spare, lost, revoked, blockedBy } = witnesses;
+  if (blockedBy !== null) return describeBlock(blockedBy);
+  if (spare === null) return null;
+  const seen = `${count(witnesses)}; ${describeSpare(spare)}`;
+  if (lost.length > 0) {
+    return {
+      seen,
+      advice: `bring back ${lost.join(', ')}, or run \`trustmonitor agents revoke\` for each, and then \`trustmonitor keys vouch\``,
+    };
+  }
+  const advice = 'run `trustmonitor keys vouch`: until then, a revoked witness raises the majority';
+  return { seen, advice: revoked.length > 0 ? advice : null };
+}
+
+const describeSpare = (spare: number): string =>
+  `${spare === 0 ? 'none' : spare} can still be lost before evidence stops`;
+
+function describeBlock(block: NonNullable<WitnessesResource['blockedBy']>): Description {
+  const { earlier, recoverable, lost } = block;
+  const what = earlier
+    ? 'the witnesses of an earlier key ring block the log'
+    : 'the log is blocked';
+  const steps = [
+    ...(lost.length > 0 ? ['`trustmonitor agents revoke` for each lost agent'] : []),
+    ...(lost.length > 0 || !earlier ? ['`trustmonitor keys vouch`'] : []),
+    '`trustmonitor keys root --pin -o root.json`',
+  ];
+  const pin = `run ${steps.join(', then ')}; restart each coordinator with that root file, and give it to your readers (${MANUAL})`;
+  return {
+    seen: `no evidence is issued, because ${what}: only ${count(block)}`,
+    advice: recoverable ? `bring back ${lost.join(', ')}. If that is impossible, ${pin}` : pin,
+  };
+}
+
+function count({
+  alive,
+  lost,
+  revoked,
+}: Pick<WitnessesResource, 'alive' | 'lost' | 'revoked'>): string {
+  const all = plural(alive.length + lost.length + revoked.length, 'witness', 'witnesses');
+  const missing = Object.entries({ lost, revoked })
+    .filter(([, agents]) => agents.length > 0)
+    .map(([state, agents]) => `${state}: ${agents.join(', ')}`);
+  return `${alive.length} of ${all} can cosign${missing.length > 0 ? ` (${missing.join('; ')})` : ''}`;
+}
