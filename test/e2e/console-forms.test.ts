@@ -152,7 +152,7 @@ describe('a form', () => {
     await go('/monitors/new');
     await page.getByRole('radio', { name: 'Heartbeat' }).check({ force: true });
     await page.getByLabel('Name').fill('Backup');
-    await page.getByLabel('Expected every').selectOption('1d');
+    await page.getByLabel('Expected every').fill('1d');
     for (const label of ['Quorum', 'Regions', 'URL', 'Host']) {
       expect([label, await page.getByLabel(label, { exact: true }).count()]).toEqual([label, 0]);
     }

@@ -154,10 +154,10 @@ test.skipIf(because('Chromium is not installed', executablePath === null))(
         { subject: `Shop status: Resolved: ${SIZE - 1} services were down` },
       ]);
 
-    // In the morning it has a write-up, and can be split and merged.
+    // In the morning it has the draft of a post-mortem, and can be split and merged.
     await open('/incidents');
     await page.getByRole('link', { name: title }).click();
-    await button('Draft write-up').click();
+    await page.getByText('Internal draft').click();
     await shows(/ada@example.com acknowledged it after/);
     await review(page, 'group-write-up');
     if (isLongRun) await page.getByLabel('Find a monitor').fill(`Service ${SIZE - 1}`);

@@ -1,6 +1,6 @@
 /** The root component: the session and the current page. */
 import type { SessionResource } from '@trustmonitor/protocol';
-import { useEffect, useMemo, useState, type ReactNode } from 'react';
+import { useEffect, useMemo, useState } from 'react';
 import { SIGNED_OUT, getOptional, hasStatus, ApiProblem } from './api/client.ts';
 import { liveFeed } from './api/live.ts';
 import { asError } from './model/errors.ts';
@@ -8,6 +8,7 @@ import { forgetUnsaved } from './model/unsaved.ts';
 import { navigate, usePath } from './navigation.tsx';
 import { ErrorMessage, Loading } from './parts/basics.tsx';
 import { AlertList } from './responding/list.tsx';
+import { JustJoined } from './overview/newcomer.tsx';
 import { Boundary } from './parts/boundary.tsx';
 import { Shell } from './shell/shell.tsx';
 import { PageOf } from './page-of.tsx';
@@ -21,8 +22,6 @@ import {
   signOut,
   takeCode,
   takeFailure,
-  useMay,
-  useSession,
 } from './session.tsx';
 
 type State =
@@ -33,10 +32,6 @@ type State =
 
 const SignIn = lazyPart(async () => (await import('./sign-in/sign-in.tsx')).SignIn, <Loading />);
 const Join = lazyPart(async () => (await import('./sign-in/join.tsx')).Join, <Loading />);
-const OwnChannels = lazyPart(
-  async () => (await import('./on-call/own-channels.tsx')).OwnChannels,
-  null,
-);
 
 /** An invitation or a reset link comes before the session: it may be for somebody else. */
 export function App() {
@@ -47,7 +42,13 @@ export function App() {
     window.addEventListener('hashchange', read);
     return () => window.removeEventListener('hashchange', read);
   }, []);
-  if (link === null) return <Console welcome={isNew && <Welcome onDone={() => setNew(false)} />} />;
+  if (link === null) {
+    return (
+      <JustJoined value={isNew ? () => setNew(false) : null}>
+        <Console />
+      </JustJoined>
+    );
+  }
   const leave = (hasJoined: boolean): void => {
     setNew(hasJoined);
     forgetSession();
@@ -62,16 +63,7 @@ export function App() {
   );
 }
 
-function Welcome({ onDone }: { readonly onDone: () => void }) {
-  const [path, { user }, mayRespond] = [usePath(), useSession(), useMay('incidents:write')];
-  return (
-    path === paths.overview &&
-    user !== undefined &&
-    mayRespond && <OwnChannels onDismiss={onDone} />
-  );
-}
-
-function Console({ welcome }: { readonly welcome: ReactNode }) {
+function Console() {
   const [state, setState] = useState<State>({ is: 'asking' });
   const path = usePath();
   const route = useMemo(() => routeOf(path), [path]);
@@ -124,7 +116,6 @@ function Console({ welcome }: { readonly welcome: ReactNode }) {
             }}
           >
             <Boundary key={path}>
-              {welcome}
               <PageOf route={route} />
             </Boundary>
           </Shell>

@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import type { RawVote, RoundDetail } from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
-import { bytes, latency, plural, shortDigest } from '../model/words.ts';
+import { bytes, latency, plural, shortDigest, withLocalTimes } from '../model/words.ts';
 import { Facts, LoadState } from '../parts/basics.tsx';
 import { Mark, toneOfVote } from '../parts/mark.tsx';
 import { PhaseBar } from '../parts/phases.tsx';
@@ -77,12 +77,12 @@ function Attempt({ vote }: { readonly vote: RawVote }) {
       </h4>
       {failure !== null && (
         <p className="failure">
-          <code>{failure.class}</code> {failure.detail}
+          <code>{failure.class}</code> {withLocalTimes(failure.detail)}
           <span className="light"> (cause: {failure.attribution})</span>
         </p>
       )}
       <Warnings result={result} />
-      <PhaseBar phases={result.phases} />
+      {result.phases.totalUs > 0 && <PhaseBar phases={result.phases} />}
       <Steps result={result} />
       <Seen vote={vote} />
       <details>

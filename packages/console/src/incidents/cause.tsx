@@ -5,6 +5,7 @@ import type { WhatChanged } from './what-changed.ts';
 import { Table } from '../parts/basics.tsx';
 import { Steps } from '../parts/steps.tsx';
 import { tellCause } from './tell-cause.ts';
+import { withLocalTimes } from '../model/words.ts';
 
 interface CauseProps {
   readonly incident: IncidentDetail;
@@ -15,7 +16,7 @@ interface CauseProps {
 export function IncidentCause({ incident, changed }: CauseProps) {
   const { sentence, findings } = tellCause(incident);
   const headline = shortReason(incident.reason);
-  const detail = changed?.failed.result.failure?.detail ?? '';
+  const detail = withLocalTimes(changed?.failed.result.failure?.detail ?? '');
   // For a status, the detail only says the number again.
   const isNews =
     !/\bHTTP \d{3}\b/.test(headline) && detail.toLowerCase() !== headline.toLowerCase();
@@ -81,7 +82,7 @@ function Findings({ findings }: { readonly findings: readonly IncidentFinding[] 
 
 /** Agents start a quote with the bare path, which may be just `/`. */
 const describeFinding = (detail: string): string =>
-  detail.replace(
+  (/^\/\S* says /.test(detail) ? detail : withLocalTimes(detail)).replace(
     /^(\/\S*) says (.*)$/s,
     (_, path: string, text: string) => `${path === '/' ? 'the server' : path} says “${text}”`,
   );

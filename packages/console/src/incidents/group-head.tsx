@@ -23,7 +23,6 @@ import { PostUpdate } from '../status-pages/post-update.tsx';
 import { Opened, TextForm } from './head.tsx';
 import { toneOf } from './outage.tsx';
 import { tellCause } from './tell-cause.ts';
-import { WriteUp } from './write-up.tsx';
 
 interface HeadProps {
   readonly group: IncidentGroupResource;
@@ -32,7 +31,7 @@ interface HeadProps {
 
 const MAX_NAMED = 3;
 
-type Action = 'update' | 'note' | 'write-up';
+type Action = 'update' | 'note';
 
 export function GroupHead({ group, lead }: HeadProps) {
   const mayWrite = useMay('incidents:write');
@@ -82,7 +81,6 @@ export function GroupHead({ group, lead }: HeadProps) {
               <AckControls alert={waiting ?? first} onChange={reloadAll} />
             </>
           )}
-          {open.length === 0 && opener('write-up', 'Draft write-up')}
         </div>
       </header>
       {action !== null && (
@@ -91,7 +89,6 @@ export function GroupHead({ group, lead }: HeadProps) {
           {action === 'note' && (
             <TextForm action="note" id={lead.id} onDone={done} onCancel={done} />
           )}
-          {action === 'write-up' && <WriteUp id={lead.id} />}
         </Opened>
       )}
     </>

@@ -18,6 +18,7 @@ import { useEntries } from '../status-pages/entries.ts';
 import { GroupHead } from './group-head.tsx';
 import { GroupMembers } from './group-members.tsx';
 import { IncidentPage, MeasuredUpdates, Timeline } from './incident.tsx';
+import { WriteUp } from './write-up.tsx';
 
 /** A larger group only polls: each of its members' events would read all of them again. */
 const MAX_LIVE = 100;
@@ -44,6 +45,7 @@ export function GroupPage({ id }: { readonly id: string }) {
         <div>
           <GroupMembers id={id} members={group.members} onChange={reload} />
           <MeasuredUpdates id={lead.id} state={isOpen ? 'open' : 'resolved'} />
+          {!isOpen && <WriteUp id={lead.id} />}
         </div>
         <div>
           <Response group={group} />

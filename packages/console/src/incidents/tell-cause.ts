@@ -1,14 +1,20 @@
 /** An incident's likely cause, and the findings that add to it. */
-import { isAboutUsers, type IncidentDetail, type IncidentFinding } from '@trustmonitor/protocol';
-import { capitalised } from '../model/words.ts';
+import {
+  isAboutUsers,
+  replaceTimesOfCause,
+  type IncidentDetail,
+  type IncidentFinding,
+} from '@trustmonitor/protocol';
+import { CLOCK, capitalised } from '../model/words.ts';
 
-type Told = Pick<IncidentDetail, 'reason' | 'cause' | 'findings'>;
+type Told = Pick<IncidentDetail, 'reason' | 'cause' | 'findings' | 'openedAt'>;
 
-export function tellCause({ reason, cause = null, findings = [] }: Told) {
+export function tellCause({ reason, cause = null, findings = [], openedAt }: Told) {
   // The reason is the headline. Where it is the only ground of a cause, that need not repeat it.
   const [news = ''] = (cause ?? '').split(`: ${reason}`);
+  const local = replaceTimesOfCause(news, Date.parse(openedAt), (atMs) => CLOCK.format(atMs));
   // Releases up to 0.6.0 stored their quotes in backticks.
-  const sentence = cause && capitalised(news).replaceAll(/(["`])(.+?)\1(?=[ :]|$)/g, '“$2”');
+  const sentence = cause && capitalised(local).replaceAll(/(["`])(.+?)\1(?=[ :]|$)/g, '“$2”');
   const added = findings
     .filter((one) => !isAboutUsers(one) && !isQuoted(one, cause ?? ''))
     .map((one) =>

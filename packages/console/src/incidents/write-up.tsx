@@ -1,18 +1,25 @@
-/** The draft of a write-up for colleagues, to copy into the team's own documents. */
+/** The draft of a post-mortem for colleagues, to copy into the team's own documents. */
 import { route } from '@trustmonitor/client';
+import { useState } from 'react';
 import { useResource } from '../api/resource.ts';
-import { Copyable, LoadState, Section } from '../parts/basics.tsx';
+import { Copyable, LoadState } from '../parts/basics.tsx';
 
 export function WriteUp({ id }: { readonly id: string }) {
-  const draft = useResource(route('/v1/incidents/{id}/write-up', { id }), { isCached: false });
+  const [isOpen, setOpen] = useState(false);
+  const draft = useResource(isOpen ? route('/v1/incidents/{id}/write-up', { id }) : null, {
+    isCached: false,
+  });
   return (
-    <Section title="Write-up" aside="For colleagues: it has names and internal notes.">
-      <LoadState of={draft} />
+    <details className="section proof" onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>
+        Internal draft <span>of the post-mortem, with names and notes</span>
+      </summary>
+      {isOpen && <LoadState of={draft} />}
       {draft.data !== null && (
         <div className="write-up">
-          <Copyable text={draft.data.text} label="the write-up" />
+          <Copyable text={draft.data.text} label="the internal draft" />
         </div>
       )}
-    </Section>
+    </details>
   );
 }

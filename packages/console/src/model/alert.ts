@@ -1,6 +1,7 @@
 /** How an alert is ranked and worded. */
 import type { AlertResource } from '@trustmonitor/protocol';
 import { shortReason } from './reason.ts';
+import { withLocalTimes } from './words.ts';
 
 export const isUrgent = ({ severity }: AlertResource): boolean =>
   severity === 'critical' || severity === 'error';
@@ -14,4 +15,5 @@ export const countFiring = (alerts: readonly AlertResource[]): number =>
   alerts.filter((one) => one.record === 'warning' && isUrgent(one)).length;
 
 export const describeReason = ({ kind, record, reason }: AlertResource): string | null =>
-  reason && (kind === 'outage' && record !== 'warning' ? shortReason(reason) : reason);
+  reason &&
+  (kind === 'outage' && record !== 'warning' ? shortReason(reason) : withLocalTimes(reason));

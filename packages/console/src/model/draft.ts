@@ -27,7 +27,11 @@ export const EMPTY = {
   port: '',
   interval: MONITOR_FIELDS.interval.default as string,
   timeout: MONITOR_FIELDS.timeout.default as string,
+  /** Whether `period` or `cron` says when a heartbeat is due. */
+  schedule: 'period',
   period: '',
+  cron: '',
+  timezone: '',
   grace: '',
   mode: MONITOR_FIELDS.mode.default as string,
   quorum: MONITOR_FIELDS.quorum.default as string,
@@ -127,6 +131,9 @@ export function draftOf(written: Fields): Draft {
     interval,
     timeout: fieldText(written['timeout']) || defaultTimeout({ interval, type }),
     period: fieldText(heartbeat?.['period']),
+    schedule: heartbeat?.['cron'] === undefined ? 'period' : 'cron',
+    cron: fieldText(heartbeat?.['cron']),
+    timezone: fieldText(heartbeat?.['timezone']),
     grace: fieldText(heartbeat?.['grace']),
     mode: fieldText(written['mode']) || EMPTY.mode,
     quorum: fieldText(written['quorum']) || EMPTY.quorum,
@@ -206,7 +213,8 @@ function targetFields(draft: Draft, written: Fields): Fields {
 }
 
 /** Omits the fields that the server rejects for heartbeats. */
-function heartbeatFields({ heartbeat }: Fields, { period, grace }: Draft): Fields {
+function heartbeatFields({ heartbeat }: Fields, draft: Draft): Fields {
+  const { schedule, period, cron, timezone, grace } = draft;
   return {
     quorum: undefined,
     regions: undefined,
@@ -214,7 +222,9 @@ function heartbeatFields({ heartbeat }: Fields, { period, grace }: Draft): Field
     warn: undefined,
     heartbeat: omitUndefined({
       ...asFields(heartbeat),
-      period: optional(period),
+      ...(schedule === 'cron'
+        ? { period: undefined, cron: cron.trim(), timezone: optional(timezone) }
+        : { period: optional(period), cron: undefined, timezone: undefined }),
       grace: optional(grace),
     }),
   };

@@ -15,7 +15,7 @@ import {
 } from '@trustmonitor/protocol';
 import { channelNameOf } from './channel-name.ts';
 import type { ReadRecord } from './statement.ts';
-import { capitalised, duration, plural, regionShare } from './words.ts';
+import { capitalised, duration, plural, regionShare, withLocalTimes } from './words.ts';
 
 type EventKind = (typeof ORDER)[number];
 
@@ -85,7 +85,7 @@ function firstFailure(rounds: readonly RoundDetail[]): Bare | null {
     kind: 'failed',
     tone: 'down',
     title: isPush(result) ? 'First failure' : `First failure, from ${result.region}`,
-    detail: isPush(result) ? (result.failure?.detail ?? '') : '',
+    detail: isPush(result) ? withLocalTimes(result.failure?.detail ?? '') : '',
   };
 }
 

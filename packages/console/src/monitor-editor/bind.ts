@@ -14,6 +14,8 @@ const POINTERS: Partial<Record<keyof Draft, readonly string[]>> = {
   name: ['/name', '/id'],
   target: ['/url', '/host', '/plugin'],
   period: ['/heartbeat/period'],
+  cron: ['/heartbeat/cron'],
+  timezone: ['/heartbeat/timezone'],
   grace: ['/heartbeat/grace'],
   mode: [],
 };

@@ -12,6 +12,7 @@ import {
   cloneOf,
   draftOf,
   isUnprobed,
+  kindOf,
   type Draft,
 } from '../model/draft.ts';
 import { fieldWords } from '../model/field-words.ts';
@@ -54,12 +55,14 @@ export function EditorPage({ id }: { readonly id: string | null }) {
   const session = useSession();
   // Editing and cloning need different keys: only editing keeps the id.
   const editKey =
-    id === null ? `clone ${from ?? (members === null ? '' : `of ${members}`)}` : `edit ${id}`;
+    id === null
+      ? `clone ${from ?? (members === null ? (query.get('type') ?? '') : `of ${members}`)}`
+      : `edit ${id}`;
   const known = useRead<Initial>(
     format === null ? null : editKey,
     async () => {
       if (source === null || format === null)
-        return { written: { ...teamFields(session), ...readCombined(query) }, revision: null };
+        return { written: { ...teamFields(session), ...readPreset(query) }, revision: null };
       const { revision } = await get(route('/v1/monitors/{id}', { id: source }));
       const stored = await get(
         route('/v1/monitors/{id}/revisions/{revision}', { id: source, revision }),
@@ -77,7 +80,7 @@ export function EditorPage({ id }: { readonly id: string | null }) {
         lead={
           id === null
             ? members === null
-              ? 'An address is enough.'
+              ? !query.has('type') && 'An address is enough.'
               : 'It is up while enough of its members are.'
             : 'Every save is kept as a version.'
         }
@@ -98,10 +101,12 @@ export function EditorPage({ id }: { readonly id: string | null }) {
   );
 }
 
-/** The composite of the monitors that were selected in the overview. */
-function readCombined(query: URLSearchParams): Fields {
+/** The type that the palette asks for, or the composite of the monitors that were selected in the overview. */
+function readPreset(query: URLSearchParams): Fields {
   const [members, group] = [query.get('combine'), query.get('group')];
-  if (members === null) return {};
+  const kind = kindOf(query.get('type') ?? '');
+  if (members === null)
+    return kind ? applyDraft({}, changedDraft(draftOf({}), { type: kind.type })) : {};
   return { type: 'composite', members: members.split(','), ...(group && { name: group, group }) };
 }
 

@@ -3,7 +3,6 @@ import { parseDuration, usesField } from '@trustmonitor/protocol';
 import { useId, useState } from 'react';
 import { suggestedType } from '../model/address.ts';
 import { keepsObjects, kindOf, type Draft } from '../model/draft.ts';
-import { asFields } from '../model/fields.ts';
 import { nameFor } from '../model/new-id.ts';
 import { Field, Select, TextArea } from '../parts/field.tsx';
 import { Fold, withCurrent, SelectAt } from '../parts/written-fields.tsx';
@@ -12,6 +11,7 @@ import { bind, type FormProps, type PartProps } from './bind.ts';
 import { BrowserEditor } from './browser-steps.tsx';
 import { MonitorNotify, Reminders } from './channels.tsx';
 import { DependsOn } from './depends-on.tsx';
+import { HeartbeatFields } from './heartbeat.tsx';
 import { HttpOptions } from './http.tsx';
 import {
   Confirmation,
@@ -131,15 +131,6 @@ const INTERVALS = [
   ['1h', '1 hour'],
 ] as const;
 
-const PERIODS = [
-  ['5m', '5 minutes'],
-  ['15m', '15 minutes'],
-  ['1h', '1 hour'],
-  ['6h', '6 hours'],
-  ['1d', '1 day'],
-  ['7d', '1 week'],
-] as const;
-
 function Interval(props: PartProps) {
   const leastMs = kindOf(props.draft.type)?.spacingMs ?? 0;
   const allowed = INTERVALS.filter(([one]) => parseDuration(one, '/interval') >= leastMs);
@@ -149,25 +140,6 @@ function Interval(props: PartProps) {
       {...bind(props, 'interval')}
       options={withCurrent(allowed, props.draft.interval)}
     />
-  );
-}
-
-function HeartbeatFields(props: FormProps) {
-  return (
-    <div className="pair">
-      <Select
-        label="Expected every"
-        {...bind(props, 'period')}
-        options={withCurrent([['', 'choose'], ...PERIODS], props.draft.period)}
-        required={!('cron' in asFields(props.written['heartbeat']))}
-      />
-      <Field
-        label="Grace period"
-        {...bind(props, 'grace')}
-        placeholder="a tenth of the period"
-        hint="how late a ping may be, such as 10m"
-      />
-    </div>
   );
 }
 

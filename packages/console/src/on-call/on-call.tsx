@@ -20,6 +20,7 @@ import { EditRotation, RotationForm } from './rotation-form.tsx';
 import { OWN_ZONE, inputTime } from '../recipients/times.ts';
 import { stretchOf, type Stretch } from './weeks.ts';
 import { serverNow } from '../model/server-time.ts';
+import { withLocalTimes } from '../model/words.ts';
 
 export function OnCallPage() {
   const rotations = useResource('/v1/on-call', { everyMs: 30_000 });
@@ -186,7 +187,7 @@ function Problems({ rotation: { warning, routed, calendar, shifts } }: Pick<Prop
   );
   return (
     <>
-      {warning !== null && <p className="duty-warning">{warning}.</p>}
+      {warning !== null && <p className="duty-warning">{withLocalTimes(warning)}.</p>}
       {!routed && (
         <p className="duty-warning">
           No escalation or routing rule names it, so it gets no alerts.

@@ -27,6 +27,7 @@ import { FirstRun, useWelcome } from './first-run.tsx';
 import { DEMO_SHOP, TourStart } from '../demo/tour.tsx';
 import { FilterBar } from './filter-bar.tsx';
 import { MonitorList } from './list.tsx';
+import { NewcomerChannels } from './newcomer.tsx';
 import { OpenNow } from './open-now.tsx';
 import { DeclareButton } from '../status-pages/declared-list.tsx';
 import { OpenAlerts } from '../api/alerts.ts';
@@ -50,9 +51,10 @@ export function OverviewPage() {
   if (data.length === 0 || welcome !== null) {
     return (
       <>
+        <OpenNow />
+        <NewcomerChannels />
         {/* The first run says itself which regions share a machine. */}
         <Advice regions={NONE} />
-        <OpenNow />
         <FirstRun regions={regions} />
       </>
     );
@@ -105,6 +107,7 @@ function Shown({ monitors, regions, reload, isStale }: ShownProps) {
     <>
       <Head counts={counts} held={held} regions={regions} isStale={isStale} />
       <OpenNow />
+      <NewcomerChannels />
       <Advice regions={regions} />
       <FilterBar filters={filters} counts={counts} hold={hold} held={held}>
         <button type="button" className="quiet" aria-expanded={map.isOpen} onClick={map.toggle}>

@@ -18,6 +18,7 @@ import {
 } from '../api/actions.ts';
 import { silenceOf } from '../api/overview.ts';
 import { reloadAll } from '../api/resource.ts';
+import { KINDS } from '../model/draft.ts';
 import { inOrder, shownState } from '../model/monitor-filter-and-sort.ts';
 import { namesOf } from '../model/selector.ts';
 import type { IconName } from '../parts/icon.tsx';
@@ -129,6 +130,14 @@ const TASKS: readonly Command[] = [
   task('Invite a colleague', paths.people, 'people', 'admin', 'user person'),
 ];
 
+const NEW_MONITORS = KINDS.map(([type, label, hint]): Command => ({
+  words: `Add monitor: ${label}`,
+  to: `${paths.newMonitor}?type=${type}`,
+  icon: 'plus',
+  scope: 'monitors:write',
+  also: `new create ${type} ${hint}`,
+}));
+
 const THEMES = (['dark', 'light', 'system'] satisfies Theme[]).map((theme): Command => ({
   words: `Use ${theme} theme`,
   also: 'mode colours colors',
@@ -161,6 +170,8 @@ export function commandsOf(situation: Situation): Command[] {
     ...[...PAGES, ...TASKS, ...THEMES].filter(isOffered),
     ...(situation.alerts ?? []).flatMap(acknowledgementOf).filter(isOffered),
     ...inOrder(situation.monitors).flatMap((monitor) => commandsFor(monitor, situation)),
+    // Last, so that "redis" finds the monitor of that name first.
+    ...NEW_MONITORS.filter(isOffered),
   ];
 }
 

@@ -1,14 +1,17 @@
-/** Moves the focus into forms, so that what is typed next is not lost. */
+/** Moves the focus into forms and keeps it in its place, so that what is typed next is not lost. */
 
 const FIELDS = ':is(input, select, textarea):not(:disabled, [type="checkbox"], [type="radio"])';
 /** A form may have to load its code or its data first. */
 const PATIENCE_MS = 5_000;
+/** A busy server may take this long to answer, and the page to show it. */
+const ACTION_PATIENCE_MS = 60_000;
+const PLACES = 'article, li, tr, section, header, main';
 
 const visible = (selector: string, within: ParentNode = document): HTMLElement[] =>
   [...within.querySelectorAll<HTMLElement>(selector)].filter((one) => one.checkVisibility());
 
 /** Tries `act` after each change of the page, until it succeeds or the user does something else. */
-function whenShown(act: () => boolean): void {
+function whenShown(act: () => boolean, patienceMs = PATIENCE_MS): void {
   const over = new AbortController();
   const observer = new MutationObserver(() => {
     if (act()) over.abort();
@@ -17,7 +20,7 @@ function whenShown(act: () => boolean): void {
   over.signal.addEventListener('abort', () => observer.disconnect());
   for (const type of ['keydown', 'pointerdown', 'input'])
     document.addEventListener(type, () => over.abort(), { capture: true, signal: over.signal });
-  window.setTimeout(() => over.abort(), PATIENCE_MS);
+  window.setTimeout(() => over.abort(), patienceMs);
 }
 
 /** Unless the form has chosen a field itself. */
@@ -37,6 +40,25 @@ export function focusOpenedForm({ target }: MouseEvent): void {
       window.location.pathname !== path ||
       focusFirstField(visible('main form').find((form) => !before.includes(form))),
   );
+}
+
+/**
+ * Listens to all clicks. A button that is disabled or removed by its own action drops the focus to the body. It then
+ * returns to the button, or to the nearest row or section that is left: on another button, a second Enter would act.
+ */
+export function keepFocus({ detail: pointerClicks }: MouseEvent): void {
+  const held = document.activeElement;
+  if (pointerClicks > 0 || !(held instanceof HTMLElement) || !held.closest('main')) return;
+  const places: HTMLElement[] = [];
+  for (let one = held.parentElement; one !== null; one = one.parentElement)
+    if (one.matches(PLACES)) places.push(one);
+  whenShown(() => {
+    if (document.activeElement !== document.body) return false;
+    const next = [held, ...places].find((one) => one.isConnected);
+    if (next !== held && next?.hasAttribute('tabindex') === false) next.tabIndex = -1;
+    next?.focus({ preventScroll: true });
+    return next === undefined;
+  }, ACTION_PATIENCE_MS);
 }
 
 /** Goes to the field that the server has refused. */

@@ -7,6 +7,7 @@ import { served } from '../base.ts';
 import { useIsLimited } from '../session.tsx';
 import { Link } from '../navigation.tsx';
 import { paths } from '../routes.ts';
+import { withLocalTimes } from '../model/words.ts';
 
 const REFRESH = { everyMs: 15_000 };
 /** Other notices are shown with their regions and channels. */
@@ -33,7 +34,7 @@ export function OwnProblems() {
               <strong>
                 {blind.detail.includes('not recorded') ? 'Not recording' : 'Not watching'}:
               </strong>{' '}
-              {blind.detail}.
+              {withLocalTimes(blind.detail)}.
             </p>
           )}
           {shown.map((notice) => (
@@ -81,7 +82,7 @@ function Forecasts({ notices }: { readonly notices: readonly NoticeResource[] })
 function Problem({ notice: { topic, detail } }: { readonly notice: NoticeResource }) {
   return (
     <p>
-      {detail}. <a href={served(`/runbooks/${topic}.md`)}>What to do</a>
+      {withLocalTimes(detail)}. <a href={served(`/runbooks/${topic}.md`)}>What to do</a>
     </p>
   );
 }

@@ -1,5 +1,6 @@
 /** Warnings about a response, which did not affect the verdict. */
 import type { Result } from '@trustmonitor/protocol';
+import { withLocalTimes } from '../model/words.ts';
 
 export function Warnings({ result }: { readonly result: Result }) {
   const warnings = result.v === 1 ? [] : result.warnings;
@@ -8,7 +9,7 @@ export function Warnings({ result }: { readonly result: Result }) {
     <ul className="warnings" aria-label="Warnings">
       {warnings.map(({ code, detail }) => (
         <li key={`${code} ${detail}`}>
-          <code>{code}</code> {detail}
+          <code>{code}</code> {withLocalTimes(detail)}
         </li>
       ))}
     </ul>

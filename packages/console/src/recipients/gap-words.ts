@@ -1,16 +1,14 @@
 /** The API describes a gap for any reader: in UTC, and with recipients as a file writes them. */
-import type { GapResource } from '@trustmonitor/protocol';
+import { formatTimestamp, replaceTimes, type GapResource } from '@trustmonitor/protocol';
 import { shiftTime } from './times.ts';
 
 export function gapWords({
   summary,
   remedy,
-  from,
   fix,
-}: Pick<GapResource, 'summary' | 'remedy' | 'from' | 'fix'>) {
+}: Pick<GapResource, 'summary' | 'remedy' | 'fix'>) {
   return {
-    summary:
-      from === null ? summary : summary.replace(/\d{4}-\d\d-\d\d \d\d:\d\d UTC/, shiftTime(from)),
+    summary: replaceTimes(summary, (atMs) => shiftTime(formatTimestamp(atMs))),
     remedy: fix === undefined ? remedy : remedy.replace(fix.recipient, () => fix.name),
   };
 }

@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import type { WarningResource } from '@trustmonitor/protocol';
 import { reloadAll, useResource } from '../api/resource.ts';
-import { plural } from '../model/words.ts';
+import { plural, withLocalTimes } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Facts, PageState, PageHead, Section } from '../parts/basics.tsx';
 import { Person } from '../parts/person.tsx';
@@ -33,8 +33,8 @@ export function AlertPage({ id }: { readonly id: string }) {
         title={<bdi>{title}</bdi>}
         lead={
           <p>
-            <bdi>{reason ?? target}</bdi> · {resolvedAt === null ? 'since' : 'resolved'}{' '}
-            <Moment at={resolvedAt ?? since} />
+            <bdi>{reason === null ? target : withLocalTimes(reason)}</bdi> ·{' '}
+            {resolvedAt === null ? 'since' : 'resolved'} <Moment at={resolvedAt ?? since} />
           </p>
         }
         actions={

@@ -1,7 +1,10 @@
 /** An error budget as a chart, and its burn rate in words. */
-import type { SliStatus, SloBudgetHistory } from '@trustmonitor/protocol';
+import { percentOf, type SliStatus, type SloBudgetHistory } from '@trustmonitor/protocol';
 import type { Series } from '../model/latency.ts';
 import { duration, roughly } from '../model/words.ts';
+
+/** Rounded down, wherever it is shown. */
+export const percentLeft = (ratio: number): number => percentOf(ratio, 1);
 
 export function budgetSeries(
   { times, indicators }: SloBudgetHistory,
@@ -12,7 +15,7 @@ export function budgetSeries(
     times: times.map((at) => Date.parse(at) / 1_000),
     lines: [{ name: 'Budget left', values: ratios.map((ratio) => ratio * 100) }],
     top: 100,
-    words: (value) => `${Number(value.toFixed(1))} %`,
+    words: (value) => `${percentLeft(value / 100)} %`,
   };
 }
 

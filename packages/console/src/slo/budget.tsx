@@ -5,7 +5,7 @@ import { capitalised, duration, percent, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Figure } from '../parts/figure.tsx';
 import { paths } from '../routes.ts';
-import { describeBurn, forecast, judgeBudget } from './budget-series.ts';
+import { describeBurn, forecast, judgeBudget, percentLeft } from './budget-series.ts';
 
 export function SloList({ slos }: { readonly slos: readonly SloResource[] }) {
   return (
@@ -41,7 +41,7 @@ export function Budget({ indicator, windowMs }: BudgetProps) {
   const outlook = forecast(indicator, windowMs);
   const state = judgeBudget(indicator, windowMs);
   const coverage = describeCoverage(indicator, Date.parse(to) - Date.parse(from));
-  const left = Math.floor(100 * Math.max(0, Math.min(1, budget.leftRatio)));
+  const left = percentLeft(Math.max(0, Math.min(1, budget.leftRatio)));
   const [isSpent, isBurning] = [budget.leftRatio <= 0, alert.state === 'burning'];
   const alarm = (text: string, isBad: boolean) =>
     isBad ? <span className="lost">{text}</span> : text;

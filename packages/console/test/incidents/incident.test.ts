@@ -9,6 +9,7 @@ import { matrixOf } from '../../src/incidents/matrix.ts';
 import { shortReason } from '../../src/model/reason.ts';
 import { readCheckpoint, readRecords } from '../../src/model/statement.ts';
 import { FORGERIES, textOfBundle } from '../../src/evidence/tamper.ts';
+import { CLOCK } from '../../src/model/words.ts';
 import { tellCause } from '../../src/incidents/tell-cause.ts';
 import { milestonesOf, timelineOf } from '../../src/model/timeline.ts';
 import { whatChanged } from '../../src/incidents/what-changed.ts';
@@ -314,22 +315,26 @@ test('the cause quotes the server once, also where an earlier release stored it'
     values: { fields: [field] },
   });
   const reason = 'HTTP 503 Service Unavailable';
+  const openedAt = '2027-01-04T09:07:00.000Z';
   const findings = [says('error: pool exhausted'), says('cache: cold')];
   for (const quote of ['"', '`']) {
     const cause = `The server says ${quote}error: pool exhausted${quote} in eu`;
-    expect(tellCause({ reason, cause, findings })).toEqual({
+    expect(tellCause({ openedAt, reason, cause, findings })).toEqual({
       sentence: 'The server says “error: pool exhausted” in eu',
       findings: findings.slice(1),
     });
   }
-  expect(tellCause({ reason, cause: null, findings })).toEqual({ sentence: null, findings });
+  expect(tellCause({ openedAt, reason, cause: null, findings })).toEqual({
+    sentence: null,
+    findings,
+  });
   const users = { region: null, code: 'users_affected', detail: 'Users are affected', values: {} };
-  expect(tellCause({ reason, findings: [users] }).findings).toEqual([]);
+  expect(tellCause({ openedAt, reason, findings: [users] }).findings).toEqual([]);
   const blamed = 'Likely the deployment of shop v2 at 09:06 UTC';
   const deployed = { region: null, code: 'deployment', detail: 'shop v2 was deployed', values: {} };
   const cause = `${blamed}: ${reason} in all regions`;
-  expect(tellCause({ reason, cause, findings: [deployed] })).toEqual({
-    sentence: blamed,
+  expect(tellCause({ openedAt, reason, cause, findings: [deployed] })).toEqual({
+    sentence: blamed.replace('09:06 UTC', CLOCK.format(Date.parse('2027-01-04T09:06Z'))),
     findings: [],
   });
 });

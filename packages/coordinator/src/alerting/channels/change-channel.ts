@@ -28,7 +28,7 @@ export async function requireDeletable(tx: Queryable, id: string): Promise<void>
   const users = (await listUsers(tx, id)).filter(({ kind }) => kind !== 'status_page');
   if (users[0]?.kind === ROUTING_KIND.name) {
     throw new TrustMonitorError('channel.busy', `the routing names ${id}`, {
-      hint: 'Remove the channel from the routing first: PUT /v1/routing.',
+      hint: 'Remove the channel from the routing first.',
     });
   }
   const monitors = users.slice(0, 5).map((user) => user.id);

@@ -69,7 +69,7 @@ function requireNamedChannels(
   throw new TrustMonitorError('input.invalid', first.detail, {
     fields,
     where: first.pointer,
-    hint: 'Create it first: PUT /v1/channels/ID, or `channels` of the same file.',
+    hint: 'Add the channel first, or list it under `channels` in the same file.',
   });
 }
 

@@ -62,8 +62,11 @@ function latencyOf(sums: Omit<RegionSums, 'region'>): Pick<RegionHistory, 'laten
   const at = (q: number) => quantile(sums, q, count) ?? 0;
   const meanUs = Math.round(sums.totalUs / count);
   return {
+    // Heartbeats and composites probe nothing, so their results take no time.
     latency:
-      count === 0 ? null : { count, meanUs, p50Us: at(0.5), p95Us: at(0.95), p99Us: at(0.99) },
+      count === 0 || sums.totalUs === 0
+        ? null
+        : { count, meanUs, p50Us: at(0.5), p95Us: at(0.95), p99Us: at(0.99) },
     ...(timeouts > 0 && { timeouts }),
   };
 }

@@ -235,7 +235,7 @@ async function requireKnownChannels(
   const known = new Set((await selectChannels(db)).map(({ id }) => id));
   const at = channels.findIndex((id) => !known.has(id) || !reach.hasChannel(id));
   if (at < 0) return;
-  const hint = `Create it first: PUT /v1/channels/${channels[at]}.`;
+  const hint = 'Add the channel first.';
   throw misfit(
     `/channels/${at}`,
     `names ${channels[at]}, which is no channel that you may use`,

@@ -104,7 +104,7 @@ export function requireChannels(
       continue;
     throw new TrustMonitorError('input.invalid', `there is no channel ${notify}`, {
       where: `/alerts/${i}/notify`,
-      hint: `Create it first: PUT /v1/channels/${notify}.`,
+      hint: 'Add the channel first.',
     });
   }
 }

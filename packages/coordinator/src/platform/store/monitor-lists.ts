@@ -164,8 +164,9 @@ export async function selectMonitorRows(
       const lastMs = Math.max(...answered.map(({ atMs }) => atMs));
       const last = answered.filter(({ atMs }) => atMs === lastMs);
       const answers = last.reduce((sum, row) => sum + countAnswers(row), 0);
-      if (answers > 0)
-        latencies.set(monitor, last.reduce((sum, row) => sum + row.totalUs, 0) / answers);
+      const totalUs = last.reduce((sum, row) => sum + row.totalUs, 0);
+      // Heartbeats and composites probe nothing, so their results take no time.
+      if (answers > 0 && totalUs > 0) latencies.set(monitor, totalUs / answers);
     }
   }
   return rows.map((row) => ({ ...row, latencyUs: latencies.get(row.id) ?? null }));

@@ -217,6 +217,17 @@ test('the page that acknowledges has the reason, and the start in the zone of it
   expect(ackPage(link, '', 'nothing')).toMatch(/it says &lt;no&gt;[^]*Since 12:58 CET\./);
 });
 
+test.each([
+  [since, 'Likely the deployment of shop v2 at 02:11 UTC', 'at 03:11 CET'],
+  // The clocks went forward in between.
+  ['2026-03-29T01:10:00.000Z', 'It fails since the deployment of 23:50 UTC', 'of 00:50 CET'],
+  [since, 'Maintenance: "back at 04:00 UTC" since 02:00 UTC', '04:00 UTC" since 03:00 CET'],
+])('a cause has its times in the zone of the channel: %s, %s', (beganAt, cause, end) => {
+  expect(read({ beganAt, cause }).facts).toContainEqual(
+    expect.objectContaining({ label: 'Cause', value: expect.stringContaining(end) as string }),
+  );
+});
+
 test('a notice that visitors can cause is a quiet warning', () => {
   const news = { subject: 'shop', detail: 'It fails', sinceMs: 0 };
   const topics = ['subscribers.failing', 'backup.failing'] as const;

@@ -175,7 +175,7 @@ function lacking(token: StoredToken | null, scope: Scope): TrustMonitorError {
   }
   const who = token === null ? 'the caller' : `the token ${token.name}`;
   return new TrustMonitorError('auth.forbidden', `${who} lacks "${scope}"`, {
-    hint: `Use a token with the scope ${scope}: POST /v1/tokens creates one.`,
+    hint: `Use a token with the scope ${scope}.`,
   });
 }
 

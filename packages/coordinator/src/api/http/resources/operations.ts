@@ -70,7 +70,7 @@ export class Operations<Input, Item, Stored extends AnyStored> {
         `there is ${withArticle(singular)} ${id} already`,
         {
           where: '/id',
-          hint: `Change it with PUT ${path}, or choose another id.`,
+          hint: `Edit that ${singular}, or choose another id.`,
         },
       );
     });

@@ -35,7 +35,7 @@ export function fileRoutes(app: Router, context: ApiContext): void {
       .filter((page) => page.listed !== false && page.draft !== true && !isPrivate(page))
       .slice(0, MAX_LISTED);
     const [first] = listed;
-    if (first === undefined) throw noPage('Create one with PUT /v1/status-pages/ID.');
+    if (first === undefined) throw noPage('Create one in the console, under Status pages.');
     if (listed.length === 1) return reply.redirect(`/status/${first.id}/`);
     const { text, policy } = listPage(listed, basePath);
     return secured(reply, policy).headers(PUBLIC).type('text/html; charset=utf-8').send(text);
