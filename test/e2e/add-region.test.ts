@@ -132,7 +132,7 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await page.getByText(fingerprint).waitFor();
     await review(page, 'proofs');
 
-    await page.getByRole('link', { name: 'View proof' }).first().click();
+    await page.getByRole('link', { name: 'View evidence' }).first().click();
     await page.getByRole('heading', { name: /^Printer was down for / }).waitFor();
     await page.getByText('HTTP 503 Service Unavailable').waitFor();
     const panel = page.getByRole('region', { name: 'Send to a customer' });

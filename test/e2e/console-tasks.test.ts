@@ -159,10 +159,10 @@ describe('tasks in the console', { tags: 'long' }, async () => {
     const clicks = await meter.measure(
       'share the proof, and the customer sees it verified',
       async () => {
-        await button('Share proof').click();
+        await button('Share evidence').click();
         await page.locator('.revealed dd', { hasText: '127.0.0.1' }).first().waitFor();
         await button('Create link').click();
-        await shows('Link to the proof copied.');
+        await shows('Link to the evidence copied.');
         await visitor.goto(await clipboard());
         await visitor
           .getByText(/has been down since/)

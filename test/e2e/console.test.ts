@@ -239,7 +239,7 @@ describe('the console', async () => {
 
   test('verifies evidence against a trusted key, and detects tampering', async () => {
     await page.locator('.proof > summary').press('Enter');
-    await page.getByRole('link', { name: 'View proof' }).click();
+    await page.getByRole('link', { name: 'View evidence' }).click();
     await page.locator('[data-verdict="open"]').waitFor();
     await page.getByText('Compare with a fingerprint').click();
     await page.getByText('Try to forge it').click();

@@ -1,6 +1,6 @@
 /** What the overview, a monitor's page and "Add monitor" show without scrolling, on a real server. */
 // @module-tag scenario
-import type { SignInCode } from '@trustmonitor/protocol';
+import type { SignInCode, UserLink } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import type { Locator } from 'playwright-core';
 import { until } from '@trustmonitor/testkit/until';
@@ -9,7 +9,7 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { unfold } from '../support/first-sight.ts';
 import { startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
-import { DESKTOP, expectInFirstScreen, review } from '../support/review-page.ts';
+import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 
 const chromium = findChromium();
@@ -88,8 +88,9 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await button('Dismiss advice').click();
     await page.reload();
     const line = page.getByRole('article', { name: 'checkout' });
-    await line.getByRole('button', { name: 'Acknowledge' }).click();
+    await line.getByRole('button', { name: 'Acknowledge' }).press('Enter');
     await line.getByText('Acknowledged by').waitFor();
+    await line.and(page.locator(':focus')).waitFor();
     expect(await page.getByText('Nobody has an account yet').count()).toBe(0);
     await line.getByRole('button', { name: 'Post update' }).press('Enter');
     await line.locator('textarea:focus').waitFor();
@@ -105,6 +106,18 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await row('Somebody knows').getByRole('button', { name: 'Unacknowledge' }).click();
     await row('Unacknowledged').getByText('Notified ops').waitFor();
     await page.getByRole('heading', { name: /^\d+ alerts need an answer$/ }).waitFor();
+  });
+
+  test('somebody who joins sees the outages first, also on a phone', async () => {
+    const ada = { email: 'ada@example.com', name: 'Ada', roles: [{ role: 'admin' }] };
+    const { body } = await api.call<UserLink>('POST', '/v1/users', ada);
+    const phone = await browser.newPage({ baseURL: api.url, viewport: PHONE });
+    await phone.goto(`/${new URL(body.url).hash}`);
+    await phone.locator('[type=password]').fill('four words make it long');
+    await phone.getByRole('button', { name: 'Set password' }).click();
+    const outage = await bottomOf(phone.getByRole('article', { name: 'checkout' }));
+    expect(await bottomOf(phone.getByText('Alerts cannot reach you yet'))).toBeGreaterThan(outage);
+    await phone.close();
   });
 
   test('after its recovery, a monitor shows the outage before anything else', async () => {
@@ -171,6 +184,39 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await field('Assertions (one per line)').fill('');
     await button('Create monitor').click();
     await page.waitForURL('**/monitors/cart-2');
+  });
+
+  test('the palette finds "cron", and a heartbeat takes a schedule or any period', async () => {
+    await page.keyboard.press('Control+k');
+    await page.getByRole('combobox', { name: 'Command' }).fill('cron');
+    await page.getByRole('option', { name: 'Add monitor: Heartbeat' }).click();
+    await field('Name').fill('Backup');
+    await field('Expected every').fill('1d');
+    await field('Schedule').selectOption('cron');
+    await field('Cron expression').fill('30 25 * * *');
+    await field('Time zone').selectOption('Europe/Berlin');
+    await button('Create monitor').click();
+    await field('Cron expression')
+      .and(page.locator('[aria-invalid=true]:focus'))
+      .fill('30 2 * * *');
+    await review(page, 'first-screen-heartbeat');
+    await button('Create monitor').click();
+    await page.getByText('at 30 2 * * * (Europe/Berlin)').first().waitFor();
+
+    await page.goto('/monitors/backup/edit');
+    expect(await field('Cron expression').inputValue()).toBe('30 2 * * *');
+    await field('Schedule').selectOption('period');
+    await field('Expected every').fill('45m');
+    await field('Expected every').press('Enter');
+    await page.getByText('Expected every 45 min').first().waitFor();
+  });
+
+  test('diagnostics has the warnings of doctor', async () => {
+    await page.goto('/diagnostics');
+    const status = page.getByRole('region', { name: 'System status' });
+    await status.getByText('nobody is notified if the server dies').waitFor();
+    await status.getByText(/\d+ warnings/).waitFor();
+    await review(page, 'first-screen-diagnostics');
   });
 
   test('the palette opens a form with the focus, and reports log no error', async () => {

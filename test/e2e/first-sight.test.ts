@@ -101,7 +101,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
 
   test('seven entries lead everywhere, also to proofs', async () => {
     await page.goto('/reports');
-    await page.getByRole('link', { name: 'Proofs' }).click();
+    await page.getByRole('link', { name: 'Evidence', exact: true }).click();
     const entries = await page
       .getByRole('navigation', { name: 'Pages' })
       .getByRole('link')
@@ -115,7 +115,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
       'Reports',
       'Settings',
     ]);
-    await page.getByRole('link', { name: 'View proof' }).click();
+    await page.getByRole('link', { name: 'View evidence' }).click();
     await page.waitForURL(`**/${incident}/evidence`);
   });
 

@@ -145,7 +145,9 @@ test('after the backup of an hour ago, alerts work at once and evidence follows 
   expect(continued).toContain(`The witnesses gave back incident ${lost} of shop`);
   expect(continued).toContain('The witnesses have cosigned the gap');
   for (const id of [before, meanwhile]) {
-    expect(await said(verify(await evidenceOf(id)))).toMatch(/gap in the log from \S+ to \S+/);
+    expect(await said(verify(await evidenceOf(id)))).toMatch(
+      /missing entries in the log from \S+ to \S+/,
+    );
   }
   await said(verify(lostFile));
   const online = tm('verify', lostFile, '--root', ROOT_FILE);

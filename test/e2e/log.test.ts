@@ -309,7 +309,7 @@ describe('a log that is rolled back', () => {
     );
     expect(exported.status).toBe(200);
     const { text } = exported.body.files.find(({ path }) => path === `incidents/${id}.html`) ?? {};
-    expect(text).toContain('not cosigned by the witnesses yet');
+    expect(text).toContain('still awaits the agents’ signatures');
     expect(exported.body.files.map(({ path }) => path)).not.toContain(`evidence/${id}.json`);
 
     // The old and new checkpoints cannot be proven consistent.

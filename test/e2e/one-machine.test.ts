@@ -176,7 +176,7 @@ describe.skipIf(because('it needs root, chromium, nginx and tinyproxy', isMissin
         await restartWith('TM_ALLOW_TARGETS=127.0.0.1', ...tls);
         await page.goto(`${api.url}/regions`);
         await page.getByLabel('New region').fill('eu-west');
-        await page.getByLabel('Provider').fill('hetzner');
+        await page.getByLabel('Voting group').fill('hetzner');
         await page.getByRole('button', { name: 'Add region' }).click();
         await page.getByText('from 1 of 1 to 2 of 2').waitFor();
         await page.getByRole('button', { name: 'Add eu-west' }).click();

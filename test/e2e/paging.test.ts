@@ -203,7 +203,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
     await page.waitForURL('**/monitors/wiki');
 
     await page.goto('/');
-    await page.getByRole('link', { name: /^Show .* gaps?$/ }).click();
+    await page.getByRole('link', { name: /^Show .* problems?$/ }).click();
     await button('Add it to Primary').waitFor();
     await review(page, 'paging-gaps');
     await button('Add it to Primary').click();

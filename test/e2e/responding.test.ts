@@ -94,7 +94,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
         [
           duty.getByText('Ben', { exact: true }),
           duty.getByText('Ada', { exact: true }),
-          page.getByRole('link', { name: /^\d gaps?$/ }),
+          page.getByRole('link', { name: /^\d paging problems?$/ }),
           // In the fourth week, on any weekday.
           day(21),
         ],
@@ -103,7 +103,10 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     }
     expect(await duty.innerText()).toMatch(/On call now[^]*Ben[^]*Next[^]*Ada/);
     expect(await day(6).getAttribute('aria-label')).toMatch(/Ben; Ada from 09:00$/);
-    await page.getByRole('region', { name: 'Gaps' }).getByRole('link', { name: 'Wiki' }).waitFor();
+    await page
+      .getByRole('region', { name: 'Paging problems' })
+      .getByRole('link', { name: 'Wiki' })
+      .waitFor();
     await review(page, 'responding-on-call');
   });
 
@@ -230,7 +233,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
   });
 
   test('the tour leads on to the proof, and restores the shop', async () => {
-    await link('Verify the proof').click();
+    await link('Verify the evidence').click();
     await page.locator('.checks li.pass').first().waitFor({ state: 'attached' });
     await page.getByText('The file is intact').waitFor();
     await review(page, 'responding-proof');

@@ -223,7 +223,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await page.locator('.grade').waitFor({ timeout: 30_000 });
       expect(await page.locator('#owner').textContent()).toBe('The shop');
       await page.getByRole('link', { name: 'Back to the status page' }).click();
-      await page.getByRole('link', { name: 'Open the proof' }).waitFor();
+      await page.getByRole('link', { name: 'Open the evidence' }).waitFor();
       await page.close();
     });
 

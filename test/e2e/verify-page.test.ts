@@ -162,7 +162,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await expect.poll(() => titleOf(page), PATIENT).toBe(UNCOMPARED);
       await page.setInputFiles('#root-file', ROOT);
       await page.setInputFiles('#bundle-file', RUBBISH);
-      await expect.poll(() => titleOf(page), PATIENT).toBe('Not an evidence bundle');
+      await expect.poll(() => titleOf(page), PATIENT).toBe('Not an evidence file');
     });
 
     test('accepts a dropped bundle, and a root pasted with the keyboard', async () => {

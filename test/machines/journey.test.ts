@@ -291,7 +291,7 @@ test('a backup of an hour ago is restored, after bad copies and a restore that w
   const incidents = (await incidentsOn(server)).map(({ id }) => id);
   expect(incidents).toContain(lost);
   await verifies(server, incidents.at(-1) ?? '', /PASSED/);
-  await verifies(server, await nextOutage(hub, server), /gap in the log[^]*PASSED/);
+  await verifies(server, await nextOutage(hub, server), /missing entries in the log[^]*PASSED/);
 }, 600_000);
 
 test('a backup of a week ago is restored, with the renewal that followed it', async () => {
@@ -304,7 +304,7 @@ test('a backup of a week ago is restored, with the renewal that followed it', as
   expect(await server.sh(`${RESTORE} backups`)).toMatch(
     /gave back the key ring[^]*available again/,
   );
-  await verifies(server, await nextOutage(hub, server), /gap in the log[^]*PASSED/);
+  await verifies(server, await nextOutage(hub, server), /missing entries in the log[^]*PASSED/);
   expect(await server.sh('trustmonitor log audit --root root.json')).toContain('PASSED');
 }, 600_000);
 

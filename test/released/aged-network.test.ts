@@ -136,7 +136,7 @@ test(
     );
     expect(check).toMatchObject({
       verified: [
-        `key ring version ${version}`,
+        `version ${version} of the keys`,
         expect.stringContaining('incident'),
         'the newest report of shop',
       ],

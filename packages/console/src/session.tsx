@@ -68,7 +68,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   'oidc.expired': 'The sign-in took over ten minutes, or started in another browser. Try again.',
   'oidc.refused': 'The identity provider refused the sign-in. Try again.',
   'oidc.unlisted':
-    'You signed in with the identity provider, but have no access here. Ask this server’s operator to add your email address or one of your groups. If one is listed already, the audit log has the reason: the provider may not have verified your address, or may have left out your groups, as Entra ID does above 200.',
+    'You signed in with the identity provider, but have no access here. Ask this server’s operator to add your email address or one of your groups. If one is listed already, the change history has the reason: the identity provider may not have verified your address, or may have left out your groups, as Entra ID does above 200.',
 };
 
 /** Returns the identity provider's sign-in error, and removes it from the URL. */

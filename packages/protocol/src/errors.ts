@@ -20,7 +20,7 @@ export const ERROR_CATALOGUE = {
   'monitor.needed': { title: 'Other monitors depend on this one', http: 409 },
   'rotation.in_use': { title: 'Rotation in use', http: 409 },
   'channel.busy': { title: 'Channel in use', http: 409 },
-  'gap.opened': { title: 'The change would open a gap', http: 409 },
+  'gap.opened': { title: 'The change would take something away', http: 409 },
   'channel.exists': { title: 'A channel with this id already exists', http: 409 },
   'resource.exists': { title: 'A resource with this id already exists', http: 409 },
   'maintenance.exists': { title: 'A maintenance window with this id already exists', http: 409 },

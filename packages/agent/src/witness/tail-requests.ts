@@ -61,7 +61,9 @@ export function tailHandler(deps: Deps): (request: TailRequest) => void {
       .inTurn((tree) => handle(request, tree))
       .catch((error: unknown) => {
         const what =
-          request.kind === 'cross' ? 'gap of the log refused' : 'cannot keep the log’s tail';
+          request.kind === 'cross'
+            ? 'the log’s missing entries are refused'
+            : 'cannot keep the log’s tail';
         limited(request.kind, { reason: messageOf(error) }, what, 'error');
       });
   };
@@ -101,5 +103,8 @@ async function cross(
   seen.forget();
   await tail.noteCrossed(parseTimestamp(gap.until));
   const { from, until } = gap;
-  log.warn({ from, until, had: tree.size, kept: gap.kept.size }, 'the log continues after a gap');
+  log.warn(
+    { from, until, had: tree.size, kept: gap.kept.size },
+    'the log continues after missing entries',
+  );
 }

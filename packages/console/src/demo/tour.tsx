@@ -102,7 +102,7 @@ export function TourIncident({ incident }: OutageProps) {
   return (
     <OutageStep incident={incident} text={text}>
       <Link to={paths.evidence(incident.id)} className="button primary">
-        <Icon name="seal" /> Verify the proof
+        <Icon name="seal" /> Verify the evidence
       </Link>
     </OutageStep>
   );
@@ -111,7 +111,7 @@ export function TourIncident({ incident }: OutageProps) {
 /** For the page of its proof, where the tour ends. */
 export function TourEnd({ incident }: OutageProps) {
   const text =
-    'This is the proof that a customer would get. Try to forge it, and then end the outage.';
+    'This is the evidence that a customer would get. Try to forge it, and then end the outage.';
   return <OutageStep incident={incident} text={text} />;
 }
 

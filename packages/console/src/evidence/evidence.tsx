@@ -111,7 +111,7 @@ function Head({ id, incident, verified }: HeadProps) {
       over={
         <>
           <Link to={paths.incidents}>Incidents</Link> / <Link to={paths.incident(id)}>{name}</Link>{' '}
-          / Proof
+          / Evidence
         </>
       }
       title={
@@ -120,7 +120,7 @@ function Head({ id, incident, verified }: HeadProps) {
             {name} {happened}
           </span>
         ) : (
-          'Proof'
+          'Evidence'
         )
       }
       lead={
@@ -152,7 +152,7 @@ function Verification({ id, text, reader }: VerificationProps) {
   if (verifier === null) return <Loading />;
   const verified = outcome instanceof Error ? null : outcome;
   return (
-    <section className="section proven" aria-label="Proof">
+    <section className="section proven" aria-label="Evidence">
       {outcome === null ? (
         <p className="loading">{progress ?? forged.progress ?? 'Verifying …'}</p>
       ) : outcome instanceof Error ? (

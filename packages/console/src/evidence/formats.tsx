@@ -10,7 +10,7 @@ export function Formats({ id }: { readonly id: string }) {
   return (
     <>
       <ul className="downloads">
-        <Download href={at} name={file} words="Evidence bundle" note="what outsiders verify" />
+        <Download href={at} name={file} words="Evidence file" note="what outsiders verify" />
         <Download
           href={`${at}?format=sigstore`}
           name={`incident-${id}.sigstore.json`}
@@ -20,7 +20,7 @@ export function Formats({ id }: { readonly id: string }) {
         <Download
           href={`${at}?format=tlog-proof`}
           name={`incident-${id}.tlog-proof`}
-          words="Log proof"
+          words="Inclusion proof"
           note="c2sp.org/tlog-proof"
         />
         <Download

@@ -49,7 +49,7 @@ function ShareProof({
     const { url } = await write('PUT', route('/v1/incidents/{id}/proof-link', { id }), undefined);
     const isCopied = await copyText(url);
     onDone();
-    showToast(isCopied ? 'Link to the proof copied.' : 'Proof shared.', async () => {
+    showToast(isCopied ? 'Link to the evidence copied.' : 'Evidence shared.', async () => {
       await remove(route('/v1/incidents/{id}/proof-link', { id }));
       onDone();
     });
@@ -74,12 +74,12 @@ export function SharedProof({
   const stop = async (): Promise<void> => {
     await remove(route('/v1/incidents/{id}/proof-link', { id }));
     onDone();
-    showToast('The proof is no longer shared.');
+    showToast('The evidence is no longer shared.');
   };
   return (
     <div className="shared-proof">
-      <span>Anyone with this link can see the proof:</span>
-      <Copyable text={link.url} label="the link to the proof" />
+      <span>Anyone with this link can see the evidence:</span>
+      <Copyable text={link.url} label="the link to the evidence" />
       {mayWrite && <ActionButton work={stop}>Stop sharing</ActionButton>}
     </div>
   );

@@ -25,7 +25,7 @@ export const FORGERIES: readonly Forgery[] = [
   {
     id: 'vote',
     title: 'Flip a vote',
-    why: 'The provider says: that region saw us up.',
+    why: 'The operator says: that region saw us up.',
     apply: flipVote,
   },
   {

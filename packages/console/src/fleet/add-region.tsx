@@ -36,9 +36,9 @@ export function AddRegion({ rootKey, onAdded }: Props) {
     >
       <Field label="New region" placeholder="eu-west" required {...field('region')} />
       <Field
-        label="Provider"
+        label="Voting group"
         placeholder="hetzner"
-        hint="regions at one provider share a vote"
+        hint="such as the hosting company: its regions share a vote"
         {...field('group')}
       />
       <AccessFields field={field} />

@@ -61,7 +61,7 @@ function FunctionCard({ state }: { readonly state: FunctionResource }) {
   return (
     <li className="card">
       <Title name={agent} isOn={url !== null} problem={lastProblem} />
-      <p className="muted">Function · provider: {group}</p>
+      <p className="muted">Function · voting group: {group}</p>
       {url === null ? (
         <p>
           Deploy it, then run <code>trustmonitor agents function connect {agent} URL</code>.

@@ -88,7 +88,7 @@ export function describeQuorum(regions: readonly RegionResource[]): string {
     new Set(some.map(({ group }) => group)).size;
   const shared = regions.filter((one) => one.private !== true);
   const votes = countVotes(shared);
-  const providers = votes < shared.length ? ` at ${plural(votes, 'provider')}` : '';
+  const providers = votes < shared.length ? ` in ${plural(votes, 'voting group')}` : '';
   const subject = plural(shared.length, 'public region') + providers;
   if (votes < 2) return subject;
   const needed = Math.floor(votes / 2) + 1;

@@ -86,7 +86,7 @@ function Attempt({ vote }: { readonly vote: RawVote }) {
       <Steps result={result} />
       <Seen vote={vote} />
       <details>
-        <summary>Proof and raw result</summary>
+        <summary>Signature and raw result</summary>
         <Facts
           facts={[
             {

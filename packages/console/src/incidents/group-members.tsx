@@ -79,7 +79,7 @@ export function GroupMembers({ id, members, onChange }: MembersProps) {
               <Bar member={one} axis={axis} />
             </td>
             <td>
-              <Link to={paths.evidence(one.id)}>Proof</Link>
+              <Link to={paths.evidence(one.id)}>Evidence</Link>
               {mayWrite && (
                 <ActionButton
                   className="quiet"

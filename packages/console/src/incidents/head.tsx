@@ -206,7 +206,7 @@ function Actions({ incident, action, onDone }: ActionsProps) {
         Add note
       </button>
       <button type="button" aria-expanded={action === 'share'} onClick={toggle('share')}>
-        <Icon name="seal" /> Share proof
+        <Icon name="seal" /> Share evidence
       </button>
       {isOpen && (
         <button type="button" aria-expanded={action === 'resolve'} onClick={toggle('resolve')}>

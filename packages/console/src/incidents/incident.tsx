@@ -153,10 +153,10 @@ function Proof({ incident, records, listed }: ProofProps) {
   return (
     <details className="section proof">
       <summary>
-        <Icon name="seal" /> Proof <span>votes, rules and signatures</span>
+        <Icon name="seal" /> Evidence <span>votes, rules and signatures</span>
       </summary>
       <Link to={paths.evidence(incident.id)} className="button">
-        View proof
+        View evidence
       </Link>
       <h3>Votes by region and check</h3>
       <VoteMatrix matrix={matrix} />
@@ -189,7 +189,7 @@ function Decision({ records, incident }: ShownProps) {
         },
         { name: 'Recovers after', value: `${policy.recoverRounds} checks` },
         { name: 'Version', value: `${revision} of ${incident.monitor}` },
-        { name: 'Key ring', value: `version ${keyring.version}` },
+        { name: 'Keys', value: `version ${keyring.version}` },
         { name: 'Incident', value: <code>{incident.id}</code> },
       ]}
     />

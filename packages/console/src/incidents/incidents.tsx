@@ -182,7 +182,7 @@ export function IncidentList({
             </span>
             {hasProofLinks ? (
               <Link to={paths.evidence(incident.id)} className="button">
-                View proof
+                View evidence
               </Link>
             ) : (
               <Acknowledge incident={incident} />

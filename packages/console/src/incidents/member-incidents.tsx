@@ -8,14 +8,17 @@ export function MemberIncidents({ incident }: { readonly incident: IncidentDetai
   const { memberIncidents = [] } = incident;
   if (memberIncidents.length === 0) return null;
   return (
-    <Section title="Failed members" aside="The rule is your own word. Each member has its proof.">
+    <Section
+      title="Failed members"
+      aside="The rule is your own word. Each member has its evidence."
+    >
       <ul className="rows">
         {memberIncidents.map(({ id, monitorName }) => (
           <li key={id}>
             <Link to={paths.incident(id)} className="grow">
               <bdi>{monitorName}</bdi>
             </Link>
-            <Link to={paths.evidence(id)}>View proof</Link>
+            <Link to={paths.evidence(id)}>View evidence</Link>
           </li>
         ))}
       </ul>

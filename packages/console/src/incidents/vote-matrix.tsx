@@ -35,7 +35,7 @@ export function VoteMatrix({ matrix }: { readonly matrix: Matrix }) {
           <tbody>
             {matrix.rows.map(({ region, group, votes }) => (
               <tr key={region}>
-                <th scope="row" title={`Provider: ${group}`}>
+                <th scope="row" title={`Voting group: ${group}`}>
                   {region}
                 </th>
                 {matrix.rounds.map((round, i) => (

@@ -11,7 +11,7 @@ const LABELS: Readonly<Record<string, string>> = {
   enabled: 'Running',
   mode: 'Check from',
   quorum: 'Regions that must agree',
-  alerts: 'Notifications',
+  alerts: 'Channels',
   http: 'HTTP',
   tls: 'TLS',
   dns: 'DNS',

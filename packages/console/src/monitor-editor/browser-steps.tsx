@@ -27,7 +27,7 @@ import { Picker } from '../parts/picker.tsx';
 
 const SCREENSHOTS = [
   ['private', 'Your team only'],
-  ['public', 'Also readers of a shared proof'],
+  ['public', 'Also readers of shared evidence'],
   ['off', 'Take none'],
 ] as const;
 

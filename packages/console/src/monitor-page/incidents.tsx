@@ -71,7 +71,7 @@ function Row({ incident }: { readonly incident: IncidentResource }) {
         {lasted(outageLength(incident, nowMs))}
         {state === 'open' && ' so far'}
       </span>
-      <Link to={paths.evidence(id)}>Proof</Link>
+      <Link to={paths.evidence(id)}>Evidence</Link>
     </li>
   );
 }

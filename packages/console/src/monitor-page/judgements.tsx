@@ -20,7 +20,7 @@ export function Judgements({ monitor }: { readonly monitor: MonitorResource }) {
   const turnOn = (name: string) =>
     write('PATCH', at, { strict: { [name]: true } }, { 'if-match': '*' }).then(reloadAll);
   return (
-    <Section title="Stricter judgements" aside="on for new monitors, off for this one">
+    <Section title="Stricter rules" aside="on for new monitors, off for this one">
       {off.map((name) => (
         <p key={name}>
           {JUDGEMENTS[name].on}{' '}

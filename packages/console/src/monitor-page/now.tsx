@@ -60,7 +60,7 @@ function quorumWords({ required, members }: RoundDetail): string {
   const { size } = new Set(members.map(({ group }) => group));
   return size < 2
     ? ''
-    : ` · ${required} of ${size} ${size === members.length ? 'regions' : 'providers'} must agree`;
+    : ` · ${required} of ${size} ${size === members.length ? 'regions' : 'voting groups'} must agree`;
 }
 
 interface RegionNowProps {

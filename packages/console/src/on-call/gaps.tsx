@@ -25,7 +25,7 @@ export function GapCount({ gaps: { data } }: Props) {
   if (count === 0) return null;
   return (
     <a href="#gaps" className="tag alarming">
-      {plural(count, 'gap')}
+      {plural(count, 'paging problem')}
     </a>
   );
 }
@@ -39,7 +39,7 @@ export function Gaps({ gaps: { data, error, reload } }: Props) {
   if (data.data.length === 0) return null;
   return (
     <div id="gaps" ref={showIfLinked}>
-      <Section title="Gaps" aside="Now and in the next two weeks">
+      <Section title="Paging problems" aside="Now and in the next two weeks">
         <ul className="rows gaps">
           {data.data.map((gap) => (
             <Gap key={gap.id} gap={gap} />
@@ -140,7 +140,7 @@ function Remedies({
         </ActionButton>
       )}
       {MAY_BE_MEANT.has(kind) && (
-        <ActionButton confirm={undone ?? `Stop listing ${them} as a gap?`} work={mark}>
+        <ActionButton confirm={undone ?? `Stop listing ${them} as a problem?`} work={mark}>
           Mark as meant to be silent
         </ActionButton>
       )}

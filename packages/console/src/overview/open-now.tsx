@@ -85,12 +85,12 @@ function GapLine() {
   return (
     <OpenLine
       tone="degraded"
-      name={first.kind === 'empty_selector' ? 'Empty selector' : 'Gap in paging'}
+      name={first.kind === 'empty_selector' ? 'Empty selector' : 'Paging problem'}
       to={`${paths.onCall}#gaps`}
       what={gapWords(first).summary}
       action={
         <Link to={`${paths.onCall}#gaps`} className="button">
-          {others.length === 0 ? 'Show the gap' : `Show all ${others.length + 1} gaps`}
+          {others.length === 0 ? 'Show the problem' : `Show all ${others.length + 1} problems`}
         </Link>
       }
     />

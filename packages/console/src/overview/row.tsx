@@ -116,7 +116,7 @@ export function MonitorRow(props: RowProps) {
             className={unmeasuredMs === undefined ? 'muted' : 'low'}
             title={coverage.join(', ')}
           >
-            {coverage.length === 1 ? coverage[0] : 'with gaps, corrected'}
+            {coverage.length === 1 ? coverage[0] : 'incomplete, corrected'}
           </small>
         )}
       </div>

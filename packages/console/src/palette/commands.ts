@@ -70,7 +70,7 @@ const PAGES: readonly Command[] = [
   { words: 'Regions and agents', to: paths.regions, icon: 'regions' },
   { words: 'SLOs', to: paths.slos, icon: 'slo', also: 'error budget' },
   { words: 'Reports', to: paths.reports, icon: 'report', also: 'uptime sla' },
-  { words: 'Proofs', to: paths.proofs, icon: 'seal', also: 'evidence verify' },
+  { words: 'Evidence', to: paths.proofs, icon: 'seal', also: 'proofs verify' },
   { words: 'Your fingerprint', to: paths.proofs, icon: 'seal', also: 'root key contract customer' },
   { words: 'Traffic', to: paths.traffic, icon: 'pulse', also: 'requests golden signals' },
   { words: 'Deployments and gate', to: paths.deployments, icon: 'play' },
@@ -96,7 +96,13 @@ const PAGES: readonly Command[] = [
     icon: 'pulse',
     also: 'system status health keys version backup',
   },
-  { words: 'Audit log', to: paths.audit, icon: 'report', scope: 'audit:read' },
+  {
+    words: 'Change history',
+    also: 'audit log',
+    to: paths.audit,
+    icon: 'report',
+    scope: 'audit:read',
+  },
   { words: 'Transparency log', to: paths.transparency, icon: 'log' },
 ];
 

@@ -15,7 +15,7 @@ export function Notified({ alerts }: { readonly alerts: readonly IncidentAlert[]
   if (alerts.length === 0) {
     return (
       <p className="muted">
-        No notifications set up for this monitor. <Link to={paths.newChannel}>Add a channel</Link>
+        This monitor notifies no channel. <Link to={paths.newChannel}>Add a channel</Link>
       </p>
     );
   }

@@ -12,7 +12,7 @@ export function ProofsPage() {
   return (
     <>
       <PageHead
-        title="Proofs"
+        title="Evidence"
         lead="Signed evidence of each outage, which your customers can verify without an account."
         actions={
           <a className="button" href={served('/verify')}>
@@ -23,7 +23,7 @@ export function ProofsPage() {
       <FingerprintSection />
       <LoadState of={incidents} />
       {incidents.data !== null && <IncidentList incidents={incidents.data} hasProofLinks />}
-      <More list={incidents} what="proofs" />
+      <More list={incidents} what="incidents" />
     </>
   );
 }

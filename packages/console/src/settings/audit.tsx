@@ -27,7 +27,10 @@ export function AuditPage() {
   const key = JSON.stringify(filter);
   return (
     <>
-      <PageHead title="Audit log" lead="Who changed what. Entries are never changed or deleted." />
+      <PageHead
+        title="Change history"
+        lead="Who changed what. Entries are never changed or deleted."
+      />
       <Section title="Entries">
         <Filter key={`of ${key}`} filter={filter} />
         <Entries key={key} filter={filter} />
@@ -91,7 +94,7 @@ function Entries({ filter }: { readonly filter: AuditFilter }) {
           </li>
         ))}
       </ul>
-      <More list={audit} what="audit entries" />
+      <More list={audit} what="changes" />
     </>
   );
 }

@@ -62,7 +62,7 @@ const SECTIONS: readonly Section[] = [
     tabs: [
       [paths.reports, 'Uptime'],
       [paths.slos, 'SLOs'],
-      [paths.proofs, 'Proofs'],
+      [paths.proofs, 'Evidence'],
       [paths.transparency, 'Transparency log'],
     ],
     details: ['slo'],
@@ -74,7 +74,7 @@ const SECTIONS: readonly Section[] = [
       [paths.people, 'People'],
       [paths.settings, 'Server and tokens'],
       [paths.diagnostics, 'Diagnostics'],
-      [paths.audit, 'Audit log', 'audit:read'],
+      [paths.audit, 'Change history', 'audit:read'],
     ],
   },
 ];

@@ -115,7 +115,7 @@ function Outages({ components, scope, onChange }: OutagesProps) {
       </div>
       <p className="hint">
         Customers get one incident, which begins and ends with these outages. The measured downtime
-        and its proof stay.
+        and its evidence stay.
       </p>
     </fieldset>
   );

@@ -84,7 +84,7 @@ test.each([
   [region('office', { private: true }), '3 public regions, 2 must agree · you can lose 1'],
   [
     region('eu-2', { group: 'eu' }),
-    '4 public regions at 3 providers, 2 must agree · you can lose 1',
+    '4 public regions in 3 voting groups, 2 must agree · you can lose 1',
   ],
   [region('sa', { alive: 0 }), '4 public regions, 3 must agree · you can lose none'],
 ])('the quorum beside $region', (fourth, words) => {

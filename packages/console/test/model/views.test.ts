@@ -17,7 +17,13 @@ import { describeCoverage } from '../../src/model/coverage.ts';
 import { assertionLists } from '../../src/monitor-page/assertion-lists.ts';
 import { splitManaged } from '../../src/overview/managed.ts';
 import { search } from '../../src/palette/search.ts';
-import { describeBurn, forecast, judgeBudget } from '../../src/slo/budget-series.ts';
+import {
+  budgetSeries,
+  describeBurn,
+  forecast,
+  judgeBudget,
+  percentLeft,
+} from '../../src/slo/budget-series.ts';
 import { restoreQuestion } from '../../src/status-pages/page-draft.ts';
 import { rankServices } from '../../src/traffic/services.ts';
 import { fitTraffic, meanRequestRate, trafficCharts } from '../../src/traffic/traffic-series.ts';
@@ -167,6 +173,15 @@ test.each([
     { words: 'Silence Wiki', verbs: ['silence'], isHere: true },
   ];
   expect(search(entries, text).map(({ words }) => words)).toEqual(expected);
+});
+
+test.each([
+  [0.8996, 89.9],
+  [0.99999, 99.9],
+  [0.29, 29],
+])('a budget of %d is the same figure in its row and its chart', (ratio, shown) => {
+  const { words } = budgetSeries({ times: [], indicators: [] }, 'availability');
+  expect([percentLeft(ratio), words?.(ratio * 100)]).toEqual([shown, `${shown} %`]);
 });
 
 test('the palette acts on the monitor that was named, before one that resembles it', () => {

@@ -166,7 +166,7 @@ const INTEGRATIONS = {
 } as const;
 
 const SIGN_IN = {
-  TM_OIDC_ISSUER: { what: 'The URL of the provider.' },
+  TM_OIDC_ISSUER: { what: 'The URL of the identity provider.' },
   TM_OIDC_CLIENT_ID: { what: 'The client id.' },
   TM_OIDC_CLIENT_SECRET: { unset: 'PKCE only', what: 'The client secret.' },
   TM_OIDC_CLIENT_SECRET_FILE: { what: 'A file that holds it instead.' },
@@ -179,7 +179,7 @@ const SIGN_IN = {
   TM_OIDC_GROUPS_CLAIM: { fallback: 'groups', what: 'The claim that holds a person’s groups.' },
   TM_OIDC_TRUST_EMAIL: {
     fallback: 'off',
-    what: '`on` takes the provider’s addresses [without `email_verified`](people.md#email-addresses).',
+    what: '`on` takes the identity provider’s addresses [without `email_verified`](people.md#email-addresses).',
   },
   TM_OIDC_ADMINS: { what: 'Users and groups with full access.' },
   TM_OIDC_OPERATORS: {

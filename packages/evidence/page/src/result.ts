@@ -62,7 +62,7 @@ function conclude(all: readonly Checked[], refused: number): [Mark, string] {
   if (failed > 0)
     return [
       'fail',
-      all[0]?.proof.report.malformed === true ? 'Not an evidence bundle' : 'Not verified',
+      all[0]?.proof.report.malformed === true ? 'Not an evidence file' : 'Not verified',
     ];
   const hasPdf = all.some(({ file }) => file.pdf !== null);
   if (all.some(({ proof }) => proof.key?.state !== 'known')) {
@@ -109,7 +109,7 @@ function renderFile({ file, proof }: Checked): Node[] {
       ? []
       : [
           gradeCard({ ...report.grade, trust: answer.trust }),
-          fold('Limits of this proof', ...limitsOf(proof)),
+          fold('Limits of this evidence', ...limitsOf(proof)),
         ]),
     fold('All checks', checksOf(proof)),
     fold(

@@ -119,7 +119,7 @@ export function inOrderOfRecords(
   return votesInOrder(statementsOf(records)).map(
     (recorded) =>
       byName.get(voteName(recorded)) ??
-      throwMissing(`the proof of result ${recorded.index} of batch ${recorded.batch}`),
+      throwMissing(`the inclusion proof of result ${recorded.index} of batch ${recorded.batch}`),
   );
 }
 

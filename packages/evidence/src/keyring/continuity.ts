@@ -29,7 +29,7 @@ export function requireContinuity(before: KeyRing | null, after: KeyRing): void 
     throw invalidKeyRing(`key ring version ${after.version} covers a version that is not earlier`);
   }
   if (after.gaps?.some(({ from, until }) => !(parseTimestamp(from) <= parseTimestamp(until)))) {
-    throw invalidKeyRing('a gap of the log ends before it begins');
+    throw invalidKeyRing('the time of the log’s missing entries ends before it begins');
   }
 }
 
@@ -121,7 +121,7 @@ export function continuityNotes(
 ): string[] {
   const late = lateRenewalInWords(statements, newest);
   return [
-    ...(newest.document.gaps ?? []).map((gap) => `Gap: ${gapInWords(gap)}.`),
+    ...(newest.document.gaps ?? []).map((gap) => `Missing entries: ${gapInWords(gap)}.`),
     ...(late === null ? [] : [`Late renewal: ${late}.`]),
   ];
 }

@@ -28,20 +28,20 @@ export function formatTlogProof({ index, path, checkpoint }: TlogProof): string 
  */
 export function parseTlogProof(text: string): TlogProof {
   const split = text.indexOf('\n\n');
-  if (split === -1) throw malformed('the log proof has no checkpoint');
+  if (split === -1) throw malformed('the inclusion proof has no checkpoint');
   const [magic, indexLine = '', ...hashes] = text.slice(0, split).split('\n');
-  if (magic !== MAGIC) throw malformed(`the log proof does not start with ${MAGIC}`);
-  if (!indexLine.startsWith('index ')) throw malformed('the log proof names no index');
-  if (hashes.length > MAX_PATH) throw malformed('the log proof is too long');
+  if (magic !== MAGIC) throw malformed(`the inclusion proof does not start with ${MAGIC}`);
+  if (!indexLine.startsWith('index ')) throw malformed('the inclusion proof names no index');
+  if (hashes.length > MAX_PATH) throw malformed('the inclusion proof is too long');
   return {
-    index: parseDecimal(indexLine.slice('index '.length), 'the index of the log proof'),
+    index: parseDecimal(indexLine.slice('index '.length), 'the index of the inclusion proof'),
     path: hashes.map(parseHash),
     checkpoint: text.slice(split + 2),
   };
 }
 
 function parseHash(line: string): Uint8Array {
-  const hash = decodeBase64(line, 'a hash of the log proof');
-  if (hash.length !== HASH_BYTES) throw malformed('a hash of the log proof is not a SHA-256');
+  const hash = decodeBase64(line, 'a hash of the inclusion proof');
+  if (hash.length !== HASH_BYTES) throw malformed('a hash of the inclusion proof is not a SHA-256');
   return hash;
 }

@@ -71,8 +71,9 @@ export function judgeCrossing(
   const ring = loggedRings(keyrings, start?.root, crossing, target, verifier);
   const gaps = ring.document.gaps ?? [];
   const gap = gaps.at(-1);
-  if (gap === undefined) throw refused('the key ring declares no gap');
-  if (!isBeforeGap(witness, gap)) throw refused('this witness has cosigned since that gap');
+  if (gap === undefined) throw refused('the key ring declares no missing entries');
+  if (!isBeforeGap(witness, gap))
+    throw refused('this witness has cosigned since those entries were lost');
   const next = { size: target.size, root: target.root };
   if (start !== null) {
     requireBegunBy(gap, start.atMs);
@@ -157,7 +158,7 @@ function quorumTimes(
 
 function requireTrueStart(gap: LogGap, kept: NotedCheckpoint, timesS: readonly number[]): void {
   if (kept.size !== gap.kept.size || encodeHex(kept.root) !== gap.kept.root) {
-    throw refused('the gap names another checkpoint than the log continues from');
+    throw refused('the declared loss names another checkpoint than the log continues from');
   }
   if (timesS.length === 0) throw refused('the checkpoint of the backup is not witnessed');
   requireBegunBy(gap, Math.min(...timesS) * 1_000);
@@ -165,7 +166,7 @@ function requireTrueStart(gap: LogGap, kept: NotedCheckpoint, timesS: readonly n
 
 function requireBegunBy({ from }: LogGap, atMs: number): void {
   if (parseTimestamp(from) > atMs + MAX_CLOCK_SKEW_MS)
-    throw refused(`the gap began before ${from}`);
+    throw refused(`the declared loss began before ${from}`);
 }
 
 /** The gaps must name each record from leaf `from` on. */
@@ -177,10 +178,12 @@ function requireWholeLoss(
 ): void {
   const isOther = tree.size > 0 && tree.size === lost.size && encodeHex(tree.root) !== lost.root;
   if (tree.size > lost.size || isOther) {
-    throw refused(`the gap does not name the tree of ${tree.size} entries that this witness saw`);
+    throw refused(
+      `the declared loss does not name the tree of ${tree.size} entries that this witness saw`,
+    );
   }
   const named = new Set(gaps.flatMap((gap) => gap.records));
   const hidden = records.find(({ index, digest }) => index >= from && !named.has(digest));
   if (hidden !== undefined)
-    throw refused(`the gap leaves out the incident record ${hidden.digest}`);
+    throw refused(`the declared loss leaves out the incident record ${hidden.digest}`);
 }

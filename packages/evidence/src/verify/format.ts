@@ -26,7 +26,7 @@ export const newerFormat = (format: number, known: number): CheckFailed =>
 
 export function checkFormat(bytes: Uint8Array): Checked<Bundle> {
   const { value, detail } = read(bytes, BUNDLE_MEDIA_TYPES);
-  const bundle = bundleParser.parse(value, 'the bundle');
+  const bundle = bundleParser.parse(value, 'the evidence file');
   requireFormat(bundle, BUNDLE_MEDIA_TYPES, [bundle]);
   return checked(bundle, detail);
 }
@@ -89,7 +89,7 @@ function versionOf(mediaType: string): number | null {
 
 function mediaTypeOf(value: unknown): string {
   if (typeof value !== 'object' || value === null || !('mediaType' in value)) {
-    throw new NotABundle('the file is JSON, but not an evidence bundle');
+    throw new NotABundle('the file is JSON, but not an evidence file');
   }
   return typeof value.mediaType === 'string' ? value.mediaType : '';
 }

@@ -140,7 +140,7 @@ function judge(basis: Basis): Omit<Grade, 'trust' | 'sharedMachines' | 'notes'> 
     sentence: `${NAMED}.`,
     raise: hasUnreadStamps
       ? "It is time-stamped too. That raises it once the reader pins the authority's certificate (`--authority`)."
-      : 'Time-stamps by an outside authority, or an external witness, would raise it.',
+      : 'Time-stamps by an outside authority, or an outsider who cosigns the log, would raise it.',
   };
 }
 

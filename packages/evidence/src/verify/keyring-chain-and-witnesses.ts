@@ -65,7 +65,7 @@ function* checkChain(
 ): Steps<Checked<TrustedKeyRing>> {
   const ring = yield* walkKeyRings(keyrings, root, null, verifier);
   const gaps = (ring.document.gaps ?? []).map(
-    ({ from, until }) => `; gap in the log from ${from} to ${until}`,
+    ({ from, until }) => `; missing entries in the log from ${from} to ${until}`,
   );
   return checked(
     ring,
@@ -82,7 +82,7 @@ function* checkSuccession(
   const newest = chain().value;
   if (keyringProofs !== undefined && keyringProofs.length !== keyrings.length) {
     throw new CheckFailed(
-      `${countOf(keyrings.length, 'key ring')}, and proofs of ${keyringProofs.length}`,
+      `${countOf(keyrings.length, 'key ring')}, and inclusion proofs of ${keyringProofs.length}`,
     );
   }
   const seen = new Map<number, number>();
@@ -120,7 +120,7 @@ function hasProofToCheck(
 ): boolean {
   const isWitnessed = previous?.isWitnessed ?? false;
   if (proof !== null && !isWitnessed) {
-    throw new CheckFailed(`unexpected proof of key ring version ${version}`);
+    throw new CheckFailed(`unexpected inclusion proof of key ring version ${version}`);
   }
   if (proof !== null) return true;
   if (!isWitnessed || version <= (keyring?.version ?? 0)) return false;

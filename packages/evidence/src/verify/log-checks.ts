@@ -71,7 +71,9 @@ function requireNoLogMaterial(
 ): void {
   const seen = votes.some(({ batch }) => batch.batch.seen !== null);
   if (tlogProof !== null || places.length > 0 || seenNotes.length > 0 || seen) {
-    throw new CheckFailed('the file has log proofs, and its key ring names no log to check them');
+    throw new CheckFailed(
+      'the file has inclusion proofs, and its key ring names no log to check them',
+    );
   }
 }
 

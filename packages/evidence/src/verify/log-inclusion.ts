@@ -34,7 +34,7 @@ export function checkLogInclusion(
   { sha256 }: SignatureVerifier,
 ): Checked<LoggedRecord> {
   if (tlogProof === null) {
-    throw new CheckFailed('the key ring names a log, and the file has no proof from it');
+    throw new CheckFailed('the key ring names a log, and the file has no inclusion proof from it');
   }
   const proof = parseTlogProof(tlogProof);
   const checkpoint = readCheckpoint(proof.checkpoint);

@@ -35,7 +35,9 @@ export function openLogged<
   if (policy === null) {
     requireUnrevoked(key);
     if (tlogProof === null) return { statement, digest, existedByMs: null };
-    throw new CheckFailed('the file has a log proof, and its key ring names no log to check it');
+    throw new CheckFailed(
+      'the file has an inclusion proof, and its key ring names no log to check it',
+    );
   }
   const logged = checkLogInclusion({ tlogProof }, { envelope, key }, verifier).value;
   checkLogSignature(logged, policy, verifier);

@@ -175,6 +175,6 @@ function requireSeenBefore(
   }
   throw new CheckFailed(
     `the strict rules apply from key ring version ${version} on, and the file does not prove that ` +
-      'it is older. If it is genuine, the network can issue it again with that proof',
+      'it is older. If it is genuine, the network can issue it again with that inclusion proof',
   );
 }

@@ -243,7 +243,9 @@ function runWithoutLog(
   const why = `key ring version ${ring.version} of this network names no log`;
   list.run('log.inclusion', () => {
     if (tlogProof === null) return checked(null, nothingChecked(why));
-    throw new CheckFailed('the file has a log proof, and its key ring names no log to check it');
+    throw new CheckFailed(
+      'the file has an inclusion proof, and its key ring names no log to check it',
+    );
   });
   list.skip(why, 'log.signature');
   list.run('keyring.revocation', () => {

@@ -60,10 +60,10 @@ export function checkVotesComplete(
     record.predicate.votes.map((recorded) => {
       const bundled = bundledOf.get(voteName(recorded));
       if (bundled !== undefined) return { record, recorded, bundled };
-      throw new CheckFailed(`the file has no proof of the vote of ${recorded.agent}`);
+      throw new CheckFailed(`the file has no inclusion proof of the vote of ${recorded.agent}`);
     }),
   );
-  return checked(claimed, `${countOf(votes.length, 'vote')}, each with its proof`);
+  return checked(claimed, `${countOf(votes.length, 'vote')}, each with its inclusion proof`);
 }
 
 export function checkVoteSignatures(
@@ -93,7 +93,10 @@ export function checkVoteInclusion(
   { sha256 }: SignatureVerifier,
 ): Checked<null> {
   for (const vote of signed) requireIncluded(vote, sha256);
-  return checked(null, `each of ${countOf(signed.length, 'audit path')} leads to a signed root`);
+  return checked(
+    null,
+    `each of ${countOf(signed.length, 'inclusion proof')} leads to a signed root`,
+  );
 }
 
 function requireIncluded({ recorded, bundled, batch }: SignedVote, sha256: Sha256): void {

@@ -84,7 +84,7 @@ export function checkMembers(
       throw new CheckFailed('the coordinator itself votes, and the check is not a heartbeat');
     }
   }
-  return checked(null, `providers ${[...groups].toSorted().join(', ')}`);
+  return checked(null, `voting groups ${[...groups].toSorted().join(', ')}`);
 }
 
 function requireVotersAreMembers(votes: readonly ProvenVote[], regions: ReadonlySet<string>): void {

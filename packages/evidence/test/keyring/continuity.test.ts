@@ -165,7 +165,7 @@ describe('a witness', () => {
     expect(() => judge({ places: places.with(1, { index: 1, path: [] }) })).toThrow(/2 is not in/);
     const shown = { ...crossing, places: places.slice(0, 1) };
     expect(() => judgeCrossing(shown, world.envelopes.slice(0, 1), witness, nodeVerifier)).toThrow(
-      /no gap/,
+      /no missing entries/,
     );
   });
 

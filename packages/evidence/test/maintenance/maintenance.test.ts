@@ -271,7 +271,7 @@ describe('a report with an invalid exclusion', () => {
       'an unverifiable log proof',
       { proofs: ([one]) => [{ ...one!, plan: { ...one!.plan, tlogProof: 'x' } }] },
       'report.maintenance',
-      'log proof',
+      'inclusion proof',
     ],
   ])('%s: refused', (_, scenario, code, detail) => {
     const [failed, why] = faultOf(reported(scenario));
@@ -325,7 +325,7 @@ describe('maintenance in the log', () => {
       logged,
       proofs(-3_590),
     );
-    expect(faultOf(none)[1]).toContain('no proof');
+    expect(faultOf(none)[1]).toContain('no inclusion proof');
     expect(faultOf(reported(scenario, logged, proofs(-9_000)))[1]).toContain(
       'but witnesses saw it',
     );

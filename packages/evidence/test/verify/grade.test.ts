@@ -54,7 +54,8 @@ describe('the grade', () => {
       colour: 'blue',
       title: 'Signed by named agents',
       sentence: 'Signed by agents that the root named beforehand.',
-      raise: 'Time-stamps by an outside authority, or an external witness, would raise it.',
+      raise:
+        'Time-stamps by an outside authority, or an outsider who cosigns the log, would raise it.',
       trust:
         'You have to trust the owners of the machines that made the checks, who may all be the operator.',
       sharedMachines: [],

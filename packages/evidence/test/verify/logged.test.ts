@@ -41,7 +41,7 @@ describe('the proofs of key rings', () => {
 
   it.each([
     ['one too many', [null, proof, null], 'proofs of 3'],
-    ['one of the first version', [proof, proof], 'unexpected proof'],
+    ['one of the first version', [proof, proof], 'unexpected inclusion proof'],
     ['none of the second', [null, null], 'have not cosigned'],
     ['that of another leaf', [null, parsed(bytes).tlogProof], 'is not leaf'],
   ])('are refused with %s', (_, keyringProofs, why) => {

@@ -23,7 +23,7 @@ export const GAP_KINDS = [
 ] as const;
 
 export const GapResource = Strict({
-  id: Type.String({ description: 'The same for as long as the gap lasts.' }),
+  id: Type.String({ description: 'The same for as long as the problem lasts.' }),
   kind: Type.Enum([...GAP_KINDS]),
   summary: Type.String({ examples: ['6 monitors page nobody on call'] }),
   remedy: Type.String(),

@@ -92,7 +92,7 @@ export const Rotation = Strict({
     Type.Array(Slug, {
       minItems: 1,
       maxItems: 32,
-      description: 'The channels to notify during a gap. Default: those of the team.',
+      description: 'The channels to notify while nobody is on call. Default: those of the team.',
     }),
   ),
 });
@@ -121,7 +121,7 @@ const OnCallPerson = Strict({
 export const ShiftResource = Strict({
   from: Timestamp,
   until: Timestamp,
-  people: Type.Array(OnCallPerson, { description: 'Empty for a gap, and for off hours.' }),
+  people: Type.Array(OnCallPerson, { description: 'Empty for uncovered time, and for off hours.' }),
   override: Type.Boolean(),
   offHours: Type.Optional(Type.Boolean({ description: 'Outside the `hours` of the rotation.' })),
 });
@@ -144,7 +144,9 @@ export const OnCallResource = Strict({
   shifts: Type.Array(ShiftResource, { description: 'From now on, for five weeks.' }),
   overrides: Type.Array(OverrideResource, { description: 'Those made outside its definition.' }),
   routed: Type.Boolean({ description: 'Whether a routing rule names it.' }),
-  warning: Nullable(Type.String({ description: 'A gap within a day, or a failing calendar.' })),
+  warning: Nullable(
+    Type.String({ description: 'Uncovered time within a day, or a failing calendar.' }),
+  ),
   /** Present if it follows one. */
   calendar: Type.Optional(
     Strict({

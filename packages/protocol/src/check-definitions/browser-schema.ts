@@ -134,7 +134,7 @@ const Viewport = Strict({
 
 const Screenshots = Type.Enum(['private', 'public', 'off'], {
   description:
-    'Who sees the screenshot of a failure: your team, or also the readers of a proof link.',
+    'Who sees the screenshot of a failure: your team, or also the readers of shared evidence.',
 });
 
 const Masks = Type.Array(Words, {

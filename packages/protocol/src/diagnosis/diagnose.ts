@@ -5,7 +5,6 @@ import type { WitnessesResource } from '../api/log.ts';
 import type { MonitorResource } from '../api/monitors.ts';
 import type { NoticeResource } from '../api/notices.ts';
 import type { BorrowedPlacesResource } from '../api/second-opinion.ts';
-import type { SharingResource } from '../api/sharing.ts';
 import { backupFindings } from './backup.ts';
 import { borrowedFindings } from './borrowed.ts';
 import { browserFindings } from './browser.ts';
@@ -28,7 +27,7 @@ interface Answers extends NetworkSnapshot {
   readonly gaps: readonly GapResource[] | null;
   readonly witnesses: WitnessesResource | null;
   readonly joinTokens: readonly JoinTokenSummary[] | null;
-  readonly sharing: SharingResource | null;
+  readonly sharing: { readonly publicUrl?: string } | null;
 }
 
 export function diagnose(answers: Answers): Finding[] {

@@ -186,7 +186,7 @@ export const StatusPage = Strict({
   evidence: Type.Optional(
     Type.Boolean({
       description:
-        'Whether visitors may download the evidence bundles of incidents. A bundle holds the check as ' +
+        'Whether visitors may download the evidence files of incidents. Such a file holds the check as ' +
         'it was signed: its address, headers and assertions, but no secret. Without this nothing of a ' +
         "monitor's configuration is in any file of the page.",
     }),

@@ -22,7 +22,7 @@ export function requiredVotes(rule: QuorumRule, groups: number): number {
     throw new TrustMonitorError(
       'quorum.unreachable',
       `quorum ${rule} needs ${required} independent regions, but there ${groups === 1 ? 'is' : 'are'} only ${groups}`,
-      { where: '/quorum', hint: 'Lower the quorum, or add regions at other providers.' },
+      { where: '/quorum', hint: 'Lower the quorum, or add regions in other voting groups.' },
     );
   }
   return required;

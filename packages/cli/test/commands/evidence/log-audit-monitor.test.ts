@@ -51,7 +51,7 @@ test.each<[string, Partial<MonitorLogResource>, RegExp]>([
   ['another salt', { documents: [], salt: 'pepper' }, /FAIL the salt/],
   ["another monitor's rule", { rule: world.logRule(when, { monitor: 'cart' }) }, /FAIL the salt/],
   ['a rule of another log', { rule: world.logRule(when, { revision: 9 }) }, /FAIL the rule/],
-  ['a rule without proof', { rule: { ...rule, tlogProof: null } }, /FAIL .* no proof/],
+  ['a rule without proof', { rule: { ...rule, tlogProof: null } }, /FAIL .* no inclusion proof/],
 ])('a server that shows %s', (_, changes, expected) => {
   const findings = new Findings();
   const shown = { salt: 'salt', rule, documents: [open, resolve], next: null, ...changes };

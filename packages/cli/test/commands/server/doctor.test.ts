@@ -239,7 +239,7 @@ describe('the network', () => {
           log: { size: 9, witnesses: 3, checkpoint: { size: 8, ageSeconds: 700, cosignatures: 2 } },
         },
       },
-      /^fail log: .*2 of 3 witnesses, 11m40s ago/,
+      /^fail log: .*2 of 3 signers, 11m40s ago/,
     ],
     [
       'undelivered messages',

@@ -47,7 +47,11 @@ export const KINDS_OF_ALERT = {
     // A gap ends with the ids of its monitors, which the list of gaps shows by name.
     const isGap = 'topic' in message && message.topic === 'paging.gap';
     const title = isGap ? message.summary.replace(/ \([^()]*\)(?=[;.]|$)/g, '') : message.summary;
-    return { title, target: ITSELF, reason: isGap ? 'See the gaps under On call' : null };
+    return {
+      title,
+      target: ITSELF,
+      reason: isGap ? 'See the paging problems under On call' : null,
+    };
   },
   source: ({ summary }, { source }) =>
     source === undefined ? null : { title: summary, target: `Alert from ${source}`, reason: null },

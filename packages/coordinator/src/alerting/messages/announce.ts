@@ -258,6 +258,6 @@ function incidentLinks(
       runbook: runbookUrl(apiUrl, incidentRunbook(verdict), { incident, monitor }),
       dashboard: null,
     },
-    verify: `trustmonitor evidence ${incident} > bundle.json && trustmonitor verify bundle.json --root root.json`,
+    verify: `trustmonitor evidence ${incident} > evidence.json && trustmonitor verify evidence.json --root root.json`,
   };
 }

@@ -13,7 +13,8 @@ import { localTime, withAddresses } from './schedule.ts';
 
 const BY_HAND = 'Keep the shifts in another calendar, or enter the people yourself';
 const PROBLEMS: Readonly<Record<Irregular['why'], (when: string) => string>> = {
-  gap: (when) => `nobody is on call at ${when}, and its gaps do not repeat every week. ${BY_HAND}`,
+  gap: (when) =>
+    `nobody is on call at ${when}, and the uncovered times do not repeat every week. ${BY_HAND}`,
   overlap: (when) => `several people are on call at ${when}. Give each layer its own rotation`,
   zone: (when) =>
     `its handovers are an hour off from ${when}. Give the rotation the time zone of the schedule`,

@@ -135,7 +135,7 @@ export class GapReview {
       const { opened, losses } = await reviewEdit(database, before, after, clock());
       return showTo(request, { opened, losses: [...(notes.get(request) ?? []), ...losses] });
     } catch (error) {
-      log.warn({ err: error }, 'cannot tell whether a change has opened a gap');
+      log.warn({ err: error }, 'cannot tell whether a change has caused a paging problem');
       return [];
     }
   }

@@ -18,7 +18,7 @@ const Query = Strict({
 export function auditRoutes(app: Router, { database }: ApiContext): void {
   endpoints(app, 'audit').get('/v1/audit', {
     scope: 'audit:read',
-    summary: 'List audit log entries, newest first',
+    summary: 'List the change history, newest first',
     querystring: Query,
     response: { 200: PageOf(AuditResource) },
     handler: ({ query }) =>

@@ -53,7 +53,7 @@ export function captureRoutes(app: Router, { database }: ApiContext): void {
   // The monitor's present setting decides, so that changing it withdraws the pictures.
   const options = { ...PUBLIC_PAGE, schema: { hide: true, params: Path } };
   app.get('/proof/:id/screenshots', options, async ({ params: { id } }, reply) => {
-    found(await selectProofLink(database, id), 'proof at this address');
+    found(await selectProofLink(database, id), 'evidence at this address');
     const incident = await selectIncident(database, id);
     const check = (await selectMonitor(database, incident?.monitor ?? ''))?.definition.check;
     const isPublic =

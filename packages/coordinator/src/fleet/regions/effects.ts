@@ -97,6 +97,8 @@ function describeQuorum({ before, after, monitors }: QuorumChange): string {
   if (!isReachable(after)) return `${who} would have too few regions for a quorum.`;
   const from = isReachable(before) ? `changes from ${writeQuorum(before)} to` : 'becomes';
   const risk =
-    after.required === after.of ? ' If one provider is offline, no outage can be confirmed.' : '';
+    after.required === after.of
+      ? ' If one voting group is offline, no outage can be confirmed.'
+      : '';
   return `The quorum of ${who} ${from} ${writeQuorum(after)}.${risk}`;
 }

@@ -87,8 +87,8 @@ async function readWanted(
   if (group !== signed) {
     throw invalidInput(
       '/group',
-      `the key ring has ${region} at the provider ${signed}`,
-      'Keep that provider, or choose another name for the region.',
+      `the key ring has ${region} in the voting group ${signed}`,
+      'Keep that voting group, or choose another name for the region.',
     );
   }
   if (isNew && known !== undefined && isPrivate !== ring.isPrivate(region)) {

@@ -8,7 +8,7 @@ export async function warningAbout(bytes: Uint8Array, root: RootFile): Promise<s
   const failed = await findFailedCheck(bytes, root);
   if (failed === undefined) return null;
   return (
-    `This file does not verify (${failed.code}), so do not hand it out as proof. Incidents between a loss ` +
+    `This file does not verify (${failed.code}), so do not hand it out as evidence. Incidents between a loss ` +
     'of witnesses and `keys vouch` never do: see "If witnesses are lost permanently" in docs/log.md.'
   );
 }

@@ -51,7 +51,7 @@ export const describeNamesake = (deleted: DeletedMonitor): Loss => ({
   say: (id) =>
     `The id ${id} belonged to a deleted monitor with another target. The new one shows its history, ` +
     `without its subscribers${deleted.hasSla ? ', and its SLA is deleted, so no report that is still due is sent' : ''}`,
-  remedy: `To start without that history, choose another id.${deleted.hasSla ? ' The audit log keeps the terms of a deleted SLA.' : ''}`,
+  remedy: `To start without that history, choose another id.${deleted.hasSla ? ' The change history keeps the terms of a deleted SLA.' : ''}`,
 });
 
 /** Call before the new monitors are written. They must be locked. */

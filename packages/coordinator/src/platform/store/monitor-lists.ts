@@ -151,7 +151,7 @@ export async function selectMonitorRows(
        ${FROM} order by m.id`,
     valuesOf(filter),
   );
-  const latencies = new Map<string, number>();
+  const latencies = new Map<string, number | null>();
   // Most monitors have an answer in their last minutes.
   for (const reachMs of [3 * MINUTE_MS, 10 * MINUTE_MS]) {
     const stretches = rows.flatMap(({ id: monitor, lastRoundAt }) => {
@@ -166,7 +166,7 @@ export async function selectMonitorRows(
       const answers = last.reduce((sum, row) => sum + countAnswers(row), 0);
       const totalUs = last.reduce((sum, row) => sum + row.totalUs, 0);
       // Heartbeats and composites probe nothing, so their results take no time.
-      if (answers > 0 && totalUs > 0) latencies.set(monitor, totalUs / answers);
+      if (answers > 0) latencies.set(monitor, totalUs === 0 ? null : totalUs / answers);
     }
   }
   return rows.map((row) => ({ ...row, latencyUs: latencies.get(row.id) ?? null }));

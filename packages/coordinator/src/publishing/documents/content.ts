@@ -94,7 +94,7 @@ export function incidentDocument(
         ]
       : []),
     { heading: 'Timeline', rows: steps.map(({ atMs, words }) => [moment(atMs), words]) },
-    { heading: 'What this proof is worth', rows: gradeRows(verified) },
+    { heading: 'What this evidence is worth', rows: gradeRows(verified) },
   ];
   const asOf = new Date(recordedAt);
   return {

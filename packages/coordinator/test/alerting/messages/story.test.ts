@@ -196,7 +196,7 @@ test('the recovery of a notice leaves out the thresholds that were passed', () =
     (subject) => ({ topic: 'credential.ending', subject, detail: '', sinceMs: 0 }) as const,
   );
   expect(recoveredMessages(ended, 1, '')[0]?.summary).toBe(
-    'Certificates and keys were renewed: enrolment key, key ring',
+    'Certificates and keys were renewed: enrolment key, list of signing keys',
   );
 });
 
@@ -204,7 +204,7 @@ test('a long title does not end in the first words of its next sentence', () => 
   const detail = `1 monitor notifies nobody, ${'and has not for long, '.repeat(4)}so far`;
   const news = { topic: 'paging.gap', subject: 'a', detail, sinceMs: 0 } as const;
   const { title, lead } = buildStory(recoveredMessages([news], 1, '')[0]!);
-  expect(title).toBe('A gap in who is notified is closed');
+  expect(title).toBe('A paging problem is fixed');
   expect(lead).toContain(`It was: ${detail}`);
 });
 

@@ -1,6 +1,7 @@
 /** Filtering, sorting and counting lists; the uptime overview; bulk changes. */
 import type {
   BulkResult,
+  History,
   IncidentResource,
   MonitorResource,
   Problem,
@@ -101,6 +102,27 @@ test('the overview shows state, uptime and last latency', async () => {
   );
   const { data: now } = await api.get<UptimeOverview>('/v1/uptime?q=zebra');
   expect(now[0]?.latencyUs).toBeGreaterThan(0);
+});
+
+test('results that take no time, as those of a heartbeat do, give no response time', async () => {
+  await sql.rows("update monitor_state set last_round_at = now() where monitor = 'wiki'");
+  const read = async (totalUs: number) => {
+    await sql.rows(
+      `insert into rollup_minute (monitor, region, at, up, down, abstain, slow, total_us, buckets, counts)
+       select 'wiki', 'eu', date_bin('1 minute', last_round_at, 'epoch'), 2, 0, 0, 0, $1, '{0}', '{2}'
+         from monitor_state where monitor = 'wiki'
+       on conflict (monitor, at, region) do update set total_us = $1`,
+      [totalUs],
+    );
+    const { data } = await api.get<UptimeOverview>('/v1/uptime?q=wiki');
+    const { buckets } = await api.get<History>('/v1/monitors/wiki/history?step=1m');
+    return [
+      data[0]?.latencyUs,
+      buckets.flatMap(({ regions }) => regions['eu']?.latency?.meanUs ?? []),
+    ];
+  };
+  expect(await read(2)).toEqual([1, [1]]);
+  expect(await read(0)).toEqual([null, []]);
 });
 
 test.each([

@@ -57,7 +57,7 @@ const listNotices = async () =>
 
 test('it verifies at its start, after a change of the key ring, and daily; a failure is a notice', async () => {
   expect(await check()).toMatchObject({
-    verified: ['key ring version 1'],
+    verified: ['version 1 of the keys'],
     failure: null,
     limits: [],
   });
@@ -68,7 +68,7 @@ test('it verifies at its start, after a change of the key ring, and daily; a fai
   await ageing.vouch();
   const passed = await check();
   expect(passed).toMatchObject({
-    verified: ['key ring version 2', `incident ${id}`],
+    verified: ['version 2 of the keys', `incident ${id}`],
     failure: null,
   });
 

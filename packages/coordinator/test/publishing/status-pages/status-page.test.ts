@@ -309,7 +309,7 @@ describe('the files', () => {
       `evidence/${other.id}.json`,
     ]);
     expect(exported.get(`incidents/${INCIDENT.id}.html`)).toContain(
-      'not cosigned by the witnesses yet',
+      'still awaits the agents’ signatures',
     );
     expect(exported.get(`incidents/${INCIDENT.id}.html`)).not.toContain('../evidence/');
     expect(exported.get(`incidents/${other.id}.html`)).toContain('../evidence/');

@@ -51,7 +51,7 @@ function show(verified: Proof, given: Given, inputs: Inputs): void {
   ];
   // A valid file of another incident, or a report, proves nothing about this one.
   if (grade === null || story === null || (ASKED !== null && ASKED !== story.incident)) {
-    document.title = 'Not verified · Proof';
+    document.title = 'Not verified · Evidence';
     showState(`Not verified: ${explainRefusal(verified)}. Do not rely on it.`, 'fail');
     proof.replaceChildren(
       ...(inputs.known === null ? [] : cards),
@@ -61,7 +61,7 @@ function show(verified: Proof, given: Given, inputs: Inputs): void {
     return;
   }
   const bundle = JSON.parse(new TextDecoder().decode(given.bytes)) as Bundle;
-  document.title = `${nameOf(story, given.about)} ${story.happened} · Proof`;
+  document.title = `${nameOf(story, given.about)} ${story.happened} · Evidence`;
   find('notice', HTMLElement).hidden = true;
   find('owner', HTMLElement).replaceChildren(...ownerOf(given.about));
   proof.replaceChildren(
@@ -80,7 +80,7 @@ function show(verified: Proof, given: Given, inputs: Inputs): void {
 
 function explainRefusal({ key, report }: Proof): string {
   if (key?.state === 'other') return 'it is signed by another key';
-  return report.checks.find(({ ok }) => !ok)?.detail ?? 'this is not the proof of this incident';
+  return report.checks.find(({ ok }) => !ok)?.detail ?? 'this is not the evidence of this incident';
 }
 
 function fileOf(verified: Proof): Node {
@@ -131,7 +131,7 @@ async function start(): Promise<void> {
   try {
     const given = await fetchProof();
     if (given === null) {
-      showState('The proof is still being signed. This takes a moment.', 'wait');
+      showState('The evidence is still being signed. This takes a moment.', 'wait');
       setTimeout(() => void start(), PENDING_MS);
       return;
     }

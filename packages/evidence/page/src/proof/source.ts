@@ -38,7 +38,7 @@ export const SOURCE =
         screenshots: `${here}/screenshots`,
         back: null,
         missing:
-          'There is no proof at this address, or it is no longer shared. Ask who sent you the link.',
+          'There is no evidence at this address, or it is no longer shared. Ask who sent you the link.',
       }
     : {
         evidence: `evidence/${onPage[0]}.json`,
@@ -48,7 +48,7 @@ export const SOURCE =
         screenshots: null,
         back: `incidents/${onPage[0]}.html`,
         missing:
-          'This status page has no proof of the incident. It follows once it is signed, and stays for 90 days.',
+          'This status page has no evidence of the incident. It follows once it is signed, and stays for 90 days.',
       };
 
 /** Null until the witnesses have cosigned. Error messages are shown to the reader. */

@@ -265,7 +265,7 @@ function listFields(message: IncidentMessage, isOver: boolean): Fact[] {
     ...(isOver ? [] : listVotes(message)),
     fact(isOver ? 'Original reason' : 'Reason', message.reason),
     ...factIf('Server says', message.serverSays),
-    ...causeFacts(message, time),
+    ...factIf('Cause', shortenCause(message)),
     ...factIf('Incident group', message.group?.id),
     ...listFact('Changed', message.changes, '; '),
     ...timeFacts(message, isOver),

@@ -72,7 +72,7 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'fleet.held': 'Incidents open without an extra check again',
   'credential.ending': 'Certificates and keys were renewed',
   'clock.wrong': 'Clocks agree again',
-  'log.refused': 'Witnesses cosign the transparency log again',
+  'log.refused': 'Agents sign the transparency log again',
   'timestamp.failing': 'Time-stamps work again',
   'selfcheck.failing': 'The self-check passes again',
   'monitoring.gap': 'Watching again',
@@ -83,7 +83,7 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'evidence.failing': 'The newest evidence verifies again',
   'evidence.limit': 'Evidence is well within its limits again',
   'oncall.gap': 'On call is covered again',
-  'paging.gap': 'A gap in who is notified is closed',
+  'paging.gap': 'A paging problem is fixed',
   'backup.failing': 'Backups are made again',
   'subscribers.failing': 'Subscribers are emailed again',
   'report.failing': 'Monthly reports are signed and sent again',
@@ -194,10 +194,14 @@ function describeRecovery(
     return `${RECOVERED[topic]}. It was: ${about.map(({ detail }) => detail).join('; ')}`;
   // A subject may end with the threshold that was passed: `key ring, 1 day`.
   const named = listNamed(message, true).map((one) => one.replace(/, \d+ days?$/, ''));
-  const subjects = [...new Set(named)];
+  const subjects = [...new Set(named)].map(nameCredential);
   const where = topic === 'outage.unrecorded' ? listSome(subjects) : subjects.join(', ');
   return RECOVERED[topic] + (where === '' ? '' : `: ${where}`);
 }
+
+/** Subjects are stored, so this one keeps a name that few readers know. */
+export const nameCredential = (subject: string): string =>
+  subject.replace(/^key ring\b/, 'list of signing keys');
 
 /** The subjects of gaps are ids. A person who could not be reached is not the one who covers the gap. */
 function listNamed({ topic, subjects }: About, isOver: boolean): readonly string[] {
@@ -255,7 +259,7 @@ export const NOTICE: AlertKind<NoticeMessage> = {
       ],
       fields: [
         fact('Topic', topic),
-        ...listFact('About', listNamed(message, isOver)),
+        ...listFact('About', listNamed(message, isOver).map(nameCredential)),
         ...timeFacts(message, false),
       ],
       links: linksTo({ Open: links.notices, Runbook: links.runbook }),

@@ -52,7 +52,7 @@ export class PagingGaps {
   async findNotices(open: readonly FiringNotice[], nowMs: number): Promise<Notice[]> {
     this.#looking ??= this.#look(open, nowMs)
       .catch((error: unknown) => {
-        this.#log.error({ err: error }, 'cannot look for gaps in who is notified');
+        this.#log.error({ err: error }, 'cannot look for paging problems');
         return null;
       })
       .finally(() => {

@@ -1,6 +1,7 @@
 /** Finds the problems of the monitoring itself that can arise within seconds. */
 import type { Bus } from '@trustmonitor/bus';
 import { type QuarantineReason, RENEW_ADVICE } from '@trustmonitor/protocol';
+import { nameCredential } from '../../messages/kinds/notice.ts';
 import { clockSentences, type ComparedClocks } from '../../../fleet/clocks/index.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import type { Refusal } from '../../../core/loop/refusals.ts';
@@ -231,7 +232,7 @@ function endingSoon(expiries: readonly Ending[], nowMs: number): Notice[] {
   return expiries.flatMap((ending): Notice[] => {
     const at = new Date(ending.endsAtMs).toISOString().slice(0, 10);
     const advice = ending.name === 'key ring' ? `: ${RENEW_ADVICE}` : '';
-    const detail = `The ${ending.name} ${ending.endsAtMs <= nowMs ? 'expired' : 'expires'} on ${at}${advice}`;
+    const detail = `The ${nameCredential(ending.name)} ${ending.endsAtMs <= nowMs ? 'expired' : 'expires'} on ${at}${advice}`;
     const replaces = stepsPassed(ending, nowMs).map(
       (days) => `${ending.name}, ${days === 1 ? '1 day' : `${days} days`}`,
     );
@@ -244,7 +245,7 @@ function endingSoon(expiries: readonly Ending[], nowMs: number): Notice[] {
 
 function refusedLog(refused: string | null): Notice[] {
   if (refused === null) return [];
-  const detail = `Witnesses refuse the transparency log, so new incidents have no evidence: ${refused}`;
+  const detail = `Agents refuse to sign the transparency log, so new incidents have no evidence: ${refused}`;
   return [{ topic: 'log.refused', subject: '', detail, blinds: false, isConfirmed: true }];
 }
 

@@ -11,7 +11,7 @@ export const HEADERS = {
   'Last-Event-ID': text('Where the stream starts: resume with it if no event has come yet.'),
   'Idempotency-Replayed': text('`true`: the response to an earlier request with the same key.'),
   'X-TrustMonitor-Gaps': text(
-    'The gaps that the write has opened, and what it has taken away, percent-encoded beyond ASCII.',
+    'The paging problems that the write has caused, and what it has taken away, percent-encoded beyond ASCII.',
   ),
   [IGNORED_HEADER]: text('The parameters of the request that the operation does not know.'),
   'RateLimit-Limit': count('Requests that are allowed in the current window.'),

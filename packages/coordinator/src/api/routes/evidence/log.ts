@@ -131,7 +131,7 @@ function gapRoute(app: Router, context: ApiContext): void {
     operationId: 'findLogGap',
     summary: 'Ask the witnesses what a restored log lacks',
     description:
-      'Stores the incident records that they give back, and returns the gap for the root to sign.',
+      'Stores the incident records that they give back, and returns the statement of missing entries for the root to sign.',
     response: { 200: LogGapResource },
     handler: () => stopHolding().then(search),
   });

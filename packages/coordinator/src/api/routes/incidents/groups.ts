@@ -33,7 +33,8 @@ export function incidentGroupRoutes(app: Router, { database, clock }: ApiContext
   api.get('/v1/incidents/:id/write-up', {
     scope: 'incidents:read',
     teams: ofIncident,
-    summary: "Draft a write-up of an incident's group for colleagues, with who responded and when",
+    summary:
+      "Draft a post-mortem of an incident's group for colleagues, with who responded and when",
     params: Path,
     response: { 200: PostmortemDraft },
     handler: async (request) => {

@@ -123,10 +123,10 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
   api.get('/v1/incidents/:id/evidence', {
     scope: 'incidents:read',
     teams: ofIncident,
-    summary: 'Download the evidence bundle, which `trustmonitor verify` checks offline',
+    summary: 'Download the evidence file, which `trustmonitor verify` checks offline',
     params: Path,
     querystring: EvidenceQuery,
-    response: { 200: evidenceResponse('The bundle file', BUNDLE_MEDIA_TYPES) },
+    response: { 200: evidenceResponse('The evidence file', BUNDLE_MEDIA_TYPES) },
     handler: async ({ params, query }, reply) => {
       const { format = 'bundle' } = query;
       if (format !== 'bundle' && format !== 'pdf')

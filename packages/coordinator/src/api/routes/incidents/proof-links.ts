@@ -28,7 +28,7 @@ export function proofLinkRoutes(app: Router, context: ApiContext): void {
   api.put('/v1/incidents/:id/proof-link', {
     scope: 'incidents:write',
     teams: ofIncident,
-    summary: 'Share the proof of an incident: anyone who has the link sees its evidence, verified',
+    summary: 'Share the evidence of an incident: anyone who has the link sees it, verified',
     params: Path,
     response: { 200: ProofLinkResource },
     handler: async ({ params: { id }, actor }) =>
@@ -38,7 +38,7 @@ export function proofLinkRoutes(app: Router, context: ApiContext): void {
   api.delete('/v1/incidents/:id/proof-link', {
     scope: 'incidents:write',
     teams: ofIncident,
-    summary: 'Stop sharing the proof of an incident, and disable its link',
+    summary: 'Stop sharing the evidence of an incident, and disable its link',
     params: Path,
     handler: ({ params: { id }, actor }) => withdrawProof(database, id, actor),
   });
@@ -50,7 +50,7 @@ export function proofLinkRoutes(app: Router, context: ApiContext): void {
 function publicRoutes(app: Router, { database, keyRings }: ApiContext): void {
   const options = { ...PUBLIC_PAGE, schema: { hide: true, params: Path } };
   const requireShared = async (id: Uuid7) =>
-    found(await selectProofLink(database, id), 'proof at this address');
+    found(await selectProofLink(database, id), 'evidence at this address');
 
   app.get('/proof/:id', options, async ({ params: { id } }, reply) => {
     const isShared = (await selectProofLink(database, id)) !== null;

@@ -135,5 +135,5 @@ export const LABELS = {
   noOutages: 'No outage was recorded in this period.',
   outageColumns: ['Began', 'Service', 'What happened', 'Lasted'],
   trust: 'About these figures',
-  appendix: 'Appendix: the proof and its limits',
+  appendix: 'Appendix: the evidence and its limits',
 } as const;

@@ -134,11 +134,11 @@ export const DE: Translation = {
     proof: 'Nachweis',
     here: '{proof|Nachweis öffnen}: Ihr Browser prüft die Signaturen und zeigt, was jede Region gesehen hat.',
     download:
-      'Oder laden Sie {evidence|die Belege} herunter und ziehen Sie sie auf {verifier|die Prüfseite}, die keinen Server abfragt. Auf der Kommandozeile, mit dem Stammschlüssel des Betreibers:',
+      'Oder laden Sie {evidence|die Nachweisdatei} herunter und ziehen Sie sie auf {verifier|die Prüfseite}, die keinen Server abfragt. Auf der Kommandozeile, mit dem Stammschlüssel des Betreibers:',
     toFollow:
-      'Jeder Eintrag oben ist signiert und protokolliert. Der neueste ist von den Zeugen noch nicht gegengezeichnet. Danach können Sie die Belege zu dieser Störung hier herunterladen.',
+      'Jeder Eintrag oben ist signiert und protokolliert. Der neueste ist von den Zeugen noch nicht gegengezeichnet. Danach können Sie die Nachweisdatei zu dieser Störung hier herunterladen.',
     onRequest:
-      'Jeder Eintrag oben ist signiert und protokolliert. Zur Prüfung fragen Sie den Betreiber dieser Seite nach den Belegen zu dieser Störung.',
+      'Jeder Eintrag oben ist signiert und protokolliert. Zur Prüfung fragen Sie den Betreiber dieser Seite nach der Nachweisdatei zu dieser Störung.',
   },
   maintenance: {
     title: 'Wartung: {reason}',

@@ -128,12 +128,12 @@ export const EN = {
   },
   proof: {
     verify: 'Verify this incident',
-    proof: 'Proof',
-    here: '{proof|Open the proof}: your browser checks the signatures, and shows what each region saw.',
+    proof: 'Evidence',
+    here: '{proof|Open the evidence}: your browser checks the signatures, and shows what each region saw.',
     download:
-      'Or download {evidence|the evidence}, and drop it onto {verifier|the verifier}, a page that asks no server. On a command line, with the operator’s root key:',
+      'Or download {evidence|the evidence file}, and drop it onto {verifier|the verifier}, a page that asks no server. On a command line, with the operator’s root key:',
     toFollow:
-      'Each record above is signed and logged. The newest one is not cosigned by the witnesses yet. The proof follows once it is: you can then download the evidence of this incident here.',
+      'Each record above is signed and logged. The newest one still awaits the agents’ signatures. After that, you can download the evidence of this incident here.',
     onRequest:
       'Each record above is signed and logged. To verify it, ask the operator of this page for the evidence of this incident.',
   },

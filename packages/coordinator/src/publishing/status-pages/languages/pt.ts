@@ -133,11 +133,11 @@ export const PT: Translation = {
     proof: 'Prova',
     here: '{proof|Abrir a prova}: o seu navegador verifica as assinaturas e mostra o que cada região viu.',
     download:
-      'Ou baixe {evidence|as evidências} e arraste-as para {verifier|o verificador}, uma página que não consulta nenhum servidor. Na linha de comando, com a chave raiz do operador:',
+      'Ou baixe {evidence|as provas} e arraste-as para {verifier|o verificador}, uma página que não consulta nenhum servidor. Na linha de comando, com a chave raiz do operador:',
     toFollow:
-      'Cada registro acima está assinado e anotado. O mais recente ainda não foi assinado pelas testemunhas. Depois disso, você poderá baixar aqui as evidências deste incidente.',
+      'Cada registro acima está assinado e anotado. O mais recente ainda não foi assinado pelas testemunhas. Depois disso, você poderá baixar aqui as provas deste incidente.',
     onRequest:
-      'Cada registro acima está assinado e anotado. Para verificar, peça ao operador desta página as evidências deste incidente.',
+      'Cada registro acima está assinado e anotado. Para verificar, peça ao operador desta página as provas deste incidente.',
   },
   maintenance: {
     title: 'Manutenção: {reason}',

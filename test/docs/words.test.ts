@@ -1,0 +1,67 @@
+/** Each thing has one word. This keeps the others out of what people read. */
+// @module-tag main
+import { readFileSync, readdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { Visitor, parseSync } from 'rolldown/utils';
+import { expect, test } from 'vitest';
+
+const ROOT = resolve(import.meta.dirname, '../..');
+
+const RETIRED = {
+  evidence: /(?<!(?:inclusion|consistency) |tlog-)\bproofs?\b/gi,
+  'evidence file': /(?<!(?:CA|Sigstore|entry) )\bbundles?\b/gi,
+  channel: /\bnotification channels?\b/gi,
+  'change history': /\baudit (?:log|trail|entr)/gi,
+  'post-mortem': /\bwrite-?ups?\b/gi,
+};
+const RETIRED_IN_PAGES = {
+  ...RETIRED,
+  'voting group': /(?<!(?:identity|hosting) )\bproviders?\b/gi,
+  'paging problem': /(?<!monitoring )\bgaps?\b/gi,
+  rule: /\bjudgements?\b/gi,
+};
+
+type Retired = Readonly<Record<string, RegExp>>;
+
+const findRetired = (text: string, retired: Retired): string[] =>
+  Object.entries(retired).flatMap(([word, pattern]) =>
+    [...text.replaceAll(/\s+/g, ' ').matchAll(pattern)].map(
+      ({ input, index }) =>
+        `write "${word}" in: ${input.slice(Math.max(0, index - 30), index + 30)}`,
+    ),
+  );
+
+const listFiles = (folder: string, name: RegExp): string[] =>
+  readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' })
+    .filter((file) => name.test(file))
+    .map((file) => join(folder, file));
+const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
+
+/** A path, a code or a key. */
+const IDENTIFIER = /^[^A-Z\s]\S*$/;
+
+/** Without class names, and the palette's other words for a page. */
+function listTexts(file: string, source: string): string[] {
+  const texts: string[] = [];
+  new Visitor({
+    Literal: ({ value }) => void (typeof value === 'string' && texts.push(value)),
+    JSXText: ({ value }) => void texts.push(value),
+    TemplateElement: ({ value }) => void texts.push(value.raw),
+  }).visit(parseSync(file, source.replaceAll(/className="[^"]*"|also: '[^']*',?/g, '')).program);
+  return texts.filter((text) => !IDENTIFIER.test(text));
+}
+
+test.each(['packages/console/src', 'packages/evidence/page/src'])('the text of %s', (folder) => {
+  const found = listFiles(folder, /\.tsx?$/).flatMap((file) => {
+    const source = read(file);
+    if (findRetired(source, RETIRED_IN_PAGES).length === 0) return [];
+    const faults = listTexts(file, source).flatMap((text) => findRetired(text, RETIRED_IN_PAGES));
+    return faults.map((fault) => `${file}: ${fault}`);
+  });
+  expect(found).toEqual([]);
+});
+
+test('labels and sentences are text, and identifiers are not', () => {
+  const source = '<a className="a proof" href="/proofs" title="Gaps">View proof</a>';
+  expect(listTexts('a.tsx', source)).toEqual(['Gaps', 'View proof']);
+});
