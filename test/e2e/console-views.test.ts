@@ -196,6 +196,7 @@ describe('every day in the console', { tags: 'long' }, async () => {
     await shows('Retention of raw results');
     await review(page, 'views-settings');
     await page.goto('/diagnostics');
+    await page.getByText(/^\d+ checks pass$/).click();
     await shows('PostgreSQL');
     await review(page, 'views-diagnostics');
     await page.goto('/settings?action=monitor.updated');

@@ -195,7 +195,7 @@ describe('the console', async () => {
     expect(regionsDown.length).toBeGreaterThanOrEqual(2);
     // The record has only the votes that came in time, and the incident also the late ones.
     await page.getByText(/^Down confirmed by [23] of 3 regions$/).waitFor();
-    await page.getByText(/^Evidence sealed \([23] witnesses\)/).waitFor();
+    await page.getByText(/^Evidence sealed \([23] signatures\)/).waitFor();
     // By keyboard: the parts above are still loading, and can move these from under a click.
     await page.locator('.proof > summary').press('Enter');
     const failed = `(?:${regionsDown.join('|')})`;

@@ -28,7 +28,7 @@ const TEXT = `[...document.querySelectorAll('.copyable code, pre, .revealed dl')
 )`;
 
 const JARGON = [
-  /voting group/i,
+  /(?<!identity )\bproviders?\b/i,
   /\b1 of 1 region/,
   /comma-separated|with commas|\(JSON\)|\{\s*"/i,
   /(?<!\S)\/[\w/]+ (?:must|is|cannot|needs)\b/,

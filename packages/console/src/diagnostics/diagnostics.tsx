@@ -2,7 +2,7 @@
 import { summariseFindings, titleFinding, type Finding } from '@trustmonitor/protocol/diagnosis';
 import { useRead } from '../api/resource.ts';
 import { served } from '../base.ts';
-import { capitalised, duration, withLocalTimes } from '../model/words.ts';
+import { capitalised, duration, plural, withLocalTimes } from '../model/words.ts';
 import { Facts, ErrorMessage, Loading, PageHead, Section } from '../parts/basics.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Ago } from '../parts/time.tsx';
@@ -31,9 +31,9 @@ export function DiagnosticsPage() {
 }
 
 const LEVELS = {
-  fail: { rank: 0, tone: 'down', label: 'failing' },
-  warn: { rank: 1, tone: 'degraded', label: 'warning' },
-  ok: { rank: 2, tone: 'up', label: 'ok' },
+  fail: { tone: 'down', label: 'failing' },
+  warn: { tone: 'degraded', label: 'warning' },
+  ok: { tone: 'up', label: 'ok' },
 } as const;
 
 function SystemStatus() {
@@ -48,15 +48,14 @@ function SystemStatus() {
     );
   }
   const { coordinator, findings } = data;
+  const at = (level: Finding['level']) => findings.filter((one) => one.level === level);
   return (
     <Section title="System status" aside={capitalised(summariseFindings(findings))}>
-      <ul className="rows health">
-        {findings
-          .toSorted((a, b) => LEVELS[a.level].rank - LEVELS[b.level].rank)
-          .map((finding, i) => (
-            <FindingRow key={i} {...finding} />
-          ))}
-      </ul>
+      <Findings findings={[...at('fail'), ...at('warn')]} />
+      <details>
+        <summary>{plural(at('ok').length, 'check passes', 'checks pass')}</summary>
+        <Findings findings={at('ok')} />
+      </details>
       <Facts
         facts={[
           { name: 'Version', value: `${coordinator.version}, Node ${coordinator.node}` },
@@ -68,6 +67,18 @@ function SystemStatus() {
   );
 }
 
+function Findings({ findings }: { readonly findings: readonly Finding[] }) {
+  return (
+    findings.length > 0 && (
+      <ul className="rows health">
+        {findings.map((finding, i) => (
+          <FindingRow key={i} {...finding} />
+        ))}
+      </ul>
+    )
+  );
+}
+
 function FindingRow({ name, level, seen, advice }: Finding) {
   const { tone, label } = LEVELS[level];
   return (
@@ -75,16 +86,16 @@ function FindingRow({ name, level, seen, advice }: Finding) {
       <Mark tone={tone} label={label} size={14} />
       <b>{capitalised(titleFinding(name))}</b>
       <div className="grow">
-        <p className="muted">{withLocalTimes(seen)}</p>
+        <p className="muted">{markUp(withLocalTimes(seen))}</p>
         {advice !== null && <p>{markUp(capitalised(advice))}</p>}
       </div>
     </li>
   );
 }
 
-/** Advice is plain text, with commands in backticks and runbooks by their paths. */
-const markUp = (advice: string) =>
-  advice.split(/(`[^`]+`|docs\/runbooks\/[\w.-]+\.md)/).map((part, i) => {
+/** A finding is plain text, with commands in backticks and runbooks by their paths. */
+const markUp = (text: string) =>
+  text.split(/(`[^`]+`|docs\/runbooks\/[\w.-]+\.md)/).map((part, i) => {
     if (i % 2 === 0) return part;
     if (part.startsWith('`')) return <code key={i}>{part.slice(1, -1)}</code>;
     return (

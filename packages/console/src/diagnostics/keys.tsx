@@ -21,10 +21,7 @@ export function Keys() {
   const versions = useResource(RING, { everyMs: 60_000 });
   const ring = newestRing(versions.data ?? []);
   return (
-    <Section
-      title="Signing keys"
-      aside={ring === null ? undefined : `Key ring version ${ring.version}`}
-    >
+    <Section title="Signing keys" aside={ring === null ? undefined : `Version ${ring.version}`}>
       <LoadState of={versions} />
       {ring !== null && (
         <>

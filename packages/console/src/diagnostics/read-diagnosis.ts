@@ -4,6 +4,7 @@ import type { Scope } from '@trustmonitor/protocol';
 import { diagnose, warn } from '@trustmonitor/protocol/diagnosis';
 import { get, getAll } from '../api/client.ts';
 import { asError } from '../model/errors.ts';
+import { gapWords } from '../recipients/gap-words.ts';
 
 const MAX_ROWS = 2_000;
 
@@ -37,9 +38,12 @@ export async function readDiagnosis(may: (scope: Scope) => boolean, signal: Abor
       system,
       agents,
       openNotices,
-      unknownMonitors,
+      // The console shows names instead of ids, and On call lists what each problem concerns.
+      unknownMonitors: unknownMonitors?.map((one) => ({ ...one, id: one.name })) ?? null,
+      gaps:
+        gaps?.map((one) => ({ ...one, ...gapWords(one), monitors: [], slos: [], sources: [] })) ??
+        null,
       borrowed,
-      gaps,
       witnesses,
       joinTokens,
       sharing,

@@ -166,7 +166,7 @@ function witnessEvent({ recordedAt, log }: ReadRecord): Bare[] {
       at: new Date(Math.max(Date.parse(cosignedAt), Date.parse(recordedAt))).toISOString(),
       kind: 'witnessed',
       tone: null,
-      title: `Evidence sealed (${plural(names.length, 'witness', 'witnesses')})`,
+      title: `Evidence sealed (${plural(names.length, 'signature')})`,
       detail: `entry ${index} of the log · ${names.join(', ')}`,
     },
   ];

@@ -1,11 +1,12 @@
 /** One line of advice at a time. The browser remembers what was dismissed. */
 import type { RegionResource } from '@trustmonitor/protocol';
-import { useState } from 'react';
+import { useContext, useState } from 'react';
 import { Link } from '../navigation.tsx';
 import { describeSharedMachines } from '../parts/shared-machines.tsx';
 import { paths } from '../routes.ts';
 import { useMay, useSession } from '../session.tsx';
 import { useResource } from '../api/resource.ts';
+import { JustJoined } from './newcomer.tsx';
 
 const KEY = 'trustmonitor.dismissed-advice';
 const NO_ACCOUNT = {
@@ -24,6 +25,7 @@ export function Advice({ regions }: { readonly regions: readonly RegionResource[
   const { needsAccount, user } = useSession();
   const own = useResource(useMay('incidents:write') && user ? '/v1/on-call/me' : null);
   const [dismissed, setDismissed] = useState(() => window.localStorage.getItem(KEY) ?? '');
+  const isBeingAsked = useContext(JustJoined) !== null;
   const advice = [
     ...(needsAccount === true ? [NO_ACCOUNT] : []),
     ...describeSharedMachines(regions).map((words) => ({
@@ -31,7 +33,7 @@ export function Advice({ regions }: { readonly regions: readonly RegionResource[
       action: 'Add a region',
       to: paths.regions,
     })),
-    ...(own.data?.pagedFor === 'none' ? [NOT_PAGED] : []),
+    ...(own.data?.pagedFor === 'none' && !isBeingAsked ? [NOT_PAGED] : []),
   ].find(({ words }) => !dismissed.split('\n').includes(words));
   if (advice === undefined) return null;
   const dismiss = (): void => {

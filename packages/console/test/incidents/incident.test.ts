@@ -111,7 +111,7 @@ describe('the timeline', () => {
 
   test('shows when each record was logged, and the time to the opening', () => {
     const seen = events.filter(({ kind }) => kind === 'witnessed');
-    expect(seen[0]?.title).toBe('Evidence sealed (2 witnesses)');
+    expect(seen[0]?.title).toBe('Evidence sealed (2 signatures)');
     expect(seen.at(-1)?.detail).toContain(`entry ${16 + records.length} of the log`);
     expect(seen).toHaveLength(records.length);
     expect(seen.length).toBeGreaterThan(1);

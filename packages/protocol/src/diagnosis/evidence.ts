@@ -32,7 +32,10 @@ export function evidenceFindings(
       ),
     ];
   }
-  const seen = `${grade} Verified at ${check.at.slice(0, 16).replace('T', ' ')} UTC: ${check.verified.join(', ')}.`;
+  const verified = check.verified.map((one) =>
+    one.startsWith('incident ') ? 'the newest incident' : one,
+  );
+  const seen = `${grade} Verified at ${check.at.slice(0, 16).replace('T', ' ')} UTC: ${verified.join(', ')}.`;
   const wait = isLogBlocked
     ? 'bring the witnesses back: until then, no newer evidence is issued'
     : check.keyring === keyring.version
