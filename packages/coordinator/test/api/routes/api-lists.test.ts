@@ -105,17 +105,17 @@ test('the overview shows state, uptime and last latency', async () => {
 });
 
 test('results that take no time, as those of a heartbeat do, give no response time', async () => {
-  await sql.rows("update monitor_state set last_round_at = now() where monitor = 'wiki'");
+  // It is down, so these are its only answers.
+  const at = new Date(Math.floor(Date.now() / 60_000 - 5) * 60_000);
   const read = async (totalUs: number) => {
     await sql.rows(
       `insert into rollup_minute (monitor, region, at, up, down, abstain, slow, total_us, buckets, counts)
-       select 'wiki', 'eu', date_bin('1 minute', last_round_at, 'epoch'), 2, 0, 0, 0, $1, '{0}', '{2}'
-         from monitor_state where monitor = 'wiki'
+       values ('search', 'eu', $2, 2, 0, 0, 0, $1, '{0}', '{2}')
        on conflict (monitor, at, region) do update set total_us = $1`,
-      [totalUs],
+      [totalUs, at],
     );
-    const { data } = await api.get<UptimeOverview>('/v1/uptime?q=wiki');
-    const { buckets } = await api.get<History>('/v1/monitors/wiki/history?step=1m');
+    const { data } = await api.get<UptimeOverview>('/v1/uptime?q=apple');
+    const { buckets } = await api.get<History>('/v1/monitors/search/history?step=1m');
     return [
       data[0]?.latencyUs,
       buckets.flatMap(({ regions }) => regions['eu']?.latency?.meanUs ?? []),
