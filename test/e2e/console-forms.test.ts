@@ -227,7 +227,7 @@ describe('a form', () => {
     await page.getByRole('button', { name: 'Show' }).click();
     await page.waitForURL('**/audit?action=monitor.updated');
     const older = page.waitForRequest((request) => request.url().includes('cursor=older'));
-    await page.getByRole('button', { name: 'More audit entries' }).click();
+    await page.getByRole('button', { name: 'More changes' }).click();
     expect(new URL((await older).url()).searchParams.get('action')).toBe('monitor.updated');
   });
 });

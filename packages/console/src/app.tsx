@@ -8,7 +8,7 @@ import { forgetUnsaved } from './model/unsaved.ts';
 import { navigate, usePath } from './navigation.tsx';
 import { ErrorMessage, Loading } from './parts/basics.tsx';
 import { AlertList } from './responding/list.tsx';
-import { JustJoined } from './overview/newcomer.tsx';
+import { JustJoined } from './overview/advice.tsx';
 import { Boundary } from './parts/boundary.tsx';
 import { Shell } from './shell/shell.tsx';
 import { PageOf } from './page-of.tsx';
@@ -32,6 +32,10 @@ type State =
 
 const SignIn = lazyPart(async () => (await import('./sign-in/sign-in.tsx')).SignIn, <Loading />);
 const Join = lazyPart(async () => (await import('./sign-in/join.tsx')).Join, <Loading />);
+const OwnChannels = lazyPart(
+  async () => (await import('./on-call/own-channels.tsx')).OwnChannels,
+  null,
+);
 
 /** An invitation or a reset link comes before the session: it may be for somebody else. */
 export function App() {
@@ -44,7 +48,7 @@ export function App() {
   }, []);
   if (link === null) {
     return (
-      <JustJoined value={isNew ? () => setNew(false) : null}>
+      <JustJoined value={isNew ? <OwnChannels onDismiss={() => setNew(false)} /> : null}>
         <Console />
       </JustJoined>
     );

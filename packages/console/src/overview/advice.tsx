@@ -1,12 +1,11 @@
 /** One line of advice at a time. The browser remembers what was dismissed. */
 import type { RegionResource } from '@trustmonitor/protocol';
-import { useContext, useState } from 'react';
+import { createContext, useContext, useState, type ReactElement } from 'react';
 import { Link } from '../navigation.tsx';
 import { describeSharedMachines } from '../parts/shared-machines.tsx';
 import { paths } from '../routes.ts';
 import { useMay, useSession } from '../session.tsx';
 import { useResource } from '../api/resource.ts';
-import { JustJoined } from './newcomer.tsx';
 
 const KEY = 'trustmonitor.dismissed-advice';
 const NO_ACCOUNT = {
@@ -21,11 +20,16 @@ const NOT_PAGED = {
   to: paths.account,
 };
 
+/** Asks somebody who has just joined how alerts should reach them. It comes before any other advice. */
+export const JustJoined = createContext<ReactElement | null>(null);
+
 export function Advice({ regions }: { readonly regions: readonly RegionResource[] }) {
   const { needsAccount, user } = useSession();
-  const own = useResource(useMay('incidents:write') && user ? '/v1/on-call/me' : null);
+  const isResponder = useMay('incidents:write') && user !== undefined;
+  const question = useContext(JustJoined);
+  const own = useResource(isResponder && question === null ? '/v1/on-call/me' : null);
   const [dismissed, setDismissed] = useState(() => window.localStorage.getItem(KEY) ?? '');
-  const isBeingAsked = useContext(JustJoined) !== null;
+  if (question !== null && isResponder) return question;
   const advice = [
     ...(needsAccount === true ? [NO_ACCOUNT] : []),
     ...describeSharedMachines(regions).map((words) => ({
@@ -33,7 +37,7 @@ export function Advice({ regions }: { readonly regions: readonly RegionResource[
       action: 'Add a region',
       to: paths.regions,
     })),
-    ...(own.data?.pagedFor === 'none' && !isBeingAsked ? [NOT_PAGED] : []),
+    ...(own.data?.pagedFor === 'none' ? [NOT_PAGED] : []),
   ].find(({ words }) => !dismissed.split('\n').includes(words));
   if (advice === undefined) return null;
   const dismiss = (): void => {

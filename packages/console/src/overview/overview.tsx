@@ -27,7 +27,6 @@ import { FirstRun, useWelcome } from './first-run.tsx';
 import { DEMO_SHOP, TourStart } from '../demo/tour.tsx';
 import { FilterBar } from './filter-bar.tsx';
 import { MonitorList } from './list.tsx';
-import { NewcomerChannels } from './newcomer.tsx';
 import { OpenNow } from './open-now.tsx';
 import { DeclareButton } from '../status-pages/declared-list.tsx';
 import { OpenAlerts } from '../api/alerts.ts';
@@ -52,7 +51,6 @@ export function OverviewPage() {
     return (
       <>
         <OpenNow />
-        <NewcomerChannels />
         {/* The first run says itself which regions share a machine. */}
         <Advice regions={NONE} />
         <FirstRun regions={regions} />
@@ -107,7 +105,6 @@ function Shown({ monitors, regions, reload, isStale }: ShownProps) {
     <>
       <Head counts={counts} held={held} regions={regions} isStale={isStale} />
       <OpenNow />
-      <NewcomerChannels />
       <Advice regions={regions} />
       <FilterBar filters={filters} counts={counts} hold={hold} held={held}>
         <button type="button" className="quiet" aria-expanded={map.isOpen} onClick={map.toggle}>
