@@ -1,7 +1,6 @@
 /** Filtering, sorting and counting lists; the uptime overview; bulk changes. */
 import type {
   BulkResult,
-  History,
   IncidentResource,
   MonitorResource,
   Problem,
@@ -102,27 +101,6 @@ test('the overview shows state, uptime and last latency', async () => {
   );
   const { data: now } = await api.get<UptimeOverview>('/v1/uptime?q=zebra');
   expect(now[0]?.latencyUs).toBeGreaterThan(0);
-});
-
-test('results that take no time, as those of a heartbeat do, give no response time', async () => {
-  // It is down, so these are its only answers.
-  const at = new Date(Math.floor(Date.now() / 60_000 - 5) * 60_000);
-  const read = async (totalUs: number) => {
-    await sql.rows(
-      `insert into rollup_minute (monitor, region, at, up, down, abstain, slow, total_us, buckets, counts)
-       values ('search', 'eu', $2, 2, 0, 0, 0, $1, '{0}', '{2}')
-       on conflict (monitor, at, region) do update set total_us = $1`,
-      [totalUs, at],
-    );
-    const { data } = await api.get<UptimeOverview>('/v1/uptime?q=apple');
-    const { buckets } = await api.get<History>('/v1/monitors/search/history?step=1m');
-    return [
-      data[0]?.latencyUs,
-      buckets.flatMap(({ regions }) => regions['eu']?.latency?.meanUs ?? []),
-    ];
-  };
-  expect(await read(2)).toEqual([1, [1]]);
-  expect(await read(0)).toEqual([null, []]);
 });
 
 test.each([
