@@ -65,8 +65,8 @@ async function listCommands() {
   const { COMMANDS } = await import(pathToFileURL(join(ROOT, INDEX)).href);
   return Object.values(COMMANDS)
     .flat()
-    .map(([usage, , load]) => ({
-      name: usage.split(' ')[0],
+    .map(([name, , load]) => ({
+      name,
       file: join(dirname(INDEX), /import\(['"](.+)['"]\)/.exec(String(load))[1]).replaceAll(
         '\\',
         '/',

@@ -1,38 +1,46 @@
 // The list of docs/cli.md, from the commands themselves.
 import { programOf } from '../../packages/cli/dist/commands/index.js';
+import { VERBS } from '../../packages/cli/dist/platform/verbs/noun.js';
 import { code } from './markdown.mjs';
-
-/** Most commands take these, and the page describes them once. */
-const COMMON = new Set(['--json', '--url', '--token-file', '--data']);
 
 const argumentOf = (argument) => {
   const name = argument.name().toUpperCase() + (argument.variadic ? '...' : '');
   return argument.required ? name : `[${name}]`;
 };
 
+/** Without released spellings, refusals and commander's own `help`. */
+const listOffered = (command) =>
+  command
+    .createHelp()
+    .visibleCommands(command)
+    .filter((one) => command.commands.includes(one));
+
+/** The page tells the five verbs once, so a noun only names those that it lacks. */
 function itemsOf(command, parents) {
   const words = [...parents, command.name()];
-  const below = command.commands.flatMap((one) => itemsOf(one, words));
+  const offered = listOffered(command);
+  const isNoun = VERBS.every((verb) => command.commands.some((one) => one.name() === verb));
+  const below = offered.flatMap((one) =>
+    isNoun && VERBS.includes(one.name()) ? [] : itemsOf(one, words),
+  );
+  const what = command.description().replaceAll(/(?<!`)TM_\*/g, code);
+  if (isNoun) {
+    const lacking = VERBS.filter((verb) => !offered.some((one) => one.name() === verb));
+    const but = lacking.length === 0 ? '' : ` (without ${lacking.map(code).join(', ')})`;
+    return [`- ${code(`${words.join(' ')} VERB`)}: ${what}${but}\n`, ...below];
+  }
   // Commander offers no public way to ask whether a command does anything itself.
   if (command._actionHandler === null) return below;
-  const options = command.options.filter(
-    ({ long, hidden, mandatory }) => !hidden && (mandatory || !COMMON.has(long)),
-  );
-  const required = options
+  const required = command.options
     .filter((one) => one.mandatory)
     .map(({ long, flags }) => `${long} ${/<([^>.]+)/.exec(flags)?.[1].toUpperCase() ?? ''}`.trim());
-  const others = options.filter((one) => !one.mandatory).map(({ long }) => code(long));
   const usage = [...words, ...command.registeredArguments.map(argumentOf), ...required].join(' ');
-  const what = command.description().replaceAll(/(?<!`)TM_\*/g, code);
-  return [
-    `- ${code(usage)}: ${what}${others.length === 0 ? '' : ` (${others.join(', ')})`}\n`,
-    ...below,
-  ];
+  return [`- ${code(usage)}: ${what}\n`, ...below];
 }
 
-/** One list for each group of `--help`. The commands are only inspected, never run. */
+/** One list for each group of `help all`. The commands are only inspected, never run. */
 export async function commandLists() {
-  const { commands } = await programOf({ settings: { version: '' } });
+  const commands = listOffered(await programOf({ settings: { version: '' } }));
   const lists = {};
   for (const command of commands) {
     const group = command.helpGroup().replace(':', '').toLowerCase();

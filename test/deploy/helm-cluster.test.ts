@@ -81,7 +81,9 @@ test.skipIf(isSkipped)('every pod is admitted, after an upgrade from 0.8.0', asy
   await upgrade(join(released, 'trustmonitor'), values, ...EVERYTHING);
   await upgrade(CHART, '--reuse-values');
   const notes = await upgrade(CHART, ...FULL, ...EVERYTHING);
-  expect(notes).toContain('trustmonitor keys region add eu-office --group office --private');
+  expect(notes).toContain(
+    'trustmonitor keys region allow eu-office --voting-group office --private',
+  );
   expect(notes).toContain('trustmonitor keys vouch');
   expect(await admitPods(cluster)).toEqual([
     'tm',

@@ -125,7 +125,7 @@ test('a log that lacks nothing gets no gap', async () => {
   await said(tm('keys', 'vouch', '--root-key', ROOT_KEY));
   before = await outage();
   await evidenceOf(before);
-  expect(await said(tm('log', 'continue'))).toContain('there is no gap to record');
+  expect(await said(tm('log', 'continue'))).toContain('no entries are missing');
 }, 120_000);
 
 test('after the backup of an hour ago, alerts work at once and evidence follows the root key', async () => {
@@ -143,7 +143,7 @@ test('after the backup of an hour ago, alerts work at once and evidence follows 
 
   const continued = await said(tm('log', 'continue', '--root-key', ROOT_KEY));
   expect(continued).toContain(`The witnesses gave back incident ${lost} of shop`);
-  expect(continued).toContain('The witnesses have cosigned the gap');
+  expect(continued).toContain('The witnesses have cosigned the continued log');
   for (const id of [before, meanwhile]) {
     expect(await said(verify(await evidenceOf(id)))).toMatch(
       /missing entries in the log from \S+ to \S+/,
@@ -151,11 +151,11 @@ test('after the backup of an hour ago, alerts work at once and evidence follows 
   }
   await said(verify(lostFile));
   const online = tm('verify', lostFile, '--root', ROOT_FILE);
-  expect(await said(online, 1)).toContain('the file is from a gap');
+  expect(await said(online, 1)).toContain('the file is among the missing entries');
   const audit = await said(tm('log', 'audit', '--root', ROOT_FILE));
   expect(audit).toContain(`incident ${lost} of shop: opened`);
-  expect(audit).toMatch(/PASSED: .* with 1 declared gap/);
-  expect(await said(tm('log', 'continue'))).toContain('there is no gap to record');
+  expect(audit).toMatch(/PASSED: .* with 1 declaration of missing entries/);
+  expect(await said(tm('log', 'continue'))).toContain('no entries are missing');
 }, 180_000);
 
 const shifting = test.skipIf(because('shifting clocks needs Linux and gcc', !canShiftClocks));
@@ -181,10 +181,12 @@ shifting(
       '-o',
       'answer.json',
     );
-    expect(await said(review)).toContain('The root declares a gap');
+    expect(await said(review)).toContain('The root declares missing entries');
     await said(tm('keys', 'publish', 'answer.json'));
     for (const id of [meanwhile, beforeAnswer]) await said(verify(await evidenceOf(id)));
-    expect(await said(tm('log', 'audit', '--root', ROOT_FILE))).toContain('with 2 declared gaps');
+    expect(await said(tm('log', 'audit', '--root', ROOT_FILE))).toContain(
+      'with 2 declarations of missing entries',
+    );
   },
   180_000,
 );

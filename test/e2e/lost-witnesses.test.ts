@@ -128,7 +128,9 @@ test('a pinned key ring brings evidence back', { tags: 'long' }, async () => {
   expect(await verify(await api.evidence(earlier))).toBe('verified');
   expect(await verify(saved)).toBe('keyring.strict');
   expect(await verify(saved, oldRoot)).toBe('verified');
-  expect((await command('log', 'audit', '--root', newRoot)).said).toContain('1 declared gap');
+  expect((await command('log', 'audit', '--root', newRoot)).said).toContain(
+    '1 declaration of missing entries',
+  );
   expect((await command('doctor')).said).not.toContain('log.refused');
   expect(await verify(await report('earlier'))).toBe('verified');
   expect(await verify(await report('between'))).toBe('report.incidents');

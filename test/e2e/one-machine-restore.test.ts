@@ -102,7 +102,9 @@ test('alone on a new machine, the witness waits for a gap, even if the backup ha
   expect(said).toContain(`a backup of 0 entries ${UNKNOWN}`);
   await expectVerified(between, UNKNOWN);
   expect(await audit()).toContain(UNKNOWN);
-  expect((await command('log', 'continue', '--root-key', ROOT_KEY)).said).toContain('no gap');
+  expect((await command('log', 'continue', '--root-key', ROOT_KEY)).said).toContain(
+    'no entries are missing',
+  );
 
   await writeFile(at('now.note'), await checkpoint());
   const notes = [at('saved.note'), at('now.note')];
@@ -118,7 +120,7 @@ test('with --replace, the own agent keeps its memory and gives an incident back'
   expect(said).toMatch(/Keeping local-1[^]*when witnesses had seen \d+/);
   expect(said).toContain(CONTINUED);
   expect((await api.call('GET', `/v1/incidents/${id}`)).body).toMatchObject({ state: 'resolved' });
-  expect(await audit()).toContain('2 declared gaps');
+  expect(await audit()).toContain('2 declarations of missing entries');
 });
 
 test('an agent that joined after the backup returns through the gateway, with what it has seen', async () => {
@@ -147,5 +149,5 @@ test('an agent that joined after the backup returns through the gateway, with wh
   await watch('after');
   await expectVerified(await outage('after'), 'when witnesses had seen');
   expect(await checkpoint()).toMatch(/\/outside /);
-  expect(await audit()).toContain('3 declared gaps');
+  expect(await audit()).toContain('3 declarations of missing entries');
 });

@@ -161,7 +161,7 @@ test(
 );
 
 test('an agent is removed with or without its keys', async () => {
-  expect(await agent('us-east', 'uninstall')).toEqual(ended(0, /agents revoke us-east-1/));
+  expect(await agent('us-east', 'uninstall')).toEqual(ended(0, /agents delete us-east-1/));
   expect(await agent('ap-south', 'uninstall', '--purge')).toEqual(ended(0, /Removed/));
   expect(await readdir(at('us-east/opt'))).toEqual([]);
   expect(await readdir(at('us-east/var/lib/trustmonitor-agent'))).toContain('agent.json');

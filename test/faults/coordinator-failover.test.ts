@@ -208,7 +208,7 @@ function countChecks(sites: readonly Site[]): () => void {
 async function signGap(scene: Scene): Promise<boolean> {
   await soon('the API', () => scene.network.api.agents());
   const said = await scene.run('log', 'continue', '--root-key', rootKeyOf(scene));
-  expect(said).toMatch(/have cosigned the gap|no gap to record/);
+  expect(said).toMatch(/have cosigned the continued log|no entries are missing/);
   return said.includes('have cosigned');
 }
 

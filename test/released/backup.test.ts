@@ -43,7 +43,7 @@ async function up(data: string) {
   await until('the stack', () => stack.log.includes('first verdict') || !stack.isRunning || null);
   expect(stack.log).toContain('first verdict');
   const continued = await succeed(['log', 'continue', '--data', data]);
-  expect(continued.said).toContain('The witnesses have cosigned the gap');
+  expect(continued.said).toContain('The witnesses have cosigned the continued log');
   const token = await readFile(join(data, 'admin.token'), 'utf8');
   return { stack, api: new ApiClient(`http://${address}`, token.trim()) };
 }

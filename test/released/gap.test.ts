@@ -59,7 +59,7 @@ test('they vote after a gap, and cosign again once upgraded', async ({ skip }) =
     async () => (await api.agents()).data.every(({ state }) => state === 'alive') || null,
   );
   const said = await tm('log', 'continue', '--root-key', join(dirname(rootFile), 'root.pem'));
-  expect(said).toContain('The witnesses have cosigned the gap');
+  expect(said).toContain('The witnesses have cosigned the continued log');
   await using after = await outages.watch('after', { quorum: 'all' });
   await outages.verdictOf('after', 'up');
   after.fail('all');
@@ -76,5 +76,7 @@ test('they vote after a gap, and cosign again once upgraded', async ({ skip }) =
       async () => (await cosigners()).includes(`/${region}-1 `) || null,
     );
   }
-  expect(await tm('log', 'audit', '--root', rootFile)).toContain('with 1 declared gap');
+  expect(await tm('log', 'audit', '--root', rootFile)).toContain(
+    'with 1 declaration of missing entries',
+  );
 }, 900_000);

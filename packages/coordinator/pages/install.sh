@@ -581,7 +581,7 @@ uninstall() {
   # systemd has moved the folder, and left a link.
   if [ -n "$1" ]; then rm -rf "$(cd "$data" && pwd -P)" "$data" "$settings/agent.env"
   else echo "Kept its keys in $data."; fi
-  echo "Removed the agent. Unless it comes back, run on the server: trustmonitor agents revoke $name"
+  echo "Removed the agent. Unless it comes back, run on the server: trustmonitor agents delete $name"
 }
 
 run() {

@@ -42,9 +42,7 @@ function invitationsFor(rotations: Imported['rotations']): string[] {
   if (emails.size === 0) return [];
   return [
     'The file applies only when everybody in its rotations has an account. First invite those who have none:',
-    ...[...emails].map(
-      (email) => `  trustmonitor users invite --role responder ${asArgument(email)}`,
-    ),
+    ...[...emails].map((email) => `  trustmonitor users add --role responder ${asArgument(email)}`),
   ];
 }
 

@@ -35,6 +35,6 @@ const withChecksum = (body: string): string =>
 
 function damaged(): TrustMonitorError {
   return new TrustMonitorError('config.invalid', 'the join token is incomplete or mistyped', {
-    hint: 'Copy the whole line that begins with tmj_ from `trustmonitor agents invite`.',
+    hint: 'Copy the whole line that begins with tmj_ from `trustmonitor agents add`.',
   });
 }

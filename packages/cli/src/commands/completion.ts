@@ -29,11 +29,15 @@ interface Completion {
 }
 
 function placesOf(command: Command, path: string): Completion[] {
-  const options = command.options.flatMap(({ long }) => (long === undefined ? [] : [long]));
-  const children = command.commands.map((child) => child.name());
-  const inside = command.commands.flatMap((child) =>
-    placesOf(child, `${path} ${child.name()}`.trim()),
+  const options = command.options.flatMap(({ long, hidden }) =>
+    long === undefined || hidden ? [] : [long],
   );
+  const offered = command
+    .createHelp()
+    .visibleCommands(command)
+    .filter((child) => command.commands.includes(child));
+  const children = offered.map((child) => child.name());
+  const inside = offered.flatMap((child) => placesOf(child, `${path} ${child.name()}`.trim()));
   return [{ path, words: [...children, ...options, '--help'] }, ...inside];
 }
 

@@ -1,10 +1,10 @@
-/** All commands, in the order of `--help`. */
+/** All commands, in the order of `help all`. */
 import { Command } from 'commander';
 import type { Context } from '../platform/context.ts';
-import { COMMAND_SETTINGS } from '../platform/setting-list.ts';
+import { formatFirstHelp, helpCommand } from './help.ts';
 
 /** Modules load lazily: only the one for the command being run. */
-type Registered = readonly [usage: string, description: string, load: () => Promise<CommandModule>];
+type Registered = readonly [name: string, description: string, load: () => Promise<CommandModule>];
 
 interface CommandModule {
   readonly command: (context: Context, name: string) => Command;
@@ -17,59 +17,89 @@ interface CommandModule {
  */
 export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   'Run:': [
-    ['up [options]', 'run everything on this machine', () => import('./server/up.ts')],
+    ['up', 'run everything on this machine', () => import('./server/up.ts')],
+    ['console', 'print a sign-in link for the console', () => import('./server/console.ts')],
+    ['status', 'show what is up and what is down', () => import('./server/status.ts')],
     [
-      'coordinator',
-      'run a coordinator; its settings are TM_* variables (docs/configuration.md)',
-      () => import('./server/coordinator.ts'),
-    ],
-    [
-      'agent [options]',
-      'run an agent that has joined, or one set up by TM_* variables',
-      () => import('./agents/agent.ts'),
-    ],
-    ['server', 'install and run a server', () => import('./server/server.ts')],
-    [
-      'upgrade [options]',
-      'upgrade the installed server to this version',
-      () => import('./server/upgrade.ts'),
-    ],
-    ['uninstall [options]', 'remove the installed server', () => import('./server/uninstall.ts')],
-    [
-      'console [options]',
-      'print a sign-in link for the console',
-      () => import('./server/console.ts'),
-    ],
-    ['status [options]', 'show status', () => import('./server/status.ts')],
-    [
-      'doctor [options]',
+      'doctor',
       'find problems in every part of the network',
       () => import('./server/doctor/doctor.ts'),
     ],
     ['demo', 'break and restore the demo target', () => import('./server/demo.ts')],
+    ['server', 'install, back up and restore a server', () => import('./server/server.ts')],
+    [
+      'upgrade',
+      'upgrade the installed server to this version',
+      () => import('./server/upgrade.ts'),
+    ],
+    ['uninstall', 'remove the installed server', () => import('./server/uninstall.ts')],
+    [
+      'coordinator',
+      'run a coordinator, set up by TM_* variables',
+      () => import('./server/coordinator.ts'),
+    ],
+    ['agent', 'run an agent, or join it to a network', () => import('./agents/agent.ts')],
+  ],
+  'Monitor:': [
+    [
+      'monitors',
+      'manage what is checked: sites, servers and cron jobs',
+      () => import('./monitors/monitors.ts'),
+    ],
+    [
+      'check',
+      'check an address once, from several regions or from here',
+      () => import('./monitors/check/check.ts'),
+    ],
+    ['watch', 'follow checks and incidents live', () => import('./monitors/watch/watch.ts')],
+    ['rounds', 'show how the regions voted', () => import('./monitors/rounds.ts')],
+    ['slos', 'manage SLOs, and show their error budgets', () => import('./alerts/slos.ts')],
+    [
+      'maintenance',
+      'schedule planned work, which holds alerts',
+      () => import('./alerts/maintenance.ts'),
+    ],
+    ['status-pages', 'manage public status pages', () => import('./status-pages/status-pages.ts')],
+    ['mcp', 'serve the Model Context Protocol to an assistant', () => import('./mcp/mcp.ts')],
+  ],
+  'Alert:': [
+    ['alerts', 'list, acknowledge and escalate alerts', () => import('./alerts/alerts.ts')],
+    [
+      'incidents',
+      'list outages, and tell customers about them',
+      () => import('./alerts/incidents.ts'),
+    ],
+    ['warnings', 'list and acknowledge warnings', () => import('./alerts/warnings.ts')],
+    [
+      'silences',
+      'mute the alerts of some monitors for a time',
+      () => import('./alerts/silences.ts'),
+    ],
+    [
+      'channels',
+      'manage where alerts go: Slack, email, PagerDuty and more',
+      () => import('./alerts/channels.ts'),
+    ],
+    [
+      'routing',
+      'choose who gets which alerts, and how they escalate',
+      () => import('./alerts/routing.ts'),
+    ],
+    ['on-call', 'show who is on call, and override it', () => import('./alerts/on-call.ts')],
+    ['rotations', 'manage on-call rotations', () => import('./alerts/rotations.ts')],
+    [
+      'personal-channels',
+      'manage how each person is reached',
+      () => import('./alerts/personal-channels.ts'),
+    ],
+    ['sources', 'receive alerts from other tools', () => import('./alerts/sources.ts')],
   ],
   'Monitors as code:': [
-    [
-      'validate [options] <path>',
-      'check a monitors file without a server',
-      () => import('./monitors/validate.ts'),
-    ],
+    ['validate', 'check a monitors file without a server', () => import('./monitors/validate.ts')],
     ['schema', 'print the JSON Schema of a monitors file', () => import('./monitors/schema.ts')],
-    [
-      'plan [options] <path>',
-      'show what `apply` would change',
-      () => import('./monitors/apply.ts'),
-    ],
-    [
-      'apply [options] <path>',
-      'apply monitors: all or nothing',
-      () => import('./monitors/apply.ts'),
-    ],
-    [
-      'export [options] [id...]',
-      'print all monitors as a monitors file',
-      () => import('./monitors/export.ts'),
-    ],
+    ['plan', 'show what `apply` would change', () => import('./monitors/apply.ts')],
+    ['apply', 'apply a monitors file: all or nothing', () => import('./monitors/apply.ts')],
+    ['export', 'print all monitors as a monitors file', () => import('./monitors/export.ts')],
     [
       'import',
       'convert the configuration of another tool',
@@ -86,58 +116,12 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       () => import('./monitors/terraform.ts'),
     ],
   ],
-  'Look:': [
-    [
-      'check [options] [url]',
-      'run a check once, from several regions or from this machine',
-      () => import('./monitors/check/check.ts'),
-    ],
-    [
-      'watch [options] [monitors...]',
-      'follow checks and incidents live',
-      () => import('./monitors/watch/watch.ts'),
-    ],
-    [
-      'monitors [options]',
-      'list, add, pause and delete monitors',
-      () => import('./monitors/monitors.ts'),
-    ],
-    [
-      'rounds [options] <monitor>',
-      'show how the regions voted',
-      () => import('./monitors/rounds.ts'),
-    ],
-    ['alerts', 'list, acknowledge and escalate alerts', () => import('./alerts/alerts.ts')],
-    ['incidents [options]', 'list incidents, newest first', () => import('./alerts/incidents.ts')],
-    ['warnings', 'list and acknowledge warnings', () => import('./alerts/warnings.ts')],
-    ['slos', 'list SLOs and error budgets', () => import('./alerts/slos.ts')],
-    [
-      'agents [options]',
-      'manage agents: list, invite, drain, revoke',
-      () => import('./agents/agents.ts'),
-    ],
-    [
-      'regions [options]',
-      'list regions; drain them for maintenance',
-      () => import('./agents/regions.ts'),
-    ],
-    [
-      'globalping [options]',
-      'get a second opinion from Globalping',
-      () => import('./agents/globalping.ts'),
-    ],
-    ['channels', 'manage notification channels', () => import('./alerts/channels.ts')],
-    ['status-pages', 'manage public status pages', () => import('./status-pages/status-pages.ts')],
-    [
-      'mcp [options]',
-      'serve the Model Context Protocol to an assistant',
-      () => import('./mcp/mcp.ts'),
-    ],
-    ['sources', 'receive alerts from other tools', () => import('./alerts/sources.ts')],
-    ['silences', 'manage silences', () => import('./alerts/silences.ts')],
+  'Regions:': [
+    ['regions', 'manage the regions that checks run from', () => import('./agents/regions.ts')],
+    ['agents', 'manage agents, which run the checks', () => import('./agents/agents.ts')],
+    ['globalping', 'get a second opinion from Globalping', () => import('./agents/globalping.ts')],
     ['traffic', 'test how an agent reads access logs', () => import('./agents/traffic.ts')],
-    ['bans', 'list and lift bans of flooding clients', () => import('./agents/bans/bans.ts')],
-    ['maintenance', 'manage maintenance windows', () => import('./alerts/maintenance.ts')],
+    ['bans', 'manage bans of flooding clients', () => import('./agents/bans/bans.ts')],
   ],
   'People:': [
     [
@@ -150,8 +134,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       'manage teams, which limit roles to some monitors',
       () => import('./people/teams.ts'),
     ],
-    ['tokens', 'create, list and revoke API tokens', () => import('./people/tokens.ts')],
-    ['on-call', 'show who is on call, and override it', () => import('./alerts/on-call.ts')],
+    ['tokens', 'manage API tokens', () => import('./people/tokens.ts')],
     [
       'history',
       'show who changed what, and restore a version',
@@ -164,40 +147,25 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       'run, record and list deployments',
       () => import('./deployments/deployments.ts'),
     ],
-    [
-      'gate [options]',
-      'check whether a deployment may proceed',
-      () => import('./deployments/gate/gate.ts'),
-    ],
-    ['dora [options]', 'show the DORA metrics of a service', () => import('./deployments/dora.ts')],
+    ['gate', 'check whether a deployment may proceed', () => import('./deployments/gate/gate.ts')],
+    ['dora', 'show the DORA metrics of a service', () => import('./deployments/dora.ts')],
+    ['audit', 'export gate decisions as Markdown', () => import('./deployments/gate/decisions.ts')],
   ],
   'Prove:': [
-    [
-      'evidence [options] <id>',
-      'download the proof of an incident',
-      () => import('./evidence/evidence.ts'),
-    ],
-    ['report [options]', 'download a signed uptime report', () => import('./evidence/report.ts')],
+    ['evidence', 'download the evidence of an incident', () => import('./evidence/evidence.ts')],
+    ['report', 'download a signed uptime report', () => import('./evidence/report.ts')],
     ['sla', 'manage monthly reports and SLA credits', () => import('./evidence/sla.ts')],
-    [
-      'verify [options] [file...]',
-      'verify a proof offline',
-      () => import('./evidence/verify/verify.ts'),
-    ],
+    ['verify', 'verify evidence offline', () => import('./evidence/verify/verify.ts')],
     ['log', 'audit and compare the transparency log', () => import('./evidence/log/log.ts')],
-    [
-      'audit [options]',
-      'export gate decisions as Markdown',
-      () => import('./deployments/audit/audit.ts'),
-    ],
     ['witness', 'watch the logs of other networks', () => import('./evidence/witness.ts')],
     ['release', 'sign and verify downloads', () => import('./server/release.ts')],
     ['keys', 'manage the key ring', () => import('./evidence/keys/keys.ts')],
   ],
-  'Help:': [
-    ['completion <shell>', 'print a shell completion script', () => import('./completion.ts')],
-  ],
+  'Help:': [['completion', 'print a shell completion script', () => import('./completion.ts')]],
 };
+
+/** Released spellings, which no help shows. */
+const HIDDEN = new Set(['audit']);
 
 /** Loads only the command that `args` select, or all commands without `args`. */
 export async function programOf(context: Context, args?: readonly string[]): Promise<Command> {
@@ -205,25 +173,18 @@ export async function programOf(context: Context, args?: readonly string[]): Pro
     .description('Declares an outage only when independent regions agree, and proves it.')
     .version(context.settings.version, '-V, --version', 'print the version')
     .helpOption('-h, --help', 'print help')
-    .showSuggestionAfterError()
-    .addHelpText('after', EPILOGUE);
+    .configureHelp({ formatHelp: formatFirstHelp });
 
   const wanted = args === undefined ? null : namedIn(args);
-  const usages = new Map<string, string>();
   for (const [group, registered] of Object.entries(COMMANDS)) {
     program.commandsGroup(group);
-    for (const [usage, description, load] of registered) {
-      const [name = ''] = usage.split(' ', 1);
+    for (const [name, description, load] of registered) {
       const isWanted = wanted === null || wanted === name;
       const command = isWanted ? (await load()).command(context, name) : new Command(name);
-      program.addCommand(command.description(description));
-      usages.set(name, usage);
+      program.addCommand(command.description(description), { hidden: HIDDEN.has(name) });
     }
   }
-  program.helpCommand('help [command]', 'print help for a command');
-  return program.configureHelp({
-    subcommandTerm: (command) => usages.get(command.name()) ?? 'help [command]',
-  });
+  return program.addCommand(helpCommand(context, program));
 }
 
 /** The selected command; null if all of them are needed. */
@@ -232,21 +193,3 @@ function namedIn(args: readonly string[]): string | null {
   if (name === 'completion') return null;
   return name === 'help' ? topic : name;
 }
-
-/** The descriptions are written for the docs, in Markdown. */
-const withoutLinks = (text: string): string => text.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, '$1');
-
-const listed = (settings: Readonly<Record<string, { readonly what: string }>>): string =>
-  Object.entries(settings)
-    .map(([name, { what }]) => `  ${name.padEnd(19)}${withoutLinks(what)}\n`)
-    .join('');
-
-const EPILOGUE = `
-Settings (flags of the same name win):
-${listed(COMMAND_SETTINGS.command)}
-Settings of \`up\`:
-${listed(COMMAND_SETTINGS.up)}
-Exit codes:
-  0 ok   1 a check or verification failed   2 usage or malformed input   3 not found
-  4 not allowed   5 unreachable   6 indeterminate   7 not enough data
-`;

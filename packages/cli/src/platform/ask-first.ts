@@ -21,8 +21,9 @@ function askingFirst(send: Transport, terminal: Terminal): Transport {
   const warn = (text: string) =>
     terminal.say(terminal.paintStderr('yellow', printable(`Warning: ${text}`)));
   return async (request) => {
+    const refusesGaps = isInteractive(terminal) && request.query?.['dryRun'] === undefined;
     try {
-      return await send({ ...request, onGaps: warn, refusesGaps: isInteractive(terminal) });
+      return await send({ ...request, onGaps: warn, refusesGaps });
     } catch (error) {
       if (!isTrustMonitorError(error, 'gap.opened')) throw error;
       terminal.say('After this change:');

@@ -1,5 +1,5 @@
 /** Runs a commander program and sets the exit code. */
-import { CommanderError, type Command } from 'commander';
+import { CommanderError, type Command, Help } from 'commander';
 import type { Context } from './context.ts';
 import { EXIT, ReportedError, type ExitCode } from './exit.ts';
 import { terminalOn } from './output/terminal.ts';
@@ -35,6 +35,7 @@ export async function runProgram(
 ): Promise<ExitCode> {
   forEachCommand(program, (command) => {
     command.exitOverride();
+    command.configureHelp({ ...command.configureHelp(), ...WITHOUT_ALIASES });
     command.configureOutput({
       writeOut: (text) => context.terminal.print(text.trimEnd()),
       writeErr: (text) => context.terminal.say(text.trimEnd()),
@@ -42,6 +43,12 @@ export async function runProgram(
       getErrHasColors: () => false,
     });
   });
+  const unknown = findUnknown(program, args);
+  if (unknown !== null) {
+    const { describeUnknownCommand } = await import('./unknown-command.ts');
+    context.terminal.say(describeUnknownCommand(...unknown, context.settings.commandName));
+    return EXIT.usage;
+  }
   try {
     await program.parseAsync(args, { from: 'user' });
     return context.exitCode;
@@ -51,6 +58,32 @@ export async function runProgram(
     const { reportError } = await import('./output/report-error.ts');
     return reportError(error, context.terminal, context.settings);
   }
+}
+
+/** An alias is a released spelling, which no help shows. */
+const WITHOUT_ALIASES = {
+  subcommandTerm: (command: Command) =>
+    new Help().subcommandTerm(command).replace(/\|\S+| \[options\]/g, ''),
+  commandUsage: (command: Command) =>
+    new Help().commandUsage(command).replace(`|${command.alias()}`, ''),
+};
+
+/** The words from the first that should name a command. Commander would take it for an argument of `list`. */
+function findUnknown(
+  parent: Command,
+  args: readonly string[],
+): [Command, readonly string[]] | null {
+  const [word, ...rest] = args;
+  if (word === undefined || word.startsWith('-') || parent.commands.length === 0) return null;
+  if (word === 'help') return rest[0] === 'all' ? null : findUnknown(parent, rest);
+  const find = (name: string) =>
+    parent.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
+  const command = find(word);
+  if (command !== undefined) return findUnknown(command, rest);
+  // As in `history shop`.
+  const isArgument =
+    find('list')?.registeredArguments.length === 1 && (rest[0] ?? '-').startsWith('-');
+  return isArgument ? null : [parent, args];
 }
 
 function forEachCommand(command: Command, act: (command: Command) => void): void {

@@ -11,7 +11,7 @@ const ID = '01900000-0000-7000-8000-000000000001';
 
 describe('the exit code', () => {
   test('is 0 for help and the version, on stdout', async () => {
-    const help = await tm(['--help']);
+    const help = await tm(['help', 'all']);
     expect(help).toMatchObject({ code: EXIT.ok, stderr: '' });
     for (const word of ['up', 'apply', 'incidents', 'verify', 'TM_DATA_DIR', 'Exit codes']) {
       expect(help.stdout).toContain(word);
@@ -227,7 +227,7 @@ describe('evidence', () => {
   test('is not fetched if stdout is a terminal', async () => {
     const ran = await tmWith(['evidence', ID], answer, { stdoutIsTerminal: true });
     expect(ran).toMatchObject({ code: EXIT.usage, stdout: '', asked: [] });
-    expect(ran.stderr).toContain(`evidence ${ID} > bundle.json`);
+    expect(ran.stderr).toContain(`evidence ${ID} > evidence.json`);
   });
 
   test('is written to a file, or to a terminal with -o -', async () => {

@@ -3,6 +3,7 @@ import {
   PUSH,
   failedStepOf,
   isPartlyUp,
+  isPush,
   parseTimestamp,
   type CheckDefinition,
   type IncidentPredicate,
@@ -76,7 +77,7 @@ export function checkMembers(
             (groupOf.get(region) ?? 'that there is no such region'),
         );
       }
-      groups.add(group);
+      groups.add(isPush({ region }) ? '(only the coordinator)' : group);
     }
     requireVotersAreMembers(votesOf(record, votes), regions);
     const { definition } = requireSubject(subjects, record);
@@ -115,7 +116,10 @@ export function checkVerdicts(
     const { definition } = requireSubject(subjects, record);
     requireDecision(record, votesOf(record, votes), definition, confirmed);
     confirmed = stateAfter(predicate);
-    found.push(`${predicate.step}: ${predicate.verdict} under ${predicate.policy.quorum}`);
+    const rule = predicate.members.every(isPush)
+      ? 'as the coordinator says'
+      : `under ${predicate.policy.quorum}`;
+    found.push(`${predicate.step}: ${predicate.verdict} ${rule}`);
   }
   return checked(null, found.join('; '));
 }

@@ -22,6 +22,8 @@ export interface Host {
   readonly env: Environment;
   /** Stands in for secrets without a value: enough to validate a file, but not to apply it. */
   readonly unsetSecret?: string | undefined;
+  /** Skips the other sections, whose variables then need no values. */
+  readonly onlyMonitors?: boolean;
   /** Words the fault of a variable without a value. */
   readonly describeUnset?: (name: string) => string;
   readonly readFile: ReadFile;

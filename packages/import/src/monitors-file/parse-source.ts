@@ -13,6 +13,7 @@ import { fieldName, pathOf } from './pointer.ts';
 import { coerceTypes } from './types-wanted.ts';
 import { fileSchema } from './published-schema.ts';
 import { readSchemaFiles } from './schema-files.ts';
+import { dropOtherSections } from './only-monitors.ts';
 
 export function parseSource(
   file: string,
@@ -38,6 +39,7 @@ export function parseSource(
       what,
     }));
   };
+  if (host.onlyMonitors === true) dropOtherSections(document);
   const invisible = findInvisible(document, fileSchema);
   if (invisible.length > 0) return locate(invisible);
   const { faults: unset, ...substituted } = substituteEnvironment(document, host);

@@ -40,6 +40,8 @@ import {
 import { Source, SourceResource, parseSource } from './sources.ts';
 import { mapMembers } from '../check-definitions/composite.ts';
 import type { Selector } from '../selectors/selector.ts';
+import { Sla, SlaResource } from './sla.ts';
+import { TeamInput, TeamResource, type Team } from './users.ts';
 
 export interface ResourceKind<Definition = unknown, Shown extends TSchema = TSchema> {
   /** Its name in a plan's answer and in audit actions. */
@@ -88,6 +90,12 @@ export interface ResourceKind<Definition = unknown, Shown extends TSchema = TSch
   /** Replaces each of its selectors of monitors. Absent for a kind that has none. */
   mapSelectors?(definition: Definition, map: MapSelector): Definition;
 }
+
+/** What routes and commands are made from. A resource that no file holds has only this. */
+export type DescribedKind<Definition = unknown, Shown extends TSchema = TSchema> = Omit<
+  ResourceKind<Definition, Shown>,
+  'name' | 'section' | 'planKey'
+>;
 
 type MapSelector = (selector: Selector) => Selector;
 
@@ -288,6 +296,31 @@ export const MONITOR_KIND: ResourceKind<Monitor, typeof MonitorResource> = {
       dependsOn: monitor.dependsOn.map((one) => (typeof one === 'string' ? one : map(one))),
     }),
   }),
+};
+
+export const TEAM_KIND: DescribedKind<Team, typeof TeamResource> = {
+  singular: 'team',
+  plural: 'teams',
+  path: '/v1/teams',
+  ownership: 'none',
+  scopes: { read: 'users:read', write: 'admin' },
+  input: TeamInput,
+  shown: TeamResource,
+  exported: ({ id, name, selector, channels }) => ({ id, name, selector, channels }),
+  written: (team) => team,
+};
+
+export const SLA_KIND: DescribedKind<Sla, typeof SlaResource> = {
+  singular: 'SLA of a monitor',
+  plural: 'SLAs',
+  path: '/v1/monitors/:id/sla',
+  isSingle: true,
+  ownership: 'none',
+  scopes: { read: 'monitors:read', write: 'monitors:write' },
+  input: Sla,
+  shown: SlaResource,
+  exported: ({ spec }) => spec,
+  written: (sla) => sla,
 };
 
 /** In the order of a file. */

@@ -22,7 +22,7 @@ const KINDS = [
   {
     prefix: 'join token ',
     subject: 'join tokens',
-    advice: 'give the agents a new one, and then run `trustmonitor agents tokens revoke ID`',
+    advice: 'give the agents a new one, and then run `trustmonitor agents tokens delete ID`',
     // Its agents go on running.
     expired: warn,
   },

@@ -94,7 +94,7 @@ function agentFindings({ agents, system }: NetworkSnapshot): Finding[] {
   if (agents === null) return [];
   if (agents.length === 0) {
     return [
-      fail('agents', 'none is enrolled', 'add one: `trustmonitor agents invite --region REGION`'),
+      fail('agents', 'none is enrolled', 'add one: `trustmonitor agents add --region REGION`'),
     ];
   }
   if (!system.broker.connected) {

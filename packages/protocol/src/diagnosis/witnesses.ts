@@ -42,7 +42,7 @@ export function describeWitnesses(witnesses: WitnessesResource): Description | n
   if (lost.length > 0) {
     return {
       seen,
-      advice: `bring back ${lost.join(', ')}, or run \`trustmonitor agents revoke\` for each, and then \`trustmonitor keys vouch\``,
+      advice: `bring back ${lost.join(', ')}, or run \`trustmonitor agents delete\` for each, and then \`trustmonitor keys vouch\``,
     };
   }
   const advice = 'run `trustmonitor keys vouch`: until then, a revoked witness raises the majority';
@@ -58,7 +58,7 @@ function describeBlock(block: NonNullable<WitnessesResource['blockedBy']>): Desc
     ? 'the witnesses of an earlier key ring block the log'
     : 'the log is blocked';
   const steps = [
-    ...(lost.length > 0 ? ['`trustmonitor agents revoke` for each lost agent'] : []),
+    ...(lost.length > 0 ? ['`trustmonitor agents delete` for each lost agent'] : []),
     ...(lost.length > 0 || !earlier ? ['`trustmonitor keys vouch`'] : []),
     '`trustmonitor keys root --pin -o root.json`',
   ];

@@ -63,7 +63,7 @@ function joinCommand(context: Context): Command {
       const kept = await resumeMembership(request);
       if (kept === null) {
         const { agent, region, group, network } = await joinNetwork(request);
-        terminal.say(`${agent} has joined ${network} in region ${region} (provider ${group}).`);
+        terminal.say(`${agent} has joined ${network} in region ${region} (voting group ${group}).`);
       } else {
         terminal.say(
           `${kept.agent} has joined ${kept.region} before: it keeps its keys, and the token is not used.`,

@@ -1,4 +1,4 @@
-/** `trustmonitor agents`, and its `revoke` */
+/** `trustmonitor agents` */
 import { route } from '@trustmonitor/client';
 import { KeyRingResource, isForecast, type AgentResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
@@ -16,6 +16,7 @@ import { upgradeCommand } from './agents-upgrade.ts';
 import { drainCommand, undrainCommand } from './drains.ts';
 import { functionCommand } from './function/function.ts';
 import { inviteCommand, tokensCommand } from './join-tokens.ts';
+import { withVerbs } from '../../platform/verbs/noun.ts';
 
 export function command(context: Context): Command {
   const list = async (_own: unknown, called: Command): Promise<void> => {
@@ -29,13 +30,15 @@ export function command(context: Context): Command {
       await mentionSharedMachines(api, context.terminal, shown);
     }
   };
-  const command = withApiData(new Command('agents')).action(list);
-  command.addCommand(withApiData(new Command('list')).description('list agents').action(list));
-  command.addCommand(showCommand(context));
+  const command = withVerbs(withApiData(new Command('agents')), {
+    list: withApiData(new Command('list')).description('list agents').action(list),
+    show: showCommand(context),
+    add: inviteCommand(context),
+    edit: 'its settings are on its machine; to replace it, run `trustmonitor agents add --region REGION --agent NAME`',
+    delete: revokeCommand(context),
+  });
   command.addCommand(upgradeCommand(context));
-  command.addCommand(inviteCommand(context));
   command.addCommand(tokensCommand(context));
-  command.addCommand(revokeCommand(context));
   command.addCommand(drainCommand(context, 'agent'));
   command.addCommand(undrainCommand(context, 'agent'));
   command.addCommand(functionCommand(context));
@@ -43,7 +46,8 @@ export function command(context: Context): Command {
 }
 
 function revokeCommand(context: Context): Command {
-  return withApi(new Command('revoke'))
+  return withApi(new Command('delete'))
+    .alias('revoke')
     .description('revoke an agent')
     .argument('<agent>', 'its name')
     .action(async (agent: string, _own: unknown, command: Command) => {
@@ -73,7 +77,7 @@ function printAgents(agents: readonly AgentResource[], { terminal, settings }: C
   terminal.table(agents, [
     { title: 'AGENT', cell: ({ agent }) => agent },
     { title: 'REGION', cell: ({ region }) => region },
-    { title: 'PROVIDER', cell: ({ group }) => group },
+    { title: 'VOTING GROUP', cell: ({ group }) => group },
     { title: 'STATE', cell: stateCell },
     { title: 'AGREES', cell: agreementCell, align: 'right' },
     { title: 'LAST SEEN', cell: ({ lastSeenAt }) => ago(lastSeenAt, nowMs) },

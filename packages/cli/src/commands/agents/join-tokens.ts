@@ -1,4 +1,4 @@
-/** `trustmonitor agents invite` and `trustmonitor agents tokens` */
+/** `trustmonitor agents add` and `trustmonitor agents tokens` */
 import { randomBytes } from 'node:crypto';
 import { route } from '@trustmonitor/client';
 import {
@@ -19,6 +19,7 @@ import {
   type ApiDataOptions,
 } from '../../platform/input/options.ts';
 import { instant, plural } from '../../platform/output/words.ts';
+import { withVerbs } from '../../platform/verbs/noun.ts';
 
 interface InviteOptions extends ApiDataOptions {
   readonly region: string;
@@ -31,7 +32,8 @@ interface InviteOptions extends ApiDataOptions {
 
 export function inviteCommand(context: Context): Command {
   const { defaultLimit, defaultDays } = REUSABLE_TOKEN;
-  return withApiData(new Command('invite'))
+  return withApiData(new Command('add'))
+    .alias('invite')
     .description('create a token with which an agent joins a region')
     .requiredOption('--region <name>', 'region to join')
     .option('--agent <name>', 'the agent’s name; replaces an existing agent of that name')
@@ -97,7 +99,8 @@ function printInvitation(created: JoinTokenResource, { terminal }: Context): voi
 
 export function tokensCommand(context: Context): Command {
   const { terminal, settings } = context;
-  const revoke = withApi(new Command('revoke'))
+  const revoke = withApi(new Command('delete'))
+    .alias('revoke')
     .description('revoke a join token, and the ephemeral agents that joined with it')
     .argument('<id>', 'its ID in the list')
     .action(async (id: string, _own: unknown, command: Command) => {
@@ -105,7 +108,7 @@ export function tokensCommand(context: Context): Command {
       await api.delete(route('/v1/join-tokens/{id}', { id }));
       terminal.say(`The join token ${id} is revoked, with any agents that joined with it.`);
     });
-  return withApiData(new Command('tokens'))
+  const list = withApiData(new Command('list'))
     .description('list join tokens')
     .action(async (_own: unknown, command: Command) => {
       const options = command.optsWithGlobals<ApiDataOptions>();
@@ -114,8 +117,15 @@ export function tokensCommand(context: Context): Command {
       if (options.json === true) terminal.json(tokens);
       else if (tokens.length === 0) terminal.say('No join tokens.');
       else printTokens(tokens, context);
-    })
-    .addCommand(revoke);
+    });
+  const add = 'for a new one, run `trustmonitor agents add --region REGION`';
+  return withVerbs(withApiData(new Command('tokens')).description('list and revoke join tokens'), {
+    list,
+    show: '`trustmonitor agents tokens list` shows all but their secrets',
+    add,
+    edit: add,
+    delete: revoke,
+  });
 }
 
 function printTokens(tokens: readonly JoinTokenSummary[], { terminal }: Context): void {

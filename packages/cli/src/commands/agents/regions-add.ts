@@ -15,10 +15,15 @@ import { connectApi } from '../../platform/api/client.ts';
 import { announcePlan } from '../../platform/api/region-plan.ts';
 import type { Context } from '../../platform/context.ts';
 import { dryRunOption, findRootKey, withSigning, type RegionOptions } from './regions-options.ts';
-import { jsonOption, withApi } from '../../platform/input/options.ts';
+import {
+  jsonOption,
+  withApi,
+  votingGroupOption,
+  withRenamed,
+} from '../../platform/input/options.ts';
 
 interface Options extends RegionOptions {
-  readonly group?: string;
+  readonly votingGroup?: string;
   readonly private?: boolean;
   readonly team?: string;
   readonly operator?: string;
@@ -27,15 +32,15 @@ interface Options extends RegionOptions {
 }
 
 export function addRegionCommand(context: Context): Command {
-  return withSigning(new Command('add'))
+  return withRenamed(
+    withSigning(new Command('add')),
+    votingGroupOption(' (default: its name)'),
+    '--group <name>',
+  )
     .description(
       'add a region, print the command that joins its first agent, and vouch for that agent',
     )
     .argument('<region>', 'its name, such as eu-west')
-    .option(
-      '--group <name>',
-      'its provider or network; one provider has one vote (default: its name)',
-    )
     .option('--private', 'check only the monitors that name it, also in its own network')
     .option('--team <id>', 'the only team that may use this private region')
     .addOption(new Option('--operator <name>', 'who runs agents there').conflicts('private'))
@@ -65,9 +70,9 @@ export function waitCommand(context: Context): Command {
 
 async function add(region: string, options: Options, context: Context): Promise<void> {
   const { terminal, settings } = context;
-  const { group = region, private: isPrivate = false, team } = options;
+  const { votingGroup: group = region, private: isPrivate = false, team } = options;
   requireName(region, 'the region');
-  requireName(group, '--group');
+  requireName(group, '--voting-group');
   // First, so that nothing is signed if no line can follow.
   const api = await connectApi(options, settings);
   const access = { private: isPrivate, ...(team !== undefined && { team }) };
@@ -84,7 +89,7 @@ async function add(region: string, options: Options, context: Context): Promise<
   );
   const vouch = `${settings.commandName} keys vouch`;
   if (options.request !== undefined) {
-    terminal.say(`  ${settings.commandName} agents invite --region ${region}`);
+    terminal.say(`  ${settings.commandName} agents add --region ${region}`);
     terminal.say(`Once its agent is online, have the root vouch for it: ${vouch} --request FILE`);
     return;
   }
@@ -117,7 +122,7 @@ function printInvitation(
   if (settings.isInContainer && /^https?:\/\/localhost\b/.test(settings.publicUrl ?? '')) {
     terminal.say(
       'No other machine or container reaches localhost: start this one with -e TM_PUBLIC_URL=http://HOST:7070, ' +
-        `and run \`agents invite --region ${region}\`.`,
+        `and run \`agents add --region ${region}\`.`,
     );
   }
   if (isPrivate) {

@@ -1,4 +1,4 @@
-/** `trustmonitor regions set` and `regions remove` */
+/** `trustmonitor regions edit` and `regions delete` */
 import { route } from '@trustmonitor/client';
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import { KeyRingResource, TrustMonitorError, type KeyRing } from '@trustmonitor/protocol';
@@ -20,7 +20,8 @@ interface RemoveOptions extends RegionOptions {
 }
 
 export function setRegionCommand(context: Context): Command {
-  return withRoot(new Command('set'))
+  return withRoot(new Command('edit'))
+    .alias('set')
     .description('make a region private or public, or give it to a team')
     .argument('<region>', 'its name')
     .option('--private', 'check only the monitors that name it, also in its own network')
@@ -41,7 +42,8 @@ export function setRegionCommand(context: Context): Command {
 }
 
 export function removeRegionCommand(context: Context): Command {
-  return withSigning(new Command('remove'))
+  return withSigning(new Command('delete'))
+    .alias('remove')
     .description('remove a region, and revoke its agents')
     .argument('<region>', 'its name')
     .option('--yes', 'confirm the removal')

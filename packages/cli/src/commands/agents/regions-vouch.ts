@@ -32,13 +32,13 @@ export async function checkStrangers(
   if (strangers.length === 0) return;
   if (!terminal.stdoutIsTerminal) {
     terminal.say(
-      `Warning: the root’s signature also vouches for ${strangers.join(', ')}. If you do not know one, run \`trustmonitor agents revoke AGENT\`.`,
+      `Warning: the root’s signature also vouches for ${strangers.join(', ')}. If you do not know one, run \`trustmonitor agents delete AGENT\`.`,
     );
     return;
   }
   const message = `nothing was signed, because the root’s signature would also vouch for ${strangers.join(', ')}`;
   throw new TrustMonitorError('conflict', message, {
-    hint: 'run `trustmonitor keys vouch` if you know these agents, or else `trustmonitor agents revoke AGENT`; then add the region',
+    hint: 'run `trustmonitor keys vouch` if you know these agents, or else `trustmonitor agents delete AGENT`; then add the region',
   });
 }
 
@@ -85,7 +85,7 @@ export async function awaitRegion(
     const alive = agents.find(({ state }) => state === 'alive');
     if (alive !== undefined && isSettled((await openChain(options, settings)).ring, alive)) {
       await reportWitnesses(options, context);
-      terminal.say(`${alive.agent} is alive, and the root has vouched for it.`);
+      terminal.say(`${alive.agent} is alive, and its votes count in evidence.`);
       return;
     }
     if (!isOpen && first === undefined) break;
@@ -99,6 +99,6 @@ export async function awaitRegion(
     await pause(POLL_MS);
   }
   throw new TrustMonitorError('conflict', `no agent of ${region} is online`, {
-    hint: `start it, or invite one with \`trustmonitor agents invite --region ${region}\` and then run \`trustmonitor keys vouch\``,
+    hint: `start it, or invite one with \`trustmonitor agents add --region ${region}\` and then run \`trustmonitor keys vouch\``,
   });
 }

@@ -1,5 +1,6 @@
 /** `trustmonitor regions` and its subcommands */
-import type { RegionResource } from '@trustmonitor/protocol';
+import { route } from '@trustmonitor/client';
+import { RegionResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
@@ -8,20 +9,35 @@ import type { Cell, Column } from '../../platform/output/table.ts';
 import { addRegionCommand, waitCommand } from './regions-add.ts';
 import { drainCommand, undrainCommand } from './drains.ts';
 import { removeRegionCommand, setRegionCommand } from './regions-change.ts';
+import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
 
 export function command(context: Context): Command {
-  const command = withApiData(new Command('regions')).action(async (options: ApiDataOptions) => {
-    const regions = await (await connectApi(options, context.settings)).regions();
-    if (options.json === true) context.terminal.json(regions);
-    else context.terminal.table(regions, COLUMNS);
-  });
-  command.addCommand(addRegionCommand(context));
-  command.addCommand(waitCommand(context));
-  command.addCommand(setRegionCommand(context));
-  command.addCommand(removeRegionCommand(context));
-  command.addCommand(drainCommand(context, 'region'));
-  command.addCommand(undrainCommand(context, 'region'));
-  return command;
+  return withVerbs(withApiData(new Command('regions')), {
+    list: listCommand(context),
+    show: showRowCommand(context, {
+      what: 'a region',
+      argument: ['<region>', 'its name'],
+      read: (api, region) => api.get(route('/v1/regions/{region}', { region }), RegionResource),
+      columns: COLUMNS,
+    }),
+    add: addRegionCommand(context),
+    edit: setRegionCommand(context),
+    delete: removeRegionCommand(context),
+  })
+    .addCommand(waitCommand(context))
+    .addCommand(drainCommand(context, 'region'))
+    .addCommand(undrainCommand(context, 'region'));
+}
+
+function listCommand({ terminal, settings }: Context): Command {
+  return withApiData(new Command('list'))
+    .description('list regions')
+    .action(async (_own: unknown, list: Command) => {
+      const options = list.optsWithGlobals<ApiDataOptions>();
+      const regions = await (await connectApi(options, settings)).regions();
+      if (options.json === true) terminal.json(regions);
+      else terminal.table(regions, COLUMNS);
+    });
 }
 
 const REASONS = {
@@ -43,7 +59,7 @@ function votesCell({ quarantine, drain }: RegionResource): Cell {
 
 const COLUMNS: Column<RegionResource>[] = [
   { title: 'REGION', cell: ({ region }) => region },
-  { title: 'PROVIDER', cell: ({ group }) => group },
+  { title: 'VOTING GROUP', cell: ({ group }) => group },
   {
     title: 'AGENTS ALIVE',
     cell: ({ alive, agents }) => ({

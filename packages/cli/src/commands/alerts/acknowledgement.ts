@@ -1,9 +1,9 @@
 /** `ack`, `unack` and `escalate`, which `alerts`, `incidents` and `warnings` share. */
 import type { AlertResource, Escalated } from '@trustmonitor/protocol';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
-import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { withApiData, type ApiDataOptions, withRenamed } from '../../platform/input/options.ts';
 import { instant } from '../../platform/output/words.ts';
 
 export const describeAck = (by: string, until: string | undefined): string =>
@@ -17,7 +17,7 @@ interface Target {
 interface Options extends ApiDataOptions {
   readonly note?: string;
   readonly for?: string;
-  readonly group?: boolean;
+  readonly incidentGroup?: boolean;
 }
 
 /** Each noun has its own routes, because `--json` prints what they return. */
@@ -49,12 +49,17 @@ type Verb = (
 export function answerCommands({ terminal, settings }: Context, of: Answerable): Command[] {
   const define = (name: string, description: string, verb: Verb): Command => {
     const command = withApiData(new Command(name)).description(description);
-    if (of.groupOption) command.option(...of.groupOption);
+    if (of.groupOption)
+      withRenamed(
+        command,
+        new Option(...of.groupOption),
+        of.groupOption[0].replace('incident-', ''),
+      );
     return command.argument('<id>', of.argument).action(async (given: string) => {
       // The parent may have options of the same names, and consumes them.
       const options = command.optsWithGlobals<Options>();
       const api = await connectApi(options, settings);
-      const target = { id: await of.find(api, given), group: options.group };
+      const target = { id: await of.find(api, given), group: options.incidentGroup };
       const [json, state] = await verb(api, target, options);
       if (options.json === true) terminal.json(json);
       else terminal.say(`${of.name(target)} is ${state}.`);

@@ -18,6 +18,7 @@ import type { Column, Fact } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
 import { answerCommands, type Answerable } from './acknowledgement.ts';
 import { printAlerts } from './incidents.ts';
+import { withVerbs } from '../../platform/verbs/noun.ts';
 
 interface ListOptions extends ApiDataOptions {
   readonly resolved?: true;
@@ -31,7 +32,7 @@ const read = (api: ApiClient, id: string) => api.get(route('/v1/alerts/{id}', { 
 const ALERTS: Answerable = {
   noun: 'an alert',
   argument: 'id of the alert, "latest", or a monitor’s id for its most urgent',
-  groupOption: ['--no-group', 'leave out the other alerts of its group'],
+  groupOption: ['--no-incident-group', 'leave out the other alerts of its incident group'],
   find: findAlert,
   name: ({ id }) => `Alert ${id}`,
   async acknowledge(api, id, body) {
@@ -48,9 +49,15 @@ const ALERTS: Answerable = {
 };
 
 export function command(context: Context): Command {
-  const alerts = new Command('alerts')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(showCommand(context));
+  const answer =
+    'it ends with its cause; until then, run `trustmonitor alerts ack ID` or `trustmonitor silences add`';
+  const alerts = withVerbs(new Command('alerts'), {
+    list: listCommand(context),
+    show: showCommand(context),
+    add: 'monitors and sources raise alerts; for a test, run `trustmonitor channels test ID`',
+    edit: answer,
+    delete: answer,
+  });
   for (const one of answerCommands(context, ALERTS)) alerts.addCommand(one);
   return alerts;
 }

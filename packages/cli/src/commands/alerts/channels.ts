@@ -1,10 +1,11 @@
-/** `trustmonitor channels [list|test|approve|deliveries]` */
+/** `trustmonitor channels`, with `test`, `approve` and `deliveries` */
 import { route } from '@trustmonitor/client';
 import {
   Channel,
   DeliveryResource,
   SessionResource,
   TrustMonitorError,
+  CHANNEL_KIND,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
@@ -14,24 +15,33 @@ import { isConfirmed } from '../../platform/input/confirm.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
+import { resourceCommand } from '../../platform/verbs/resource.ts';
+import type { View } from '../../platform/verbs/view.ts';
+
+const VIEW: View<Channel> = {
+  kind: CHANNEL_KIND,
+  examples: {
+    add: [
+      'ops type=slack url=https://hooks.slack.com/services/T0/B0/KEY',
+      'hook type=webhook url=https://example.com/alerts',
+      'mail type=email host=smtp.example.com from=alerts@example.com to=ada@example.com',
+    ],
+    edit: ['ops timezone=Europe/Berlin', 'mail to=ada@example.com,ben@example.com'],
+  },
+  note: `Every channel gets every alert, unless the routing or a monitor's alerts say
+otherwise. \`channels test ID\` sends a test message.`,
+  none: null,
+  columns: [
+    { title: 'CHANNEL', cell: ({ id }) => id },
+    { title: 'TYPE', cell: ({ type }) => type },
+  ],
+};
 
 export function command(context: Context): Command {
-  return new Command('channels')
-    .addCommand(listCommand(context), { isDefault: true })
+  return resourceCommand(VIEW, context)
     .addCommand(testCommand(context))
     .addCommand(approveCommand(context))
     .addCommand(deliveriesCommand(context));
-}
-
-function listCommand(context: Context): Command {
-  return withApiData(new Command('list'))
-    .description('list channels')
-    .action(async (options: ApiDataOptions) => {
-      const api = await connectApi(options, context.settings);
-      const channels = await api.list('/v1/channels', Channel);
-      if (options.json === true) context.terminal.json(channels);
-      else context.terminal.table(channels, CHANNEL_COLUMNS);
-    });
 }
 
 function testCommand(context: Context): Command {
@@ -97,11 +107,6 @@ function deliveriesCommand(context: Context): Command {
       else context.terminal.table(deliveries, DELIVERY_COLUMNS);
     });
 }
-
-const CHANNEL_COLUMNS: Column<Channel>[] = [
-  { title: 'CHANNEL', cell: ({ id }) => id },
-  { title: 'TYPE', cell: ({ type }) => type },
-];
 
 const COLOURS = { delivered: 'green', pending: 'yellow', given_up: 'red' } as const;
 

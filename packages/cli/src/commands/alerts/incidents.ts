@@ -1,4 +1,4 @@
-/** `trustmonitor incidents [show|ack|unack|escalate|group|merge|split|note|share|resolve|mark|unmark]` */
+/** `trustmonitor incidents` */
 import { route } from '@trustmonitor/client';
 import {
   isAboutUsers,
@@ -28,22 +28,32 @@ import { instant, regionShare, warningText } from '../../platform/output/words.t
 import { incidentCommand } from './incident-command.ts';
 import { groupCommand, mergeCommand, splitCommand } from './incident-groups.ts';
 import { answerCommands, describeAck, type Answerable } from './acknowledgement.ts';
-import { mentionDeclared, publicCommands } from '../status-pages/incident-commands.ts';
+import {
+  mentionDeclared,
+  publicCommands,
+  declaringVerbs,
+} from '../status-pages/incident-commands.ts';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
 import { findToAcknowledge } from './firing.ts';
 import { printForOthers } from '../../platform/output/link.ts';
 import { markCommand, unmarkCommand } from './corrections.ts';
+import { withVerbs } from '../../platform/verbs/noun.ts';
 
 interface ListOptions extends ApiDataOptions {
   readonly open?: boolean;
   readonly limit: number;
 }
 
-export function command(context: Context): Command {
-  const incidents = withApiData(new Command('incidents'))
+const withFilters = (base: Command): Command =>
+  withApiData(base)
     .option('--open', 'show only open incidents')
-    .option('-n, --limit <count>', 'how many', positiveInteger, 50)
-    .action(async (options: ListOptions) => {
+    .option('-n, --limit <count>', 'how many', positiveInteger, 50);
+
+function listCommand(context: Context): Command {
+  return withFilters(new Command('list'))
+    .description('list incidents, newest first')
+    .action(async (_own: unknown, list: Command) => {
+      const options = list.optsWithGlobals<ListOptions>();
       const api = await connectApi(options, context.settings);
       const state = options.open === true ? 'open' : undefined;
       const all = await api.incidents({ state, limit: options.limit });
@@ -55,8 +65,15 @@ export function command(context: Context): Command {
       const shown = all.flatMap((incident) => incident.regions);
       await mentionSharedMachines(api, terminal, shown);
       await mentionDeclared(api, context);
-    })
-    .addCommand(showCommand(context));
+    });
+}
+
+export function command(context: Context): Command {
+  const incidents = withVerbs(withFilters(new Command('incidents')), {
+    list: listCommand(context),
+    show: showCommand(context),
+    ...declaringVerbs(context),
+  });
   for (const one of answerCommands(context, INCIDENTS)) incidents.addCommand(one);
   incidents
     .addCommand(groupCommand(context))
@@ -83,7 +100,7 @@ function showCommand(context: Context): Command {
 const INCIDENTS: Answerable = {
   noun: 'an incident',
   argument: INCIDENT_ARGUMENT,
-  groupOption: ['--group', 'include the other open incidents of its group'],
+  groupOption: ['--incident-group', 'include the other open incidents of its incident group'],
   find: (api, given) => findToAcknowledge(api, 'incident', given, resolveIncident),
   name: ({ id, group }) => (group ? `The group of incident ${id}` : `Incident ${id}`),
   async acknowledge(api, id, body) {
@@ -125,7 +142,7 @@ function shareCommand(context: Context): Command {
     const path = route('/v1/incidents/{id}/proof-link', { id });
     if (stop === true) {
       await api.delete(path);
-      context.terminal.say(`The proof of ${id} is no longer shared.`);
+      context.terminal.say(`The evidence of ${id} is no longer shared.`);
       return;
     }
     if (json !== true) {
@@ -135,7 +152,7 @@ function shareCommand(context: Context): Command {
     if (json === true) context.terminal.json(link);
     else printForOthers(link.url, context.terminal);
   })
-    .description('share the proof of an incident as a link')
+    .description('share the evidence of an incident as a link')
     .option('--stop', 'stop sharing it and disable the link')
     .addHelpText(
       'after',
@@ -270,7 +287,9 @@ function printIncident(incident: IncidentDetail, context: Context): void {
     terminal.print('');
     terminal.facts(lines);
   }
-  terminal.say(`\nDownload the proof with: ${settings.commandName} evidence ${id} > bundle.json`);
+  terminal.say(
+    `\nDownload the evidence with: ${settings.commandName} evidence ${id} > evidence.json`,
+  );
 }
 
 /** Who was notified, and what holds the others back. */

@@ -1,4 +1,4 @@
-/** `trustmonitor maintenance [list|add|extend|end]` */
+/** `trustmonitor maintenance`, with `extend` and `end` */
 import { route } from '@trustmonitor/client';
 import {
   completeMaintenance,
@@ -8,53 +8,60 @@ import {
   TrustMonitorError,
   MaintenanceResource,
   warnOfCountedTime,
-  type MaintenanceInput,
+  MaintenanceInput,
   type MaintenanceExtension,
+  MAINTENANCE_KIND,
+  inputParserOf,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { selectorOf, withSelector, type SelectorOptions } from '../../platform/input/selector.ts';
+import { withSelector, type SelectorOptions, readSelector } from '../../platform/input/selector.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
 import { sayDependents } from './dependents.ts';
 import { isConfirmed } from '../../platform/input/confirm.ts';
+import { resourceCommand } from '../../platform/verbs/resource.ts';
+import type { Call, Fields, View } from '../../platform/verbs/view.ts';
 
-const HELP = `
-Examples:
-  trustmonitor maintenance add db-upgrade --group shop --from 2026-12-01T01:00:00Z --for 2h \\
-    --reason "database upgrade"
-  trustmonitor maintenance add hotfix --monitor checkout --for 30m --reason "hot fix"
-  trustmonitor maintenance add sundays --all --cron "0 3 * * 0" --for 1h --timezone Europe/Berlin \\
-    --reason "weekly restart"
-
-It is announced in the log, signed, before it begins. It is excluded from uptime figures, except for
-time before it was announced, or with --counted. Checks continue, incidents are recorded and
-signed; only notifications are held until it ends.
-`;
+const NOTE = `It is announced in the log, signed, before it begins. It is excluded from uptime
+figures, except for time before it was announced, or with --counted. Checks
+continue, and incidents are recorded; only notifications are held until it ends.`;
 
 export function command(context: Context): Command {
-  return new Command('maintenance')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(addCommand(context))
+  const view: View<MaintenanceResource, Flags> = {
+    kind: {
+      ...MAINTENANCE_KIND,
+      singular: 'maintenance window',
+      validate: (written) => completeMaintenance(inputParserOf(MaintenanceInput).parse(written)),
+    },
+    summaries: {
+      add: 'schedule maintenance',
+      delete: 'delete a window: end it, and cancel its future occurrences',
+    },
+    examples: {
+      add: [
+        'hotfix --monitor shop --for 30m --reason "hot fix"',
+        'upgrade --group shop --from 2099-12-01T01:00:00Z --for 2h --reason "database upgrade"',
+        'sundays --all --cron "0 3 * * 0" --for 1h --timezone Europe/Berlin --reason "weekly restart"',
+      ],
+      edit: ['upgrade --from 2099-12-02T01:00:00Z --for 3h'],
+    },
+    note: NOTE,
+    withFlags,
+    readFlags,
+    complete,
+    none: 'No maintenance is planned.',
+    columns: COLUMNS,
+    printAdded,
+  };
+  return resourceCommand(view, context)
     .addCommand(extendCommand(context))
     .addCommand(endCommand(context));
 }
 
-function listCommand(context: Context): Command {
-  return withApiData(new Command('list'))
-    .description('list maintenance windows')
-    .action(async (options: ApiDataOptions) => {
-      const api = await connectApi(options, context.settings);
-      const windows = await api.list('/v1/maintenance', MaintenanceResource);
-      if (options.json === true) context.terminal.json(windows);
-      else if (windows.length === 0) context.terminal.say('No maintenance is planned.');
-      else context.terminal.table(windows, COLUMNS);
-    });
-}
-
-interface AddOptions extends ApiDataOptions, SelectorOptions {
+interface Flags extends SelectorOptions {
   readonly all?: boolean;
   readonly from?: string;
   readonly until?: string;
@@ -62,14 +69,12 @@ interface AddOptions extends ApiDataOptions, SelectorOptions {
   readonly cron?: string;
   readonly endTime?: string;
   readonly timezone?: string;
-  readonly reason: string;
+  readonly reason?: string;
   readonly counted?: boolean;
 }
 
-function addCommand(context: Context): Command {
-  return withSelector(withApiData(new Command('add')))
-    .description('schedule maintenance')
-    .argument('<id>', 'its name')
+function withFlags(verb: Command): Command {
+  return withSelector(verb)
     .addOption(new Option('--all', 'every monitor').conflicts(['monitor', 'group', 'label']))
     .option('--from <time>', 'when it begins, RFC 3339 (now)')
     .option('--until <time>', 'when it ends, RFC 3339')
@@ -82,54 +87,70 @@ function addCommand(context: Context): Command {
       ).conflicts(['for', 'from', 'until']),
     )
     .option('--timezone <name>', 'time zone of the cron expression (UTC)')
-    .requiredOption('--reason <text>', 'public description')
-    .option('--counted', 'its time counts in uptime figures')
-    .addHelpText('after', HELP)
-    .action(async (id: string, options: AddOptions) => {
-      const { terminal, settings } = context;
-      const window = windowOf(id, options, Date.now());
-      completeMaintenance(window);
-      const api = await connectApi(options, settings);
-      const planned = await api.post('/v1/maintenance', MaintenanceResource, window);
-      if (options.json === true) terminal.json(planned);
-      else terminal.table([planned], COLUMNS);
-      await sayDependents(api, selectorOf(options), terminal);
-      if (planned.occurrences.some(({ monitors }) => monitors === 0)) {
-        terminal.say(`Warning: ${id} matches no monitor. Check --monitor, --group and --label.`);
-      }
-    });
+    .option('--reason <text>', 'public description')
+    .option('--counted', 'its time counts in uptime figures');
 }
 
-/** Throws `config.invalid` if the monitors or the duration are missing. */
-function windowOf(id: string, options: AddOptions, nowMs: number): MaintenanceInput {
-  const { reason, counted, cron, endTime, timezone = 'UTC' } = options;
-  const rest = { reason, ...(counted === true ? { uptime: 'counted' as const } : {}) };
-  requireSelection(options);
-  const about = { id, selector: selectorOf(options), ...rest };
-  if (cron === undefined && endTime !== undefined) throw missing('--cron', 'when it recurs');
-  if (cron === undefined) return { ...about, ...onceOf(options, nowMs) };
-  if (endTime !== undefined) return { ...about, cron, endTime, timezone };
-  if (options.for === undefined) throw missing('--for', 'how long each occurrence is');
-  return { ...about, cron, duration: options.for, timezone };
+function readFlags(flags: Flags): Fields {
+  const {
+    all,
+    label,
+    from,
+    until,
+    for: duration,
+    cron,
+    endTime,
+    timezone,
+    reason,
+    counted,
+  } = flags;
+  if (label.some((text) => text.indexOf('=') < 1))
+    throw missing('--label', 'a name and a pattern, as in team=shop');
+  const selector = all === true ? {} : readSelector(flags);
+  const uptime = counted === true ? 'counted' : undefined;
+  // A new start or end replaces the other ways to say it.
+  const start = (from ?? cron) === undefined ? {} : { from: from ?? null, cron: cron ?? null };
+  const end =
+    (until ?? duration ?? endTime) === undefined
+      ? {}
+      : { until: until ?? null, duration: duration ?? null, endTime: endTime ?? null };
+  return { selector, ...start, ...end, timezone, reason, uptime };
 }
 
-function onceOf(options: AddOptions, nowMs: number): Pick<MaintenanceInput, 'from' | 'until'> {
-  const start = options.from ?? formatTimestamp(nowMs);
-  if (options.until !== undefined) return { from: start, until: options.until };
-  if (options.for === undefined) throw missing('--until', 'when it ends, or --for how long it is');
-  const untilMs = (parseInstant(start) ?? NaN) + parseDuration(options.for, '--for');
+/** Throws `config.invalid` if the monitors, the reason or the duration are missing. */
+function complete(fields: Fields): Fields {
+  const { duration, timezone = 'UTC', ...rest } = fields as Partial<MaintenanceInput>;
+  const { selector, reason, cron, endTime, until, from = formatTimestamp(Date.now()) } = rest;
+  if (selector === undefined)
+    throw missing('--monitor', 'which monitors to cover; or use --group, --label or --all');
+  if (reason === undefined) throw missing('--reason', 'what the work is');
+  if (cron !== undefined) {
+    if ((endTime ?? duration) === undefined) throw missing('--for', 'how long each occurrence is');
+    return { ...fields, timezone };
+  }
+  if (endTime !== undefined) throw missing('--cron', 'when it recurs');
+  if (duration === undefined) {
+    if (until === undefined) throw missing('--until', 'when it ends, or --for how long it is');
+    return { ...rest, from };
+  }
+  if (until !== undefined) throw missing('--for', 'how long it is, in place of its until');
+  const untilMs = (parseInstant(from) ?? NaN) + parseDuration(duration, '--for');
   if (Number.isNaN(untilMs))
     throw missing('--from', 'a time with its zone, such as 2027-12-01T01:00:00Z');
-  return { from: start, until: formatTimestamp(untilMs) };
+  return { ...rest, from, until: formatTimestamp(untilMs) };
 }
 
-/** The server accepts a window that matches no monitor yet, so mistakes are caught here. */
-function requireSelection({ all, monitor, group, label }: AddOptions): void {
-  if (all !== true && monitor.length + group.length + label.length === 0) {
-    throw missing('--monitor', 'which monitors to cover; or use --group, --label or --all');
-  }
-  if (label.some((text) => text.indexOf('=') < 1)) {
-    throw missing('--label', 'a name and a pattern, as in team=shop');
+async function printAdded(
+  planned: MaintenanceResource,
+  { api, options, terminal }: Call,
+): Promise<void> {
+  if (options.json === true) terminal.json(planned);
+  else terminal.table([planned], COLUMNS);
+  await sayDependents(api, planned.selector, terminal);
+  if (planned.occurrences.some(({ monitors }) => monitors === 0)) {
+    terminal.say(
+      `Warning: ${planned.id} matches no monitor. Check --monitor, --group and --label.`,
+    );
   }
 }
 
@@ -181,7 +202,7 @@ function endCommand(context: Context): Command {
   return withApiData(new Command('end'))
     .description('end running maintenance now')
     .argument('<id>', 'the window')
-    .option('--remove', 'also cancel future occurrences and delete the window')
+    .addOption(new Option('--remove').hideHelp())
     .action(async (id: string, options: ApiDataOptions & { remove?: boolean }) => {
       const { terminal, settings } = context;
       const api = await connectApi(options, settings);

@@ -1,4 +1,4 @@
-/** `trustmonitor on-call [now|schedule|override|cancel|convert]` */
+/** `trustmonitor on-call`: the shifts of rotations, and their overrides. */
 import { route } from '@trustmonitor/client';
 import {
   OnCallResource,
@@ -21,6 +21,7 @@ import { timeOf } from '../../platform/input/times.ts';
 import { printable } from '../../platform/output/printable.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
+import { withVerbs } from '../../platform/verbs/noun.ts';
 
 interface OverrideOptions extends ApiDataOptions {
   readonly from?: string;
@@ -28,9 +29,13 @@ interface OverrideOptions extends ApiDataOptions {
 }
 
 export function command(context: Context): Command {
-  return new Command('on-call')
-    .addCommand(nowCommand(context), { isDefault: true })
-    .addCommand(scheduleCommand(context))
+  return withVerbs(new Command('on-call'), {
+    list: nowCommand(context),
+    show: scheduleCommand(context),
+    add: 'run `trustmonitor rotations add`, or for one shift `trustmonitor on-call override`',
+    edit: 'run `trustmonitor rotations edit`, or for one shift `trustmonitor on-call override`',
+    delete: 'run `trustmonitor rotations delete`, or for an override `trustmonitor on-call cancel`',
+  })
     .addCommand(overrideCommand(context))
     .addCommand(cancelCommand(context))
     .addCommand(convertCommand(context));
@@ -43,7 +48,8 @@ async function readRotations(options: ApiDataOptions, { settings }: Context) {
 
 function nowCommand(context: Context): Command {
   const { terminal } = context;
-  return withApiData(new Command('now'))
+  return withApiData(new Command('list'))
+    .alias('now')
     .description('show who is on call now and next')
     .action(async (options: ApiDataOptions) => {
       const all = await readRotations(options, context);
@@ -52,7 +58,9 @@ function nowCommand(context: Context): Command {
         return;
       }
       if (all.length === 0) {
-        terminal.say('There are no rotations. Add one in the console.');
+        terminal.say(
+          `There are no rotations. Add one: ${context.settings.commandName} rotations add --help`,
+        );
         return;
       }
       terminal.table(all, ROTATIONS);
@@ -62,7 +70,8 @@ function nowCommand(context: Context): Command {
 
 function scheduleCommand(context: Context): Command {
   const { terminal } = context;
-  return withApiData(new Command('schedule'))
+  return withApiData(new Command('show'))
+    .alias('schedule')
     .description("list a rotation's shifts and overrides of the next five weeks")
     .argument('<rotation>', 'its id')
     .action(async (id: string, options: ApiDataOptions) => {
@@ -123,7 +132,7 @@ function cancelCommand({ settings, terminal }: Context): Command {
   return withApiData(new Command('cancel'))
     .description('remove an override')
     .argument('<rotation>', 'its id')
-    .argument('<override>', 'as `on-call schedule` lists it')
+    .argument('<override>', 'as `on-call show` lists it')
     .action(async (id: string, override: string, options: ApiDataOptions) => {
       const api = await connectToChange(options, { settings, terminal });
       await api.delete(route('/v1/rotations/{id}/overrides/{override}', { id, override }));

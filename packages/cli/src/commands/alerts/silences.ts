@@ -1,4 +1,4 @@
-/** `trustmonitor silences [list|add|end]` */
+/** `trustmonitor silences` */
 import { route } from '@trustmonitor/client';
 import {
   isEverything,
@@ -24,6 +24,7 @@ import type { Column } from '../../platform/output/table.ts';
 import type { Terminal } from '../../platform/output/terminal.ts';
 import { instant } from '../../platform/output/words.ts';
 import { sayDependents } from './dependents.ts';
+import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
 
 interface AddOptions extends ApiDataOptions, SelectorOptions {
   readonly all?: boolean;
@@ -32,10 +33,18 @@ interface AddOptions extends ApiDataOptions, SelectorOptions {
 }
 
 export function command(context: Context): Command {
-  return new Command('silences')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(addCommand(context))
-    .addCommand(endCommand(context));
+  return withVerbs(new Command('silences'), {
+    list: listCommand(context),
+    show: showRowCommand(context, {
+      what: 'a silence',
+      argument: ['<id>', 'the silence'],
+      read: (api, id) => api.get(route('/v1/silences/{id}', { id }), SilenceResource),
+      columns: COLUMNS,
+    }),
+    add: addCommand(context),
+    edit: 'a silence never changes: run `trustmonitor silences add`, and delete the old one',
+    delete: endCommand(context),
+  });
 }
 
 function listCommand(context: Context): Command {
@@ -85,7 +94,8 @@ Example:
 }
 
 function endCommand(context: Context): Command {
-  return withApiData(new Command('end'))
+  return withApiData(new Command('delete'))
+    .alias('end')
     .description('end a silence; notifications of open incidents are sent then')
     .argument('<id>', 'the silence')
     .action(async (id: string, options: ApiDataOptions) => {

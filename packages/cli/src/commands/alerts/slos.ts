@@ -1,60 +1,62 @@
-/** `trustmonitor slos [list|show]` */
-import { route } from '@trustmonitor/client';
+/** `trustmonitor slos` */
 import {
   formatDuration,
   formatSpan,
   SloDetail,
-  SloResource,
+  type SloResource,
   describeQualifiers,
   type SliStatus,
   type SloIncident,
+  SLO_KIND,
+  Slo,
+  TrustMonitorError,
 } from '@trustmonitor/protocol';
-import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
+import type { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
-import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Cell, Column, Fact } from '../../platform/output/table.ts';
 import { instant, percent, plural } from '../../platform/output/words.ts';
+import { resourceCommand } from '../../platform/verbs/resource.ts';
+import type { View } from '../../platform/verbs/view.ts';
+import { readSelector, withSelector, type SelectorOptions } from '../../platform/input/selector.ts';
 
 const HELP = `
 Examples:
-  trustmonitor slos                              # every objective, and what is left of its budget
+  trustmonitor slos                              # every SLO, and what is left of its budget
   trustmonitor slos list --monitor checkout      # those that one monitor is part of
   trustmonitor slos show monitor:checkout        # a monitor's own, and what spent its budget
 `;
 
-export function command(context: Context): Command {
-  return new Command('slos')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(showCommand(context))
-    .addHelpText('after', HELP);
-}
-
-function listCommand(context: Context): Command {
-  return withApiData(new Command('list'))
-    .description('list SLOs with their remaining error budgets')
-    .option('--monitor <id>', 'only those that cover this monitor')
-    .action(async (options: ApiDataOptions & { readonly monitor?: string }) => {
-      const { terminal, settings } = context;
-      const api = await connectApi(options, settings);
-      const slos = await api.list('/v1/slos', SloResource, { monitor: options.monitor });
-      if (options.json === true) terminal.json(slos);
-      else if (slos.length === 0) terminal.say('No SLOs yet.');
-      else printSlos(slos, context);
+const VIEW: View<SloResource, SelectorOptions> = {
+  kind: { ...SLO_KIND, singular: 'SLO', plural: 'SLOs' },
+  summaries: {
+    list: 'list SLOs with their remaining error budgets',
+    show: 'show an SLO and the incidents that used its budget',
+  },
+  examples: {
+    add: ['checkout --monitor shop target=99.9 window=30d'],
+    edit: ['checkout target=99.5'],
+  },
+  withFlags: withSelector,
+  readFlags: (flags) => ({ selector: readSelector(flags) }),
+  complete: (fields) => ({ name: fields['id'], ...fields }),
+  requireChangeable(id) {
+    const [, monitor] = id.split(':');
+    if (monitor === undefined) return;
+    throw new TrustMonitorError('input.invalid', `${id} is a field of the monitor ${monitor}`, {
+      hint: `\`trustmonitor monitors edit ${monitor} slo.target=99.9\`; slo= removes it`,
     });
-}
+  },
+  filters: [['--monitor <id>', 'only those that cover this monitor']],
+  answers: { read: SloDetail, write: Slo },
+  printList: printSlos,
+  printOne(slo: SloDetail, call) {
+    if (call.options.json === true) call.terminal.json(slo);
+    else printSlo(slo, call);
+  },
+};
 
-function showCommand(context: Context): Command {
-  return withApiData(new Command('show'))
-    .description('show an SLO and the incidents that used its budget')
-    .argument('<id>', "the objective; of a monitor's own, monitor:ID")
-    .action(async (id: string, options: ApiDataOptions) => {
-      const api = await connectApi(options, context.settings);
-      const slo = await api.get(route('/v1/slos/{id}', { id }), SloDetail);
-      if (options.json === true) context.terminal.json(slo);
-      else printSlo(slo, context);
-    });
-}
+export const command = (context: Context): Command =>
+  resourceCommand(VIEW, context).addHelpText('after', HELP);
 
 function printSlos(slos: readonly SloResource[], { terminal }: Context): void {
   const rows = slos.flatMap((slo) => slo.indicators.map((status) => ({ slo, status })));

@@ -1,4 +1,4 @@
-/** `trustmonitor sources [list|add|show|edit|test|rotate|delete]` */
+/** `trustmonitor sources`, with `test` and `rotate` */
 import { route } from '@trustmonitor/client';
 import {
   SOURCE_KIND,
@@ -7,39 +7,59 @@ import {
   SourceResource,
   SourceTest,
   TrustMonitorError,
-  pickBy,
   type Source,
+  pickBy,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectToChange } from '../../platform/ask-first.ts';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
+import { resourceCommand } from '../../platform/verbs/resource.ts';
+import type { Call, View } from '../../platform/verbs/view.ts';
+import type { Fields } from '../../platform/verbs/view.ts';
 
-interface SourceOptions extends ApiDataOptions, Omit<Source, 'id' | 'labels'> {
+interface Flags extends Partial<Omit<Source, 'id' | 'labels'>> {
   readonly label: readonly string[];
 }
 
 export function command(context: Context): Command {
-  return new Command('sources')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(addCommand(context))
-    .addCommand(showCommand(context))
-    .addCommand(editCommand(context))
+  const view: View<SourceResource, Flags> = {
+    kind: SOURCE_KIND,
+    summaries: {
+      show: 'show a source, and the lines to paste into its sender',
+      add: 'add a source, and print its secret address',
+      delete: 'delete a source, and resolve its open alerts',
+    },
+    examples: { add: ['infra --type alertmanager'], edit: ['infra --label team=payments'] },
+    withFlags,
+    readFlags: ({ type, group, urgency, expectWithin, resolveAfter, label }) => ({
+      type,
+      group,
+      urgency,
+      expectWithin,
+      resolveAfter,
+      ...(label.length > 0 && { labels: Object.fromEntries(label.map(readLabel)) }),
+    }),
+    complete: withoutEmpty,
+    existsCode: 'input.invalid',
+    columns: COLUMNS,
+    printOne: print,
+    printAdded: print,
+    printEdited: print,
+  };
+  return resourceCommand(view, context)
     .addCommand(testCommand(context))
-    .addCommand(rotateCommand(context))
-    .addCommand(deleteCommand(context));
+    .addCommand(rotateCommand(context));
 }
-
-const pathOf = (id: string) => route('/v1/sources/{id}', { id });
 
 const commandOfOne = (name: string, description: string): Command =>
   withApiData(new Command(name)).description(description).argument('<id>', 'the source');
 
-const withFields = (base: Command): Command =>
+const withFlags = (base: Command): Command =>
   base
+    .addOption(new Option('--type <type>', 'the format that it sends').choices(SOURCE_TYPES))
     .option('--label <name=value>', 'add this label to its alerts; can be repeated', collect, [])
     .option('--group <name>', 'put its alerts in this group')
     .addOption(
@@ -50,55 +70,6 @@ const withFields = (base: Command): Command =>
     )
     .option('--expect-within <duration>', 'alert if nothing fires for this long, not even Watchdog')
     .option('--resolve-after <duration>', 'resolve alerts that are not repeated for this long');
-
-function listCommand({ settings, terminal }: Context): Command {
-  return withApiData(new Command('list'))
-    .description('list sources')
-    .action(async (options: ApiDataOptions) => {
-      const api = await connectApi(options, settings);
-      const sources = await api.list('/v1/sources', SourceResource, {});
-      if (options.json === true) terminal.json(sources);
-      else if (sources.length > 0) terminal.table(sources, COLUMNS);
-      else
-        terminal.say('No sources yet. Add one: trustmonitor sources add infra --type alertmanager');
-    });
-}
-
-function addCommand(context: Context): Command {
-  const type = new Option('--type <type>', 'the format that it sends').choices(SOURCE_TYPES);
-  return withFields(commandOfOne('add', 'add a source, and print its secret address'))
-    .addOption(type.makeOptionMandatory())
-    .action(async (id: string, options: SourceOptions) => {
-      const api = await connectToChange(options, context);
-      if ((await api.list('/v1/sources', SourceResource, {})).some((one) => one.id === id)) {
-        throw new TrustMonitorError('input.invalid', `source ${id} already exists`, {
-          hint: `Use trustmonitor sources show ${id}, or trustmonitor sources edit ${id}.`,
-        });
-      }
-      const body = applyOptions({ id, type: options.type }, options);
-      print(await api.put(pathOf(id), SourceResource, body), options, context);
-    });
-}
-
-function showCommand(context: Context): Command {
-  return commandOfOne('show', 'show a source, and the lines to paste into its sender').action(
-    async (id: string, options: ApiDataOptions) => {
-      const api = await connectApi(options, context.settings);
-      print(await api.get(pathOf(id), SourceResource), options, context);
-    },
-  );
-}
-
-function editCommand(context: Context): Command {
-  return withFields(
-    commandOfOne('edit', 'change a source; an empty value removes a setting'),
-  ).action(async (id: string, options: SourceOptions) => {
-    const api = await connectToChange(options, context);
-    const shown = await api.get(pathOf(id), SourceResource);
-    const body = applyOptions(SOURCE_KIND.exported(shown) ?? shown, options);
-    print(await api.put(pathOf(id), SourceResource, body), options, context);
-  });
-}
 
 function testCommand({ settings, terminal }: Context): Command {
   return commandOfOne('test', 'raise a critical test alert, which pages like a real one').action(
@@ -119,35 +90,16 @@ function rotateCommand(context: Context): Command {
     async (id: string, options: ApiDataOptions) => {
       const api = await connectApi(options, context.settings);
       const path = route('/v1/sources/{id}/rotate', { id });
-      print(await api.post(path, SourceResource, undefined), options, context);
+      print(await api.post(path, SourceResource, undefined), { ...context, options });
     },
   );
 }
 
-function deleteCommand({ settings, terminal }: Context): Command {
-  return commandOfOne('delete', 'delete a source, and resolve its open alerts').action(
-    async (id: string, options: ApiDataOptions) => {
-      await (await connectApi(options, settings)).delete(pathOf(id));
-      if (options.json !== true) terminal.print(`Deleted source ${id}.`);
-    },
-  );
-}
-
-function applyOptions(source: Source, options: SourceOptions): Source {
-  const { group, urgency, expectWithin, resolveAfter } = { ...source, ...options };
-  const isSet = (value: unknown): boolean => value !== undefined && value !== '';
-  const labels = pickBy(
-    { ...source.labels, ...Object.fromEntries(options.label.map(readLabel)) },
-    isSet,
-  );
-  const fields = {
-    group,
-    urgency,
-    expectWithin,
-    resolveAfter,
-    ...(Object.keys(labels).length > 0 && { labels }),
-  };
-  return { id: source.id, type: source.type, ...pickBy(fields, isSet) };
+/** A flag with an empty value removes its setting. */
+function withoutEmpty({ labels = {}, ...rest }: Fields): Fields {
+  const isSet = (value: unknown): boolean => value !== '';
+  const kept = pickBy(labels as Fields, isSet);
+  return { ...pickBy(rest, isSet), ...(Object.keys(kept).length > 0 && { labels: kept }) };
 }
 
 function readLabel(text: string): [string, string] {
@@ -158,8 +110,11 @@ function readLabel(text: string): [string, string] {
   });
 }
 
-function print(source: SourceResource, { json }: ApiDataOptions, { terminal }: Context): void {
-  if (json === true) {
+function print(
+  source: SourceResource,
+  { options, terminal }: Pick<Call, 'options' | 'terminal'>,
+): void {
+  if (options.json === true) {
     terminal.json(source);
     return;
   }

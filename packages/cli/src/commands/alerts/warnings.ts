@@ -18,6 +18,7 @@ import type { Column, Fact } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
 import { findToAcknowledge } from './firing.ts';
 import { printAlerts } from './incidents.ts';
+import { withVerbs } from '../../platform/verbs/noun.ts';
 
 interface ListOptions extends ApiDataOptions {
   readonly all?: boolean;
@@ -28,9 +29,15 @@ interface ListOptions extends ApiDataOptions {
 }
 
 export function command(context: Context): Command {
-  const warnings = new Command('warnings')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(showCommand(context));
+  const answer =
+    'it ends with its cause; until then, run `trustmonitor warnings ack ID` or `trustmonitor silences add`';
+  const warnings = withVerbs(new Command('warnings'), {
+    list: listCommand(context),
+    show: showCommand(context),
+    add: 'checks raise warnings; add a condition with `trustmonitor monitors edit ID warn=ASSERTION`',
+    edit: answer,
+    delete: answer,
+  });
   for (const one of answerCommands(context, WARNINGS)) warnings.addCommand(one);
   return warnings.addCommand(resolveCommand(context)).addCommand(domainsCommand(context));
 }

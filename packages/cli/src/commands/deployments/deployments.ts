@@ -1,4 +1,4 @@
-/** `trustmonitor deployments [list|run|add|finish]` */
+/** `trustmonitor deployments`, with `run` and `finish` */
 import { route } from '@trustmonitor/client';
 import { DeploymentFinish, DeploymentOutcome, DeploymentResource } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
@@ -9,12 +9,25 @@ import { periodQuery } from '../../platform/input/times.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { instant, lasted } from '../../platform/output/words.ts';
 import { runCommand, withRelease, type ReleaseOptions } from './run.ts';
+import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
+
+const STAYS =
+  'a deployment stays on record; end a running one with `trustmonitor deployments finish ID`';
 
 export function command(context: Context): Command {
-  return new Command('deployments')
-    .addCommand(listCommand(context), { isDefault: true })
+  return withVerbs(new Command('deployments'), {
+    list: listCommand(context),
+    show: showRowCommand(context, {
+      what: 'a deployment',
+      argument: ['<id>', 'as printed by `list --json`'],
+      read: (api, id) => api.get(route('/v1/deployments/{id}', { id }), DeploymentResource),
+      columns: COLUMNS,
+    }),
+    add: addCommand(context),
+    edit: STAYS,
+    delete: STAYS,
+  })
     .addCommand(runCommand(context))
-    .addCommand(addCommand(context))
     .addCommand(finishCommand(context));
 }
 

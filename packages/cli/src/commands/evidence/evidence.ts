@@ -1,6 +1,6 @@
 /** `trustmonitor evidence ID` */
 import { isTrustMonitorError, describeUnvouched, VOUCH_ADVICE } from '@trustmonitor/protocol';
-import { Command, Option } from 'commander';
+import { Command, Option, InvalidArgumentError } from 'commander';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { ApiOptions } from '../../platform/api/locate.ts';
 import type { Context } from '../../platform/context.ts';
@@ -10,7 +10,7 @@ import { refuseTerminal, writeOutput } from '../../platform/output/write-output.
 import { until } from '../../platform/until.ts';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
 
-const FORMATS = ['bundle', 'pdf', 'cosign', 'sigstore', 'tlog-proof'] as const;
+const FORMATS = ['json', 'pdf', 'cosign', 'sigstore', 'tlog-proof'] as const;
 
 export const SMALL_HELP = 'write a smaller file, which needs a verifier of 0.9.0 or later';
 
@@ -26,10 +26,11 @@ export function command(context: Context): Command {
     .addOption(
       new Option(
         '--format <format>',
-        'the bundle, a PDF with it attached, or the newest record for other tools',
+        'the evidence file, a PDF with it attached, or the newest record for other tools',
       )
         .choices(FORMATS)
-        .default('bundle'),
+        .argParser(readFormat)
+        .default('json'),
     )
     .option('--small', SMALL_HELP)
     .option('-o, --output <file>', 'write to a file ("-" is stdout, a terminal too)')
@@ -37,14 +38,22 @@ export function command(context: Context): Command {
       refuseTerminal(options.output, `${context.settings.commandName} evidence ${id}`, context);
       const api = await connectApi(options, context.settings);
       const incident = await resolveIncident(api, id);
+      const format = options.format === 'json' ? 'bundle' : options.format;
       const file = await whenWitnessed(
-        () => api.evidence(incident, options.format, warnOn(context), options.small),
+        () => api.evidence(incident, format, warnOn(context), options.small),
         context,
       );
       await writeOutput(options.output, file, context);
       noteSmallForm(file, context);
       await warnOfUnvouched(api, context);
     });
+}
+
+/** `bundle` is the released name of `json`. */
+function readFormat(text: string): Options['format'] {
+  const format = text === 'bundle' ? 'json' : FORMATS.find((one) => one === text);
+  if (format !== undefined) return format;
+  throw new InvalidArgumentError(`Allowed choices are ${FORMATS.join(', ')}.`);
 }
 
 export function noteSmallForm(file: Uint8Array, { terminal }: Context): void {

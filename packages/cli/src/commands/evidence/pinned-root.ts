@@ -16,11 +16,6 @@ import { readKnownRoot } from './verify/root.ts';
 
 type Options = ApiOptions & { readonly root?: string };
 
-export const knownRootOption = [
-  '--root <root>',
-  'fingerprint, root file or dns:example.com, from a source that you trust',
-] as const;
-
 /** As given, or the local stack's when querying that stack. The server must not choose its own trust anchor. */
 export async function readPinned(options: Options, settings: Settings): Promise<RootFile | string> {
   if (options.root !== undefined) return readKnownRoot(options.root);

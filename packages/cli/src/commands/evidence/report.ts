@@ -42,7 +42,7 @@ export function command(context: Context): Command {
     .option('-o, --out <file>', 'write to a file ("-" is stdout, a terminal too)')
     .addHelpText(
       'after',
-      '\nThe file is checked offline by `verify`, like the proof of an incident.\n',
+      '\nThe file is checked offline by `verify`, like the evidence of an incident.\n',
     )
     .action(async (options: Options) => {
       const { monitor, month, from, to, timezone, statusPage, out } = options;

@@ -1,28 +1,24 @@
-/** `trustmonitor sla set|show|remove`: a signed report for each month, with the credit that is due. */
+/** `trustmonitor sla`: a signed report for each month, with the credit that is due. */
 import { route } from '@trustmonitor/client';
 import {
   DAY_MS,
   isTrustMonitorError,
   MonitorResource,
   SLA_RESULT_DAYS,
-  SlaResource,
+  type SlaResource,
   SlaRetention,
   TrustMonitorError,
   type Sla,
+  SLA_KIND,
 } from '@trustmonitor/protocol';
-import { Command, InvalidArgumentError } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
+import { type Command, InvalidArgumentError } from 'commander';
+import type { ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
-import {
-  withApi,
-  withApiData,
-  type ApiDataOptions,
-  type JsonOption,
-} from '../../platform/input/options.ts';
 import { instant, megabytes } from '../../platform/output/words.ts';
+import { resourceCommand, setCommand } from '../../platform/verbs/resource.ts';
+import type { Call, Fields, View } from '../../platform/verbs/view.ts';
 
-interface SetOptions extends ApiDataOptions {
+interface Flags {
   readonly credit?: Sla['credits'];
   readonly minCoverage?: number;
   readonly agreed?: (number | 'current')[];
@@ -33,12 +29,34 @@ interface SetOptions extends ApiDataOptions {
   readonly to?: string[];
 }
 
-const pathOf = (monitor: string) => route('/v1/monitors/{id}/sla', { id: monitor });
+const VIEW: View<SlaResource, Flags> = {
+  kind: { ...SLA_KIND, singular: 'SLA' },
+  summaries: {
+    show: 'show the credits, the next report and what was sent',
+    add: 'sign a report of a monitor each month',
+    delete: 'stop the monthly reports; signed ones are kept',
+  },
+  examples: {
+    add: ['shop --credit 99.9=10 99=25'],
+    edit: ['shop --to billing@example.com --channel mail'],
+  },
+  withFlags,
+  readFlags,
+  complete,
+  printOne: print,
+  printAdded: print,
+  printDeleted: ({ id, terminal }) => terminal.say(`${id} gets no more monthly reports.`),
+};
 
 export function command(context: Context): Command {
-  const set = withApiData(new Command('set'))
-    .description("sign a report each month; replaces the monitor's terms and recipients")
-    .argument('<monitor>', 'id of the monitor')
+  const list = 'an SLA belongs to a monitor: run `trustmonitor sla show MONITOR`';
+  const sla = resourceCommand(VIEW, context, { list });
+  sla.commands.find((verb) => verb.name() === 'delete')?.alias('remove');
+  return sla.addCommand(setCommand(VIEW, context), { hidden: true });
+}
+
+function withFlags(verb: Command): Command {
+  return verb
     .option('--credit <uptime=credit...>', 'in per cent: 99.9=10 gives 10 below 99.9', addCredit)
     .option(
       '--min-coverage <percent>',
@@ -54,41 +72,38 @@ export function command(context: Context): Command {
     .option('--timezone <zone>', 'whose months are reported (default: UTC)')
     .option('--status-page <id>', 'give the report the name, logo and colour of this status page')
     .option('--to <address...>', 'email the report to these addresses')
-    .option('--channel <id>', 'email channel whose server sends it')
-    .action(async (monitor: string, options: SetOptions) => {
-      const sla = slaOf(options);
-      const api = await connectApi(options, context.settings);
-      if (options.minCoverage !== undefined) sla.minCoverage = options.minCoverage;
-      if (options.keepResults !== undefined) sla.keepResults = options.keepResults;
-      if (options.timezone !== undefined) sla.timezone = options.timezone;
-      if (options.statusPage !== undefined) sla.statusPage = options.statusPage;
-      if (options.agreed !== undefined) {
-        const { revision } = await api.get(
-          route('/v1/monitors/{id}', { id: monitor }),
-          MonitorResource,
-        );
-        const numbers = options.agreed.map((one) => (one === 'current' ? revision : one));
-        sla.agreedRevisions = [...new Set(numbers)];
-      }
-      const stored = await api.put(pathOf(monitor), SlaResource, sla);
-      print(stored, await readRetention(api, monitor), options, context);
-    });
-  const show = withApiData(new Command('show'))
-    .description('show the credits, the next report and what was sent')
-    .argument('<monitor>', 'id of the monitor')
-    .action(async (monitor: string, options: ApiDataOptions) => {
-      const api = await connectApi(options, context.settings);
-      const stored = await api.get(pathOf(monitor), SlaResource);
-      print(stored, await readRetention(api, monitor), options, context);
-    });
-  const remove = withApi(new Command('remove'))
-    .description('stop the monthly reports; signed ones are kept')
-    .argument('<monitor>', 'id of the monitor')
-    .action(async (monitor: string, options: ApiOptions) => {
-      await (await connectApi(options, context.settings)).delete(pathOf(monitor));
-      context.terminal.say(`${monitor} gets no more monthly reports.`);
-    });
-  return new Command('sla').addCommand(set).addCommand(show).addCommand(remove);
+    .option('--channel <id>', 'email channel whose server sends it');
+}
+
+async function readFlags(
+  flags: Flags,
+  id: string,
+  connect: () => Promise<ApiClient>,
+): Promise<Fields> {
+  const {
+    credit: credits,
+    minCoverage,
+    keepResults,
+    timezone,
+    statusPage,
+    agreed,
+    channel,
+    to,
+  } = flags;
+  const fields = {
+    credits,
+    minCoverage,
+    keepResults,
+    timezone,
+    statusPage,
+    email: { channel, to },
+  };
+  if (agreed === undefined) return fields;
+  const { revision } = await (
+    await connect()
+  ).get(route('/v1/monitors/{id}', { id }), MonitorResource);
+  const numbers = agreed.map((one) => (one === 'current' ? revision : one));
+  return { ...fields, agreedRevisions: [...new Set(numbers)] };
 }
 
 function addCredit(text: string, earlier: Sla['credits'] | undefined): Sla['credits'] {
@@ -102,16 +117,16 @@ function percentOf(text: string): number {
   throw new InvalidArgumentError('Write a percentage, such as 99.');
 }
 
-function addRevision(text: string, earlier: SetOptions['agreed']): SetOptions['agreed'] {
+function addRevision(text: string, earlier: Flags['agreed']): Flags['agreed'] {
   if (text !== 'current' && !/^[1-9]\d{0,8}$/.test(text)) {
     throw new InvalidArgumentError('Write the number of a revision, or current.');
   }
   return [...(earlier ?? []), text === 'current' ? text : Number(text)];
 }
 
-function slaOf({ credit: credits = [], channel, to }: SetOptions): Sla {
-  if (channel === undefined && to === undefined) return { credits };
-  if (channel !== undefined && to !== undefined) return { credits, email: { channel, to } };
+function complete(fields: Fields): Fields {
+  const { channel, to } = (fields['email'] ?? {}) as Flags;
+  if ((channel === undefined) === (to === undefined)) return { credits: [], ...fields };
   throw new TrustMonitorError('config.invalid', 'an email needs both --to and --channel', {
     where: to === undefined ? '--to' : '--channel',
     hint: 'such as --to billing@example.com --channel mail',
@@ -119,10 +134,7 @@ function slaOf({ credit: credits = [], channel, to }: SetOptions): Sla {
 }
 
 /** Null from a server before 0.8.0. */
-async function readRetention(
-  api: Awaited<ReturnType<typeof connectApi>>,
-  id: string,
-): Promise<SlaRetention | null> {
+async function readRetention(api: ApiClient, id: string): Promise<SlaRetention | null> {
   try {
     return await api.get(route('/v1/monitors/{id}/sla/retention', { id }), SlaRetention);
   } catch (error) {
@@ -141,16 +153,12 @@ function describeRetention(
   return keepResults === true ? offer : `${defaultDays} days; --keep-results makes it ${offer}`;
 }
 
-function print(
-  sla: SlaResource,
-  retention: SlaRetention | null,
-  { json }: JsonOption,
-  { terminal }: Context,
-): void {
-  if (json === true) {
+async function print(sla: SlaResource, { api, id, options, terminal }: Call): Promise<void> {
+  if (options.json === true) {
     terminal.json(sla);
     return;
   }
+  const retention = await readRetention(api, id);
   const { spec, next, deliveries } = sla;
   const credits = spec.credits.map(({ below, credit }) => `${credit} % below ${below} %`);
   const facts = [

@@ -1,52 +1,102 @@
-/** `trustmonitor monitors [show]` */
-import { route } from '@trustmonitor/client';
+/** `trustmonitor monitors` */
 import {
   isProbed,
   formatDuration,
   targetOf,
-  MonitorResource,
+  type MonitorResource,
   isComposite,
   type RoundResource,
+  MONITOR_KIND,
+  MonitorInput,
 } from '@trustmonitor/protocol';
-import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
+import type { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
-import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { withApiData, collect } from '../../platform/input/options.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
 import { printable } from '../../platform/output/printable.ts';
 import type { Cell, Fact } from '../../platform/output/table.ts';
 import { ago, verdictCell, warningText } from '../../platform/output/words.ts';
-import { editCommands } from './edit.ts';
+import { resourceCommand } from '../../platform/verbs/resource.ts';
+import type { Call, View } from '../../platform/verbs/view.ts';
+import { selectorOf } from '../../platform/input/selector.ts';
+import { bulkCommand } from './bulk.ts';
+import { targetFrom } from './check/target.ts';
 
-export function command(context: Context): Command {
-  const list = withApiData(new Command('monitors'))
-    .action(async (options: ApiDataOptions) => {
-      const monitors = await (await connectApi(options, context.settings)).monitors();
-      const { terminal, settings } = context;
-      if (options.json === true) terminal.json(monitors);
-      else if (monitors.length > 0) printMonitors(monitors, context);
-      else terminal.say(`No monitors yet. Add one: ${settings.commandName} monitors add URL`);
-    })
-    .addCommand(showCommand(context));
-  for (const edit of editCommands(context)) list.addCommand(edit);
-  return list;
+interface Flags {
+  readonly id?: string;
+  readonly name?: string;
+  readonly interval?: string;
+  readonly group?: string;
+  readonly label?: string[];
+  readonly region?: string[];
+  readonly assert?: string[];
 }
 
-function showCommand(context: Context): Command {
-  return withApiData(new Command('show'))
-    .description('show a monitor with its last check and warnings')
-    .argument('<monitor>', 'id of the monitor')
-    .action(async (id: string, _options: unknown, command: Command) => {
-      // The parent has options of the same names, and consumes them.
-      const options = command.optsWithGlobals<ApiDataOptions>();
-      const api = await connectApi(options, context.settings);
-      const monitor = await api.get(route('/v1/monitors/{id}', { id }), MonitorResource);
-      const [lastRound = null] = await api.rounds(id, { limit: 1 });
-      if (options.json === true) context.terminal.json({ ...monitor, lastRound });
-      else printMonitor(monitor, lastRound, context);
-      const shown = lastRound?.members.map(({ region }) => region) ?? [];
-      if (options.json !== true) await mentionSharedMachines(api, context.terminal, shown);
-    });
+const VIEW: View<MonitorResource, Flags> = {
+  kind: { ...MONITOR_KIND, input: MonitorInput },
+  summaries: { show: 'show a monitor with its last check and warnings' },
+  examples: {
+    add: [
+      'https://shop.example name=Shop group=shop',
+      'tcp://db.example:5432 interval=5m',
+      'name=Backup type=heartbeat heartbeat.period=1d',
+    ],
+    edit: [
+      'shop interval=1m labels.team=payments',
+      'shop url=https://shop.example/health',
+      `shop --assert 'status == 200' --assert 'body contains "Cart"'`,
+      'shop alerts.0.notify=ops slo.target=99.9',
+    ],
+  },
+  subject: {
+    name: 'target',
+    help: 'what to check, such as https://shop.example/ or tcp://db.example:5432',
+    read: (text, { terminal }) => targetFrom(text, (line) => terminal.say(line)),
+  },
+  withFlags: (verb) =>
+    (verb.name() === 'add'
+      ? verb.option('--id <id>', 'its id (default: from the name or the target)')
+      : verb
+    )
+      .option('--name <name>', 'its name')
+      .option('--interval <duration>', 'how often to check')
+      .option('--group <name>', 'its group')
+      .option('--label <key=value>', 'a label; repeatable', collect)
+      .option('--region <region>', 'a region to check from; repeatable', collect)
+      .option('--assert <assertion>', `such as 'body contains "Cart"'; repeatable`, collect),
+  readFlags({ id, name, interval, group, label = [], region: regions, assert: assertions }) {
+    const { labels } = selectorOf({ monitor: [], group: [], label });
+    return { id, name, interval, group, labels, regions, assertions };
+  },
+  printList: printMonitors,
+  printOne: showMonitor,
+  printAdded,
+};
+
+export function command(context: Context): Command {
+  return withApiData(resourceCommand(VIEW, context, { delete: bulkCommand('delete', context) }))
+    .addCommand(bulkCommand('pause', context))
+    .addCommand(bulkCommand('resume', context));
+}
+
+function printAdded(monitor: MonitorResource, { options, terminal, settings }: Call): void {
+  const { id, intervalMs, pingUrl } = monitor;
+  if (options.json === true) {
+    terminal.json(monitor);
+    return;
+  }
+  if (pingUrl === null) terminal.print(`Added ${id}, checked every ${formatDuration(intervalMs)}.`);
+  else terminal.print(`Added ${id}. After each run, its job must request ${pingUrl}`);
+  terminal.say(`See its verdict: ${settings.commandName} monitors show ${id}`);
+}
+
+async function showMonitor(monitor: MonitorResource, call: Call): Promise<void> {
+  const { api, options, terminal } = call;
+  const [lastRound = null] = await api.rounds(monitor.id, { limit: 1 });
+  if (options.json === true) terminal.json({ ...monitor, lastRound });
+  else printMonitor(monitor, lastRound, call);
+  const shown = lastRound?.members.map(({ region }) => region) ?? [];
+  if (options.json !== true) await mentionSharedMachines(api, terminal, shown);
 }
 
 function printMonitor(

@@ -1,30 +1,30 @@
-/** `trustmonitor teams [list|set|move|delete]` */
-import { route } from '@trustmonitor/client';
+/** `trustmonitor teams`, with `move` */
 import {
-  PageOf,
-  TeamResource,
+  type TeamResource,
   MOVABLE_KINDS,
   MoveResult,
   TrustMonitorError,
   type MoveInput,
+  TEAM_KIND,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { connectToChange } from '../../platform/ask-first.ts';
-import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import {
-  selectorOf,
   selectorWords,
   withSelector,
   type SelectorOptions,
+  readSelector,
 } from '../../platform/input/selector.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { plural } from '../../platform/output/words.ts';
+import { resourceCommand, setCommand } from '../../platform/verbs/resource.ts';
+import type { Fields, View } from '../../platform/verbs/view.ts';
 
-interface SetOptions extends ApiDataOptions, SelectorOptions {
+interface Flags extends SelectorOptions {
   readonly name?: string;
-  readonly channel: string[];
+  readonly channel?: string[];
 }
 
 interface MoveOptions extends ApiDataOptions {
@@ -34,45 +34,33 @@ interface MoveOptions extends ApiDataOptions {
 }
 
 export function command(context: Context): Command {
-  return new Command('teams')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(setCommand(context))
-    .addCommand(moveCommand(context))
-    .addCommand(deleteCommand(context));
-}
-
-function listCommand({ settings, terminal }: Context): Command {
-  return withApiData(new Command('list'))
-    .description('list teams')
-    .action(async (options: ApiDataOptions) => {
-      const api = await connectApi(options, settings);
-      const { data } = await api.get('/v1/teams', PageOf(TeamResource));
-      if (options.json === true) terminal.json(data);
-      else if (data.length === 0) terminal.say('There are no teams.');
-      else terminal.table(data, COLUMNS);
-    });
-}
-
-function setCommand({ settings, terminal }: Context): Command {
-  return withSelector(withApiData(new Command('set')))
-    .description('create or replace a team')
-    .argument('<id>', 'the team')
-    .option('--name <name>', 'its name in the console')
-    .option('--channel <id>', 'a channel that its members can use; can be repeated', collect, [])
-    .addHelpText(
-      'after',
-      `
-Example:
-  $ trustmonitor teams set payments --label team=payments --channel payments-slack`,
-    )
-    .action(async (id: string, options: SetOptions) => {
-      const { name, channel: channels } = options;
-      const body = { selector: selectorOf(options), channels, ...(name !== undefined && { name }) };
-      const api = await connectToChange(options, { settings, terminal });
-      const team = await api.put(route('/v1/teams/{id}', { id }), TeamResource, body);
+  const view: View<TeamResource, Flags> = {
+    kind: TEAM_KIND,
+    summaries: { delete: 'delete a team that has no members; its monitors stay' },
+    examples: {
+      add: ['payments --label team=payments --channel ops'],
+      edit: ['payments name=Payments'],
+    },
+    withFlags: (verb) =>
+      withSelector(verb)
+        .option('--name <name>', 'its name in the console')
+        .option('--channel <id>', 'a channel that its members can use; can be repeated', collect),
+    readFlags: (flags) => ({
+      selector: readSelector(flags),
+      name: flags.name,
+      channels: flags.channel,
+    }),
+    none: 'There are no teams.',
+    columns: COLUMNS,
+    printAdded(team, { options, terminal }) {
       if (options.json === true) terminal.json(team);
-      else terminal.print(`Team ${id} has ${plural(team.monitors, 'monitor')}.`);
-    });
+      else terminal.print(`Team ${team.id} has ${plural(team.monitors, 'monitor')}.`);
+    },
+  };
+  const complete = (fields: Fields) => ({ selector: {}, channels: [], ...fields });
+  return resourceCommand(view, context)
+    .addCommand(setCommand({ ...view, complete }, context), { hidden: true })
+    .addCommand(moveCommand(context));
 }
 
 function moveCommand({ settings, terminal }: Context): Command {
@@ -109,18 +97,6 @@ Examples:
       if (options.json === true) terminal.json(result);
       else if (result.moved.length === 0) terminal.print(`Nothing to move: already in ${place}.`);
       else terminal.print(`Moved ${result.moved.join(', ')} to ${place}.`);
-    });
-}
-
-function deleteCommand({ settings, terminal }: Context): Command {
-  return withApiData(new Command('delete'))
-    .description('delete a team that has no members; its monitors stay')
-    .argument('<id>', 'the team')
-    .action(async (id: string, options: ApiDataOptions) => {
-      await (
-        await connectToChange(options, { settings, terminal })
-      ).delete(route('/v1/teams/{id}', { id }));
-      if (options.json !== true) terminal.print(`Deleted team ${id}.`);
     });
 }
 

@@ -1,4 +1,4 @@
-/** `trustmonitor tokens [list|create|revoke]` */
+/** `trustmonitor tokens` */
 import { route } from '@trustmonitor/client';
 import {
   CreatedToken,
@@ -9,12 +9,13 @@ import {
   parseDuration,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
+import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { timeOf } from '../../platform/input/times.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { ago } from '../../platform/output/words.ts';
+import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
 
 interface CreateOptions extends ApiDataOptions {
   readonly scope?: string[];
@@ -23,10 +24,18 @@ interface CreateOptions extends ApiDataOptions {
 }
 
 export function command(context: Context): Command {
-  return new Command('tokens')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(createCommand(context))
-    .addCommand(revokeCommand(context));
+  return withVerbs(new Command('tokens'), {
+    list: listCommand(context),
+    show: showRowCommand(context, {
+      what: 'an API token, without its secret',
+      argument: ['<token>', 'its id or its name'],
+      read: findToken,
+      columns: COLUMNS,
+    }),
+    add: createCommand(context),
+    edit: 'a token never changes: run `trustmonitor tokens add NAME`, and delete the old one',
+    delete: revokeCommand(context),
+  });
 }
 
 function listCommand({ settings, terminal }: Context): Command {
@@ -40,7 +49,8 @@ function listCommand({ settings, terminal }: Context): Command {
 }
 
 function createCommand({ settings, terminal }: Context): Command {
-  return withApiData(new Command('create'))
+  return withApiData(new Command('add'))
+    .alias('create')
     .description('create an API token, and print it once')
     .argument('<name>', 'what it is for')
     .option(
@@ -50,7 +60,10 @@ function createCommand({ settings, terminal }: Context): Command {
     )
     .option('--team <team>', 'limit it to the monitors of a team')
     .option('--expires <when>', 'a duration such as 90d, a day or a time (default: never)')
-    .addHelpText('after', `\nScopes: ${SCOPES.join(', ')}`)
+    .addHelpText(
+      'after',
+      `\nScopes: ${SCOPES.join(', ')}\n\nExample:\n  trustmonitor tokens add ci --scope monitors:write --expires 90d`,
+    )
     .action(async (name: string, options: CreateOptions) => {
       const { scope = ['read'], team, expires } = options;
       const scopes = [...new Set(scope.flatMap((some) => some.split(/\s*,\s*/)))];
@@ -77,12 +90,13 @@ const readEnd = (text: string): string =>
     : formatTimestamp(Date.now() + parseDuration(text, '--expires'));
 
 function revokeCommand({ settings, terminal }: Context): Command {
-  return withApiData(new Command('revoke'))
+  return withApiData(new Command('delete'))
+    .alias('revoke')
     .description('revoke an API token')
     .argument('<token>', 'its id or its name')
     .action(async (given: string, options: ApiDataOptions) => {
       const api = await connectApi(options, settings);
-      const id = pickToken(await api.list('/v1/tokens', TokenResource), given);
+      const { id } = await findToken(api, given);
       await api.delete(route('/v1/tokens/{id}', { id }));
       if (options.json === true) terminal.json({ id, state: 'revoked' });
       else terminal.print(`Revoked token ${id}.`);
@@ -90,15 +104,16 @@ function revokeCommand({ settings, terminal }: Context): Command {
 }
 
 /** The errors do not repeat `given`, which may be the secret itself. */
-function pickToken(tokens: readonly TokenResource[], given: string): string {
-  const ids = tokens.flatMap(({ id, name, state }) =>
-    id === given || (name === given && state === 'active') ? id : [],
+async function findToken(api: ApiClient, given: string): Promise<TokenResource> {
+  const found = (await api.list('/v1/tokens', TokenResource)).filter(
+    ({ id, name, state }) => id === given || (name === given && state === 'active'),
   );
+  const ids = found.map(({ id }) => id);
   if (ids.length > 1) {
     const hint = `name one by its id: ${ids.join(', ')}`;
     throw new TrustMonitorError('input.invalid', `${ids.length} tokens have that name`, { hint });
   }
-  if (ids[0] !== undefined) return ids[0];
+  if (found[0] !== undefined) return found[0];
   const hint = '`trustmonitor tokens` lists them';
   throw new TrustMonitorError('not_found', 'no active token has that id or name', { hint });
 }

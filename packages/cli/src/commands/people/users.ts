@@ -1,4 +1,4 @@
-/** `trustmonitor users [list|invite|roles|reset|remove|sessions|sign-out]` */
+/** `trustmonitor users`, with `reset`, `sessions` and `sign-out` */
 import { route } from '@trustmonitor/client';
 import {
   ListedSession,
@@ -19,6 +19,7 @@ import type { Column } from '../../platform/output/table.ts';
 import type { Terminal } from '../../platform/output/terminal.ts';
 import { instant, plural } from '../../platform/output/words.ts';
 import { printForOthers } from '../../platform/output/link.ts';
+import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
 
 const WHO = 'an email address, or an id from the list';
 const ROLE_HELP = `${ROLES.join(', ')}; ROLE:TEAM limits it to a team; can be repeated`;
@@ -28,12 +29,19 @@ interface RoleOptions extends ApiDataOptions {
 }
 
 export function command(context: Context): Command {
-  return new Command('users')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(inviteCommand(context))
-    .addCommand(rolesCommand(context))
+  return withVerbs(new Command('users'), {
+    list: listCommand(context),
+    show: showRowCommand(context, {
+      what: 'a person',
+      argument: ['<user>', WHO],
+      read: findUser,
+      columns: USERS,
+    }),
+    add: inviteCommand(context),
+    edit: rolesCommand(context),
+    delete: removeCommand(context),
+  })
     .addCommand(resetCommand(context))
-    .addCommand(removeCommand(context))
     .addCommand(sessionsCommand(context))
     .addCommand(signOutCommand(context));
 }
@@ -49,8 +57,19 @@ function listCommand({ settings, terminal }: Context): Command {
     });
 }
 
+async function findUser(api: ApiClient, given: string): Promise<UserResource> {
+  const { data } = await api.get('/v1/users', PageOf(UserResource));
+  const user = data.find(
+    ({ id, email }) => id === given || email?.toLowerCase() === given.toLowerCase(),
+  );
+  if (user !== undefined) return user;
+  const hint = '`trustmonitor users` lists them';
+  throw new TrustMonitorError('not_found', `there is no user ${given}`, { hint });
+}
+
 function inviteCommand({ settings, terminal }: Context): Command {
-  return withApiData(new Command('invite'))
+  return withApiData(new Command('add'))
+    .alias('invite')
     .description('invite a person: print the link, and mail it if an email channel is approved')
     .argument('<email>', 'their email address')
     .requiredOption('--role <role>', ROLE_HELP, addRole)
@@ -60,8 +79,8 @@ function inviteCommand({ settings, terminal }: Context): Command {
       'after',
       `
 Examples:
-  $ trustmonitor users invite ada@example.com --role viewer
-  $ trustmonitor users invite ben@example.com --role viewer --role editor:payments`,
+  $ trustmonitor users add ada@example.com --role viewer
+  $ trustmonitor users add ben@example.com --role viewer --role editor:payments`,
     )
     .action(async (email: string, options: RoleOptions & { name?: string; mail: boolean }) => {
       const { role: roles, name, mail } = options;
@@ -72,10 +91,12 @@ Examples:
 }
 
 function rolesCommand({ settings, terminal }: Context): Command {
-  return withApiData(new Command('roles'))
+  return withApiData(new Command('edit'))
+    .alias('roles')
     .description("replace a person's roles")
     .argument('<user>', WHO)
     .requiredOption('--role <role>', ROLE_HELP, addRole)
+    .addHelpText('after', '\nExample:\n  trustmonitor users edit ada@example.com --role editor')
     .action(async (id: string, options: RoleOptions) => {
       const api = await connectToChange(options, { settings, terminal });
       const path = route('/v1/users/{id}/roles', { id });
@@ -99,7 +120,8 @@ function resetCommand({ settings, terminal }: Context): Command {
 }
 
 function removeCommand({ settings, terminal }: Context): Command {
-  return withApiData(new Command('remove'))
+  return withApiData(new Command('delete'))
+    .alias('remove')
     .description('remove a person, with their sessions and the API tokens that they created')
     .argument('<user>', WHO)
     .action(async (id: string, options: ApiDataOptions) => {

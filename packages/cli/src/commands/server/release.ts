@@ -15,13 +15,13 @@ import { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
 import { EXIT } from '../../platform/exit.ts';
 import { readBounded, readRootFile } from '../../platform/input/files.ts';
-import { dataOption } from '../../platform/input/options.ts';
+import { dataOption, knownRootOption } from '../../platform/input/options.ts';
 import { writeAtomically } from '../../platform/data-folder/files.ts';
 import { pathsOf } from '../../platform/data-folder/paths.ts';
 import { readKnownRoot } from '../evidence/verify/root.ts';
 import { rootSigners } from '../evidence/keys/change.ts';
 import type { ChangeOptions } from '../evidence/keys/options.ts';
-import { chooseRoot, knownRootOption } from '../evidence/pinned-root.ts';
+import { chooseRoot } from '../evidence/pinned-root.ts';
 
 const PAYLOAD_TYPE = 'text/vnd.trustmonitor.sha256sums';
 const SIGNED = 'SHA256SUMS.dsse.json';

@@ -91,7 +91,7 @@ function installCommand(context: Context): Command {
     )
     .option(
       '--region <spec...>',
-      'region=group, such as eu-west=hetzner (default: one agent on this machine)',
+      'region=voting-group, such as eu-west=hetzner (default: one agent on this machine)',
       collectRegion,
     )
     .option('--network <name>', 'name of the network (the first part of the host name)')
@@ -138,7 +138,7 @@ function restoreCommand(context: Context): Command {
     .description('install and start the server that a backup holds')
     .argument('<file>', 'a backup, or the folder or s3://BUCKET/FOLDER whose newest is meant')
     .option('--key <file>', 'the backup key (backup.key in the data folder)')
-    .option('--root-key <file...>', 'root key files, to sign the gap in the log')
+    .option('--root-key <file...>', 'root key files, to sign for the log’s missing entries')
     .option('--passphrase-file <file>', 'file whose first line is the root key’s passphrase')
     .option('--replace', 'replace the server or the database that is here')
     .option('--local-database', 'run a PostgreSQL here, although the settings name another')

@@ -91,7 +91,7 @@ function printStatus(
   { terminal }: Context,
 ): void {
   const facts: Fact[] = checks.map(({ name, ok, detail }) => ({
-    name,
+    name: name === 'keyring' ? 'keys' : name,
     text: detail === '' ? (ok ? 'ok' : 'failing') : `${ok ? 'ok' : 'failing'}: ${detail}`,
     colour: ok ? 'green' : 'red',
   }));

@@ -23,6 +23,7 @@ import {
   noIncident,
   resolveIncident,
 } from '../../platform/input/incident-id.ts';
+import type { Verbs } from '../../platform/verbs/noun.ts';
 
 interface Options extends ApiDataOptions {
   readonly page: string;
@@ -43,10 +44,15 @@ interface Options extends ApiDataOptions {
 
 type Run = (api: ApiClient, options: Options, args: readonly string[]) => Promise<void>;
 
+/** Only declared incidents can be added, edited and deleted. */
+export const declaringVerbs = (context: Context): Pick<Verbs, 'add' | 'edit' | 'delete'> => ({
+  add: declare(context).alias('declare'),
+  edit: edit(context),
+  delete: retract(context).alias('retract'),
+});
+
 export const publicCommands = (context: Context): Command[] =>
-  [declare, declared, edit, retract, update, correct, withdraw, postmortem].map((make) =>
-    make(context),
-  );
+  [declared, update, correct, withdraw, postmortem].map((make) => make(context));
 
 function subcommand(name: string, { settings }: Context, run: Run): Command {
   const command = withApiData(new Command(name));
@@ -84,10 +90,10 @@ It is marked as declared, and never counts towards uptime. The impact is
 "degraded" and the phase "investigating" unless you choose others.
 
 Example:
-  $ trustmonitor incidents declare "Refunds are late" --page shop --component Refunds`;
+  $ trustmonitor incidents add "Refunds are late" --page shop --component Refunds`;
 
 function declare(context: Context): Command {
-  const command = subcommand('declare', context, async (api, options, [title = '']) => {
+  const command = subcommand('add', context, async (api, options, [title = '']) => {
     const { page, text, phase, began, ended } = options;
     const times = {
       ...(began !== undefined && { openedAt: timeOf(began, '--began') }),
@@ -160,7 +166,7 @@ function edit(context: Context): Command {
 }
 
 function retract(context: Context): Command {
-  return subcommand('retract', context, async (api, _options, [given = '']) => {
+  return subcommand('delete', context, async (api, _options, [given = '']) => {
     const id = await declaredId(api, given);
     await api.delete(route('/v1/declared-incidents/{id}', { id }));
     context.terminal.say(`Deleted ${id}. Messages that were sent cannot be recalled.`);

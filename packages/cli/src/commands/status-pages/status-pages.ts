@@ -1,4 +1,4 @@
-/** `trustmonitor status-pages [list|show|write|withdraw|export]` */
+/** `trustmonitor status-pages`, with `withdraw` and `export` */
 import { route } from '@trustmonitor/client';
 import {
   StatusPage,
@@ -6,47 +6,38 @@ import {
   TrustMonitorError,
   FormerMonitorList,
   PageComponentList,
+  STATUS_PAGE_KIND,
+  inputParserOf,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Column } from '../../platform/output/table.ts';
-import { readStatusPage } from './read.ts';
 import { writeFiles } from './write-files.ts';
 import { plural } from '../../platform/output/words.ts';
-
-const WRITE_HELP = `
-A page is YAML or JSON:
-  id: shop
-  title: The shop
-  groups:
-    - name: Shop
-      select: { labels: { public: 'yes' } }`;
+import { resourceCommand } from '../../platform/verbs/resource.ts';
+import type { Call, View } from '../../platform/verbs/view.ts';
 
 export function command(context: Context): Command {
-  return new Command('status-pages')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(showCommand(context))
-    .addCommand(writeCommand(context))
+  const view: View<StatusPage> = {
+    kind: STATUS_PAGE_KIND,
+    summaries: { show: "show a page's rows, and the former monitors whose past it keeps" },
+    examples: {
+      add: [
+        'acme title=Acme groups.0.name=Shop groups.0.select.monitors=shop',
+        "all title=Acme groups.0.name=Services 'groups.0.select.monitors=*'",
+      ],
+      edit: ['acme title="Acme status"', 'acme groups.0.select.monitors=shop,backup'],
+    },
+    columns: COLUMNS,
+    printOne: printRows,
+    printAdded: printAddress,
+  };
+  return resourceCommand(view, context)
+    .addCommand(writeCommand(context), { hidden: true })
     .addCommand(withdrawCommand(context))
     .addCommand(exportPageCommand(context));
-}
-
-function listCommand(context: Context): Command {
-  return withApiData(new Command('list'))
-    .description('list status pages')
-    .action(async (options: ApiDataOptions) => {
-      const { terminal, settings } = context;
-      const api = await connectApi(options, settings);
-      const pages = await api.list('/v1/status-pages', StatusPage);
-      if (options.json === true) terminal.json(pages);
-      else if (pages.length > 0) terminal.table(pages, COLUMNS);
-      else
-        terminal.say(
-          `No pages yet. Write one, then: ${settings.commandName} status-pages write FILE`,
-        );
-    });
 }
 
 const COLUMNS: Column<StatusPage>[] = [
@@ -57,37 +48,36 @@ const COLUMNS: Column<StatusPage>[] = [
   { title: 'VISIBLE', cell: ({ draft, access = 'public' }) => (draft === true ? 'draft' : access) },
 ];
 
-function showCommand({ terminal, settings }: Context): Command {
-  return withApiData(new Command('show'))
-    .description("show a page's rows, and the former monitors whose past it keeps")
-    .argument('<id>', 'the page')
-    .action(async (id: string, options: ApiDataOptions) => {
-      const api = await connectApi(options, settings);
-      const { components } = await api.get(
-        route('/v1/status-pages/{id}/components', { id }),
-        PageComponentList,
-      );
-      const { monitors } = await api.get(
-        route('/v1/status-pages/{id}/former-monitors', { id }),
-        FormerMonitorList,
-      );
-      if (options.json === true) {
-        terminal.json({ components, formerMonitors: monitors });
-        return;
-      }
-      const rows = [
-        ...components.map((one) => ({ ...one, shown: `in ${one.group}` })),
-        ...monitors.map((one) => ({
-          ...one,
-          shown: `only its past, with ${plural(one.incidents, 'incident')}`,
-        })),
-      ];
-      terminal.table(rows, [
-        { title: 'ID', cell: (row) => row.id },
-        { title: 'NAME', cell: ({ name }) => name },
-        { title: 'SHOWN', cell: ({ shown }) => shown },
-      ]);
-    });
+function printAddress(page: StatusPage, { options, terminal }: Call): void {
+  if (options.json === true) terminal.json(page);
+  else terminal.print(`${page.id} is at /status/${page.id}/ of the coordinator.`);
+}
+
+async function printRows({ id }: StatusPage, { api, options, terminal }: Call): Promise<void> {
+  const { components } = await api.get(
+    route('/v1/status-pages/{id}/components', { id }),
+    PageComponentList,
+  );
+  const { monitors } = await api.get(
+    route('/v1/status-pages/{id}/former-monitors', { id }),
+    FormerMonitorList,
+  );
+  if (options.json === true) {
+    terminal.json({ components, formerMonitors: monitors });
+    return;
+  }
+  const rows = [
+    ...components.map((one) => ({ ...one, shown: `in ${one.group}` })),
+    ...monitors.map((one) => ({
+      ...one,
+      shown: `only its past, with ${plural(one.incidents, 'incident')}`,
+    })),
+  ];
+  terminal.table(rows, [
+    { title: 'ID', cell: (row) => row.id },
+    { title: 'NAME', cell: ({ name }) => name },
+    { title: 'SHOWN', cell: ({ shown }) => shown },
+  ]);
 }
 
 function withdrawCommand({ terminal, settings }: Context): Command {
@@ -106,18 +96,18 @@ function writeCommand(context: Context): Command {
   return withApiData(new Command('write'))
     .description('create or replace a page')
     .argument('<file>', 'the page as YAML or JSON')
-    .addHelpText('after', WRITE_HELP)
     .action(async (file: string, options: ApiDataOptions) => {
-      const page = await readStatusPage(file);
-      const { terminal, settings } = context;
-      const api = await connectApi(options, settings);
+      const { readResourceFile } = await import('../../platform/verbs/read-file.ts');
+      const page = await readResourceFile(file, StatusPage, (value) =>
+        inputParserOf(StatusPage).parse(value, file),
+      );
+      const api = await connectApi(options, context.settings);
       const written = await api.put(
         route('/v1/status-pages/{id}', { id: page.id }),
         StatusPage,
         page,
       );
-      if (options.json === true) terminal.json(written);
-      else terminal.print(`${written.id} is at /status/${written.id}/ of the coordinator.`);
+      printAddress(written, { ...context, api, options, id: page.id });
     });
 }
 

@@ -32,6 +32,7 @@ import {
   type PlanInput,
   type ResourceKind,
   type SignedRing,
+  type DescribedKind,
 } from '@trustmonitor/protocol';
 import { LogClient } from './log-client.ts';
 import type { Settings } from '../settings.ts';
@@ -124,7 +125,7 @@ export class ApiClient {
   }
 
   /** The stored entries of a monitors file's section, at the path that its description names. */
-  async section({ path, shown, isSingle }: ResourceKind, query?: Query): Promise<unknown[]> {
+  async section({ path, shown, isSingle }: DescribedKind, query?: Query): Promise<unknown[]> {
     return isSingle
       ? [await this.#request({ method: 'GET', path }, shown)]
       : this.#list(path, shown, query);
@@ -138,18 +139,13 @@ export class ApiClient {
     );
   }
 
-  async deleteEntry(
-    { path }: ResourceKind,
-    id: string,
-    query: Query,
-    onGaps?: ApiRequest['onGaps'],
-  ): Promise<void> {
-    await this.#send({
-      method: 'DELETE',
-      path: `${path}/${encodeURIComponent(id)}`,
-      query,
-      onGaps,
-    });
+  /** A request to a route that a resource's description names. */
+  described(request: ApiRequest, schema: Schema): Promise<unknown> {
+    return this.#request(request, schema);
+  }
+
+  async deleteDescribed(request: Pick<ApiRequest, 'path' | 'query' | 'onGaps'>): Promise<void> {
+    await this.#send({ method: 'DELETE', ...request });
   }
 
   async #list<S extends Schema>(

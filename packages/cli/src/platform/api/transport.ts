@@ -41,6 +41,8 @@ export interface ApiRequest {
   readonly onGaps?: ((sentences: string) => void) | undefined;
   /** Makes a write fail with `conflict` unless the resource still has this ETag. */
   readonly ifMatch?: string;
+  /** Makes a PUT fail with `conflict` if the resource exists. */
+  readonly isNew?: boolean;
   readonly onEtag?: (etag: string) => void;
   /** Makes a write that would open a gap fail with `gap.opened` instead. */
   readonly refusesGaps?: boolean;
@@ -95,6 +97,7 @@ export async function open(
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(what.refusesGaps === true && { prefer: REFUSE_LOSSES }),
       ...(what.ifMatch !== undefined && { 'if-match': what.ifMatch }),
+      ...(what.isNew === true && { 'if-none-match': '*' }),
       ...(what.lastEventId === undefined ? {} : { 'last-event-id': what.lastEventId }),
     },
     body: body === undefined ? null : JSON.stringify(body),

@@ -35,7 +35,7 @@ export async function readEvidence(paths: readonly string[]): Promise<GivenEvide
 const inspect = (path: string) => stat(path).catch(() => null);
 
 async function addFile(unpacker: Unpacker, path: string): Promise<void> {
-  unpacker.add(nameFile(path), await readBounded(path, MAX_CONTAINER_BYTES, 'bundle'));
+  unpacker.add(nameFile(path), await readBounded(path, MAX_CONTAINER_BYTES, 'evidence file'));
 }
 
 /** Skips links to folders, which can form a loop, and pipes, which can block. */

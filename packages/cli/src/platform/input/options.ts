@@ -1,6 +1,6 @@
 /** Options shared by several commands. */
 import type { Delegation } from '@trustmonitor/protocol';
-import { InvalidArgumentError, type Command } from 'commander';
+import { InvalidArgumentError, type Command, Option } from 'commander';
 import type { ApiOptions } from '../api/locate.ts';
 
 export const dataOption = ['--data <dir>', 'data folder of the local stack (TM_DATA_DIR)'] as const;
@@ -8,7 +8,7 @@ export const jsonOption = ['--json', 'print JSON'] as const;
 
 export function withApi(command: Command): Command {
   return command
-    .option('--url <url>', 'API to talk to (TM_URL)')
+    .option('--url <url>', 'address of the TrustMonitor server (TM_URL)')
     .option('--token-file <file>', 'file that holds the API token (TM_TOKEN_FILE)')
     .option(...dataOption);
 }
@@ -17,6 +17,23 @@ export function withApi(command: Command): Command {
 export function withApiData(command: Command): Command {
   return withApi(command.option(...jsonOption));
 }
+
+/** Adds an option, and hides its released name, which goes on working. */
+export function withRenamed(command: Command, option: Option, released: string): Command {
+  const former = new Option(released).hideHelp();
+  return command
+    .addOption(option)
+    .addOption(former)
+    .on(`option:${former.name()}`, () => {
+      command.setOptionValue(
+        option.attributeName(),
+        command.getOptionValue(former.attributeName()),
+      );
+    });
+}
+
+export const votingGroupOption = (more = ''): Option =>
+  new Option('--voting-group <name>', `its hosting company or network; each has one vote${more}`);
 
 export interface JsonOption {
   readonly json?: boolean | undefined;
@@ -45,6 +62,11 @@ export function ownerName(text: string): string {
   );
 }
 
+export const knownRootOption = [
+  '--root <root>',
+  'fingerprint, root file or dns:example.com, from a source that you trust',
+] as const;
+
 export const rootOption = [
   '--root <dir>',
   'use this folder as /: the server runs as a background process, not a service',
@@ -61,7 +83,9 @@ export function collectRegion(text: string, before: NewRegion[] = []): NewRegion
   const match = /^([a-z0-9-]+)=([a-z0-9-]+)(?:@([a-z0-9-]+))?$/.exec(text);
   const [, region, group, operator] = match ?? [];
   if (region === undefined || group === undefined) {
-    throw new InvalidArgumentError('Write it as region=group or region=group@operator.');
+    throw new InvalidArgumentError(
+      'Write it as region=voting-group or region=voting-group@operator.',
+    );
   }
   return [...before, { region, group, operator: operator ?? null }];
 }

@@ -29,6 +29,12 @@ export function selectorOf({ monitor, group, label }: SelectorOptions): Selector
   };
 }
 
+/** Undefined if no flag names any monitors. */
+export function readSelector(options: SelectorOptions): Selector | undefined {
+  const selector = selectorOf(options);
+  return Object.keys(selector).length === 0 ? undefined : selector;
+}
+
 export function selectorWords({ monitors = [], groups = [], labels = {} }: Selector): string {
   const words = [
     ...monitors,

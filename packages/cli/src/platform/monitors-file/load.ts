@@ -15,12 +15,13 @@ import { readNamedFile, readSources } from './read-sources.ts';
 export async function loadMonitors(
   path: string,
   env: Environment,
-  { allowUnset = false } = {},
+  { allowUnset = false, onlyMonitors = false } = {},
 ): Promise<Loaded> {
   const unsetSecret = allowUnset ? UNSET_SECRET : undefined;
   return readMonitorsFiles(await readSources(path), {
     env,
     unsetSecret,
+    onlyMonitors,
     readFile: readNamedFile,
     checks: CHECKS,
   });

@@ -50,7 +50,7 @@ export function renderChanges(result: PlanResult, paint: Paint): string {
   const published = (result.published ?? []).map((one) => paint('yellow', describePublished(one)));
   const gaps = (result.gaps ?? []).map(
     (gap) =>
-      `${paint('yellow', printable(`${GAP_LABELS[gap.kind] ?? 'Gap'}: ${describeGap(gap)}.`))}\n  ${printable(gap.remedy)}`,
+      `${paint('yellow', printable(`${GAP_LABELS[gap.kind] ?? 'Paging problem'}: ${describeGap(gap)}.`))}\n  ${printable(gap.remedy)}`,
   );
   const notes = (result.pagingNotes ?? []).map((note) => printable(note));
   return [...sections, ...published, ...gaps, ...notes, ...describeOffers(result.offers)].join(

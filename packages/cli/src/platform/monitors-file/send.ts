@@ -18,8 +18,9 @@ import { plural } from '../output/words.ts';
 export async function loadOrReport(
   path: string,
   { terminal, settings }: Context,
+  { onlyMonitors = false } = {},
 ): Promise<LoadedMonitors> {
-  const result = await loadMonitors(path, settings.environment);
+  const result = await loadMonitors(path, settings.environment, { onlyMonitors });
   if (result.ok) return result.loaded;
   reportFaults(result.faults, terminal);
   throw new ReportedError();

@@ -12,7 +12,7 @@ export function refuseTerminal(
   if (output !== undefined || !terminal.stdoutIsTerminal) return;
   throw new TrustMonitorError('config.invalid', 'this is a file for programs, not for a terminal', {
     where: 'stdout',
-    hint: `${command} > bundle.json, or name a file with -o`,
+    hint: `${command} > evidence.json, or name a file with -o`,
   });
 }
 

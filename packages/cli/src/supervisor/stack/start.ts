@@ -52,7 +52,7 @@ export async function startStack(
   const { published, step } = runtime;
   await step('data folder', () => openDataFolder(runtime));
   const { trust, logVkey, all } = await step('keys', () => openKeys(options, chores, runtime));
-  const members = await step('key ring', () => openKeyRing(all, chores, runtime));
+  const members = await step('signers', () => openKeyRing(all, chores, runtime));
   const [{ natsUrl, advertised }, databaseUrl] = await bothOf(
     step('NATS', () => startNats(trust, options.http, chores, runtime)),
     step('PostgreSQL', () => startPostgres(runtime)),

@@ -20,6 +20,7 @@ import { collectGaps, warnOfGap } from '../diagnostics.ts';
 import { nullIfMissing, type Session } from '../session.ts';
 import type { Input } from '../values.ts';
 import { rethrowBelow, type Comparison, type Kind } from './kind.ts';
+import { pathOf } from '../../platform/verbs/view.ts';
 
 /** Such as `/monitors/0`. */
 const rethrowInEntry = rethrowBelow(2);
@@ -66,7 +67,9 @@ export function describeFiled(kind: ResourceKind): Kind {
       collectGaps((onGaps) => {
         // Only an SLO is protected from everybody but its owner.
         const query = kind === SLO_KIND && owner !== null ? { owner } : {};
-        return session.call((api) => api.deleteEntry(kind, id, query, onGaps)).catch(nullIfMissing);
+        return session
+          .call((api) => api.deleteDescribed({ path: pathOf(kind, id), query, onGaps }))
+          .catch(nullIfMissing);
       }),
   };
 }

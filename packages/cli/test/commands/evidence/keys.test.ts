@@ -75,7 +75,7 @@ describe('keys init', () => {
   });
 
   test.each([
-    [['--region', 'eu'], 2, 'region=group'],
+    [['--region', 'eu'], 2, 'region=voting-group'],
     [['--roots', '2', '--threshold', '3', '--no-passphrase'], 2, '3 of 2 roots'],
     [['--passphrase-file', '/nonexistent'], 2, '/nonexistent cannot be read'],
     [[], 2, '--passphrase-file'],

@@ -86,7 +86,7 @@ describe('two checkpoints, offline', () => {
     for (const extra of [{}, { proof: proofOf(256, 601 - 2) }]) {
       const { code, stdout, stderr } = await compare(noteOf(256), noteOf(600), extra);
       expect([code, stdout]).toEqual([EXIT.indeterminate, 'unproven\n']);
-      expect(stderr).toContain('no proof against the log');
+      expect(stderr).toContain('nothing for or against the log');
     }
   });
 

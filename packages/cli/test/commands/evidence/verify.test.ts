@@ -153,7 +153,7 @@ describe('invalid input', () => {
     await writeFile(root, JSON.stringify(net.root));
     const { code, stderr } = await tm(['verify', '/nonexistent', '--root', root]);
     expect(code).toBe(EXIT.usage);
-    expect(stderr).toContain('the bundle /nonexistent cannot be read');
+    expect(stderr).toContain('the evidence file /nonexistent cannot be read');
   });
 
   test('a folder', async () => {

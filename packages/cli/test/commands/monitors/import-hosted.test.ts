@@ -158,7 +158,7 @@ test('better-stack: fetches schedules as rotations, and says what to do first', 
   expect(stderr).toContain('working_hours was left out');
   expect(stderr).toContain('slack_group_handle was left out');
   expect(stderr).toContain("notify: ['rotation:tier-2']");
-  expect(stderr).toContain('users invite --role responder ben@example.com\n');
+  expect(stderr).toContain('users add --role responder ben@example.com\n');
   expect(stderr).toContain(String.raw`-- 'o'\''hara@example.com'`);
 });
 

@@ -104,7 +104,7 @@ test.skipIf(because('sqlite3 is not installed', !hasSqlite))(
       });
     }
     const { stderr } = await tm(['import', 'uptime-kuma', copy, '--pages', pages], { env });
-    expect(stderr).toContain(`status-pages write ${join(pages, 'public.yaml')}`);
+    expect(stderr).toContain(`status-pages add --file ${join(pages, 'public.yaml')}`);
     expect(await readFile(join(pages, 'public.yaml'), 'utf8')).toContain('title: Our services');
   },
 );

@@ -49,7 +49,9 @@ test('a file is checked whole, and fails if one monitor does', async () => {
     { name: 'job', type: 'heartbeat', heartbeat: { period: '1h' } },
     { name: 'open', url },
   ];
-  await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors }));
+  // A check needs no channel, and so none of their variables.
+  const channels = ['slack', 'webhook'].map((type) => ({ id: type, type, url: '${UNSET}' }));
+  await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', channels, monitors }));
   const { code, stdout, stderr } = await tm(['check', '--file', file, '--local']);
   expect([code, stdout.match(/^\w+(?=:)/gm)], stderr).toEqual([EXIT.failed, ['down', 'up']]);
   expect(stdout).toMatch(/^closed\nlocal +down[^]*\nopen\nlocal +up/);

@@ -39,7 +39,7 @@ const MAX_OVERRIDES = 200;
 export const HIDDEN_PATH = '/...';
 
 export const noAccount = (email: string): string =>
-  `nobody has the address ${email}: invite them first, with \`trustmonitor users invite\``;
+  `nobody has the address ${email}: invite them first, with \`trustmonitor users add\``;
 
 /** Throws `input.invalid` for what is wrong with it by itself. */
 export function checkRotation(rotation: Rotation): Rotation {

@@ -1,7 +1,6 @@
 /** Teams, and moves between them. Only an admin of everything changes a team, since its selector takes monitors in. */
 import {
   PageOf,
-  TeamInput,
   TeamResource,
   MoveInput,
   MoveResult,
@@ -9,6 +8,7 @@ import {
   MONITOR_KIND,
   type Team,
   PageQuery,
+  TEAM_KIND,
 } from '@trustmonitor/protocol';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
 import { reachIn, idIn, outOfReach, type TeamGuard } from '../http/access/teams.ts';
@@ -23,20 +23,8 @@ import { ResourceRoutes } from '../http/resources/routes.ts';
 import Type from 'typebox';
 import { TEAMS } from '../../platform/resources/teams.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { ServedKind } from '../http/resources/served.ts';
 import { BY_SLUG, pageOf, readCursor } from '../http/pagination.ts';
 import { afterCommit } from '../../platform/store/held-commit.ts';
-
-const TEAM_KIND: ServedKind<Team> = {
-  singular: 'team',
-  plural: 'teams',
-  path: '/v1/teams',
-  ownership: 'none',
-  scopes: { read: 'users:read', write: 'admin' },
-  input: TeamInput,
-  shown: TeamResource,
-  written: (team) => team,
-};
 
 async function showTeams(db: Queryable, teams: readonly Team[]): Promise<TeamResource[]> {
   const all = await selectSelectable(db);

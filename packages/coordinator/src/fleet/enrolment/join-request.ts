@@ -16,8 +16,8 @@ import { listSlots } from './slots.ts';
 import { hasSeed, joinTokenHash } from './token.ts';
 
 const ONCE =
-  'Create a new one with "trustmonitor agents invite --region REGION"; it is valid for an hour.';
-const REUSABLE = 'Create a new one with "trustmonitor agents invite --region REGION --reusable".';
+  'Create a new one with "trustmonitor agents add --region REGION"; it is valid for an hour.';
+const REUSABLE = 'Create a new one with "trustmonitor agents add --region REGION --reusable".';
 
 export const refused = (why: string, hint = ONCE): TrustMonitorError =>
   new TrustMonitorError('join.refused', why, { hint });

@@ -63,7 +63,7 @@ export function requirePermanent(agent: string): void {
     'conflict',
     `${agent} is ephemeral, and could join again with its token`,
     {
-      hint: `Stop it, and it is forgotten. To lock it out, run "trustmonitor agents tokens revoke ${slot.tokenId}", which revokes all agents of that token.`,
+      hint: `Stop it, and it is forgotten. To lock it out, run "trustmonitor agents tokens delete ${slot.tokenId}", which revokes all agents of that token.`,
     },
   );
 }

@@ -115,7 +115,7 @@ export async function revokeRegion(region: string, actor: Actor, deps: Deps): Pr
     throw invalidInput(
       '/region',
       `${region} is not private, so its agents may be witnesses`,
-      `Run "trustmonitor regions remove ${region}".`,
+      `Run "trustmonitor regions delete ${region}".`,
     );
   }
   const findAgent = () => keyRings.ring.voters().find((voter) => voter.region === region)?.agent;
@@ -157,7 +157,7 @@ async function requireAllowed(
 }
 
 function writeFlags({ group, private: isPrivate, team }: Omit<RegionPlanInput, 'action'>): string {
-  return [group && ` --group ${group}`, isPrivate && ' --private', team && ` --team ${team}`]
+  return [group && ` --voting-group ${group}`, isPrivate && ' --private', team && ` --team ${team}`]
     .filter(Boolean)
     .join('');
 }

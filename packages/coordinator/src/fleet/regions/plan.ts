@@ -150,7 +150,7 @@ function refuseRemoval(region: string, { keyRings: { ring }, settings }: PlanDep
   if (listAgents(ring, region).some((agent) => settings.ownAgents?.has(agent)))
     return `The server itself runs the agent of ${region}, and would add the region again. Make it private instead.`;
   if (ring.isPrivate(region) && hasWitnesses(ring, region))
-    return `Agents of ${region} still witness the log. Run "trustmonitor regions set ${region} --private" first.`;
+    return `Agents of ${region} still witness the log. Run "trustmonitor regions edit ${region} --private" first.`;
   if (ring.document.delegation?.regions.some((one) => one.region === region)) return null;
   return `Agents cannot join ${region}, so only the root can revoke them: run "trustmonitor keys revoke" for their keys.`;
 }

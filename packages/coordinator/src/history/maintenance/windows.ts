@@ -199,7 +199,7 @@ export async function endWindow(
   if (ended === 0) {
     throw idle(
       id,
-      `To stop future occurrences, delete the window: \`trustmonitor maintenance end ${id} --remove\`.`,
+      `To stop future occurrences, delete the window: \`trustmonitor maintenance delete ${id}\`.`,
     );
   }
   await insertAudit(tx, { actor, action: 'maintenance.ended', subject: id, detail: { ended } });

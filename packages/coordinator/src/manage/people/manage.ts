@@ -158,7 +158,7 @@ async function requireValidRoles(tx: Queryable, roles: readonly RoleGrant[], { r
   const teams = (await selectTeams(tx)).map(({ id }) => id);
   for (const [i, { team }] of roles.entries()) {
     if (team !== undefined && !teams.includes(team)) {
-      const hint = `Create it first: trustmonitor teams set ${team} --label team=${team}.`;
+      const hint = `Create it first: trustmonitor teams add ${team} --label team=${team}.`;
       throw invalidInput(`/roles/${i}/team`, `there is no team ${team}`, hint);
     }
     if (roles.findIndex((other) => other.team === team) < i) {

@@ -60,6 +60,6 @@ export async function requireNoRegion(db: Queryable, team: string): Promise<void
   const [region] = [...(await selectRegionTeams(db))].find(([, owner]) => owner === team) ?? [];
   if (region === undefined) return;
   throw new TrustMonitorError('team.in_use', `${team} still has the region ${region}`, {
-    hint: `Remove the region first, or run "trustmonitor regions set ${region} --no-team".`,
+    hint: `Remove the region first, or run "trustmonitor regions edit ${region} --no-team".`,
   });
 }

@@ -86,12 +86,12 @@ async function requireRevisions(
   if (unknown === -1) return;
   throw new TrustMonitorError('input.invalid', `${id} has no revision ${agreed[unknown]}`, {
     where: `/agreedRevisions/${unknown}`,
-    hint: `Name one of its revisions, or agree to today's: trustmonitor sla set ${id} --agreed current`,
+    hint: "Name one of its revisions, or agree to today's with --agreed current.",
   });
 }
 
 export function noSla(id: string): TrustMonitorError {
   return new TrustMonitorError('not_found', `${id} has no SLA`, {
-    hint: `Set one: trustmonitor sla set ${id} --credit 99.9=10`,
+    hint: `Add one: trustmonitor sla add ${id} --credit 99.9=10`,
   });
 }

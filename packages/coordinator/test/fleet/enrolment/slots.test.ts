@@ -74,7 +74,7 @@ test('agents follow each other in a slot without a new key ring, until the token
   expect(await list()).toMatchObject([{ id, region: 'eu', reusable: true, limit: 1, alive: 0 }]);
 
   const alone = await network.api.call('POST', `/v1/agents/${agent}/revoke`);
-  expect(alone.body.hint).toContain(`agents tokens revoke ${id}`);
+  expect(alone.body.hint).toContain(`agents tokens delete ${id}`);
   expect((await network.api.call('DELETE', `/v1/join-tokens/${id}`)).status).toBe(204);
   expect([await countVersions(), await list()]).toEqual([before + 2, []]);
   expect((await join(token)).detail).toContain('revoked');

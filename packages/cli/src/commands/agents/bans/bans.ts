@@ -1,4 +1,4 @@
-/** `trustmonitor bans [list|lift|helper]` */
+/** `trustmonitor bans`, with `helper` */
 import { route } from '@trustmonitor/client';
 import { TrustMonitorError, TrafficBanResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
@@ -8,12 +8,24 @@ import { withApiData, type ApiDataOptions } from '../../../platform/input/option
 import type { Column } from '../../../platform/output/table.ts';
 import { instant } from '../../../platform/output/words.ts';
 import { helperCommand } from './helper.ts';
+import { showRowCommand, withVerbs } from '../../../platform/verbs/noun.ts';
+
+const BY_AGENTS =
+  'agents ban clients by the rules of their traffic file; `trustmonitor bans delete BAN` lifts a ban';
 
 export function command(context: Context): Command {
-  return new Command('bans')
-    .addCommand(listCommand(context), { isDefault: true })
-    .addCommand(liftCommand(context))
-    .addCommand(helperCommand(context));
+  return withVerbs(new Command('bans'), {
+    list: listCommand(context),
+    show: showRowCommand(context, {
+      what: 'a ban',
+      argument: ['<id>', 'the ban'],
+      read: (api, id) => api.get(route('/v1/traffic-bans/{id}', { id }), TrafficBanResource),
+      columns: COLUMNS,
+    }),
+    add: BY_AGENTS,
+    edit: BY_AGENTS,
+    delete: liftCommand(context),
+  }).addCommand(helperCommand(context));
 }
 
 const COLUMNS: Column<TrafficBanResource>[] = [
@@ -49,7 +61,8 @@ function listCommand(context: Context): Command {
 }
 
 function liftCommand(context: Context): Command {
-  return withApiData(new Command('lift'))
+  return withApiData(new Command('delete'))
+    .alias('lift')
     .description('lift a ban, or all bans of a client')
     .argument('<ban>', 'a ban or a client, as listed')
     .action(async (ban: string, options: ApiDataOptions) => {

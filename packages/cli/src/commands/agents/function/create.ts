@@ -24,6 +24,7 @@ import { openChain } from '../../evidence/keys/chain.ts';
 import { changeRing } from '../../evidence/keys/change.ts';
 import { withRoot, type ChangeOptions } from '../../evidence/keys/options.ts';
 import { PLATFORMS } from './platforms.ts';
+import { votingGroupOption, withRenamed } from '../../../platform/input/options.ts';
 
 const KEY_FILE = 'vote.key';
 /** A Worker's name has at most 63 characters, with our prefix. */
@@ -33,7 +34,7 @@ type PlatformName = keyof typeof PLATFORMS;
 
 interface Options extends ChangeOptions {
   readonly name: string;
-  readonly group: string;
+  readonly votingGroup: string;
   readonly output?: string;
   readonly place?: string;
   readonly allowTargets?: readonly string[];
@@ -41,10 +42,13 @@ interface Options extends ChangeOptions {
 
 export function createCommand(context: Context, platform: PlatformName): Command {
   const { title, group, placeHelp } = PLATFORMS[platform];
-  return withRoot(new Command(platform))
+  return withRenamed(
+    withRoot(new Command(platform)),
+    votingGroupOption().default(group),
+    '--group <name>',
+  )
     .description(`write a function agent for ${title}; run it again to update the code`)
     .option('--name <name>', 'its name as an agent and as a region', platform)
-    .option('--group <name>', 'its provider; one provider has one vote', group)
     .option('--place <name>', placeHelp)
     .option('--output <folder>', 'where to write it (trustmonitor-NAME)')
     .option('--allow-targets <target...>', 'private networks and names that it may check')
@@ -90,9 +94,9 @@ async function create(platform: PlatformName, options: Options, context: Context
   terminal.print(`  ${settings.commandName} agents function connect ${name} URL`);
 }
 
-function requireNames({ name, group }: Options): void {
+function requireNames({ name, votingGroup: group }: Options): void {
   const isSlug = (text: string): boolean => parserOf(Slug).check(text);
-  for (const [where, value] of Object.entries({ '--name': name, '--group': group })) {
+  for (const [where, value] of Object.entries({ '--name': name, '--voting-group': group })) {
     if (isSlug(value) && value.length <= MAX_NAME && value !== PUSH.agent && value !== GLOBALPING)
       continue;
     throw new TrustMonitorError('input.invalid', `"${value}" cannot be used for ${where}`, {
@@ -137,7 +141,7 @@ function isEnrolled(ring: TrustedKeyRing, { kid }: RootKey, name: string): boole
 
 /** By the root, so that the function's votes are worth as much as any named agent's. */
 async function enrol(jwk: RootKey, options: Options, context: Context): Promise<void> {
-  const { name, group } = options;
+  const { name, votingGroup: group } = options;
   await changeRing(options, context, ({ ring: { ring } }, issuedAt) => {
     const start = formatTimestamp(parseTimestamp(issuedAt) - MAX_CLOCK_SKEW_MS);
     const key: RingKey = {

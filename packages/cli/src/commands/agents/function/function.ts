@@ -46,7 +46,7 @@ export function functionCommand(context: Context): Command {
 function printFunctions(functions: readonly FunctionResource[], { terminal }: Context): void {
   terminal.table(functions, [
     { title: 'FUNCTION', cell: ({ agent }) => agent },
-    { title: 'PROVIDER', cell: ({ group }) => group },
+    { title: 'VOTING GROUP', cell: ({ group }) => group },
     { title: 'URL', cell: ({ url }) => url ?? { text: 'not connected', colour: 'yellow' } },
     { title: 'LAST PROBLEM', cell: ({ lastProblem }) => lastProblem ?? '-' },
   ]);

@@ -17,9 +17,10 @@ import {
 import { COLOUR_OF_RESULT, describeOutcome, exitCodeOf } from './outcome.ts';
 import { limitWait, watchGate, type Question } from './watch.ts';
 import { gateFacts, policyName } from './words.ts';
+import { command as decisionsCommand } from './decisions.ts';
 
 interface Options extends ApiDataOptions, GateOptions {
-  readonly service: string;
+  readonly service?: string;
   readonly stage?: string;
   readonly release?: string;
   readonly window?: string;
@@ -27,8 +28,10 @@ interface Options extends ApiDataOptions, GateOptions {
 }
 
 export function command(context: Context): Command {
-  const gate = withApiData(new Command('gate'))
-    .requiredOption('-s, --service <name>', 'the service to deploy')
+  const gate: Command = withApiData(new Command('gate'))
+    .addCommand(decisionsCommand(context, 'decisions'))
+    // Commander would require it of `decisions` too.
+    .option('-s, --service <name>', 'the service to deploy; required')
     .option('--stage <stage>', 'the target stage (production)')
     .option('-r, --release <version>', 'the version')
     .option('-w, --window <duration>', 'period of user requests to evaluate, such as 2m (30s)')
@@ -43,7 +46,7 @@ export function command(context: Context): Command {
     .addHelpText(
       'after',
       `
-The answer is signed, and written to the log and to the audit log. Proceed only on exit code 0.
+The answer is signed, and written to the log and to the change history. Proceed only on exit code 0.
 Exit codes: 0 allowed or overridden, 1 refused, 6 undecided (a fact is missing, or the policy is unreachable);
 7 not enough requests of this stage to judge by: use --watch, or a longer --window;
 2 no such stage, 4 permission denied, 5 no answer.
@@ -53,6 +56,8 @@ Example:
     )
     .action(async (options: Options) => {
       const { service, stage, release, window, override } = options;
+      if (service === undefined)
+        gate.error("error: required option '-s, --service <name>' not specified");
       if (options.watch !== true) refuseWithout('--watch', options, ['minTime', 'timeout']);
       const times = readWatchTimes(options);
       const windowMs = window === undefined ? undefined : parseDuration(window, '--window');

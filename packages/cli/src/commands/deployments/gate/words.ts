@@ -93,6 +93,8 @@ function latencyOf(latency: GateDecision['facts']['latency'], maxP99Us: number |
   const limit = maxP99Us === null ? '' : `; at most ${milliseconds(maxP99Us)}`;
   const over = `the last ${formatDuration(windowMs)}`;
   if (p99Us === null) return `no probe succeeded in ${over}${limit}`;
+  // Heartbeats and composites have no response time, and count as 0.
+  if (milliseconds(p99Us) === milliseconds(0)) return 'none is measured';
   const why = widened ? ', as 30s is too short' : '';
   return `${milliseconds(p99Us)} of ${samples} probes in ${over}${why}${limit}`;
 }

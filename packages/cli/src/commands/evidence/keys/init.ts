@@ -42,7 +42,7 @@ export function initCommand(context: Context): Command {
     .option('--network <name>', 'its name (TM_NETWORK)')
     .option(
       '--region <spec...>',
-      'region=group or region=group@operator: where agents may join',
+      'region=voting-group or region=voting-group@operator: where agents may join',
       collectRegion,
     )
     .option('--roots <n>', 'root keys', positiveInteger, 1)

@@ -38,7 +38,7 @@ function columnsOf(ring: TrustedKeyRing, nowMs: number): Column<RingKey>[] {
     { title: 'ROLE', cell: ({ role }) => role },
     { title: 'AGENT', cell: ({ agent }) => agent ?? '-' },
     { title: 'REGION', cell: ({ region }) => region ?? '-' },
-    { title: 'PROVIDER', cell: ({ group }) => group ?? '-' },
+    { title: 'VOTING GROUP', cell: ({ group }) => group ?? '-' },
     { title: 'OPERATOR', cell: ({ operator }) => operator ?? '-' },
     { title: 'STATE', cell: (key) => stateOf(key, ring, nowMs) },
     { title: 'KEY', cell: ({ kid }) => kid },

@@ -1,4 +1,4 @@
-/** `trustmonitor keys region add|remove`: manages the regions that agents can join. */
+/** `trustmonitor keys region allow|disallow`: manages the regions that agents can join. */
 import { jwkOf, withoutJoining } from '@trustmonitor/evidence';
 import { loadOrCreateSigner } from '@trustmonitor/evidence/node';
 import {
@@ -16,9 +16,10 @@ import { changeRing } from './change.ts';
 import { withRoot, type ChangeOptions } from './options.ts';
 import { connectApi } from '../../../platform/api/client.ts';
 import { announcePlan } from '../../../platform/api/region-plan.ts';
+import { votingGroupOption, withRenamed } from '../../../platform/input/options.ts';
 
 interface AddOptions extends ChangeOptions {
-  readonly group: string;
+  readonly votingGroup: string;
   readonly operator?: string;
   readonly private?: boolean;
 }
@@ -31,16 +32,21 @@ export function regionCommand(context: Context): Command {
 }
 
 function addCommand(context: Context): Command {
-  return withRoot(new Command('add'))
+  return withRenamed(
+    withRoot(new Command('allow')),
+    votingGroupOption().makeOptionMandatory(),
+    '--group <name>',
+  )
+    .alias('add')
     .description('only let agents join a region; `regions add` also invites one and vouches for it')
     .argument('<region>', 'its name')
-    .requiredOption('--group <name>', 'its provider or network; one provider has one vote')
     .option('--operator <name>', 'who runs agents there')
     .addOption(
       new Option('--private', 'check only the monitors that name it').conflicts('operator'),
     )
     .action(async (region: string, options: AddOptions) => {
-      const { group, operator = options.private === true ? PRIVATE_OPERATOR : null } = options;
+      const { votingGroup: group, operator = options.private === true ? PRIVATE_OPERATOR : null } =
+        options;
       const change = { action: 'add', group, private: isMarkedPrivate({ operator }) } as const;
       const say = (line: string): void => context.terminal.say(line);
       await addRegion({ region, group, operator }, options, context, async ({ isServed }) => {
@@ -48,14 +54,15 @@ function addCommand(context: Context): Command {
           await announcePlan(await connectApi(options, context.settings), region, change, say);
       });
       context.terminal.say(
-        `Agents may join ${region}: ${context.settings.commandName} agents invite --region ${region}`,
+        `Agents may join ${region}: ${context.settings.commandName} agents add --region ${region}`,
       );
       context.terminal.say(`Once one is online, run: ${context.settings.commandName} keys vouch`);
     });
 }
 
 function removeCommand(context: Context): Command {
-  return withRoot(new Command('remove'))
+  return withRoot(new Command('disallow'))
+    .alias('remove')
     .description('stop agents from joining a region; existing ones stay')
     .argument('<region>', 'its name')
     .action((region: string, options: ChangeOptions) => removeRegion(region, options, context));
@@ -81,7 +88,7 @@ export function addRegion(
     };
     if (delegation.regions.some((known) => known.region === region.region)) {
       throw new TrustMonitorError('config.invalid', `agents may join ${region.region} already`, {
-        hint: `to add an agent there, run \`trustmonitor agents invite --region ${region.region}\`; its group and operator are not changed in place`,
+        hint: `to add an agent there, run \`trustmonitor agents add --region ${region.region}\`; its voting group and operator are not changed in place`,
       });
     }
     await beforeSigning?.(chain);

@@ -41,7 +41,7 @@ export function changesInWords(before: TrustedKeyRing, next: KeyRing): string[] 
       ? ['The enrolment key, or the regions that agents may join, change.']
       : []),
     ...describePrivacy(before, next),
-    ...gaps.map((gap) => `The root declares a gap: ${gapInWords(gap)}.`),
+    ...gaps.map((gap) => `The root declares missing entries: ${gapInWords(gap)}.`),
     ...covers.map(
       ({ version, until }) => `The root accepts evidence under version ${version} until ${until}.`,
     ),

@@ -14,7 +14,7 @@ export function revokeCommand(context: Context): Command {
   // One id in 64 begins with a hyphen. A mistyped option is still refused, as a second argument.
   return withRoot(new Command('revoke'))
     .allowUnknownOption()
-    .description('revoke a key (for agents, use agents revoke)')
+    .description('revoke a key (for agents, use agents delete)')
     .argument('<key>', 'its id, as `keys list` shows it, or a prefix of it')
     .option('--at-log-size <n>', 'from this log entry on (the newest checkpoint)', positiveInteger)
     .action(async (kid: string, options: ChangeOptions & { atLogSize?: number }) => {

@@ -56,7 +56,7 @@ export function rotateCommand(context: Context): Command {
 }
 
 const NOTES = `
-An agent's keys are replaced by joining again: agents invite --region REGION --agent NAME.
+An agent's keys are replaced by joining again: agents add --region REGION --agent NAME.
 The log's key names the log: it is not rotated.`;
 
 /** `file` holds the new key. Unless the ring `isServed`, a running coordinator would refuse it. */

@@ -52,7 +52,8 @@ function addCommand(context: Context): Command {
 }
 
 function removeCommand(context: Context): Command {
-  return withRoot(new Command('remove'))
+  return withRoot(new Command('delete'))
+    .alias('remove')
     .description('remove an external witness')
     .argument('<name>', 'as `keys witness list` shows it')
     .action(async (name: string, options: ChangeOptions) => {
@@ -60,7 +61,7 @@ function removeCommand(context: Context): Command {
         const rest = known.filter((one) => one.name !== name);
         if (rest.length < known.length) return rest;
         throw new TrustMonitorError('not_found', `${name} is not an external witness`, {
-          hint: 'see `keys witness list`; for agents, use `agents revoke`',
+          hint: 'see `keys witness list`; for agents, use `agents delete`',
         });
       });
     });

@@ -7,7 +7,12 @@ import { localPaths, locatePublicApi } from '../../../platform/api/locate.ts';
 import { transportTo } from '../../../platform/api/transport.ts';
 import type { Context } from '../../../platform/context.ts';
 import { EXIT, type ExitCode } from '../../../platform/exit.ts';
-import { dataOption, jsonOption, type JsonOption } from '../../../platform/input/options.ts';
+import {
+  dataOption,
+  jsonOption,
+  type JsonOption,
+  knownRootOption,
+} from '../../../platform/input/options.ts';
 import { LogClient } from '../../../platform/api/log-client.ts';
 import {
   asInput,
@@ -21,7 +26,7 @@ import {
   type SavedCheckpoint,
 } from '../../../platform/log/saved.ts';
 import { logKeyOf, trustedRing } from '../../../platform/log/trust.ts';
-import { knownRootOption, pinnedRoot } from '../pinned-root.ts';
+import { pinnedRoot } from '../pinned-root.ts';
 
 interface Options extends JsonOption {
   readonly root?: string;
@@ -42,8 +47,11 @@ export function logCompareCommand(context: Context): Command {
     .option(...knownRootOption)
     .option('--keyring <file>', 'saved key rings of the network, instead of those that it serves')
     .option('--proof <file>', 'consistency proof between the two: one base64 hash a line')
-    .option('--save-proof <file>', 'write the proof there: with both notes it shows a fork')
-    .option('--url <url>', 'API to take the key rings and the proof from (TM_URL)')
+    .option(
+      '--save-proof <file>',
+      'write the consistency proof there: with both notes it shows a fork',
+    )
+    .option('--url <url>', 'API to take the key rings and the consistency proof from (TM_URL)')
     .option(...dataOption)
     .option(...jsonOption)
     .addHelpText(
@@ -63,7 +71,7 @@ export function logCompareCommand(context: Context): Command {
       for (const gap of EXIT_OF[comparison] === EXIT.ok ? [] : gaps) {
         if (!pair.some((saved) => mayExplain(gap, saved))) continue;
         context.terminal.say(
-          `\nThe root has declared a gap that may explain this: ${gapInWords(gap)}.`,
+          `\nThe root has declared missing entries that may explain this: ${gapInWords(gap)}.`,
         );
       }
       context.exitCode = EXIT_OF[comparison];
@@ -150,13 +158,13 @@ two valid signatures, so this proves misbehaviour (or a stolen log key) to anybo
 without any server, for as long as the key ring is known.
 
 Keep, unchanged:  ${a.path}
-                  ${b.path}${a.size === b.size ? '' : '\n                  the proof (--save-proof FILE): the trees are of different sizes'}
+                  ${b.path}${a.size === b.size ? '' : '\n                  the consistency proof (--save-proof FILE): the trees are of different sizes'}
                   the root file, and the key rings (/.well-known/trustmonitor/keyring.json)
 Then show them to the operators of the witnesses and of other copies of the log, and
 believe no evidence from this log that is newer than the last checkpoint you trust.`;
     case 'unproven':
       return `The log signed both, but nothing shows that the tree of ${older.size} leaves is the
-beginning of that of ${newer.size}. That is no proof against the log, and none for it:
+beginning of that of ${newer.size}. That proves nothing for or against the log:
 ask the log for a consistency proof (--url), or give one with --proof. A log that
 cannot give one, or whose proof fails, has something to explain. Keep both files.`;
   }

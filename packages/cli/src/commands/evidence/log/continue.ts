@@ -33,7 +33,7 @@ export function continueCommand(context: Context): Command {
 }
 
 const NOTES = `
-The gap stays visible in all later evidence. If a newer copy of the database exists, restore that instead.`;
+All later evidence shows that entries are missing. If a newer copy of the database exists, restore that instead.`;
 
 /** Does nothing if the witnesses agree with the log. Throws `evidence.pending` if too few answer. */
 export async function continueLog(options: ChangeOptions, context: Context): Promise<void> {
@@ -47,7 +47,7 @@ export async function continueLog(options: ChangeOptions, context: Context): Pro
   }
   for (const line of stepsToRepeat(found, settings.commandName)) terminal.say(line);
   if (gap === null) {
-    terminal.say('The witnesses have seen nothing that the log lacks: there is no gap to record.');
+    terminal.say('The witnesses have seen nothing that the log lacks: no entries are missing.');
     return;
   }
   const client = new LogClient(transportTo(await locateApi(options, settings)));
@@ -56,7 +56,7 @@ export async function continueLog(options: ChangeOptions, context: Context): Pro
   }
   if (gap.records.length > 0) {
     terminal.say(
-      'If an incident was open in the backup, signed reports count the whole gap as down for it. Uptime ends it where the witnesses did.',
+      'If an incident was open in the backup, signed reports count all the missing time as down for it. Uptime ends it where the witnesses did.',
     );
   }
   await changeRing(options, context, ({ ring }) => {
@@ -76,10 +76,10 @@ export async function continueLog(options: ChangeOptions, context: Context): Pro
   }
   if (isDeferred(options)) return;
   if (await growsBeyond(client, gap.kept.size)) {
-    terminal.say('The witnesses have cosigned the gap. Evidence is available again.');
+    terminal.say('The witnesses have cosigned the continued log. Evidence is available again.');
     return;
   }
-  terminal.say('The witnesses have not cosigned the gap yet. Each agent’s log says why.');
+  terminal.say('The witnesses have not cosigned the continued log yet. Each agent’s log says why.');
   context.exitCode = EXIT.failed;
 }
 
@@ -94,7 +94,7 @@ function stepsToRepeat(
     ),
     ...unknownAgents.map(
       ({ agent, region }) =>
-        `${agent} joined after the backup, and must join again: ${command} agents invite --region ${region} --agent ${agent}`,
+        `${agent} joined after the backup, and must join again: ${command} agents add --region ${region} --agent ${agent}`,
     ),
     ...revokedKeys.map(
       (kid) =>

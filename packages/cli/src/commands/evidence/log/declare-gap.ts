@@ -30,7 +30,7 @@ export function declaring(
   { covers = [], revocations = [] }: Partial<RecoveredRings> = {},
 ): Change & { readonly leftOut: string[] } {
   if (parseTimestamp(gap.until) > Date.now() + RING_GRACE_MS) {
-    const message = `the server proposes a gap until ${gap.until}, which is still to come`;
+    const message = `the server proposes that entries are missing until ${gap.until}, which is still to come`;
     const hint = 'nothing was signed; set the clocks of the server and of this machine';
     throw new TrustMonitorError('config.invalid', message, { hint });
   }

@@ -4,9 +4,13 @@ import { locateApi } from '../../../platform/api/locate.ts';
 import { transportTo } from '../../../platform/api/transport.ts';
 import type { Context } from '../../../platform/context.ts';
 import { EXIT } from '../../../platform/exit.ts';
-import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
+import {
+  withApiData,
+  type ApiDataOptions,
+  knownRootOption,
+} from '../../../platform/input/options.ts';
 import { LogClient } from '../../../platform/api/log-client.ts';
-import { knownRootOption, pinnedRoot } from '../pinned-root.ts';
+import { pinnedRoot } from '../pinned-root.ts';
 import { renderAudit } from './audit/report.ts';
 import { auditLog } from './audit/run.ts';
 import { logCompareCommand } from './compare.ts';

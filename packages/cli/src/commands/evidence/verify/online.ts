@@ -80,7 +80,8 @@ async function checkLog(
   const found = compareSaved([then, now], log, proof);
   const ok = found === 'same' || found === 'consistent';
   const gap = ok ? undefined : ring.document.gaps?.find((one) => mayExplain(one, then));
-  if (gap !== undefined) return { code, ok, detail: `the file is from a gap: ${gapInWords(gap)}` };
+  if (gap !== undefined)
+    return { code, ok, detail: `the file is among the missing entries: ${gapInWords(gap)}` };
   return { code, ok, detail: `${found}: ${then.size} entries then, ${now.size} now` };
 }
 

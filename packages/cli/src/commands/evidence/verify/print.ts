@@ -23,6 +23,7 @@ import {
   type IncidentPredicate,
   type IncidentStatement,
   type UptimeStatement,
+  isPush,
 } from '@trustmonitor/protocol';
 import { gradeLines } from '../../../platform/output/grade.ts';
 import type { Paint } from '../../../platform/output/paint.ts';
@@ -94,7 +95,7 @@ function presentBundle(report: VerificationReport, story: Story | null, nowMs: n
 }
 
 const findingLine = ({ region, detail }: { readonly region: string; readonly detail: string }) =>
-  `${region}: ${printable(detail)}`;
+  (isPush({ region }) ? '' : `${region}: `) + printable(detail);
 
 function presentReport(report: UptimeVerification, nowMs: number): Presented {
   const { statement, uncountedMs } = report;
@@ -149,6 +150,11 @@ function factsOf(
     ? `${story.target}, later changed to ${story.laterTarget}`
     : subject.map(({ name }) => describeSubject(name)).join(', ');
   const { incident, monitor, step, verdict, network, amendment, openedAt, resolvedAt } = counted;
+  // A composite is signed as a heartbeat, whose one vote and quorum would mislead.
+  const isComposite = subject.some(({ name }) => describeSubject(name) !== name);
+  const rule = isComposite ? (story?.confirmation ?? null) : null;
+  const votes =
+    rule === null ? votesOf(counted) : { name: 'Votes', text: `none by regions; decided ${rule}` };
   return [
     { name: 'Incident', text: incident },
     { name: 'Network', text: network },
@@ -157,12 +163,12 @@ function factsOf(
     { name: 'Step', text: step },
     ...(amendment === undefined ? [] : [{ name: 'By hand', text: printable(amendment.reason) }]),
     { name: 'Verdict', text: verdict, colour: COLOUR_OF_VERDICT[verdict] },
-    ...(amendment === undefined ? [votesOf(counted)] : []),
+    ...(amendment === undefined ? [votes] : []),
     ...(counted.relayed ?? []).map(({ vote, group, relay, measurement }) => ({
       name: 'Relayed',
       text: printable(`${vote} from ${group}, unsigned, measurement ${measurement} of ${relay}`),
     })),
-    { name: 'Quorum', text: predicate.policy.quorum },
+    ...(rule === null ? [{ name: 'Quorum', text: predicate.policy.quorum }] : []),
     { name: 'Opened', text: instant(openedAt) },
     { name: 'Resolved', text: resolvedAt === null ? 'not by then' : instant(resolvedAt) },
   ];

@@ -164,7 +164,9 @@ async function readToken(file: string): Promise<string> {
 /** Returns the value of `--root`. */
 function requireInputs(paths: readonly string[], { root }: Options): string {
   if (paths.length === 0) {
-    throw new TrustMonitorError('config.invalid', 'name the bundle to verify', { where: 'bundle' });
+    throw new TrustMonitorError('config.invalid', 'name the evidence file to verify', {
+      where: 'file',
+    });
   }
   if (root !== undefined) return root;
   throw new TrustMonitorError('config.invalid', 'no trusted root key was given', {

@@ -90,7 +90,7 @@ export async function checksFrom(
   { id, takesAll }: { readonly id: string | undefined; readonly takesAll: boolean },
   context: Context,
 ): Promise<ListedCheck[]> {
-  const { monitors, defaults } = (await loadOrReport(path, context)).body;
+  const { monitors, defaults } = (await loadOrReport(path, context, { onlyMonitors: true })).body;
   const named = monitors.map((monitor) => ({ id: monitorIdOf(monitor), monitor }));
   const probed = named.filter(
     ({ monitor }) => monitor.enabled !== false && !checkKindOf(monitor).isPushed,

@@ -143,7 +143,7 @@ async function write(
   printSecretNames('Secrets are not copied. Set these', secrets, terminal);
 }
 
-/** Each page gets a separate file for `trustmonitor status-pages write FILE`. */
+/** Each page gets a separate file for `trustmonitor status-pages add --file FILE`. */
 async function writePages(
   { statusPages }: Imported,
   folder: string | undefined,
@@ -160,6 +160,6 @@ async function writePages(
   await Promise.all(files.map(({ file, page }) => writeFile(file, yamlOf({ ...page }))));
   return files.map(({ file, page }) => ({
     where: `status page ${page.id}`,
-    what: `publish it with: trustmonitor status-pages write ${file}`,
+    what: `publish it with: trustmonitor status-pages add --file ${file}`,
   }));
 }

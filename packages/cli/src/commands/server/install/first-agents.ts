@@ -46,7 +46,7 @@ export async function waitForRegions(
   }
   if (missing.size > 0) {
     terminal.say(
-      `No agent in ${[...missing].join(', ')}. For a new command: trustmonitor agents invite --region REGION`,
+      `No agent in ${[...missing].join(', ')}. For a new command: trustmonitor agents add --region REGION`,
     );
     return;
   }

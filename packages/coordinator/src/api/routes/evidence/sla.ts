@@ -2,11 +2,11 @@
 import {
   formatTimestamp,
   isPush,
-  Sla,
-  SlaResource,
+  type SlaResource,
   SlaRetention,
   Slug,
   Strict,
+  SLA_KIND,
 } from '@trustmonitor/protocol';
 import { estimateSlaRetention } from '../../../history/retention/kept-results.ts';
 import { selectReportDeliveries } from '../../../publishing/sla/deliveries-table.ts';
@@ -24,17 +24,7 @@ const DELIVERIES_SHOWN = 100;
 
 export function slaRoutes(app: Router, context: ApiContext): void {
   new ResourceRoutes(endpoints(app, 'reports'), context, {
-    kind: {
-      singular: 'SLA of a monitor',
-      plural: 'SLAs',
-      path: '/v1/monitors/:id/sla',
-      isSingle: true,
-      ownership: 'none',
-      scopes: { read: 'monitors:read', write: 'monitors:write' },
-      input: Sla,
-      shown: SlaResource,
-      written: (sla: Sla) => sla,
-    },
+    kind: SLA_KIND,
     storage: SLAS,
     guard: ofMonitor,
     // Ending it deletes results, so it is not ended by a client that does not know it.

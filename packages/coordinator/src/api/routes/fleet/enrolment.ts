@@ -112,7 +112,7 @@ function requireWayToBroker(headers: IncomingHttpHeaders, { settings }: ApiConte
     'join.refused',
     'this server’s broker is reached over WebSocket, which this release of the agent cannot do',
     {
-      hint: `Run the install line of "trustmonitor agents invite". Or keep this release: add TM_NATS_ADVERTISE=tls://${address} to the server's server.env and run "trustmonitor server restart", or start "trustmonitor up" with TM_NATS_ADVERTISE=nats://${address}. The token was not used.`,
+      hint: `Run the install line of "trustmonitor agents add". Or keep this release: add TM_NATS_ADVERTISE=tls://${address} to the server's server.env and run "trustmonitor server restart", or start "trustmonitor up" with TM_NATS_ADVERTISE=nats://${address}. The token was not used.`,
     },
   );
 }

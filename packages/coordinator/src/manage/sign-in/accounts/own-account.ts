@@ -43,7 +43,7 @@ async function requireOwn(db: Queryable, caller: Caller): Promise<Account> {
     'auth.forbidden',
     'only an invited account has passkeys or a password',
     {
-      hint: 'Create one with: trustmonitor users invite EMAIL.',
+      hint: 'Create one with: trustmonitor users add EMAIL.',
     },
   );
 }

@@ -86,7 +86,7 @@ export class BatchChains {
     const agents = new Set([...this.#heads.values()].map(({ agent }) => agent));
     this.#findings.done(
       'batch.chain',
-      `${this.#count} batches of ${agents.size} agents${this.#lost === 0 ? '' : `; ${this.#lost} more were lost in a gap`}`,
+      `${this.#count} batches of ${agents.size} agents${this.#lost === 0 ? '' : `; ${this.#lost} more are declared missing`}`,
     );
   }
 

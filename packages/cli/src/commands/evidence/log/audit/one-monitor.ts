@@ -103,7 +103,7 @@ export class OneMonitor {
       const since = new Date(existedByMs).toISOString();
       this.#findings.done(
         'monitor.complete',
-        `nothing of ${monitor} is left out since ${since}${this.#ring.document.gaps === undefined ? '' : ', except in the gaps below'}; records and reports: ${this.#markers}`,
+        `nothing of ${monitor} is left out since ${since}${this.#ring.document.gaps === undefined ? '' : ', except in the missing entries below'}; records and reports: ${this.#markers}`,
       );
     }
   }

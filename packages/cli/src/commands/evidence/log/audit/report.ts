@@ -19,8 +19,8 @@ export const AUDIT_CHECKS = {
   'log.documents': 'Every logged document is served and matches its leaf',
   'log.signers': 'Every document is signed by a key of the key rings, in its role, not revoked',
   'keyring.logged': 'All key ring versions are logged in order',
-  'batch.chain': "Each agent's batches form a chain without gaps or duplicates",
-  'incident.chain': "Each incident's records form a chain without gaps",
+  'batch.chain': "Each agent's batches form a chain, with none missing or repeated",
+  'incident.chain': "Each incident's records form a chain, with none missing",
   'maintenance.chain':
     'Each maintenance window is announced once, and changed only by ending early',
   'report.complete':
@@ -118,10 +118,10 @@ export function renderAudit(
   const lines = checkLines(checks, paint);
   const failed = checks.filter(({ ok }) => !ok).map(({ code }) => code);
   const end = passed
-    ? `${paint('green', 'PASSED:')} ${printable(origin ?? '')}, all ${size ?? 0} leaves${gaps.length === 0 ? '' : `, with ${plural(gaps.length, 'declared gap')}`}`
+    ? `${paint('green', 'PASSED:')} ${printable(origin ?? '')}, all ${size ?? 0} leaves${gaps.length === 0 ? '' : `, with ${plural(gaps.length, 'declaration')} of missing entries`}`
     : `${paint('red', 'FAILED:')} ${failed.join(', ')}`;
   const gapLines = gaps.flatMap((gap) => [
-    `${paint('yellow', 'Gap:')} ${gapInWords(gap)}`,
+    `${paint('yellow', 'Missing entries:')} ${gapInWords(gap)}`,
     ...gap.incidents.map((lost) => `  ${lostIncidentLine(lost)}`),
     '',
   ]);

@@ -7,8 +7,8 @@ import type {
 } from '@trustmonitor/protocol';
 import { printable } from '../../../platform/output/printable.ts';
 import { instant } from '../../../platform/output/words.ts';
-import { gateFacts, policyName } from '../gate/words.ts';
-import type { OpenedDecision } from './open.ts';
+import { gateFacts, policyName } from './words.ts';
+import type { OpenedDecision } from './decisions-open.ts';
 
 export type Requester = Pick<AuditResource, 'actor' | 'address' | 'requestId' | 'at'>;
 

@@ -1,37 +1,44 @@
-/** Reads a status page file and embeds its logos. */
-import {
-  inputParserOf,
-  parseNamingSlips,
-  StatusPage,
-  TrustMonitorError,
-} from '@trustmonitor/protocol';
+/** Reads the file of one resource, and embeds the logos of a status page. */
+import { parseNamingSlips, TrustMonitorError } from '@trustmonitor/protocol';
 import { parseDocument } from 'yaml';
-import { readTextFile } from '../../platform/read-within.ts';
-import { LOGO_FIELDS, logoUrlOf, coerceTypes } from '@trustmonitor/import/monitors-file';
-import { readNamedFile } from '../../platform/monitors-file/read-sources.ts';
-
-const parser = inputParserOf(StatusPage);
+import { readTextFile } from '../read-within.ts';
+import {
+  LOGO_FIELDS,
+  logoUrlOf,
+  coerceTypes,
+  type SchemaNode,
+} from '@trustmonitor/import/monitors-file';
+import { readNamedFile } from '../monitors-file/read-sources.ts';
 
 /** Throws `config.invalid` with the file, and the line or the field. */
-export async function readStatusPage(file: string): Promise<StatusPage> {
+export async function readResourceFile<T>(
+  file: string,
+  schema: SchemaNode,
+  parse: (value: unknown) => T,
+): Promise<T> {
   const refused = (cause: unknown): never => {
     const message = cause instanceof Error ? cause.message : String(cause);
     throw new TrustMonitorError('config.invalid', message, { where: file, cause });
   };
   const text = await readTextFile(file, refused);
   try {
-    return parser.parse(withLogos(parseNamingSlips(text, valueOf), file), file);
+    return parse(
+      withLogos(
+        parseNamingSlips(text, (yaml) => parseYaml(yaml, schema)),
+        file,
+      ),
+    );
   } catch (error) {
     return refused(error);
   }
 }
 
 /** `title: 2027` is text, as in monitors files. */
-function valueOf(text: string): unknown {
+export function parseYaml(text: string, schema: SchemaNode): unknown {
   const document = parseDocument(text);
   const [error] = document.errors;
   if (error !== undefined) throw error;
-  coerceTypes(document, StatusPage);
+  coerceTypes(document, schema);
   return document.toJS();
 }
 

@@ -1,0 +1,26 @@
+/** `trustmonitor monitors pause|resume|delete`, which take several monitors at once. */
+import { BulkResult } from '@trustmonitor/protocol';
+import { Command } from 'commander';
+import { connectToChange } from '../../platform/ask-first.ts';
+import type { Context } from '../../platform/context.ts';
+import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+
+const ACTIONS = {
+  pause: ['paused', 'stop checking monitors, and close their open incidents'],
+  resume: ['running', 'check paused monitors again'],
+  delete: ['deleted', 'delete monitors; their history stays'],
+} as const;
+
+export function bulkCommand(action: keyof typeof ACTIONS, context: Context): Command {
+  const [state, description] = ACTIONS[action];
+  return withApiData(new Command(action))
+    .description(description)
+    .argument('<monitors...>', 'their ids; all of them change, or none')
+    .action(async (ids: string[], _options: unknown, command: Command) => {
+      const options = command.optsWithGlobals<ApiDataOptions>();
+      const api = await connectToChange(options, context);
+      const result = await api.post('/v1/bulk', BulkResult, { action, ids: [...new Set(ids)] });
+      if (options.json === true) context.terminal.json(result);
+      else for (const { id } of result.monitors) context.terminal.print(`${id} is ${state}.`);
+    });
+}
