@@ -11,6 +11,7 @@ import {
   documentOf,
 } from '../packages/coordinator/dist/api/http/openapi/document.js';
 import { installProblems } from '../packages/coordinator/dist/api/http/problems.js';
+import { Calm } from '../packages/coordinator/dist/platform/runtime/calm.js';
 import { ROOT } from './steps.mjs';
 
 const TYPES = join(ROOT, 'packages/client/src/openapi.ts');
@@ -29,7 +30,7 @@ const settings = readConfig({
 /** No handler runs, so every other part of the coordinator can do nothing. On a slow machine, timers do run, and find no rows. */
 const idle = new Proxy(() => Promise.resolve({ rows: [] }), { get: () => idle });
 const context = new Proxy(
-  { settings, clock: Date.now },
+  { settings, calm: new Calm(), clock: Date.now },
   { get: (known, name) => known[name] ?? idle },
 );
 

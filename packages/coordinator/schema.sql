@@ -205,16 +205,21 @@ CREATE OR REPLACE FUNCTION public.count_change()
  LANGUAGE plpgsql
 AS $function$
 declare
+  counted constant text := 'trustmonitor.counted_' || tg_table_name;
   free integer := 0;
 begin
-  -- Once for each transaction.
-  if current_setting('trustmonitor.counted', true) = 'on' then return null; end if;
-  perform set_config('trustmonitor.counted', 'on', true);
+  -- Once for each transaction and table.
+  if current_setting(counted, true) = 'on' then return null; end if;
+  perform set_config(counted, 'on', true);
   -- It takes a row that no open transaction has, so it never waits.
   while not pg_try_advisory_xact_lock(7070178, free) loop free := free + 1; end loop;
   -- The step is random, so a database that has lost commits does not reach an old version by other changes.
-  insert into change_counter as old_row values (free, 1 + floor(random() * 1e6))
-  on conflict (slot) do update set version = old_row.version + excluded.version;
+  insert into change_counter as old_row (slot, version, table_name)
+  values (hashtext(concat(free, tg_table_name)), 1 + floor(random() * 1e6), tg_table_name)
+  on conflict (slot) do update
+    set version = old_row.version + excluded.version,
+        -- If two tables ever share a row, it stands for all.
+        table_name = case when old_row.table_name = excluded.table_name then old_row.table_name end;
   return null;
 end $function$;
 
@@ -779,7 +784,11 @@ CREATE OR REPLACE FUNCTION public.wake_jobs()
  LANGUAGE plpgsql
 AS $function$
 begin
-  perform pg_notify('tm_change', '');
+  if tg_table_name = 'change_counter' then
+    perform pg_notify('tm_change', new.table_name);
+  else
+    perform pg_notify('tm_change', tg_table_name);
+  end if;
   return null;
 end $function$;
 
@@ -1025,9 +1034,10 @@ CREATE INDEX caught_up_unannounced ON caught_up USING btree (at_ms) WHERE NOT is
 CREATE TABLE change_counter (
   slot integer NOT NULL,
   version bigint NOT NULL,
+  table_name text,
   CONSTRAINT change_counter_pkey PRIMARY KEY (slot)
 ) WITH (vacuum_truncate=false);
-CREATE TRIGGER wake_jobs AFTER INSERT OR UPDATE ON change_counter FOR EACH STATEMENT EXECUTE FUNCTION wake_jobs();
+CREATE TRIGGER wake_jobs AFTER INSERT OR UPDATE ON change_counter FOR EACH ROW EXECUTE FUNCTION wake_jobs();
 
 CREATE TABLE channel (
   id text NOT NULL,

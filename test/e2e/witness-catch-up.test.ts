@@ -29,6 +29,7 @@ import { packDue } from '../../packages/coordinator/src/history/rollups/pack-rou
 import { insertBatches } from '../../packages/coordinator/src/platform/store/batches.ts';
 import { testStore } from '../../packages/coordinator/test/support/database.ts';
 import { batchOf, resultOf } from '../../packages/coordinator/test/support/rows.ts';
+import { Calm } from '../../packages/coordinator/src/platform/runtime/calm.ts';
 
 const KEEP = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
 const ORIGIN = 'trustmonitor/test/log';
@@ -94,7 +95,15 @@ async function comeBack(agent: string, owed: Owed[], forgets = false): Promise<W
   const witnesses = [{ agent, name: agent, key }];
   const witnessSet = witnessSetOf({ origin: ORIGIN, logKey, policy, witnesses, others: [] }, []);
   const transparency = { signer: logSigner, witnessSet: () => Promise.resolve(witnessSet) };
-  const deps = { database, bus, log, transparency, clock: Date.now, witnessUrls: new Map() };
+  const deps = {
+    calm: new Calm(),
+    database,
+    bus,
+    log,
+    transparency,
+    clock: Date.now,
+    witnessUrls: new Map(),
+  };
   const checkpointer = new Checkpointer(deps);
   await logBatches(1);
   await checkpointer.start();

@@ -63,7 +63,7 @@ export async function openAlerting(
   closing: Closing,
   { selfCheckTimes: times, ...deps }: AlertingDeps,
 ): Promise<Alerting> {
-  const { pool, keyRings, secretBox, apiUrl, clock, log } = common;
+  const { pool, secretBox, apiUrl, calm, clock, log } = common;
   // A page must not wait for other work, so these connections are reserved for it.
   const database = pool.inLane('notifying');
   const { lasting } = deps;
@@ -108,6 +108,7 @@ export async function openAlerting(
     links: linksOf(config),
     onQueued: onRouted,
     isBehind,
+    calm,
     clock,
     log,
   });
@@ -118,14 +119,7 @@ export async function openAlerting(
       { ...deps, direct, outbox, router, dependencies, onQueued },
       times,
     );
-  const trust = new TrustScorer({
-    database: common.database,
-    keyRings,
-    apiUrl,
-    clock,
-    log,
-  });
-  await launch(trust, closing);
+  const trust = await launch(new TrustScorer(common), closing);
   return { router, outbox, dependencies, direct, onQueued, ...watch, trust };
 }
 

@@ -6,6 +6,7 @@ import { NetworkTime, runAcrossSteps, type Run } from './fleet/clocks/index.ts';
 import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { answerKeepalives } from './core/agents/keepalives.ts';
+import type { Decisions } from './core/rounds/decisions.ts';
 import type { ReceivedBatch } from './core/votes/verify-batch.ts';
 import { openAlerting, openDeadMan, type Alerting, type Lasting } from './alerting-wiring.ts';
 import { openFleet, openVoters } from './fleet-wiring.ts';
@@ -35,8 +36,8 @@ import { conversionTasks } from './conversions.ts';
 import { openCommon, type Common } from './common.ts';
 import { historyTasks, notifyingTasks } from './leader-task-lists.ts';
 import { serve } from './serve.ts';
-import { calmOf } from './platform/runtime/calm.ts';
 import { CatchUp } from './alerting/catch-up/catch-up.ts';
+import type { Calm } from './platform/runtime/calm.ts';
 
 export interface RunningCoordinator {
   /** Where the API listens. */
@@ -100,7 +101,7 @@ async function start(
   const { closing } = run;
   const common = await openCommon(config, log, run, statementTimeoutMs);
   closing.add(await keepCitedNotes(common, lasting.citedNotes));
-  const { database, bus, keyRings, retention, isOnTrial, clock, settled } = common;
+  const { database, bus, keyRings, retention, isOnTrial, calm, clock, settled } = common;
   // The loop is built last, and earlier parts reach it through functions.
   const lagMs = (): number => loop.lagMs;
   const offer = (batch: ReceivedBatch): boolean => loop.offer(batch);
@@ -153,7 +154,7 @@ async function start(
     }),
   );
   await startLoop(closing);
-  const rolling = { database, thread, retention, ownedShards: () => loop.ownedShards };
+  const rolling = { database, thread, retention, calm, ownedShards: () => loop.ownedShards };
   await launch(new Roller({ ...rolling, lagMs, isOnTrial, clock, settled, log }), closing);
   await launch(alerting.dependencies, closing);
   if (stores !== null) await launch(stores, closing);
@@ -168,20 +169,18 @@ async function start(
 
 /** Who follows the loop's decisions. */
 async function openListeners(
-  { database, clock, log }: Common,
+  { database, calm, clock, log }: Common,
   config: CoordinatorConfig,
   closing: Closing,
   { router, dependencies, own, trust }: Alerting,
   newest: NewestResults,
 ): Promise<LoopListeners> {
   const tracer = await openTracer(config, log, closing);
-  const causes = await launch(new CauseAnalyser({ database, clock, log }), closing);
+  const causes = await launch(new CauseAnalyser({ database, calm, clock, log }), closing);
   return {
     onAlert: () => router.wake(),
     onCommitted: (written) => {
-      const { verdicts, incidents, regions, monitoring } = written;
-      if ([verdicts, incidents, regions, monitoring].some(({ length }) => length > 0))
-        calmOf(log).noteChange();
+      announceChanges(calm, written);
       newest.note(written.results, clock());
       causes.observe(written);
       own?.check.noteCommitted(written);
@@ -192,6 +191,17 @@ async function openListeners(
     },
     onObserved: (observations) => trust.observe(observations),
   };
+}
+
+/** Triggers also announce alerts and records, but a page must not depend on their notification. */
+function announceChanges(
+  calm: Calm,
+  { verdicts, incidents, regions, monitoring }: Decisions,
+): void {
+  if (verdicts.length + incidents.length + regions.length + monitoring.length === 0) return;
+  calm.noteChange('verdicts');
+  calm.noteChange('alerts');
+  if (incidents.length > 0) calm.noteChange('log');
 }
 
 function openThread(

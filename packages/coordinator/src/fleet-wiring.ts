@@ -40,17 +40,27 @@ export async function openFleet(
     enrolment,
     secretBox,
     apiUrl,
+    calm,
     clock,
     log,
   }: Common,
   { formerHosts = [], natsAdvertise: natsUrl }: CoordinatorConfig,
   { time, restart, closing }: Run,
 ): Promise<Fleet> {
-  const drains = await launch(new DrainPoller({ database, clock, log }), closing);
+  const drains = await launch(new DrainPoller({ database, calm, clock, log }), closing);
   await drains.look();
-  const clocks = new ClockSkewDetector({ database, keyRings, me, credentials, time, restart, log });
+  const clocks = new ClockSkewDetector({
+    database,
+    keyRings,
+    me,
+    credentials,
+    time,
+    restart,
+    calm,
+    log,
+  });
   const revocations = new Revocations({ database, keyRings, clock, log });
-  const writer = await launch(new StatusWriter({ database, log }), closing);
+  const writer = await launch(new StatusWriter({ database, calm, log }), closing);
   const known = await selectAgentStatuses(database);
   const roster = new AgentRoster(known, { keyRings, revocations, connectionCounts, writer, clock });
   const witnesses = new NewWitnesses({

@@ -47,8 +47,8 @@ import {
   watchTrial,
 } from './platform/store/upgrade.ts';
 import { claimUnclaimed } from './platform/teams/review.ts';
-import { calmOf } from './platform/runtime/calm.ts';
 import { shareWhileCalm } from './platform/store/ask-together.ts';
+import { Calm, type CalmDeps } from './platform/runtime/calm.ts';
 
 /**
  * The coordinator's name at the broker, which owns its inbox. Coordinators can share it and the
@@ -60,7 +60,7 @@ const LEASE_TIMEOUT_MS = 4_000;
 /** Indexing a year of data takes far longer than a normal statement. */
 const MIGRATION_TIMEOUT_MS = 600_000;
 
-export interface Foundations {
+export interface Foundations extends CalmDeps {
   /** For background work. Whatever leads to a page, and the API, take other lanes of `pool`. */
   readonly database: Database;
   readonly pool: Pick<Pool, 'inLane' | 'countWaiting'>;
@@ -112,7 +112,8 @@ export async function openFoundations(
   const timeline = await migrateDatabase(config, time, log);
   const me = registrationOf(config);
   const guard = new RewindGuard(me.id, timeline, reload);
-  const pool = await openPool(config, time, guard, log, statementTimeoutMs);
+  const calm = new Calm();
+  const pool = await openPool(config, time, { guard, calm }, log, statementTimeoutMs);
   const database = pool.inLane('background');
   closing.add(() => database.close());
   await ensurePartitions(database, clock());
@@ -124,7 +125,7 @@ export async function openFoundations(
   reportKey.refresh();
   reportKey.requireNamedBy(keyRings.ring);
   const transparency = await openTransparency(database, keyRings, config.logKeyFile);
-  const parts = { database, keyRings, reportKey, clock, log };
+  const parts = { database, keyRings, reportKey, calm, clock, log };
   await launch(new KeyRingPoller({ ...parts, file: config.keyringFile }), closing);
   const secretBox = await openSecretBox(config.secretKeyFile);
   await ensureAdminToken(database, config.adminTokenFile);
@@ -140,7 +141,7 @@ export async function openFoundations(
   const expiries = new Expiries({ ...parts, leaves, settings: config, authoritiesFile });
   await launch(expiries, closing);
 
-  const leaseDatabase = await openLeaseDatabase(config, guard, log);
+  const leaseDatabase = await openLeaseDatabase(config, guard, calm);
   closing.add(() => leaseDatabase.close());
 
   // Registering evicts an earlier process on this port, so it comes after everything that can fail.
@@ -151,6 +152,7 @@ export async function openFoundations(
     database,
     pool,
     guard,
+    calm,
     keyRings,
     reportKey,
     transparency,
@@ -180,12 +182,12 @@ async function takeOver(database: Database, isOnTrial: boolean, log: Logger): Pr
 async function openPool(
   { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
   time: NetworkTime,
-  guard: RewindGuard,
+  { guard, calm }: Pick<Foundations, 'guard' | 'calm'>,
   log: Logger,
   statementTimeoutMs: number | undefined,
 ): Promise<Foundations['pool']> {
   const onIdleError = (err: Error): void => log.warn({ err }, 'database connection lost');
-  const hasPeers = (): boolean => calmOf(log).hasPeers;
+  const hasPeers = (): boolean => calm.hasPeers;
   const pool = await openDatabase({
     url,
     urlFile,
@@ -194,7 +196,7 @@ async function openPool(
     guard,
     onIdleError,
   });
-  const shared = { db: onNetworkTime(pool.inLane('background'), time), calm: calmOf(log) };
+  const shared = { db: onNetworkTime(pool.inLane('background'), time), calm };
   return {
     inLane: (lane: Lane) => shareWhileCalm(onNetworkTime(pool.inLane(lane), time), shared),
     countWaiting: pool.countWaiting,
@@ -204,7 +206,10 @@ async function openPool(
 /** Returns the broker's connections, and the issuer of credentials. Does nothing if the broker has a static user list. */
 async function guardBroker(
   { natsUrl, natsAccountSeed: account, natsRevocationSeeds: seeds, network }: CoordinatorConfig,
-  parts: Pick<Foundations, 'bus' | 'keyRings' | 'database'> & { clock: Clock; log: Logger },
+  parts: Pick<Foundations, 'bus' | 'keyRings' | 'database' | 'calm'> & {
+    clock: Clock;
+    log: Logger;
+  },
   closing: Closing,
 ): Promise<Pick<ExpiriesDeps, 'leaves'> & Pick<Foundations, 'credentials' | 'connectionCounts'>> {
   if (account === null)
@@ -276,14 +281,14 @@ async function ownCredential({
 function openLeaseDatabase(
   { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
   guard: RewindGuard,
-  log: Logger,
+  calm: Calm,
 ): Promise<Database> {
   return openDatabase({
     url,
     urlFile,
     poolSize: 1,
     statementTimeoutMs: LEASE_TIMEOUT_MS,
-    hasPeers: () => calmOf(log).hasPeers,
+    hasPeers: () => calm.hasPeers,
     guard,
   });
 }

@@ -41,12 +41,12 @@ export function historyTasks(
   { roster, lagMs, checksItself }: HistoryDeps,
 ): LeaderTask[] {
   const { database, keyRings, reportKey, secretBox, network, apiUrl } = common;
-  const { retention, isLogged, time, clock, settled, log } = common;
+  const { retention, isLogged, time, calm, clock, settled, log } = common;
   return [
     new PartitionManager({ database, retention, clock, settled, log }),
     new TimelineSummer({ database, lagMs, clock, log }),
     new CohortSettler({ database, clock, log }),
-    new TrafficRoller({ database, clock, log }),
+    new TrafficRoller({ database, calm, clock, log }),
     ...logTasks(common, config, roster),
     ...(checksItself ? [new EvidenceChecker({ database, keyRings, roster, clock, log })] : []),
     new Releaser({ database, keyRings, reportKey, isLogged, time, clock, log }),
@@ -68,7 +68,18 @@ export function historyTasks(
 }
 
 function logTasks(
-  { database, bus, transparency, keyRings, reportKey, secretBox, enrolment, clock, log }: Common,
+  {
+    database,
+    bus,
+    transparency,
+    keyRings,
+    reportKey,
+    secretBox,
+    enrolment,
+    calm,
+    clock,
+    log,
+  }: Common,
   { witnessUrls, timestampUrls }: CoordinatorConfig,
   roster: AgentRoster,
 ): LeaderTask[] {
@@ -84,15 +95,15 @@ function logTasks(
     log,
   });
   return [
-    new Checkpointer({ database, bus, transparency, witnessUrls, tail, clock, log }),
-    new Registrar({ database, keyRings, reportKey, clock, log }),
-    ...timestampUrls.map((url, i) => new Timestamper(url, { database, clock, log }, i + 1)),
+    new Checkpointer({ database, bus, transparency, witnessUrls, tail, calm, clock, log }),
+    new Registrar({ database, keyRings, reportKey, calm, clock, log }),
+    ...timestampUrls.map((url, i) => new Timestamper(url, { database, calm, clock, log }, i + 1)),
   ];
 }
 
 /** Leader tasks that send notifications beside the router's. */
 export function notifyingTasks(
-  { database, bus, keyRings, secretBox, expiries, me, apiUrl, clock, log }: Common,
+  { database, bus, keyRings, secretBox, expiries, me, apiUrl, calm, clock, log }: Common,
   { subscriberNetworks, timestampUrls, rdapBootstrapUrl, channelsFile: path }: CoordinatorConfig,
   {
     direct,
@@ -116,11 +127,12 @@ export function notifyingTasks(
       channelsFile: path ? new ChannelsFile(path, log) : null,
       name: me.name,
       apiUrl,
+      calm,
       clock,
       log,
     }),
     new IncidentRepair({ database, apiUrl, onQueued, clock, log }),
-    new SloWatch({ database, apiUrl, clock, log }),
+    new SloWatch({ database, apiUrl, calm, clock, log }),
     new CalendarReader({ database, clock, log }),
     new ShiftAnnouncer({ database, apiUrl, clock, log }),
     new TrafficWatch({ database, apiUrl, clock, log }),

@@ -122,7 +122,7 @@ interface Share {
 }
 
 function createShare(
-  { pool, leaseDatabase, bus, brokerLink, keyRings, secretBox, me, clock, log }: Common,
+  { pool, leaseDatabase, bus, brokerLink, keyRings, secretBox, me, calm, clock, log }: Common,
   { leaderTasks, leaseTimes }: LoopDeps,
   loop: () => DecisionLoop,
 ): Share {
@@ -151,6 +151,7 @@ function createShare(
     tenant: ownership,
     onFresh: wake,
     times: leaseTimes,
+    calm,
     log,
   });
   return { scheduler, ownership, leases, stats };
@@ -162,7 +163,7 @@ const MANY_WAITING = 500;
 
 /** What plugs into the loop, or follows it. */
 function createFeatures(
-  { database, pool, bus, keyRings, network, me, clock, log }: Common,
+  { database, pool, bus, keyRings, network, me, calm, clock, log }: Common,
   config: CoordinatorConfig,
   { drains, roster, borrowed, thread, unstoredWarnings: unstored }: LoopDeps,
   { scheduler, ownership, leases, stats }: Share,
@@ -185,6 +186,7 @@ function createFeatures(
       roster,
       isFresh,
       newRoundId,
+      calm,
       clock,
       log,
     }),
@@ -208,6 +210,7 @@ function createFeatures(
       me,
       lagMs,
       links,
+      calm,
       clock,
       log,
     }),
@@ -300,7 +303,7 @@ function hastenElsewhere(database: Queryable, monitor: string, log: Logger): voi
 }
 
 function listenToPeers(
-  { pool, me, log }: Common,
+  { pool, me, calm, log }: Common,
   { databaseUrl, databaseUrlFile }: CoordinatorConfig,
   { scheduler, ownership, leases }: Share,
   { push, listeners: { onAlert } }: LoopDeps,
@@ -312,6 +315,7 @@ function listenToPeers(
     database: pool.inLane('deciding'),
     databaseUrl,
     databaseUrlFile,
+    calm,
     log,
     owned: () => ownership.owned,
     revisionOf: (monitor) => scheduler.get(monitor)?.revision,

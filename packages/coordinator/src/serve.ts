@@ -88,6 +88,7 @@ export async function serve(
     clock,
     settled,
     time: common.time,
+    calm: common.calm,
     log,
   });
   closing.add(() => api.close());

@@ -83,7 +83,7 @@ export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>)
   routeUpgrades(app);
   describeRoutes(app);
   supportReleasedCli(app);
-  stirAfterWrites(app, context.log);
+  stirAfterWrites(app, context.calm);
   installServerTime(app, context.clock);
   startHousekeeping(app, context);
   await guard.run();

@@ -29,6 +29,7 @@ import { readSuppressions } from '../../src/alerting/slo/suppressions.ts';
 import { loadObjectives } from '../../src/alerting/slo/objectives.ts';
 import { statusesOf } from '../../src/alerting/slo/status.ts';
 import { storedAlerts } from '../../src/alerting/routing/stored-alerts.ts';
+import { Calm } from '../../src/platform/runtime/calm.ts';
 
 /** From and to, in minutes. */
 type Span = readonly [number, number];
@@ -216,7 +217,7 @@ beforeAll(async () => {
     secretBox: new SecretBox(Buffer.alloc(32, 7)),
   };
   const sender = new OutboxSender({ ...common, stored: storedAlerts(database) });
-  const deps = { ...common, onQueued: () => sender.wake() };
+  const deps = { calm: new Calm(), ...common, onQueued: () => sender.wake() };
   const [router, slos] = [new AlertRouter(deps), new SloWatch(deps)];
   const notices = new NoticeWatch({
     ...deps,

@@ -6,6 +6,7 @@ import type { Database, Queryable } from '../../src/platform/store/database.ts';
 import { insertAlertEvents } from '../../src/alerting/messages/alerts-table.ts';
 import type { AnyNotice } from '../../src/alerting/messages/kinds/notice.ts';
 import { writeOpening } from '../../src/alerting/delivery/notice-event.ts';
+import { Calm } from '../../src/platform/runtime/calm.ts';
 
 export async function insertUnknownMonitor(database: Queryable, now: number, id = 'blind') {
   await database.query(`insert into monitor (id, revision, shard) values ($1, 1, 0)`, [id]);
@@ -25,6 +26,7 @@ const subjectsOf = (payload: Record<string, unknown>) => (payload['subjects'] ??
 export async function routeAlerts(database: Database, nowMs = Date.now()): Promise<void> {
   const deps = { database, clock: () => nowMs, log: pino({ enabled: false }) };
   await new AlertRouter({
+    calm: new Calm(),
     ...deps,
     apiUrl: 'https://tm.example',
     onQueued: () => undefined,

@@ -7,14 +7,19 @@ import { readSnapshot, type Snapshot } from '../../src/alerting/in-memory/snapsh
 import { groupMessages } from '../../src/alerting/messages/message.ts';
 import { PostgresStore } from '../../src/alerting/routing/postgres-store.ts';
 import { AlertRouter, type AlertRouterDeps } from '../../src/alerting/routing/router.ts';
-import type { Draft } from '../../src/alerting/routing/store.ts';
+import type { Draft, RoutingStore } from '../../src/alerting/routing/store.ts';
+import { Calm } from '../../src/platform/runtime/calm.ts';
 
 export const STORES = ['PostgreSQL', 'memory'] as const;
 export type StoreName = (typeof STORES)[number];
 export type TestRouter = Pick<AlertRouter, 'look'>;
+type Deps = Omit<AlertRouterDeps, 'calm'>;
 
-export function routerOver(name: StoreName, deps: AlertRouterDeps): TestRouter {
-  if (name === 'PostgreSQL') return new AlertRouter(deps);
+const createRouter = (deps: Deps, store?: RoutingStore) =>
+  new AlertRouter({ ...deps, calm: new Calm() }, store);
+
+export function routerOver(name: StoreName, deps: Deps): TestRouter {
+  if (name === 'PostgreSQL') return createRouter(deps);
   const { database, clock } = deps;
   const drafts: Draft[] = [];
   const router = routerInMemory(deps, drafts);
@@ -31,7 +36,7 @@ export function routerOver(name: StoreName, deps: AlertRouterDeps): TestRouter {
   };
 }
 
-function routerInMemory(deps: AlertRouterDeps, drafts: Draft[]): TestRouter {
+function routerInMemory(deps: Deps, drafts: Draft[]): TestRouter {
   const { database, clock } = deps;
   let snapshot: Snapshot;
   let store: MemoryStore | undefined;
@@ -45,7 +50,7 @@ function routerInMemory(deps: AlertRouterDeps, drafts: Draft[]): TestRouter {
         listFailing: () => [],
         onDrafts: (some) => drafts.push(...some),
       });
-      router ??= new AlertRouter(deps, store);
+      router ??= createRouter(deps, store);
       store.takeStoredAlerts();
       return router.look();
     },
@@ -53,11 +58,11 @@ function routerInMemory(deps: AlertRouterDeps, drafts: Draft[]): TestRouter {
 }
 
 /** Sends what the router over PostgreSQL decides, and expects the same notifications from one over memory. */
-export function routerOverBoth(deps: AlertRouterDeps): TestRouter {
+export function routerOverBoth(deps: Deps): TestRouter {
   const [stored, remembered]: [Draft[], Draft[]] = [[], []];
   const store = new PostgresStore(deps);
   const memory = routerInMemory(deps, remembered);
-  const router = new AlertRouter(deps, {
+  const router = createRouter(deps, {
     hasEvents: () => store.hasEvents(),
     peek: () => store.peek(),
     async turn(decide) {

@@ -19,7 +19,7 @@ import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { selectRegionTeams } from '../../platform/store/private-regions.ts';
 import { raiseOneOff } from '../delivery/notice-event.ts';
-import { calmOf } from '../../platform/runtime/calm.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** Bounds the buffer while the database is down; the oldest are dropped. */
 const MAX_WAITING = 100_000;
@@ -28,7 +28,7 @@ const FEW_VOTES = 1_000;
 /** An agent is reported at most once in this time. */
 const QUIET_MS = 3_600_000;
 
-export interface TrustScorerDeps extends TaskDeps {
+export interface TrustScorerDeps extends TaskDeps, CalmDeps {
   readonly apiUrl: string;
   /** Agents outside the key ring are ignored. */
   readonly keyRings: Pick<KeyRings, 'ring'>;
@@ -65,7 +65,8 @@ export class TrustScorer extends BackgroundJob<TrustScorerDeps> {
   async run(): Promise<void> {
     const isRecent =
       performance.now() - this.#flushedAt < AGREEING_WAIT_MS ||
-      (this.#waiting.length < FEW_VOTES && calmOf(this.deps.log).hasLastedSince(this.#flushedAt));
+      (this.#waiting.length < FEW_VOTES &&
+        this.deps.calm.hasLastedSince(this.#flushedAt, ONLY_SETTINGS));
     const isRoutine = this.#waiting.every((one) => one.type === 'vote' && one.stance === 'agrees');
     if (!isRecent || !isRoutine) await this.#flush();
   }
@@ -80,6 +81,8 @@ export class TrustScorer extends BackgroundJob<TrustScorerDeps> {
     try {
       const flagged = await database.transaction((tx) => this.#add(tx, seen));
       if (flagged.length === 0) return;
+      // The quarantine reads the flags, which no trigger announces.
+      this.deps.calm.stir();
       log.warn({ agents: flagged.map(({ agent }) => agent) }, 'agents vote against the quorum');
     } catch (error) {
       this.fail(error);

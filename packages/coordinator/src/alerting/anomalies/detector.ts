@@ -38,7 +38,7 @@ import { ending, type AnomalyChange } from './changes.ts';
 import { AnomalyTracker, isLookedFor } from './tracker.ts';
 import { writeChanges } from './write.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
-import { calmOf } from '../../platform/runtime/calm.ts';
+import type { CalmDeps } from '../../platform/runtime/calm.ts';
 
 const LEARN_AT_ONCE = 500;
 const LONGEST_YIELD_MS = 3_000;
@@ -52,7 +52,7 @@ const SAVE_AT_ONCE = 2_500;
 /** Load the next hour's baseline early, so that jobs running on the hour are expected. */
 const AHEAD_MS = 600_000;
 
-export interface AnomalyDetectorDeps extends TaskRunner {
+export interface AnomalyDetectorDeps extends TaskRunner, CalmDeps {
   readonly scheduler: Pick<Scheduler, 'get' | 'size'>;
   readonly keyRings: Pick<KeyRings, 'members'>;
   /** The shards this coordinator holds. Nothing is written for other shards. */
@@ -146,9 +146,9 @@ export class AnomalyDetector extends BackgroundJob<AnomalyDetectorDeps> {
 
   /** Reads the database, because a monitor may have been deleted or changed while untracked. */
   async #endOrphaned(): Promise<void> {
-    const { database, clock, ownership, log } = this.deps;
+    const { database, clock, ownership, calm } = this.deps;
     const [nowMs, at] = [clock(), performance.now()];
-    const isKnown = calmOf(log).hasLastedSince(this.#orphansAt);
+    const isKnown = calm.hasLastedSince(this.#orphansAt, ['alerts']);
     const orphans = isKnown ? [] : await selectOrphanedAnomalies(database);
     if (!isKnown && orphans.length === 0) this.#orphansAt = at;
     for (const { kind, scheduled, isChanged } of orphans) {

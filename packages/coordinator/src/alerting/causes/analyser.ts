@@ -8,17 +8,18 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { Uuid7 } from '@trustmonitor/protocol';
+import { MACHINE_FINDING, SERVICE_LABEL, type Result, type Uuid7 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../core/rounds/decisions.ts';
 import { selectLastGood, selectResults } from '../../platform/store/rounds/index.ts';
 import { selectIncident, updateExplanation } from '../../platform/store/incidents.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
-import { selectNeighbours } from './around-table.ts';
+import { selectNeighbours, type GroupNeighbour } from './around-table.ts';
 import { lookAround } from './around.ts';
 import { explain } from './explain.ts';
 import { selectLaterRounds } from './findings-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** Batches the findings of several regions. */
 const GATHER_MS = 500;
@@ -33,10 +34,18 @@ const REST = { factor: 9, longestMs: 1_000 };
 interface Due {
   readonly incident: Uuid7;
   /** In ascending order. */
-  readonly times: readonly number[];
+  readonly times: number[];
+  /** How many steps and results have come that may change its explanation. */
+  changes: number;
+  /** What it was last explained from, and when by the monotonic clock. */
+  explained?: { readonly at: number; readonly inputs: unknown };
 }
 
-export class CauseAnalyser extends BackgroundJob<TaskDeps> {
+/** Every down vote names its machine, which explains nothing. */
+const hasFindings = (result: Result): boolean =>
+  result.v !== 1 && (result.findings ?? []).some(({ code }) => code !== MACHINE_FINDING);
+
+export class CauseAnalyser extends BackgroundJob<TaskDeps & CalmDeps> {
   protected readonly plan = {
     name: 'explain-incidents',
     failure: 'cannot update the likely cause of an incident',
@@ -48,32 +57,37 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps> {
   observe({ incidents, results }: Pick<Decisions, 'incidents' | 'results'>): void {
     const nowMs = this.deps.clock();
     for (const { scheduled, effect } of incidents) {
+      const due = this.#due.get(scheduled.definition.id);
+      if (due !== undefined) due.changes += 1;
       if (effect.step !== 'open' || this.#due.size >= MAX_INCIDENTS) continue;
       const times = NEIGHBOURS_MS.map((ms) => nowMs + ms);
-      this.#due.set(scheduled.definition.id, { incident: effect.incident.id, times });
+      this.#due.set(scheduled.definition.id, { incident: effect.incident.id, times, changes: 0 });
+      this.wake();
     }
     for (const { result, counted } of results) {
+      const due = this.#due.get(result.monitor);
+      if (due === undefined) continue;
+      if (result.round <= due.incident || hasFindings(result)) due.changes += 1;
       if (counted || result.v === 1 || result.findings === undefined) continue;
-      this.#hasten(result.monitor, nowMs + GATHER_MS);
+      this.#hasten(due, nowMs + GATHER_MS);
     }
-    this.wake();
   }
 
-  #hasten(monitor: string, atMs: number): void {
-    const due = this.#due.get(monitor);
-    if (due === undefined || (due.times[0] ?? Infinity) <= atMs) return;
-    this.#due.set(monitor, { ...due, times: [atMs, ...due.times] });
+  #hasten({ times }: Due, atMs: number): void {
+    if ((times[0] ?? Infinity) <= atMs) return;
+    times.unshift(atMs);
+    this.wake();
   }
 
   async run(): Promise<number> {
     const { clock } = this.deps;
-    for (const [monitor, { incident, times }] of this.#due) {
-      const [next = 0, ...later] = times;
-      if (next > clock() || this.isStopping) continue;
-      if (later.length === 0) this.#due.delete(monitor);
-      else this.#due.set(monitor, { incident, times: later });
+    for (const [monitor, due] of this.#due) {
+      const { incident, times } = due;
+      if ((times[0] ?? 0) > clock() || this.isStopping) continue;
+      times.shift();
+      if (times.length === 0) this.#due.delete(monitor);
       const startedAt = performance.now();
-      await this.#explain(incident).catch((error: unknown) =>
+      await this.#explainIfChanged(due).catch((error: unknown) =>
         this.fail(error, this.plan.failure, { err: error, incident }),
       );
       await sleep(Math.min(REST.longestMs, REST.factor * (performance.now() - startedAt)));
@@ -82,11 +96,24 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps> {
     return Math.max(1, Math.min(LONGEST_WAIT_MS, next - clock()));
   }
 
-  async #explain(id: Uuid7): Promise<void> {
+  async #explainIfChanged(due: Due): Promise<void> {
+    const { database, calm } = this.deps;
+    const { incident, changes, explained } = due;
+    const at = performance.now();
+    const inputs = { changes, neighbours: await selectNeighbours(database, incident) };
+    const isKnown = explained !== undefined && calm.hasLastedSince(explained.at, ONLY_SETTINGS);
+    if (isKnown && isDeepStrictEqual(inputs, explained.inputs)) return;
+    const isLasting = await this.#explain(incident, inputs.neighbours);
+    if (isLasting) due.explained = { at, inputs };
+    else delete due.explained;
+  }
+
+  /** Returns whether it stands until its inputs change. That of a service also reads traffic, which announces nothing. */
+  async #explain(id: Uuid7, neighbours: readonly GroupNeighbour[]): Promise<boolean> {
     const { database } = this.deps;
     const incident = await selectIncident(database, id);
     const monitor = await selectMonitor(database, incident?.monitor ?? '');
-    if (incident === null || monitor === null) return;
+    if (incident === null || monitor === null) return false;
     const { definition } = monitor;
     const { regions, explanation } = incident.summary;
     const good = await selectLastGood(database, [{ monitor: definition.id, round: id }]);
@@ -97,12 +124,13 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps> {
       monitor: definition,
       good: good.get(definition.id) ?? [],
       votes: votes.map(({ result }) => result),
-      neighbours: await selectNeighbours(database, id),
+      neighbours,
       later: await selectLaterRounds(database, definition.id, id),
     };
     const around = await lookAround(database, explanation?.failedAtMs ?? incident.openedAtMs);
     const newer = (await explain(database, [opened], around)).get(id);
     if (newer !== undefined && !isDeepStrictEqual(newer, explanation))
       await updateExplanation(database, id, newer);
+    return definition.labels[SERVICE_LABEL] === undefined;
   }
 }

@@ -11,9 +11,10 @@ import type { QueuedMessage } from './snapshot-table.ts';
 import type { Snapshot } from './snapshot.ts';
 import type { Unstored } from './unstored.ts';
 import { MemoryWarnings } from './warnings.ts';
+import type { CalmDeps } from '../../platform/runtime/calm.ts';
 
 export interface EpisodeDeps
-  extends DirectDeps, Omit<ChecksDeps, 'store' | 'warnings' | 'onChanges'> {
+  extends CalmDeps, DirectDeps, Omit<ChecksDeps, 'store' | 'warnings' | 'onChanges'> {
   readonly snapshot: () => Snapshot;
   readonly sent: SentPages;
   readonly unstored: Unstored;

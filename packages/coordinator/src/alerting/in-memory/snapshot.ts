@@ -35,7 +35,7 @@ import {
   selectQueued,
   type QueuedMessage,
 } from './snapshot-table.ts';
-import { calmOf } from '../../platform/runtime/calm.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 const POLL_MS = 1_000;
 /** A person waits for this. */
@@ -78,7 +78,7 @@ export async function readSnapshot(db: Queryable, nowMs: number): Promise<Snapsh
   return { ...(await readSettings(db, nowMs)), ...(await readAlerts(db, nowMs)) };
 }
 
-export class SnapshotReader extends BackgroundJob<TaskDeps> {
+export class SnapshotReader extends BackgroundJob<TaskDeps & CalmDeps> {
   protected readonly plan: JobPlan;
   current: Snapshot;
   /** The same, unless `current` was read from a standby that is behind. */
@@ -89,13 +89,13 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
   /** Each is given the next run. */
   readonly #waiting: ((run: Promise<number>) => void)[] = [];
 
-  constructor(deps: TaskDeps, first: Snapshot, tickMs: number) {
+  constructor(deps: TaskDeps & CalmDeps, first: Snapshot, tickMs: number) {
     super(deps);
     this.plan = {
       name: 'copy-alerts-to-memory',
       level: 'debug',
       everyMs: Math.min(POLL_MS, tickMs),
-      restMs: tickMs,
+      rest: deps.calm.rest(tickMs, ['alerts']),
     };
     this.current = first;
     this.furthest = first;
@@ -159,14 +159,14 @@ export class SnapshotReader extends BackgroundJob<TaskDeps> {
   }
 
   async #hasNewSettings(): Promise<boolean> {
-    const { database, clock, log } = this.deps;
+    const { database, clock, calm } = this.deps;
     const { mark, routing, state } = this.current;
     if (performance.now() - this.#lookedAt < this.#tickMs - this.plan.everyMs / 2) return false;
     this.#lookedAt = performance.now();
     // Time alone changes who is on call, and the conditions of open alerts.
     const isTimeless =
       state.alerts.size === 0 && routing.people.every(({ channels }) => channels.length === 0);
-    const isCurrent = isTimeless && calmOf(log).hasLastedSince(this.#settingsAt);
+    const isCurrent = isTimeless && calm.hasLastedSince(this.#settingsAt, ONLY_SETTINGS);
     if (!isCurrent && Math.abs(clock() - mark.atMs) >= READ_EVERY_TICKS * this.#tickMs) return true;
     return hasRoutingChanged(database, mark, clock());
   }

@@ -5,7 +5,9 @@ import { fromStored, toStored } from './stored-routing.ts';
 
 /** The stored routing tree, or null. */
 export async function selectRouting(db: Queryable): Promise<Routing | null> {
-  const { rows } = await db.query<{ definition: Routing }>('select definition from routing');
+  const { rows } = await db.query<{ definition: Routing }>('select definition from routing', [], {
+    isCacheable: true,
+  });
   return rows[0] === undefined ? null : fromStored(rows[0].definition);
 }
 

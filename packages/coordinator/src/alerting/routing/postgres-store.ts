@@ -6,6 +6,7 @@ import type { AlertChange, AlertFacts, RoutingConfig, RoutingState } from '@trus
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { withCache } from '../../platform/store/has-rows.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import {
   selectFailingMonitors,
@@ -78,11 +79,12 @@ export class PostgresStore implements RoutingStore {
     const { database } = this.#deps;
     const known = this.#known;
     if (known === null || known.hasCarried) return null;
-    const [hasEvents, isCurrent] = await Promise.all([
+    const [hasEvents, isCurrent, cached] = await Promise.all([
       this.hasEvents(),
       isAlertTurnAt(database, known.version),
+      withCache(database),
     ]);
-    return hasEvents || !isCurrent ? null : (await this.#read(database, known, [])).input;
+    return hasEvents || !isCurrent ? null : (await this.#read(cached, known, [])).input;
   }
 
   async turn(decide: (input: RoutingInput) => Promise<RoutingOutput>): Promise<RoutingOutput> {

@@ -20,13 +20,14 @@ import { placeMonitor } from '../messages/kinds/which-monitor.ts';
 import { asKnown } from '../messages/continued.ts';
 import type { UrlTemplates } from '../messages/links.ts';
 import { loadToolLinks } from './link-tools.ts';
+import type { CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** Polled this often, even without a wake-up. */
 const POLL_EVERY_MS = 1_000;
 /** A drain or a maintenance window ends without an event, so suppressions are evaluated again this often. */
 const SWEEP_EVERY_MS = BEAT_MS;
 
-export interface AlertRouterDeps extends TaskDeps {
+export interface AlertRouterDeps extends TaskDeps, CalmDeps {
   readonly apiUrl: string;
   readonly links?: UrlTemplates;
   /** Called when there is a message to send. */
@@ -37,7 +38,11 @@ export interface AlertRouterDeps extends TaskDeps {
 }
 
 export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
-  protected readonly plan = { name: 'route-alerts', everyMs: POLL_EVERY_MS, restMs: BEAT_MS };
+  protected readonly plan = {
+    name: 'route-alerts',
+    everyMs: POLL_EVERY_MS,
+    rest: this.deps.calm.rest(BEAT_MS, ['alerts']),
+  };
   readonly #store: RoutingStore;
   #last: Routed | null = null;
   #isWoken = false;

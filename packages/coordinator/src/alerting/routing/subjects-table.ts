@@ -60,6 +60,7 @@ export async function selectSubjects(
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.id = any($1::text[] || ${COMPOSITE_IDS})`,
     [[...keys, ...shared.flatMap(({ covers }) => covers)]],
+    { isCacheable: true },
   );
   const slos = await selectSlos(db, keys);
   return new Map([
@@ -116,6 +117,7 @@ async function selectSharedWarnings(db: Queryable, keys: readonly string[]): Pro
        from warning_monitor s join monitor m on m.id = s.monitor
       where s.warning = any($1::uuid[]) group by s.warning having bool_or(s.is_seen)`,
     [ids],
+    { isCacheable: true },
   );
   return rows;
 }

@@ -26,7 +26,7 @@ import { recordBurns } from './notify.ts';
 import { notifyOfExhaustion } from './exhausted.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
-import { LONG_REST_MS } from '../../platform/runtime/calm.ts';
+import { LONG_REST_MS, ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** The longest short window, extended to a full hour. Older bad time cannot start an alert. */
 const SUSPECT_MS = 7 * 3_600_000;
@@ -35,8 +35,12 @@ const LATE_MS = 10 * 60_000;
 /** Whole windows cost more to read than burn rates. */
 const BUDGETS_EVERY_MS = 5 * 60_000;
 
-export class SloWatch extends BackgroundJob<TaskDeps & { readonly apiUrl: string }> {
-  protected readonly plan = { name: 'evaluate-burn-rates', everyMs: 60_000, restMs: LONG_REST_MS };
+export class SloWatch extends BackgroundJob<TaskDeps & CalmDeps & { readonly apiUrl: string }> {
+  protected readonly plan = {
+    name: 'evaluate-burn-rates',
+    everyMs: 60_000,
+    rest: this.deps.calm.rest(LONG_REST_MS, ONLY_SETTINGS),
+  };
   /** The end of the last scan for slow responses. */
   #scannedUntilMs = -Infinity;
   #budgetsAtMs = -Infinity;

@@ -4,17 +4,17 @@ import { deleteForgottenSources } from './sources-table.ts';
 import { rollTrafficHours } from './traffic-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
-import { LONG_REST_MS } from '../../platform/runtime/calm.ts';
+import { LONG_REST_MS, ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** Agents report within seconds, and a late report makes its hour due again. */
 const SETTLES_MS = 65 * 60_000;
 const HOURS_AT_ONCE = 200;
 
-export class TrafficRoller extends BackgroundJob<TaskDeps> {
+export class TrafficRoller extends BackgroundJob<TaskDeps & CalmDeps> {
   protected readonly plan = {
     name: 'roll-up-traffic',
     everyMs: 60_000,
-    restMs: LONG_REST_MS,
+    rest: this.deps.calm.rest(LONG_REST_MS, ONLY_SETTINGS),
     firstInMs: 60_000,
   };
 

@@ -28,8 +28,9 @@ import type { TokenCache } from '../../manage/sign-in/token-cache.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Database, Pool } from '../../platform/store/database.ts';
 import type { PageDirectory } from '../../publishing/status-pages/definitions/directory.ts';
+import type { CalmDeps } from '../../platform/runtime/calm.ts';
 
-export interface ApiContext {
+export interface ApiContext extends CalmDeps {
   readonly database: Database;
   /** For history, which may be ten seconds old: the read replica, if there is one. */
   readonly reader: Database;

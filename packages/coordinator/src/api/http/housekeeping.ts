@@ -15,8 +15,8 @@ import { pruneCredentials } from '../../platform/accounts/credentials-table.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 import { runWhileOpen } from './run-while-open.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
-import { LONG_REST_MS } from '../../platform/runtime/calm.ts';
 import { pruneFormers } from '../../alerting/channels/former-table.ts';
+import { LONG_REST_MS, ONLY_SETTINGS } from '../../platform/runtime/calm.ts';
 
 const EVENT_HOURS = 1;
 const EVENT_ROWS = 100_000;
@@ -33,13 +33,11 @@ const PRUNING = {
 const PRUNING_EVENTS = {
   name: 'prune-live-events',
   everyMs: 60_000,
-  restMs: LONG_REST_MS,
   firstInMs: 60_000,
 };
 const WATCHING = {
   name: 'announce-lost-agents',
   everyMs: 2_000,
-  restMs: BEAT_MS,
   /** Gives agents time to reconnect after this coordinator starts. */
   firstInMs: 30_000,
   mayOverlap: true,
@@ -47,7 +45,7 @@ const WATCHING = {
 
 export function startHousekeeping(
   app: FastifyInstance,
-  { backgroundDatabase: database, clock, log }: ApiContext,
+  { backgroundDatabase: database, calm, clock, log }: ApiContext,
 ): void {
   const attempt = (work: Promise<void>): Promise<void> =>
     work.catch((error: unknown) => pruning.fail(error));
@@ -65,9 +63,15 @@ export function startHousekeeping(
     await attempt(pruneSignInCodes(database));
     await attempt(pruneCredentials(database));
   });
-  const events = backgroundJob(log, PRUNING_EVENTS, () =>
-    pruneEvents(database, EVENT_HOURS, EVENT_ROWS),
+  const events = backgroundJob(
+    log,
+    { ...PRUNING_EVENTS, rest: calm.rest(LONG_REST_MS, ['verdicts', 'alerts']) },
+    () => pruneEvents(database, EVENT_HOURS, EVENT_ROWS),
   );
-  const watching = backgroundJob(log, WATCHING, () => emitLostAgents(database, clock));
+  const watching = backgroundJob(
+    log,
+    { ...WATCHING, rest: calm.rest(BEAT_MS, ONLY_SETTINGS) },
+    () => emitLostAgents(database, clock),
+  );
   for (const job of [pruning, events, watching]) runWhileOpen(app, job);
 }

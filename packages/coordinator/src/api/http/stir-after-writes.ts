@@ -1,14 +1,13 @@
 /** Wakes resting jobs after a request that may have given them work, also if its notification is lost. */
 import type { FastifyInstance } from 'fastify';
-import type { Logger } from 'pino';
-import { calmOf } from '../../platform/runtime/calm.ts';
+import type { Calm } from '../../platform/runtime/calm.ts';
 
 const WRITES = new Set(['POST', 'PUT', 'PATCH', 'DELETE']);
 
-export function stirAfterWrites(app: FastifyInstance, log: Logger): void {
+export function stirAfterWrites(app: FastifyInstance, calm: Calm): void {
   app.addHook('onResponse', ({ method, url }, { statusCode }, done) => {
     // Pings are routine, and reach people through the loop.
-    if (WRITES.has(method) && statusCode < 400 && !url.startsWith('/ping/')) calmOf(log).stir();
+    if (WRITES.has(method) && statusCode < 400 && !url.startsWith('/ping/')) calm.stir();
     done();
   });
 }

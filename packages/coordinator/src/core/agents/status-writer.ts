@@ -4,10 +4,10 @@ import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { upsertAgentStatuses, type AgentStatus } from '../../platform/store/agents.ts';
 import { NO_VOTE_AFTER_MS, WRITE_EVERY_MS } from './lost.ts';
-import { calmOf } from '../../platform/runtime/calm.ts';
 import { together } from '../../platform/store/ask-together.ts';
+import type { CalmDeps } from '../../platform/runtime/calm.ts';
 
-export class StatusWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'log'>> {
+export class StatusWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'log'> & CalmDeps> {
   protected readonly plan = {
     name: 'store-agent-statuses',
     failure: 'agent statuses are not written yet',
@@ -34,7 +34,7 @@ export class StatusWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'log
     const agents = [...this.#unwritten];
     // The jobs that find an agent lost must not rest until they have.
     if (this.#heard.some((agent) => !this.#unwritten.has(agent)))
-      calmOf(this.deps.log).stir(NO_VOTE_AFTER_MS);
+      this.deps.calm.stir(NO_VOTE_AFTER_MS);
     this.#heard = agents;
     this.#unwritten.clear();
     const rows = agents.flatMap((agent) => this.#latest.get(agent) ?? []);

@@ -13,11 +13,12 @@ import { polled } from '../../platform/store/has-rows.ts';
 import { followPrivateRegions } from '../../platform/store/private-regions.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
 import { writeRingList } from './ring-list.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** A connection that fails silently hangs for half a minute. The next poll then uses another. */
 const POLL_LIMIT_MS = 1_000;
 
-interface KeyRingPollerDeps extends TaskDeps {
+interface KeyRingPollerDeps extends TaskDeps, CalmDeps {
   readonly keyRings: KeyRings;
   readonly file: string;
   readonly reportKey: Pick<ReportKey, 'refresh' | 'state'>;
@@ -29,7 +30,7 @@ export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
     failure: 'new key ring versions cannot be read',
     /** Bounds how long other coordinators keep counting a revoked agent's votes. */
     everyMs: 1_000,
-    restMs: BEAT_MS,
+    rest: this.deps.calm.rest(BEAT_MS, ONLY_SETTINGS),
     firstInMs: 1_000,
   };
   /** The version that the file holds, as far as we know. */

@@ -14,7 +14,7 @@ import { BrokerConnections } from './connections.ts';
 import { selectRevokedKeys, upsertRevokedKeys } from './revoked-keys-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
-import { calmOf } from '../../platform/runtime/calm.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** The interval without recent revocations. */
 const IDLE_EVERY_MS = 30_000;
@@ -23,7 +23,7 @@ const LIST_EVERY_MS = 10_000;
 const NO_KEYS =
   'nats-operator.nk and nats-system.nk are not beside TM_NATS_ACCOUNT_SEED_FILE (see docs/keys.md)';
 
-interface Deps extends TaskDeps {
+interface Deps extends TaskDeps, CalmDeps {
   readonly bus: Bus;
   /** This coordinator's name at the broker. */
   readonly client: string;
@@ -83,7 +83,7 @@ export class BrokerAccess extends BackgroundJob<Deps> {
   }
 
   #isDue(): boolean {
-    const { keyRings, log } = this.deps;
+    const { keyRings, calm } = this.deps;
     const { at } = this.#loaded;
     return (
       this.#revoked.size > 0 ||
@@ -91,7 +91,7 @@ export class BrokerAccess extends BackgroundJob<Deps> {
       // A slot changes hands without a new version of the key ring.
       keyRings.ring.voters().some(isEphemeral) ||
       this.#loaded.version !== keyRings.ring.version ||
-      (performance.now() - at > IDLE_EVERY_MS && !calmOf(log).hasLastedSince(at))
+      (performance.now() - at > IDLE_EVERY_MS && !calm.hasLastedSince(at, ONLY_SETTINGS))
     );
   }
 

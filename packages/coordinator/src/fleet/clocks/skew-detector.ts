@@ -12,6 +12,7 @@ import type { Run } from './restart.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
 import { together } from '../../platform/store/ask-together.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 const JUDGING = { name: 'compare-clocks', everyMs: 2_000, firstInMs: 2_000 };
 const STORING = {
@@ -19,7 +20,6 @@ const STORING = {
   level: 'debug',
   /** Also how long a step of the database's clock goes unnoticed. */
   everyMs: 2_000,
-  restMs: BEAT_MS,
   firstInMs: 2_000,
 } as const;
 /** Agents that are online send a keepalive in this time. */
@@ -42,7 +42,7 @@ interface HeardReading extends Reading {
   readonly heardAt: number;
 }
 
-interface ClockSkewDetectorDeps extends Pick<Run, 'time' | 'restart'> {
+interface ClockSkewDetectorDeps extends Pick<Run, 'time' | 'restart'>, CalmDeps {
   readonly database: Database;
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly me: { readonly name: string };
@@ -64,9 +64,10 @@ export class ClockSkewDetector {
 
   constructor(deps: ClockSkewDetectorDeps) {
     this.#deps = deps;
+    const rest = deps.calm.rest(BEAT_MS, ONLY_SETTINGS);
     this.#jobs = [
       backgroundJob(deps.log, JUDGING, () => this.#judge()),
-      backgroundJob(deps.log, STORING, () => this.#store()),
+      backgroundJob(deps.log, { ...STORING, rest }, () => this.#store()),
     ];
   }
 

@@ -4,12 +4,13 @@ import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { polled } from '../../platform/store/has-rows.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
-export class DrainPoller extends BackgroundJob<TaskDeps> {
+export class DrainPoller extends BackgroundJob<TaskDeps & CalmDeps> {
   protected readonly plan = {
     name: 'read-drains',
     everyMs: 2_000,
-    restMs: BEAT_MS,
+    rest: this.deps.calm.rest(BEAT_MS, ONLY_SETTINGS),
     firstInMs: 2_000,
   };
   regions: ReadonlySet<string> = new Set();

@@ -43,11 +43,11 @@ import { CanaryWatch, candidatesOf, type Signs } from './symptoms.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
-import { calmOf } from '../../platform/runtime/calm.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
-const PLAN = { name: 'evaluate-quarantine', everyMs: 2_000, restMs: BEAT_MS };
+const PLAN = { name: 'evaluate-quarantine', everyMs: 2_000 };
 
-export interface QuarantineDeps extends TaskDeps {
+export interface QuarantineDeps extends TaskDeps, CalmDeps {
   readonly bus: Bus;
   readonly sender: Sender;
   readonly keyRings: Pick<KeyRings, 'members' | 'ring' | 'voters'>;
@@ -87,7 +87,8 @@ export class QuarantineManager {
 
   constructor(deps: QuarantineDeps) {
     this.#deps = deps;
-    this.#job = backgroundJob(deps.log, PLAN, () => this.#poll());
+    const rest = deps.calm.rest(BEAT_MS, ONLY_SETTINGS);
+    this.#job = backgroundJob(deps.log, { ...PLAN, rest }, () => this.#poll());
   }
 
   /** Quarantined regions, which rounds skip if they can. */
@@ -159,8 +160,7 @@ export class QuarantineManager {
       }
       await this.#judge(now, { records, flagged, mayHaveLost });
       // Suspicion and probation end with time, which announces nothing.
-      if (this.#regions.size + this.#suspected.size + flagged.size > 0)
-        calmOf(this.#deps.log).stir();
+      if (this.#regions.size + this.#suspected.size + flagged.size > 0) this.#deps.calm.stir();
       this.#ask(now);
     } catch (error) {
       this.#job.fail(error);

@@ -32,6 +32,7 @@ import { grouped } from '../../platform/runtime/grouped.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Repeater, Repeaters } from './repeaters.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** The broker takes 1 MiB. */
 const MAX_LIST_BYTES = 750_000;
@@ -41,7 +42,7 @@ const RESEND_MS = 10_000;
 /** A large network that is edited all the time plans less often. */
 const REST_MS_PER_MONITOR = 0.5;
 
-interface Deps extends Pick<TaskDeps, 'clock' | 'log'> {
+interface Deps extends Pick<TaskDeps, 'clock' | 'log'>, CalmDeps {
   readonly bus: Bus;
   readonly scheduler: Pick<Scheduler, 'all' | 'size' | 'version'>;
   readonly ownership: { readonly owned: ReadonlyMap<number, number> };
@@ -60,7 +61,11 @@ interface List {
 }
 
 export class StandingJobSender extends BackgroundJob<Deps> {
-  protected readonly plan = { name: 'send-standing-jobs', everyMs: 2_000, restMs: BEAT_MS };
+  protected readonly plan = {
+    name: 'send-standing-jobs',
+    everyMs: 2_000,
+    rest: this.deps.calm.rest(BEAT_MS, ONLY_SETTINGS),
+  };
   /** By agent and shard. */
   #lists = new Map<string, List>();
   readonly #sent = new Map<string, { readonly stamp: string; readonly atMs: number }>();

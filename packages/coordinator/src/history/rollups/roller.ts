@@ -11,7 +11,7 @@ import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { hasDirtyMinutes } from '../../platform/store/rollups/index.ts';
 import { ROLL_PASS, type Sweep } from './pass.ts';
 import { firstOpenMinute } from './roll-up.ts';
-import { calmOf } from '../../platform/runtime/calm.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 const EVERY_MS = 20_000;
 /** Hours and days are not urgent. Without a minute to roll up, only every third run looks for them. */
@@ -19,7 +19,7 @@ const REST_MS = 2.5 * EVERY_MS;
 const BETWEEN_SLICES_MS = 500;
 const LONGEST_YIELD_MS = 500;
 
-interface RollerDeps extends Clocks, TaskRunner {
+interface RollerDeps extends Clocks, TaskRunner, CalmDeps {
   readonly log: Logger;
   readonly retention: Retention;
   /** How far the decision loop is behind. */
@@ -52,8 +52,8 @@ export class Roller extends BackgroundJob<RollerDeps> {
 
   /** A small, calm coordinator lets the other work gather for some minutes. */
   get #isMinutesOnly(): boolean {
-    const { thread, log } = this.deps;
-    return thread?.isWanted !== true && calmOf(log).hasLastedSince(this.#wholeAt);
+    const { thread, calm } = this.deps;
+    return thread?.isWanted !== true && calm.hasLastedSince(this.#wholeAt, ONLY_SETTINGS);
   }
 
   /** One pass. Returns whether its slice was too short. */

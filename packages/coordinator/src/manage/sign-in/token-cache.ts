@@ -9,19 +9,19 @@ import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { orRemembered } from '../../platform/store/or-remembered.ts';
 import { selectValidCallers, useSession } from './sessions-table.ts';
-import { LONG_REST_MS } from '../../platform/runtime/calm.ts';
+import { LONG_REST_MS, ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** A coordinator that alone has lost the database misses revocations, so its memory must end. */
 const TTL_MS = HOUR_MS;
 /** Prometheus allows a scrape only ten seconds. */
 const LOOKUP_TIMEOUT_MS = 2_000;
 
-export class TokenCache extends BackgroundJob<TaskDeps> {
+export class TokenCache extends BackgroundJob<TaskDeps & CalmDeps> {
   protected readonly plan = {
     name: 'read-valid-tokens',
     level: 'debug',
     everyMs: 10_000,
-    restMs: LONG_REST_MS,
+    rest: this.deps.calm.rest(LONG_REST_MS, ONLY_SETTINGS),
   } as const;
   /** By kind and hash. A session's token has the session's expiry. */
   readonly #valid = new Map<string, { token: UsedToken; validAtMs: number }>();

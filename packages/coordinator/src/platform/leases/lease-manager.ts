@@ -46,7 +46,7 @@ import type { BrokerLink } from './broker-link.ts';
 import { planLeases, untilExpiry } from './plan.ts';
 import { renew } from './renewal-table.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
-import { calmOf } from '../runtime/calm.ts';
+import type { CalmDeps } from '../runtime/calm.ts';
 
 export interface LeaseTimes {
   readonly ttlMs: number;
@@ -65,7 +65,7 @@ const FLUSH_AFTER = 0.25;
 /** While calm, the steps from a flush to the next renewal. After a commit they outlast the five seconds between batches. */
 const CALM_STEPS = { afterRenewal: 2, afterCommit: 3 };
 
-export interface LeaseManagerDeps {
+export interface LeaseManagerDeps extends CalmDeps {
   /** Its own connection: a renewal must not wait for decisions. */
   readonly database: Database;
   readonly me: Registration;
@@ -104,7 +104,7 @@ export class LeaseManager {
   get isFresh(): boolean {
     const validMs = this.#times.ttlMs * (1 - MARGIN);
     const ageMs = performance.now() - this.#flushedAt;
-    return ageMs < (calmOf(this.#deps.log).hasPeers ? validMs : stretchIfStarved(validMs));
+    return ageMs < (this.#deps.calm.hasPeers ? validMs : stretchIfStarved(validMs));
   }
 
   /** The total in the network. */
@@ -131,8 +131,8 @@ export class LeaseManager {
   /** A turn has reached the disk. */
   noteCommitted(): void {
     const now = performance.now();
-    if (calmOf(this.#deps.log).isCalm) this.#committedAt = now;
-    // Also when this turn has ended the calm, whose long wait may still run.
+    if (this.#deps.calm.isCalm) this.#committedAt = now;
+    // Also when the calm has ended, because its long wait may still run.
     const isDue = now - this.#flushedAt >= CALM_STEPS.afterRenewal * this.#times.stepMs;
     if (isDue) this.#job.wake();
   }
@@ -152,11 +152,10 @@ export class LeaseManager {
 
   /** `watched` resolves once new shards are loaded; renewals do not wait for it. */
   async #step(): Promise<{ watched: Promise<unknown>; nextInMs: number }> {
-    const { database, me, brokerLink } = this.#deps;
+    const { database, me, brokerLink, calm } = this.#deps;
     const ttlSeconds = this.#times.ttlMs / 1_000;
     const askedAt = performance.now();
     const broker = brokerLink.at(askedAt);
-    const calm = calmOf(this.#deps.log);
     const committedAt = this.#committedAt;
     const followsCommit = calm.isCalm && this.isFresh && committedAt > this.#flushedAt;
     const isFlushed =

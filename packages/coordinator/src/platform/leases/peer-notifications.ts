@@ -5,7 +5,7 @@
  *     listening -- connection lost --> away -- connected again --> listening
  *
  * Notifications are lost while disconnected, so monitors are also polled. Rows carry the start time
- * of their transaction, so polls overlap. A new version of the counted tables stands in for a lost `change`.
+ * of their transaction, so polls overlap. A new version of the settings stands in for a lost `change`.
  */
 import type { Logger } from 'pino';
 import type { Database } from '../store/database.ts';
@@ -14,16 +14,15 @@ import { openListener, type Listener } from './listener.ts';
 import { selectChangedMonitors, selectPausedIds } from '../store/monitors.ts';
 import type { Channel } from '../store/notifications.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
-import { LONG_REST_MS, calmOf } from '../runtime/calm.ts';
 import { BEAT_MS } from '../runtime/tick.ts';
 import { readVersion } from '../store/has-rows.ts';
+import { isSetting, LONG_REST_MS, ONLY_SETTINGS, type CalmDeps } from '../runtime/calm.ts';
 
 const LISTEN = { name: 'listen-for-database-notifications', everyMs: 1_000, firstInMs: 1_000 };
 const POLL = {
   name: 'read-changed-monitors',
   level: 'debug',
   everyMs: 5_000,
-  restMs: LONG_REST_MS,
   firstInMs: 5_000,
   mayOverlap: true,
 } as const;
@@ -31,7 +30,7 @@ const COMPARE = { name: 'find-missed-changes', level: 'debug', everyMs: BEAT_MS 
 /** Longer than a transaction that writes monitors takes. */
 const REACH_BACK_MS = 60_000;
 
-export interface PeerNotificationDeps {
+export interface PeerNotificationDeps extends CalmDeps {
   readonly database: Database;
   readonly databaseUrl: string;
   readonly databaseUrlFile?: string | null | undefined;
@@ -47,14 +46,15 @@ export class PeerNotifications {
   readonly #listening: PlainJob;
   readonly #polling: PlainJob;
   readonly #comparing: PlainJob;
-  #version: unknown;
+  #version: number | undefined;
   #listener: Listener | null = null;
   #polledAtMs: number | null = null;
 
   constructor(deps: PeerNotificationDeps) {
     this.#deps = deps;
     this.#listening = backgroundJob(deps.log, LISTEN, () => this.#listen());
-    this.#polling = backgroundJob(deps.log, POLL, () => this.#poll());
+    const rest = deps.calm.rest(LONG_REST_MS, ONLY_SETTINGS);
+    this.#polling = backgroundJob(deps.log, { ...POLL, rest }, () => this.#poll());
     this.#comparing = backgroundJob(deps.log, COMPARE, () => this.#compare());
   }
 
@@ -68,18 +68,18 @@ export class PeerNotifications {
 
   async stop(): Promise<void> {
     await Promise.all([this.#listening.stop(), this.#polling.stop(), this.#comparing.stop()]);
-    calmOf(this.#deps.log).note('listening', false);
+    this.#deps.calm.note('listening', false);
     await this.#listener?.close();
   }
 
   async #listen(): Promise<void> {
     if (this.#listener?.isOpen === true) return;
-    const { databaseUrl: url, databaseUrlFile: urlFile, on, log } = this.#deps;
-    const calm = calmOf(log);
+    const { databaseUrl: url, databaseUrlFile: urlFile, on, calm } = this.#deps;
     try {
       this.#listener = await openListener(
         { url, urlFile },
-        (channel, payload) => (channel === 'change' ? calm.noteChange() : on[channel](payload)),
+        (channel, payload) =>
+          channel === 'change' ? calm.noteWrite(payload) : on[channel](payload),
         () => calm.note('listening', false),
       );
       calm.note('listening', this.#listener.isOpen && this.#listener.isDirect);
@@ -89,9 +89,9 @@ export class PeerNotifications {
   }
 
   async #compare(): Promise<void> {
-    const calm = calmOf(this.#deps.log);
+    const { database, calm } = this.#deps;
     if (!calm.isCalm) return;
-    const version = await readVersion(this.#deps.database);
+    const version = await readVersion(database, isSetting);
     // Also after a change that was announced: another one may have been lost since.
     if (version !== this.#version) calm.stir(0);
     this.#version = version;

@@ -7,8 +7,8 @@ import { stretchIfStarved } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import { errorText } from './errors.ts';
 import { Wakeup } from './wakeup.ts';
-import { calmOf } from './calm.ts';
 import { BEAT_MS, untilBeat } from './tick.ts';
+import type { Rest } from './calm.ts';
 
 /** What a run returns to end its job for good. Only another `start` runs it again. */
 export const DONE = Number.MAX_SAFE_INTEGER;
@@ -28,11 +28,8 @@ export interface JobPlan {
   readonly level?: 'debug' | 'warn' | 'error';
   /** The wait after a run, unless the run returns another. */
   readonly everyMs: number;
-  /**
-   * The longer wait of an idle job while the coordinator is calm (`calm.ts`). Whatever gives the job work sooner must
-   * stir the coordinator, or wake the job.
-   */
-  readonly restMs?: number;
+  /** Follows the usual wait while the job is idle and the coordinator calm. Without it, the job always polls. */
+  readonly rest?: Rest;
   /** By default the first run starts at once. */
   readonly firstInMs?: number;
   /** The wait after a failed run; `everyMs` by default. */
@@ -173,16 +170,21 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
 
   /** The rest follows the usual wait, so that changes never make a job run more often. */
   async #waitAfterSuccess(waitMs: number, ranAt: number): Promise<void> {
-    const { everyMs, restMs = 0 } = this.plan;
+    const { everyMs, rest } = this.plan;
+    if (rest === undefined) return this.#wait(untilBeat(waitMs));
+    const { calm, ms: restMs, wakesOn } = rest;
     const restsUntil = Math.floor(performance.now()) + untilBeat(restMs);
     // A starved coordinator would otherwise spend all its time on polls.
     const isPoll = waitMs === everyMs && everyMs < BEAT_MS && restMs >= BEAT_MS;
     await this.#wait(untilBeat(isPoll ? Math.min(stretchIfStarved(waitMs), BEAT_MS) : waitMs));
     const leftMs = restsUntil - Math.floor(performance.now());
     if (leftMs <= 0 || waitMs !== everyMs || this.#isWoken || this.isStopping) return;
-    const calm = calmOf(this.deps.log);
-    if (calm.hasLastedSince(ranAt) && this.isIdle() && this.#outcomes.failingSinceMs === null)
-      await calm.watch(this.#wait(leftMs), () => this.#wakeup.wake());
+    if (
+      calm.hasLastedSince(ranAt, wakesOn) &&
+      this.isIdle() &&
+      this.#outcomes.failingSinceMs === null
+    )
+      await calm.watch(wakesOn, this.#wait(leftMs), () => this.#wakeup.wake());
   }
 
   /** Returns the wait until the next run. Never rejects. */

@@ -65,7 +65,7 @@ export const together = (db: Queryable): Queryable => ({
 
 function submit(question: Question): void {
   const shared = sharedLanes.get(question.db);
-  if (shared?.calm.isCalm === true)
+  if (shared?.calm.mayShareLanes === true)
     gather(shared, GATHER_ALL_MS, (all) => askAllLanes(shared, all)).push(question);
   else submitToLane(question);
 }

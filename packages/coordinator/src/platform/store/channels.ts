@@ -47,6 +47,8 @@ export async function selectReceivers(db: Queryable): Promise<Receiver[]> {
   const { rows } = await db.query<Receiver>(
     `select id, definition ->> 'type' as type, receiver from channel
       where definition ->> 'type' <> 'twilio' or definition ? 'to' order by id`,
+    [],
+    { isCacheable: true },
   );
   return rows;
 }

@@ -20,8 +20,8 @@ import { atDatabaseTime } from './time-parameters.ts';
 
 export interface StatementOptions {
   /**
-   * A poll may remember the answer (`has-rows.ts`). The select must read no clock, and only tables whose
-   * changes are counted.
+   * A poll may remember the answer (`has-rows.ts`). The select must read no clock, and only tables that it names
+   * and whose changes are counted.
    */
   readonly isCacheable?: boolean;
   /**

@@ -13,7 +13,7 @@ export const CHANNELS = {
   lease: 'tm_lease',
   /** An alert needs routing, or the routing rules changed. */
   alert: 'tm_alert',
-  /** A resting job may have work. */
+  /** A resting job may have work. The payload is the table that was written, or empty for any. */
   change: 'tm_change',
 } as const;
 

@@ -3,7 +3,12 @@ import type { Team, Selector } from '@trustmonitor/protocol';
 import type { Queryable } from '../store/database.ts';
 
 export async function selectTeams(db: Queryable): Promise<Team[]> {
-  return (await db.query<Team>('select id, name, selector, channels from team order by id')).rows;
+  const { rows } = await db.query<Team>(
+    'select id, name, selector, channels from team order by id',
+    [],
+    { isCacheable: true },
+  );
+  return rows;
 }
 
 /** Blocks new roles in the team until the transaction ends. */

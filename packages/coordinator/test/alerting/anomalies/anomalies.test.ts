@@ -31,6 +31,7 @@ import {
 import { testNetwork, THREE } from '../../support/network.ts';
 import { roundOf, scheduledMonitor } from '../../support/scheduled.ts';
 import { resultOf } from '../../support/rows.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 /** The shard of all monitors here. The test holds it, so that no real loop watches them. */
 const SHARD = 1;
@@ -76,12 +77,7 @@ async function followed(id: string, anomalies: unknown = 'alert') {
   const stored = await selectMonitor(database, id);
   if (stored === null) throw new Error('not stored');
   const { definition, checkDigest: digest, shard } = stored;
-  const scheduled: ScheduledMonitor = {
-    ...scheduledMonitor(id),
-    definition,
-    checkDigest: digest,
-    shard,
-  };
+  const scheduled = { ...scheduledMonitor(id), definition, checkDigest: digest, shard };
   return { id, scheduled, ...coordinatorOf(scheduled) };
 }
 
@@ -90,6 +86,7 @@ function coordinatorOf(scheduled: ScheduledMonitor, id = OWNER) {
   const list = new Map([[scheduled.definition.id, scheduled]]);
   const tracker = new AnomalyTracker(list);
   const parts = {
+    calm: new Calm(),
     scheduler: list,
     database,
     keyRings: { members: THREE },

@@ -9,6 +9,7 @@ import { SentPages } from '../../../src/alerting/repair/sent-pages.ts';
 import { insertStagedEvent } from '../../../src/alerting/self-monitoring/self-check/self-check-table.ts';
 import { testStore } from '../../support/database.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const store = await testStore();
 const { database, url } = store;
@@ -25,6 +26,7 @@ test("the self-check's event is no acknowledgement to recall", async () => {
 test('catching up copies what was just committed, or says that the database is lost', async () => {
   const proxy = await startPostgresProxy(url);
   const deps = {
+    calm: new Calm(),
     database: await store.open({ url: proxy.url }),
     clock: Date.now,
     log: pino({ level: 'silent' }),

@@ -23,6 +23,7 @@ import { incidentMessage } from '../../support/messages.ts';
 import { STORES } from '../../support/routers.ts';
 import { monitorOf } from '../../support/scheduled.ts';
 import { insertLastRound, insertRotation } from './router-rows.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database, url } = await testStore();
 const sql = new Sql(url);
@@ -40,6 +41,7 @@ for (const [id, type] of Object.entries({ ops: 'pagerduty', boss: 'pagerduty', w
 
 let nowMs = Date.now();
 const deps = {
+  calm: new Calm(),
   database,
   clock: () => nowMs,
   apiUrl: 'https://tm.example',

@@ -24,6 +24,7 @@ import { upsertAgentStatuses } from '../../../src/platform/store/agents.ts';
 import { testStore } from '../../support/database.ts';
 import { insertUnknownMonitor, routeAlerts } from '../../support/notices.ts';
 import { T0 } from '../../support/scheduled.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database } = await testStore();
 const log = pino({ enabled: false });
@@ -43,6 +44,7 @@ let watch: NoticeWatch;
 
 function restart(members: EnrolledRegion[] = [], more: Partial<NoticeWatchDeps> = {}): void {
   watch = new NoticeWatch({
+    calm: new Calm(),
     direct: new DirectNotices({ database, log }),
     database,
     bus,

@@ -17,6 +17,7 @@ import { takeMessages } from '../../support/notices.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { T0 } from '../../support/scheduled.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database, url } = await testStore();
 const receiver = await startReceiver();
@@ -29,6 +30,7 @@ let now = T0;
 const log = pino({ level: 'silent' });
 const watch = (on = database, direct = new DirectNotices({ database: on, log })): NoticeWatch =>
   new NoticeWatch({
+    calm: new Calm(),
     direct,
     database: on,
     bus: { connected: true },

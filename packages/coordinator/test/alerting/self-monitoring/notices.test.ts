@@ -22,6 +22,7 @@ import { startReceiver } from '../../support/receiver.ts';
 import { MEMBERS, T0 } from '../../support/scheduled.ts';
 import { evaluate } from '../../../src/alerting/self-monitoring/notices/notices.ts';
 import { findNotices } from '../../../src/alerting/self-monitoring/notices/urgent-notices.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database } = await testStore();
 const receiver = await startReceiver();
@@ -37,6 +38,7 @@ const expiries = { known: [] as Ending[] };
 const log = pino({ level: 'silent' });
 const watch = (members = MEMBERS): NoticeWatch =>
   new NoticeWatch({
+    calm: new Calm(),
     direct: new DirectNotices({ database, log }),
     database,
     bus,

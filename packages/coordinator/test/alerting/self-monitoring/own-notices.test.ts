@@ -14,6 +14,7 @@ import { testStore } from '../../support/database.ts';
 import { takeMessages } from '../../support/notices.ts';
 import { startReceiver, status } from '../../support/receiver.ts';
 import { T0 } from '../../support/scheduled.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database } = await testStore();
 const receiver = await startReceiver();
@@ -29,6 +30,7 @@ const direct = new DirectNotices({ database, log });
 const secretBox = new SecretBox(Buffer.alloc(32, 7));
 const common = { database, direct, secretBox, log, clock: () => now, apiUrl: 'https://tm.example' };
 const watch = new NoticeWatch({
+  calm: new Calm(),
   ...common,
   name: 'first:7070',
   bus: { connected: true },

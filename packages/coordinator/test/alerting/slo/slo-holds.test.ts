@@ -24,12 +24,14 @@ import { testStore } from '../../support/database.ts';
 import { routerOverBoth } from '../../support/routers.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { insertTimedRounds } from '../../support/timeline.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database } = await testStore();
 const T0 = Date.UTC(2026, 2, 10);
 const MONITORS = ['legacy', 'search', 'cart'];
 let now = T0;
 const deps = {
+  calm: new Calm(),
   database,
   clock: () => now,
   apiUrl: 'https://tm.example',

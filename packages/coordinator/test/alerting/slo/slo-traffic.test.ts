@@ -16,6 +16,7 @@ import { insertReport } from '../../../src/alerting/traffic/traffic-table.ts';
 import { insertMonitor, newId } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
 import { monitorOf } from '../../support/scheduled.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database } = await testStore();
 const MINUTE = 60_000;
@@ -117,6 +118,7 @@ test('maintenance is cut out of an hour to the minute', async () => {
 
 test('the budget burns although no check has failed', async () => {
   await new SloWatch({
+    calm: new Calm(),
     database,
     clock: () => NOW,
     apiUrl: 'https://tm.example',
@@ -136,7 +138,13 @@ test('only an incident of a monitor of the service accounts for its burn', async
       [monitor, new Date(at(590))],
     );
     const log = pino({ level: 'silent' });
-    await new SloWatch({ database, clock: () => NOW, apiUrl: 'https://tm.example', log }).run();
+    await new SloWatch({
+      calm: new Calm(),
+      database,
+      clock: () => NOW,
+      apiUrl: 'https://tm.example',
+      log,
+    }).run();
     await database.query('delete from incident');
     return (await readOpenBurns(database)).burnCauses.get('slo/shop/availability')?.explainers;
   };

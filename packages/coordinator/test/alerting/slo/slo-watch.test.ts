@@ -30,6 +30,7 @@ import { insertMaintenance, newId, resultOf, roundRow } from '../../support/rows
 import { monitorOf } from '../../support/scheduled.ts';
 import { storedAlerts } from '../../../src/alerting/routing/stored-alerts.ts';
 import { acknowledgeMessage } from '../../../src/alerting/delivery/ack-link.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const CLOSED_PORT = await closedPort();
 
@@ -48,6 +49,7 @@ const INTERVAL = 30_000;
 let now = T0;
 const watch = (on = database): SloWatch =>
   new SloWatch({
+    calm: new Calm(),
     database: on,
     clock: () => now,
     apiUrl: 'https://tm.example',

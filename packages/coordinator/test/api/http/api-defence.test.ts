@@ -11,6 +11,7 @@ import type { ApiClient, List } from '../../support/api-client.ts';
 import { testStore } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const network = await testNetwork();
 await network.start();
@@ -21,7 +22,7 @@ const { database } = store;
 function guard(laterMs = 0): Guard {
   const policy = { ...POLICY, refusalsToBan: 3 };
   const clock = () => Date.now() + laterMs;
-  return new Guard({ database, clock, log: pino({ level: 'silent' }), policy });
+  return new Guard({ calm: new Calm(), database, clock, log: pino({ level: 'silent' }), policy });
 }
 
 test('a caller that keeps exceeding the limit is banned at every replica, and audited', async () => {

@@ -15,6 +15,7 @@ import { insertCheckpoint } from '../../../src/platform/store/checkpoints.ts';
 import type { LogKind } from '../../../src/platform/store/log.ts';
 import { testStore } from '../../support/database.ts';
 import { insertLogEntries } from '../../support/rows.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database } = await testStore();
 const signer = generateSigner();
@@ -36,7 +37,12 @@ test(
     onTestFinished(() => authority.close());
     const url = await authority.listen();
     let nowMs = Date.UTC(2026, 0, 1);
-    const parts = { database, clock: () => nowMs, log: pino({ level: 'silent' }) };
+    const parts = {
+      calm: new Calm(),
+      database,
+      clock: () => nowMs,
+      log: pino({ level: 'silent' }),
+    };
     const [first, second] = [new Timestamper(url, parts), new Timestamper(`${url}/2`, parts)];
     let old: Buffer = Buffer.of();
     authority.alter = (answer) => (old = answer);

@@ -42,6 +42,7 @@ import {
 } from '../../../src/platform/store/checkpoints.ts';
 import { selectLogTree } from '../../../src/platform/store/log.ts';
 import { testStore } from '../../support/database.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database } = await testStore();
 const [seed, agentSeed] = [createNkeySeed(), createNkeySeed()];
@@ -165,6 +166,7 @@ test('one good public witness meets the quorum despite misbehaving ones', async 
   );
   const start = async () => {
     const checkpointer = new Checkpointer({
+      calm: new Calm(),
       database,
       bus,
       clock: () => Date.now(),
@@ -271,6 +273,7 @@ async function startBesideAgent(answer: (request: WitnessRequest, size: number) 
   );
   await agentBus.flush();
   const checkpointer = new Checkpointer({
+    calm: new Calm(),
     database,
     bus,
     clock: () => Date.now(),

@@ -11,6 +11,7 @@ import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { named, recordWrites, ROUNDS_OF_HOUR, writePastHour } from '../../support/past-hour.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const T0 = Date.UTC(2026, 2, 10);
 const NOW = T0 + 12 * HOUR_MS;
@@ -48,6 +49,7 @@ async function coordinator(
   await renew(database, { id, name }, 'there', 3_600);
   await sql.rows('update shard set owner = $1 where id = any ($2)', [id, shards]);
   const roller = new Roller({
+    calm: new Calm(),
     database: await store.open({ url: named(url, name) }),
     clock: () => NOW,
     settled: () => NOW,
@@ -179,6 +181,7 @@ test('an error in the thread reaches its job', async () => {
 test('a roller that is done rests until a minute is noted, or for a minute at most', async () => {
   let [nowMs, passes] = [NOW, 0];
   const roller = new Roller({
+    calm: new Calm(),
     database,
     clock: () => nowMs,
     settled: () => nowMs,

@@ -28,6 +28,7 @@ import { objectivesOf } from '../../../src/publishing/deploy-gate/objectives.ts'
 import { countRounds } from '../../../src/publishing/reports/rounds-table.ts';
 import { insertMaintenance, insertMonitor, newId, roundRow } from '../../support/rows.ts';
 import { Sql, testStore } from '../../support/database.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { url } = await createTestDatabase();
 const released = await createTestDatabase();
@@ -151,7 +152,13 @@ test('reports, SLO alerts and the gate read all of a past that awaits the backfi
   const { objectives } = await objectivesOf(database, service, new PromiseCache(1, 0), nowMs);
   expect(objectives.map((one) => one.budgetLeftPpm)).toEqual(ids.map(() => -1_777_778));
   const log = pino({ level: 'silent' });
-  await new SloWatch({ database, clock: () => nowMs, apiUrl: 'https://tm.example', log }).run();
+  await new SloWatch({
+    calm: new Calm(),
+    database,
+    clock: () => nowMs,
+    apiUrl: 'https://tm.example',
+    log,
+  }).run();
   expect(await selectExhausted(database)).toHaveLength(26);
 });
 

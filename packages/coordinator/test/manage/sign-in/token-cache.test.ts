@@ -7,6 +7,7 @@ import { hashToken } from '../../../src/platform/runtime/token.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { testStore } from '../../support/database.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { url } = await testStore();
 
@@ -15,7 +16,12 @@ test('a revocation and an expiry hold, and nothing lasts longer than an hour', a
   const database = await openDatabase({ url: proxy.url });
   onTestFinished(() => database.close().then(() => proxy.close()));
   let nowMs = Date.now();
-  const cache = new TokenCache({ database, clock: () => nowMs, log: pino({ level: 'silent' }) });
+  const cache = new TokenCache({
+    calm: new Calm(),
+    database,
+    clock: () => nowMs,
+    log: pino({ level: 'silent' }),
+  });
   const names = ['lasting', 'expiring', 'revoked'];
   for (const name of names)
     await insertToken(database, { name, hash: hashToken(name), scopes: ['read'] });

@@ -6,8 +6,8 @@ import { BrokerLink } from '../../../src/platform/leases/broker-link.ts';
 import { LeaseManager } from '../../../src/platform/leases/lease-manager.ts';
 import { Wakeup } from '../../../src/platform/runtime/wakeup.ts';
 import { testStore } from '../../support/database.ts';
-import { calmOf } from '../../../src/platform/runtime/calm.ts';
 import { listJobs } from '../../../src/platform/runtime/background-job.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database } = await testStore();
 const HOUR_MS = 3_600_000;
@@ -15,6 +15,7 @@ const HOUR_MS = 3_600_000;
 test('a dead coordinator’s shards are taken when their leases expire, before the next renewal', async () => {
   const taken = new Set<number>();
   const manager = new LeaseManager({
+    calm: new Calm(),
     database,
     me: { id: 'survivor', name: 'survivor' },
     brokerLink: new BrokerLink(true, 0),
@@ -33,7 +34,8 @@ test('a dead coordinator’s shards are taken when their leases expire, before t
 });
 
 /** A lone coordinator that renews only when the test says so. `waits`: whether each renewal waited for the disk. */
-async function startAlone(log = pino({ level: 'silent' })) {
+async function startAlone(calm = new Calm()) {
+  const log = pino({ level: 'silent' });
   let nowMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
   onTestFinished(() => clock.mockRestore());
@@ -47,6 +49,7 @@ async function startAlone(log = pino({ level: 'silent' })) {
       return result;
     });
   const manager = new LeaseManager({
+    calm,
     database: { ...database, query },
     me: { id: 'alone', name: 'alone' },
     brokerLink: new BrokerLink(true, 0),
@@ -81,9 +84,9 @@ test('only renewals that wait for the disk keep the leases fresh', async () => {
 });
 
 test('a calm coordinator counts on the flush of a turn, and waits for the disk without one', async () => {
-  const log = pino({ level: 'silent' });
-  vi.spyOn(calmOf(log), 'isCalm', 'get').mockReturnValue(true);
-  const { manager, waits, renewAt, isFreshAt } = await startAlone(log);
+  const calm = new Calm();
+  vi.spyOn(calm, 'isCalm', 'get').mockReturnValue(true);
+  const { manager, waits, renewAt, isFreshAt } = await startAlone(calm);
   for (const hours of [2.5, 5]) await renewAt(hours, () => manager.noteCommitted());
   expect([isFreshAt(9.4), isFreshAt(9.6)]).toEqual([true, false]);
   await renewAt(8);
@@ -99,6 +102,7 @@ test('a coordinator that dies just after a renewal is replaced within 10 s of co
   const start = async (id: string) => {
     const taken = new Set<number>();
     const manager = new LeaseManager({
+      calm: new Calm(),
       database,
       me: { id, name: id },
       brokerLink: new BrokerLink(true, 0),

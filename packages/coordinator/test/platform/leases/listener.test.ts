@@ -7,6 +7,7 @@ import { PeerNotifications } from '../../../src/platform/leases/peer-notificatio
 import { notify } from '../../../src/platform/store/notifications.ts';
 import { testStore } from '../../support/database.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const store = await testStore();
 
@@ -26,6 +27,7 @@ test('behind a proxy that closes new connections, attempts do not multiply', asy
   const heard: string[] = [];
   const hear = (payload: string) => void heard.push(payload);
   const peers = new PeerNotifications({
+    calm: new Calm(),
     database: store.database,
     databaseUrl: proxy.through(store.url),
     owned: () => new Map(),

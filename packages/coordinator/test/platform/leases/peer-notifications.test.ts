@@ -5,6 +5,7 @@ import { PeerNotifications } from '../../../src/platform/leases/peer-notificatio
 import { markMonitorsDeleted } from '../../../src/platform/store/monitors.ts';
 import { testStore } from '../../support/database.ts';
 import { insertMonitor } from '../../support/rows.ts';
+import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database, url } = await testStore();
 
@@ -17,6 +18,7 @@ test('without a notification, a poll finds the monitors that are not loaded as t
   const found = new Set<string>();
   const ignore = (): void => undefined;
   const peers = new PeerNotifications({
+    calm: new Calm(),
     database,
     databaseUrl: url,
     owned: () => new Map(Array.from({ length: SHARD_COUNT }, (_, shard) => [shard, 1])),

@@ -3,7 +3,7 @@ import { ONE_OFF, type Job } from '@trustmonitor/protocol';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
 import { backgroundJob, listJobs } from '../../../src/platform/runtime/background-job.ts';
-import { calmOf } from '../../../src/platform/runtime/calm.ts';
+import { Calm, type Topic } from '../../../src/platform/runtime/calm.ts';
 import { countLeast, prepareCensus, takeCensus } from '../../support/census.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
 
@@ -13,8 +13,10 @@ const agent = network.agents[0]!;
 await prepareCensus(sql);
 const log = network.log();
 vi.spyOn(network, 'log').mockReturnValueOnce(log);
+const rest = vi.spyOn(Calm.prototype, 'rest');
 await network.start({}, { selfCheckTimes: SELF_CHECK_TIMES });
-const calm = calmOf(log);
+const calm = rest.mock.contexts[0] as Calm;
+rest.mockRestore();
 const { startedAt } = agent.beatOf();
 const held: Job[] = [];
 const failing = new Set<string>();
@@ -46,7 +48,9 @@ async function passUntil(what: string, holds: () => boolean | Promise<boolean>):
 }
 
 const calmDown = () =>
-  passUntil('a calm that lasts', () => calm.hasLastedSince(performance.now() - 11_000));
+  passUntil('a calm that lasts', () =>
+    calm.hasLastedSince(performance.now() - 11_000, ['verdicts', 'alerts', 'log']),
+  );
 
 const WINDOW_MS = 70_000;
 const perMinute = (counts: Record<string, number>) =>
@@ -99,12 +103,12 @@ test(
 );
 
 /** Resolves once a job rests, with a function that tells whether it has run again. */
-async function startResting(): Promise<() => boolean> {
+async function startResting(...wakesOn: Topic[]): Promise<() => boolean> {
   await calmDown();
   let runs = 0;
   const job = backgroundJob(
     log,
-    { name: 'rest', everyMs: 10, restMs: 3_600_000 },
+    { name: 'rest', everyMs: 10, rest: calm.rest(3_600_000, wakesOn) },
     (): undefined => {
       runs += 1;
     },
@@ -130,14 +134,23 @@ test('a change whose notification is lost wakes resting jobs', async () => {
   await untilWoken(hasRun);
 });
 
-test('an alert of another writer wakes them', async () => {
-  const hasRun = await startResting();
+test('an alert of another writer wakes those that read alerts', async () => {
+  const hasRun = await startResting('alerts');
   await sql.rows(`insert into alert_event (key, step, facts, message, routed_at)
                   values ('other', 'acknowledged', '{}', '{}', now())`);
   await untilWoken(hasRun);
 });
 
-test('a lost listener wakes them', async () => {
+test('a notification names each table that was written', async () => {
+  const noteWrite = vi.spyOn(calm, 'noteWrite');
+  onTestFinished(() => noteWrite.mockRestore());
+  await sql.rows('truncate ban, monitor_anomaly');
+  await expect
+    .poll(() => noteWrite.mock.calls.flat())
+    .toEqual(expect.arrayContaining(['ban', 'monitor_anomaly']));
+});
+
+test('a lost listener wakes resting jobs', async () => {
   const hasRun = await startResting();
   await sql.rows(`select pg_terminate_backend(pid) from pg_stat_activity
                    where datname = current_database() and query = 'select pg_backend_pid() as pid'`);

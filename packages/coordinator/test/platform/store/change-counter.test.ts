@@ -56,6 +56,21 @@ test('a select is repeated after each kind of write, and not while the version s
   expect(await readDrains()).toEqual([]);
 });
 
+test('a select is not repeated for another table, unless the previous release has counted', async () => {
+  // What is remembered would expire with time.
+  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+  onTestFinished(() => clock.mockRestore());
+  const countReadsAfter = async (write: string) => {
+    await writer.query(write);
+    await readDrains();
+    return sent.splice(0).filter((text) => text === DRAINS).length;
+  };
+  expect(await countReadsAfter('truncate drain')).toBe(1);
+  expect(await countReadsAfter('truncate ban')).toBe(0);
+  expect(await countReadsAfter('truncate ban, drain')).toBe(1);
+  expect(await countReadsAfter('insert into change_counter values (99, 1)')).toBe(1);
+});
+
 test('a writer does not wait for an open transaction, whose late commit is seen', async () => {
   const other = await store.open();
   await writer.transaction(async (early) => {
@@ -68,7 +83,9 @@ test('a writer does not wait for an open transaction, whose late commit is seen'
     await drain(early, 'last');
   });
   expect(await readDrains()).toEqual(['early', 'last', 'later']);
-  expect((await writer.query('select from change_counter')).rowCount).toBe(2);
+  expect(
+    (await writer.query("select from change_counter where table_name = 'drain'")).rowCount,
+  ).toBe(2);
 });
 
 test('a change counts although an earlier one of its transaction was rolled back', async () => {

@@ -51,6 +51,7 @@ const LEFT_OUT = [
   'platform/store/ask-together.ts submitToLane',
   'platform/store/functions.ts callFunction',
   'platform/store/has-rows.ts',
+  'platform/store/has-rows.ts withCache',
   'platform/store/held-commit.ts',
   'platform/store/migrate.ts applyMigrations',
   'platform/store/migrate.ts installFunctions',
@@ -107,14 +108,16 @@ function prepare(text: string): string {
   return `prepare s${prepared++} as ${bound}`;
 }
 
-/** Parsing locks every table that a statement names. */
-function selectUncountedTables(text: string): Promise<string[]> {
+/** Parsing locks every table that a statement reads, also through a view. A partition would be counted under its own name. */
+function selectUnwatchedTables(text: string): Promise<string[]> {
   return database.transaction(async (tx) => {
     await tx.query(prepare(text));
     const { rows } = await tx.query<{ relname: string }>(
       `select relname from pg_locks join pg_class c on c.oid = relation
         where pid = pg_backend_pid() and relnamespace = 'public'::regnamespace and relkind in ('r', 'p')
-          and not exists (select from pg_trigger where tgrelid = c.oid and tgname = 'count_change')`,
+          and not (relkind = 'r' and relname = any($1)
+                   and exists (select from pg_trigger where tgrelid = c.oid and tgname = 'count_change'))`,
+      [text.match(/\w+/g)],
     );
     return rows.map(({ relname }) => relname);
   });
@@ -156,13 +159,13 @@ test('every statement names its clock, and a deletion by age the settled one', (
   expect(namesWith(deletesByNow), 'write $settled').toEqual(DELETE_BESIDE_NOW);
 });
 
-test('a cacheable select reads no clock, and only tables whose changes are counted', async () => {
+test('a cacheable select reads no clock, and only tables that it names and whose changes are counted', async () => {
   const cacheable = checked.filter(({ options }) => options.includes('isCacheable'));
   expect(cacheable).not.toEqual([]);
   expect(namesWith((text) => /\$now|\$settled|clock_timestamp/.test(text), cacheable)).toEqual([]);
   for (const text of cacheable.flatMap(textsOf))
-    expect(await selectUncountedTables(text), text).toEqual([]);
-  expect(await selectUncountedTables('select from drain, outbox')).toEqual(['outbox']);
+    expect(await selectUnwatchedTables(text), text).toEqual([]);
+  expect(await selectUnwatchedTables('select from drain, outbox')).toEqual(['outbox']);
 });
 
 test('no statement or function reads the stale times of monitor_state by mistake', async () => {

@@ -56,6 +56,7 @@ import { LostSites } from './lost-sites.ts';
 import { raiseAlerts } from './raise.ts';
 import { untilBeat, BEAT_MS } from '../../../platform/runtime/tick.ts';
 import { together } from '../../../platform/store/ask-together.ts';
+import type { CalmDeps } from '../../../platform/runtime/calm.ts';
 
 const CHECK_EVERY_MS = 5_000;
 /** How often problems that arise slowly are looked for, while no problem is pending or open. */
@@ -67,7 +68,7 @@ const STALE_FOR_MS = 15_000;
 /** A slower database counts as unreachable. */
 const DATABASE_TIMEOUT_MS = 10_000;
 
-export interface NoticeWatchDeps extends NoticeDeps, SlowNoticeDeps, DirectDeps {
+export interface NoticeWatchDeps extends NoticeDeps, SlowNoticeDeps, DirectDeps, CalmDeps {
   readonly database: Database;
   readonly clock: Clock;
   /** Called when there is a message to send. */
@@ -82,7 +83,7 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     failure: 'the self-monitoring check failed',
     level: 'error',
     everyMs: POLL_EVERY_MS,
-    restMs: BEAT_MS,
+    rest: this.deps.calm.rest(BEAT_MS, ['verdicts']),
     retryMs: CHECK_EVERY_MS,
   } as const;
   readonly #direct: DatabaseAwayNotice;

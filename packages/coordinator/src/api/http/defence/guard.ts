@@ -12,11 +12,12 @@ import type { Logger } from 'pino';
 import { BanList, type BanListDeps } from '../../../manage/bans/ban-list.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 import { BEAT_MS } from '../../../platform/runtime/tick.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../../platform/runtime/calm.ts';
 
 /** How many offenders are tracked; the least recently seen is evicted. */
 const MAX_CALLERS = 20_000;
 
-export interface GuardDeps extends BanListDeps {
+export interface GuardDeps extends BanListDeps, CalmDeps {
   readonly log: Logger;
 }
 
@@ -24,7 +25,7 @@ export class Guard extends BackgroundJob<GuardDeps> {
   protected readonly plan = {
     name: 'read-bans',
     everyMs: 2_000,
-    restMs: BEAT_MS,
+    rest: this.deps.calm.rest(BEAT_MS, ONLY_SETTINGS),
     firstInMs: 2_000,
     mayOverlap: true,
   };

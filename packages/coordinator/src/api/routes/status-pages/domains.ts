@@ -6,13 +6,12 @@ import { type ApiContext, type Router } from '../../http/context.ts';
 import { backgroundJob } from '../../../platform/runtime/background-job.ts';
 import { runWhileOpen } from '../../http/run-while-open.ts';
 import { hostnameOf } from '../../http/public-address.ts';
-import { LONG_REST_MS } from '../../../platform/runtime/calm.ts';
+import { LONG_REST_MS, ONLY_SETTINGS } from '../../../platform/runtime/calm.ts';
 
 const PLAN = {
   name: 'read-page-domains',
   level: 'debug',
   everyMs: STALE_MS,
-  restMs: LONG_REST_MS,
   firstInMs: STALE_MS,
   mayOverlap: true,
 } as const;
@@ -28,7 +27,7 @@ export function pageAtDomain(
 }
 
 export function serveDomains(app: Router, context: ApiContext): void {
-  const { directory, settings, log } = context;
+  const { directory, settings, calm, log } = context;
   // Fastify's hooks run after routing, which is too late.
   app.server.prependListener('request', (request: IncomingMessage) => {
     const id = pageAtDomain(request, context);
@@ -44,6 +43,7 @@ export function serveDomains(app: Router, context: ApiContext): void {
   app.addHook('onReady', async () => {
     await directory.refresh();
   });
-  const reading = backgroundJob(log, PLAN, () => directory.refresh());
+  const rest = calm.rest(LONG_REST_MS, ONLY_SETTINGS);
+  const reading = backgroundJob(log, { ...PLAN, rest }, () => directory.refresh());
   runWhileOpen(app, reading);
 }

@@ -44,7 +44,7 @@ import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { backgroundJob, type PlainJob } from '../../../platform/runtime/background-job.ts';
 import { BEAT_MS } from '../../../platform/runtime/tick.ts';
 import type { TileReads } from './tile-cache.ts';
-import { calmOf } from '../../../platform/runtime/calm.ts';
+import type { CalmDeps } from '../../../platform/runtime/calm.ts';
 
 const PLAN = {
   name: 'sign-checkpoints',
@@ -52,7 +52,6 @@ const PLAN = {
   level: 'error',
   /** A busy log gets one head a second at most (`pace.ts`). */
   everyMs: 1_000,
-  restMs: BEAT_MS,
 } as const;
 /** More would queue for the lane's connections. */
 const ASKED_AT_ONCE = 3;
@@ -68,7 +67,7 @@ const MAX_PAGES = 80;
 const AFTER_A_LOSS =
   '. If a newer copy of the database exists, restore it; otherwise run "trustmonitor log continue --root-key FILE"';
 
-export interface CheckpointerDeps extends TaskDeps {
+export interface CheckpointerDeps extends TaskDeps, CalmDeps {
   readonly bus: Bus;
   readonly transparency: Pick<Transparency, 'signer' | 'witnessSet'>;
   /** Overrides the policy's URLs of public witnesses, by name. */
@@ -117,7 +116,8 @@ export class Checkpointer {
 
   constructor(deps: CheckpointerDeps) {
     this.#deps = deps;
-    this.#job = backgroundJob(deps.log, PLAN, () => this.#turn());
+    const rest = deps.calm.rest(BEAT_MS, ['log']);
+    this.#job = backgroundJob(deps.log, { ...PLAN, rest }, () => this.#turn());
     this.#public = new HttpWitnesses(deps);
   }
 
@@ -156,7 +156,7 @@ export class Checkpointer {
       const isQuiet =
         head !== null &&
         head === this.#published &&
-        calmOf(this.#deps.log).hasLastedSince(this.#lookedAt);
+        this.#deps.calm.hasLastedSince(this.#lookedAt, ['log']);
       if (this.#pending === null && !isQuiet) await this.#askAboutNewest();
     } catch (error) {
       this.#job.fail(error);

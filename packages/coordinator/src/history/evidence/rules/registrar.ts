@@ -27,13 +27,13 @@ import {
 import { logSigned } from '../../../core/signing/documents.ts';
 import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
-import { calmOf } from '../../../platform/runtime/calm.ts';
 import { BEAT_MS } from '../../../platform/runtime/tick.ts';
+import { ONLY_SETTINGS, type CalmDeps } from '../../../platform/runtime/calm.ts';
 
 /** Decisions wait while the log is locked. */
 const AT_ONCE = 200;
 
-interface RegistrarDeps extends TaskDeps {
+interface RegistrarDeps extends TaskDeps, CalmDeps {
   readonly keyRings: Pick<KeyRings, 'ring' | 'refresh'>;
   readonly reportKey: Pick<ReportKey, 'current'>;
 }
@@ -43,14 +43,14 @@ export class Registrar extends BackgroundJob<RegistrarDeps> {
     name: 'log-rules',
     failure: 'cannot log the rules and markers of monitors',
     everyMs: 1_000,
-    restMs: BEAT_MS,
+    rest: this.deps.calm.rest(BEAT_MS, ['log']),
     retryMs: 10_000,
   };
   #hadWork = false;
 
   /** Rules may wait for a new key ring's cosignatures. */
   protected override isIdle(): boolean {
-    return !this.#hadWork || calmOf(this.deps.log).hasSettled;
+    return !this.#hadWork || this.deps.calm.hasSettled(ONLY_SETTINGS);
   }
 
   async run(): Promise<void> {

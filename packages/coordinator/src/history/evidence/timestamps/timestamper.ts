@@ -13,8 +13,8 @@ import { countFailure, insertTimestamp, isTimestampDue } from './timestamps-tabl
 import { errorText } from '../../../platform/runtime/errors.ts';
 import { outside } from '../../../platform/runtime/outside.ts';
 import { BackgroundJob, type JobPlan } from '../../../platform/runtime/background-job.ts';
-import { calmOf } from '../../../platform/runtime/calm.ts';
 import { BEAT_MS } from '../../../platform/runtime/tick.ts';
+import type { CalmDeps } from '../../../platform/runtime/calm.ts';
 
 const POLL_EVERY_MS = 1_000;
 /** Between two requests: public authorities limit their rate. It ends on a beat, after 15 seconds or more. */
@@ -23,12 +23,12 @@ const RETRY_MS = 60_000;
 const TIMEOUT_MS = 30_000;
 const MAX_ANSWER_BYTES = 32 * 1024;
 
-export class Timestamper extends BackgroundJob<TaskDeps> {
+export class Timestamper extends BackgroundJob<TaskDeps & CalmDeps> {
   protected readonly plan: JobPlan;
   readonly #url: string;
 
   /** `number` tells the jobs of several authorities apart. */
-  constructor(url: string, deps: TaskDeps, number = 1) {
+  constructor(url: string, deps: TaskDeps & CalmDeps, number = 1) {
     super(deps);
     this.#url = url;
     const name = `get-time-stamps-${number}`;
@@ -36,13 +36,13 @@ export class Timestamper extends BackgroundJob<TaskDeps> {
       name,
       failure: 'cannot get a time-stamp',
       everyMs: POLL_EVERY_MS,
-      restMs: BEAT_MS,
+      rest: this.deps.calm.rest(BEAT_MS, ['log']),
     };
   }
 
   /** A record's checkpoint follows it. */
   protected override isIdle(): boolean {
-    return calmOf(this.deps.log).hasSettled;
+    return this.deps.calm.hasSettled(['log']);
   }
 
   async run(): Promise<number> {
