@@ -44,7 +44,9 @@ const IDENTIFIER = /^[^A-Z\s]\S*$/;
 function listTexts(file: string, source: string): string[] {
   const texts: string[] = [];
   new Visitor({
-    Literal: ({ value }) => void (typeof value === 'string' && texts.push(value)),
+    Literal: ({ value }) => {
+      if (typeof value === 'string') texts.push(value);
+    },
     JSXText: ({ value }) => void texts.push(value),
     TemplateElement: ({ value }) => void texts.push(value.raw),
   }).visit(parseSync(file, source.replaceAll(/className="[^"]*"|also: '[^']*',?/g, '')).program);

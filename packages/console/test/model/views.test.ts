@@ -181,7 +181,7 @@ test.each([
   [0.29, 29],
 ])('a budget of %d is the same figure in its row and its chart', (ratio, shown) => {
   const { words } = budgetSeries({ times: [], indicators: [] }, 'availability');
-  expect([percentLeft(ratio), words?.(ratio * 100)]).toEqual([shown, `${shown} %`]);
+  expect([percentLeft(ratio), words(ratio * 100)]).toEqual([shown, `${shown} %`]);
 });
 
 test('the palette acts on the monitor that was named, before one that resembles it', () => {

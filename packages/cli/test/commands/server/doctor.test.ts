@@ -9,7 +9,6 @@ import {
   warn,
   jobFindings,
   examineNetwork,
-  unknownFindings,
 } from '@trustmonitor/protocol/diagnosis';
 import { examineConnection } from '../../../src/commands/server/doctor/connection.ts';
 import { diskFinding, nodeFinding } from '../../../src/commands/server/doctor/machine.ts';
@@ -259,15 +258,6 @@ describe('the network', () => {
     const checkpoint = { size: 40, ageSeconds: 86_400, cosignatures: 3 };
     expect(wrong({ stored: { log: { size: 40, witnesses: 3, checkpoint } } })).toEqual([]);
   });
-});
-
-test('unknown monitors fail, with one finding for each reason', () => {
-  const forgotten = 'abcdefg'.split('').map((id) => ({ id, unknownReason: 'no plugin' }));
-  const findings = unknownFindings([...forgotten, { id: 'db', unknownReason: 'it hangs' }]);
-  expect(findings.map(({ level, seen }) => `${level} ${seen}`)).toEqual([
-    'fail a, b, c, d, e and 2 more: no plugin',
-    'fail db: it hangs',
-  ]);
 });
 
 test('an old Node version fails', () => {

@@ -1,5 +1,5 @@
 /** What counts as a ping, and as which. */
-import type { GateDecision, PingResource, StatusResource } from '@trustmonitor/protocol';
+import type { History, GateDecision, PingResource, StatusResource } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { DAILY, QUICK, heartbeatsOf, pathOf } from '../../support/heartbeats.ts';
@@ -185,4 +185,22 @@ test('a run that a restart has excused warns, unless its ping still comes', asyn
   expect(await network.sql.count('incident', `monitor = 'dead'`)).toBe(0);
   await ping(dead);
   expect(await listWarnings()).toEqual([]);
+});
+
+test('a heartbeat has no response time, in the overview or in its history', async () => {
+  await ping(pathOf(await write('timeless', DAILY)));
+  await network.api.verdict('timeless', 'up');
+  await network.stored();
+  // What the rollup makes of a ping.
+  await network.sql.rows(
+    `insert into rollup_minute (monitor, region, at, up, down, abstain, slow, total_us, buckets, counts)
+     values ('timeless', 'eu', date_trunc('minute', now()) - interval '5 minutes', 1, 0, 0, 0, 0, '{0}', '{1}')`,
+  );
+  expect(await network.api.get('/v1/uptime?q=timeless')).toMatchObject({
+    data: [{ latencyUs: null }],
+  });
+  const { buckets } = await network.api.get<History>('/v1/monitors/timeless/history?step=1m');
+  expect(buckets.flatMap(({ regions }) => regions['eu'] ?? [])).toMatchObject([
+    { up: 1, latency: null },
+  ]);
 });
