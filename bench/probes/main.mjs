@@ -13,12 +13,12 @@ const { values: options } = parseArgs({
   options: { beside: { type: 'string' }, rounds: { type: 'string', default: '30' } },
 });
 
-const WARM_UP_ROUNDS = 12;
+const WARM_UP_ROUNDS = 10;
 const PROBES = 10;
 /** `share` is its part of the real fleet. */
 const PAGES = [
-  { name: '200 bytes without TLS', scheme: 'http', path: '/' },
-  { name: '30 kB', path: '/small', share: 2 / 3 },
+  { name: '200 bytes without TLS', scheme: 'http', path: '/', probes: 6 * PROBES },
+  { name: '30 kB', path: '/small', probes: 3 * PROBES, share: 2 / 3 },
   { name: 'a redirect, then 30 kB', path: '/to/small' },
   { name: '200 kB of gzip, unchanged', path: '/constant' },
   { name: '200 kB of gzip, changing', path: '/changing' },
@@ -37,10 +37,10 @@ for (const checkout of [join(import.meta.dirname, '../..'), options.beside].filt
 }
 
 for (let round = -WARM_UP_ROUNDS; round < Number(options.rounds); round += 1) {
-  for (const [page, { scheme = 'https', path }] of PAGES.entries()) {
+  for (const [page, { scheme = 'https', path, probes = PROBES }] of shuffle([...PAGES.entries()])) {
     for (const { child, costs } of round % 2 === 0 ? engines : engines.toReversed()) {
       const url = `${scheme}://site.${DOMAIN}:${site[scheme]}${path}`;
-      child.send({ ...site, url, probes: PROBES });
+      child.send({ ...site, url, probes });
       const [ms] = await once(child, 'message');
       if (round >= 0) costs[page].push(ms);
     }
@@ -61,6 +61,12 @@ for (const [page, { name }] of PAGES.entries())
     means.map((costs) => costs[page]),
   );
 printRow('the mix of the real fleet', means.map(mix));
+
+/** In a fixed order, the same page would pay for each full garbage collection. */
+function shuffle(items) {
+  const drawn = items.map((item) => ({ item, rank: Math.random() }));
+  return drawn.toSorted((a, b) => a.rank - b.rank).map(({ item }) => item);
+}
 
 function start(file, args = [], settings = {}) {
   return fork(join(import.meta.dirname, file), args, settings).on('exit', (code) => {

@@ -178,7 +178,11 @@ export class Run {
 
   /** Returns a function that forgets what is seen from here on, and gives the target that time again. */
   savepoint(): () => void {
-    const [seen, answer, phases] = [{ ...this.seen }, { ...this.answer }, { ...this.phases }];
+    const [seen, answer, phases] = [
+      { ...this.seen },
+      Object.assign(new Answer(), this.answer),
+      { ...this.phases },
+    ];
     const [at, warnings] = [performance.now(), this.warnings.length];
     return () => {
       delete this.seen.shape;

@@ -11,12 +11,14 @@
  *
  * A request that may have failed because of all this is repeated on a new connection, and leaves no trace in the result.
  */
+import { hash } from 'node:crypto';
 import type { HttpCheck } from '@trustmonitor/protocol';
 import { BoundedCache } from '../cache.ts';
 import { closedFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
 import { connectFor } from './connection.ts';
 import type { Connection, ContentOf, Response } from './exchange.ts';
+import { plainUrl } from './past-caches.ts';
 import type { Redirects } from './redirects.ts';
 
 type State = 'unknown' | 'untried' | 'proven' | 'paused';
@@ -40,6 +42,16 @@ function recall(place: string | null): State {
 function note(place: string | null, state: State): void {
   const until = state === 'paused' ? performance.now() + PAUSE_MS : Infinity;
   if (place !== null) places.set(place, { state, until });
+}
+
+const locations = new BoundedCache<string>(20_000);
+
+/** A location that changes may hold a one-time code, which must not be sent twice. */
+function leadsAsBefore(place: string, url: URL): boolean {
+  const location = hash('sha256', plainUrl(url).href);
+  const before = locations.find(place) ?? location;
+  locations.set(place, location);
+  return before === location;
 }
 
 export class KeepAlive {
@@ -68,7 +80,8 @@ export class KeepAlive {
       note(previous, 'untried');
     }
     const next = this.#redirects.request;
-    this.#previous = next !== hop && next.url.origin === hop.url.origin ? place : null;
+    const staysHere = place !== null && next !== hop && next.url.origin === hop.url.origin;
+    this.#previous = staysHere && leadsAsBefore(place, next.url) ? place : null;
     if (this.#previous === null) this.#close();
     return response;
   }

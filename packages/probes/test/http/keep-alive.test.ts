@@ -44,7 +44,7 @@ async function startSite(
       let requests = 0;
       socket.on('data', (data: Buffer) => {
         const closes = data.includes('Connection: close');
-        const answer = data.includes(' /page ') ? site.page : site.first;
+        const answer = data.includes(' /page') ? site.page : site.first;
         if (!closes) counts.leftOpen += 1;
         if (++requests > 1) counts.reused += 1;
         if (requests > 1 && site.onReuse) site.onReuse(socket);
@@ -165,6 +165,12 @@ describe('once a connection has been kept', () => {
     const { site, probe } = await startProven();
     site.first = page;
     expect(wordFor(await probe())).toBe(word);
+  });
+
+  test('a new location gets a new connection, because it may work only once', async () => {
+    const { site, counts, probe } = await startProven();
+    site.first = REDIRECT.replace('/page', '/page?code=1');
+    expect([wordFor(await probe()), counts.reused]).toEqual(['up', 1]);
   });
 
   test('a redirect to another origin passes the guard', async () => {

@@ -7,7 +7,7 @@ import { identityOf } from '@trustmonitor/locks';
 import { megabytes } from '../../platform/output/words.ts';
 import { inPieces } from './in-pieces.ts';
 import { giveToOwnerOf } from './owner.ts';
-import { measureRoom } from './room.ts';
+import { measureRoom, type Room } from './room.ts';
 import type { Store } from './store.ts';
 
 const PIECE_BYTES = 4 << 20;
@@ -29,9 +29,11 @@ export function folderStore(folder: string, data: string): Store {
       const draft = join(folder, `${name}.${process.pid}.partial`);
       const file = await open(draft, 'wx', 0o600);
       try {
+        let sizeBytes = 0;
         for await (const piece of inPieces(bytes, PIECE_BYTES)) {
           await makeRoom?.(piece.length);
-          await requireRoom(folder, data, piece.length);
+          sizeBytes += piece.length;
+          requireRoom(folder, await measureRoom(folder, data, piece.length), sizeBytes);
           await file.writeFile(piece);
         }
         await file.sync();
@@ -59,9 +61,10 @@ async function removeDrafts(folder: string): Promise<void> {
   }
 }
 
-async function requireRoom(folder: string, data: string, bytes: number): Promise<void> {
-  const { freeBytes, reservedBytes } = await measureRoom(folder, data, bytes);
-  if (freeBytes >= reservedBytes) return;
+/** On a disk without the data, a backup that leaves its own size free is not what fills it. */
+function requireRoom(folder: string, room: Room, sizeBytes: number): void {
+  const reservedBytes = Math.min(room.reservedBytes, room.holdsData ? Infinity : sizeBytes);
+  if (room.freeBytes >= reservedBytes) return;
   const message = `there is no room in ${folder}: a backup must leave ${megabytes(reservedBytes)} of its disk free`;
   throw new TrustMonitorError('backup.failed', message, {
     where: folder,

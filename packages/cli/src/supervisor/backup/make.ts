@@ -53,8 +53,9 @@ export async function backUpTo(
     };
     const made = await streamBackup(job, (bytes) => store.write(name, bytes, makeRoom));
     await inspectBackup(store.read(name), key, place).catch(async (error: unknown) => {
-      // A damaged file must not pass for the newest backup.
-      if (isTrustMonitorError(error, 'backup.invalid')) await store.remove(name);
+      // A damaged file must not pass for the newest backup. A bucket may only be out of reach.
+      if (store.folder !== undefined || isTrustMonitorError(error, 'backup.invalid'))
+        await store.remove(name);
       throw error;
     });
     if (kept !== undefined) {
