@@ -8,12 +8,13 @@ import { expect, test } from 'vitest';
 const ROOT = resolve(import.meta.dirname, '../..');
 
 const RETIRED = {
-  evidence: /(?<!(?:inclusion|consistency) |tlog-)\bproofs?\b/gi,
-  'evidence file': /(?<!(?:CA|Sigstore|entry) )\bbundles?\b/gi,
+  evidence: /(?<!(?:inclusion|consistency) |[-/])\bproofs?\b(?! of absence)/gi,
+  'evidence file': /(?<!(?:CA|Sigstore|entry) |[-/])\bbundles?\b(?!\.\w)/gi,
   channel: /\bnotification channels?\b/gi,
   'change history': /\baudit (?:log|trail|entr)/gi,
   'post-mortem': /\bwrite-?ups?\b/gi,
 };
+/** The help and the manual also need these in their other senses, such as Terraform's provider. */
 const RETIRED_IN_PAGES = {
   ...RETIRED,
   'voting group': /(?<!(?:identity|hosting) )\bproviders?\b/gi,
@@ -53,11 +54,27 @@ function listTexts(file: string, source: string): string[] {
   return texts.filter((text) => !IDENTIFIER.test(text));
 }
 
-test.each(['packages/console/src', 'packages/evidence/page/src'])('the text of %s', (folder) => {
+test.each<[string, Retired]>([
+  ['packages/console/src', RETIRED_IN_PAGES],
+  ['packages/evidence/page/src', RETIRED_IN_PAGES],
+  ['packages/cli/src/commands', RETIRED],
+])('the text of %s', (folder, retired) => {
   const found = listFiles(folder, /\.tsx?$/).flatMap((file) => {
     const source = read(file);
-    if (findRetired(source, RETIRED_IN_PAGES).length === 0) return [];
-    const faults = listTexts(file, source).flatMap((text) => findRetired(text, RETIRED_IN_PAGES));
+    if (findRetired(source, retired).length === 0) return [];
+    const faults = listTexts(file, source).flatMap((text) => findRetired(text, retired));
+    return faults.map((fault) => `${file}: ${fault}`);
+  });
+  expect(found).toEqual([]);
+});
+
+/** Code, addresses, and markup. */
+const NO_PROSE = /```.*?```|`[^`]*`|\]\([^)]*\)|<[!a][^>]*>/gs;
+
+test('the manual', () => {
+  const found = ['README.md', ...listFiles('docs', /\.md$/)].flatMap((file) => {
+    const faults = findRetired(read(file).replaceAll(NO_PROSE, ''), RETIRED);
+    if (/^notifications:/m.test(read(file))) faults.push('write "channels:" in examples');
     return faults.map((fault) => `${file}: ${fault}`);
   });
   expect(found).toEqual([]);

@@ -157,7 +157,7 @@ describe('tasks in the console', { tags: 'long' }, async () => {
     await api.evidence(incident);
     await page.goto(`/incidents/${incident}`);
     const clicks = await meter.measure(
-      'share the proof, and the customer sees it verified',
+      'share the evidence, and the customer sees it verified',
       async () => {
         await button('Share evidence').click();
         await page.locator('.revealed dd', { hasText: '127.0.0.1' }).first().waitFor();

@@ -24,7 +24,8 @@ const FILES: Readonly<Record<string, readonly (readonly [then: string, now: stri
     // Links open the console, which redirects a request with a token to this address.
     ['opened.links.evidence', 'opened.links.api.evidence'],
   ],
-  log: [],
+  // A status page calls it evidence.
+  log: [['The proof follows', 'still awaits the agents’ signatures']],
   secrets: [
     // A wrong method is 405, and what follows a ping's address is an exit code.
     ["'PUT')).toBe(404)", "'PUT')).toBe(405)"],

@@ -166,6 +166,6 @@ believe no evidence from this log that is newer than the last checkpoint you tru
       return `The log signed both, but nothing shows that the tree of ${older.size} leaves is the
 beginning of that of ${newer.size}. That proves nothing for or against the log:
 ask the log for a consistency proof (--url), or give one with --proof. A log that
-cannot give one, or whose proof fails, has something to explain. Keep both files.`;
+cannot give one, or gives a wrong one, has something to explain. Keep both files.`;
   }
 }
