@@ -179,7 +179,7 @@ const SIGN_IN = {
   TM_OIDC_GROUPS_CLAIM: { fallback: 'groups', what: 'The claim that holds a person’s groups.' },
   TM_OIDC_TRUST_EMAIL: {
     fallback: 'off',
-    what: '`on` takes the identity provider’s addresses [without `email_verified`](people.md#email-addresses).',
+    what: '`on` takes the identity provider’s addresses [without `email_verified`](#trusted-email-addresses).',
   },
   TM_OIDC_ADMINS: { what: 'Users and groups with full access.' },
   TM_OIDC_OPERATORS: {
