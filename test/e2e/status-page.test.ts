@@ -262,7 +262,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await page.getByRole('link', { name: / down$/ }).click();
       expect(await page.locator('.steps').textContent()).toContain('Outage confirmed: down.');
       const download = page.waitForEvent('download');
-      await page.getByRole('link', { name: 'the evidence' }).click();
+      await page.getByRole('link', { name: 'the evidence file' }).click();
       const bundle = await readFile(await (await download).path(), 'utf8');
       expect(JSON.parse(bundle)).toMatchObject({ mediaType: BUNDLE_MEDIA_TYPE });
       await context.close();
