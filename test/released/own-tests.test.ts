@@ -24,14 +24,25 @@ const FILES: Readonly<Record<string, readonly (readonly [then: string, now: stri
     // Links open the console, which redirects a request with a token to this address.
     ['opened.links.evidence', 'opened.links.api.evidence'],
   ],
-  // A status page calls it evidence.
-  log: [['The proof follows', 'still awaits the agents’ signatures']],
+  log: [
+    // A status page calls it evidence.
+    ['The proof follows', 'still awaits the agents’ signatures'],
+    // The open tile has no row, so it gets one to tamper with.
+    [
+      "await keepCopy('quiet');",
+      `await sql.rows('select from log_state for update; insert into log_tile values (0, 0, hash_leaves(0)) on conflict do nothing');
+       await keepCopy('quiet');`,
+    ],
+    // Without its row the open tile is computed, so only a row that lacks hashes loses it.
+    ['delete from log_tile where', 'update log_tile set hashes = substring(hashes for 32) where'],
+  ],
   secrets: [
     // A wrong method is 405, and what follows a ping's address is an exit code.
     ["'PUT')).toBe(404)", "'PUT')).toBe(405)"],
     ['/nonsense`)).toBe(404)', '/nonsense`)).toBe(422)'],
   ],
-  join: [],
+  // The hint names the command that also invites an agent and vouches for it.
+  join: [["stringContaining('keys region add')", "stringContaining('regions add')"]],
   'game-day': [],
 };
 
