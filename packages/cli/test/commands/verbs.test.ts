@@ -146,6 +146,33 @@ test('an edit says what hangs on it', async () => {
   );
 });
 
+test('a change of what a file has applied says that the file undoes it', async () => {
+  const monitors = [{ id: 'filed', name: 'cost ${HOME}', url: api.url, interval: '1h' }];
+  const channels = [{ id: 'filed', type: 'slack', url: receiver.url }];
+  await api.call('POST', '/v1/apply', { body: { owner: 'git', monitors, channels } });
+  const file = join(await scratchFolder(), 'fields.yaml');
+  await writeFile(file, await ok('monitors show filed --fields'));
+  expect(await ok(`monitors edit filed --file ${file}`)).toContain('Nothing to change');
+  expect(await ok('monitors show filed')).toMatch(
+    /Timeout +\d+s\nRetries +\d\nAssertions +status.*\nOwner +git/,
+  );
+  expect((await run('channels show filde')).stderr).toContain('did you mean filed?');
+  for (const line of [
+    'monitors edit filed group=a',
+    'monitors pause filed',
+    'channels edit filed timezone=UTC',
+    'channels delete filed',
+  ])
+    expect((await run(line)).stderr, line).toContain('a file of the owner git');
+});
+
+test.each([
+  'slos add typo --monitor wbe target=99',
+  'status-pages add typo title=T groups.0.name=A groups.0.select.monitors=wbe',
+])('%s warns', async (line) => {
+  expect((await run(line)).stderr).toContain('matches no monitor');
+});
+
 test('an edit does not overwrite a change that is made meanwhile', async () => {
   await ok('sources add raced type=grafana');
   const spy = vi.spyOn(ApiClient.prototype, 'described').mockImplementationOnce(async function (

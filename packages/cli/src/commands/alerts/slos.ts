@@ -1,4 +1,5 @@
 /** `trustmonitor slos` */
+import { route } from '@trustmonitor/client';
 import {
   formatDuration,
   formatSpan,
@@ -36,6 +37,7 @@ const VIEW: View<SloResource, SelectorOptions> = {
     add: ['checkout --monitor shop target=99.9 window=30d'],
     edit: ['checkout target=99.5'],
   },
+  note: 'Without a name, it is named by its id. The flags write its selector.',
   withFlags: withSelector,
   readFlags: (flags) => ({ selector: readSelector(flags) }),
   complete: (fields) => ({ name: fields['id'], ...fields }),
@@ -49,6 +51,13 @@ const VIEW: View<SloResource, SelectorOptions> = {
   filters: [['--monitor <id>', 'only those that cover this monitor']],
   answers: { read: SloDetail, write: Slo },
   printList: printSlos,
+  async printAdded(added, { api, id, options, terminal }) {
+    if (options.json === true) terminal.json(added);
+    else terminal.print(`Added SLO ${id}.`);
+    const slo = await api.get(route('/v1/slos/{id}', { id }), SloDetail).catch(() => null);
+    if (slo?.monitors === 0)
+      terminal.say(`Warning: ${id} matches no monitor. Check --monitor, --group and --label.`);
+  },
   printOne(slo: SloDetail, call) {
     if (call.options.json === true) call.terminal.json(slo);
     else printSlo(slo, call);

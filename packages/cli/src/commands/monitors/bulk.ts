@@ -1,5 +1,5 @@
 /** `trustmonitor monitors pause|resume|delete`, which take several monitors at once. */
-import { BulkResult } from '@trustmonitor/protocol';
+import { BulkResult, MONITOR_KIND } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectToChange } from '../../platform/ask-first.ts';
 import type { Context } from '../../platform/context.ts';
@@ -11,6 +11,9 @@ const ACTIONS = {
   delete: ['deleted', 'delete monitors; their history stays'],
 } as const;
 
+/** Each costs a request. */
+const MAX_WARNINGS = 10;
+
 export function bulkCommand(action: keyof typeof ACTIONS, context: Context): Command {
   const [state, description] = ACTIONS[action];
   return withApiData(new Command(action))
@@ -19,8 +22,15 @@ export function bulkCommand(action: keyof typeof ACTIONS, context: Context): Com
     .action(async (ids: string[], _options: unknown, command: Command) => {
       const options = command.optsWithGlobals<ApiDataOptions>();
       const api = await connectToChange(options, context);
+      const { foreseeUndoing } = await import('../../platform/verbs/effects.ts');
+      const notes = await Promise.all(
+        ids
+          .slice(0, action === 'resume' ? 0 : MAX_WARNINGS)
+          .map((id) => foreseeUndoing(api, MONITOR_KIND, id)),
+      );
       const result = await api.post('/v1/bulk', BulkResult, { action, ids: [...new Set(ids)] });
       if (options.json === true) context.terminal.json(result);
       else for (const { id } of result.monitors) context.terminal.print(`${id} is ${state}.`);
+      for (const note of notes.flat()) context.terminal.say(note);
     });
 }

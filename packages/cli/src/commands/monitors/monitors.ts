@@ -8,6 +8,7 @@ import {
   type RoundResource,
   MONITOR_KIND,
   MonitorInput,
+  writtenInFull,
 } from '@trustmonitor/protocol';
 import type { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
@@ -96,7 +97,11 @@ async function showMonitor(monitor: MonitorResource, call: Call): Promise<void> 
   if (options.json === true) terminal.json({ ...monitor, lastRound });
   else printMonitor(monitor, lastRound, call);
   const shown = lastRound?.members.map(({ region }) => region) ?? [];
-  if (options.json !== true) await mentionSharedMachines(api, terminal, shown);
+  if (options.json === true) return;
+  await mentionSharedMachines(api, terminal, shown);
+  terminal.say(
+    `For all that is set: ${call.settings.commandName} monitors show ${monitor.id} --fields`,
+  );
 }
 
 function printMonitor(
@@ -113,6 +118,7 @@ function printMonitor(
     ...(monitor.unknownReason ? [{ name: 'Reason', text: monitor.unknownReason }] : []),
     ...(monitor.unable ? [{ name: 'Not checked', text: monitor.unable }] : []),
     { name: 'Interval', text: formatDuration(intervalMs) },
+    ...listSettings(monitor),
     { name: 'Quorum', text: policy.quorum },
     { name: 'Last check', text: ago(lastRoundAt, Date.now()) },
     ...(openIncident === null
@@ -128,6 +134,25 @@ function printMonitor(
   if (votes.length === 0) return;
   terminal.print('');
   terminal.facts(votes);
+}
+
+/** With their defaults. */
+function listSettings(monitor: MonitorResource): Fact[] {
+  const { timeout, retries, assertions } = writtenInFull(monitor);
+  const settings = {
+    Timeout: timeout,
+    Retries: retries,
+    Assertions: assertions,
+    Owner: monitor.owner,
+  };
+  return Object.entries(settings).flatMap(([name, value]) =>
+    [value ?? []]
+      .flat()
+      .map((one, i) => ({
+        name: i === 0 ? name : '',
+        text: typeof one === 'string' ? one : JSON.stringify(one),
+      })),
+  );
 }
 
 function stateCell({ shown, enabled, verdict, flapping, planned }: MonitorResource): Cell {

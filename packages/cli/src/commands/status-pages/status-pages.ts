@@ -18,6 +18,7 @@ import { writeFiles } from './write-files.ts';
 import { plural } from '../../platform/output/words.ts';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, View } from '../../platform/verbs/view.ts';
+import { printable } from '../../platform/output/printable.ts';
 
 export function command(context: Context): Command {
   const view: View<StatusPage> = {
@@ -32,7 +33,7 @@ export function command(context: Context): Command {
     },
     columns: COLUMNS,
     printOne: printRows,
-    printAdded: printAddress,
+    printAdded,
   };
   return resourceCommand(view, context)
     .addCommand(writeCommand(context), { hidden: true })
@@ -51,6 +52,18 @@ const COLUMNS: Column<StatusPage>[] = [
 function printAddress(page: StatusPage, { options, terminal }: Call): void {
   if (options.json === true) terminal.json(page);
   else terminal.print(`${page.id} is at /status/${page.id}/ of the coordinator.`);
+}
+
+async function printAdded(page: StatusPage, call: Call): Promise<void> {
+  printAddress(page, call);
+  const path = route('/v1/status-pages/{id}/components', { id: page.id });
+  const shown = await call.api.get(path, PageComponentList).catch(() => null);
+  for (const { name } of page.groups) {
+    if (shown?.components.every(({ group }) => group !== name))
+      call.terminal.say(
+        printable(`Warning: the group ${name} matches no monitor. Check its select.`),
+      );
+  }
 }
 
 async function printRows({ id }: StatusPage, { api, options, terminal }: Call): Promise<void> {
@@ -78,6 +91,7 @@ async function printRows({ id }: StatusPage, { api, options, terminal }: Call): 
     { title: 'NAME', cell: ({ name }) => name },
     { title: 'SHOWN', cell: ({ shown }) => shown },
   ]);
+  terminal.say(`It is at /status/${id}/. For its title, access and other fields, add --fields.`);
 }
 
 function withdrawCommand({ terminal, settings }: Context): Command {

@@ -7,7 +7,16 @@ import { withApiData, type ApiDataOptions } from '../input/options.ts';
 import { printable } from '../output/printable.ts';
 import { describeFields } from './field-help.ts';
 import { withVerbs, type Verbs } from './noun.ts';
-import { nounOf, pathOf, takesId, writtenOf, type VerbOptions, type View } from './view.ts';
+import {
+  nounOf,
+  pathOf,
+  takesId,
+  writtenOf,
+  type VerbOptions,
+  type View,
+  type Fields,
+} from './view.ts';
+import { suggestId } from './suggest-id.ts';
 
 /** Most runs only read, and need no YAML. */
 const loadWrites = () => import('./write.ts');
@@ -87,19 +96,33 @@ function showCommand(view: View, context: Context): Command {
     const [id = ''] = show.args;
     if (options.fields) view.requireChangeable?.(id);
     const api = await connectApi(options, context.settings);
-    const shown = await api.described(
-      { method: 'GET', path: pathOf(kind, id) },
-      view.answers?.read ?? kind.shown,
-    );
-    if (view.printOne && !options.fields)
-      await view.printOne(shown, { ...context, api, options, id });
-    else if (options.json === true) terminal.json(options.fields ? writtenOf(kind, shown) : shown);
-    else {
-      const { yamlOf } = await import('../monitors-file/write.ts');
-      for (const line of yamlOf(writtenOf(kind, shown)).trimEnd().split('\n'))
-        terminal.print(line.split('\t').map(printable).join('\t'));
-    }
+    const shown = await api
+      .described({ method: 'GET', path: pathOf(kind, id) }, view.answers?.read ?? kind.shown)
+      .catch((error: unknown) => suggestId(error, api, kind, id));
+    if (options.fields)
+      await printFields(escapeVariables(writtenOf(kind, shown)), options, context);
+    else if (view.printOne) await view.printOne(shown, { ...context, api, options, id });
+    else if (options.json === true) terminal.json(shown);
+    else await printFields(writtenOf(kind, shown), options, context);
   });
+}
+
+/** As in a monitors file, so that `--file` reads them back as text. */
+const escapeVariables = (fields: Fields): Fields =>
+  JSON.parse(JSON.stringify(fields).replaceAll(/\$(?=\{)/g, () => '$$')) as Fields;
+
+async function printFields(
+  fields: Fields,
+  { json }: ApiDataOptions,
+  { terminal }: Context,
+): Promise<void> {
+  if (json === true) {
+    terminal.json(fields);
+    return;
+  }
+  const { yamlOf } = await import('../monitors-file/write.ts');
+  for (const line of yamlOf(fields).trimEnd().split('\n'))
+    terminal.print(line.split('\t').map(printable).join('\t'));
 }
 
 function addCommand(view: View, context: Context): Command {

@@ -1,15 +1,13 @@
 /** What `add`, `edit` and `delete` do, for every resource. */
 import { isDeepStrictEqual } from 'node:util';
-import { at, knownKeys, describePublished } from '@trustmonitor/import/monitors-file';
+import { at, knownKeys } from '@trustmonitor/import/monitors-file';
 import {
   isTrustMonitorError,
   TrustMonitorError,
   type DescribedKind,
   type FieldChange,
-  MONITOR_KIND,
-  STATUS_PAGE_KIND,
 } from '@trustmonitor/protocol';
-import { connectApi, type ApiClient } from '../api/client.ts';
+import { connectApi } from '../api/client.ts';
 import { connectToChange } from '../ask-first.ts';
 import type { Context } from '../context.ts';
 import { describeField } from '../monitors-file/print-plan.ts';
@@ -33,6 +31,8 @@ import {
   type VerbOptions,
   type View,
 } from './view.ts';
+import { foreseeEdit, foreseeUndoing } from './effects.ts';
+import { suggestId } from './suggest-id.ts';
 
 interface Line {
   readonly words: readonly string[];
@@ -79,15 +79,17 @@ export const edit = advising('edit', async (view, { words, options }, context) =
 
   const [api, path] = [await connectToChange(options, context), pathOf(kind, id)];
   let ifMatch = '';
-  const stored = await api.described(
-    { method: 'GET', path, onEtag: (etag) => (ifMatch = etag) },
-    answers?.read ?? kind.shown,
-  );
+  const stored = await api
+    .described(
+      { method: 'GET', path, onEtag: (etag) => (ifMatch = etag) },
+      answers?.read ?? kind.shown,
+    )
+    .catch((error: unknown) => suggestId(error, api, kind, id));
   const before = writtenOf(kind, stored);
   const wanted = withAssigned(before, assignments);
   const body = toMergePatch(listDifferences(before, view.complete?.(wanted) ?? wanted));
   const request = { method: 'PATCH', path, body, ifMatch, query: queryOf(options) } as const;
-  const notes = await foresee(api, kind, wanted);
+  const notes = await foreseeEdit(api, kind, id, wanted);
   const edited = await api.described(request, answers?.write ?? kind.shown).catch(adviseAgain);
 
   const changes = listChanges(kind, stored, edited, assignments);
@@ -100,12 +102,7 @@ export const edit = advising('edit', async (view, { words, options }, context) =
     const head = `${options.dryRun === true ? 'Would change' : 'Changed'} ${nameOf(kind, id)}:`;
     terminal.print([head, ...changes.map(describeField)].join('\n'));
   }
-  for (const note of notes) terminal.say(printable(note));
-  const owner = at(stored, ['owner']);
-  if (typeof owner === 'string' && changes.length > 0)
-    terminal.say(
-      `Warning: it comes from a file of the owner ${owner}. Change it there too, or the next apply undoes this.`,
-    );
+  if (changes.length > 0) for (const note of notes) terminal.say(note);
   if (options.dryRun === true) terminal.say(DRY);
 });
 
@@ -113,22 +110,13 @@ export const remove: Verb = async (view, { words: [id = ''], options }, context)
   const [{ kind }, { terminal }] = [view, context];
   view.requireChangeable?.(id);
   const api = await connectToChange(options, context);
+  const notes = await foreseeUndoing(api, kind, id);
   await api.deleteDescribed({ path: pathOf(kind, id), query: queryOf(options) });
   if (options.dryRun === true) terminal.say(`Would delete ${nameOf(kind, id)}. ${DRY}`);
   else if (view.printDeleted) view.printDeleted({ ...context, api, options, id });
   else if (options.json !== true) terminal.print(`Deleted ${nameOf(kind, id)}.`);
+  for (const note of notes) terminal.say(note);
 };
-
-/** What a plan says beyond the warnings of a write: what becomes public, and what a composite pages for. */
-async function foresee(api: ApiClient, { path }: DescribedKind, wanted: Fields): Promise<string[]> {
-  const kind = [MONITOR_KIND, STATUS_PAGE_KIND].find((one) => one.path === path);
-  if (kind === undefined) return [];
-  // The write itself reports what is wrong.
-  const plan = await api
-    .plan({ keepOwners: true, monitors: [], [kind.planKey]: [wanted] })
-    .catch(() => null);
-  return [...(plan?.published ?? []).map(describePublished), ...(plan?.pagingNotes ?? [])];
-}
 
 /** The first word is its id or its subject, unless it names a field. */
 async function readNew(view: View, { words, options }: Line, context: Context): Promise<Fields> {
@@ -179,11 +167,14 @@ function requireLiteral(value: unknown): Fields {
   if (!isFields(value)) throw new Error('the file must hold fields, such as "name: Shop"');
   if ('apiVersion' in value)
     throw new Error('this is a monitors file: run `trustmonitor apply` on it');
-  const variable = /\$\{[A-Z_][A-Z\d_]*(?=\}|:-)/.exec(
+  const variable = /(?<!\$)\$\{[A-Z_][A-Z\d_]*(?=\}|:-)/.exec(
     JSON.stringify({ ...value, steps: null }),
   )?.[0];
-  if (variable === undefined) return value;
-  throw new Error(`only \`trustmonitor apply\` replaces ${variable}}: write its value here`);
+  if (variable === undefined)
+    return JSON.parse(JSON.stringify(value).replaceAll('$${', '${')) as Fields;
+  throw new Error(
+    `only \`trustmonitor apply\` replaces ${variable}}: write its value here, or $${variable}} for that text`,
+  );
 }
 
 /** From the server's answers, which hold references in place of secrets. */

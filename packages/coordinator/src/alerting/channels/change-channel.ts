@@ -33,7 +33,12 @@ export async function requireDeletable(tx: Queryable, id: string): Promise<void>
   }
   const monitors = users.slice(0, 5).map((user) => user.id);
   if (monitors.length === 0) return;
-  throw new TrustMonitorError('channel.busy', `${monitors.join(', ')} would lose notifications`, {
-    hint: 'Remove the channel from their alerts first.',
-  });
+  const more = users.length > monitors.length ? ' and others' : '';
+  throw new TrustMonitorError(
+    'channel.busy',
+    `${monitors.join(', ')}${more} would lose notifications`,
+    {
+      hint: 'Remove the channel from their alerts first.',
+    },
+  );
 }

@@ -1,0 +1,53 @@
+/** What `apply` would say of a change, beyond the warnings in the answer to its write. */
+import { at, describePublished } from '@trustmonitor/import/monitors-file';
+import { RESOURCE_KINDS, type DescribedKind } from '@trustmonitor/protocol';
+import type { ApiClient } from '../api/client.ts';
+import { printable } from '../output/printable.ts';
+import { nameOf, pathOf, writtenOf, type Fields } from './view.ts';
+
+/** What becomes public, what a composite pages for, and whose file would undo it. Never throws: the write reports what is wrong. */
+export async function foreseeEdit(
+  api: ApiClient,
+  kind: DescribedKind,
+  id: string,
+  wanted: Fields,
+): Promise<string[]> {
+  const plan = await planOne(api, kind, wanted);
+  const change = plan?.changes[0] ?? plan?.resources?.find((one) => one.id === id);
+  return [
+    ...(plan?.published ?? []).map(describePublished),
+    ...(plan?.pagingNotes ?? []),
+    ...warnOfOwner(kind, id, change?.previousOwner),
+  ].map(printable);
+}
+
+/** Whose file would undo a deletion or a pause. Never throws. */
+export async function foreseeUndoing(
+  api: ApiClient,
+  kind: DescribedKind,
+  id: string,
+): Promise<string[]> {
+  if (kind.ownership === 'none') return [];
+  const stored = await api
+    .described({ method: 'GET', path: pathOf(kind, id) }, {})
+    .catch(() => null);
+  if (stored === null) return [];
+  const owner = at(stored, ['owner']);
+  if (owner !== undefined) return warnOfOwner(kind, id, owner);
+  // Only a plan names the owner of the other kinds.
+  const plan = await planOne(api, kind, writtenOf(kind, stored));
+  return warnOfOwner(kind, id, plan?.resources?.find((one) => one.id === id)?.previousOwner);
+}
+
+async function planOne(api: ApiClient, { path }: DescribedKind, fields: Fields) {
+  const kind = RESOURCE_KINDS.find((one) => one.path === path && !one.isSingle);
+  if (kind === undefined) return null;
+  return api.plan({ keepOwners: true, monitors: [], [kind.planKey]: [fields] }).catch(() => null);
+}
+
+function warnOfOwner(kind: DescribedKind, id: string, owner: unknown): string[] {
+  if (typeof owner !== 'string') return [];
+  return [
+    `Warning: ${nameOf(kind, id)} comes from a file of the owner ${owner}. Change it there too, or the next apply undoes this.`,
+  ];
+}
