@@ -6,6 +6,7 @@ import {
   type ChannelInput,
 } from '@trustmonitor/protocol';
 import type { Resource, Run } from '../../platform/resources/index.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import {
   selectChannelsById,
@@ -33,7 +34,7 @@ export const CHANNELS: Resource<ChannelInput, ChannelInput, OwnedChannel> = {
       const users = await listUsers(db, channel);
       const left = users.filter(({ kind, id }) => !settles(kind, id)).map(({ id }) => id);
       if (left.length === 0) continue;
-      const message = `${channel} cannot be pruned: ${left.slice(0, 5).join(', ')} would lose notifications`;
+      const message = `${channel} cannot be pruned: ${listSome(left)} would lose notifications`;
       throw new TrustMonitorError('channel.busy', message, {
         hint: 'Remove the channel there first, or keep it in the file.',
       });

@@ -60,7 +60,7 @@ export async function writePlanNotes(
         })),
         ...silent.map((one) => ({
           id,
-          says: `${one.id} wakes nobody in place of these dependents, which notify even while it is down`,
+          says: `${one.id} wakes nobody, so these dependents notify even while it is down`,
         })),
       ];
     },

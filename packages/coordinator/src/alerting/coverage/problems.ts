@@ -104,7 +104,7 @@ export const onlyFailing = (channels: readonly string[]): Problem => ({
 export const unreachable = (name: string, why: string, notice: Problem['notice']): Problem => ({
   id: `unreachable/${name}/${why}`,
   kind: 'unreachable',
-  says: ['misses the person to page', 'miss the person to page'],
+  says: ['cannot reach the person to page', 'cannot reach the person to page'],
   detail: why,
   remedy:
     'Put somebody on call who has a working personal channel and a role for these alerts. Until then, they go to the fallback recipients instead.',

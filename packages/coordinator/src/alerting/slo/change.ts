@@ -27,6 +27,6 @@ export function requireUnowned(stored: StoredSlo | null): void {
 }
 
 export function noSlo(id: string): TrustMonitorError {
-  const hint = "A monitor's own objective is monitor:ID; it is written with the monitor.";
-  return notFound(`objective ${id}`, hint);
+  const hint = "A monitor's own SLO is monitor:ID; it is written with the monitor.";
+  return notFound(`SLO ${id}`, hint);
 }

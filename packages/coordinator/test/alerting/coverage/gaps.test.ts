@@ -287,9 +287,9 @@ test('somebody in a team sees only its gaps, without the names of others', async
   const alerts = [{ notify: 'person:hal@example.com' }];
   const monitors = [idle('till', { labels: { team: 'pay' }, alerts }), idle('hr', { alerts })];
   expect(await apply({ monitors })).toEqual([
-    '2 monitors miss the person to page: hal has no personal channel (till, hr)',
+    '2 monitors cannot reach the person to page: hal has no personal channel (till, hr)',
   ]);
-  expect(await describeGaps(eve)).toEqual(['1 monitor misses the person to page (till)']);
+  expect(await describeGaps(eve)).toEqual(['1 monitor cannot reach the person to page (till)']);
   expect((await eve.call('GET', '/v1/gaps')).text).not.toMatch(/hal|"hr"/);
   await write('POST', '/v1/bulk', { ids: ['till', 'hr'], action: 'delete' });
 });

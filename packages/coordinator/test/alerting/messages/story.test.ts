@@ -204,7 +204,7 @@ test('a long title does not end in the first words of its next sentence', () => 
   const detail = `1 monitor notifies nobody, ${'and has not for long, '.repeat(4)}so far`;
   const news = { topic: 'paging.gap', subject: 'a', detail, sinceMs: 0 } as const;
   const { title, lead } = buildStory(recoveredMessages([news], 1, '')[0]!);
-  expect(title).toBe('A paging problem is fixed');
+  expect(title).toBe('A paging problem has ended or changed');
   expect(lead).toContain(`It was: ${detail}`);
 });
 

@@ -98,7 +98,7 @@ test.each([
   const monitors = [{ name: 'new', url: 'https://new.example', dependsOn: [id] }];
   for (const path of ['/v1/plan', '/v1/apply'])
     expect(await post(path, { monitors })).toMatchObject({
-      pagingNotes: [expect.stringMatching(`^${id} wakes nobody .*: new`)],
+      pagingNotes: [expect.stringMatching(`^${id} wakes nobody, .*: new`)],
     });
   await callOk(api, 'DELETE', '/v1/monitors/new');
   await network.trigger(id, 'down');

@@ -26,11 +26,13 @@ export function regionsOf({ regions }: Story, { sharedMachines }: Grade, places:
       ),
     );
   });
-  const head = ['Region', 'Network', 'Agent'].map((text) => element('th', { scope: 'col' }, text));
+  const head = ['Region', 'Voting group', 'Agent'].map((text) =>
+    element('th', { scope: 'col' }, text),
+  );
   // One machine is in one place, whatever its regions are called.
   const apart = regions.filter((one) => sharing(one).length === 0);
   const statement =
-    'The names of regions and networks are the operator’s statement. No signature proves where an agent runs, or who runs it.';
+    'The names of regions and voting groups are the operator’s statement. No signature proves where an agent runs, or who runs it.';
   return [
     element(
       'section',

@@ -83,7 +83,7 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'evidence.failing': 'The newest evidence verifies again',
   'evidence.limit': 'Evidence is well within its limits again',
   'oncall.gap': 'On call is covered again',
-  'paging.gap': 'A paging problem is fixed',
+  'paging.gap': 'A paging problem has ended or changed',
   'backup.failing': 'Backups are made again',
   'subscribers.failing': 'Subscribers are emailed again',
   'report.failing': 'Monthly reports are signed and sent again',
