@@ -26,12 +26,15 @@ const PAGES = [
   { name: 'a redirect, then 200 kB changing', path: '/to/changing', share: 1 / 6 },
 ];
 
-const target = start('target.mjs');
+const target = start(new URL('./target.mjs', import.meta.url));
 const [site] = await once(target, 'message');
 const engines = [];
 for (const checkout of [join(import.meta.dirname, '../..'), options.beside].filter(Boolean)) {
   const { flags, env } = lightly(process.env);
-  const child = start('engine.mjs', [checkout], { execArgv: flags, env });
+  const child = start(new URL('./engine.mjs', import.meta.url), [checkout], {
+    execArgv: flags,
+    env,
+  });
   await once(child, 'message');
   engines.push({ child, costs: PAGES.map(() => []) });
 }
@@ -69,7 +72,7 @@ function shuffle(items) {
 }
 
 function start(file, args = [], settings = {}) {
-  return fork(join(import.meta.dirname, file), args, settings).on('exit', (code) => {
+  return fork(file, args, settings).on('exit', (code) => {
     if (code !== 0) process.exit(1);
   });
 }

@@ -176,7 +176,7 @@ export class Run {
     delete this.seen.shape;
   }
 
-  /** Returns a function that forgets what is seen from here on, and gives the target that time again. */
+  /** Returns a function that forgets what is seen from here on, and its latency. The deadline stays, so that no vote is late. */
   savepoint(): () => void {
     const [seen, answer, phases] = [
       { ...this.seen },
@@ -191,15 +191,7 @@ export class Run {
       Object.assign(this.phases, phases);
       this.warnings.length = warnings;
       this.exclude(at);
-      this.deadlineAt += Math.min(this.spareMs(), microsBetween(at, performance.now()) / 1_000);
-      clearTimeout(this.timer);
-      this.startTimer();
     };
-  }
-
-  /** How long the job lasts beyond this attempt's deadline. */
-  spareMs(): number {
-    return Math.max(0, this.context.deadlineAt - this.deadlineAt);
   }
 
   get isStopped(): boolean {

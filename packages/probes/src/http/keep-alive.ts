@@ -24,12 +24,18 @@ import type { Redirects } from './redirects.ts';
 type State = 'unknown' | 'untried' | 'proven' | 'paused';
 
 const PAUSE_MS = 600_000;
-/** An agent's job has half a second to spare for a server that ignores a second request. */
+/** A slower page would too often be taken for one that stalls on a kept connection. */
 const QUICK_MS = 400;
-const PATIENCE_MS = { least: 100, most: 1_000 };
+const MAX_PATIENCE_MS = 1_000;
 const MAX_PLACE_CHARS = 1_000;
 /** How servers refuse a further request on a connection. */
 const REFUSALS: ReadonlySet<number> = new Set([400, 408, 421]);
+
+/** How long a doubtful request is waited for. Its repeat has the rest of the timeout. */
+const allowedWaitMs = (run: Run): number => Math.min(MAX_PATIENCE_MS, run.remainingMs() / 10);
+
+const responsesMs = ({ phases }: Run): number =>
+  ((phases.processingUs ?? 0) + (phases.transferUs ?? 0)) / 1_000;
 
 const places = new BoundedCache<{ readonly state: State; readonly until: number }>(20_000);
 
@@ -71,11 +77,11 @@ export class KeepAlive {
   async send(check: HttpCheck, contentOf: ContentOf): Promise<Response> {
     const hop = this.#redirects.request;
     const [previous, place] = [this.#previous, this.#nextPlace(check)];
-    const waitedUs = this.#run.phases.processingUs ?? 0;
+    const beforeMs = responsesMs(this.#run);
     const response =
       (await this.#sendKeeping(check, place, contentOf)) ??
       (await this.#sendClosing(check, contentOf));
-    const isQuick = (this.#run.phases.processingUs ?? 0) - waitedUs < QUICK_MS * 1_000;
+    const isQuick = responsesMs(this.#run) - beforeMs < QUICK_MS;
     if (recall(previous) === 'unknown' && isQuick && response.head.status < 400) {
       note(previous, 'untried');
     }
@@ -137,6 +143,8 @@ export class KeepAlive {
     };
     try {
       const response = await connection.exchange(hop, onHead, staysOpen);
+      // Closing the connection may have ended the body.
+      if (doubt.isAbandoned) throw closedFailure('exchange');
       note(reused, 'proven');
       if (!staysOpen) this.#close();
       return response;
@@ -154,7 +162,7 @@ export class KeepAlive {
 
   #isWorthKeeping(place: string | null): boolean {
     const state = recall(place);
-    return state === 'proven' || (state === 'untried' && this.#run.spareMs() >= PATIENCE_MS.least);
+    return state === 'proven' || (state === 'untried' && allowedWaitMs(this.#run) >= QUICK_MS);
   }
 }
 
@@ -167,7 +175,7 @@ class Doubt {
   readonly #beganUs: number;
   #timer: NodeJS.Timeout | undefined;
   #isAnswered = false;
-  #isAbandoned = false;
+  isAbandoned = false;
 
   /** `reused` is null on a new connection. `abandon` makes the request fail. */
   constructor(run: Run, reused: State | null, abandon: () => void) {
@@ -179,18 +187,18 @@ class Doubt {
     if (this.#isTrial) this.limitWait();
   }
 
-  /** Abandons the request while the target can still be given its whole timeout. */
+  /** Abandons the request unless its whole response comes soon. */
   limitWait(): void {
-    const run = this.#run;
-    const patienceMs = Math.min(PATIENCE_MS.most, run.spareMs(), run.remainingMs() / 2);
+    if (this.#timer !== undefined) return;
+    const patienceMs = allowedWaitMs(this.#run);
     if (this.#isAnswered && this.#waitedMs >= patienceMs) return;
     const wait = (): void => {
       this.#timer = setTimeout(abandon, Math.max(0, patienceMs - this.#waitedMs));
     };
     const abandon = (): void => {
       // A stall of this process is not the server's silence.
-      this.#isAbandoned = this.#waitedMs >= patienceMs;
-      if (this.#isAbandoned) this.#abandon();
+      this.isAbandoned = this.#waitedMs >= patienceMs;
+      if (this.isAbandoned) this.#abandon();
       else wait();
     };
     wait();
@@ -202,7 +210,6 @@ class Doubt {
 
   /** Throws if the status may be about the connection. */
   takeStatus(status: number): void {
-    this.endWait();
     const isRefusal = this.#isTrial ? status >= 400 : REFUSALS.has(status);
     if (isRefusal && this.excusesFailure()) throw closedFailure('exchange');
     this.#isAnswered = true;
@@ -210,9 +217,9 @@ class Doubt {
 
   excusesFailure(): boolean {
     if (this.#run.isStopped) return false;
-    if (this.#isAbandoned) return true;
+    if (this.isAbandoned) return true;
     // An idle connection's close arrives within a round trip, and the chain has taken several.
-    const isPrompt = this.#waitedMs < PATIENCE_MS.most + this.#beganUs / 1_000;
+    const isPrompt = this.#waitedMs < MAX_PATIENCE_MS + this.#beganUs / 1_000;
     return this.#reused !== null && isPrompt && (this.#isTrial || !this.#isAnswered);
   }
 

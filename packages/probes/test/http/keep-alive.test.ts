@@ -17,6 +17,7 @@ import { type Monitored, type Options, probeAt, using, wordFor } from '../suppor
 const MOVED = 'HTTP/1.1 302 Found\r\nLocation: /page\r\n';
 const REDIRECT = `${MOVED}Content-Length: 5\r\n\r\nmoved`;
 const PAGE = 'HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok';
+const USUAL = { withinMs: 10_000 };
 const refusal = (status: number) => `HTTP/1.1 ${status} No\r\nContent-Length: 0\r\n\r\n`;
 
 const untimed = ({ outcome, failure, response, warnings }: Attempt) => ({
@@ -54,7 +55,7 @@ async function startSite(
     }),
   );
   const url = `http://127.0.0.1:${target.port}/${randomUUID()}`;
-  const probe = (options?: Options) => probeAt({ url, ...more }, options);
+  const probe = (options?: Options) => probeAt({ url, ...more }, { ...USUAL, ...options });
   const probeUntil = (isDone: () => boolean) =>
     until('a kept connection', async () => {
       const attempt = await probe();
@@ -84,11 +85,11 @@ test.each([
     const proxy = isProxied ? { proxy: (await using(startHttpProxy())).url } : {};
     const http = { version, tls: { ca: issuer.certificate }, ...proxy };
     const monitored = { url: `${target.url}/${randomUUID()}`, http };
-    const first = await probeAt(monitored);
+    const first = await probeAt(monitored, USUAL);
     expect([wordFor(first), target.connections]).toEqual(['up', 3]);
     const kept = await until('one connection', async () => {
       const before = target.connections;
-      const attempt = await probeAt(monitored);
+      const attempt = await probeAt(monitored, USUAL);
       return target.connections === before + 1 && attempt;
     });
     expect(untimed(kept)).toEqual(untimed(first));
@@ -121,6 +122,7 @@ const REFUSING: [string, Reuse][] = [
 test.each<[string, Reuse]>([
   ...REFUSING,
   ['ignores', () => undefined],
+  ['stalls in a body on', (socket) => socket.write(PAGE.slice(0, -1))],
   ['answers 503 on', (socket) => socket.end(refusal(503))],
   ['cuts off an odd answer on', (socket) => socket.end(PAGE.replace(':', ' :').slice(0, -1))],
 ])('a server that %s a kept connection is up, and gets new ones', async (_, onReuse) => {

@@ -45,7 +45,7 @@ export function keepBackingUp(runtime: Runtime, firstAfterMs: number): void {
     await writeFile(paths.backupMembersFile, members);
   }
   async function keep(): Promise<never> {
-    await pause(firstAfterMs, undefined, { signal });
+    await watchRoom(runtime, firstAfterMs);
     for (;;) {
       const members = await membersDigest(runtime);
       const isDailyDue = (await timeUntilDue(paths.backupStampFile, destination)) <= 0;
