@@ -55,6 +55,12 @@ export function findRotationFor(
   return withEscalation ? { ...fix, withEscalation } : fix;
 }
 
+/** A rotation whose people have all been removed still shows that somebody is meant to be paged. */
+export const hasDesertedRotation = ({ rotations, people }: Known): boolean =>
+  rotations.some(
+    (one) => (one.definition.people ?? []).length > 0 && membersOf(one, people).length === 0,
+  );
+
 /** Whether recipients come from its own `alerts`, where a rotation can be added, or from the routing. */
 export type Origin = { readonly fix?: Problem['fix'] | undefined } | 'routing';
 

@@ -28,6 +28,7 @@ import type { RoutedMonitor } from './coverage-table.ts';
 import { Handovers } from './handovers.ts';
 import {
   findRotationFor,
+  hasDesertedRotation,
   late,
   noChannel,
   onlyFailing,
@@ -180,7 +181,8 @@ class Assessor {
     const problems = [...found.values()];
     if (pages || reached.length === 0) return { problems, pages };
     const ifItPaged = pagesNobody(origin);
-    return { problems: fix === undefined ? problems : [...problems, ifItPaged], pages, ifItPaged };
+    const shouldPage = fix !== undefined || hasDesertedRotation(this.#settings.known);
+    return { problems: shouldPage ? [...problems, ifItPaged] : problems, pages, ifItPaged };
   }
 
   #judge(

@@ -90,6 +90,15 @@ test('a first step that waits for hours is a gap, but a later one is none', asyn
   await write('DELETE', '/v1/monitors/slow');
 });
 
+test('removing the last person of a rotation does not end "page nobody on call"', async () => {
+  await invite(api, mail('solo'), { role: 'responder' });
+  await write('PUT', '/v1/rotations/solo', dailyTurns('solo', [mail('solo')]));
+  const { data } = await api.get<{ data: { id: string; email: string }[] }>('/v1/users');
+  await write('DELETE', `/v1/users/${data.find(({ email }) => email === mail('solo'))!.id}`);
+  expect((await listGaps(api)).map(({ kind }) => kind)).toContain('not_on_call');
+  await write('DELETE', '/v1/rotations/solo');
+});
+
 test('imported monitors do not page a new rotation, until the fix adds it', async () => {
   const names = ['ada', 'ben', 'cy', 'hal'];
   for (const name of names) await invite(api, mail(name), { role: 'responder' });
