@@ -166,6 +166,7 @@ export {
   ruleOf,
   findReceivers,
 } from './routing/find-receivers.ts';
+export type { Mute, OwnRoute, RoutingConfig, Silence, Subject } from './routing/config.ts';
 export {
   NO_ALERTS,
   type AlertFacts,
@@ -176,26 +177,21 @@ export {
   type Item,
   type ItemStep,
   type MonitorMemory,
-  type Mute,
   type AlertChange,
   type AlertChange as News,
-  type OwnRoute,
   type Routed,
-  type RoutingConfig,
   type RoutingState,
   type Send,
-  type Silence,
-  type Subject,
   type Receiver,
   type Receiver as Track,
-} from './routing/types.ts';
+} from './routing/state.ts';
 export { MAX_CONFIRMATION_MS } from './routing/explained.ts';
 export {
   askDependencies,
   listDependencyQuestions,
   LONGEST_DEPENDENCY_WAIT_MS,
 } from './routing/dependencies.ts';
-export type { BurnCauses, DependencyAnswer, DependencyQuestion } from './routing/types.ts';
+export type { BurnCauses, DependencyAnswer, DependencyQuestion } from './routing/config.ts';
 export { FACETS, formOf, type Form } from './shape/form.ts';
 export type { Facets } from './shape/facets.ts';
 export {
@@ -222,14 +218,15 @@ export {
   type Shift,
   type Span,
 } from './rota/shifts-and-handovers.ts';
-export type { Callee, ChannelFacts, Responder } from './routing/types.ts';
+export type { Callee, ChannelFacts, Responder } from './routing/config.ts';
 export { findTurns, type Irregular } from './rota/infer-from-calendar.ts';
 export { instantOf, instantOn, wallTimeOf } from './wall-time.ts';
 export { isDependent, relate, type Sign } from './incident-groups/relate.ts';
 export { mergeInto, splitOff } from './routing/regroup.ts';
-export type { FormerDestination, InheritedAck, OtherMembers, SharedEnd } from './routing/types.ts';
+export type { FormerDestination } from './routing/config.ts';
+export type { InheritedAck, OtherMembers, SharedEnd } from './routing/state.ts';
 export { findSpares } from './routing/spares.ts';
-export type { WatchingComposite } from './routing/types.ts';
+export type { WatchingComposite } from './routing/config.ts';
 export { isOutage, isRegionalOutage, readRecordId } from './routing/outage-kind.ts';
 export { isMuted } from './routing/suppression.ts';
 export { reportReceivers } from './routing/report.ts';

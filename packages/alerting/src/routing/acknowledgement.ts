@@ -5,7 +5,8 @@
 import { listPages, listPageTimes } from './escalation.ts';
 import { findStandIn } from './find-receivers.ts';
 import { isFiring, isPending, receiversOf, withLog, withReceivers } from './receiver.ts';
-import type { Acknowledged, AlertChange, AlertState, RoutingConfig } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { Acknowledged, AlertChange, AlertState } from './state.ts';
 
 /** Covers the alert at its current severity, and replaces an earlier one. */
 export function acknowledge(

@@ -7,7 +7,7 @@ import { rerouted } from './reroute.ts';
 import { receiversOf, withLog, withReceivers } from './receiver.ts';
 import { newAlert } from './settings.ts';
 import type { Now } from './suppression.ts';
-import type { AlertChange, AlertState } from './types.ts';
+import type { AlertChange, AlertState } from './state.ts';
 
 /** Null if the event opens no alert. */
 export function beginAlert(

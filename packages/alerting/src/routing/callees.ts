@@ -19,7 +19,8 @@ import {
   type Selectable,
   type ConfinedSelector,
 } from '@trustmonitor/protocol';
-import type { AlertFacts, Callee, Responder, RoutingConfig } from './types.ts';
+import type { Callee, Responder, RoutingConfig } from './config.ts';
+import type { AlertFacts } from './state.ts';
 import { isLowUrgency } from './escalation.ts';
 
 interface Call {

@@ -6,7 +6,8 @@
  */
 import { addressOf, isFiring, logOf, receiversOf, withLog, withReceivers } from './receiver.ts';
 import { resetReceiver } from './reroute.ts';
-import type { AlertChange, AlertState, Receiver, RoutingConfig } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertChange, AlertState, Receiver } from './state.ts';
 
 /** The events that exist only in memory count from here, so that they are newer than any stored one. */
 export const FIRST_MEMORY_EVENT = 2 ** 50;

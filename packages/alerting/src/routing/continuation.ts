@@ -23,7 +23,8 @@ import {
   withReceivers,
 } from './receiver.ts';
 import { mergeReceivers, rerouted } from './reroute.ts';
-import type { AlertChange, AlertState, Receiver, RoutingConfig } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertChange, AlertState, Receiver } from './state.ts';
 
 /** A warning is judged after its incident, and resolves some seconds later. */
 const MIN_OUTLAST_MS = 60_000;

@@ -16,7 +16,7 @@ import { coverRecovery } from './group-end.ts';
 import { isOpen, type IncidentGroups } from './incident-groups.ts';
 import { findReceiver, isFiring, isPending, logOf, withLog } from './receiver.ts';
 import type { RoutingContext } from './suppression.ts';
-import type { AlertState, ItemStep, Receiver } from './types.ts';
+import type { AlertState, ItemStep, Receiver } from './state.ts';
 import { findPerGroup } from './destinations.ts';
 
 interface Notifying {

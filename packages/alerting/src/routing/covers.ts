@@ -13,7 +13,8 @@ import { areStrangers, isPartOf } from './incident-groups.ts';
 import { isObserved } from './observed.ts';
 import { findReceiver, isFiring, isUnrouted, logOf, receiversOf } from './receiver.ts';
 import { findMute, suppressInQuietHours, type Now } from './suppression.ts';
-import type { AlertState, Receiver, RoutingConfig, Suppression } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertState, Receiver, Suppression } from './state.ts';
 
 export interface Candidate {
   readonly alert: AlertState;

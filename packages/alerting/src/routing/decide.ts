@@ -3,7 +3,7 @@ import { listPageTimes, nextPageAt } from './escalation.ts';
 import { awaitsHandover } from './handover.ts';
 import type { RoutingContext } from './suppression.ts';
 import { isFiring, isPending, isUnrouted, logOf, withLog } from './receiver.ts';
-import type { AlertState, ItemStep, Receiver, Suppression } from './types.ts';
+import type { AlertState, ItemStep, Receiver, Suppression } from './state.ts';
 import { isRegionalOutage } from './outage-kind.ts';
 
 export interface Decision {

@@ -13,16 +13,8 @@ import type { Dependent, RegionalFailure } from './causes.ts';
 import { covers, describeCover, wakesSomebody } from './covers.ts';
 import { isPartOf } from './incident-groups.ts';
 import type { RoutingContext } from './suppression.ts';
-import type {
-  AlertFacts,
-  AlertState,
-  DependencyAnswer,
-  DependencyQuestion,
-  Item,
-  RoutingConfig,
-  RoutingState,
-  Suppression,
-} from './types.ts';
+import type { DependencyAnswer, DependencyQuestion, RoutingConfig } from './config.ts';
+import type { AlertFacts, AlertState, Item, RoutingState, Suppression } from './state.ts';
 
 /** For a dependency whose coordinator is lost, or of a release that takes no questions. */
 const UNHEARD_WAIT_MS = 10_000;

@@ -7,7 +7,8 @@
  */
 import { currentChannel } from './groups.ts';
 import { destinationOf, isFiring, logOf, NOT_NOTIFIED, receiversOf, withLog } from './receiver.ts';
-import type { AlertState, FormerDestination, Receiver, RoutingConfig } from './types.ts';
+import type { FormerDestination, RoutingConfig } from './config.ts';
+import type { AlertState, Receiver } from './state.ts';
 
 /** Notes where the channel leads now. */
 export function withDestination(

@@ -5,7 +5,8 @@
 import { escalationStart, listPages, listPageTimes } from './escalation.ts';
 import { applySettings } from './settings.ts';
 import { isFiring, receiversOf, withLog, withReceivers } from './receiver.ts';
-import type { AlertState, RoutingConfig, Receiver } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertState, Receiver } from './state.ts';
 
 interface EscalateRequest {
   readonly atMs: number;

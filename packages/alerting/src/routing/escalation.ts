@@ -15,7 +15,7 @@
  */
 import { isWorse } from '../severity.ts';
 import { logOf, receiversOf } from './receiver.ts';
-import type { AlertFacts, AlertState, Page, Receiver } from './types.ts';
+import type { AlertFacts, AlertState, Page, Receiver } from './state.ts';
 
 /**
  * Such an alert stays at its first step, unless a route for its severity has further ones. A source

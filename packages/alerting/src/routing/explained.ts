@@ -7,7 +7,7 @@ import { covers, describeCover } from './covers.ts';
 import { CALM_AFTER_MS } from './flapping.ts';
 import { isPending, logOf } from './receiver.ts';
 import type { RoutingContext } from './suppression.ts';
-import type { AlertFacts, AlertState, Receiver, Suppression } from './types.ts';
+import type { AlertFacts, AlertState, Receiver, Suppression } from './state.ts';
 
 /** A failure that is never confirmed must not hide its symptoms. */
 export const MAX_CONFIRMATION_MS = 300_000;

@@ -1,7 +1,8 @@
 /** Matches an alert against the routing tree to find its receivers. */
 import { isSelected, type Routing } from '@trustmonitor/protocol';
 import { NOT_NOTIFIED } from './receiver.ts';
-import type { AlertFacts, OwnRoute, Page, RoutingConfig, Receiver, StandIn } from './types.ts';
+import type { OwnRoute, RoutingConfig, StandIn } from './config.ts';
+import type { AlertFacts, Page, Receiver } from './state.ts';
 import { callVolunteers, channelsFor, defaultChannels, reaches } from './callees.ts';
 import { isLowUrgency } from './escalation.ts';
 import { isBlind, keepMatchingRoutes, listMissedOutages } from './notices.ts';

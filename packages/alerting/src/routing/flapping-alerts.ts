@@ -21,7 +21,7 @@ import type {
   ItemStep,
   MonitorMemory,
   Receiver,
-} from './types.ts';
+} from './state.ts';
 
 /** The routing step in progress (`route.ts`). */
 interface Turn {

@@ -17,7 +17,7 @@
  * another one gets an update: of the incident if it was notified of that, or else of the flapping alert.
  */
 import { HOUR_MS, type Verdict } from '@trustmonitor/protocol';
-import type { AlertFacts, MonitorMemory } from './types.ts';
+import type { AlertFacts, MonitorMemory } from './state.ts';
 
 const TURNS = 5;
 const VERDICT_CHANGES = 4;

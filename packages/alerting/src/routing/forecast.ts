@@ -9,13 +9,8 @@ import { listNamed } from './find-receivers.ts';
 import { covers } from './covers.ts';
 import { reportReceivers } from './report.ts';
 import { newAlert } from './settings.ts';
-import {
-  NO_ALERTS,
-  type AlertFacts,
-  type RoutingConfig,
-  type RoutingState,
-  type Receiver,
-} from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import { NO_ALERTS, type AlertFacts, type RoutingState, type Receiver } from './state.ts';
 
 export interface Forecast {
   /** Every channel that would be tried, with its delay and what would suppress it. */

@@ -4,7 +4,8 @@ import { findStandIn } from './find-receivers.ts';
 import { areStrangers, isOpen, isPartOf } from './incident-groups.ts';
 import { isObserved } from './observed.ts';
 import { findReceiver, receiversOf } from './receiver.ts';
-import type { AlertState, InheritedAck, RoutingConfig, RoutingState } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertState, InheritedAck, RoutingState } from './state.ts';
 
 /** The member must be no worse, of the same teams, and routed to the person who acknowledged or to nobody new. */
 export function answersFor(peer: AlertState, alert: AlertState, config: RoutingConfig): boolean {

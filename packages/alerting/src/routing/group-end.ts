@@ -11,14 +11,8 @@ import { sendNothing, type Decision } from './decide.ts';
 import { findStandIn } from './find-receivers.ts';
 import { isOpen, isPartOf, type IncidentGroups } from './incident-groups.ts';
 import { addressOf, findReceiver, isFiring, logOf, receiversOf, withLog } from './receiver.ts';
-import type {
-  AlertFacts,
-  AlertState,
-  Ending,
-  Receiver,
-  RoutingConfig,
-  SharedEnd,
-} from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertFacts, AlertState, Ending, Receiver, SharedEnd } from './state.ts';
 
 interface Notifying {
   readonly alert: AlertState;

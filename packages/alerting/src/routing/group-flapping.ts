@@ -6,7 +6,7 @@ import { covers } from './covers.ts';
 import { flappingKey } from './flapping.ts';
 import { logOf } from './receiver.ts';
 import type { RoutingContext } from './suppression.ts';
-import type { AlertState, Receiver, Suppression } from './types.ts';
+import type { AlertState, Receiver, Suppression } from './state.ts';
 
 const WITH_GROUP: Suppression = {
   kind: 'flapping',

@@ -3,7 +3,8 @@ import { maySee } from './callees.ts';
 import { isOpen, type IncidentGroups } from './incident-groups.ts';
 import { findReceiver, isFiring, isUnrouted, logOf, receiversOf } from './receiver.ts';
 import { suppressInQuietHours, type RoutingContext } from './suppression.ts';
-import type { AlertState, Item, Receiver, RoutingConfig } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertState, Item, Receiver } from './state.ts';
 import { findPerGroup } from './destinations.ts';
 import { describeEnd } from './group-end.ts';
 

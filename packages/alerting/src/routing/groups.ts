@@ -7,7 +7,8 @@
  *     sent    -- `groupInterval` has passed ------> quiet
  */
 import { addressOf, destinationOf } from './receiver.ts';
-import type { GroupState, Item, RoutingConfig, Send, Receiver } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { GroupState, Item, Send, Receiver } from './state.ts';
 
 const DEFAULT_MAX_ITEMS = 100;
 

@@ -3,7 +3,7 @@
  * of those that are acknowledged, or that reached them earlier.
  */
 import { isFiring, isUnrouted, receiversOf } from './receiver.ts';
-import type { AlertState, Receiver } from './types.ts';
+import type { AlertState, Receiver } from './state.ts';
 
 /** `before`: the alert's receivers under the previous settings. `known`: this channel among them. */
 export function isHandedOver(

@@ -23,7 +23,8 @@ import {
 import { escalationStart, listPages } from './escalation.ts';
 import { receiversOf } from './receiver.ts';
 import { pageAgain } from './regroup.ts';
-import type { AlertChange, AlertFacts, AlertState, Membership, RoutingConfig } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertChange, AlertFacts, AlertState, Membership } from './state.ts';
 import { isOutage, isRegionalOutage, readRecordId } from './outage-kind.ts';
 
 export const isOpen = ({ over, recoveredAtMs, continuedAs }: AlertState): boolean =>

@@ -8,7 +8,7 @@ import { isObserved } from './observed.ts';
 import { findReceiver, logOf } from './receiver.ts';
 import { pageAgain, uncover } from './regroup.ts';
 import type { RoutingContext } from './suppression.ts';
-import type { AlertState } from './types.ts';
+import type { AlertState } from './state.ts';
 
 /** Returns the open members, and when to ask again. */
 export function endLapsedCovers(

@@ -4,7 +4,8 @@
  */
 import type { Routing } from '@trustmonitor/protocol';
 import { receiversOf, withLog, withReceivers } from './receiver.ts';
-import type { AlertChange, AlertFacts, AlertState, Receiver, RoutingConfig } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertChange, AlertFacts, AlertState, Receiver } from './state.ts';
 
 export const isBlind = ({ notice, covers = [] }: AlertFacts): boolean =>
   notice !== undefined && covers.length > 0;

@@ -1,5 +1,6 @@
 /** An incident stays open while its monitor is `unknown`, but nobody knows whether the outage lasts. */
-import type { AlertState, RoutingConfig } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertState } from './state.ts';
 
 /** Returns the same object if nothing changed. */
 export function withSight(alert: AlertState, { unknown }: RoutingConfig, atMs: number): AlertState {

@@ -1,5 +1,5 @@
 /** Which alerts are outages. A regional one is stored as a critical warning, which is what the previous release reads and writes. */
-import type { AlertFacts } from './types.ts';
+import type { AlertFacts } from './state.ts';
 
 export const isRegionalOutage = ({ kind, severity, regionsDown }: AlertFacts): boolean =>
   kind === 'warning' && severity === 'critical' && regionsDown.length > 0;

@@ -4,7 +4,7 @@
  * The state is stored as JSON, and earlier releases read it. So its fields keep their first names, such as `tracks`, `knows`
  * and `told`, and this file translates them for the rest of the router.
  */
-import type { AlertState, PastHold, Receiver, Suppression } from './types.ts';
+import type { AlertState, PastHold, Receiver, Suppression } from './state.ts';
 
 export interface NotificationLog {
   /** What its last notification said about the alert. `pending`: it has had none, although the alert may be firing. */

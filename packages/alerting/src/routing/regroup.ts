@@ -10,7 +10,7 @@ import {
   receiversOf,
   withReceivers,
 } from './receiver.ts';
-import type { AlertState } from './types.ts';
+import type { AlertState } from './state.ts';
 
 /** Neither the group's pages nor its acknowledgement stand for this alert any more. */
 export function pageAgain(alert: AlertState, atMs: number): AlertState {

@@ -1,6 +1,6 @@
 /** An alert's receivers as people read them. */
 import { logOf, receiversOf, withLog } from './receiver.ts';
-import type { AlertState, Receiver } from './types.ts';
+import type { AlertState, Receiver } from './state.ts';
 
 /**
  * The router logs a covered page as sent, to time what follows it, and does not route a spare to its pagers. Both

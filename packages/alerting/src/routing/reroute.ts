@@ -31,7 +31,8 @@ import {
   withLog,
   withReceivers,
 } from './receiver.ts';
-import type { AlertFacts, RoutingConfig, Receiver, AlertState } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertFacts, Receiver, AlertState } from './state.ts';
 import { noteBlindness } from './notices.ts';
 import { isSameDestination, splitByDestination } from './destinations.ts';
 import { isRegionalOutage } from './outage-kind.ts';

@@ -45,6 +45,7 @@ import { currentFacts, newAlert, upToDate } from './settings.ts';
 import { runStages, STAGES, suppressAlert } from './stages.ts';
 import { listTimers } from './timers.ts';
 import { isFiring, isPending, logOf, receiversOf, withLog, withReceivers } from './receiver.ts';
+import type { RoutingConfig } from './config.ts';
 import type {
   AlertFacts,
   AlertState,
@@ -55,11 +56,10 @@ import type {
   MonitorMemory,
   AlertChange,
   Routed,
-  RoutingConfig,
   RoutingState,
   Send,
   Receiver,
-} from './types.ts';
+} from './state.ts';
 import { nameStandIn } from './spares.ts';
 import { Continuations } from './continuation.ts';
 

@@ -1,7 +1,8 @@
 /** Open alerts follow the current settings, not those at their start. */
 import { mergeReceivers } from './reroute.ts';
 import { findReceiver, isPending, logOf, receiversOf, withLog, withReceivers } from './receiver.ts';
-import type { AlertFacts, AlertState, RoutingConfig, Subject } from './types.ts';
+import type { RoutingConfig, Subject } from './config.ts';
+import type { AlertFacts, AlertState } from './state.ts';
 import { findReceivers, findStandIn } from './find-receivers.ts';
 import { endAck } from './acknowledgement.ts';
 import { withSent } from './notices.ts';

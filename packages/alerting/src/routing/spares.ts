@@ -11,16 +11,8 @@ import { isPartOf } from './incident-groups.ts';
 import { mayBlind } from './notices.ts';
 import { currentFacts, findLastStandIn, newAlert, wasSpare } from './settings.ts';
 import type { Now } from './suppression.ts';
-import type {
-  AlertFacts,
-  AlertState,
-  RoutingConfig,
-  WatchingComposite,
-  Item,
-  Moment,
-  RoutingState,
-  StandIn,
-} from './types.ts';
+import type { RoutingConfig, WatchingComposite, StandIn } from './config.ts';
+import type { AlertFacts, AlertState, Item, Moment, RoutingState } from './state.ts';
 
 export function withSpares(
   config: RoutingConfig,

@@ -20,7 +20,7 @@ import {
   suppressWhileFlapping,
   type RoutingContext,
 } from './suppression.ts';
-import type { AlertState, Receiver, Suppression } from './types.ts';
+import type { AlertState, Receiver, Suppression } from './state.ts';
 
 type Holds<Args extends unknown[]> = (...args: Args) => Suppression | null;
 

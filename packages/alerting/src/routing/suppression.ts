@@ -14,14 +14,8 @@ import {
 } from './flapping.ts';
 import { quietUntil } from './quiet-hours.ts';
 import { isPending, logOf } from './receiver.ts';
-import type {
-  AlertFacts,
-  AlertState,
-  Suppression,
-  MonitorMemory,
-  RoutingConfig,
-  Receiver,
-} from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertFacts, AlertState, Suppression, MonitorMemory, Receiver } from './state.ts';
 
 /** What is true at one moment of routing. */
 export interface RoutingContext {

@@ -2,7 +2,8 @@
 import { ackEndsAt } from './acknowledgement.ts';
 import { reminderAt } from './decide.ts';
 import { isFiring, isUnrouted, logOf, receiversOf } from './receiver.ts';
-import type { AlertState, Receiver, RoutingConfig } from './types.ts';
+import type { RoutingConfig } from './config.ts';
+import type { AlertState, Receiver } from './state.ts';
 
 export function listTimers(alert: AlertState, config: RoutingConfig): (number | null)[] {
   const ofReceivers = receiversOf(alert)

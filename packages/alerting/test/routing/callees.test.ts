@@ -3,7 +3,8 @@ import type { Routing } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { channelsFor, defaultChannels } from '../../src/routing/callees.ts';
 import { findReceivers } from '../../src/routing/find-receivers.ts';
-import type { AlertFacts, ChannelFacts, RoutingConfig } from '../../src/routing/types.ts';
+import type { ChannelFacts, RoutingConfig } from '../../src/routing/config.ts';
+import type { AlertFacts } from '../../src/routing/state.ts';
 
 const PAY = [{ labels: { team: 'pay' } }];
 const alertOf = (team: string) =>
