@@ -50,8 +50,8 @@ export async function rewordAlerts(
   alerts: readonly {
     alertKey: string;
     summary: string;
-    reason: string;
-    regions: readonly string[];
+    reason?: string;
+    regions?: readonly string[];
     regionsDown?: readonly string[];
     dissent?: readonly Dissent[];
   }[],

@@ -2,6 +2,7 @@
 import type { Shortage } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { selectNoticeAlerts } from '../../../src/alerting/messages/notice-alerts-table.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import type { CoordinatorState } from '../../../src/alerting/self-monitoring/coordinator-state-table.ts';
@@ -83,6 +84,20 @@ test('the shortages and signing trouble of a coordinator without the duties are 
     'monitoring.recovered selfcheck.failing signing',
   ]);
   expect(receiver.messages).toEqual([]);
+});
+
+test('an open alert follows the text of its notice, without a notification', async () => {
+  state = { ...WELL, shortages: [FULL] };
+  expect(await pass(5, second())).toHaveLength(1);
+  const [opened] = await selectNoticeAlerts(database);
+  state = { ...WELL, shortages: [{ ...FULL, detail: 'the disk of /logs is full' }] };
+  expect(await pass(5, second())).toEqual([]);
+  const summary = 'On the coordinator second:7070, the disk of /logs is full';
+  expect(await selectNoticeAlerts(database)).toEqual([
+    { ...opened, message: { ...opened?.message, summary } },
+  ]);
+  state = WELL;
+  expect(await pass(5, second())).toHaveLength(1);
 });
 
 test('they last while it is registered, and end when it is gone', async () => {

@@ -4,6 +4,7 @@
  *     to be notified ---------------------------> its alert opens, or is updated
  *     the same if a router is stuck or 0.8.0's -> sent directly; its alert opens as sent
  *     notified by 0.8.0, and so without alert --> its alert opens as sent
+ *     its text has changed ---------------------> its alert is reworded without a message
  *     ended ------------------------------------> its alert is resolved
  *     replaced, or ended by 0.8.0 --------------> its alert is resolved without a message
  */
@@ -12,14 +13,24 @@ import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectRegionTeams } from '../../../platform/store/private-regions.ts';
 import { enqueue } from '../../delivery/enqueue.ts';
-import { insertAlertEvents, type NewAlertEvent } from '../../messages/alerts-table.ts';
-import { selectNoticeAlerts } from '../../messages/notice-alerts-table.ts';
+import {
+  insertAlertEvents,
+  rewordAlerts,
+  type NewAlertEvent,
+} from '../../messages/alerts-table.ts';
+import { selectNoticeAlerts, type NoticeAlert } from '../../messages/notice-alerts-table.ts';
 import { groupMessages } from '../../messages/message.ts';
 import type { AlertMessage } from '../../messages/story.ts';
 import { readAwaitingChannels } from '../../on-call/notice-channels.ts';
 import { hasOlderRouter, writeOpening } from '../../delivery/notice-event.ts';
 import { writeEnd, writeStart, type Situation } from './message.ts';
-import { keyOf, type Evaluation, type FiringNotice, type Notice } from './notices.ts';
+import {
+  keyOf,
+  UNKNOWN_MONITORS,
+  type Evaluation,
+  type FiringNotice,
+  type Notice,
+} from './notices.ts';
 import { sendOwedRecoveries } from './owed-recoveries.ts';
 
 interface Scene extends Situation {
@@ -72,6 +83,10 @@ export async function raiseAlerts(
     events.push({ step: 'resolved', facts: known.facts, message });
   }
   await insertAlertEvents(tx, events);
+  await rewordAlerts(
+    tx,
+    failing.flatMap((one) => findNewWords(one, open.get(keyOf(one)), findTeam(one))),
+  );
   return [
     ...events.flatMap(({ message }) => ('isSilent' in message ? [] : message)),
     ...(await sendOwedRecoveries(
@@ -80,6 +95,14 @@ export async function raiseAlerts(
       scene,
     )),
   ];
+}
+
+function findNewWords({ topic, detail }: Notice, alert: NoticeAlert | undefined, team = '') {
+  if (alert === undefined || topic === UNKNOWN_MONITORS || alert.message.summary === detail)
+    return [];
+  // A team's alert must not come to name the machines of others.
+  const isForSameReaders = (alert.facts.monitor?.teams ?? []).every((one) => one === team);
+  return isForSameReaders ? [{ alertKey: alert.facts.key, summary: detail }] : [];
 }
 
 type DirectNotice = FiringNotice & { readonly channels: readonly string[] };
