@@ -104,6 +104,13 @@ test.each([
   expect(diskFinding('/data', { bavail, blocks, bsize: 1024 ** 2 }).level).toBe(level);
 });
 
+test.each([
+  [491, 'warn'],
+  [600, 'ok'],
+])('%d MB free is %s where backups must leave 540', (bavail, level) => {
+  expect(diskFinding('/data', { bavail, blocks: 1_000, bsize: 1e6 }, 540e6).level).toBe(level);
+});
+
 describe('the network', () => {
   test('blames no agent while the broker is away', () => {
     const system = { broker: { connected: false, rttMs: null } };

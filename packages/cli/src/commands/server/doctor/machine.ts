@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { readFile, statfs } from 'node:fs/promises';
 import type { Replica } from '../../../platform/api/replicas.ts';
 import { megabytes } from '../../../platform/output/words.ts';
+import { measureRoom } from '../../../supervisor/backup/room.ts';
 import { certificateFiles } from '../../../supervisor/server/certificate.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
 import { identityOf } from '@trustmonitor/locks';
@@ -22,7 +23,13 @@ export async function examineMachine(
   const stack = await readStackFile(paths);
   const findings = [nodeFinding(process.versions.node)];
   if (!existsSync(paths.root)) return findings;
-  findings.push(diskFinding(paths.root, await statfs(paths.root)), ...(await examineServer(paths)));
+  // The folder exists once a backup has been tried there.
+  const room = await measureRoom(paths.backupsFolder, paths.root).catch(() => null);
+  const reservedBytes = room?.holdsData ? room.reservedBytes : 0;
+  findings.push(
+    diskFinding(paths.root, await statfs(paths.root), reservedBytes),
+    ...(await examineServer(paths)),
+  );
   if (stack === null) return findings;
   return [...findings, await processFinding(stack), ...replicas.flatMap(replicaFindings)];
 }
@@ -39,6 +46,7 @@ export function nodeFinding(version: string): Finding {
 export function diskFinding(
   folder: string,
   { bavail, blocks, bsize }: Readonly<Record<'bavail' | 'blocks' | 'bsize', number>>,
+  reservedBytes = 0,
 ): Finding {
   const free = bavail * bsize;
   const isBelow = ({ share, bytes }: typeof DISK_WARN) => free < bytes && bavail < blocks * share;
@@ -46,6 +54,12 @@ export function diskFinding(
   const advice =
     'free disk space: without it, PostgreSQL stops and agents cannot keep their results';
   if (isBelow(DISK_FAIL)) return fail('disk', seen, advice);
+  if (free < reservedBytes)
+    return warn(
+      'disk',
+      seen,
+      `free disk space: a backup to this disk must leave ${megabytes(reservedBytes)} free`,
+    );
   return isBelow(DISK_WARN) ? warn('disk', seen, advice) : ok('disk', seen);
 }
 
