@@ -23,6 +23,10 @@ const NICE = 15;
 
 type Task = 'daily' | 'after-change' | 'make-room';
 
+interface BackupRuntime extends Pick<Runtime, 'paths' | 'signal' | 'say'> {
+  readonly settings: Pick<Runtime['settings'], 'environment'>;
+}
+
 /** Where daily backups go; null if they are off. Throws `config.invalid`. */
 export function regularDestination(
   env: Readonly<NodeJS.ProcessEnv>,
@@ -81,10 +85,14 @@ export async function findCrowdedFolders(
   return crowded;
 }
 
-async function watchRoom(runtime: Runtime, forMs: number): Promise<void> {
+export async function watchRoom(
+  runtime: BackupRuntime,
+  forMs: number,
+  everyMs = ROOM_EVERY_MS,
+): Promise<void> {
   const { paths, settings, signal } = runtime;
   let failure: string[] | null = null;
-  for (let leftMs = forMs; leftMs > 0; leftMs -= ROOM_EVERY_MS) {
+  for (let leftMs = forMs; leftMs > 0; leftMs -= everyMs) {
     const crowded = failure === null ? await findCrowdedFolders(settings.environment, paths) : [];
     if (crowded.length > 0) {
       runtime.say('deleting older backups, because their disk is short of space', crowded);
@@ -92,7 +100,7 @@ async function watchRoom(runtime: Runtime, forMs: number): Promise<void> {
       signal.throwIfAborted();
       if (failure !== null) runtime.say('making room did not finish', failure);
     }
-    await pause(Math.min(leftMs, ROOM_EVERY_MS), undefined, { signal });
+    await pause(Math.min(leftMs, everyMs), undefined, { signal });
   }
 }
 
@@ -114,7 +122,10 @@ async function timeUntilDue(stampFile: string, destination: string): Promise<num
 }
 
 /** Returns what it said if it failed. */
-function runBackup({ paths, settings, signal }: Runtime, task: Task): Promise<string[] | null> {
+function runBackup(
+  { paths, settings, signal }: BackupRuntime,
+  task: Task,
+): Promise<string[] | null> {
   const args = [commandScript(), 'server', 'backup', `--${task}`, '--data', paths.root];
   const options = { env: settings.environment, signal, timeout: LIMIT_MS };
   return new Promise((resolve) => {

@@ -3,7 +3,16 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, statfs, symlink, writeFile } from 'node:fs/promises';
+import {
+  mkdir,
+  readdir,
+  readFile,
+  rename,
+  statfs,
+  symlink,
+  truncate,
+  writeFile,
+} from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -15,6 +24,8 @@ import { selectBackupStatus } from '../../../../coordinator/src/platform/backups
 import { openDatabase } from '../../../../coordinator/src/platform/store/database.ts';
 import { template } from '../../../../coordinator/test/support/database.ts';
 import { readArchive, writeArchive, type Piece } from '../../../src/supervisor/backup/archive.ts';
+import { watchRoom } from '../../../src/supervisor/backup/daily.ts';
+import { pathsOf } from '../../../src/platform/data-folder/paths.ts';
 import { inPieces } from '../../../src/supervisor/backup/in-pieces.ts';
 import { placesOf } from '../../../src/platform/data-folder/installed-server.ts';
 import { writeWithFolder } from '../../../src/supervisor/server/service/service.ts';
@@ -241,6 +252,39 @@ test.skipIf(because('it cannot mount', spawnSync('unshare', ['-Urm', 'true']).st
     expect((await run('--daily')).stderr).toContain('there is no room in');
     expect(await listed()).toEqual([first, second].toSorted());
     expect(await topics(Date.now() + 3 * 86_400_000)).toEqual(['backup.failing']);
+  },
+);
+
+test(
+  'a running server keeps deleting older backups that take more than is free beside the data',
+  { tags: 'scenario' },
+  async () => {
+    const { backUp, database, data, env } = await stack();
+    const newest = (await backUp(['--daily'])).stdout.trim();
+    const ofDay = (day: number) => newest.replace(/\d{8}T/, `2020010${day}T`);
+    for (const day of [1, 2, 3]) await writeFile(ofDay(day), '');
+    const stop = new AbortController();
+    const runtime = {
+      paths: pathsOf(data),
+      settings: { environment: env },
+      signal: stop.signal,
+      say: () => undefined,
+    };
+    const watching = watchRoom(runtime, Infinity, 50).catch(() => undefined);
+    onTestFinished(async () => {
+      stop.abort();
+      await watching;
+    });
+    const { blocks, bsize } = await statfs(data);
+    for (const day of [1, 2]) {
+      // A sparse file as large as the disk, which takes no space.
+      await truncate(ofDay(day), blocks * bsize);
+      await expect.poll(() => existsSync(ofDay(day))).toBe(false);
+    }
+    expect([existsSync(ofDay(3)), existsSync(newest)]).toEqual([true, true]);
+    expect(await findBackupNotices(database, Date.now())).toMatchObject([
+      { topic: 'disk.filling' },
+    ]);
   },
 );
 
