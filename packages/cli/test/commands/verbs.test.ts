@@ -157,6 +157,13 @@ test('a change of what a file has applied says that the file undoes it', async (
     /Timeout +\d+s\nRetries +\d\nAssertions +status.*\nOwner +git/,
   );
   expect((await run('channels show filde')).stderr).toContain('did you mean filed?');
+  for (const verb of ['pause', 'delete']) {
+    const { code, stderr } = await run(`monitors ${verb} filed absent`);
+    expect(stderr).toMatch(
+      /^error: there is no monitor absent .*\n +try: .*\n +code: +input.invalid/,
+    );
+    expect(code).toBe(2);
+  }
   for (const line of [
     'monitors edit filed group=a',
     'monitors pause filed',

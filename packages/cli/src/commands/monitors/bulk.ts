@@ -1,5 +1,10 @@
 /** `trustmonitor monitors pause|resume|delete`, which take several monitors at once. */
-import { BulkResult, MONITOR_KIND } from '@trustmonitor/protocol';
+import {
+  BulkResult,
+  isTrustMonitorError,
+  MONITOR_KIND,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectToChange } from '../../platform/ask-first.ts';
 import type { Context } from '../../platform/context.ts';
@@ -28,9 +33,18 @@ export function bulkCommand(action: keyof typeof ACTIONS, context: Context): Com
           .slice(0, action === 'resume' ? 0 : MAX_WARNINGS)
           .map((id) => foreseeUndoing(api, MONITOR_KIND, id)),
       );
-      const result = await api.post('/v1/bulk', BulkResult, { action, ids: [...new Set(ids)] });
+      const result = await api
+        .post('/v1/bulk', BulkResult, { action, ids: [...new Set(ids)] })
+        .catch(withoutPointer);
       if (options.json === true) context.terminal.json(result);
       else for (const { id } of result.monitors) context.terminal.print(`${id} is ${state}.`);
       for (const note of notes.flat()) context.terminal.say(note);
     });
+}
+
+/** The message names the monitor, and its place in the request means nothing on the command line. */
+function withoutPointer(error: unknown): never {
+  if (!isTrustMonitorError(error) || !error.where?.startsWith('/ids/')) throw error;
+  const { code, message, fields, hint } = error;
+  throw new TrustMonitorError(code, message, { fields, hint, cause: error });
 }

@@ -71,8 +71,11 @@ export async function selectedIds(
   const known = new Set(selected);
   const at = ids.findIndex((id) => !known.has(id));
   if (at < 0) return [...new Set(ids)].toSorted();
-  const detail = `names ${ids[at]}, which is no monitor that you may change`;
-  throw misfit(`/ids/${at}`, detail, 'Nothing was changed. Leave it out and try again.');
+  const detail = `there is no monitor ${ids[at]} that you may change`;
+  throw new TrustMonitorError('input.invalid', detail, {
+    fields: [{ pointer: `/ids/${at}`, detail }],
+    hint: 'Nothing was changed. Leave it out and try again.',
+  });
 }
 
 type Outcome = Pick<BulkResult, 'monitors' | 'carried'>;
