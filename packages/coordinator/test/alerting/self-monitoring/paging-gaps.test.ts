@@ -89,7 +89,7 @@ test('the first alert that reaches nobody is notified, and its count ends with t
   await watch();
   expect([state.failing, (await selectUnreached(database)).size]).toEqual([[], 0]);
   expect(recoveredMessages(first, nowMs, '')).toMatchObject([
-    { summary: expect.stringMatching(/is closed\. It was: 1 monitor has had/) },
+    { summary: expect.stringMatching(/or changed\. It was: 1 monitor has had/) },
   ]);
 });
 
