@@ -146,12 +146,10 @@ function listSettings(monitor: MonitorResource): Fact[] {
     Owner: monitor.owner,
   };
   return Object.entries(settings).flatMap(([name, value]) =>
-    [value ?? []]
-      .flat()
-      .map((one, i) => ({
-        name: i === 0 ? name : '',
-        text: typeof one === 'string' ? one : JSON.stringify(one),
-      })),
+    [value ?? []].flat().map((one, i) => ({
+      name: i === 0 ? name : '',
+      text: typeof one === 'string' ? one : JSON.stringify(one),
+    })),
   );
 }
 

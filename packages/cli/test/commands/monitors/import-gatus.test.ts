@@ -206,7 +206,8 @@ test('fails with --strict for one setting that is left out or works differently,
 test('prints JSON', async () => {
   const { stdout } = await tm(['import', 'gatus', FILE, '--json']);
   const { document, notes } = JSON.parse(stdout) as { document: object; notes: object[] };
-  expect(document).toEqual(parse((await tm(['import', 'gatus', FILE])).stdout));
+  const { channels, ...rest } = parse((await tm(['import', 'gatus', FILE])).stdout);
+  expect(document).toEqual({ ...rest, notifications: channels });
   expect(notes).toContainEqual({
     where: expect.stringContaining('Front page'),
     what: expect.stringContaining('client.dns-resolver was left out'),

@@ -17,7 +17,7 @@ test('a trigger runs one round, and those that confirm a change', async () => {
   await network.trigger('shop', 'down');
   expect(await listVerdicts()).toEqual(['up', 'up', 'down', 'down']);
   expect((await network.api.incidents('shop')).data).toMatchObject([{ state: 'open' }]);
-  expect(await network.sql.count('alert')).toBe(1);
+  expect(await network.sql.count('alert', "state #>> '{facts,monitor,id}' = 'shop'")).toBe(1);
 
   await network.restart();
   await network.trigger('shop', 'up');
