@@ -3,8 +3,6 @@
 // restart or takeover.
 //
 //     npm run bench:schedule [-- --monitors 50000 --interval 30 --seconds 60]
-//
-// docs/benchmarks/schedule.md has the figures.
 import { performance } from 'node:perf_hooks';
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
