@@ -21,5 +21,7 @@ export async function suggestId(
     all.map((one) => one.id),
   );
   if (meant === undefined) throw error;
-  throw new TrustMonitorError('not_found', `${error.message}; did you mean ${meant}?`);
+  throw new TrustMonitorError('not_found', `${error.message}; did you mean ${meant}?`, {
+    hint: error.hint,
+  });
 }
