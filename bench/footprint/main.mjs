@@ -1,7 +1,7 @@
 // `npm run bench:footprint`: what the whole system costs. Linux only; see docs/benchmarks/footprint.md.
 //
 //     [--rows system,agent,start,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
-//     [--warm-up 90] [--window 1800] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
+//     [--warm-up 180] [--window 1800] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
 //     [--fleets real,flapping,plain] [--beside VERSION|FOLDER] [--kuma FOLDER] [--statements] [--wait-for FILE]
 import { parseArgs } from 'node:util';
 import { buildProgram, PROGRAM } from '../../scripts/build-program.mjs';
@@ -44,7 +44,7 @@ const { values } = parseArgs({
     },
     monitors: { type: 'string', default: '100,1000' },
     stacks: { type: 'string', default: 'one-agent' },
-    'warm-up': { type: 'string', default: '90' },
+    'warm-up': { type: 'string', default: '180' },
     window: { type: 'string', default: '1800' },
     hours: { type: 'string', default: '6' },
     quicken: { type: 'string', default: '20' },
