@@ -30,11 +30,10 @@ export async function findProgram(name) {
 }
 
 /** Starts a server of the Prometheus family, and resolves when `readyPath` answers. */
-export async function serve(binary, args, { readyPath, env = {}, wrapper = [] }) {
+export async function serve(binary, args, { readyPath, wrapper = [] }) {
   const port = await freePort();
   const [command, ...rest] = [...wrapper, binary, ...args];
   const child = spawn(command, [...rest, `--web.listen-address=127.0.0.1:${port}`], {
-    env: { ...process.env, ...env },
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   let output = '';
@@ -53,14 +52,14 @@ export async function serve(binary, args, { readyPath, env = {}, wrapper = [] })
 }
 
 /** blackbox_exporter with the modules `http` and `gzip`, which trust `ca`. The second decompresses. */
-export async function startBlackbox(binary, folder, ca, env = {}, wrapper = []) {
+export async function startBlackbox(binary, folder, ca, wrapper = []) {
   const [caFile, config] = [join(folder, 'ca.pem'), join(folder, 'blackbox.yml')];
   const http = { prober: 'http', timeout: '10s', http: { tls_config: { ca_file: caFile } } };
   const compressed = { compression: 'gzip', headers: { 'Accept-Encoding': 'gzip' } };
   const gzip = { ...http, http: { ...http.http, ...compressed } };
   await writeFile(caFile, ca);
   await writeFile(config, JSON.stringify({ modules: { http, gzip } }));
-  return serve(binary, [`--config.file=${config}`], { readyPath: '/', env, wrapper });
+  return serve(binary, [`--config.file=${config}`], { readyPath: '/', wrapper });
 }
 
 /** User and system time in clock ticks of 10 ms: fields 14 and 15 of proc(5). */

@@ -25,7 +25,7 @@ export async function startReference(
     await findBlackbox(),
   ];
   if (prometheusBinary === null || blackboxBinary === null) return null;
-  const blackbox = await startBlackbox(blackboxBinary, folder, ca, {}, wrapper);
+  const blackbox = await startBlackbox(blackboxBinary, folder, ca, wrapper);
   const startedAt = Date.now();
   const job = scrapeJob(blackbox.port, urls, intervalMs, isCompressed);
   const prometheus = await startPrometheus(prometheusBinary, folder, job).catch(async (error) => {
