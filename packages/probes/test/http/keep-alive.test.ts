@@ -159,6 +159,23 @@ describe('once a connection has been kept', () => {
     expect(target.connections).toBe(before + 1);
   });
 
+  test.each([403, 503])('a %i that comes only on it is not confirmed', async (status) => {
+    const { site, probe } = await startProven();
+    site.onReuse = (socket) => socket.end(refusal(status));
+    expect([(await probe()).response?.status, wordFor(await probe())]).toEqual([status, 'up']);
+  });
+
+  test('a stall that comes only on it is not confirmed by an overlapping check', async () => {
+    const { site, probe } = await startProven();
+    const stalled: Socket[] = [];
+    site.onReuse = (socket) => stalled.push(socket);
+    const waiting = probe();
+    await until('the stall', () => stalled.length > 0);
+    expect(wordFor(await probe())).toBe('up');
+    for (const socket of stalled) socket.destroy();
+    await waiting;
+  });
+
   const head = 'HTTP/1.1 200 OK\r\nContent-Encoding: gzip\r\nContent-Length: 900\r\n\r\n';
   test.each([
     ['up', Buffer.concat([Buffer.from(head), gzipSync('x'.repeat(900))])],
