@@ -55,7 +55,7 @@ export class PastNetwork {
   }
 
   logRing() {
-    return appendToLog(this.database, [loggableRing(this.keyrings[0], this.ring)]);
+    return appendToLog(this.database, [loggableRing(this.ring)]);
   }
 
   /** Logs a statement of the coordinator, and returns it with its proof. */
