@@ -1,28 +1,11 @@
 // Whether memory stays flat: hours of a stack, on a quickened clock.
-import { execFileSync } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { inScratch, readPids, startTarget, startUp } from './stack.mjs';
 import { round } from './figures.mjs';
+import { quickClock } from './quick-clock.mjs';
 import { STACKS } from './system.mjs';
 import { measureUsage, sum } from './usage.mjs';
 
 const HOUR_MS = 3_600_000;
-
-/** Returns the environment of processes whose clock `quicken` speeds up. */
-async function quickClock(folder) {
-  const [library, file] = [join(folder, 'quick-clock.so'), join(folder, 'clock')];
-  const source = join(import.meta.dirname, 'quick-clock.c');
-  execFileSync('gcc', ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl']);
-  await writeFile(file, BigInt64Array.of(1n, 0n));
-  // In place, because the processes have the file mapped. The start comes first, so that no clock jumps.
-  async function quicken(rate) {
-    const from = process.hrtime.bigint();
-    await writeFile(file, BigInt64Array.of(1n, from), { flag: 'r+' });
-    await writeFile(file, BigInt64Array.of(BigInt(rate), from), { flag: 'r+' });
-  }
-  return { env: { LD_PRELOAD: library, TM_QUICK_CLOCK: file }, quicken };
-}
 
 export function measureHours({ program, monitors: [monitors], stacks: [stack], hours, rate }) {
   return inScratch(async (folder, atEnd) => {

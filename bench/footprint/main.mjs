@@ -3,6 +3,7 @@
 //     [--rows system,agent,start,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
 //     [--warm-up 180] [--window 1800] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
 //     [--fleets real,flapping,plain] [--beside VERSION|FOLDER] [--kuma FOLDER] [--statements] [--wait-for FILE]
+//     [--no-reference]
 import { parseArgs } from 'node:util';
 import { buildProgram, PROGRAM } from '../../scripts/build-program.mjs';
 import { FLEETS } from '../fleets.mjs';
@@ -55,6 +56,7 @@ const { values } = parseArgs({
     kuma: { type: 'string' },
     statements: { type: 'boolean', default: false },
     'wait-for': { type: 'string' },
+    'no-reference': { type: 'boolean', default: false },
   },
 });
 
@@ -91,6 +93,7 @@ const options = {
   fleets: namesIn('fleets', FLEETS),
   beside: values.beside && (await locateProgram(values.beside)),
   kuma: values.kuma,
+  hasReference: !values['no-reference'],
   statements: values.statements,
   waitFor: values['wait-for'],
 };

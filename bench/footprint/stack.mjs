@@ -6,10 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { freePort } from '@trustmonitor/testkit/targets';
-import { DOMAIN, FLEETS } from '../fleets.mjs';
-
-/** Each has its port and its certificate. Further sites share them. */
-const MAX_SERVERS = 1_000;
+import { DOMAIN, FLEETS, makeIssuer } from '../fleets.mjs';
+import { startFront } from './front.mjs';
 
 export const commandOf = (program) => join(program, 'packages/cli/bin/trustmonitor.js');
 
@@ -35,16 +33,16 @@ export async function inScratch(use) {
 }
 
 export async function startTarget(atEnd, fleet = 'plain', sites = 1) {
-  const args = [fleet, String(Math.min(sites, MAX_SERVERS))];
-  const child = fork(join(import.meta.dirname, 'target.mjs'), args, { execArgv: [] });
+  const child = fork(join(import.meta.dirname, 'target.mjs'), [fleet], { execArgv: [] });
   atEnd(() => child.kill());
-  const [{ port, ports, ca }] = await once(child, 'message');
-  const { scheme } = FLEETS[fleet];
-  const hostOf = (site) => (scheme === 'https' ? `site-${site}.${DOMAIN}` : '127.0.0.1');
-  const originOf = (site) => `${scheme}://${hostOf(site)}:${ports[site % ports.length]}`;
+  const [port] = await once(child, 'message');
+  const hosts = Array.from({ length: sites }, (_, site) => `site-${site}.${DOMAIN}`);
+  const front = FLEETS[fleet].scheme === 'https' ? await startFront(hosts, port, atEnd) : null;
+  const originOf = (site) =>
+    front ? `https://${hosts[site]}:${front.port}` : `http://127.0.0.1:${port}`;
   return {
     port,
-    ca,
+    ca: (front ?? makeIssuer()).ca,
     urls: (caller, count) =>
       Array.from({ length: count }, (_, site) => `${originOf(site)}/${caller}/${site}`),
     /** Probes so far, by caller. */

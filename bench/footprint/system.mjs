@@ -10,10 +10,14 @@ import { countMinute, endCycle, WAL_SEGMENT_BYTES } from './database.mjs';
 import { mountDisk } from './disk.mjs';
 import { BESIDE, OURS, printSystems, REFERENCE, round, summarise } from './figures.mjs';
 import { startNames } from './names.mjs';
+import { quickClock } from './quick-clock.mjs';
 import { inScratch, readPids, startTarget, startUp } from './stack.mjs';
 import { measureUsage, sum } from './usage.mjs';
 
 export const STACKS = { 'one-agent': ['--no-demo'], demo: [] };
+
+/** Half a slot of the schedule. On one clock, two stacks would start their probes at the same instants and slow each other. */
+const BESIDE_AHEAD_MS = 1_250;
 
 /** Prints each system with its processes, and returns the rows of the summary. */
 export async function measureSystem(stack, monitors, options) {
@@ -58,8 +62,14 @@ async function startSystems(fleet, run) {
   await writeFile(env.NODE_EXTRA_CA_CERTS, target.ca);
   const up = { flags, env, wrapper, settings: FLEETS[fleet].settings, canaryPort: target.port };
   const starts = { [OURS]: (where) => startUp({ ...up, ...where, program }, atEnd) };
-  if (beside) starts[BESIDE] = (where) => startUp({ ...up, ...where, program: beside }, atEnd);
-  if (fleet === run.fleets[0]) {
+  if (beside) {
+    starts[BESIDE] = async (where) => {
+      const clock = await quickClock(where.folder, BESIDE_AHEAD_MS);
+      return startUp({ ...up, ...where, program: beside, env: { ...env, ...clock.env } }, atEnd);
+    };
+  }
+  const isFirst = fleet === run.fleets[0];
+  if (isFirst && run.hasReference) {
     starts[REFERENCE] = async ({ folder, urls }) => {
       const isCompressed = (site) => pageOf(FLEETS[fleet], site).isLarge;
       const sites = { ca: target.ca, wrapper, isCompressed };
@@ -68,8 +78,10 @@ async function startSystems(fleet, run) {
       else atEnd(reference.stop);
       return reference;
     };
+  }
+  if (isFirst && kuma) {
     const theirs = { checkout: kuma, intervalMs: INTERVAL_MS, env, wrapper };
-    if (kuma) starts.Kuma = (where) => startKuma({ ...theirs, ...where }, atEnd);
+    starts.Kuma = (where) => startKuma({ ...theirs, ...where }, atEnd);
   }
   const systems = [];
   for (const [name, start] of Object.entries(starts)) {
@@ -113,12 +125,17 @@ const addedBetween = (before, after) => ({
   newSegments: after.segments.filter((inode) => !before.segments.includes(inode)).length,
 });
 
-/** Shows that a system has judged the fleet as it is. */
-async function describeStates({ data, address, countUp }) {
-  if (data === undefined) return countUp ? `${await countUp()} up` : 'states are not read';
+/** Shows that a system has judged the fleet as it is, and how much of its own work it counts as the sites' time. */
+async function describeStates({ data, address, countUp, medianSeconds }) {
+  const took = (seconds) => `the median probe took ${round(seconds * 1_000, 0)} ms`;
+  if (countUp) return `${await countUp()} up; ${took(await medianSeconds())}`;
+  if (data === undefined) return 'states are not read';
   const token = (await readFile(join(data, 'admin.token'), 'utf8')).trim();
   const headers = { authorization: `Bearer ${token}` };
   const metrics = await (await fetch(`http://${address}/metrics`, { headers })).text();
   const states = metrics.matchAll(/^trustmonitor_monitors\{\w+="(\w+)"\} ([1-9]\d*)/gm);
-  return Array.from(states, ([, state, count]) => `${count} ${state}`).join(', ');
+  const counts = Array.from(states, ([, state, count]) => `${count} ${state}`).join(', ');
+  const probes = metrics.matchAll(/^probe_duration_seconds\{.*\} (\S+)/gm);
+  const seconds = Array.from(probes, ([, value]) => Number(value)).toSorted((a, b) => a - b);
+  return `${counts}; ${took(seconds[Math.floor(seconds.length / 2)])}`;
 }

@@ -1,15 +1,13 @@
-// The sites of a fleet: `target.mjs FLEET SERVERS`. A path is `/caller/site`, and probes are counted by caller.
+// The sites of a fleet: `target.mjs FLEET`. A path is `/caller/site`, and probes are counted by caller.
 import { once } from 'node:events';
 import http from 'node:http';
-import https from 'node:https';
-import { FLAP_MS, FLEETS, healthOf, makeBody, makeIssuer, pageOf, SLOW_MS } from '../fleets.mjs';
+import { FLAP_MS, FLEETS, healthOf, makeBody, pageOf, SLOW_MS } from '../fleets.mjs';
 import { headOf, largePage } from './pages.mjs';
 
 const ANSWER_MS = 20;
 const fleet = FLEETS[process.argv[2]];
 const isSecure = fleet.scheme === 'https';
 const body = makeBody(fleet);
-const { ca, issue } = makeIssuer();
 const counts = {};
 
 function answer({ url }, response) {
@@ -35,15 +33,7 @@ function contentOf({ isLarge, isConstant }, site) {
   return isLarge ? largePage(head) : `${head}<p>${body}`;
 }
 
-async function listen(server) {
-  await once(server.listen({ port: 0, host: '127.0.0.1', backlog: 4_096 }), 'listening');
-  return server.address().port;
-}
-
-const port = await listen(http.createServer(answer));
-const listenSecurely = (_, i) => listen(https.createServer(issue(`site-${i}`), answer));
-const ports = isSecure
-  ? await Promise.all(Array.from({ length: Number(process.argv[3]) }, listenSecurely))
-  : [port];
-process.send({ port, ports, ca });
+const server = http.createServer({ keepAliveTimeout: 0 }, answer);
+await once(server.listen({ port: 0, host: '127.0.0.1', backlog: 4_096 }), 'listening');
+process.send(server.address().port);
 process.on('disconnect', () => process.exit());

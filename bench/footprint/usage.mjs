@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 
 const TICK_MS = 10;
-const MEMORY_EVERY_MS = 10_000;
+const MEMORY_EVERY_MS = 30_000;
 
 /** Empty for a process that has just ended. */
 function read(pid, file) {

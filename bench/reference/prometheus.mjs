@@ -39,6 +39,7 @@ export async function startReference(
     untilAllScraped: () =>
       untilScraped(prometheus, urls.length, startedAt + intervalMs + DISCOVERY_LIMIT_MS),
     countUp: () => valueOf(prometheus, 'sum(probe_success)'),
+    medianSeconds: () => valueOf(prometheus, 'quantile(0.5, probe_duration_seconds)'),
     stop: () => prometheus.stop().then(blackbox.stop),
   };
 }
