@@ -59,7 +59,11 @@ export async function startBlackbox(binary, folder, ca, wrapper = []) {
   const gzip = { ...http, http: { ...http.http, ...compressed } };
   await writeFile(caFile, ca);
   await writeFile(config, JSON.stringify({ modules: { http, gzip } }));
-  return serve(binary, [`--config.file=${config}`], { readyPath: '/', wrapper });
+  // By default it takes 0.5 s off a scrape's timeout, which leaves nothing of a short one.
+  return serve(binary, [`--config.file=${config}`, '--timeout-offset=0'], {
+    readyPath: '/',
+    wrapper,
+  });
 }
 
 /** User and system time in clock ticks of 10 ms: fields 14 and 15 of proc(5). */

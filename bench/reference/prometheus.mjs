@@ -128,6 +128,8 @@ async function measureCosts({ prometheus, blackbox }, durationMs) {
   const range = `[${endMs - startMs}ms]`;
   const probes = await valueOf(prometheus, `sum(sum_over_time(probe_success${range}))`, endMs);
   const scrapes = await valueOf(prometheus, `sum(count_over_time(up${range}))`, endMs);
+  if (probes === 0)
+    throw new Error('No probe of the reference succeeded, so its figures say nothing');
   const costOf = (i) => ({ cpuMsPerProbe: (after[i] - before[i]) / probes, rssMb: memory[i] });
   return {
     probesPerSecond: (probes * 1_000) / (endMs - startMs),
