@@ -32,9 +32,15 @@ export async function attempt(
     run.close();
   }
   const report = run.report(unlessTurnedAway(failure, run, check.assertions));
+  for (const tell of run.onJudged) tell(isFine(report, check));
   const { expiring: findings } = run.answer;
   if (report.outcome === 'up' && findings.length > 0) return { ...report, findings };
   if (context.investigate !== true || report.outcome !== 'down') return report;
   const clues = await cluesIn(run, check);
   return clues.length === 0 ? report : { ...report, clues };
+}
+
+function isFine({ outcome, durationMs, warnings }: Attempt, check: CheckDefinition): boolean {
+  const isSlow = durationMs > (check.degradedAfterMs ?? Infinity);
+  return outcome === 'up' && !isSlow && warnings.every(({ code }) => code !== 'warn_failed');
 }

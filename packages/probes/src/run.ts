@@ -54,6 +54,8 @@ export class Run {
   remark: string | null = null;
   /** The certificates that verified, each with the OCSP answer that came with it. */
   readonly handshakes: { readonly issued: Issued; readonly staple: Buffer | null }[] = [];
+  /** Each is told whether the attempt was up, not slow, and broke no `warn` line. */
+  readonly onJudged: ((isFine: boolean) => void)[] = [];
   /** Of the last request, after redirects. */
   finalUrl: URL | null = null;
   /** The latency, where it is not the time that the attempt took. */

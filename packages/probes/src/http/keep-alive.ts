@@ -9,7 +9,7 @@
  *     proven    kept, and the next answer counts like one on a new connection, unless it is about the connection
  *     paused    closed for a while, after anything else; then `unknown` again
  *
- * Only a good answer keeps a place `proven`, so no failure is confirmed on kept connections alone.
+ * Only an attempt that is judged fine leaves a place `proven`, so no failure is confirmed on kept connections alone.
  * A request that may have failed because of all this is repeated on a new connection, and leaves no trace in the result.
  */
 import { hash } from 'node:crypto';
@@ -31,8 +31,6 @@ const MAX_PATIENCE_MS = 1_000;
 const MAX_PLACE_CHARS = 1_000;
 /** How servers refuse a further request on a connection. */
 const REFUSALS: ReadonlySet<number> = new Set([400, 408, 421]);
-
-const isGood = (status: number): boolean => status < 400;
 
 /** How long a doubtful request is waited for. Its repeat has the rest of the timeout. */
 const allowedWaitMs = (run: Run): number => Math.min(MAX_PATIENCE_MS, run.remainingMs() / 10);
@@ -85,7 +83,7 @@ export class KeepAlive {
       (await this.#sendKeeping(check, place, contentOf)) ??
       (await this.#sendClosing(check, contentOf));
     const isQuick = responsesMs(this.#run) - beforeMs < QUICK_MS;
-    if (recall(previous) === 'unknown' && isQuick && isGood(response.head.status)) {
+    if (recall(previous) === 'unknown' && isQuick && response.head.status < 400) {
       note(previous, 'untried');
     }
     const next = this.#redirects.request;
@@ -150,7 +148,7 @@ export class KeepAlive {
       const response = await connection.exchange(hop, onHead, staysOpen);
       // Closing the connection may have ended the body.
       if (doubt.isAbandoned) throw closedFailure('exchange');
-      note(reused, isGood(response.head.status) ? 'proven' : 'paused');
+      run.onJudged.push((isFine) => note(reused, isFine ? 'proven' : 'paused'));
       if (!staysOpen) this.#close();
       return response;
     } catch (error) {
@@ -215,7 +213,7 @@ class Doubt {
 
   /** Throws if the status may be about the connection. */
   takeStatus(status: number): void {
-    const isRefusal = this.#isTrial ? !isGood(status) : REFUSALS.has(status);
+    const isRefusal = this.#isTrial ? status >= 400 : REFUSALS.has(status);
     if (isRefusal && this.excusesFailure()) throw closedFailure('exchange');
     this.#isAnswered = true;
   }

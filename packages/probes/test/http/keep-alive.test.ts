@@ -134,8 +134,8 @@ test.each<[string, Reuse]>([
 });
 
 describe('once a connection has been kept', () => {
-  async function startProven() {
-    const started = await startSite();
+  async function startProven(more: Partial<Monitored> = {}) {
+    const started = await startSite({}, more);
     await started.probeUntil(() => started.counts.reused > 0);
     return started;
   }
@@ -159,10 +159,23 @@ describe('once a connection has been kept', () => {
     expect(target.connections).toBe(before + 1);
   });
 
-  test.each([403, 503])('a %i that comes only on it is not confirmed', async (status) => {
+  test.each([403, 429, 503])('a %i that comes only on it is not confirmed', async (status) => {
     const { site, probe } = await startProven();
     site.onReuse = (socket) => socket.end(refusal(status));
     expect([(await probe()).response?.status, wordFor(await probe())]).toEqual([status, 'up']);
+  });
+
+  test('a wrong body that comes only on it is not confirmed', async () => {
+    const { site, probe } = await startProven({ assertions: ['body contains "ok"'] });
+    site.onReuse = (socket) => socket.end(PAGE.replace('ok', 'no'));
+    expect([wordFor(await probe()), wordFor(await probe())]).toEqual(['assertion_failed', 'up']);
+  });
+
+  test('a slow answer on it is followed by new connections', async () => {
+    const { site, counts, probe } = await startProven({ degradedAfter: '2s' });
+    site.onReuse = (socket) => setTimeout(() => socket.end(PAGE), 2_100);
+    await probe();
+    expect([wordFor(await probe()), counts.reused]).toEqual(['up', 2]);
   });
 
   test('a stall that comes only on it is not confirmed by an overlapping check', async () => {
