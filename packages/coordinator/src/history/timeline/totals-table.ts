@@ -19,7 +19,10 @@ export interface Outline extends OpenSpan {
   readonly firstMs: number | null;
 }
 
-/** One statement, so that the totals, their edits and the open span are of one moment. */
+/**
+ * One statement, so that the totals, their edits and the open span are of one moment.
+ * The order names its table: a bare `at_ms` would mean the computed column, which no index sorts.
+ */
 export async function selectOutlines(
   db: Queryable,
   monitors: readonly string[],
@@ -31,7 +34,7 @@ export async function selectOutlines(
                             then greatest(at_ms, (select ${epochMs('created_at')} from monitor where id = o.monitor))
                             else at_ms end::float8
                   from timeline where monitor = o.monitor and state not in ('unknown', 'paused', 'unwatched')
-                 order by at_ms limit 1) as "firstMs"
+                 order by timeline.at_ms limit 1) as "firstMs"
        from (${OPEN_SPANS}) as o, lateral (
        select json_agg(array[from_ms, to_ms, ${TIMES}] order by to_ms) as totals from timeline_total
         where monitor = o.monitor and from_ms >= $3::bigint and to_ms > $3::bigint

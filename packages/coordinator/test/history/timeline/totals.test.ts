@@ -224,3 +224,25 @@ test('a steady monitor has no totals, and time that awaits the backfill has none
   );
   expect(rows).toEqual([0, 1, 3].map((day) => ({ monitor: legacy, toMs: T0 + day * DAY_MS })));
 });
+
+test('the database reads no change of a summed day to find when a monitor was first measured', async () => {
+  const monitor = await newMonitor();
+  await flicker(monitor, { fromMs: T0, toMs: NOW }, MINUTE_MS);
+  await sumTimelines(database, NOW);
+  await database.query('analyze timeline');
+  const read = await database.transaction(async (tx) => {
+    const count = async (): Promise<number> => {
+      const { rows } = await tx.query<{ count: number }>(
+        `select (pg_stat_get_xact_tuples_returned('timeline'::regclass)
+               + pg_stat_get_xact_tuples_returned('timeline_pkey'::regclass))::int as count`,
+      );
+      return rows[0]!.count;
+    };
+    const before = await count();
+    await readTimelines(tx, [monitor], { fromMs: T0, toMs: NOW }, NOW);
+    return (await count()) - before;
+  });
+  const ofToday = (NOW % DAY_MS) / MINUTE_MS;
+  expect(read).toBeGreaterThanOrEqual(ofToday);
+  expect(read).toBeLessThan(ofToday + 20);
+});
