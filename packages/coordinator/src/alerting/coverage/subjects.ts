@@ -1,6 +1,6 @@
 /** The alert that each monitor, SLO and source would raise at its worst. */
 import { severityOf, type AlertFacts, type Severity } from '@trustmonitor/alerting';
-import { confine, isSelected, type Source } from '@trustmonitor/protocol';
+import { confine, isSelected, listWantedTraits, type Source } from '@trustmonitor/protocol';
 import { burnFacts, burnKey, commonOf, ownRoutes } from '../messages/facts.ts';
 import { listNamedEscalations } from '../on-call/escalation-teams.ts';
 import { newWarning } from '../sources/life.ts';
@@ -46,10 +46,11 @@ export function watchMonitor(monitor: RoutedMonitor): Watched[] {
 /** An SLO with an empty list of recipients exists for its figures. */
 export function watchSlo(
   { definition: { id, selector, alerts }, claim }: Settings['slos'][number],
-  monitors: readonly RoutedMonitor[],
+  findByTraits: (traits: readonly string[]) => readonly RoutedMonitor[],
 ): Watched[] {
   const confined = confine(selector, claim);
-  const members = monitors.filter((one) => isSelected(one, confined));
+  const candidates = findByTraits(listWantedTraits([selector]));
+  const members = candidates.filter((one) => isSelected(one, confined));
   if (alerts?.length === 0 || !members.some(({ enabled }) => enabled)) return [];
   const facts = burnFacts({
     slo: id,

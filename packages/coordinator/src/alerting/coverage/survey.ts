@@ -14,7 +14,9 @@ import {
   ESCALATION_LABEL,
   MINUTE_MS,
   SILENT_LABEL,
+  indexByTraits,
   isSelected,
+  listTraits,
   parseRecipient,
   type ConfinedSelector,
   type Routing,
@@ -80,7 +82,8 @@ export interface Survey {
 
 export async function survey(settings: Settings, scope: Scope, nowMs: number): Promise<Survey> {
   const { monitors, isWhole } = scope;
-  const slos = await mapInSlices(isWhole ? settings.slos : [], (slo) => watchSlo(slo, monitors));
+  const find = indexByTraits(monitors, listTraits);
+  const slos = await mapInSlices(isWhole ? settings.slos : [], (slo) => watchSlo(slo, find));
   const watched = [
     ...monitors.flatMap(watchMonitor),
     ...slos.flat(),
@@ -116,6 +119,7 @@ class Assessor {
   readonly #names: readonly string[];
   readonly #covered: ReadonlyMap<string, Subject>;
   readonly #configs = new Map<number, RoutingConfig>();
+  readonly #forecasts = new Map<AlertFacts, Map<number, Forecast>>();
   readonly #pause = startSlices();
 
   constructor(settings: Settings, scope: Scope, watched: readonly Watched[], nowMs: number) {
@@ -273,7 +277,11 @@ class Assessor {
   }
 
   #forecast(facts: AlertFacts, atMs: number): Forecast {
-    return forecast(facts, this.#configAt(atMs), atMs, { failing: this.#failing });
+    const known = this.#forecasts.get(facts) ?? new Map<number, Forecast>();
+    const answer =
+      known.get(atMs) ?? forecast(facts, this.#configAt(atMs), atMs, { failing: this.#failing });
+    this.#forecasts.set(facts, known.set(atMs, answer));
+    return answer;
   }
 
   #configAt(atMs: number): RoutingConfig {
