@@ -14,6 +14,7 @@ import { ApiClient } from '../support/api-client.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
 import { fillPages, pagesOf } from '../support/console-pages.ts';
 import { isLongRun } from '../support/long-run.ts';
+import { startHosts } from '../support/many-hosts.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
@@ -336,10 +337,11 @@ describe('tasks in the console', { tags: 'long' }, async () => {
       }
     };
     await openOverview(42);
+    const urls = await startHosts(50);
     const monitors = Array.from({ length: 4_958 }, (_, i) => ({
       name: `Service ${i}`,
-      group: `Team ${i % 50}`,
-      url: healthy.url,
+      group: `Team ${i % urls.length}`,
+      url: urls[i % urls.length],
       interval: '1d',
     }));
     expect((await api.call('POST', '/v1/apply', { monitors })).status).toBe(200);
