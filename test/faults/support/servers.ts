@@ -74,12 +74,15 @@ export class FragileServer {
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8');
     this.#paused = [pid, ...children.trim().split(/\s+/).filter(Boolean).map(Number)];
     for (const one of this.#paused) send(one, 'SIGSTOP');
+    // A suspended server would not see the signal that stops it when the run is interrupted.
+    process.once('exit', this.resume);
   }
 
-  resume(): void {
+  readonly resume = (): void => {
+    process.off('exit', this.resume);
     for (const pid of this.#paused) send(pid, 'SIGCONT');
     this.#paused = [];
-  }
+  };
 
   async #end(): Promise<void> {
     await this.#running.stop();
