@@ -73,7 +73,7 @@ export class Witness {
   readonly #options: WitnessOptions;
   readonly #limited: LimitedLog;
   readonly #owed: Map<string, Owed>;
-  /** The batches whose proofs the last refusal asked for. */
+  /** The batches whose proofs the last refusal asked for, until the next cosignature. */
   #askedFor: ReadonlySet<string> = new Set();
   #tree: WitnessMemory['tree'];
   #last: Promise<unknown> = Promise.resolve();
@@ -152,6 +152,8 @@ export class Witness {
       return this.#refuse(size, { status: 422, reason, missing: missing.slice(0, MAX_MISSING) });
     }
     await this.#remember(judgement.next, proved);
+    // A batch that was sent again is owed again, and asking for it then is a first asking.
+    this.#askedFor = new Set();
     return { ...this.#reply(size, 200, ''), line: this.#cosign(request.note) };
   }
 

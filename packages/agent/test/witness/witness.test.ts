@@ -201,6 +201,27 @@ test('an overdue batch is sent again only if the coordinator was asked for its p
   expect(resent).toEqual([batch]);
 });
 
+test('a batch that was sent again and then proven raises no further alarm', async () => {
+  const it = await witness();
+  const resent: string[] = [];
+  it.reporter = { proven: () => undefined, sendAgain: (digests) => void resent.push(...digests) };
+  const batch = digestOf(encodeUtf8('batch'));
+  const leaf = encodeHex(leafHash(encodeUtf8('our batch')));
+  const log = new TestLog().grow('our batch');
+  it.owe(batch, leaf);
+  now += 2 * MINUTE_MS;
+  await it.answer(log.request(0));
+  await it.answer(log.request(0));
+  const proved = log.request(0, [log.proves(batch, 0)]);
+  expectCosigned(await it.answer(proved), proved);
+
+  // The second receipt arrives after the proof, and the next checkpoint proves only newer leaves.
+  it.owe(batch, leaf);
+  now += 2 * MINUTE_MS;
+  expect(await it.answer(log.grow('a').request(1))).toMatchObject({ missing: [batch] });
+  expect(resent).toEqual([batch]);
+});
+
 test('a page of proofs is kept only with the tree that it holds for', async () => {
   const it = await witness();
   const texts = Array.from({ length: 257 }, (_, i) => `batch ${i}`);
