@@ -54,7 +54,11 @@ async function runFiles(due, { record, minutes, options, isRepeated }) {
     if (files.length === 0 || tests.isInterrupted) return;
     if (isLate()) return tests.leaveOut(files);
     say(`${title}: ${files.length} files`);
-    const args = [...flags, ...options, '--passWithNoTests', `--tags-filter=${selection.filter}`];
+    const args = [
+      ...override(flags, options),
+      '--passWithNoTests',
+      `--tags-filter=${selection.filter}`,
+    ];
     const limit = minutes === Infinity ? undefined : new TimeLimit(minutes, files);
     const observers = [showFailures];
     tests.add(await runVitest([...args, ...files], { selection, record, limit, observers }));
@@ -89,6 +93,13 @@ const showFailures = {
     say(`FAILED ${module.relativeModuleId}\n${details.join('\n')}`);
   },
 };
+
+/** Vitest refuses an option that is given twice. */
+function override(defaults, options) {
+  const nameOf = (option) => option.split('=')[0];
+  const given = new Set(options.map(nameOf));
+  return [...defaults.filter((one) => !given.has(nameOf(one))), ...options];
+}
 
 const countFiles = (filesByPart) => new Set([...filesByPart.values()].flat()).size;
 

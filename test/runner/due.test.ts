@@ -58,6 +58,15 @@ test('only the tests that ran count', async () => {
   expect(await listDue()).toEqual([]);
 });
 
+test('an option replaces the one that a part has by default', async () => {
+  const { run, listDue } = plant({
+    'test/sim/big.test.ts': LONG,
+    'scripts/long-tests.mjs': `export const ALONE = [], WAITING = ['test/sim/big.test.ts'], ONE_AT_A_TIME = [];`,
+  });
+  expect(await run('test-due --part=long --maxWorkers=1')).toMatchObject({ code: 0 });
+  expect(await listDue('--part=long')).toEqual([]);
+});
+
 test('a file stays due after a failure, a stray error, or a change during its run', async () => {
   const { run, listDue } = plant({
     'docs/page.md': '',
