@@ -1,6 +1,7 @@
 /**
  * Sends what the router in memory decides. Every coordinator routes all alerts, so that any can go on alone. The first
- * sends at once. The others wait, and send only what they have not heard to be delivered.
+ * sends at once. The others wait, and send only what they have not heard to be delivered. So does the first for a page
+ * that another has on its way, because that one was first until this one joined.
  */
 import { randomUUID } from 'node:crypto';
 import type { RoutingConfig } from '@trustmonitor/alerting';
@@ -46,11 +47,19 @@ interface Held {
   readonly since: number;
 }
 
+export interface Turn {
+  readonly isFirst: boolean;
+  /** How long another coordinator gets to deliver a page. */
+  readonly waitMs: number;
+}
+
 export class MemoryOutbox {
   readonly #deps: Deps;
   readonly #sender: DirectSender;
   /** Of all coordinators, by id. */
   readonly pages = new Map<string, Page>();
+  /** These two hold marks. */
+  readonly #begun = new Set<string>();
   readonly #delivered = new Set<string>();
   readonly #counts = new Map<string, number>();
   #held: Held[] = [];
@@ -131,6 +140,7 @@ export class MemoryOutbox {
   note(page: Page): boolean {
     if ((this.pages.get(page.id)?.deliveredAtMs ?? null) !== null) return false;
     this.pages.set(page.id, page);
+    for (const mark of page.marks) this.#begun.add(mark);
     if (page.deliveredAtMs === null) return false;
     for (const mark of page.marks) this.#delivered.add(mark);
     this.#noteNotices(page);
@@ -153,9 +163,9 @@ export class MemoryOutbox {
     );
   }
 
-  /** Sends what has been held for `waitMs`, and retries. */
-  async sendDue(waitMs: number, why: string): Promise<void> {
-    for (const written of this.#release(waitMs, why)) await this.#send(written);
+  /** Sends what need not wait for another coordinator, and retries. */
+  async sendDue(turn: Turn, why: string): Promise<void> {
+    for (const written of this.#release(turn, why)) await this.#send(written);
     this.#sender.channels = this.#deps.snapshot().routing.channels;
     void this.#sender.sendDue();
   }
@@ -172,21 +182,25 @@ export class MemoryOutbox {
   takeUndelivered(why: string): Page[] {
     const pages = [
       ...this.#sender.clear().flatMap((id) => this.pages.get(id) ?? []),
-      ...this.#release(0, why).map(({ page }) => page),
+      ...this.#release({ isFirst: true, waitMs: 0 }, why).map(({ page }) => page),
       // The recovery of an unrecorded outage is left to its notice, which outlives this process.
     ].filter(({ isOver, notices }) => !isOver || notices.length === 0);
     for (const page of pages) this.#noteNotices(page);
     return pages;
   }
 
-  #release(waitMs: number, why: string): WrittenPage[] {
+  /** In order, so that no recovery overtakes its page. */
+  #release({ isFirst, waitMs }: Turn, why: string): WrittenPage[] {
     const { snapshot, clock, apiUrl } = this.#deps;
-    const due = this.#held.filter(({ since }) => performance.now() - since >= waitMs);
-    this.#held = this.#held.slice(due.length);
+    const waitsFrom = this.#held.findIndex(
+      ({ since, lines }) =>
+        performance.now() - since < waitMs && (!isFirst || this.#isOnItsWay(lines)),
+    );
+    const due = this.#held.splice(0, waitsFrom < 0 ? Infinity : waitsFrom);
     return due.flatMap(({ id, firstAtMs, channel, lines, config }) => {
       const context = { channel, config, snapshot: snapshot(), why, atMs: clock(), apiUrl };
       // While it waited, the first coordinator may have had a reason not to send it.
-      const owed = this.#listOwed(lines).filter((line) => waitMs === 0 || !this.#isAnswered(line));
+      const owed = this.#listOwed(lines).filter((line) => isFirst || !this.#isAnswered(line));
       return writePages(owed, context).map((one) => ({
         ...one,
         page: { ...one.page, id: id ?? one.page.id, ...(firstAtMs !== undefined && { firstAtMs }) },
@@ -196,6 +210,10 @@ export class MemoryOutbox {
 
   #listOwed(lines: readonly Line[]): Line[] {
     return lines.filter(({ mark }) => !this.#delivered.has(mark));
+  }
+
+  #isOnItsWay(lines: readonly Line[]): boolean {
+    return this.#listOwed(lines).some(({ mark }) => this.#begun.has(mark));
   }
 
   #isAnswered({ alert, message }: Line): boolean {

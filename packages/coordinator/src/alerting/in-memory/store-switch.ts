@@ -251,7 +251,8 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   }
 
   #send({ outbox, obstacle }: Episode): Promise<void> {
-    return outbox.sendDue(this.#duties?.isFirst === false ? this.#silenceMs : 0, obstacle.why);
+    const isFirst = this.#duties?.isFirst ?? true;
+    return outbox.sendDue({ isFirst, waitMs: this.#silenceMs }, obstacle.why);
   }
 
   async #windDown(now: number): Promise<void> {

@@ -70,6 +70,24 @@ test('a page that waits for a peer is dropped when the peer has sent its recover
   expect(outbox.isSettled).toBe(true);
 });
 
+test.for([
+  ['waits for a page that a peer has on its way', 'ops', 60_000, false],
+  ['sends it when the peer has had its time', 'ops', 0, true],
+  ['does not wait for a page to another channel', 'other', 60_000, true],
+] as const)('the first coordinator %s', async ([, peersChannel, waitMs, isSent]) => {
+  const facts = { kind: 'incident', key: incident, monitor: null };
+  const store = { findAlert: () => ({ facts }), isUnrecorded: () => false };
+  const snapshot = () => ({ routing: { channels: [], people: [] } });
+  const outbox = new MemoryOutbox({ store, snapshot, clock: Date.now } as never);
+  const message = incidentMessage({ incident });
+  const alerts = [{ item: { alert: incident, step: 'opened' }, message }];
+  outbox.add([{ channel: 'ops', alerts }] as never, { channels: new Map() } as never);
+  const marks = [`${peersChannel} ${incident} opened 1`];
+  outbox.note({ ...recovery, id: randomUUID(), channel: peersChannel, marks, deliveredAtMs: null });
+  await outbox.sendDue({ isFirst: true, waitMs }, 'the database cannot be written');
+  expect(outbox.isSettled).toBe(isSent);
+});
+
 test('the recovery of an unrecorded outage also ends an incident that paged after the last copy', () => {
   const sent = new SentPages();
   const payload = incidentMessage({ incident });
