@@ -97,8 +97,8 @@ describe('every day in the console', { tags: 'long' }, async () => {
     await page.goto(`/#sign-in=${body.code}`);
     await row('cart').getByText('Flapping').waitFor();
     await row('cart').getByText('Silenced').waitFor();
-    // The others may lack the seconds before their first check.
-    const unmeasured = page.locator('.monitor-row', { hasText: /\d\s*[hd]\b[^%]*not measured/ });
+    // Of the last hour, the others may lack the seconds before their first check.
+    const unmeasured = page.locator('.monitor-row', { hasText: /\d\d\s*min not measured/ });
     await expect.poll(() => unmeasured.locator('.name').allInnerTexts()).toEqual(['Wiki']);
     await review(page, 'views-overview');
     await page.getByRole('link', { name: '1 flapping' }).click();
