@@ -61,7 +61,7 @@ interface Attempt {
   readonly failed: boolean;
   /** If the agent's resolver or route caused it. */
   readonly ownFailure: FailureClass | null;
-  /** The target would have responded within its full timeout. */
+  /** It timed out with less than its full time. */
   readonly isLate: boolean;
   readonly provenance: Provenance;
   readonly durationMs: number;
@@ -77,7 +77,7 @@ export function probe(
   const { sim } = parts;
   const attempts: Attempt[] = [];
   const attempt = (): void => {
-    const made = request(agent, job, parts);
+    const made = request(agent, job, parts, attempts.length > 0);
     attempts.push(made);
     sim.after(made.durationMs, agent, `probed ${job.monitor}`, () => {
       const mayRetry = attempts.length === 1 && sim.now + BACKOFF_MS < job.deadlineAt;
@@ -111,7 +111,7 @@ export function probe(
   attempt();
 }
 
-function request(agent: Agent, job: AdmittedJob, parts: ProbeParts): Attempt {
+function request(agent: Agent, job: AdmittedJob, parts: ProbeParts, isRetry: boolean): Attempt {
   const { sim, rng } = parts;
   const at = sim.now;
   const { target, isSilentWhenDown, answerMs } = parts.watch(job.monitor);
@@ -120,13 +120,15 @@ function request(agent: Agent, job: AdmittedJob, parts: ProbeParts): Attempt {
   const ownFailure = agent.own.failure(job.check.definition);
   const regionFails = region.fails(at) || ownFailure !== null;
   const leftMs = job.deadlineAt + OVERTIME_MS - at;
-  const isLate = !targetFails && !regionFails && answerMs !== undefined && answerMs > leftMs;
-  const failed = targetFails || regionFails || isLate;
+  const isTooSlow = !targetFails && !regionFails && answerMs !== undefined && answerMs > leftMs;
+  const failed = targetFails || regionFails || isTooSlow;
   const cause = failed && !targetFails ? 'noise' : 'honest';
   const waits =
-    isLate || (failed && ownFailure !== 'dns_failure' && (regionFails || isSilentWhenDown));
+    isTooSlow || (failed && ownFailure !== 'dns_failure' && (regionFails || isSilentWhenDown));
+  // An agent cannot tell why no answer came. If a retry is cut short, the earlier failure counts.
+  const isLate = isTooSlow || (waits && !isRetry && leftMs < job.check.definition.timeoutMs);
   const durationMs = waits
-    ? Math.max(0, job.deadlineAt - at)
+    ? Math.max(0, isLate && parts.givesWholeTimeout ? leftMs : job.deadlineAt - at)
     : (answerMs ?? rng.between(ANSWER_MS.min, ANSWER_MS.max)) + ROUND_TRIPS * region.roundTripMs;
   const canariesAgain = job.recheckCanaries === true;
   return {
