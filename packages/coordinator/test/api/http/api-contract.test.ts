@@ -135,7 +135,14 @@ function* callsOf({ path, method, operation }: (typeof operations)[number]): Gen
     yield { ...base, what: 'a strange If-Match', headers: { 'if-match': 'W/1' } };
     yield { ...base, what: 'a strange key', headers: { 'idempotency-key': 'a b' } };
   }
-  if (media !== undefined) yield* wrongBodies(media, base);
+  for (const call of media === undefined ? [] : wrongBodies(media, base)) {
+    // A source's key is checked before its body, and a source past a limit is asked to retry.
+    const isEvent = path === '/v2/enqueue';
+    if (path === '/alerts/{secret}' || (isEvent && call.status === 422))
+      yield { ...call, status: 404 };
+    else if (isEvent && call.status === 413) yield { ...call, status: 503 };
+    else yield call;
+  }
 }
 
 function* wrongPlaces(path: string, base: Omit<Call, 'what'>): Generator<Call> {
@@ -156,7 +163,7 @@ function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>)
     }
   }
   // Other tools call these with parameters of their own, which every release has ignored.
-  if (names.length === 0 || /^\/(?:readyz|ping\/)/.test(base.path)) return;
+  if (names.length === 0 || /^\/(?:readyz|ping\/|\.well-known\/)/.test(base.path)) return;
   // Up to 0.7.0 these had no parameters, and so ignored any.
   if (names.some(({ name }) => name === 'dryRun')) return;
   if (/^\/v1\/(?:teams|incidents\/.*\/(?:ack|escalate))$/.test(base.path)) return;
@@ -266,8 +273,8 @@ describe('invalid calls', () => {
       called += 1;
       const { status, type, body } = await ask(call);
       const label = `${call.what}: ${JSON.stringify(body)}`;
-      expect([label, status < 500]).toEqual([label, true]);
-      if (call.status !== undefined) expect([label, status]).toEqual([label, call.status]);
+      if (call.status === undefined) expect([label, status < 500]).toEqual([label, true]);
+      else expect([label, status]).toEqual([label, call.status]);
       const after = await stored();
       if (status >= 400) {
         expect([label, type]).toEqual([label, expect.stringContaining('application/problem+json')]);
