@@ -97,15 +97,34 @@ export class Modelled {
   turns = 0;
   readonly #notified = new Map<number, Notified>();
 
-  /** For its first 10 s, while its dependency is down, and for two checks and 5 s after that. */
-  #isInhibited(atMs: number): boolean {
-    if (this.dependency === null) return false;
-    const { isDown, recoveredAtMs } = this.dependency;
-    return isDown || atMs < this.failedAtMs + 10_000 || atMs < recoveredAtMs + 65_000;
+  #isMuted(atMs: number, teams: readonly Team[]): boolean {
+    const team = teams[this.team]!;
+    return atMs < Math.max(this.silentUntilMs, this.maintainedUntilMs, team.silentUntilMs);
+  }
+
+  #listAlerts(teams: readonly Team[]): Alerts {
+    return this.alerts ?? [[teams[this.team]!.receiver, ROUTE_REMINDS_MINUTES]];
+  }
+
+  /** The outage that covers its own. Else it waits for its first 10 s, and for two checks and 5 s after its dependency's recovery. */
+  #findHold(atMs: number, teams: readonly Team[]): Modelled | 'waits' | null {
+    const { dependency } = this;
+    if (dependency === null) return null;
+    const waits = atMs < this.failedAtMs + 10_000 || atMs < dependency.recoveredAtMs + 65_000;
+    const own = waits ? 'waits' : null;
+    if (!dependency.isDown) return own;
+    if (dependency.#isMuted(atMs, teams)) return dependency;
+    const hold = dependency.#findHold(atMs, teams);
+    const cover = hold instanceof Modelled ? hold : dependency;
+    // No receiver here wakes anybody, so each must hear of the covering outage.
+    const theirs = cover.#listAlerts(teams).map(([receiver]) => receiver);
+    const isHeard = this.#listAlerts(teams).every(([receiver]) => theirs.includes(receiver));
+    if (isHeard || cover.#isMuted(atMs, teams)) return cover;
+    return hold === 'waits' ? hold : own;
   }
 
   /** What each receiver gets at this minute. */
-  notify(atMs: number, team: Team): [receiver: number, type: string][] {
+  notify(atMs: number, teams: readonly Team[]): [receiver: number, type: string][] {
     if (this.isPaused || this.isDeleted) {
       this.isDown = false;
       this.recoveredAtMs = 0;
@@ -115,10 +134,8 @@ export class Modelled {
       this.#notified.clear();
       return all.map((receiver) => [receiver, 'incident.resolved']);
     }
-    const heldUntilMs = Math.max(this.silentUntilMs, this.maintainedUntilMs, team.silentUntilMs);
-    if (atMs < heldUntilMs || this.#isInhibited(atMs)) return [];
-    const named: Alerts = this.alerts ?? [[team.receiver, ROUTE_REMINDS_MINUTES]];
-    return named.flatMap(([receiver, everyMinutes]): [number, string][] => {
+    if (this.#isMuted(atMs, teams) || this.#findHold(atMs, teams) !== null) return [];
+    return this.#listAlerts(teams).flatMap(([receiver, everyMinutes]): [number, string][] => {
       const known = this.#notified.get(receiver);
       if (known !== undefined && atMs - known.atMs < everyMinutes * MINUTE) return [];
       this.#notified.set(receiver, { atMs });

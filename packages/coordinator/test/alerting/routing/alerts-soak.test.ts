@@ -86,7 +86,7 @@ class World {
     while (await this.#router.look()) continue;
     this.got.push(...(await this.#delivered()));
     for (const [i, model] of this.#model.entries()) {
-      const notified = model.notify(this.atMs, this.#teams[model.team]!);
+      const notified = model.notify(this.atMs, this.#teams);
       this.expected.push(
         ...notified.map(([receiver, type]) => this.#line(RECEIVERS[receiver], type, this.#id(i))),
       );
