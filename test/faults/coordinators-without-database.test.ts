@@ -23,11 +23,6 @@ import { incidentOf, REGIONS, verdict, watch } from './support/world.ts';
 const INTERVAL_MS = 2_000;
 const STEP_MS = 10_000;
 const LIMIT_MS = promisedMs(90_000);
-/**
- * Rounds beyond one in each interval. A steady outage has one at each end of the count and one for a takeover, whereas
- * a second loop would add five in a step. The database's return confirms again what was decided without it.
- */
-const EXTRA_ROUNDS = { steady: 4, returning: 8 };
 /** In turn. The first two cover each kind of fault, and both fates of a coordinator. */
 const FAULTS = [
   { database: 'away', loses: 'one' },
@@ -97,26 +92,6 @@ async function expectInBoth(
       );
     }
   }
-}
-
-/** Returns the function that tells the most rounds that a monitor has had since, beyond one in each interval. */
-async function countExtraRounds(monitors: readonly string[]): Promise<() => Promise<number>> {
-  const beganAt = performance.now();
-  const before = await truth.countRequests();
-  return async () => {
-    const after = await truth.countRequests();
-    const requests = Math.max(...monitors.map((id) => after.get(id)! - before.get(id)!));
-    return requests / REGIONS.length - (performance.now() - beganAt) / INTERVAL_MS;
-  };
-}
-
-/** Waits for both steps of these outages. Returns the extra rounds between the steps, when nothing changes. */
-async function awaitSteps(monitors: readonly string[]): Promise<number> {
-  for (const id of monitors)
-    await until(`${id} to be paged`, () => countOpen('first', id), LIMIT_MS);
-  const count = await countExtraRounds(monitors);
-  await expectInBoth('paged', monitors);
-  return count();
 }
 
 async function setDatabase(state: 'away' | 'read-only' | 'back'): Promise<void> {
@@ -194,6 +169,8 @@ test.each(runs)(
           .join('\n'),
       ),
     );
+    const beganAt = performance.now();
+    const requests = await truth.countRequests();
 
     for (const id of early) truth.set(id, DOWN);
     await pause(rng.below(STEP_MS));
@@ -204,18 +181,17 @@ test.each(runs)(
     // A dependency that has lost its votes, as on a starved machine, holds no page back.
     await until('its dependency', () => countPages('first', name('early-lasts')), LIMIT_MS);
     truth.set(child, DOWN);
-    const [inMemory] = await Promise.all([awaitSteps(all), loss]);
+    await loss;
+    await expectInBoth('paged', all);
     for (const id of ending) truth.set(id, UP);
     await expectInBoth('resolved', ending);
     const countAll = () => all.flatMap((id) => [countPages('first', id), countPages('second', id)]);
     const pages = countAll();
 
-    const countReturning = await countExtraRounds([child, ...all]);
     await setDatabase('back');
     if (loses === 'one') await pair.replace(lost);
     for (const id of [...lasting, child]) await incidentOf(world, id, 'open', LIMIT_MS);
     for (const id of ending) await verdict(world, id, 'up', LIMIT_MS);
-    const returning = await countReturning();
     for (const id of [...lasting, child]) truth.set(id, UP);
     for (const id of [...lasting, child]) await verdict(world, id, 'up', LIMIT_MS);
     await expectInBoth('resolved', all);
@@ -228,16 +204,17 @@ test.each(runs)(
     );
 
     for (const id of all) truth.set(id, DOWN);
-    const afterwards = await awaitSteps(all);
+    await expectInBoth('paged', all);
     for (const id of all) truth.set(id, UP);
     await expectInBoth('resolved', all);
 
-    const extra = [inMemory, returning, afterwards].map((rounds) => rounds.toFixed(1));
-    say('no database', `seed ${seed}: extra rounds ${extra.join(', ')}`);
-    expect(inMemory, 'extra rounds without the database').toBeLessThan(EXTRA_ROUNDS.steady);
-    expect(returning, 'extra rounds at its return').toBeLessThan(EXTRA_ROUNDS.returning);
-    expect(afterwards, 'extra rounds afterwards').toBeLessThan(EXTRA_ROUNDS.steady);
-    for (const id of [child, ...all]) await api.call('DELETE', `/v1/monitors/${id}`);
+    // Every region in every interval, and the confirming rounds of each change and each takeover.
+    const mostRequests = REGIONS.length * ((performance.now() - beganAt) / INTERVAL_MS + 8);
+    const after = await truth.countRequests();
+    for (const id of [child, ...all]) {
+      expect(after.get(id)! - requests.get(id)!, `requests to ${id}`).toBeLessThan(mostRequests);
+      await api.call('DELETE', `/v1/monitors/${id}`);
+    }
     expect(await sql.count('incident', 'resolved_at is null')).toBe(0);
   },
   4 * LIMIT_MS,
