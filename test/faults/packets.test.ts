@@ -66,8 +66,9 @@ test.skipIf(because('needs namespaces and nftables', there === null))(
     const { network, truth } = world;
     await watchThere('steady', { mode: 'all' });
     await watchThere('failing', {});
-    const since = Date.now();
     internet.swallow('eu-west', 'target', 'canary');
+    // The rules are added one by one. In between, the target is gone and the canary is not.
+    const since = Date.now();
     await until('it to abstain', async () =>
       (await votesOf(world, 'steady', 'eu-west', since)).includes('abstain') ? true : null,
     );
