@@ -22,6 +22,7 @@ const START_MS = Date.now() + 60_000;
 
 const TARGETS = ['up', 'down', 'slow', 'warns', 'down in eu', 'unobserved'] as const;
 type Target = (typeof TARGETS)[number];
+const WARNING = { code: 'address_silent', detail: '192.0.2.1 does not answer' };
 let made = 0;
 
 class Fleet {
@@ -128,7 +129,7 @@ function decideRound(
     });
     const result = {
       ...resultOf({ monitor, round, ...(!isDown && { outcome: 'up', failure: null }) }),
-      ...(target === 'warns' && { v: 2, warnings: [{ kind: 'assertion', detail: 'no footer' }] }),
+      ...(target === 'warns' && { v: 2, timeoutMs: 10_000, warnings: [WARNING] }),
       agent,
       region,
     } as Result;
