@@ -151,6 +151,8 @@ test.each(runs)(
     const settings = {
       interval: `${INTERVAL_MS}ms`,
       timeout: '2s',
+      // Its extra checks after every recovery would count as requests too many.
+      warnings: { intermittent: 'off' },
       alerts: [{ notify: 'first' }, { notify: 'second', after: `${STEP_MS}ms` }],
     };
     await Promise.all(all.map((id) => watch(world, id, settings)));

@@ -35,7 +35,7 @@ export interface ChecksDeps extends Omit<
   /** The loop over PostgreSQL. */
   readonly loop: () => Pick<
     DecisionLoop,
-    'monitors' | 'quarantine' | 'ownedShards' | 'takeTrialRound'
+    'monitors' | 'quarantine' | 'ownedShards' | 'takeTrialRound' | 'hasten'
   >;
   readonly copies: Pick<MonitorCopies, 'get'>;
   readonly store: Pick<MemoryStore, 'findOutage' | 'isUnrecorded'>;
@@ -75,8 +75,16 @@ export class Checks {
     return this.#loop;
   }
 
-  stop(): Promise<void> {
-    return this.#loop.stop();
+  /** Has signed votes confirm what only memory has seen, without waiting for a long interval. */
+  async stop(): Promise<void> {
+    await this.#loop.stop();
+    const loop = this.#deps.loop();
+    for (const { definition, state } of this.#loop.monitors.all()) {
+      // A shard that is loaded later catches up by itself, and a streak asks for its own rounds.
+      const stored = loop.monitors.get(definition.id)?.state;
+      if (stored?.streak === null && stored.incident?.kind !== state.incident?.kind)
+        loop.hasten(definition.id);
+    }
   }
 
   /** Reports the warnings of the rounds so far. */

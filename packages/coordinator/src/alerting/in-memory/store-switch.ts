@@ -278,22 +278,16 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   }
 
   async #store(): Promise<number | undefined> {
-    const { unstored, isWritable, direct, loop, onStored, log } = this.deps;
+    const { unstored, isWritable, direct, onStored, log } = this.deps;
     if (unstored.isEmpty) return undefined;
     if (!isWritable()) return STEP_MS;
-    const handovers = [...unstored.handovers];
+    const hasHandover = unstored.handovers.size > 0;
     await unstored.store(this.deps);
     this.readAlerts();
-    if (handovers.length > 0) {
+    if (hasHandover) {
       log.info('checks and alerts go on in the database');
       direct.keepsOutages = this.#episode !== null;
       onStored();
-    }
-    // Signed votes confirm what memory has seen, without waiting for a long interval.
-    for (const {
-      state: { facts },
-    } of handovers.flatMap(({ alerts }) => alerts)) {
-      if (facts.kind === 'incident' && facts.monitor !== null) loop().hasten(facts.monitor.id);
     }
     return 2 * STEP_MS;
   }

@@ -63,6 +63,25 @@ test('a member that has only warned pages while its composite cannot', async () 
   expect(body).not.toHaveProperty('composite');
 });
 
+test('an outage that only memory has seen is signed without waiting for a long interval', async () => {
+  network.voteAll('hourly', 'up');
+  await api.create('hourly', { interval: '1h', timeout: '30s' });
+  await api.verdict('hourly', 'up');
+  network.voteAll('leaning', 'up');
+  await api.create('leaning', { dependsOn: ['hourly'] });
+  await api.verdict('leaning', 'up');
+  await copied();
+  proxy.cut();
+  // Its dependent has it checked out of turn.
+  for (const id of ['hourly', 'leaning']) network.voteAll(id, 'down');
+  await until('the page from memory', () =>
+    receiver.of('/hook/first').some(({ body }) => /hourly is down/.test(String(body['summary']))),
+  );
+  proxy.restore();
+  await api.incidentOf('hourly', 'open');
+  for (const id of ['leaning', 'hourly']) await callOk(api, 'DELETE', `/v1/monitors/${id}`);
+});
+
 test('one fault is one call, whose key also answers for a monitor that joins later', async () => {
   const twilio = await startTwilio(toLocal);
   await callOk(api, 'PUT', '/v1/channels/desk', {
