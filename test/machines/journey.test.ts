@@ -240,6 +240,8 @@ test('an agent goes back to the released commit, and is upgraded from it unatten
   skip,
 }) => {
   const released = (await releasedAgent()) ?? skip(NOT_IN_CLONE);
+  // The restore may have lost batches, which agents resend after a minute. The released one cannot read their spool.
+  await eventually(server, `trustmonitor log audit --root ${DATA}/root.json`, /PASSED/);
   const machine = on('eu-west');
   await machine.put('/opt/trustmonitor-agent/current/packages/agent/dist/main.js', released);
   await machine.sh('trustmonitor-agent restart');
