@@ -48,11 +48,13 @@ test('a fault that spreads over half a minute is one page', { timeout: 900_000 }
 
   faultAtMs = Date.now();
   await until('all incidents', () => countTold('incident.opened') === COUNT);
+  await until('the text with its size', () => texts(1).length > 1);
   faultAtMs = Infinity;
   await until('all recoveries', () => countTold('incident.resolved') === COUNT);
   await until('the last message', () => texts(1).join().includes('up again'));
   expect(texts(1)).toEqual([
-    expect.stringContaining('is down'),
+    expect.stringContaining('is down:'),
+    expect.stringMatching(/is down, and \d{3} monitors with it/),
     expect.stringMatching(/is up again .* 999 monitors with it/),
   ]);
 });
