@@ -74,8 +74,12 @@ test.each(SEEDS)(
       liveNight(outages),
     ];
     const { fault } = outages.find(({ facts }) => facts.key === acknowledged[0]) ?? {};
+    // A dependency may have held all of the team's pages. Then its first is for an outage that has outlasted the fault.
+    const firstMs = heard.find(({ channel }) => channel === answer.by)?.atMs ?? 0;
+    const isAfterFault = fault !== undefined && firstMs > listFaults(outages)[fault]!.endMs;
     const covered = outages
       .filter((one) => one.fault === fault && one.facts.monitor?.labels['team'] === 'shop')
+      .filter(({ resolvedAtMs }) => !isAfterFault || resolvedAtMs === Infinity)
       .map(({ facts }) => facts.key);
     expect(acknowledged.toSorted()).toEqual(covered.toSorted());
     expect(heard.filter((one) => one.channel === answer.by && one.step === 'acknowledged')).toEqual(
@@ -88,7 +92,7 @@ test.each(SEEDS)(
         );
         if (i !== fault || person.startsWith('pay')) expect(pages, person).toEqual(before);
         else if (person === 'expert') expect(pages[0]).toBe(before[0]);
-        else expect(pages, person).toHaveLength(person === answer.by ? 1 : 0);
+        else expect(pages, person).toHaveLength(person === answer.by && !isAfterFault ? 1 : 0);
       }
     }
     for (const {
@@ -97,7 +101,9 @@ test.each(SEEDS)(
       const own = heard.filter(
         (one) => one.alert === key && one.channel === `${monitor?.labels['team']}-second`,
       );
-      expect(own.some(isPage), `${key} outlasts its fault`).toBe(true);
+      expect(own.some(isPage), `${key} outlasts its fault`).toBe(
+        !(isAfterFault && covered.includes(key)),
+      );
     }
   },
 );
