@@ -171,15 +171,19 @@ function* keepsHours({ moments }: Night) {
   }
 }
 
-/** No phone is left to believe in a fault of a fifth of its size, and none gets the same size twice. */
+/** No phone is left to believe in a fault of a fifth of its size, and none gets the size of the same outages twice. */
 function* tellsTheSize({ moments }: Night) {
   const told = new Map<string, { inbox: string; fault: string | undefined; size: number }>();
+  const named = new Set<string>();
   for (const moment of moments) {
     for (const { inbox, by, says, names, size, isSummary } of moment.messages) {
       if (by !== 'text' || says === 'up') continue;
       const fault = find(moment, names[0])?.down?.faults[0];
       const before = told.get(`${inbox} ${fault}`)?.size ?? 0;
-      if (isSummary && size <= before) yield `no news: ${inbox} of ${fault}`;
+      const outages = names.map((id) => `${inbox} ${find(moment, id)?.down?.key}`);
+      if (isSummary && size <= before && outages.every((one) => named.has(one)))
+        yield `no news: ${inbox} of ${fault}`;
+      for (const one of outages) named.add(one);
       told.set(`${inbox} ${fault}`, { inbox, fault, size: Math.max(size, before) });
     }
     const lasting = moment.targets.filter(

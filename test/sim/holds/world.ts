@@ -124,7 +124,9 @@ export class World {
     for (const other of this.#targets.values()) {
       if (!isOutage(one) || !isOutage(other)) continue;
       const { id, host, needs, down } = other;
-      const isNear = needs.includes(one.id) || (host !== undefined && host === one.host);
+      // A dependent that has a cause already does not link two of its dependencies.
+      const isCause = needs.includes(one.id) && !needs.some((need) => this.get(need).down);
+      const isNear = isCause || (host !== undefined && host === one.host);
       for (const fault of down?.faults ?? [])
         if (one.needs.includes(id) || (isNear && isSpreading(fault))) faults.add(fault);
     }
@@ -191,7 +193,18 @@ export class World {
     const isPart = [...this.#targets.values()].some(({ members }) => members.includes(id));
     if (!isNew || isPart || heard.every(({ by }) => by === 'chat')) return;
     for (const part of [one, ...one.members.map((member) => this.get(member))])
-      if (part === one || (part.team === one.team && !isSplitOff(part))) part.ack = 'binding';
+      if (part === one || this.#goesWith(part, one)) part.ack = 'binding';
+  }
+
+  /** Whether the answer for a composite is one for this member too. Not if it has failed together with an outsider. */
+  #goesWith(part: Watched, whole: Watched): boolean {
+    if (part.team !== whole.team || isSplitOff(part) || isSplitOff(whole)) return false;
+    return [...this.#targets.values()].every(
+      ({ id, down }) =>
+        id === whole.id ||
+        whole.members.includes(id) ||
+        !down?.faults.some((fault) => part.down?.faults.includes(fault)),
+    );
   }
 
   /** The keys of the outages that any inbox has been told of. */
