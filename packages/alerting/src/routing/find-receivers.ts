@@ -12,6 +12,12 @@ import { isLimited, listLimited } from './limited.ts';
 /** Sends the first message at once, and groups the rest of a burst. */
 const DEFAULT_GROUP = { groupWaitMs: 0, groupIntervalMs: 10_000 };
 
+/** The root's, for a receiver that no route names. */
+function readGrouping({ tree }: RoutingConfig): typeof DEFAULT_GROUP {
+  const { groupWaitMs, groupIntervalMs } = { ...DEFAULT_GROUP, ...tree };
+  return { groupWaitMs, groupIntervalMs };
+}
+
 /** The composite that pages in place of this alert: see `spares.ts`. */
 export function findStandIn(
   { kind, monitor }: AlertFacts,
@@ -42,15 +48,13 @@ export function findReceivers(facts: AlertFacts, config: RoutingConfig): Receive
 }
 
 function matchLimited(facts: AlertFacts, config: RoutingConfig): Receiver[] {
-  const { groupWaitMs, groupIntervalMs } = { ...DEFAULT_GROUP, ...config.tree };
   const composite = findStandIn(facts, config)?.monitor ?? null;
   return listLimited(facts, composite, config).map((channel) => ({
     ...NOT_NOTIFIED,
     channel,
     isLimited: true,
     group: groupKey('own', [], channel),
-    groupWaitMs,
-    groupIntervalMs,
+    ...readGrouping(config),
     afterMs: 0,
     pages: [],
     remindEveryMs: null,
@@ -143,7 +147,10 @@ function listCandidates(facts: AlertFacts, config: RoutingConfig): Candidate[] {
   if (facts.alerts !== null) {
     return [...allowed, ...listCandidates({ ...facts, alerts: null }, config)];
   }
-  return [...allowed, ...matchTree(facts, { ...config, tree: NO_ROUTES }).filter(isAllowed)];
+  return [
+    ...allowed,
+    ...matchTree(facts, { ...config, tree: readGrouping(config) }).filter(isAllowed),
+  ];
 }
 
 /** Those who want every outage join its first step. One that is routed to nobody stays silent. */
@@ -169,8 +176,6 @@ function withVolunteers(
   }));
   return [...routed, ...added];
 }
-
-const NO_ROUTES: Routing = {};
 
 /** A notice never waits for other alerts, or shares a message with them. */
 function matchNotice(
