@@ -44,7 +44,7 @@ import { findFailure, nameDependency, withRegionalCause } from './dependencies.t
 import { currentChannel, messagesOf, withItem } from './groups.ts';
 import { allowForFlapping } from './explained.ts';
 import type { RoutingContext } from './suppression.ts';
-import { currentFacts, newAlert, upToDate } from './settings.ts';
+import { currentFacts, hasNewTeam, newAlert, upToDate } from './settings.ts';
 import { runStages, STAGES, suppressAlert } from './stages.ts';
 import { listTimers } from './timers.ts';
 import {
@@ -98,6 +98,8 @@ class Turn {
   readonly #timersMs: number[] = [];
   readonly #sends: Send[] = [];
   readonly #ended: AlertState[] = [];
+  /** The alerts that have got a new team in this step. */
+  readonly #moved = new Set<string>();
 
   constructor(state: RoutingState, atMs: number, config: RoutingConfig) {
     this.#alerts = new Map(state.alerts);
@@ -132,6 +134,7 @@ class Turn {
     for (const [key, alert] of this.#alerts) {
       const now = withSight(upToDate(alert, config, atMs), config, atMs);
       if (now !== alert) this.#alerts.set(key, now);
+      if (now !== alert && hasNewTeam(alert.facts, now.facts)) this.#moved.add(key);
       this.#noteIncident(now);
     }
     for (const wave of this.#incidentGroups.listWaves())
@@ -167,6 +170,8 @@ class Turn {
   }
 
   apply({ facts, ...happened }: AlertChange): void {
+    // A move ends an acknowledgement, also one that was still waiting to be routed.
+    if (happened.step === 'acknowledged' && this.#moved.has(facts.key)) return;
     const current = currentFacts(facts, this.#context.config);
     const known = this.#alerts.get(facts.key);
     // Only the events of rounds have signs.

@@ -109,7 +109,7 @@ export function applySettings(alert: AlertState, config: RoutingConfig, atMs: nu
   return withSpared(isUrgentNow || isMoved ? endAck(next, atMs) : next, config);
 }
 
-function hasNewTeam({ monitor: before }: AlertFacts, { monitor }: AlertFacts): boolean {
+export function hasNewTeam({ monitor: before }: AlertFacts, { monitor }: AlertFacts): boolean {
   return monitor?.teams?.some((team) => before?.teams?.includes(team) === false) === true;
 }
 
