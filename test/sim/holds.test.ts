@@ -191,3 +191,15 @@ test('the pairs that failed in the long run', () => {
     [],
   );
 });
+
+test('a later outage of a dependency does not postpone an escalation, however it flaps', () => {
+  const scene = { route: 'wakes', isChained: true, failsAfter: 0, gapMs: 2 * MINUTE } as const;
+  expect(play({ ...scene, moves: ['dependency', 'flap'] })).toEqual([]);
+});
+
+test.for([
+  ['a spare’s warning is grouped as the root route says', 1_532],
+  ['a move ends an acknowledgement that is routed in the same step', 2_676],
+] as const)('%s', ([, seed]) => {
+  expect(mix(seed)).toEqual([]);
+});

@@ -56,8 +56,11 @@ export function relate(outage: Outage, earlier: Outage): Relation | null {
   return shared === undefined ? null : { reason: shared.reason, place: shared.place };
 }
 
-const hasSurvived = ({ passedAtMs = -Infinity }: Outage, fault: Outage): boolean =>
-  passedAtMs >= (fault.failedAtMs ?? fault.openedAtMs) + SPREADS_WITHIN_MS;
+/** Whether the monitor still passed a check after the fault had spread. */
+export const hasSurvived = (
+  { passedAtMs = -Infinity }: Pick<Outage, 'passedAtMs'>,
+  fault: Pick<Outage, 'failedAtMs' | 'openedAtMs'>,
+): boolean => passedAtMs >= (fault.failedAtMs ?? fault.openedAtMs) + SPREADS_WITHIN_MS;
 
 const isSame = (a: Sign, b: Sign): boolean =>
   a.place === b.place && a.failure === b.failure && a.reason === b.reason;

@@ -4,6 +4,7 @@
  *
  * Dependencies, composites, incident groups and explanations only propose candidates. This file decides.
  */
+import { hasSurvived } from '../incident-groups/relate.ts';
 import { isWorse } from '../severity.ts';
 import { maySee, reaches } from './callees.ts';
 import { isLowUrgency, listPages } from './escalation.ts';
@@ -107,7 +108,8 @@ function wakesInPlace({ alert, as }: Candidate, page: AlertState, now: Now): boo
   const takesStep = (one: Receiver): boolean =>
     one.channel === now.escalatesTo ||
     (wakes(one.channel, config) && listPages(one).some(({ stepMs }) => stepMs > 0));
-  if (now.escalatesTo !== undefined && !theirs.some(takesStep)) return false;
+  if (now.escalatesTo !== undefined && (!theirs.some(takesStep) || isLaterFault(alert, page)))
+    return false;
   if (theirsMs === 0) return true;
   // A failing channel may work again, so one of the two alerts must try it.
   const failingChannels = (config.failingChannels ?? []).filter((id) => findReceiver(alert, id));
@@ -124,6 +126,10 @@ function wakesInPlace({ alert, as }: Candidate, page: AlertState, now: Now): boo
     ({ channel }) => !wakes(channel, config) && kept.some((one) => one.channel === channel),
   );
 }
+
+/** Whether it began too late to be the cause of the page's outage. Its escalation then must not postpone that of the page. */
+export const isLaterFault = ({ facts }: AlertState, page: AlertState): boolean =>
+  hasSurvived(facts, { openedAtMs: page.worsenedAtMs ?? page.openedAtMs });
 
 const onlyWarns = ({ facts }: AlertState, config: RoutingConfig): boolean =>
   isLowUrgency(asRouted(facts, config));

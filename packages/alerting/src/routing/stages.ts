@@ -1,7 +1,7 @@
 /** What can hold a notification, in order. The first stage that holds it gives the reason. The API calls that a hold. */
 import type { Dependent } from './causes.ts';
 import { cover } from './cover.ts';
-import { isWokenLater } from './covers.ts';
+import { isLaterFault, isWokenLater } from './covers.ts';
 import { decide, type Decision, type Due } from './decide.ts';
 import { dependentsOf, inhibition } from './dependencies.ts';
 import { escalationStart } from './escalation.ts';
@@ -99,6 +99,8 @@ function passCover(
   if (!isWokenLater(alert, receiver, context)) return null;
   if (suppressAlert(alert, { ...context, escalatesTo: receiver.channel }) !== null) return null;
   const cause = context.alerts.get(held.alert ?? '');
+  if (cause && isLaterFault(cause, alert) && escalationStart(alert, receiver) !== null)
+    return alert;
   const startsMs =
     cause === undefined ? [] : listResponding(cause).map((one) => escalationStart(cause, one) ?? 0);
   const atMs = Math.max(alert.openedAtMs, receiver.namedAtMs ?? 0, ...startsMs);
