@@ -32,10 +32,13 @@ function* namesOnlyTheirs({ moments }: Night) {
 /** Whatever else is down or acknowledged. Only a composite of their own stands for its members. */
 function* tellsEachOutage({ moments }: Night) {
   const [told, excusedAtMs] = [new Set<string | undefined>(), new Map<string, number>()];
-  for (const { atMs, targets, messages } of moments) {
+  for (const { atMs, targets, messages, toClients } of moments) {
     const find = (id: string): Target | undefined => targets.find((one) => one.id === id);
     for (const { says, names } of messages)
       for (const id of says === 'down' ? names : []) told.add(find(id)?.down?.key);
+    // A headline says "is down, as is its dependency", so the list of the others leaves that one out.
+    for (const { dependency } of toClients.flatMap(({ items }) => items))
+      if (dependency) told.add(find(dependency.id)?.down?.key);
     for (const { id, client, down, isMuted, isDrained, isUnobserved, symptomOf } of targets) {
       const isPart = targets.some((one) => one.client === client && one.members.includes(id));
       if (!down || !client || symptomOf || isMuted || isDrained || isUnobserved || isPart)
