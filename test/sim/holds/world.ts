@@ -2,6 +2,7 @@
 import type * as Alerting from '@trustmonitor/alerting';
 import type { AlertChange, AlertFacts, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
 import { applyHours } from '@trustmonitor/alerting';
+import { goesWith } from './composites.ts';
 import type { Moment, Night, Target } from './night.ts';
 import {
   CHANNELS,
@@ -40,8 +41,6 @@ const ALWAYS = { fromMs: 0, untilMs: 2 * START_MS };
 /** Any other alert, such as a warning, is a problem apart. */
 const isOutage = ({ facts = {} }: Watched): boolean =>
   facts.kind === undefined || facts.regionsDown !== undefined;
-
-const isSplitOff = ({ down }: Watched): boolean => down?.faults[0]?.endsWith(' apart') === true;
 
 const select = ({ id, client, team, route, isQuiet }: Watched) => ({
   id,
@@ -193,18 +192,7 @@ export class World {
     const isPart = [...this.#targets.values()].some(({ members }) => members.includes(id));
     if (!isNew || isPart || heard.every(({ by }) => by === 'chat')) return;
     for (const part of [one, ...one.members.map((member) => this.get(member))])
-      if (part === one || this.#goesWith(part, one)) part.ack = 'binding';
-  }
-
-  /** Whether the answer for a composite is one for this member too. Not if it has failed together with an outsider. */
-  #goesWith(part: Watched, whole: Watched): boolean {
-    if (part.team !== whole.team || isSplitOff(part) || isSplitOff(whole)) return false;
-    return [...this.#targets.values()].every(
-      ({ id, down }) =>
-        id === whole.id ||
-        whole.members.includes(id) ||
-        !down?.faults.some((fault) => part.down?.faults.includes(fault)),
-    );
+      if (part === one || goesWith(part, one, [...this.#targets.values()])) part.ack = 'binding';
   }
 
   /** The keys of the outages that any inbox has been told of. */

@@ -47,7 +47,9 @@ const inTime = () => AbortSignal.timeout(5_000);
 describe('canaries', () => {
   test('that answered just before a black hole do not blame its timeout on the target', async () => {
     let isSwallowed = false;
-    const way = await startTarget((_request, response) => void (isSwallowed || response.end()));
+    const way = await startTarget((_request, response) => {
+      if (!isSwallowed) response.end();
+    });
     const lines: LogLine[] = [];
     await runAgent('swallowed', { TM_CANARIES: way.url }, lines);
     await until('the test at the start', () =>

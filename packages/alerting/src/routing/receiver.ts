@@ -112,3 +112,9 @@ export const findReceiver = (alert: AlertState, channel: string): Receiver | und
 export function withReceivers(alert: AlertState, receivers: readonly Receiver[]): AlertState {
   return { ...alert, tracks: receivers };
 }
+
+/** Whether no receiver awaits another message. */
+export function isDone(alert: AlertState): boolean {
+  if (alert.facts.isOneOff) return !receiversOf(alert).some(isPending);
+  return alert.over !== null && !receiversOf(alert).some(isFiring);
+}

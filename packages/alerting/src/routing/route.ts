@@ -47,14 +47,7 @@ import type { RoutingContext } from './suppression.ts';
 import { currentFacts, hasNewTeam, newAlert, upToDate } from './settings.ts';
 import { runStages, STAGES, suppressAlert } from './stages.ts';
 import { listTimers } from './timers.ts';
-import {
-  isFiring,
-  isPending,
-  listResponding,
-  logOf,
-  receiversOf,
-  withReceivers,
-} from './receiver.ts';
+import { isDone, listResponding, logOf, receiversOf, withReceivers } from './receiver.ts';
 import type { RoutingConfig } from './config.ts';
 import type {
   AlertFacts,
@@ -400,12 +393,6 @@ class Turn {
     const next = times.reduce((a: number, b) => Math.min(a, b ?? Infinity), Infinity);
     return next === Infinity ? null : next;
   }
-}
-
-/** Whether no receiver awaits another message. */
-function isDone(alert: AlertState): boolean {
-  if (alert.facts.isOneOff) return !receiversOf(alert).some(isPending);
-  return alert.over !== null && !receiversOf(alert).some(isFiring);
 }
 
 const wasNotified = (receiver: Receiver): boolean => logOf(receiver).firstNotifiedAtMs !== null;

@@ -64,12 +64,10 @@ test('a member that has only warned pages while its composite cannot', async () 
 });
 
 test('an outage that only memory has seen is signed without waiting for a long interval', async () => {
-  network.voteAll('hourly', 'up');
+  for (const id of ['hourly', 'leaning']) network.voteAll(id, 'up');
   await api.create('hourly', { interval: '1h', timeout: '30s' });
-  await api.verdict('hourly', 'up');
-  network.voteAll('leaning', 'up');
   await api.create('leaning', { dependsOn: ['hourly'] });
-  await api.verdict('leaning', 'up');
+  for (const id of ['hourly', 'leaning']) await api.verdict(id, 'up');
   await copied();
   proxy.cut();
   // Its dependent has it checked out of turn.
