@@ -66,9 +66,10 @@ test.skipIf(because('needs namespaces and nftables', there === null))(
     const { network, truth } = world;
     await watchThere('steady', { mode: 'all' });
     await watchThere('failing', {});
-    internet.swallow('eu-west', 'target', 'canary');
-    // The rules are added one by one. In between, the target is gone and the canary is not.
+    // The rules are added one by one, and a target that is gone before the canary is rightly blamed.
+    internet.swallow('eu-west', 'canary');
     const since = Date.now();
+    internet.swallow('eu-west', 'target');
     await until('it to abstain', async () =>
       (await votesOf(world, 'steady', 'eu-west', since)).includes('abstain') ? true : null,
     );

@@ -81,9 +81,7 @@ export function createVitals(options: VitalsOptions) {
 
   async function testSelf(probed: Probed): Promise<Fitness> {
     const { beganAt, check, last, recheckCanaries, isRepeated } = probed;
-    // A short timeout can end while the canaries' answer from before a black hole is still cached.
-    const isRecheck = recheckCanaries || last?.failure?.class.endsWith('_timeout') === true;
-    const query = { probeBeganAt: beganAt, since: isRecheck ? beganAt : undefined };
+    const query = { probeBeganAt: beganAt, since: recheckCanaries ? beganAt : undefined };
     if (last !== undefined && isPrivate()) site.learn(last, check);
     const isInDoubt =
       isRepeated === true &&

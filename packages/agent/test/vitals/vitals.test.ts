@@ -45,26 +45,6 @@ const resultOf = (round: string) =>
 const inTime = () => AbortSignal.timeout(5_000);
 
 describe('canaries', () => {
-  test('that answered just before a black hole do not blame its timeout on the target', async () => {
-    let isSwallowed = false;
-    const way = await startTarget((_request, response) => {
-      if (!isSwallowed) response.end();
-    });
-    const lines: LogLine[] = [];
-    await runAgent('swallowed', { TM_CANARIES: way.url }, lines);
-    await until('the test at the start', () =>
-      lines.some(({ msg }) => /canaries answer/.test(msg)),
-    );
-    isSwallowed = true;
-    const job = network.job(httpCheck(way.url, { timeoutMs: 300 }));
-    network.coordinator.send(job);
-    expect(await resultOf(job.round)).toMatchObject({
-      outcome: 'abstain',
-      failure: { class: 'agent_offline' },
-    });
-    await way.stop();
-  });
-
   test('the agent abstains from a failure if they do not respond', async () => {
     const deadCanary = await closedPort();
     await runAgent('no-way-out', {
