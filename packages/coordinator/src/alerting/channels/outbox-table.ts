@@ -72,8 +72,8 @@ export async function insertOutboxInOrder(
                         and o.phase = 'backoff' and o.next_attempt_at > $now
                         and exists (select from m where m.channel = e.channel and e.key = any(m.keys))
                         for update of o skip locked))
-     insert into outbox (channel, incident, incidents, keys, payload, is_inbound, recipients)
-     select channel, incident, incidents, keys, payload, is_inbound, recipients from m order by ordinality`,
+     insert into outbox (channel, incident, incidents, keys, payload, is_inbound, recipients, created_at, next_attempt_at)
+     select channel, incident, incidents, keys, payload, is_inbound, recipients, $now, $now from m order by ordinality`,
     [
       JSON.stringify(rows),
       [...new Set(rows.map(({ channel }) => channel))],

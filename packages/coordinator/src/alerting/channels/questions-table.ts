@@ -9,8 +9,8 @@ export async function insertQuestions(
   questions: readonly Question[],
 ): Promise<void> {
   await db.query(
-    `insert into outbox_question (message, recipient, reference)
-     select id, recipient, reference
+    `insert into outbox_question (message, recipient, reference, created_at, check_at)
+     select id, recipient, reference, $now, $now + interval '5 seconds'
        from outbox, jsonb_to_recordset($2) as q (recipient text, reference text) where id = $1
      on conflict (message, recipient) do update set reference = excluded.reference`,
     [message, JSON.stringify(questions)],

@@ -9,8 +9,8 @@ export async function insertReceipts(
   receipts: readonly Receipt[],
 ): Promise<void> {
   await db.query(
-    `insert into outbox_receipt (message, recipient, reference)
-     select id, recipient, reference
+    `insert into outbox_receipt (message, recipient, reference, created_at, check_at)
+     select id, recipient, reference, $now, $now + interval '2 seconds'
        from outbox, jsonb_to_recordset($2) as r (recipient text, reference text) where id = $1
      on conflict (message, recipient) do update
        set reference = excluded.reference, created_at = $now, check_at = excluded.check_at`,

@@ -17,9 +17,9 @@ export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promis
   }));
   await tx.query(
     `with stored as (
-     insert into outbox (id, channel, incident, incidents, keys, payload, created_at, delivered_at, attempts)
+     insert into outbox (id, channel, incident, incidents, keys, payload, created_at, delivered_at, attempts, next_attempt_at)
      select m.id, channel, case when cardinality(incidents) = 1 then incidents[1] end,
-            case when cardinality(incidents) > 1 then incidents end, keys, payload, at, delivered, 1
+            case when cardinality(incidents) > 1 then incidents end, keys, payload, at, delivered, 1, $now
        from rows from (jsonb_to_recordset($1::jsonb) as (
               id uuid, channel text, incidents uuid[], keys text[], payload jsonb, at timestamptz,
               delivered timestamptz)) with ordinality as m

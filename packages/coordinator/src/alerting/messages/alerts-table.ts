@@ -31,8 +31,8 @@ export async function insertAlertEvents(
 ): Promise<void> {
   if (events.length === 0) return;
   await tx.query(
-    `insert into alert_event (key, step, facts, message, ack_until)
-     select facts ->> 'key', step, facts, message, ack_until
+    `insert into alert_event (key, step, facts, message, ack_until, at)
+     select facts ->> 'key', step, facts, message, ack_until, $now
        from unnest($1::text[], $2::jsonb[], $3::jsonb[], $4::timestamptz[]) with ordinality
               as e (step, facts, message, ack_until, n)
       order by n`,

@@ -26,6 +26,8 @@ const STORING = {
 const FIRST_READINGS_MS = 3_000;
 /** As in the function `network_time`. */
 const DATABASE_TOLERANCE_MS = 10_000;
+/** Work that began before a step was noticed has ended by then: twice a statement's limit. */
+const IN_FLIGHT_MS = 60_000;
 
 export interface WrongClock {
   readonly kind: 'coordinator' | 'database' | 'broker' | 'agent';
@@ -61,6 +63,8 @@ export class ClockSkewDetector {
   /** The step of the system clock, and since when it is known. */
   #step = { byMs: 0, since: 0 };
   #judgedAt = 0;
+  /** When a step of the database's clock was noticed; null once all that it misdated is repaired. */
+  #misdatedAt: number | null = null;
 
   constructor(deps: ClockSkewDetectorDeps) {
     this.#deps = deps;
@@ -173,7 +177,7 @@ export class ClockSkewDetector {
   }
 
   async #store(): Promise<void> {
-    const { time, database, me, log } = this.#deps;
+    const { time, database, me } = this.#deps;
     const askedAtMs = time.clock();
     const { databaseMs, steps } = await upsertAnchor(together(database), me.name, time.anchor());
     // The database read its clock at some time during the statement.
@@ -188,7 +192,17 @@ export class ClockSkewDetector {
       })),
       { kind: 'database', name: '', offsetMs },
     ];
-    // Until the step was noticed, single statements took their defaults from the wrong clock.
-    if (time.isDatabaseOff && !wasOff) await repairFutureTimes(database, time.clock(), log);
+    if (time.isDatabaseOff && !wasOff) this.#misdatedAt = performance.now();
+    await this.#repairDefaults();
+  }
+
+  /** Work that began before the step was noticed takes its defaults from the wrong clock, and may commit after a repair. */
+  async #repairDefaults(): Promise<void> {
+    const { time, database, log } = this.#deps;
+    // A peer that has moved first already writes the right time.
+    if (this.#misdatedAt === null || time.isAboutToMove()) return;
+    const isLast = performance.now() - this.#misdatedAt >= IN_FLIGHT_MS;
+    await repairFutureTimes(database, time.clock(), log);
+    if (isLast) this.#misdatedAt = null;
   }
 }

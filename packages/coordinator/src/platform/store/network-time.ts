@@ -10,7 +10,10 @@ export interface DatabaseTime extends Clocks {
 
 const SETTING = 'trustmonitor.time';
 
-/** Replaces `default now()`. Outside a coordinator's transaction it is the same. */
+/**
+ * Replaces `default now()`. It is the same outside a coordinator's transaction, and until a step of the database's
+ * clock is noticed. So a time that a message waits for is written as `$now`, and never left to a default.
+ */
 export const NETWORK_TIME_DEFAULT = `network_time(nullif(current_setting('${SETTING}', true), '')::float8)`;
 
 export function onNetworkTime(database: Database, time: DatabaseTime): Database {

@@ -66,7 +66,8 @@ export async function deleteStagedEvent(db: Queryable, id: string): Promise<void
 
 export async function insertStagedMessage(db: Queryable, payload: object): Promise<string> {
   const { rows } = await db.query<{ id: string }>(
-    `insert into outbox (channel, keys, payload) values ($1, '{}', $2) returning id, ${UNFLUSHED}`,
+    `insert into outbox (channel, keys, payload, created_at, next_attempt_at)
+     values ($1, '{}', $2, $now, $now) returning id, ${UNFLUSHED}`,
     [SELF_CHECK_CHANNEL, JSON.stringify(payload)],
   );
   return rows[0]?.id ?? '';
