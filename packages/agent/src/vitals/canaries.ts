@@ -47,6 +47,11 @@ export interface CanaryQuery {
   readonly probeBeganAt?: number | undefined;
   /** Ignore canary results from before this time. By default they may be seconds old. */
   readonly since?: number | undefined;
+  /**
+   * The probe timed out, so only a success from after it began counts. An earlier failure still does: behind a black
+   * hole, waiting for another would make the abstention miss its round.
+   */
+  readonly hasTimedOut?: boolean;
 }
 
 export interface Canaries {
@@ -112,8 +117,10 @@ export function createCanaries(
     get latest() {
       return latest?.report ?? null;
     },
-    async ask({ probeBeganAt = now(), since = -Infinity } = {}) {
-      const report = await recentReport(since);
+    async ask({ probeBeganAt = now(), since = -Infinity, hasTimedOut = false } = {}) {
+      const recent = await recentReport(since);
+      const report =
+        hasTimedOut && recent.state === 'ok' ? await recentReport(probeBeganAt) : recent;
       if (report.state !== 'ok' || recovery === null || probeBeganAt >= recovery.at) return report;
       return { state: 'failed', detail: `not yet when the probe began: ${recovery.detail}` };
     },

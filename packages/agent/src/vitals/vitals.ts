@@ -68,6 +68,12 @@ const UNANSWERED: ReadonlySet<string | undefined> = new Set<FailureClass>([
 
 const asFailure = ({ kind, detail }: OwnFault): Failure => ownFailure(CLASSES[kind], detail);
 
+const toCanaryQuery = ({ beganAt, last, recheckCanaries }: Probed): CanaryQuery => ({
+  probeBeganAt: beganAt,
+  since: recheckCanaries ? beganAt : undefined,
+  hasTimedOut: last?.failure?.class.endsWith('_timeout') === true,
+});
+
 export function createVitals(options: VitalsOptions) {
   const { selfTests, loopDelay, loopDelayLimitMs, queued, isPrivate } = options;
   const site = new Site();
@@ -80,8 +86,8 @@ export function createVitals(options: VitalsOptions) {
   });
 
   async function testSelf(probed: Probed): Promise<Fitness> {
-    const { beganAt, check, last, recheckCanaries, isRepeated } = probed;
-    const query = { probeBeganAt: beganAt, since: recheckCanaries ? beganAt : undefined };
+    const { beganAt, check, last, isRepeated } = probed;
+    const query = toCanaryQuery(probed);
     if (last !== undefined && isPrivate()) site.learn(last, check);
     const isInDoubt =
       isRepeated === true &&

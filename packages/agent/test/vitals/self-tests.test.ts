@@ -216,3 +216,29 @@ test('behind the site’s proxy, the target’s host says whether it is inside',
   expect(await through('https://shop.test/')).toBe('agent_offline');
   expect(await through('https://erp.corp/')).toBeUndefined();
 });
+
+test('a timeout needs an answer of the canaries from after it began, but waits for no second silence', async () => {
+  const answers = [null, null, 'silent'];
+  let [checks, now] = [0, 0];
+  const ipv4 = createCanaries([() => Promise.resolve(answers[checks++] ?? null)], () => now);
+  const none = createCanaries([]);
+  const vitals = createVitals({
+    selfTests: new SelfTests({ ipv4, ipv6: none, names: none, nameServers: none, site: none }),
+    loopDelay: { worstUs: () => 0 },
+    loopDelayLimitMs: 1,
+    queued: () => 0,
+    isPrivate: () => false,
+  });
+  const judge = async (last: Attempt, beganAt: number) => {
+    now = beganAt + 300;
+    const check = httpCheck('https://shop.test/');
+    const probed = { beganAt, check, last, timeoutMs: null, recheckCanaries: false };
+    return [(await vitals.afterProbe(probed)).unfit?.class, checks];
+  };
+  await ipv4.ask();
+  expect(await judge(FAILURES.plain503, 50)).toEqual([undefined, 1]);
+  expect(await judge(FAILURES.v4, 100)).toEqual([undefined, 2]);
+  expect(await judge(FAILURES.v4, 300)).toEqual([undefined, 2]);
+  expect(await judge(FAILURES.stalled, 500)).toEqual(['agent_offline', 3]);
+  expect(await judge(FAILURES.v4, 900)).toEqual(['agent_offline', 3]);
+});
