@@ -115,11 +115,19 @@ test('a coordinator that was restarted without its database does not deny the ti
     .toMatch(/^No record from .* went on from memory only until/);
 });
 
+/** Makes each new message wait for a day. */
+const stallOutbox = () =>
+  sql.rows(`
+    create function stall() returns trigger language plpgsql
+      as $$ begin new.next_attempt_at = now() + interval '1 day'; return new; end $$;
+    create trigger stall before insert on outbox for each row execute function stall()`);
+const freeOutbox = () => sql.rows('drop function stall cascade');
+
 test('an outbox that sends nothing fails it, and calls for a restart', async () => {
-  await sql.rows(`alter table outbox alter next_attempt_at set default now() + interval '1 day'`);
+  await stallOutbox();
   expect(await watching(/queued but not sent/)).toBe(503);
   await until('the watchdog to be withheld', () => network.coordinator.isStuck());
-  await sql.rows(`alter table outbox alter next_attempt_at set default now()`);
+  await freeOutbox();
   expect(await watching(/passed/)).toBe(200);
   expect(network.coordinator.isStuck()).toBe(false);
 });
@@ -127,13 +135,13 @@ test('an outbox that sends nothing fails it, and calls for a restart', async () 
 test('an outbox that is late by overload says so, calls for no restart, and leaves no gap', async () => {
   const congestion = vi.spyOn(Lanes.prototype, 'findCongestion').mockResolvedValue('overloaded');
   onTestFinished(() => congestion.mockRestore());
-  await sql.rows(`alter table outbox alter next_attempt_at set default now() + interval '1 day'`);
+  await stallOutbox();
   expect(await watching(/^notifications are late: the coordinator is overloaded/)).toBe(503);
   // Longer than `restartMs`.
   const [{ at } = {}] = await sql.rows<{ at: Date }>(`select now() + interval '3.5 s' as at`);
   await until('watching to be recorded', () => sql.count('last_watched', 'at > $1', [at]));
   expect(network.coordinator.isStuck()).toBe(false);
-  await sql.rows(`alter table outbox alter next_attempt_at set default now()`);
+  await freeOutbox();
   expect(await watching(/passed/)).toBe(200);
 });
 
