@@ -47,6 +47,8 @@ export async function startOneMachine({ host, settings, wrapper = [] }: Options)
   afterAll(end);
   const started = await until('the own agent', async () => {
     if (!up.isRunning) return 'ended' as const;
+    // The API answers earlier than commands find the stack.
+    if (!up.log.includes('TrustMonitor is running')) return null;
     const client = new ApiClient(
       `http://${address}`,
       (await readFile(at('data/admin.token'), 'utf8')).trim(),
