@@ -21,12 +21,14 @@ import {
 /** Coordinators' clocks may differ by this much, and it delays a round no longer. */
 const SLACK_MS = 30_000;
 
+const timesAt = (nowMs: number) => ({ now: new Date(nowMs), limit: new Date(nowMs + SLACK_MS) });
+
 export async function repairFutureTimes(
   database: Database,
   nowMs: number,
   log: Logger,
 ): Promise<void> {
-  const times = { now: new Date(nowMs), limit: new Date(nowMs + SLACK_MS) };
+  const times = timesAt(nowMs);
   const hasFutureRounds = await hasSignsOfLifeAfter(database, times.limit.getTime());
   if (!hasFutureRounds && !(await hasFutureTimes(database, times))) return;
   const rows = await database.transaction(async (tx) => {
@@ -36,6 +38,18 @@ export async function repairFutureTimes(
     await pullDeadlines(tx, times);
     return (await clampStates(tx, times)) + (await clampColumns(tx, times));
   });
+  log.warn({ rows }, 'repaired times that were stored in the future');
+}
+
+/** After a step of the database's clock alone. States keep their deadlines, which the coordinator has dated rightly. */
+export async function repairDefaults(
+  database: Database,
+  nowMs: number,
+  log: Logger,
+): Promise<void> {
+  const times = timesAt(nowMs);
+  if (!(await hasFutureTimes(database, times))) return;
+  const rows = await database.transaction((tx) => clampColumns(tx, times));
   log.warn({ rows }, 'repaired times that were stored in the future');
 }
 

@@ -7,7 +7,7 @@ import { LOST_AFTER_MS } from '../../core/agents/lost.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { deleteOldAnchors, upsertAnchor } from './anchors-table.ts';
 import { isBacked, judge, type Move, type Reading } from './judge.ts';
-import { dateByNetworkTime, repairFutureTimes } from './repair.ts';
+import { dateByNetworkTime, repairDefaults, repairFutureTimes } from './repair.ts';
 import type { Run } from './restart.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
@@ -202,7 +202,7 @@ export class ClockSkewDetector {
     // A peer that has moved first already writes the right time.
     if (this.#misdatedAt === null || time.isAboutToMove()) return;
     const isLast = performance.now() - this.#misdatedAt >= IN_FLIGHT_MS;
-    await repairFutureTimes(database, time.clock(), log);
+    await repairDefaults(database, time.clock(), log);
     if (isLast) this.#misdatedAt = null;
   }
 }

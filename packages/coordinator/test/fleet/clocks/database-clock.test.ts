@@ -97,6 +97,19 @@ describe('what the database has dated in the future', () => {
     await until('the repair', () => isRepaired('late'));
   });
 
+  test('is repaired without ending what the coordinator has set for later', async () => {
+    const step = await startDetector();
+    const state = { untilMs: Date.now() - YEARS + 3_600_000 };
+    await insertMonitor(store.database, 'held');
+    await sql.rows(
+      "insert into monitor_state (monitor, state, verdict, last_round_at) values ('held', $1, 'up', 'epoch')",
+      [state],
+    );
+    await step();
+    await until('the repair', () => isRepaired('held'));
+    expect(await sql.rows('select state from monitor_state')).toEqual([{ state }]);
+  });
+
   test('is repaired after a first repair has failed', async () => {
     const step = await startDetector();
     await insertMonitor(store.database, 'stuck');
