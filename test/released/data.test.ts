@@ -17,7 +17,7 @@ import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vites
 import { ApiClient } from '../support/api-client.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
-import { confirmedDate, NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
+import { confirmedDate, isBefore, NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
 
 const run = promisify(execFile);
 /** Fields that keep changing or depend on the stack's address. */
@@ -37,6 +37,7 @@ const OWED: Readonly<Record<string, string>> = {
   '/v1/incidents/01a2bda3-2e83-7a0f-9125-eb89463250a0': 'incident.resolved',
   '/v1/incidents/01a2d42d-3b52-75dd-bfa2-7cc775603dde': 'incident.resolved',
   '/v1/incidents/01a2d969-c476-7879-a18f-ccddb50c7cff': 'incident.resolved',
+  '/v1/incidents/01a2e3e7-7784-7fa1-bc21-3c354f85a81b': 'alerts.grouped',
 };
 
 interface Incident {
@@ -212,7 +213,7 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
           (failed: unknown) => failed as { stdout: string; stderr: string },
         );
         expect(stdout + stderr).toContain(
-          version < '0.3.0' ? `trustmonitor ${version} reads: update it` : 'PASSED',
+          isBefore(version, '0.3.0') ? `trustmonitor ${version} reads: update it` : 'PASSED',
         );
         expect(stdout + stderr).not.toMatch(/FAIL/);
       }
@@ -224,7 +225,7 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     'goes over to the strict rules by one command, and its evidence goes on verifying',
     { tags: 'long' },
     async ({ skip }) => {
-      skip(version >= '0.3.0', 'its network is strict from the start');
+      skip(!isBefore(version, '0.3.0'), 'its network is strict from the start');
       const command = (...args: string[]) => run(process.execPath, [CLI, ...args], { env });
       const [root, again] = [join(env.TM_DATA_DIR, 'root.json'), join(folder, 'again.json')];
       const { stderr } = await command('keys', 'strict');

@@ -17,11 +17,15 @@ export const RELEASES = {
   '0.7.0': '525b4c3f',
   '0.8.0': 'c35d866f',
   '0.9.0': '653ecb4d',
+  '0.10.0': '49c880fe4',
 } as const;
 export type Version = keyof typeof RELEASES;
 export const VERSIONS = Object.keys(RELEASES) as Version[];
 /** The only release whose coordinator may run beside the current one. */
 export const PREVIOUS = VERSIONS.at(-1)!;
+
+export const isBefore = (version: Version, other: Version): boolean =>
+  VERSIONS.indexOf(version) < VERSIONS.indexOf(other);
 
 /** For a slow story that each release repeats: all of `versions` in the long run, or else the last. */
 export const sampleNewest = <T>(versions: readonly T[]): readonly T[] =>
@@ -33,7 +37,7 @@ export const sampleEnds = (versions: readonly Version[]): readonly Version[] =>
 
 /** The recorded shapes of its API. The server ships those of the command lines that refuse unknown fields. */
 export const locateShapes = (version: Version): string =>
-  version < '0.3.0'
+  isBefore(version, '0.3.0')
     ? `packages/coordinator/pages/api-${version}.json`
     : `test/released/surface/api-${version}.json`;
 

@@ -13,7 +13,14 @@ import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { COORDINATOR } from '../support/program.ts';
-import { NOT_IN_CLONE, PREVIOUS, releasedProgram, VERSIONS, type Released } from './program.ts';
+import {
+  isBefore,
+  NOT_IN_CLONE,
+  PREVIOUS,
+  releasedProgram,
+  VERSIONS,
+  type Released,
+} from './program.ts';
 
 const REGIONS = ['eu-west', 'us-east'];
 const PROGRAM = resolve(COORDINATOR, '../../../..');
@@ -40,7 +47,7 @@ async function install(released: Released) {
 }
 
 /** 0.1.0 has no installed server to upgrade. */
-const OLDER = VERSIONS.filter((version) => version >= '0.2.0' && version !== PREVIOUS);
+const OLDER = VERSIONS.filter((version) => version !== '0.1.0' && version !== PREVIOUS);
 
 describe.each(OLDER)('%s', async (version) => {
   const released = isLongRun ? await releasedProgram(version) : null;
@@ -70,8 +77,8 @@ describe.each(OLDER)('%s', async (version) => {
       const tables = ['journal', 'minute_sheet', 'sign_of_life', 'conversion', 'required_version'];
       const countRows = () => Promise.all(tables.map((table) => sql.count(table)));
       const before = await countRows();
-      const firstWrittenBy = ['0.6.0', '0.6.0', '0.7.0', '0.7.0', '0.8.0'];
-      const own = firstWrittenBy.filter((release) => release <= version).length;
+      const firstWrittenBy = ['0.6.0', '0.6.0', '0.7.0', '0.7.0', '0.8.0'] as const;
+      const own = firstWrittenBy.filter((release) => !isBefore(version, release)).length;
       expect(before.slice(own).filter(Boolean)).toEqual([]);
       const countRefusals = () =>
         sql.count('required_version', 'version = $1', [COORDINATOR_VERSION - 1]);

@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { verifyAny } from '../../packages/evidence/test/fixture/failed.ts';
 import { honest, joinedWorld, vouch } from '../../packages/evidence/test/fixture/history.ts';
 import { T0 } from '../../packages/evidence/test/fixture/network.ts';
-import { NOT_IN_CLONE, VERSIONS, releasedProgram } from './program.ts';
+import { isBefore, NOT_IN_CLONE, VERSIONS, releasedProgram } from './program.ts';
 
 const run = promisify(execFile);
 const released = await releasedProgram('0.2.0');
@@ -26,7 +26,7 @@ test.each(VERSIONS)('an incident of %s verifies, with its grade', async (version
   const { checks, grade } = verifyAny(bytes, root, { nowMs: Date.now() });
   expect(checks.filter(({ ok }) => !ok)).toEqual([]);
   // New networks are strict since 0.3.0.
-  expect(grade?.level).toBe(version < '0.3.0' ? 1 : 2);
+  expect(grade?.level).toBe(isBefore(version, '0.3.0') ? 1 : 2);
 });
 
 test.skipIf(because(NOT_IN_CLONE, released === null)).each(['bundle', 'report'] as const)(

@@ -111,7 +111,7 @@ export async function tolerateMigrations(
 }
 
 /**
- * Runs `start`. If `before` is older than 0.9.0, `release` meanwhile writes no history that `before` could not read; see the
+ * Runs `start`. If `before` is older than 0.10.0, `release` meanwhile writes no history that `before` could not read; see the
  * coordinator's `upgrade.ts`.
  */
 export async function startOnTrial(
@@ -121,7 +121,7 @@ export async function startOnTrial(
   start: () => Promise<unknown>,
 ): Promise<void> {
   const mark = join(releases, release, MIGRATIONS, 'on-trial.txt');
-  if (!existsSync(join(releases, before, MIGRATIONS, '0274_changes_by_table.sql')))
+  if (!existsSync(join(releases, before, MIGRATIONS, '0312_delivery_chosen_at.sql')))
     await writeAtomically(mark, `${before}\n`, 0o644);
   await start();
   // After a failure the mark stays, because the server may still be running.

@@ -1,4 +1,4 @@
-/** `upgrade` tells the new release while it may go back to one that is older than 0.9.0. */
+/** `upgrade` tells the new release while it may go back to one that is older than 0.10.0. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -11,7 +11,8 @@ test.each([
   ['0150_minute_sheets.sql', true],
   ['0183_renewal_functions.sql', true],
   ['0224_excused_pings.sql', true],
-  ['0274_changes_by_table.sql', false],
+  ['0274_changes_by_table.sql', true],
+  ['0312_delivery_chosen_at.sql', false],
 ])('from a release that ends with %s, the start is on trial: %s', async (migration, isOnTrial) => {
   const places = placesOf(await scratchFolder());
   const at = (release: string, file: string) =>

@@ -2,12 +2,12 @@
 import { formatGapNote } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredRecord } from '../../platform/store/records.ts';
-import { COORDINATOR_VERSION, selectCoordinatorsBelow } from '../../platform/store/upgrade.ts';
+import { selectCoordinatorsBelow } from '../../platform/store/upgrade.ts';
 import { signAmendment, type AmendingDeps } from './close-without-recovery.ts';
 
-/** The previous release takes any amendment for the end of its incident, and knows only the first time of opening. */
+/** A coordinator before 0.10.0 takes any amendment for the end of its incident, and knows only the first time of opening. */
 export const hasOlderPeer = async (db: Queryable): Promise<boolean> =>
-  (await selectCoordinatorsBelow(db, COORDINATOR_VERSION)).length > 0;
+  (await selectCoordinatorsBelow(db, 10)).length > 0;
 
 /** Null if it cannot be signed. */
 export async function signAwaited(
