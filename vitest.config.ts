@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import type { ProjectConfig } from 'vitest/node';
 import { listTestFiles, startsServer } from './scripts/test-files.mjs';
-import { leaveOutLateFiles } from './scripts/time-limit.mjs';
+import { WORKERS } from './scripts/test-scheduling.mjs';
 import { isLongRun } from './test/support/long-run.ts';
 
 const SOURCE = /^(.*\/packages\/(?!console\/)[^/]+)\/src\/(.+)\.ts$/;
@@ -28,7 +27,7 @@ const builtSources: Plugin = {
 
 const conditions = ['node'];
 const built = {
-  plugins: [builtSources, leaveOutLateFiles],
+  plugins: [builtSources],
   resolve: { conditions },
   ssr: { resolve: { conditions } },
 };
@@ -48,10 +47,12 @@ const shared = {
     'test/support/stop-on-interrupt.ts',
     'test/support/jitter.ts',
   ],
-  // See scripts/test-selection.mjs for `main` and `scenario`.
+  // CONTRIBUTING.md explains them.
   tags: [
     { name: 'main' },
     { name: 'scenario' },
+    { name: 'timed' },
+    { name: 'alone' },
     { name: 'long', ...(isLongRun ? {} : { skip: true }) },
   ],
   // V8 optimizes much that a test never calls again, for a fifth of a worker's CPU time. Only Node 20 has this flag.
@@ -77,9 +78,7 @@ export default defineConfig({
     // One PostgreSQL for the whole run.
     globalSetup: ['packages/testkit/src/servers/global-setup.ts'],
     server,
-    // Tests wait for processes, intervals and receipts more than they compute; but each has several
-    // processes, and more workers starve rounds that have a second.
-    maxWorkers: availableParallelism() + 2,
+    maxWorkers: WORKERS,
     // Of what runs in the tests' own processes. Source maps lead from the built files to their sources.
     coverage: {
       exclude: ['**/test/**', 'packages/testkit/**', 'scripts/**', 'bench/**', '.cache/**'],

@@ -1,4 +1,4 @@
-// The only tests that may skip in CI. Any other skip fails the run there, and is nowhere recorded as a pass.
+// The only tests that may skip in CI. Any other skip fails the run there.
 // If a program is missing, add it to debian-packages.mjs or conda-packages.mjs instead.
 
 /**

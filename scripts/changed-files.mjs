@@ -18,22 +18,8 @@ const listPaths = (command, ...args) =>
     .split('\0')
     .filter(Boolean);
 
-/** All files that git tracks or would add. */
-export const listRepositoryFiles = () =>
-  listPaths('ls-files', '--cached', '--others', '--exclude-standard');
-
 /** What differs from where this branch left `base`, committed or not. */
 export const listChangedSince = (base) => [
   ...listPaths('ls-files', '--others', '--exclude-standard'),
   ...listPaths('diff', '--name-only', '--no-renames', git('merge-base', base, 'HEAD')),
-];
-
-export const RECENT_COMMITS = 50;
-
-/** Newest first, beginning with what is not committed. The first commit of a shallow clone changes every file. */
-export const listChangedLately = () => [
-  ...new Set([
-    ...listChangedSince('HEAD'),
-    ...listPaths('log', `--max-count=${RECENT_COMMITS}`, '--root', '--name-only', '--format='),
-  ]),
 ];

@@ -69,7 +69,7 @@ export const JUDGES = {
   'vde-wirefilter': 'wirefilter',
 };
 
-/** Packages that only `npm run test:long` needs. */
+/** Packages that only `npm run soak` needs. */
 export const LONG_JUDGES = {
   debootstrap: 'debootstrap',
   iptables: 'iptables',
@@ -185,7 +185,8 @@ export function isThere(program) {
 
 const install = (names) => {
   const libraries = names.flatMap((name) => LIBRARIES[name] ?? []);
-  return apt(['install', '-y', '--no-install-recommends', ...names, ...libraries]);
+  // Naming a library that is installed would upgrade it, and with it servers that are running.
+  return apt(['install', '-y', '--no-install-recommends', '--no-upgrade', ...names, ...libraries]);
 };
 
 function apt(args) {

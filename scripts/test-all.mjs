@@ -1,51 +1,31 @@
-// `npm run test:all`: every test, in its short form.
-//   -- --part=NAME     only that part of test-selection.mjs
-//   -- --minutes=N     starts no file after this time, apart from those that `limitTo` requires
-//   -- FILES...        only those; other options go to vitest
+// `npm run test:all`, the gate: every test once, at its smallest size and with fixed seeds.
+//   -- FILES...           only the files that have one of these in their path
+//   -- --shard=1/4        a quarter of the files; other options go to vitest too
+//   -- --after-npm-test   leaves out the files that `npm test` runs whole
 import { bootstrap } from './bootstrap.mjs';
-import { git, listChangedLately, listChangedSince } from './changed-files.mjs';
 import { installJudges } from './judges.mjs';
-import { conclude, openRecord, runVitest } from './run-vitest.mjs';
-import { runMain, StepFailed } from './steps.mjs';
-import { rankTests } from './test-ranking.mjs';
-import { EVERYTHING, listPartsRun, PARTS, selectTests } from './test-selection.mjs';
-import { takeMinutes, TimeLimit } from './time-limit.mjs';
+import { conclude, runVitest } from './run-vitest.mjs';
+import { runMain } from './steps.mjs';
+import { Progress } from './test-progress.mjs';
+import { shareCores, sortLongestFirst } from './test-scheduling.mjs';
+import { AFTER_MAIN, EVERYTHING, selectFiles } from './test-selection.mjs';
 
-const PART = '--part=';
-/** The promises to users of earlier releases, the simulator's safeguards, and the loss of a coordinator. */
-const REQUIRED = ['test/released/', 'test/sim/', 'test/faults/coordinator'];
+const AFTER_NPM_TEST = '--after-npm-test';
 
 await runMain(async () => {
-  const { minutes, others: given } = takeMinutes(process.argv.slice(2));
-  const selection = choosePart(given.find((one) => one.startsWith(PART))?.slice(PART.length));
-  const options = given.filter((one) => one.startsWith('-') && !one.startsWith(PART));
-  const [filter, ...files] = selectTests(
-    selection,
-    given.filter((one) => !one.startsWith('-')),
-  );
+  const given = process.argv.slice(2);
+  const selection = given.includes(AFTER_NPM_TEST) ? AFTER_MAIN : EVERYTHING;
+  const options = given.filter((one) => one.startsWith('-') && one !== AFTER_NPM_TEST);
+  const paths = given.filter((one) => !one.startsWith('-'));
+  const files = sortLongestFirst(selectFiles(selection, paths));
+  // The soak's settings, left over in a shell, would change the cases.
+  for (const name of ['TM_LONG', 'TM_SEED', 'TM_JITTER']) delete process.env[name];
   await Promise.all([bootstrap(), installJudges()]);
-  const record = openRecord();
-  const hasFailed = (file) =>
-    listPartsRun(file, selection).some((part) => record?.hasFailed(file, part));
-  const limit = minutes === undefined ? undefined : limitTo(minutes, files, hasFailed);
-  return conclude(await runVitest([...options, filter, ...files], { selection, limit, record }));
+  const { defaults, observers } = shareCores();
+  const tests = await runVitest([...options, ...files], {
+    isOrdered: true,
+    defaults: { reporter: 'minimal', ...defaults },
+    observers: [...observers, new Progress()],
+  });
+  return conclude(tests, { remark: `It took ${(process.uptime() / 60).toFixed(1)} minutes.` });
 });
-
-function choosePart(name) {
-  if (name === undefined) return EVERYTHING;
-  if (Object.hasOwn(PARTS, name)) return PARTS[name];
-  throw new StepFailed(
-    `There is no part "${name}". Choose one of ${Object.keys(PARTS).join(', ')}.`,
-  );
-}
-
-/** The limit never leaves out REQUIRED, a file that is known to fail on this code, or one that is not committed. */
-function limitTo(minutes, files, hasFailed) {
-  const uncommitted = listChangedSince('HEAD');
-  const isRequired = (file) =>
-    REQUIRED.some((start) => file.startsWith(start)) ||
-    uncommitted.includes(file) ||
-    hasFailed(file);
-  const ranked = rankTests(files, listChangedLately(), git('rev-parse', 'HEAD'));
-  return new TimeLimit(minutes, ranked, files.filter(isRequired));
-}

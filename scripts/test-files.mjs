@@ -34,14 +34,11 @@ export function listTestFiles() {
     .toSorted();
 }
 
-/** Whether a file is in one of the tests' folders. */
-export const isTestCode = (file) => /^(?:packages\/[^/]+\/)?test\//.test(file);
-
 /** @type {Map<string, string[]>} */
 const namedCode = new Map();
 
 /** The helpers and scripts that a file names by a relative path. The product's sources are not among them. */
-export function listNamedCode(file) {
+function listNamedCode(file) {
   if (!namedCode.has(file)) {
     const named = [...readSource(file).replaceAll(TYPE_IMPORT, '').matchAll(NAMED_CODE)]
       .map(([, path]) => posix.join(file, '..', path))

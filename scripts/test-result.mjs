@@ -6,7 +6,6 @@ import { ALLOWED_SKIPS } from './allowed-skips.mjs';
  * @property {number} passed
  * @property {number} failed
  * @property {string[]} skipped the reason for each skipped test
- * @property {boolean} isComplete whether every selected test ran, apart from the allowed skips
  * @property {number} ms
  * @property {string} failure the first failed test and its error, or nothing
  */
@@ -14,34 +13,39 @@ import { ALLOWED_SKIPS } from './allowed-skips.mjs';
 /**
  * @param {import('vitest/node').TestModule} module
  * @param {object} rules
- * @param {(tags: readonly string[]) => boolean} rules.isSelected other tests belong to another part
+ * @param {(tags: readonly string[]) => boolean} rules.isSelected other tests belong to another command
  * @param {boolean} rules.refusesSkips whether a skip that is not allowed fails the file
+ * @param {boolean} rules.isCutShort whether the run was stopped, which vitest reports as skips
  * @returns {FileResult}
  */
-export function readResult(module, { isSelected, refusesSkips }) {
+export function readResult(module, { isSelected, refusesSkips, isCutShort }) {
   const tests = [...module.children.allTests(), ...listEmptySkippedSuites(module)].filter((test) =>
     isSelected(readTags(test)),
   );
   const inState = (...states) => tests.filter((test) => states.includes(readOutcome(test).state));
-  const skipped = inState('skipped', 'pending');
+  const skipped = isCutShort ? [] : inState('skipped', 'pending');
   const allowed = ALLOWED_SKIPS[module.relativeModuleId] ?? [];
   const unlisted = skipped.filter(
     (test) => !isForLongRun(test) && !allowed.includes(readOutcome(test).note),
   );
   const failed = Math.max(inState('failed').length, module.state() === 'failed' ? 1 : 0);
   const refused = refusesSkips && failed === 0 ? unlisted : [];
-  const { collectDuration, setupDuration, duration } = module.diagnostic();
   return {
     passed: inState('passed').length,
     failed: failed + refused.length,
     skipped: skipped.map((test) => explainSkip(test, module)),
-    isComplete: unlisted.length === 0,
     failure:
       refused.length > 0
         ? describeRefusal(refused[0], module)
         : describeFailure(inState('failed')[0], module),
-    ms: collectDuration + setupDuration + duration,
+    ms: measureMs(module),
   };
+}
+
+/** With the time of its import, in which a file starts its network. */
+export function measureMs(module) {
+  const { collectDuration, setupDuration, duration } = module.diagnostic();
+  return collectDuration + setupDuration + duration;
 }
 
 /** One line, because CI may keep only the end of the output. */
@@ -78,7 +82,7 @@ const describeRefusal = (test, module) =>
 
 /** A test gives its reason to `skip` or by the tag `long`, or its file does with testkit's `because`. */
 function explainSkip(test, module) {
-  if (isForLongRun(test)) return 'runs in npm run test:long';
+  if (isForLongRun(test)) return 'runs in npm run soak';
   const ofFile = [...new Set(module.meta().skipReasons)].join(', or ');
   return readOutcome(test).note ?? (ofFile || `no reason given in ${module.relativeModuleId}`);
 }

@@ -1,4 +1,1 @@
-export const PARTS: Record<
-  'main' | 'features' | 'scenarios',
-  { hasFile: (file: string) => boolean }
->;
+export const MAIN: { hasFile: (file: string) => boolean };

@@ -1,4 +1,4 @@
-// Summarises vitest's runs: the totals, the slowest files, flaky files, and why tests were skipped.
+// Summarises vitest's runs: the totals, the slowest files, and why tests were skipped.
 import { relative } from 'node:path';
 import { ROOT } from './steps.mjs';
 import { inOneLine, readResult } from './test-result.mjs';
@@ -7,30 +7,25 @@ const SLOWEST = 10;
 
 /** A vitest reporter whose fields are read after the run. */
 export class TestSummary {
-  /** @type {string[]} Files that have both passed and failed on the present code. */
-  flaky = [];
-  /** @type {string[]} Files that did not run, for lack of time. */
-  leftOut = [];
+  /** Whether the soak has stopped the run. The tests that it did not reach count for nothing. */
+  isTimeUp = false;
   isInterrupted = false;
   /** @type {string[]} Why a run failed, where that belongs to no file. */
   otherFailures = [];
-  /** @type {[file: string, result: import('./test-result.mjs').FileResult][]} A file can run in several parts. */
+  /** @type {[file: string, result: import('./test-result.mjs').FileResult][]} A file can run in several stages of the soak. */
   #files = [];
   #rules;
   #mayBeEmpty;
-  #limit;
 
   /**
    * @param {object} [how]
    * @param {(tags: readonly string[]) => boolean} [how.isSelected] other tests belong to another command
    * @param {boolean} [how.refusesSkips] whether a skip fails, unless allowed-skips.mjs lists it
    * @param {boolean} [how.mayBeEmpty] whether a run passes in which every test is skipped
-   * @param {import('./time-limit.mjs').TimeLimit} [how.limit]
    */
-  constructor({ isSelected = () => true, refusesSkips = false, mayBeEmpty = false, limit } = {}) {
+  constructor({ isSelected = () => true, refusesSkips = false, mayBeEmpty = false } = {}) {
     this.#rules = { isSelected, refusesSkips };
     this.#mayBeEmpty = mayBeEmpty;
-    this.#limit = limit;
   }
 
   /**
@@ -41,14 +36,12 @@ export class TestSummary {
    * @param {import('vitest/node').TestRunEndReason} reason
    */
   onTestRunEnd(modules, errors, reason) {
-    this.leaveOut(this.#limit?.leftOut ?? []);
-    // The placeholders that ran instead of late files count for nothing.
-    this.#files = modules
-      .filter((module) => !this.leftOut.includes(module.relativeModuleId))
-      .map((module) => [module.relativeModuleId, readResult(module, this.#rules)]);
-    this.isInterrupted = reason === 'interrupted';
+    const rules = { ...this.#rules, isCutShort: this.isTimeUp };
+    this.#files = modules.map((module) => [module.relativeModuleId, readResult(module, rules)]);
+    this.isInterrupted = reason === 'interrupted' && !this.isTimeUp;
     const lacksTests = this.passed === 0 && !this.#mayBeEmpty;
-    const isUnexplained = this.failed === 0 && (reason !== 'passed' || lacksTests);
+    const isUnexplained =
+      this.failed === 0 && !this.isTimeUp && (reason !== 'passed' || lacksTests);
     if (errors.length > 0) this.otherFailures.push(describeUnhandled(errors[0]));
     else if (this.isInterrupted) this.otherFailures.push('it was interrupted');
     else if (isUnexplained) this.otherFailures.push('no test ran; any reason is further up');
@@ -57,14 +50,8 @@ export class TestSummary {
   /** Includes the results of a run of other files. */
   add(other) {
     this.#files.push(...other.#files);
-    this.flaky.push(...other.flaky);
-    this.leaveOut(other.leftOut);
     this.otherFailures.push(...other.otherFailures);
     this.isInterrupted ||= other.isInterrupted;
-  }
-
-  leaveOut(files) {
-    this.leftOut = [...new Set([...this.leftOut, ...files])].toSorted((a, b) => a.localeCompare(b));
   }
 
   get passed() {

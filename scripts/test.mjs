@@ -1,17 +1,17 @@
-// `npm test`: installs and builds if needed, runs the part `main` of test-selection.mjs, and prints the totals.
+// `npm test`: installs and builds if needed, runs `MAIN` of test-selection.mjs, and prints the totals.
 //   -- FILES...   only those, with their scenarios; options go to vitest
 import { bootstrap } from './bootstrap.mjs';
 import { BROWSER, installDebianPackages } from './debian-packages.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
 import { runMain } from './steps.mjs';
-import { describeLeftOut, PARTS, selectTests } from './test-selection.mjs';
+import { describeLeftOut, MAIN, selectTests } from './test-selection.mjs';
 
 await runMain(async () => {
   await Promise.all([bootstrap(), installDebianPackages(BROWSER)]);
   const given = process.argv.slice(2);
   const isAll = given.every((argument) => argument.startsWith('-'));
   if (!isAll) return conclude(await runVitest(given));
-  const selection = PARTS.main;
+  const selection = MAIN;
   const tests = await runVitest([...given, ...selectTests(selection)], { selection });
   return conclude(tests, { remark: describeLeftOut() });
 });

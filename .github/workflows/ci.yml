@@ -10,7 +10,7 @@ permissions:
   contents: read
 
 jobs:
-  # The steps of .ci/run, each on a machine of its own, and with every scenario.
+  # The steps of .ci/run, with the gate in shards.
   test:
     name: ${{ matrix.run }} (Node.js ${{ matrix.node }})
     strategy:
@@ -19,15 +19,12 @@ jobs:
         # The oldest and the newest that are supported.
         node: ['20.19', '26']
         run:
-          - npm test
-          - npm run test:all -- --part=features
-          - npm run test:all -- --part=scenarios --shard=1/4
-          - npm run test:all -- --part=scenarios --shard=2/4
-          - npm run test:all -- --part=scenarios --shard=3/4
-          - npm run test:all -- --part=scenarios --shard=4/4
+          - npm run test:all -- --shard=1/4
+          - npm run test:all -- --shard=2/4
+          - npm run test:all -- --shard=3/4
+          - npm run test:all -- --shard=4/4
         include:
           - { node: '26', run: npm run check && npm run site }
-          - { node: '26', run: 'npm run test:races' }
           - { node: '26', run: npm test -- --coverage }
     runs-on: ubuntu-latest
     timeout-minutes: 60
@@ -51,6 +48,16 @@ jobs:
         with:
           name: coverage
           path: coverage
+
+  # Fails while a dependency in the lock file has a known vulnerability that is rated high or critical.
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: npm audit --audit-level=high
 
   # `npm start` and the packed command, from a bare clone as Git for Windows makes it, in a path with a space.
   first-try:

@@ -14,24 +14,19 @@ permissions:
   contents: read
 
 jobs:
+  # The whole gate, once, on the tag's commit. Every other job needs it.
   test:
     uses: ./.github/workflows/ci.yml
-
-  # release.mjs publishes only if the records of these jobs have a pass of every test, on the same release of Node.js.
-  long:
-    uses: ./.github/workflows/long.yml
 
   # npm trusts this file by its name, so no token is stored. The other parts wait for this one: a
   # mistake in that setup then publishes nothing.
   npm:
-    needs: [test, long]
+    needs: test
     runs-on: ubuntu-latest
     permissions: { contents: read, id-token: write }
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/download-artifact@v5
-        with: { pattern: test-record-*, path: .cache/test-record, merge-multiple: true }
       - id: npm
         run: echo "registry=$(npm config get registry)" >> "$GITHUB_OUTPUT"
       - uses: actions/setup-node@v5
@@ -40,7 +35,7 @@ jobs:
           package-manager-cache: false
           registry-url: ${{ steps.npm.outputs.registry }}
       - run: npm ci
-      - run: node scripts/release.mjs npm --publish
+      - run: node scripts/release.mjs npm --publish --gate-passed="$GITHUB_SHA"
 
   archives:
     needs: npm
@@ -49,14 +44,12 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/download-artifact@v5
-        with: { pattern: test-record-*, path: .cache/test-record, merge-multiple: true }
       - uses: actions/setup-node@v5
         with:
           node-version: 26
           package-manager-cache: false
       - run: npm ci
-      - run: node scripts/release.mjs archives --publish
+      - run: node scripts/release.mjs archives --publish --gate-passed="$GITHUB_SHA"
         env:
           GH_TOKEN: ${{ github.token }}
 
@@ -67,8 +60,6 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/download-artifact@v5
-        with: { pattern: test-record-*, path: .cache/test-record, merge-multiple: true }
       - uses: actions/setup-node@v5
         with:
           node-version: 26
@@ -81,8 +72,8 @@ jobs:
           registry: ${{ vars.IMAGE_REGISTRY }}
           username: ${{ github.actor }}
           password: ${{ github.token }}
-      - run: node scripts/release.mjs images --publish
-      - run: node scripts/release.mjs chart --publish
+      - run: node scripts/release.mjs images --publish --gate-passed="$GITHUB_SHA"
+      - run: node scripts/release.mjs chart --publish --gate-passed="$GITHUB_SHA"
 
   docs:
     needs: npm
@@ -96,15 +87,13 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with: { persist-credentials: false }
-      - uses: actions/download-artifact@v5
-        with: { pattern: test-record-*, path: .cache/test-record, merge-multiple: true }
       - uses: actions/setup-node@v5
         with:
           node-version: 26
           package-manager-cache: false
       - id: pages
         uses: actions/configure-pages@v6
-      - run: node scripts/release.mjs docs --publish
+      - run: node scripts/release.mjs docs --publish --gate-passed="$GITHUB_SHA"
         env:
           SITE_BASE: ${{ steps.pages.outputs.base_path }}/
       - uses: actions/upload-pages-artifact@v5

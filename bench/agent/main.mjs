@@ -1,4 +1,4 @@
-// `npm run bench:agent [-- NODE...]`: memory of an idle agent that has joined an installed server over TLS, beside
+// `npm run bench -- agent [NODE...]`: memory of an idle agent that has joined an installed server over TLS, beside
 // that of a Node.js process that does nothing. Linux only.
 import { readFileSync } from 'node:fs';
 import process from 'node:process';

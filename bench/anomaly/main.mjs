@@ -1,6 +1,6 @@
 // False alarms, detection rate and delay of the anomaly detector, compared with two naive ones.
 //
-//     npm run build && npm run bench:anomaly [-- --days 90 --trials 200 --seed 1]
+//     npm run build && npm run bench -- anomaly [--days 90 --trials 200 --seed 1]
 //
 // docs/benchmarks/anomaly.md has the figures.
 import { performance } from 'node:perf_hooks';

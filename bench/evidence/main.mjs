@@ -1,6 +1,6 @@
 // The cost of batches, bundles, the verify command and the log.
 //
-//     npm run build && npm run bench:evidence -- [--leaves 1000000] [--runs 21]
+//     npm run build && npm run bench -- evidence [--leaves 1000000] [--runs 21]
 //
 // docs/benchmarks/evidence.md has the figures and what they mean.
 import os from 'node:os';

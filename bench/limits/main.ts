@@ -1,5 +1,5 @@
 /**
- * `npm run bench:limits`: the longest stall of a real coordinator's event loop, for the worst input of each route.
+ * `npm run bench -- limits`: the longest stall of a real coordinator's event loop, for the worst input of each route.
  * `TM_BENCH_ROUTES` is a regular expression for the routes to try, and `TM_BENCH_COORDINATOR` another coordinator's script.
  */
 import { readFile } from 'node:fs/promises';

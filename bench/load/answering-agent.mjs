@@ -1,6 +1,6 @@
 // An agent that probes a target named `?answered` once, and from then on answers for all of that name
 // with what it saw. All else of it is real: its queue, canaries, seals, spool and receipts. So the rest of
-// the network can be asked for more than this machine could probe. `npm run bench:load -- --answered`.
+// the network can be asked for more than this machine could probe. `npm run bench -- load --answered`.
 import { readConfig, startAgent } from '@trustmonitor/agent';
 import { runCheck } from '@trustmonitor/probes';
 import { pino } from 'pino';

@@ -1,8 +1,8 @@
-// `npm run bench:load`: the whole system on one machine, with as many monitors as it holds: real
+// `npm run bench -- load`: the whole system on one machine, with as many monitors as it holds: real
 // processes, broker and database, five regions; what it costs, how late rounds open, and whether every
 // invariant holds afterwards. Build first (npm run build).
 //
-//     npm run bench:load [-- --fleet real --monitors 5000 --interval 60 --minutes 10 --answered]
+//     npm run bench -- load [--fleet real --monitors 5000 --interval 60 --minutes 10 --answered]
 //
 // With `--answered` the healthy targets are probed once only; see answering-agent.mjs.
 // With `--aged` the coordinator also does the work of a network that has run for hours; see past.ts.

@@ -1,4 +1,4 @@
-// `npm run bench:overload`: a thousand monitors fail together while the coordinator has half a core. Linux only, as root.
+// `npm run bench -- overload`: a thousand monitors fail together while the coordinator has half a core. Linux only, as root.
 //
 //     [--program CHECKOUT] [--cores 0.5] [--memory 512]
 import { existsSync } from 'node:fs';

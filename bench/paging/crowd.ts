@@ -1,5 +1,5 @@
 /**
- * `npm run bench:crowd`: the time to page and the longest stall of the coordinator's thread, when it is left alone,
+ * `npm run bench -- crowd`: the time to page and the longest stall of the coordinator's thread, when it is left alone,
  * beside a crowd that calls every route, and beside a storm of inbound alerts.
  */
 import { loadavg } from 'node:os';

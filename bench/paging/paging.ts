@@ -1,5 +1,5 @@
 /**
- * `npm run bench:paging`: how long after a server hangs its page arrives, with real processes and default settings,
+ * `npm run bench -- paging`: how long after a server hangs its page arrives, with real processes and default settings,
  * and how many requests healthy targets get meanwhile. Vitest only starts and ends the processes, as in the tests.
  */
 import { once } from 'node:events';

@@ -2,7 +2,7 @@
 // engine but no database or network. Also measures how evenly rounds start, in steady state and after a
 // restart or takeover.
 //
-//     npm run bench:schedule [-- --monitors 50000 --interval 30 --seconds 60]
+//     npm run bench -- schedule [--monitors 50000 --interval 30 --seconds 60]
 import { performance } from 'node:perf_hooks';
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';

@@ -1,6 +1,6 @@
 // What history takes on disk and how fast it is read, beside Prometheus with blackbox_exporter.
 //
-//     npm run build && npm run bench:storage -- [--steady] [--permanent] [--rollups] [--written] [--reads] [--figures] [--page] [--beside CHECKOUT] [--month] [--monitors 3]
+//     npm run build && npm run bench -- storage [--steady] [--permanent] [--rollups] [--written] [--reads] [--figures] [--page] [--beside CHECKOUT] [--month] [--monitors 3]
 //
 // Without a flag all parts run, then the reference. The first three together also give the sum of a year.
 // `--monitors` is the size of the month's sample. docs/benchmarks/storage.md has the method and the figures.

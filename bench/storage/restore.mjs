@@ -1,4 +1,4 @@
-// How long a restore takes: `npm run build && npm run bench:restore -- [--monitors 1000] [--days 14] [--backup]`
+// How long a restore takes: `npm run build && npm run bench -- restore [--monitors 1000] [--days 14] [--backup]`
 //
 // One monitor is simulated by the coordinator's code, at the share of batches and checkpoints that it has among a
 // thousand. Its rounds, blocks, rollups and log are multiplied on their way into a backup, which the command restores.

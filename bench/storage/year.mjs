@@ -59,7 +59,7 @@ export function sumYear({ steady: { fresh, packed }, permanent, rollups }) {
   return { all, raw: parts.raw[1] };
 }
 
-/** The row of `bench:footprint`. */
+/** The row of the benchmark `footprint`. */
 export function measureYear() {
   return withServer(async (server) => {
     const { all } = sumYear({

@@ -1,6 +1,6 @@
 // CPU time and memory for reading access logs, compared with Debian's goaccess on the same file.
 //
-//     npm run build && npm run bench:traffic [-- --lines 1000000]
+//     npm run build && npm run bench -- traffic [--lines 1000000]
 //
 // docs/benchmarks/traffic.md has the figures.
 import { spawnSync } from 'node:child_process';

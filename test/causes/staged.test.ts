@@ -2,9 +2,10 @@
  * Sixty outages of real servers, seen by real agents in three regions. No incident states a wrong
  * cause, and every cause that is visible from outside is named.
  *
- * Takes minutes and needs root: `npm run test:long -- test/causes`.
+ * Takes minutes and needs root: `npm run soak -- test/causes`.
  */
 // @module-tag scenario
+// @module-tag alone
 import { because, createTestDatabase, testNats } from '@trustmonitor/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { say } from '../faults/support/scale.ts';

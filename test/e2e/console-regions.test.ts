@@ -1,4 +1,5 @@
 // @module-tag scenario
+// @module-tag timed
 /** Regional outages with real agents, in real time, as the team and its customers see them. */
 import type { SignInCode } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';

@@ -1,11 +1,10 @@
 /**
  * Configurations drawn from the provider's schemas, through the life of a workspace with a real OpenTofu.
- * The short form takes every third type of check and of channel. `TM_PROPERTY_SEED` repeats the seed in a test's name.
+ * The short form takes every third type of check and of channel.
  */
 // @module-tag scenario
 import { branchesOf } from '@trustmonitor/import/monitors-file';
 import { RESOURCE_KINDS, type PlanResult } from '@trustmonitor/protocol';
-import { randomInt } from 'node:crypto';
 import { afterAll, describe, expect, test } from 'vitest';
 import {
   listResourceTypes,
@@ -13,13 +12,12 @@ import {
 } from '../../packages/cli/src/terraform/resource-types.ts';
 import type { Input } from '../../packages/cli/src/terraform/values.ts';
 import { Dice, drawInput, writeResource } from '../support/drawn-resources.ts';
-import { isLongRun } from '../support/long-run.ts';
+import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
 import { hasTofu, startWorkspace } from '../support/tofu.ts';
 
-const FIRST = Number(process.env['TM_PROPERTY_SEED']) || (isLongRun ? randomInt(2 ** 30) : 1);
-const SEEDS = Array.from({ length: isLongRun ? 20 : 1 }, (_, i) => FIRST + i);
+const SEEDS = listSeeds(isLongRun ? 20 : 1);
 /** Its runs of tofu only compute, so a starved machine takes several times as long. */
 const LIMIT = { timeout: 1_200_000 };
 const PROVIDER = 'provider "trustmonitor" { owner = "drawn" }\n';

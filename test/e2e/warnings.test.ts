@@ -1,5 +1,6 @@
 /** Warnings with real processes: each opens once and resolves once, and costs no uptime. */
 // @module-tag scenario
+// @module-tag timed
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import type { RequestListener } from 'node:http';

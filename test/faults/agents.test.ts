@@ -1,5 +1,6 @@
 /** Agents are killed, paused, or get broken DNS; regions lose packets. */
 // @module-tag scenario
+// @module-tag timed
 import { setTimeout as pause } from 'node:timers/promises';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';

@@ -1,5 +1,6 @@
 /** The broker crashes, loses its data, hangs, stays down or becomes unreachable. */
 // @module-tag scenario
+// @module-tag timed
 import { setTimeout as pause } from 'node:timers/promises';
 import { startFaultProxy, type FaultProxy } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';

@@ -1,5 +1,6 @@
 /** One or all regions lose outbound connectivity. Canaries detect it and prevent false alerts. */
 // @module-tag scenario
+// @module-tag timed
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { startFaultProxy, type FaultProxy, type Toxics } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';

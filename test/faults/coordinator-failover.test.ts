@@ -3,6 +3,7 @@
  * running, or one is lost with the primary. `TM_FAULTS_SEED` sets the first seed.
  */
 // @module-tag scenario
+// @module-tag timed
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,5 +1,6 @@
 /** The other half of the kill points of `coordinators.test.ts`. */
 // @module-tag scenario
+// @module-tag timed
 import { test } from 'vitest';
 import { KILLS_LIMIT_MS, SEED, killAtSeededPoints } from './support/kills.ts';
 import { startPair } from './support/pair.ts';

@@ -3,6 +3,7 @@
  * incidents are about to open, have just paged, or wait for their next step.
  */
 // @module-tag scenario
+// @module-tag timed
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';

@@ -1,5 +1,6 @@
 /** Two coordinators: killed at any statement, partitioned, or missing their signing key. */
 // @module-tag scenario
+// @module-tag timed
 import { dirname, join } from 'node:path';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';

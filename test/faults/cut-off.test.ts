@@ -3,6 +3,7 @@
  * One public region runs release 0.8.0, whose verifier also reads the reports.
  */
 // @module-tag scenario
+// @module-tag timed
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
@@ -17,7 +18,7 @@ import { expect, test } from 'vitest';
 import type { ReportAudit } from '../../packages/cli/src/commands/evidence/log/recompute/audit-report.ts';
 import { tm } from '../../packages/cli/test/support/harness.ts';
 import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
-import { isLongRun } from '../support/long-run.ts';
+import { isLongRun, SEED } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { AGENT } from '../support/program.ts';
 import { expectFenced, expectNotified } from './support/invariants.ts';
@@ -26,7 +27,6 @@ import { fragileBroker, type FragileServer } from './support/servers.ts';
 import { startWorld, verdict } from './support/world.ts';
 import { succeed } from '../support/installed.ts';
 
-const SEED = Number(process.env['TM_PROPERTY_SEED']) || 1;
 const INTERVAL_MS = 5_000;
 const PUBLIC = ['ap', 'eu', 'us', 'old'];
 const REGIONS = [...PUBLIC, 'office'];

@@ -1,5 +1,6 @@
 /** PostgreSQL crashes, stalls, runs out of connections, or stays down while agents keep probing. */
 // @module-tag scenario
+// @module-tag timed
 import { setTimeout as pause } from 'node:timers/promises';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,7 +9,8 @@ import type { Uptime } from '@trustmonitor/protocol';
 import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { isLongRun } from '../support/long-run.ts';
+import { Rng } from '../sim/kernel/rng.ts';
+import { isLongRun, SEED } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { startFlood } from './support/flood.ts';
@@ -156,13 +158,14 @@ test(
         go: () => one.signal('SIGCONT'),
       })),
     ];
+    const rng = new Rng(SEED, 'pauses');
     const count = scaled('fault 29', PAUSES);
     for (let i = 0; i < count; i += 1) {
       const { stop, go } = processes[i % processes.length]!;
-      await pause(Math.random() * 2_000);
+      await pause(rng.float() * 2_000);
       stop();
       // Log-uniform, so short pauses are as likely as long ones.
-      await pause(100 * (LONGEST_MS / 100) ** Math.random());
+      await pause(100 * (LONGEST_MS / 100) ** rng.float());
       go();
     }
     await verdict(world, 'slow', 'up', 60_000);

@@ -1,5 +1,6 @@
 /** A seed gives each of five regions another trouble at once: four bad links, and agents that come and go. */
 // @module-tag scenario
+// @module-tag timed
 import type { RegionResource } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { startInternet, whyNoInternet } from '@trustmonitor/testkit/internet';
@@ -8,6 +9,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';
 import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
 import { Rng } from '../sim/kernel/rng.ts';
+import { listSeeds } from '../support/long-run.ts';
 import { Outages } from '../support/outages.ts';
 import { startJoinedNetwork } from './support/joined-network.ts';
 import { promisedMs, say, scaled } from './support/scale.ts';
@@ -19,11 +21,7 @@ const POOL = 'pool';
 const BACK_WITHIN_MS = 30_000;
 /** A dead connection takes every second job, so a few answers prove nothing. */
 const ROUNDS_IN_A_ROW = 15;
-const FIRST_SEED = Number(process.env['TM_FAULTS_SEED'] ?? 1);
-const SEEDS = Array.from(
-  { length: scaled('bad links', { full: 10, fast: 1, unit: 'seeds' }) },
-  (_, i) => FIRST_SEED + i,
-);
+const SEEDS = listSeeds(scaled('bad links', { full: 10, fast: 1, unit: 'seeds' }));
 
 const released = await releasedProgram('0.7.0');
 const why = whyNoInternet() ?? (released === null ? NOT_IN_CLONE : null);

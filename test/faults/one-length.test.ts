@@ -1,5 +1,6 @@
 /** A real server is killed while three real agents go on checking. Release 0.9.0 then verifies what it signs. */
 // @module-tag scenario
+// @module-tag timed
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';

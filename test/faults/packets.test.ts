@@ -1,5 +1,6 @@
 /** Kernel routers black-hole or randomly drop a region's packets. */
 // @module-tag scenario
+// @module-tag timed
 import { setTimeout as pause } from 'node:timers/promises';
 import { because, testNats } from '@trustmonitor/testkit';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';

@@ -1,6 +1,7 @@
 /** Real requests through nginx and Caddy, real bans in the kernel and the proxies. Only the agent's clock is virtual. */
 // @module-tag scenario
 // @module-tag long
+// @module-tag alone
 import { pino } from 'pino';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';

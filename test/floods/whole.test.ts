@@ -1,6 +1,7 @@
 /** One flood in real time through every process: nginx, agent, helper, coordinator, webhook, command line and console. */
 // @module-tag scenario
 // @module-tag long
+// @module-tag alone
 import { execFile } from 'node:child_process';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

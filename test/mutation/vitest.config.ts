@@ -108,7 +108,7 @@ export default defineConfig({
       'test/mutation/repeat-tests.ts',
     ],
     server: { deps: { external: [/\/packages\/[^/]+\/dist\//] } },
-    tags: ['scenario', 'long'].map((name) => ({ name, skip: true })),
+    tags: ['scenario', 'long', 'timed', 'alone'].map((name) => ({ name, skip: true })),
     // One process, which remembers the mutants that are dead.
     isolate: false,
     maxWorkers: 1,

@@ -1,6 +1,7 @@
-/** CI fails for a flaky test, a skipped test and a failed installation, and a time limit hides no known failure. */
+/** The gate fails for a flaky test, a skipped test and a failed installation, and a release waits for it. */
+import { execFileSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
-import { PASSES, plant, tagged, testFile } from './support/planted.ts';
+import { PASSES, plant, STARTS_SERVER, tagged, testFile } from './support/planted.ts';
 
 const CI = { CI: 'true' };
 const FAILS_ONCE = `import { existsSync, writeFileSync } from 'node:fs';
@@ -9,17 +10,13 @@ const FAILS_ONCE = `import { existsSync, writeFileSync } from 'node:fs';
     writeFileSync('.cache/mark', '');
     expect(hasRun).toBe(true);
   });`;
-const FAILS = `test('always fails', () => expect(1).toBe(2));`;
 const BECAUSE = `import { because } from '../../packages/testkit/src/skip-reason.ts';`;
-/** The name of such a function puts a file among those that start a server. */
-const STARTS_SERVER = `// testPostgres(\n`;
 
 test.each([
   ['test', testFile(FAILS_ONCE)],
-  ['test-all --part=features', testFile(STARTS_SERVER + FAILS_ONCE)],
-  ['test-all --part=scenarios', testFile(FAILS_ONCE, 'scenario')],
-  ['test', testFile(FAILS_ONCE.replace(', () =>', ', { retry: 2 }, () =>'))],
-  ['test-races', testFile(STARTS_SERVER + FAILS_ONCE)],
+  ['test-all', testFile(FAILS_ONCE, 'scenario')],
+  ['test-all', testFile(FAILS_ONCE.replace(', () =>', ', { retry: 2 }, () =>'))],
+  ['test-all --after-npm-test', testFile(STARTS_SERVER + FAILS_ONCE)],
 ])('a file that fails once fails `%s`', async (command, text) => {
   const { run } = plant({ 'packages/a/test/flaky.test.ts': text });
   const { code, output } = await run(command, CI);
@@ -27,10 +24,27 @@ test.each([
   expect(code).toBe(1);
 });
 
-test('a file that has failed and passed on the same code is named as flaky', async () => {
-  const { run } = plant({ 'test/sim/flaky.test.ts': testFile(FAILS_ONCE) });
-  expect((await run('test')).code).toBe(1);
-  expect((await run('test')).output).toContain('FLAKY test/sim/flaky.test.ts');
+test('the shards, and `npm test` with the rest, each run every file', async () => {
+  const { run } = plant({
+    'packages/a/test/unit.test.ts': testFile(PASSES),
+    'packages/a/test/mixed.test.ts': testFile(
+      `${PASSES} test('x', ${tagged('scenario')}, () => {});`,
+    ),
+    'packages/a/test/served.test.ts': testFile(STARTS_SERVER + PASSES),
+    'test/e2e/story.test.ts': testFile(PASSES, 'scenario'),
+  });
+  const listPassed = async (command: string) =>
+    (await run(command, CI)).output.match(/(?<= passed +[\d.]+ s .*\/)\w+(?=\.test)/g) ?? [];
+  const shards = [
+    await listPassed('test-all --shard=1/2'),
+    await listPassed('test-all --shard=2/2'),
+  ];
+  expect(shards.flat().toSorted()).toEqual(['mixed', 'served', 'story', 'unit']);
+  expect((await listPassed('test-all --after-npm-test')).toSorted()).toEqual([
+    'mixed',
+    'served',
+    'story',
+  ]);
 });
 
 describe('a skip', () => {
@@ -49,39 +63,62 @@ describe('a skip', () => {
     ),
   };
 
-  test('fails CI unless it is listed, and is nowhere recorded as a pass', async () => {
-    const { run, write, listDue } = plant(allowed);
-    expect(await run('test-all --part=scenarios', CI)).toMatchObject({ code: 0 });
+  test('fails CI unless it is listed', async () => {
+    const { run, write } = plant(allowed);
+    expect(await run('test-all', CI)).toMatchObject({ code: 0 });
     for (const [name, body] of Object.entries(SKIPS))
       write({ [`test/sim/${name}.test.ts`]: testFile(`${body} ${PASSES}`, 'scenario') });
 
-    const { code, output } = await run('test-all --part=scenarios', CI);
+    const { code, output } = await run('test-all', CI);
     expect(output).toContain('x: skipped in CI (nginx is not installed). Install what it needs');
     const names = Object.keys(SKIPS).toSorted();
     expect(output.match(/(?<=^FAILED test\/sim\/)[\w-]+/gm)?.toSorted()).toEqual(names);
     expect(code).toBe(1);
 
-    expect(await run('test-all --part=scenarios')).toMatchObject({ code: 0 });
-    expect(await listDue('--part=scenarios')).toEqual(names.map((name) => `scenarios ${name}`));
+    expect(await run('test-all')).toMatchObject({ code: 0 });
   });
 });
 
-test('a time limit names what it leaves out, and never leaves out a new file or a known failure', async () => {
-  const { run, write } = plant({
-    'test/sim/required.test.ts': testFile(PASSES, 'scenario'),
-    'packages/a/test/fails.test.ts': testFile(FAILS, 'scenario'),
-  });
-  const late = () => run('test-all --part=scenarios --minutes=0', CI);
-  expect((await late()).output).toContain('to end in time:\n  packages/a/test/fails.test.ts\n');
+describe('a release', () => {
+  const plantRelease = () => {
+    const { root, run, write } = plant({
+      'test/sim/flaky.test.ts': testFile(FAILS_ONCE),
+      'scripts/release/parts.mjs': `export const PARTS = { npm: () => [[]] }, runCommand = () => console.log('PUBLISHED');`,
+    });
+    const publish = async (options = '') => {
+      const { code, output } = await run(`release npm --publish ${options}`.trim(), {
+        GITHUB_REPOSITORY: 'acme/monitor',
+        GITHUB_REF: 'refs/tags/v1.0.0',
+        IMAGE_REGISTRY: 'registry.example',
+      });
+      expect(output.includes('PUBLISHED'), output).toBe(code === 0);
+      return output;
+    };
+    return { root, write, publish };
+  };
 
-  write({ 'packages/a/test/new.test.ts': testFile(FAILS, 'scenario') });
-  await run('test-all fails');
-  const { code, output } = await late();
-  expect(output.match(/(?<=^FAILED packages\/a\/test\/)\w+/gm)?.toSorted()).toEqual([
-    'fails',
-    'new',
-  ]);
-  expect(code).toBe(1);
+  test('is refused if a test fails once', async () => {
+    expect(await plantRelease().publish()).toContain(
+      'Nothing is published, because the gate has failed',
+    );
+  });
+
+  test('follows a pass of the gate', async () => {
+    const { write, publish } = plantRelease();
+    write({ '.cache/mark': '' });
+    expect(await publish()).toMatch(/1 passed, 0 failed\s+PUBLISHED/);
+  });
+
+  test('relies on the workflow only for its own commit, unchanged', async () => {
+    const { root, write, publish } = plantRelease();
+    const commit = execFileSync('git', ['rev-parse', 'HEAD'], { cwd: root, encoding: 'utf8' });
+    expect(await publish(`--gate-passed=${commit}`)).toBe('PUBLISHED\n');
+    expect(await publish('--gate-passed=abc')).toContain(
+      `the gate ran on abc, and not on ${commit.trim()}`,
+    );
+    write({ 'new.txt': '' });
+    expect(await publish(`--gate-passed=${commit}`)).toContain('not committed:\n?? new.txt');
+  });
 });
 
 test.each([

@@ -5,8 +5,7 @@ import { expect, test } from 'vitest';
 import { ALLOWED_SKIPS } from '../../scripts/allowed-skips.mjs';
 import { runVitest } from '../../scripts/run-vitest.mjs';
 import { listTestFiles, readSource } from '../../scripts/test-files.mjs';
-import { rankTests } from '../../scripts/test-ranking.mjs';
-import { PARTS } from '../../scripts/test-selection.mjs';
+import { MAIN } from '../../scripts/test-selection.mjs';
 import { TestSummary } from '../../scripts/test-summary.mjs';
 
 test('a name that matches no file is refused, also beside one that does', async () => {
@@ -15,14 +14,8 @@ test('a name that matches no file is refused, also beside one that does', async 
   );
 });
 
-test('every test file is in a part, and none is in both `main` and `features`', () => {
-  const { main, features, scenarios } = PARTS;
-  const files = listTestFiles();
-  expect(
-    files.filter((file) => ![main, features, scenarios].some(({ hasFile }) => hasFile(file))),
-  ).toEqual([]);
-  expect(files.filter((file) => main.hasFile(file) && features.hasFile(file))).toEqual([]);
-  expect(files.filter(main.hasFile)).toEqual(
+test('`npm test` has the unit tests, the simulator, the released surface and the main job', () => {
+  expect(listTestFiles().filter(MAIN.hasFile)).toEqual(
     expect.arrayContaining([
       'packages/quorum/test/engine.test.ts',
       'test/sim/simulator.test.ts',
@@ -53,13 +46,4 @@ test('every allowed skip is still in its file', () => {
   for (const [file, reasons] of Object.entries(ALLOWED_SKIPS)) {
     for (const reason of reasons) expect(readSource(file), file).toContain(`'${reason}')`);
   }
-});
-
-test.each([
-  ['packages/probes/src/services/snmp.ts', 'packages/probes/test/services/real-devices.test.ts'],
-  ['deploy/kubernetes/trustmonitor/values.yaml', 'test/deploy/helm-values.test.ts'],
-  ['test/support/tofu.ts', 'test/e2e/terraform.test.ts'],
-])('after a change to %s, %s is among the first scenarios', (changed, scenario) => {
-  const scenarios = listTestFiles().filter(PARTS.scenarios.hasFile);
-  expect(rankTests(scenarios, [changed], 'any').slice(0, 5)).toContain(scenario);
 });

@@ -1,7 +1,7 @@
 /** Five clients with limited channels, in the random nights of `holds.test.ts`. */
 import * as router from '@trustmonitor/alerting';
 import { expect, test } from 'vitest';
-import { isLongRun } from '../support/long-run.ts';
+import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { judgeClients } from './holds/judge-clients.ts';
 import { playMix } from './holds/mix.ts';
 import type { Night } from './holds/night.ts';
@@ -21,7 +21,7 @@ const CLIENTS = new Map<string, router.ChannelFacts>(
     { maxItems: 100, ...kind, only: { groups: [id] } },
   ]),
 );
-const SEEDS = Array.from({ length: isLongRun ? 3_000 : 100 }, (_, i) => i + 1);
+const SEEDS = listSeeds(isLongRun ? 3_000 : 100);
 
 function play(seed: number, by: Router, clients: typeof CLIENTS): Night {
   const rng = new Rng(seed, 'clients');

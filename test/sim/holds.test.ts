@@ -5,7 +5,7 @@ import { because } from '@trustmonitor/testkit';
 import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import type { KindOfAlert } from '../../packages/coordinator/src/alerting/alerts/kinds.ts';
-import { isLongRun } from '../support/long-run.ts';
+import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { judge } from './holds/judge.ts';
 import { KEPT_SEEDS, playMix } from './holds/mix.ts';
 import { MOVES } from './holds/moves.ts';
@@ -134,7 +134,7 @@ const mix = (seed: number): string[] =>
   judge(playMix(seed, new World(router))).map((breach) => `${breach} with seed ${seed}`);
 
 test('random mixes, with edits and restarts during the outage', { timeout: 900_000 }, () => {
-  const seeds = Array.from({ length: isLongRun ? 3_000 : 100 }, (_, i) => i + 1);
+  const seeds = listSeeds(isLongRun ? 3_000 : 100);
   expect([...seeds, ...KEPT_SEEDS].flatMap((seed) => mix(seed))).toEqual([]);
 });
 

@@ -1,7 +1,7 @@
 /** The judge of pages on nights in which a route's hours begin and end, and the clocks change in between. */
 import * as router from '@trustmonitor/alerting';
 import { expect, test } from 'vitest';
-import { isLongRun } from '../support/long-run.ts';
+import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { judge } from './holds/judge.ts';
 import { playMix } from './holds/mix.ts';
 import { MINUTE } from './holds/people.ts';
@@ -47,7 +47,7 @@ test.for(Object.entries(DAYS))('hours %s', ([, day]) => {
     ['down', 'up'],
   ]);
 
-  const seeds = Array.from({ length: isLongRun ? 1_000 : 30 }, (_, i) => i + 1);
+  const seeds = listSeeds(isLongRun ? 1_000 : 30);
   const breaches = seeds.flatMap((seed) =>
     judge(playMix(seed, new World(router, { day }))).map((one) => `${one} with seed ${seed}`),
   );

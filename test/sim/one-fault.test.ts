@@ -1,11 +1,11 @@
 /** One fault is one page, and hides nothing: drawn nights, with and without incident groups. */
 import { expect, test } from 'vitest';
-import { isLongRun } from '../support/long-run.ts';
+import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { Rng } from './kernel/rng.ts';
 import { drawNight, MINUTE, type Outage } from './night/draw.ts';
 import { liveNight, PAGES, type Heard } from './night/live.ts';
 
-const SEEDS = Array.from({ length: isLongRun ? 1_000 : 25 }, (_, i) => i + 1);
+const SEEDS = listSeeds(isLongRun ? 1_000 : 25);
 
 const isPage = ({ step }: Heard): boolean => step === 'opened' || step === 'escalated';
 

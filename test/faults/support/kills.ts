@@ -12,7 +12,7 @@ import { verdict } from './world.ts';
 /** A turn with an incident has some thirty statements, and one comes every 100 ms or so. */
 const STATEMENTS = 60;
 const POINTS = { full: 100, fast: 1, unit: 'seeded kill points' };
-export const SEED = Number(process.env['TM_FAULTS_SEED'] ?? 1);
+export { SEED } from '../../support/long-run.ts';
 export const KILLS_LIMIT_MS = limitFor(POINTS, 40_000);
 
 export async function killAtSeededPoints(pair: Pair, seed: number): Promise<void> {

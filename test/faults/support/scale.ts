@@ -1,8 +1,8 @@
-/** Scales the scenarios down, except in the long run. The scale is printed so that the two are not confused. */
+/** Scales the scenarios down, except in the soak. The scale is printed so that the two are not confused. */
 import { isLongRun } from '../../support/long-run.ts';
 
 /**
- * A time target. It is enforced in the long run, which has the machine to itself; other runs only
+ * A time target. It is enforced in the soak, which has the machine to itself; other runs only
  * wait for the condition.
  */
 export const promisedMs = (ms: number): number => (isLongRun ? ms : ms + 180_000);
@@ -16,7 +16,7 @@ export interface Scale {
 
 export function scaled(fault: string, { full, fast, unit }: Scale): number {
   const chosen = isLongRun ? full : fast;
-  say(fault, isLongRun ? `${chosen} ${unit}` : `${chosen} ${unit} of ${full} (npm run test:long)`);
+  say(fault, isLongRun ? `${chosen} ${unit}` : `${chosen} ${unit} of ${full} (npm run soak)`);
   return chosen;
 }
 

@@ -1,9 +1,10 @@
 /** The server of `truth.ts`. It has its own thread, so that a busy test cannot make a healthy target time out. */
+import { hash } from 'node:crypto';
 import http from 'node:http';
 import https from 'node:https';
 import { parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 
-const { tls, body = 'the truth' } = workerData;
+const { seed, tls, body = 'the truth' } = workerData;
 const conditions = new Map();
 /** By target, the region whose next request the test awaits; null for any. */
 const awaited = new Map();
@@ -28,6 +29,10 @@ function catchUp() {
   }
 }
 
+/** In [0, 1), by the target and the number of its request. */
+const draw = (id) =>
+  hash('sha256', `${seed} ${id} ${requests.get(id)}`, 'buffer').readUInt32BE() / 2 ** 32;
+
 const server = (tls ? https : http).createServer({ ...tls }, (request, response) => {
   catchUp();
   const id = new URL(request.url, 'http://localhost').pathname.slice(1);
@@ -38,7 +43,7 @@ const server = (tls ? https : http).createServer({ ...tls }, (request, response)
     parentPort.postMessage(id, []);
   }
   const { is, regions, share = 1, afterMs = 0 } = conditions.get(id) ?? { is: 'up' };
-  const isHit = (regions?.includes(region) ?? true) && Math.random() < share;
+  const isHit = (regions?.includes(region) ?? true) && draw(id) < share;
   const answer = () => response.writeHead(isHit && is === 'failing' ? 503 : 200).end(body);
   if (isHit && is === 'hanging') hanging.add(response);
   else if (afterMs === 0) answer();

@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
+import { SEED } from '../../support/long-run.ts';
 
 /** What a monitor's target does. */
 export interface Condition {
@@ -49,7 +50,7 @@ export class Truth {
   static async start(site: Site = {}): Promise<Truth> {
     const server = new Worker(new URL('truth-server.mjs', import.meta.url), {
       execArgv: [],
-      workerData: site,
+      workerData: { ...site, seed: SEED },
     });
     const [port] = (await once(server, 'message')) as [number];
     return new Truth(server, `${site.tls ? 'https' : 'http'}://127.0.0.1:${port}`);

@@ -5,7 +5,7 @@ import { isLongRun } from '../../support/long-run.ts';
 
 /** The skip reason as a title suffix; null if they run. */
 export function whyNoFloods(): string | null {
-  if (!isLongRun) return ' (only in npm run test:long)';
+  if (!isLongRun) return ' (only in npm run soak)';
   const missing = ['nginx', 'caddy'].find(
     (program) => spawnSync(program, ['-h']).error !== undefined,
   );

@@ -25,7 +25,7 @@ const ISOLATED = [
 
 /** Why machines cannot be run here; null if they can. */
 export function whyNoMachines(): string | null {
-  if (!isLongRun) return 'runs in npm run test:long';
+  if (!isLongRun) return 'runs in npm run soak';
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return 'needs root on Linux';
   return spawnSync('debootstrap', ['--version']).status === 0
     ? null

@@ -13,11 +13,8 @@ const SKELETON = {
   'package.json': '{ "type": "module", "version": "1.0.0" }',
   'scripts/bootstrap.mjs': 'export async function bootstrap() {}',
   'scripts/judges.mjs': 'export async function installJudges() {}',
-  'scripts/long-tests.mjs': 'export const ALONE = [], WAITING = [], ONE_AT_A_TIME = [];',
-  'scripts/sim.mjs': `console.log('calm');`,
-  'vitest.config.ts': `import { leaveOutLateFiles } from './scripts/time-limit.mjs';
-    const tags = [{ name: 'scenario' }, { name: 'long', skip: process.env.TM_LONG !== '1' }];
-    export default { cacheDir: '.cache/vite', plugins: [leaveOutLateFiles], test: { tags, setupFiles: ['test/support/stop-on-interrupt.ts'], maxWorkers: 1, testTimeout: 0 } };`,
+  'vitest.config.ts': `const tags = [{ name: 'scenario' }, { name: 'long', skip: process.env.TM_LONG !== '1' }];
+    export default { cacheDir: '.cache/vite', test: { tags, setupFiles: ['test/support/stop-on-interrupt.ts'], maxWorkers: 1, testTimeout: 0 } };`,
 };
 
 /** Written out with its `@`, it would tag the file that has it. */
@@ -31,6 +28,9 @@ export const testFile = (body: string, tag?: string): string =>
 export const tagged = (tag: string): string => `{ tags: '${tag}' }`;
 
 export const PASSES = `test('passes', () => {});`;
+
+/** The name of such a function puts a file among those that start a server. */
+export const STARTS_SERVER = `// testPostgres(\n`;
 
 export function plant(files: Readonly<Record<string, string>>) {
   const root = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'tm-planted-')));
@@ -58,7 +58,7 @@ export function plant(files: Readonly<Record<string, string>>) {
   git('add', '.');
   git('-c', 'user.name=test', '-c', 'user.email=test@example.com', 'commit', '--quiet', '-m.');
 
-  /** Starts a script such as `test-all --part=main`. */
+  /** Starts a script such as `test-all --shard=1/2`. */
   const start = (command: string, env: NodeJS.ProcessEnv = {}) => {
     const [script, ...args] = command.split(' ');
     const child = spawn(process.execPath, [`scripts/${script}.mjs`, ...args], {
@@ -77,13 +77,5 @@ export function plant(files: Readonly<Record<string, string>>) {
     };
   };
   const run = (command: string, env?: NodeJS.ProcessEnv) => start(command, env).ended;
-
-  /** Lines such as `main a` for `a.test.ts`, without the simulator. */
-  const listDue = async (options = ''): Promise<string[]> => {
-    const { output } = await run(`test-due --list ${options}`.trim());
-    return [...output.matchAll(/^(\S+) +\S+\/([\w-]+)\.test\.ts$/gm)].map(
-      ([, part, name]) => `${part} ${name}`,
-    );
-  };
-  return { root, write, start, run, listDue };
+  return { root, write, start, run };
 }

@@ -1,4 +1,4 @@
-/** A healthy flow must never vote down, however busy the machine is. `npm run test:long` runs it 500 times. */
+/** A healthy flow must never vote down, however busy the machine is. `npm run soak` runs it 500 times. */
 // @module-tag scenario
 import { because } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';

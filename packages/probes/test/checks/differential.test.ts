@@ -1,18 +1,16 @@
 /**
  * The probe and common clients reach the same verdict, whatever a server says.
  *
- * `TM_DIFFERENTIAL_SEED=7` sets the seed.
  */
 // @module-tag scenario
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
-import { isLongRun } from '../../../../test/support/long-run.ts';
+import { isLongRun, SEED } from '../../../../test/support/long-run.ts';
 import { type Disagreement, DISAGREEMENTS } from '../support/differential/disagreements.ts';
 import type { Comparison } from '../support/differential/generator.ts';
 import { GENERATORS } from '../support/differential/generators/index.ts';
 
 const COUNT = isLongRun ? 10_000 : 100;
-const SEED = Number(process.env['TM_DIFFERENTIAL_SEED'] ?? 1);
 /** A long run takes longer than a test may by default. */
 const TIMEOUT_MS = 60_000 + COUNT * 100;
 

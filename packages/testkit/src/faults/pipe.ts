@@ -4,6 +4,8 @@ import type { ToxicSet, Toxics } from './toxics.ts';
 
 /** Above this, reading pauses and the sender sees TCP backpressure. */
 const MAX_QUEUED_BYTES = 1024 * 1024;
+/** Its multiples spread evenly over [0, 1), and are the same in every run. */
+const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 
 interface Chunk {
   readonly data: Buffer;
@@ -24,6 +26,7 @@ export class Pipe {
   readonly #queue: Chunk[] = [];
   #queuedBytes = 0;
   #passedBytes = 0;
+  #draw = 0;
   #isEnded = false;
   #isClosed = false;
   #isPumping = false;
@@ -105,7 +108,8 @@ export class Pipe {
   async #delay(arrivedAt: number): Promise<void> {
     const { latency } = this.#toxics.current;
     if (latency === undefined) return;
-    const jitter = (Math.random() * 2 - 1) * (latency.jitterMs ?? 0);
+    this.#draw = (this.#draw + GOLDEN_RATIO) % 1;
+    const jitter = (this.#draw * 2 - 1) * (latency.jitterMs ?? 0);
     await this.#pause(arrivedAt + latency.latencyMs + jitter - performance.now());
   }
 

@@ -56,7 +56,7 @@ async function startOwn(): Promise<Server> {
     // The same version on every machine. Tests of `up` and of the installed server use the distribution's.
     program: process.env['TM_POSTGRES_SERVER'] ?? 'bundled',
     durability: 'none',
-    settings: { max_connections: '200' },
+    settings: { max_connections: '400' },
     log: () => {},
   });
   // Also after Ctrl-C, since the folder may take up memory. The server may still be writing then.

@@ -1,4 +1,5 @@
 /** Measures how long a coordinator takes to count an hour of 1,000 monitors, and how soon it pages meanwhile. */
+// @module-tag alone
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';

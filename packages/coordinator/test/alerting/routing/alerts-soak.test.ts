@@ -37,7 +37,6 @@ import { monitorOf } from '../../support/scheduled.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
 
 const HOURS = isLongRun ? 50 : 2;
-const SEED = Number(process.env['TM_TEST_SEED'] ?? 20_260_110);
 
 const { database, url } = await testStore();
 const sql = new Sql(url);
@@ -289,7 +288,7 @@ test.each(STORES)(
         expect(world.got.toSorted()).toEqual(world.expected.toSorted());
         expect(world.got.length).toBeGreaterThan(0);
       }),
-      { numRuns: HOURS, seed: SEED, endOnFailure: true },
+      { numRuns: HOURS, endOnFailure: true },
     );
   },
   600_000,

@@ -1,4 +1,5 @@
 /** Every limit of the API, at, below and above it. */
+// @module-tag alone
 import type { ApplyEvent, PlanResult } from '@trustmonitor/protocol';
 import { ONE_OFF } from '@trustmonitor/protocol';
 import { closedPort } from '@trustmonitor/testkit/targets';

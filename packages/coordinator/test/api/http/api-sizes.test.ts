@@ -1,6 +1,6 @@
 /**
  * Sends oversized, deep and costly input to every route and every text field of the API's description. What each costs
- * is measured by `npm run bench:limits`.
+ * is measured by `npm run bench -- limits`.
  */
 import { INPUT_LIMITS } from '@trustmonitor/protocol';
 import { once } from 'node:events';

@@ -3,7 +3,7 @@ import { shardOf, type Receipt } from '@trustmonitor/protocol';
 import fc from 'fast-check';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { isLongRun } from '../../../../../test/support/long-run.ts';
+import { isLongRun, SEED } from '../../../../../test/support/long-run.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
 
 const network = await testNetwork([
@@ -205,8 +205,6 @@ describe('left unanswered', () => {
     expect(us.receiptsOf(sealed.digest)).toEqual([]);
   });
 });
-
-const SEED = Number(process.env['TM_TEST_SEED'] ?? fc.readConfigureGlobal().seed ?? Date.now());
 
 const MESSAGES = isLongRun ? 30_000 : 2_000;
 /** Below and above the backlog limit per agent. */

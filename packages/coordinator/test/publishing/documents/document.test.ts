@@ -1,4 +1,4 @@
-/** Checks PDFs with Poppler, and with veraPDF in `npm run test:long`. */
+/** Checks PDFs with Poppler, and with veraPDF in `npm run soak`. */
 import {
   decodeUtf8,
   parseUptimeStatement,

@@ -1,0 +1,43 @@
+// A vitest reporter for long runs: a line for each file as it ends, and each failure at once.
+import { measureMs } from './test-result.mjs';
+
+export class Progress {
+  #ended = 0;
+  #files = 0;
+  #advise;
+
+  /** @param {(file: string) => string} [advise] what to print below a failure */
+  constructor(advise = () => '') {
+    this.#advise = advise;
+  }
+
+  onTestRunStart(specifications) {
+    this.#files = specifications.length;
+  }
+
+  /** @param {import('vitest/node').TestCase} test */
+  onTestCaseResult(test) {
+    const { state, errors } = test.result();
+    if (state === 'failed') this.#showFailure(test.module, test.fullName, errors);
+  }
+
+  /** @param {import('vitest/node').TestModule} module */
+  onTestModuleEnd(module) {
+    const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
+    if (errors.length > 0) this.#showFailure(module, 'outside its tests', errors);
+    this.#ended += 1;
+    const seconds = (measureMs(module) / 1000).toFixed(1).padStart(6);
+    const state = module.state().padEnd(7);
+    say(`${this.#ended}/${this.#files} ${state} ${seconds} s  ${module.relativeModuleId}`);
+  }
+
+  #showFailure({ relativeModuleId: file }, where, errors) {
+    const details = errors.flatMap(({ stack, message, diff }) => [stack ?? message, diff]);
+    say([`FAILED ${file}: ${where}`, ...details, this.#advise(file)].filter(Boolean).join('\n'));
+  }
+}
+
+/** Prints a line with the minutes since the command began. */
+export function say(text) {
+  process.stdout.write(`[${(process.uptime() / 60).toFixed(1)} min] ${text}\n`);
+}

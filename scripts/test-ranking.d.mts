@@ -1,5 +1,0 @@
-export function rankTests(
-  files: readonly string[],
-  changed: readonly string[],
-  seed: string,
-): string[];

@@ -1,0 +1,2 @@
+// For vitest.config.ts.
+export const WORKERS: number;

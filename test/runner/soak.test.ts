@@ -1,0 +1,71 @@
+/** `npm run soak` draws new seeds, ends, and says how to repeat a failure. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { until } from '@trustmonitor/testkit/until';
+import { expect, test } from 'vitest';
+import { PASSES, plant, STARTS_SERVER, tagged, testFile } from './support/planted.ts';
+
+const NOTES_SETTINGS = `import { appendFileSync } from 'node:fs';
+  const { TM_SEED, TM_LONG, TM_JITTER } = process.env;
+  test('notes', () => appendFileSync('.cache/notes', [TM_SEED, TM_LONG, TM_JITTER].join() + '\\n'));`;
+const readNotes = (root: string) => readFileSync(join(root, '.cache/notes'), 'utf8');
+
+test('a failure names a command that repeats it, and the gate keeps its own seed', async () => {
+  const { root, run } = plant({
+    'test/sim/big.test.ts': testFile(
+      `${NOTES_SETTINGS} test('hours', ${tagged('long')}, () => expect(1).toBe(2));`,
+    ),
+  });
+  const first = await run('soak');
+  const [, command = '', seed] = /npm run (soak -- --seed=(\d+) \S+)/.exec(first.output) ?? [];
+  const again = await run(command.replace(' -- ', ' '));
+  const gate = await run('test-all', { TM_LONG: '1', TM_SEED: '7', TM_JITTER: '7' });
+  expect([first.code, again.code, gate.code]).toEqual([1, 1, 0]);
+  expect(readNotes(root)).toBe(`${seed},1,\n${seed},1,\n,,\n`);
+});
+
+test('a file that starts a server runs with delays, and at its full size', async () => {
+  const { root, run } = plant({
+    'packages/a/test/served.test.ts': testFile(STARTS_SERVER + NOTES_SETTINGS),
+  });
+  expect(await run('soak --seed=5', { CI: 'true' })).toMatchObject({ code: 0 });
+  expect(readNotes(root)).toBe('5,,5\n5,1,\n');
+});
+
+test('no test starts after the time is up, and that is no failure', async () => {
+  const slow = `test('slow', () => new Promise((resolve) => setTimeout(resolve, 1000)));`;
+  const { run } = plant({ 'test/sim/endless.test.ts': testFile(slow.repeat(1_000)) });
+  const { code, output } = await run('soak --minutes=0.02', { CI: 'true' });
+  expect(output).toMatch(/\n\d{1,2} passed, 0 failed\n/);
+  expect(code).toBe(0);
+});
+
+test.each(['--minutes=soon', '--part=long', '--shard=3/2'])('%s is refused', async (option) => {
+  const { code, output } = await plant({ 'test/sim/a.test.ts': testFile(PASSES) }).run(
+    `soak ${option}`,
+  );
+  expect(output).toContain(option.split('=')[1]);
+  expect(code).toBe(1);
+});
+
+test.each([
+  ['soak', 'killGroup', 'SIGINT'],
+  ['test-all', 'kill', 'SIGTERM'],
+  ['test-all', 'kill', 'SIGKILL'],
+] as const)('%s ends its worker after %s with %s', async (command, how, signal) => {
+  const { root, start } = plant({
+    'test/sim/hanging.test.ts': testFile(
+      `import { writeFileSync } from 'node:fs';
+      test('hangs', () => {
+        process.once('exit', () => writeFileSync('.cache/ended', ''));
+        writeFileSync('.cache/mark', '');
+        return new Promise(() => setInterval(() => {}, 1000));
+      });`,
+    ),
+  });
+  const running = start(command);
+  await until('the test', () => existsSync(join(root, '.cache/mark')));
+  running[how](signal);
+  expect((await running.ended).code).not.toBe(0);
+  await until('the worker to end', () => existsSync(join(root, '.cache/ended')));
+});
