@@ -1,11 +1,10 @@
-/** `trustmonitor maintenance`, with `extend` and `end` */
+/** `trustmonitor maintenance`, with `run`, `extend` and `end` */
 import { route } from '@trustmonitor/client';
 import {
   completeMaintenance,
   formatTimestamp,
   parseDuration,
   parseInstant,
-  TrustMonitorError,
   MaintenanceResource,
   warnOfCountedTime,
   MaintenanceInput,
@@ -17,17 +16,27 @@ import { Command, Option } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { withSelector, type SelectorOptions, readSelector } from '../../platform/input/selector.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
 import { sayDependents } from './dependents.ts';
+import { runCommand } from './maintenance-run.ts';
+import {
+  drawWindowId,
+  missing,
+  noMonitors,
+  readCovered,
+  requireMatch,
+  withCovered,
+  type CoveredOptions,
+} from './maintenance-window.ts';
 import { isConfirmed } from '../../platform/input/confirm.ts';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, Fields, View } from '../../platform/verbs/view.ts';
 
 const NOTE = `It is announced in the log, signed, before it begins. It is excluded from uptime
 figures, except for time before it was announced, or with --counted. Checks
-continue, and incidents are recorded; only notifications are held until it ends.`;
+continue, and incidents are recorded; only notifications are held until it ends.
+Without an id, it gets one. Around a deploy script, use \`maintenance run\`.`;
 
 export function command(context: Context): Command {
   const view: View<MaintenanceResource, Flags> = {
@@ -42,7 +51,7 @@ export function command(context: Context): Command {
     },
     examples: {
       add: [
-        'hotfix --monitor shop --for 30m --reason "hot fix"',
+        '--monitor shop --for 30m --reason "hot fix"',
         'upgrade --group shop --from 2099-12-01T01:00:00Z --for 2h --reason "database upgrade"',
         'sundays --all --cron "0 3 * * 0" --for 1h --timezone Europe/Berlin --reason "weekly restart"',
       ],
@@ -52,17 +61,18 @@ export function command(context: Context): Command {
     withFlags,
     readFlags,
     complete,
+    requireAddable: (fields, api) => requireMatch(api, fields as MaintenanceInput),
     none: 'No maintenance is planned.',
     columns: COLUMNS,
     printAdded,
   };
   return resourceCommand(view, context)
+    .addCommand(runCommand(context))
     .addCommand(extendCommand(context))
     .addCommand(endCommand(context));
 }
 
-interface Flags extends SelectorOptions {
-  readonly all?: boolean;
+interface Flags extends CoveredOptions {
   readonly from?: string;
   readonly until?: string;
   readonly for?: string;
@@ -74,8 +84,7 @@ interface Flags extends SelectorOptions {
 }
 
 function withFlags(verb: Command): Command {
-  return withSelector(verb)
-    .addOption(new Option('--all', 'every monitor').conflicts(['monitor', 'group', 'label']))
+  return withCovered(verb)
     .option('--from <time>', 'when it begins, RFC 3339 (now)')
     .option('--until <time>', 'when it ends, RFC 3339')
     .addOption(new Option('--for <duration>', 'duration: 30m, 2h').conflicts('until'))
@@ -92,21 +101,8 @@ function withFlags(verb: Command): Command {
 }
 
 function readFlags(flags: Flags): Fields {
-  const {
-    all,
-    label,
-    from,
-    until,
-    for: duration,
-    cron,
-    endTime,
-    timezone,
-    reason,
-    counted,
-  } = flags;
-  if (label.some((text) => text.indexOf('=') < 1))
-    throw missing('--label', 'a name and a pattern, as in team=shop');
-  const selector = all === true ? {} : readSelector(flags);
+  const { from, until, for: duration, cron, endTime, timezone, reason, counted } = flags;
+  const selector = readCovered(flags);
   const uptime = counted === true ? 'counted' : undefined;
   // A new start or end replaces the other ways to say it.
   const start = (from ?? cron) === undefined ? {} : { from: from ?? null, cron: cron ?? null };
@@ -118,11 +114,11 @@ function readFlags(flags: Flags): Fields {
 }
 
 /** Throws `config.invalid` if the monitors, the reason or the duration are missing. */
-function complete(fields: Fields): Fields {
+function complete(given: Fields): Fields {
+  const fields = { id: drawWindowId(Date.now()), ...given };
   const { duration, timezone = 'UTC', ...rest } = fields as Partial<MaintenanceInput>;
   const { selector, reason, cron, endTime, until, from = formatTimestamp(Date.now()) } = rest;
-  if (selector === undefined)
-    throw missing('--monitor', 'which monitors to cover; or use --group, --label or --all');
+  if (selector === undefined) throw noMonitors();
   if (reason === undefined) throw missing('--reason', 'what the work is');
   if (cron !== undefined) {
     if ((endTime ?? duration) === undefined) throw missing('--for', 'how long each occurrence is');
@@ -154,10 +150,6 @@ async function printAdded(
       `Warning: ${planned.id} matches no monitor. Check --monitor, --group and --label.`,
     );
   }
-}
-
-function missing(where: string, what: string): TrustMonitorError {
-  return new TrustMonitorError('config.invalid', `${where} must say ${what}`, { where });
 }
 
 function extendCommand({ terminal, settings }: Context): Command {

@@ -45,6 +45,8 @@ export interface View<Shown = unknown, Flags = unknown> {
   };
   /** Fills in what the command line may leave out. Throws for what it may not. */
   complete?(fields: Fields): Fields;
+  /** Throws if `add` would make something that has no effect. */
+  requireAddable?(fields: Fields, api: ApiClient): Promise<void>;
   /** Throws for an id that can only be read. */
   requireChangeable?(id: string): void;
   /** For an id that is taken. Default: the server's. */

@@ -50,6 +50,7 @@ export const add = advising('add', async (view, line, context) => {
   const body = await readNew(view, line, context);
   const [first = ''] = line.words;
   const api = await connectToChange(options, context);
+  await view.requireAddable?.(body, api);
   const request =
     kind.isSingle || replaces
       ? ({ method: 'PUT', path: pathOf(kind, first), isNew: !replaces } as const)

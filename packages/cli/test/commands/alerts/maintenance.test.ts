@@ -71,15 +71,22 @@ test('windows are listed, added, ended and removed', async () => {
   ]);
 });
 
-test('a window that matches no monitor comes with a warning', async () => {
+test('a window that matches no monitor is refused for now, and comes with a warning for later', async () => {
   const { from: startsAt, until: endsAt } = WINDOW.schedule;
   const id = '019c1406-1a00-7000-8000-000000000000';
   const occurrences = [
     { id, startsAt, endsAt, announcedAt: startsAt, monitors: 0, statements: ['0'.repeat(64)] },
   ];
-  const { url } = await fakeApi(() => ({ body: { ...WINDOW, occurrences } }));
+  const { url, asked } = await fakeApi(() => ({ body: { ...WINDOW, occurrences } }));
   const args = 'maintenance add db --reason x --group shpo --for 1h'.split(' ');
-  const { stderr } = await tm(args, { env: { TM_URL: url, TM_TOKEN: 't' } });
+  const env = { TM_URL: url, TM_TOKEN: 't' };
+  const refused = await tm(args, { env });
+  expect([refused.code, refused.stderr]).toEqual([
+    EXIT.notFound,
+    expect.stringContaining('group shpo'),
+  ]);
+  expect(asked.map((one) => one.url)).toEqual(['/v1/maintenance?dryRun=true']);
+  const { stderr } = await tm([...args, '--from', '2099-01-01T00:00:00Z'], { env });
   expect(stderr).toContain('db matches no monitor');
 });
 
