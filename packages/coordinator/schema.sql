@@ -2279,6 +2279,7 @@ CREATE TABLE rotation_override (
   person text NOT NULL,
   from_at timestamp with time zone NOT NULL,
   until_at timestamp with time zone NOT NULL,
+  backup text,
   CONSTRAINT rotation_override_pkey PRIMARY KEY (id)
 );
 CREATE INDEX rotation_override_by_rotation ON rotation_override USING btree (rotation);

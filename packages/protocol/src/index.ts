@@ -240,6 +240,7 @@ export {
 export { isTurnLength, parseTurn } from './api/turn.ts';
 export {
   GAPS_HEADER,
+  CONFIRM_GAPS,
   REFUSE_GAPS,
   REFUSE_LOSSES,
   SILENT_LABEL,

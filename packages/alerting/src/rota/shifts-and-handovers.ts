@@ -10,6 +10,8 @@ export interface Span {
   readonly fromMs: number;
   readonly untilMs: number;
   readonly person: string;
+  /** Of an override: who is next while it lasts. */
+  readonly backup?: string | undefined;
 }
 
 /** Counted on the zone's clocks, so that a handover keeps its local time all year. */
@@ -34,6 +36,8 @@ export interface Shift {
   /** Empty for a gap, and for off hours. */
   readonly people: readonly string[];
   readonly isOverride: boolean;
+  /** The override's, if it names one. */
+  readonly backup?: string;
   /** Outside the rotation's hours, which is no gap. */
   readonly isOffHours?: true;
 }
@@ -62,6 +66,7 @@ export function shiftsBetween(rota: Rota, fromMs: number, untilMs: number): Shif
     else {
       const kind = {
         isOverride: override !== undefined,
+        ...(override?.backup !== undefined && { backup: override.backup }),
         ...(isOff && { isOffHours: true as const }),
       };
       parts.push({ fromMs: atMs, untilMs: endMs, of, ...kind });
@@ -113,12 +118,13 @@ export function nextShift(
 /** The near one is cheaper. The far one holds three of the longest turns: one replaced, one covering, one next. */
 const HORIZONS_MS = [8 * DAY_MS, 100 * DAY_MS];
 
-/** Skips the people whom an override replaces at that time. */
+/** The backup of an override is next. Without one, this skips the people whom the override replaces. */
 export function findNextShift(rota: Rota, atMs: number): Shift | null {
+  const { backup, ...now } = shiftsBetween(rota, atMs, atMs + 1)[0] as Shift;
+  if (backup !== undefined) return { ...now, people: [backup] };
   const peopleOf = (one: Rota) => shiftsBetween(one, atMs, atMs + 1)[0]?.people ?? [];
-  const onCall = peopleOf(rota);
   const layers = { ...rota, events: [...rota.events, ...rota.overrides], overrides: [] };
-  const replaced = peopleOf(layers).filter((one) => !onCall.includes(one));
+  const replaced = peopleOf(layers).filter((one) => !now.people.includes(one));
   for (const aheadMs of HORIZONS_MS) {
     const next = nextShift(shiftsBetween(rota, atMs, atMs + aheadMs), replaced);
     if (next !== null) return next;

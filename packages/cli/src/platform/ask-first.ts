@@ -28,7 +28,8 @@ function askingFirst(send: Transport, terminal: Terminal): Transport {
       if (!isTrustMonitorError(error, 'gap.opened')) throw error;
       terminal.say('After this change:');
       for (const { detail } of error.fields) terminal.say(printable(`  ${detail}.`));
-      if (await isConfirmed(terminal, 'Make the change anyway?')) return send(request);
+      if (await isConfirmed(terminal, 'Make the change anyway?'))
+        return send({ ...request, confirmsGaps: true });
       throw new TrustMonitorError('gap.opened', 'nothing was changed');
     }
   };

@@ -10,7 +10,7 @@ import {
   type RequestBody,
   type Path,
 } from '@trustmonitor/client';
-import { REFUSE_LOSSES, type Problem } from '@trustmonitor/protocol';
+import { CONFIRM_GAPS, REFUSE_LOSSES, type Problem } from '@trustmonitor/protocol';
 import { refusalWords } from '../model/field-words.ts';
 import { readUpTo, type Page } from '../model/paged.ts';
 import { askAboutGaps } from './gap-question.ts';
@@ -67,7 +67,10 @@ export async function send(
   } catch (error) {
     if (!(error instanceof ApiProblem) || error.code !== 'gap.opened') throw error;
     if (await askAboutGaps(error.fields.map(({ detail }) => detail)))
-      return sendOnce(method, path, sent);
+      return sendOnce(method, path, {
+        ...sent,
+        headers: { prefer: CONFIRM_GAPS, ...sent.headers },
+      });
     throw new Error('Nothing was changed.', { cause: error });
   }
 }

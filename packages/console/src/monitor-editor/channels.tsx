@@ -1,10 +1,10 @@
 /** Selects whom a monitor or an SLO notifies, and says who that is. */
-import { ESCALATION_LABEL, type EscalationResource } from '@trustmonitor/protocol';
+import { ESCALATION_LABEL, SILENT_LABEL, type EscalationResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { asAlerts, withRecipients } from '../model/alerts.ts';
 import { changeAt, fieldText, valueAt, type Fields } from '../model/fields.ts';
 import { Link } from '../navigation.tsx';
-import { Select } from '../parts/field.tsx';
+import { Checkbox, Select } from '../parts/field.tsx';
 import { Picker } from '../parts/picker.tsx';
 import {
   Fold,
@@ -21,8 +21,29 @@ import { selectableOf } from './selectable.ts';
 
 const LABEL_AT = `/labels/${ESCALATION_LABEL}`;
 
+const SILENT_AT = `/labels/${SILENT_LABEL.name}`;
+
 export function MonitorNotify(of: WrittenProps) {
-  return <NotifySelect {...of} escalations={useEscalations()} />;
+  const { written, onWrite } = of;
+  // With the default routing, a monitor is meant to page.
+  const isOwn = Array.isArray(written['alerts']) || valueAt(written, LABEL_AT) !== undefined;
+  const isSilent = valueAt(written, SILENT_AT) === SILENT_LABEL.value;
+  return (
+    <>
+      <NotifySelect {...of} escalations={useEscalations()} />
+      {(isOwn || isSilent) && (
+        <div className="boxes">
+          <Checkbox
+            label="Meant to wake nobody, such as staging"
+            checked={isSilent}
+            onCheck={(is) =>
+              onWrite(changeAt(written, SILENT_AT, is ? SILENT_LABEL.value : undefined))
+            }
+          />
+        </div>
+      )}
+    </>
+  );
 }
 
 export function NotifySelect({

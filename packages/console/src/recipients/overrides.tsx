@@ -10,7 +10,7 @@ import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Person } from '../parts/person.tsx';
 import { useMay, useSession } from '../session.tsx';
 import { caveatsOf } from './consequences.ts';
-import { proposeCover } from './cover.ts';
+import { findBackups, proposeCover } from './cover.ts';
 import { shiftTime } from './times.ts';
 
 /** The user's email address; empty while it loads, and for a token. */
@@ -46,10 +46,15 @@ export function Overrides({
   if (overrides.length === 0) return null;
   return (
     <ul className="rows on-call-tools" aria-label="Overrides">
-      {overrides.map(({ id: override, person, from, until }) => (
+      {overrides.map(({ id: override, person, from, until, backup }) => (
         <li key={override}>
           <span className="grow">
             Override by <Person actor={person} />, {shiftTime(from)} – {shiftTime(until)}
+            {backup !== undefined && (
+              <>
+                , with <Person actor={backup} /> as backup
+              </>
+            )}
           </span>
           {mayRespond && (
             <ActionButton
@@ -94,9 +99,19 @@ export function OverrideForm({ rotation, times, onTimes, focusKey, onDone }: For
   const [people, own] = [usePeople(), useOwnEmail()];
   const known = people.map(([email]) => email);
   const person = chosen || proposeCover(shifts, times, { own, known });
+  const [chosenBackup, setBackup] = useState<string | null>(null);
+  const { replaced, hasThird } = findBackups(shifts, times, person);
+  const others = people.filter(([email]) => email !== person);
+  const wanted = chosenBackup ?? (hasThird ? '' : replaced);
+  const backup = others.find(([email]) => email === wanted);
+  const first = people.find(([email]) => email === person)?.[1] ?? 'the person on call';
+  const next =
+    backup?.[1] ??
+    (hasThird ? 'the next person of the rotation' : 'your shared channels again, such as the chat');
   const submit = async (): Promise<void> => {
     await write('POST', route('/v1/rotations/{id}/overrides', { id }), {
       person,
+      ...(backup && { backup: backup[0] }),
       from: new Date(times.from).toISOString(),
       until: new Date(times.until).toISOString(),
     });
@@ -114,8 +129,17 @@ export function OverrideForm({ rotation, times, onTimes, focusKey, onDone }: For
         />
         <Field label="From" type="datetime-local" required {...field('from')} />
         <Field label="Until" type="datetime-local" required {...field('until')} />
+        <Select<string>
+          label="Backup"
+          options={[['', hasThird ? 'Next in the rotation' : 'Nobody'], ...others]}
+          value={backup?.[0] ?? ''}
+          onValue={setBackup}
+        />
       </div>
-      <Caveats emails={[person]} />
+      <p className="muted">
+        If {first} does not answer, an escalation to the next person notifies {next}.
+      </p>
+      <Caveats emails={[person, backup?.[0] ?? null]} />
       <div className="actions">
         <Submit>Save override</Submit>
         <Cancel onClick={onDone} />

@@ -24,6 +24,17 @@ export const OverrideInput = Strict({
 });
 export type OverrideInput = Static<typeof OverrideInput>;
 
+/** An override that is added outside the rotation's definition. */
+export const OverrideRequest = Strict({
+  ...OverrideInput.properties,
+  backup: Type.Optional(
+    Type.With(PersonEmail, {
+      description: 'Who is next meanwhile. Default: the next one who is not replaced, if any.',
+    }),
+  ),
+});
+export type OverrideRequest = Static<typeof OverrideRequest>;
+
 export const MAX_FILED_OVERRIDES = 100;
 
 export const Rotation = Strict({
@@ -102,6 +113,7 @@ export const OverrideResource = Strict({
   person: Type.String({ examples: ['ada@example.com'] }),
   from: Timestamp,
   until: Timestamp,
+  backup: Type.Optional(Type.String({ description: 'Who is next meanwhile, if it names one.' })),
 });
 export type OverrideResource = Static<typeof OverrideResource>;
 

@@ -14,7 +14,7 @@ import {
 import { Command } from 'commander';
 import { stringify } from 'yaml';
 import { connectToChange } from '../../platform/ask-first.ts';
-import { connectApi } from '../../platform/api/client.ts';
+import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { timeOf } from '../../platform/input/times.ts';
@@ -26,6 +26,7 @@ import { withVerbs } from '../../platform/verbs/noun.ts';
 interface OverrideOptions extends ApiDataOptions {
   readonly from?: string;
   readonly for: string;
+  readonly backup?: string;
 }
 
 export function command(context: Context): Command {
@@ -99,6 +100,7 @@ function overrideCommand({ settings, terminal }: Context): Command {
     .argument('<email>', 'the person')
     .requiredOption('--for <duration>', 'for how long (12h, 3d)')
     .option('--from <time>', 'when it begins, such as 2027-03-01T09:00+01:00 (default: now)')
+    .option('--backup <email>', 'who is next meanwhile, such as the person who is replaced')
     .addHelpText(
       'after',
       '\nExample:\n  $ trustmonitor on-call override primary ben@example.com --for 12h',
@@ -108,6 +110,7 @@ function overrideCommand({ settings, terminal }: Context): Command {
         options.from === undefined ? formatTimestamp(Date.now()) : timeOf(options.from, '--from');
       const body = {
         person,
+        ...(options.backup !== undefined && { backup: options.backup }),
         from,
         until: formatTimestamp(Date.parse(from) + parseDuration(options.for, '--for')),
       };
@@ -124,8 +127,18 @@ function overrideCommand({ settings, terminal }: Context): Command {
       terminal.print(
         `${made.person} is on call in ${id} from ${instant(made.from)} until ${instant(made.until)}.`,
       );
+      if (made.backup !== undefined) terminal.print(`${made.backup} is the backup.`);
+      else if (options.from === undefined && (await isNobodyNext(api, id)))
+        terminal.say(
+          'Nobody is next meanwhile, so an escalation goes to the shared channels. To name somebody, add --backup.',
+        );
       terminal.say(`To undo it: trustmonitor on-call cancel ${id} ${made.id}`);
     });
+}
+
+async function isNobodyNext(api: ApiClient, rotation: string): Promise<boolean> {
+  const listed = await api.get('/v1/on-call', PageOf(OnCallResource)).catch(() => null);
+  return listed?.data.find(({ id }) => id === rotation)?.next === null;
 }
 
 function cancelCommand({ settings, terminal }: Context): Command {
@@ -211,5 +224,6 @@ const SHIFTS: Column<ShiftResource>[] = [...TIMES, { title: 'ON CALL', cell: who
 const OVERRIDES: Column<OverrideResource>[] = [
   ...TIMES,
   { title: 'PERSON', cell: ({ person }) => person },
+  { title: 'BACKUP', cell: ({ backup = '' }) => backup },
   { title: 'OVERRIDE', cell: ({ id }) => id },
 ];

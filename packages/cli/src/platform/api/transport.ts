@@ -3,6 +3,7 @@ import { followRetryAfter } from '@trustmonitor/client';
 import {
   ERROR_CATALOGUE,
   GAPS_HEADER,
+  CONFIRM_GAPS,
   REFUSE_LOSSES,
   certificateProblem,
   problemParser,
@@ -46,6 +47,8 @@ export interface ApiRequest {
   readonly onEtag?: (etag: string) => void;
   /** Makes a write that would open a gap fail with `gap.opened` instead. */
   readonly refusesGaps?: boolean;
+  /** Says that a person has agreed to the gaps of a write. */
+  readonly confirmsGaps?: boolean;
 }
 
 /** Returns the response body. */
@@ -96,6 +99,7 @@ export async function open(
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(what.refusesGaps === true && { prefer: REFUSE_LOSSES }),
+      ...(what.confirmsGaps === true && { prefer: CONFIRM_GAPS }),
       ...(what.ifMatch !== undefined && { 'if-match': what.ifMatch }),
       ...(what.isNew === true && { 'if-none-match': '*' }),
       ...(what.lastEventId === undefined ? {} : { 'last-event-id': what.lastEventId }),

@@ -29,9 +29,9 @@ export class Handovers {
     this.changesAtMs = this.#ofRoutes[1]?.atMs ?? Infinity;
     for (const rotation of rotations) {
       const shifts = shiftsOf(rotation, nowMs, endMs);
-      const handovers = shifts.map(({ fromMs, people, isOffHours }, i) => ({
+      const handovers = shifts.map(({ fromMs, people, isOffHours, isOverride, backup }, i) => ({
         atMs: Math.max(fromMs, nowMs),
-        duty: JSON.stringify([people, isOffHours, shifts[i + 1]?.people]),
+        duty: JSON.stringify([people, isOffHours, isOverride, backup, shifts[i + 1]?.people]),
       }));
       this.#byRotation.set(rotation.definition.id, handovers);
       const beyondMs = shiftsOf(rotation, endMs, endMs + DAY_MS)[0]?.untilMs ?? Infinity;

@@ -25,6 +25,7 @@ import { mapInSlices, startSlices } from '../../platform/runtime/yield.ts';
 import { Reach } from '../../platform/teams/index.ts';
 import { calleesIn, calleesOf, listCalled } from '../on-call/callees.ts';
 import { ONLY_FAILING, findPerson, whyUnreachable } from '../on-call/people.ts';
+import { shiftsOf } from '../on-call/schedule.ts';
 import { ONLY_OWN_TEAMS, listUnreached } from '../on-call/unreached.ts';
 import type { RoutedMonitor } from './coverage-table.ts';
 import { Handovers } from './handovers.ts';
@@ -102,6 +103,19 @@ export async function survey(settings: Settings, scope: Scope, nowMs: number): P
   return { subjects, validUntilMs: assessor.handovers.changesAtMs };
 }
 
+/** The channels that would get an outage of any of the monitors, at any of the coming handovers. */
+export async function listNotified(
+  settings: Settings,
+  monitors: readonly RoutedMonitor[],
+  nowMs: number,
+): Promise<Set<string>> {
+  const watched = monitors.flatMap(watchMonitor);
+  const assessor = new Assessor(settings, { monitors, isWhole: false }, watched, nowMs);
+  const signed = await mapInSlices(watched, (one) => [assessor.sign(one), one] as const);
+  const each = await mapInSlices([...new Map(signed).values()], (one) => assessor.listReached(one));
+  return new Set(each.flat());
+}
+
 const listSelectors = ({ match, routes = [] }: Routing): ConfinedSelector[] => [
   ...(match === undefined ? [] : [match]),
   ...routes.flatMap(listSelectors),
@@ -164,6 +178,10 @@ class Assessor {
       this.#selectors.map((selector) => Number(isSelected(monitor, selector))).join(''),
     ];
     return JSON.stringify([rules, monitor.teams, isMeantSilent(facts)]);
+  }
+
+  listReached({ facts }: Watched): string[] {
+    return this.handovers.listTimes([]).flatMap((atMs) => this.#forecast(facts, atMs).reached);
   }
 
   async assess(subject: Watched): Promise<Assessment> {
@@ -235,12 +253,12 @@ class Assessor {
     return callees.flatMap(({ name, isReached }) => {
       if (isReached) return [];
       const named = parseRecipient(name);
-      // In a rotation of one, nobody is ever next, and the one on call has been paged.
+      // Nobody is next in a rotation of one, or when one of two covers for the other. The one on call has been paged.
       const isNext = named.kind === 'rotation' && named.isNext;
       const isAlone =
         isNext &&
         callees.some((one) => one.name === `rotation:${named.id}` && one.isReached) &&
-        isOfOne(named.id, known, atMs);
+        isMeantAlone(named.id, known, atMs);
       if (isAlone) return [];
       const why = listUnreached(name, scene).map((sentence) => sentence.replace(/\.$/, ''));
       if (why.length === 0) return [];
@@ -319,9 +337,11 @@ function findSkipped({ callees, reached }: Forecast, config: RoutingConfig): Pro
 }
 
 /** Not if it names others who have left. */
-function isOfOne(id: string, { rotations, people }: Settings['known'], atMs: number): boolean {
+function isMeantAlone(id: string, { rotations, people }: Settings['known'], atMs: number): boolean {
   const rotation = rotations.find(({ definition }) => definition.id === id);
   if (rotation === undefined) return true;
   const named = new Set(rotation.definition.people);
-  return named.size <= 1 && listCalled(rotation, true, people, atMs).length === 0;
+  const isCovering =
+    shiftsOf(rotation, atMs, atMs + 1)[0]?.isOverride === true && rotation.removed.length === 0;
+  return (named.size <= 1 || isCovering) && listCalled(rotation, true, people, atMs).length === 0;
 }

@@ -29,9 +29,9 @@ export async function selectRotations(
             array(select email from account
                    where strpos(lower(concat(r.definition, r.events)), '"' || email || '"') > 0
                    group by email having bool_and(removed_at is not null) order by email) as removed,
-            (select coalesce(jsonb_agg(jsonb_build_object('id', o.id, 'person', person,
+            (select coalesce(jsonb_agg(jsonb_strip_nulls(jsonb_build_object('id', o.id, 'person', person, 'backup', backup,
                       'fromMs', (extract(epoch from from_at) * 1000)::bigint,
-                      'untilMs', (extract(epoch from until_at) * 1000)::bigint) order by o.id), '[]')
+                      'untilMs', (extract(epoch from until_at) * 1000)::bigint)) order by o.id), '[]')
                from rotation_override o where o.rotation = r.id) as overrides
        from rotation r where $1::text[] is null or id = any($1::text[]) order by id`,
     [ids],
@@ -118,9 +118,9 @@ export async function insertOverride(tx: Queryable, rotation: string, span: Span
   const { rows } = await tx.query<{ id: Uuid7 }>(
     `with pruned as (
        delete from rotation_override where rotation = $1 and until_at < $settled - interval '31 days')
-     insert into rotation_override (rotation, person, from_at, until_at) values ($1, $2, $3, $4)
+     insert into rotation_override (rotation, person, from_at, until_at, backup) values ($1, $2, $3, $4, $5)
      returning id`,
-    [rotation, span.person, new Date(span.fromMs), new Date(span.untilMs)],
+    [rotation, span.person, new Date(span.fromMs), new Date(span.untilMs), span.backup ?? null],
   );
   return (rows[0] as { id: Uuid7 }).id;
 }
@@ -131,6 +131,11 @@ export async function deleteOverride(tx: Queryable, id: Uuid7): Promise<void> {
 
 /** Those that have begun stay as a record of the past. Does nothing while another account has the address. */
 export async function endOverridesOf(tx: Queryable, email: string): Promise<void> {
+  await tx.query(
+    `update rotation_override set backup = null
+      where backup = $1 and not exists (select from account where email = $1 and removed_at is null)`,
+    [email],
+  );
   await tx.query(
     `with ending as (
        select id, from_at from rotation_override

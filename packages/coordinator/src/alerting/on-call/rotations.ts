@@ -8,7 +8,7 @@ import {
   TrustMonitorError,
   badField,
   type FieldError,
-  type OverrideInput,
+  type OverrideRequest,
   type OwnerName,
   type Rotation,
   type Uuid7,
@@ -161,13 +161,18 @@ interface Deps {
 export function addOverride(
   { database, clock }: Deps,
   rotation: string,
-  input: OverrideInput,
+  input: OverrideRequest,
   actor: Actor,
 ): Promise<Span & { id: Uuid7 }> {
   return database.transaction(async (tx) => {
     await lock(tx, 'telling');
     const { definition, overrides } = await requireRotation(tx, rotation);
-    const span = readOverride(input, definition.timezone);
+    const span = {
+      ...readOverride(input, definition.timezone),
+      backup: input.backup?.toLowerCase(),
+    };
+    if (span.backup === span.person)
+      throw badField('/backup', 'must be another person than the one who takes over');
     if (span.untilMs <= clock()) throw badField('/until', 'is in the past');
     if (isOffHours(readRota(definition).hours, span)) {
       throw badField(
@@ -181,9 +186,15 @@ export function addOverride(
         `would be one too many: a rotation has up to ${MAX_OVERRIDES} overrides`,
       );
     }
-    if (!(await selectAccounts(tx)).some(({ email }) => email === span.person)) {
-      requireNoFaults([{ pointer: '/person', detail: noAccount(span.person) }]);
-    }
+    const known = new Set((await selectAccounts(tx)).map(({ email }) => email));
+    requireNoFaults(
+      (['person', 'backup'] as const).flatMap((field) => {
+        const email = span[field];
+        return email === undefined || known.has(email)
+          ? []
+          : { pointer: `/${field}`, detail: noAccount(email) };
+      }),
+    );
     const id = await insertOverride(tx, rotation, span);
     await insertAudit(tx, {
       actor,

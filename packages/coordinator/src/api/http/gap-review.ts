@@ -2,11 +2,12 @@
  * Reviews every write that can change who is notified, or what refers to a monitor. Its transaction is wrapped: what the
  * route may change is read before and after its work, and compared once the locks are released. The response then
  * names the gaps that it has opened. With `Prefer: handling=strict` they are compared before the commit,
- * and refuse it.
+ * and refuse it. With `Prefer: gaps-confirmed` they are recorded in that commit, so that they send no notice.
  *
  * A plan may not write, so it is reviewed by laying its file over the stored settings instead.
  */
 import {
+  CONFIRM_GAPS,
   GAPS_HEADER,
   REFUSE_GAPS,
   TrustMonitorError,
@@ -18,6 +19,7 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyRequest, RouteOptions } from 'fastify';
 import { gatherGaps } from '../../alerting/coverage/gaps.ts';
+import { recordConfirmed } from '../../alerting/self-monitoring/notices/paging-gaps.ts';
 import { showLosses } from '../../manage/references/loss.ts';
 import {
   readAfter,
@@ -61,7 +63,7 @@ const MAX_HEADER_CHARS = 1_500;
 
 interface Review {
   readonly changes: Changes;
-  /** Throws if the change may not be committed. */
+  /** Runs before the commit. Throws if the change may not be committed. */
   readonly check: ((tx: Queryable, before: Side, after: Side) => Promise<void>) | null;
   before?: Side;
   after?: Side;
@@ -87,8 +89,9 @@ export class GapReview {
       route.handler = async (request, reply) => {
         const changes = findChanges(request);
         if (changes === null) return handler.call(app, request, reply);
-        const check: Review['check'] = (...sides) => this.#refuseGaps(request, ...sides);
-        const review: Review = { changes, check: refusesGaps(request) ? check : null };
+        const check: Review['check'] = (...sides) => this.#settleGaps(request, ...sides);
+        const isAsked = refusesGaps(request) || confirmsGaps(request);
+        const review: Review = { changes, check: isAsked ? check : null };
         reviews.set(request, review);
         return this.#scope.run(review, () => handler.call(app, request, reply));
       };
@@ -118,8 +121,9 @@ export class GapReview {
     return value;
   }
 
-  async #refuseGaps(request: FastifyRequest, tx: Queryable, before: Side, after: Side) {
+  async #settleGaps(request: FastifyRequest, tx: Queryable, before: Side, after: Side) {
     const { opened, losses } = await reviewEdit(tx, before, after, this.#deps.clock());
+    if (!refusesGaps(request)) return recordConfirmed(tx, opened, this.#deps.clock());
     const asked = opened.filter(
       ({ isOfNew, problem }) => !isOfNew || problem.kind === 'unknown_escalation',
     );
@@ -151,6 +155,9 @@ export function addToReview(request: FastifyRequest, losses: Reviewed['losses'])
 
 export const refusesGaps = ({ headers }: Pick<FastifyRequest, 'headers'>): boolean =>
   String(headers['prefer']).includes(REFUSE_GAPS);
+
+export const confirmsGaps = ({ headers }: Pick<FastifyRequest, 'headers'>): boolean =>
+  String(headers['prefer']).includes(CONFIRM_GAPS);
 
 /** Throws `gap.opened`, with a sentence for each. */
 export function requireNoGaps(

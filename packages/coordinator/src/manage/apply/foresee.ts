@@ -1,4 +1,5 @@
 /** The monitors and settings as a file would leave them. A plan may not write, so they are put together here. */
+import { isDeepStrictEqual } from 'node:util';
 import {
   CHANNEL_KIND,
   MONITOR_KIND,
@@ -21,6 +22,7 @@ import {
   type StatusPage,
 } from '@trustmonitor/protocol';
 import { selectRoutedMonitors } from '../../alerting/coverage/coverage-table.ts';
+import { noteLostChannels } from '../../alerting/coverage/lost-channels.ts';
 import { noteUnpaged } from '../../alerting/coverage/own-paging.ts';
 import {
   noteHandovers,
@@ -120,17 +122,33 @@ export async function foreseePaging(db: Queryable, plan: Planned): Promise<strin
   const emails = (filed as FiledPersonalChannel[]).map(({ person }) => person);
   const hasRotations =
     plan.listItems(ROTATION_KIND).length > 0 && plan.run.may(ROTATION_KIND.scopes.read);
-  if (!hasHolds && !hasRotations && emails.length === 0) return [];
+  const reroutes = await mayReroute(db, plan);
+  if (!hasHolds && !hasRotations && !reroutes && emails.length === 0) return [];
   const settled = new Set(plan.listIds(MONITOR_KIND));
   const stored = await selectRoutedMonitors(db, null);
   const others = stored.filter((one) => !settled.has(one.id) && reach.has(one));
   const was = await readSettings(db);
   const settings = await settingsAfter(db, was, plan);
+  const monitors = [...plan.monitors.map((one) => ({ ...one, owner: plan.run.owner })), ...others];
   return [
+    ...(reroutes
+      ? await noteLostChannels({ settings: was, monitors: stored }, { settings, monitors }, nowMs)
+      : []),
     ...(hasRotations ? noteHandovers(was, settings, nowMs) : []),
     ...(hasHolds ? await writePlanNotes(settings, plan.monitors, others, nowMs) : []),
-    ...(await noteUnpaged(emails, settings, [...plan.monitors, ...others], nowMs)),
+    ...(await noteUnpaged(emails, settings, monitors, nowMs)),
   ];
+}
+
+/** Whether the file has the routing, or changes what routes a stored monitor, and its author may see all channels. */
+async function mayReroute(db: Queryable, plan: Planned): Promise<boolean> {
+  if (plan.run.reach.isLimited || !plan.run.may(CHANNEL_KIND.scopes.read)) return false;
+  if (plan.listItems(ROUTING_KIND).length > 0) return true;
+  const planned = new Map(plan.monitors.map((one) => [one.id, one]));
+  const routeOf = (one: PlannedMonitor | undefined) => [one?.alerts, one?.group, one?.labels];
+  return (await selectRoutedMonitors(db, plan.listIds(MONITOR_KIND))).some(
+    (one) => !isDeepStrictEqual(routeOf(one), routeOf(planned.get(one.id))),
+  );
 }
 
 /** A limit that matches no monitor is more often a typing error than a client whose sites are yet to come. */

@@ -259,6 +259,36 @@ test('a step for the next on call is a gap once all others have left the rotatio
   await write('DELETE', '/v1/monitors/pair');
 });
 
+test('a handover between two is no gap, and its backup is next', async () => {
+  const alerts = [{ notify: 'rotation:pair' }, { notify: 'rotation:pair/next', after: '5m' }];
+  for (const name of ['sam', 'kim']) await invite(api, mail(name), { role: 'responder' });
+  await apply({
+    monitors: [idle('pair', { alerts })],
+    personalChannels: [push('sam'), push('kim')],
+    rotations: [dailyTurns('pair', [mail('sam'), mail('kim')])],
+  });
+  const [from, until] = [-60_000, 3_600_000].map((ms) => new Date(Date.now() + ms).toISOString());
+  const cover = async (more: object) => {
+    const override = { person: mail('kim'), from, until, ...more };
+    expect(await write('POST', '/v1/rotations/pair/overrides', override)).toBe('');
+    expect(await gaps()).toEqual([]);
+    const body = { monitor: 'pair' };
+    const preview = await api.call<RoutingPreview>('POST', '/v1/routing/preview', { body });
+    return preview.body.recipients.map(({ person, channel }) => person ?? channel);
+  };
+  expect(await cover({})).toEqual(['kim', 'chat']);
+  expect(await cover({ backup: mail('sam') })).toEqual(['kim', 'sam']);
+  for (const backup of [mail('kim'), mail('nobody')]) {
+    const body = { person: mail('kim'), from, until, backup };
+    expect((await api.call('POST', '/v1/rotations/pair/overrides', { body })).text).toContain(
+      '/backup',
+    );
+  }
+  await write('DELETE', '/v1/monitors/pair');
+  await apply({ rotations: [dailyTurns('pair', [mail('cy')])] });
+  for (const name of ['sam', 'kim']) await write('DELETE', `/v1/users/${mail(name)}`);
+});
+
 test('deleting the channel of a status page names its subscribers', async () => {
   const smtp = await startSmtp();
   onTestFinished(() => smtp.close());

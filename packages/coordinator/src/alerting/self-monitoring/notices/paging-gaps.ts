@@ -11,6 +11,7 @@ import { Reach } from '../../../platform/teams/index.ts';
 import { GapList } from '../../coverage/gap-list.ts';
 import { countOf, gatherGaps, type Finding } from '../../coverage/gaps.ts';
 import { wasUnreached, type Problem } from '../../coverage/problems.ts';
+import { WARN_AHEAD_MS } from '../../coverage/rotation-warning.ts';
 import { keyOf } from '../../coverage/subjects.ts';
 import { deleteUnreached, selectUnreached } from '../../routing/unreached-table.ts';
 import { selectKnownGaps, updateKnownGaps, type KnownGap } from './known-gaps-table.ts';
@@ -19,8 +20,8 @@ import { SHIFT_TOPIC, findShiftNotices } from './shift-notices.ts';
 import { together } from '../../../platform/store/ask-together.ts';
 
 const TOPIC = 'paging.gap';
-/** The batch of what an upgrade has found. */
-const INHERITED = 0;
+/** The batch that is only listed: what an upgrade has found, and what a person has confirmed. */
+const UNNOTIFIED = 0;
 const WAIT_MS = 2_000;
 
 const nameBatch = (gap: string, batch: number): string => (batch === 1 ? gap : `${gap} (${batch})`);
@@ -83,38 +84,48 @@ export class PagingGaps {
       ...findings.filter(isNotified),
       ...counted.filter(isNotified).map(({ subject }) => ({ problem: wasUnreached, subject })),
     ];
-    const problems = new Set(findings.map(({ problem }) => problem));
+    const stored = await selectKnownGaps(this.#db);
+    // A gap that was confirmed during the survey is not among its findings, and must not be taken for closed.
+    const isCurrent = stored.length === 0 || (await this.#list.find(nowMs)) === findings;
+    const rows = new Set(stored.filter(({ batch }) => batch === UNNOTIFIED).map(nameRow));
+    const ofShifts = findings.filter(({ problem }) => problem.notice);
+    const confirmed = ofShifts.filter((finding) => rows.has(nameRow(toRow(finding))));
+    const isConfirmed = new Set(confirmed);
     this.#last = {
       findings,
       unreached: [...counts.keys()].filter((key) => kept.has(key)).join(),
-      notices: await this.#batch(notified, open),
-      ofShifts: [...problems].filter(({ notice }) => notice),
+      notices: await this.#batch([...notified, ...confirmed], { stored, isCurrent }, open),
+      ofShifts: [...new Set(ofShifts.flatMap((one) => (isConfirmed.has(one) ? [] : one.problem)))],
     };
     return this.#last;
   }
 
-  async #batch(findings: readonly Finding[], open: readonly FiringNotice[]): Promise<Notice[]> {
-    const stored = await selectKnownGaps(this.#db);
+  async #batch(
+    findings: readonly Finding[],
+    { stored, isCurrent }: { readonly stored: readonly KnownGap[]; readonly isCurrent: boolean },
+    open: readonly FiringNotice[],
+  ): Promise<Notice[]> {
     const isFirstLook = stored.some(({ gap }) => gap === '');
-    const closed = new Map(stored.map((row) => [`${row.gap}\n${row.subject}`, row]));
+    const closed = new Map(stored.map((row) => [nameRow(row), row]));
+    const rows = new Map(closed);
     const newest = new Map<string, number>();
     for (const { gap, batch } of stored) newest.set(gap, Math.max(batch, newest.get(gap) ?? 1));
     const firing = new Set(open.filter(({ topic }) => topic === TOPIC).map((one) => one.subject));
     const added: KnownGap[] = [];
     const batches = new Map<string, Finding[]>();
     for (const finding of findings) {
-      const gap = nameGap(finding.problem);
-      const subject = finding.subject === null ? '' : keyOf(finding.subject);
-      const known = closed.get(`${gap}\n${subject}`);
-      closed.delete(`${gap}\n${subject}`);
+      const { gap, subject } = toRow(finding);
+      const known = rows.get(nameRow({ gap, subject }));
+      closed.delete(nameRow({ gap, subject }));
       const last = newest.get(gap) ?? 1;
       const next = firing.has(nameBatch(gap, last)) ? last + 1 : last;
-      const batch = known?.batch ?? (isFirstLook ? INHERITED : next);
+      const batch = known?.batch ?? (isFirstLook ? UNNOTIFIED : next);
       if (known === undefined) added.push({ gap, subject, batch });
-      if (batch === INHERITED) continue;
+      if (batch === UNNOTIFIED) continue;
       const name = nameBatch(gap, batch);
       if (batches.get(name)?.push(finding) === undefined) batches.set(name, [finding]);
     }
+    if (!isCurrent) closed.clear();
     if (added.length + closed.size > 0)
       await updateKnownGaps(this.#db, added, [...closed.values()]);
     return [...batches].map(([subject, some]) => {
@@ -123,6 +134,30 @@ export class PagingGaps {
     });
   }
 }
+
+/** Call in the transaction that opens the gaps. A shift that is further ahead is still announced a day before. */
+export async function recordConfirmed(
+  tx: Queryable,
+  findings: readonly Finding[],
+  nowMs: number,
+): Promise<void> {
+  const rows = findings
+    .filter(
+      ({ problem: { notice, fromMs = 0 } }) =>
+        notice === undefined || (notice !== null && fromMs < nowMs + WARN_AHEAD_MS),
+    )
+    .map((finding) => ({ ...toRow(finding), batch: UNNOTIFIED }));
+  if (rows.length > 0) await updateKnownGaps(tx, rows, []);
+}
+
+type Row = Pick<KnownGap, 'gap' | 'subject'>;
+
+const toRow = ({ problem, subject }: Finding): Row => ({
+  gap: nameGap(problem),
+  subject: subject === null ? '' : keyOf(subject),
+});
+
+const nameRow = ({ gap, subject }: Row): string => `${gap}\n${subject}`;
 
 /** A gap whose remedy changes, because there is another rotation, is still the same gap. */
 function nameGap({ kind, id }: Pick<GapResource, 'kind' | 'id'>): string {

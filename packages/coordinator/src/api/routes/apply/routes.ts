@@ -18,7 +18,8 @@ import { validateInSlices } from './validate-plan.ts';
 import { applyPlan } from '../../../manage/apply/apply.ts';
 import { Plan, scopesToApply } from '../../../manage/apply/plan.ts';
 import { reachIn } from '../../http/access/teams.ts';
-import { refusesGaps, requireNoGaps, showTo } from '../../http/gap-review.ts';
+import { recordConfirmed } from '../../../alerting/self-monitoring/notices/paging-gaps.ts';
+import { confirmsGaps, refusesGaps, requireNoGaps, showTo } from '../../http/gap-review.ts';
 import { describeRun, holdsThroughout } from '../../http/resources/run.ts';
 import { stopHolding } from '../../../platform/store/held-commit.ts';
 
@@ -146,7 +147,10 @@ async function applyRequest(
       request.permission?.throwIfEnded();
       onProgress('written', done);
     },
-    confirm: (tx) => request.permission?.confirm(tx),
+    async confirm(tx) {
+      if (confirmsGaps(request)) await recordConfirmed(tx, opened.opened, context.clock());
+      await request.permission?.confirm(tx);
+    },
   });
   return withPaging(result, showTo(request, opened), pagingNotes);
 }

@@ -2,7 +2,7 @@
 import type { Shift, Span } from '@trustmonitor/alerting';
 import {
   OnCallResource,
-  OverrideInput,
+  OverrideRequest,
   OverrideResource,
   PageOf,
   Slug,
@@ -37,9 +37,10 @@ const ofOwnRotation: TeamGuard = async (request, _reach, db) => {
   if (!members.some(({ id }) => id === request.token?.account)) {
     throw outOfReach('rotation', idIn(request));
   }
-  const { person } = (request.body ?? {}) as { person?: unknown };
-  if (typeof person === 'string' && findPerson(members, person) === null) {
-    throw outOfReach('member', person.slice(0, 254));
+  const { person, backup } = (request.body ?? {}) as { person?: unknown; backup?: unknown };
+  for (const named of [person, backup]) {
+    if (typeof named === 'string' && findPerson(members, named) === null)
+      throw outOfReach('member', named.slice(0, 254));
   }
 };
 
@@ -81,7 +82,7 @@ export function onCallRoutes(app: Router, context: ApiContext): void {
     teams: ofOwnRotation,
     summary: 'Put somebody on call for a time; the newest override wins',
     params: Strict({ id: Slug }),
-    body: OverrideInput,
+    body: OverrideRequest,
     response: { 201: OverrideResource },
     handler: async ({ params, body, actor }, reply) =>
       reply.status(201).send(showOverride(await addOverride(context, params.id, body, actor))),
@@ -106,6 +107,7 @@ const showOverride = (one: Span & { id: Uuid7 }): OverrideResource => ({
   id: one.id,
   person: one.person,
   ...timesOf(one),
+  ...(one.backup !== undefined && { backup: one.backup }),
 });
 
 function show(rotation: StoredRotation, known: Known, nowMs: number) {
