@@ -117,10 +117,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     natsAccountSeed: () => optionalFile(env, 'TM_NATS_ACCOUNT_SEED_FILE'),
     natsRevocationSeeds: () => revocationSeeds(env),
     ownAgents: () => ownAgents(env),
-    natsAdvertise: () => {
-      const named = given(env, 'TM_NATS_ADVERTISE') ?? required(env, 'TM_NATS_URL');
-      return named === 'websocket' ? gatewayUrlOf(ownUrl()) : named;
-    },
+    natsAdvertise: () => natsAdvertise(env, ownUrl),
     network: () => required(env, 'TM_NETWORK'),
     reportKeyFile: () => required(env, 'TM_REPORT_KEY_FILE'),
     rootFile: () => required(env, 'TM_ROOT_FILE'),
@@ -168,6 +165,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     channelsFile: () => given(env, 'TM_CHANNELS_FILE') ?? null,
     deadMan: () => deadMan(env),
     demo: () => demo(env),
+    demoEndFile: () => given(env, 'TM_DEMO_END_FILE') ?? null,
     gate: () =>
       readAll({ stages: () => readStages(given(env, 'TM_GATE_FILE')), opa: () => opa(env) }),
     oidc: () => readOidcSettings(env),
@@ -256,6 +254,11 @@ function deadMan(env: Environment): DeadManSettings | null {
   const intervalMs = intervalMsOf(env, 'TM_DEADMAN_INTERVAL', LONGEST_BEAT_S);
   const target = endpoint(env, 'TM_DEADMAN_URL');
   return target && { ...target, intervalMs };
+}
+
+function natsAdvertise(env: Environment, ownUrl: () => string): string {
+  const named = given(env, 'TM_NATS_ADVERTISE') ?? required(env, 'TM_NATS_URL');
+  return named === 'websocket' ? gatewayUrlOf(ownUrl()) : named;
 }
 
 function demo(env: Environment): DemoSettings | null {

@@ -44,7 +44,7 @@ export {
   type NewAgent,
   type Witnesses,
 } from './keyring/amend.ts';
-export { withPrivacy, withoutJoining } from './keyring/regions.ts';
+export { withPrivacy, withoutJoining, withoutWitnesses } from './keyring/regions.ts';
 export { mayWitness, vouchWithoutOffline } from './keyring/witness-rule.ts';
 export { joinMessage, openJoin, signJoin, type JoinKeys } from './keyring/join.ts';
 export {

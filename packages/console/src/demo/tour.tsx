@@ -10,6 +10,7 @@ import { ActionButton } from '../parts/act.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
+import { EndDemoButton } from './end-button.tsx';
 
 /** Created by `npm start`. */
 export const DEMO_SHOP = 'demo-shop';
@@ -68,6 +69,16 @@ export function TourStart() {
           Break it for {region}
         </ActionButton>
       )}
+      {broken === null && <EndDemoButton />}
+    </Step>
+  );
+}
+
+/** For the overview of a demo whose shop is not watched. */
+export function TourLeave() {
+  return (
+    <Step text="The demo’s three regions share this machine, and may not check your private network.">
+      <EndDemoButton />
     </Step>
   );
 }

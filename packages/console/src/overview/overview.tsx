@@ -2,6 +2,7 @@
 import type { MonitorUptime, RegionResource, SilenceResource } from '@trustmonitor/protocol';
 import { useContext, useMemo, useState } from 'react';
 import { silenceOf, useMonitorList, useOpenIncidents, useOpenSilences } from '../api/overview.ts';
+import { useIsDemo } from '../api/demo.ts';
 import { useRegions } from '../api/regions.ts';
 import {
   HOLDS,
@@ -24,7 +25,7 @@ import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { Advice } from './advice.tsx';
 import { FirstRun, useWelcome } from './first-run.tsx';
-import { DEMO_SHOP, TourStart } from '../demo/tour.tsx';
+import { DEMO_SHOP, TourLeave, TourStart } from '../demo/tour.tsx';
 import { FilterBar } from './filter-bar.tsx';
 import { MonitorList } from './list.tsx';
 import { OpenNow } from './open-now.tsx';
@@ -45,6 +46,7 @@ export function OverviewPage() {
   const monitors = useMonitorList(filters.range);
   const regions = useRegions();
   const welcome = useWelcome();
+  const isDemo = useIsDemo();
   const { data, error, reload } = monitors;
   if (data === null) return <LoadState of={monitors} />;
   if (data.length === 0 || welcome !== null) {
@@ -60,7 +62,7 @@ export function OverviewPage() {
   return (
     <>
       <ErrorMessage error={error} retry={reload} />
-      {data.some(({ monitor }) => monitor === DEMO_SHOP) && <TourStart />}
+      {data.some(({ monitor }) => monitor === DEMO_SHOP) ? <TourStart /> : isDemo && <TourLeave />}
       {data.every(({ monitor }) => DEMO.has(monitor)) && <FirstRun regions={regions} />}
       <Shown monitors={data} regions={regions} reload={reload} isStale={error !== null} />
     </>

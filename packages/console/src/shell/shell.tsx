@@ -7,6 +7,7 @@ import { paths, titleOf, type Route } from '../routes.ts';
 import { useMay, useSession } from '../session.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Brand } from '../parts/brand.tsx';
+import { EndDemoHost } from '../demo/end-button.tsx';
 import { GapDialog } from '../parts/gap-dialog.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Notices } from '../parts/notice.tsx';
@@ -44,6 +45,7 @@ export function Shell({ route, onSignOut, children }: ShellProps) {
         </main>
         <Notices />
         <GapDialog />
+        <EndDemoHost />
       </div>
     </OpenAlerts>
   );

@@ -112,6 +112,10 @@ const STORAGE = {
     what: 'The control address of the demo shop, which a button of the console breaks.',
   },
   TM_DEMO_SECRET_FILE: { unset: 'set by `up` for its demo', what: 'The secret of that address.' },
+  TM_DEMO_END_FILE: {
+    unset: 'set by `up` for its demo',
+    what: 'The file through which the console asks `up` to end the demo.',
+  },
   TM_WATCH_DISK: {
     unset: 'the data folder of `up` or the server',
     what: 'A folder on the [disk to watch](reliability.md#disks-memory-and-file-descriptors).',

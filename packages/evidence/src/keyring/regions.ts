@@ -37,10 +37,21 @@ function findOperator(newest: TrustedKeyRing, region: string): string | null {
   return null;
 }
 
-/** No more agents can join the region. */
-export function withoutJoining({ document: ring }: TrustedKeyRing, region: string): KeyRing {
+/** The agents are no witnesses any more. Their witness keys are dropped, as in `withPrivacy`. */
+export function withoutWitnesses(previous: TrustedKeyRing, agents: readonly string[]): KeyRing {
+  const before = previous.document;
+  const dropped = previous
+    .trustedKeysOf('agent-witness')
+    .filter(({ agent }) => agents.includes(agent ?? ''));
+  const keys = before.keys.filter((key) => !dropped.includes(key));
+  const ring = { ...before, keys, policy: policyAfter(before, keys) };
+  return previous.isWitnessed ? vouchedRing(ring, { before }) : ring;
+}
+
+/** No more agents can join these regions. */
+export function withoutJoining({ document: ring }: TrustedKeyRing, ...closed: string[]): KeyRing {
   const { delegation } = ring;
   if (delegation === undefined) return ring;
-  const regions = delegation.regions.filter((one) => one.region !== region);
+  const regions = delegation.regions.filter(({ region }) => !closed.includes(region));
   return { ...ring, delegation: { ...delegation, regions } };
 }

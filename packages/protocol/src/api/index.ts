@@ -4,6 +4,7 @@ export * from './anomalies.ts';
 export * from './audit.ts';
 export * from './bans.ts';
 export * from './bulk.ts';
+export * from './demo.ts';
 export * from './captures.ts';
 export * from './changes.ts';
 export * from './channels.ts';

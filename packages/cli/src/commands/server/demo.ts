@@ -1,6 +1,6 @@
-/** `trustmonitor demo break|slow|wrong|warn|restore|status` */
+/** `trustmonitor demo break|slow|wrong|warn|restore|status|end` */
 import { outbound } from '@trustmonitor/outbound';
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { DEMO_ENDING, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import type { Context } from '../../platform/context.ts';
 import {
@@ -11,6 +11,8 @@ import {
 } from '../../supervisor/demo-target/modes.ts';
 import { readSecret } from '../../supervisor/demo-target/target-files.ts';
 import { dataOption, jsonOption, type JsonOption } from '../../platform/input/options.ts';
+import { readDemoEnd, requestDemoEnd } from '../../platform/data-folder/demo-end.ts';
+import { hasDemoAgents } from '../../supervisor/stack/members.ts';
 import { pathsOf } from '../../platform/data-folder/paths.ts';
 import { readStackFile } from '../../platform/data-folder/stack-file.ts';
 import { connectApi } from '../../platform/api/client.ts';
@@ -53,12 +55,50 @@ export function command(context: Context): Command {
   ).option(...region);
   add('restore', 'restore normal responses', 'ok').alias('mend');
   add('status', 'show the state of the demo target');
+  demo
+    .command('end')
+    .description('remove the demo’s shop, monitors and regions, and keep what you made')
+    .option(...dataOption)
+    .option(...jsonOption)
+    .action((options: Options) => end(options, context));
   return demo;
 }
 
 function variantIn({ hard, script }: Options): DemoMode | undefined {
   if (hard === true) return 'closed';
   return script === true ? 'script' : undefined;
+}
+
+const END_WITHIN_MS = 600_000;
+
+/** Waits for a running stack to do it. Throws `stack.not_running` for a folder without a demo. */
+async function end(options: Options, { terminal, settings }: Context): Promise<void> {
+  const paths = pathsOf(options.data ?? settings.dataDirectory);
+  if (hasDemoAgents(paths)) await requestDemoEnd(paths);
+  else if ((await readDemoEnd(paths)) === null) {
+    throw new TrustMonitorError('stack.not_running', `there is no demo in ${paths.root}`, {
+      hint: 'name the data folder of the demo with --data',
+    });
+  }
+  if ((await readStackFile(paths)) !== null) {
+    terminal.progress('Waiting for the server to restart without the demo...');
+    const isOver = async () => ((await readDemoEnd(paths))?.state === 'ending' ? null : true);
+    if ((await until(isOver, { withinMs: END_WITHIN_MS })) === null) {
+      throw new TrustMonitorError('stack.not_running', 'the demo has not ended in ten minutes', {
+        hint: `see the output of \`${settings.commandName} up\`; its next start ends the demo`,
+      });
+    }
+  }
+  const { state, notes } = (await readDemoEnd(paths)) ?? DEMO_ENDING;
+  if (state === 'failed') {
+    throw new TrustMonitorError('input.invalid', notes.join('\n'), {
+      hint: 'correct that, and repeat the command',
+    });
+  }
+  const ended = 'The demo has ended. This machine’s own agent now runs your checks.';
+  if (options.json === true) terminal.json({ state, notes });
+  else if (state === 'ending') terminal.print('The demo ends at the next start.');
+  else for (const line of [ended, ...notes]) terminal.print(line);
 }
 
 const INCIDENT_WITHIN_MS = 120_000;

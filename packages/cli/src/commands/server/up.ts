@@ -5,6 +5,7 @@ import { keepBackingUp } from '../../supervisor/backup/daily.ts';
 import type { Context } from '../../platform/context.ts';
 import { dataOption } from '../../platform/input/options.ts';
 import { openChores } from '../../supervisor/stack/chores/open.ts';
+import { awaitEndRequest } from '../../supervisor/stack/demo-end.ts';
 import { DEFAULT_HTTP_ADDRESS, parseHttpAddress } from '../../supervisor/stack/http-address.ts';
 import { requireServerPlatform } from '../../supervisor/stack/require-platform.ts';
 import { runStack } from '../../supervisor/stack/runtime.ts';
@@ -14,7 +15,7 @@ import { renderTour } from '../../supervisor/stack/tour.ts';
 export function command(context: Context): Command {
   return new Command('up')
     .option('--monitors <path>', 'monitors file or folder to run (instead of the demo)')
-    .option('--no-demo', 'run one agent on this machine, instead of the demo’s three regions')
+    .option('--no-demo', 'run one agent on this machine, and end the demo if it has run')
     .option('--apart', 'run each agent in a process of its own, as the demo does')
     .option(...dataOption)
     .option('--http-addr <host:port>', 'where to serve the API (TM_HTTP_ADDR)')
@@ -49,7 +50,7 @@ interface UpOptions {
 }
 
 async function up(options: UpOptions, context: Context): Promise<void> {
-  const { terminal, settings } = context;
+  const { settings } = context;
   requireServerPlatform();
   // Validate the input before starting anything.
   const http = parseHttpAddress(options.httpAddr ?? settings.httpAddress ?? DEFAULT_HTTP_ADDRESS);
@@ -60,7 +61,19 @@ async function up(options: UpOptions, context: Context): Promise<void> {
     wantsDemo: options.monitors === undefined && options.demo,
     isApart: options.apart === true,
   };
+  for (let next: StartOptions | null = start; next !== null;)
+    next = await run(next, options, context);
+}
+
+/** Runs the stack until it stops. Returns how to start it again, if it stopped to end the demo. */
+async function run(
+  start: StartOptions,
+  options: UpOptions,
+  context: Context,
+): Promise<StartOptions | null> {
+  const { terminal, settings } = context;
   const paths = localPaths(options, settings);
+  let next: StartOptions | null = null;
   const { chores, follow, close } = openChores({ settings, terminal, paths });
   try {
     if (options.monitors !== undefined) await chores.loadMonitors(options.monitors);
@@ -71,7 +84,15 @@ async function up(options: UpOptions, context: Context): Promise<void> {
       close();
       terminal.say(renderTour(stack, paths, settings, terminal.paintStderr));
       keepBackingUp(runtime, FIRST_BACKUP_AFTER_MS);
+      if (!stack.isDemo) return;
+      const restart = (): void => {
+        runtime.say('restarting to end the demo');
+        next = { ...start, http: stack.http };
+        runtime.stop();
+      };
+      awaitEndRequest(runtime).then(restart, () => undefined);
     });
+    return next;
   } finally {
     close();
   }

@@ -47,6 +47,8 @@ export function pathsOf(dataDirectory: string) {
     backupMembersFile: at('backup.members'),
     agentsFolder: at('agents'),
     demoFolder: at('demo'),
+    /** See `demo-end.ts`. */
+    demoEndFile: at('demo-end.json'),
     logsFolder: at('logs'),
     /** Pid records, used to find orphans after a crash. */
     recordsFolder: at('run'),

@@ -6,6 +6,7 @@ import { OWN_AGENT } from './own-agent.ts';
 import { processGroup } from './parts.ts';
 import { environmentWithout, type Runtime } from './runtime.ts';
 import { agentScript } from './scripts.ts';
+import type { Supervised } from './supervise.ts';
 import { OWN_TARGETS } from '@trustmonitor/protocol';
 
 /** Agents do not need these, so they are not given the chance to leak them. */
@@ -32,12 +33,13 @@ interface AgentOptions {
   readonly isApart: boolean;
 }
 
+/** Returns their processes: one for each member if they run apart. */
 export async function startAgents(
   members: readonly Member[],
   { natsUrl, apiUrl, logVkey, isApart }: AgentOptions,
   chores: Chores,
   runtime: Runtime,
-): Promise<void> {
+): Promise<Supervised[]> {
   const { settings } = runtime;
   const start = processGroup('agents', runtime);
   const common = {
@@ -58,12 +60,13 @@ export async function startAgents(
   }));
   for (const member of members) await chores.issueFirstCredential(member);
   if (isApart || members.length < 2) {
+    const started: Supervised[] = [];
     for (const one of own)
-      await start(`agent ${one.TM_AGENT}`, [agentScript()], { ...common, ...one });
-    return;
+      started.push(await start(`agent ${one.TM_AGENT}`, [agentScript()], { ...common, ...one }));
+    return started;
   }
   const names = members.map(({ agent }) => `agent-${agent}`);
-  await start('agents', [agentScript(), 'several', JSON.stringify(own)], common, names);
+  return [await start('agents', [agentScript(), 'several', JSON.stringify(own)], common, names)];
 }
 
 /** Each agent listens on the port after that of the one before. Port 0 is any free one, and the agent reports an invalid address. */

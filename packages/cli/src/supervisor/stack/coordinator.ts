@@ -28,6 +28,8 @@ interface CoordinatorServers {
   /** The stack's own agents. */
   readonly members: readonly Member[];
   readonly demo?: DemoDescription | null;
+  /** Whether the stack has the demo's agents, which the console can then ask it to retire. */
+  readonly isDemo?: boolean;
 }
 
 /** One coordinator of a stack. */
@@ -42,11 +44,14 @@ export async function placeReplicas(
   wanted: HttpAddress,
   count: number,
   note: Note,
+  signal?: AbortSignal,
 ): Promise<[Replica, ...Replica[]]> {
-  const replicas: [Replica] = [{ name: 'coordinator', http: await freeAddress(wanted, note) }];
+  const replicas: [Replica] = [
+    { name: 'coordinator', http: await freeAddress(wanted, note, signal) },
+  ];
   let { port } = replicas[0].http;
   for (let number = 2; number <= count; number++) {
-    const http = await freeAddress({ host: wanted.host, port: port + 1 }, () => undefined);
+    const http = await freeAddress({ host: wanted.host, port: port + 1 }, () => undefined, signal);
     replicas.push({ name: `coordinator-${number}`, http });
     ({ port } = http);
   }
@@ -56,7 +61,7 @@ export async function placeReplicas(
 /** All share keys, tokens and the first one's public URL, so they produce the same links. */
 export async function startCoordinators(
   replicas: readonly [Replica, ...Replica[]],
-  { natsUrl, advertised, databaseUrl, members, demo }: CoordinatorServers,
+  { natsUrl, advertised, databaseUrl, members, demo, isDemo }: CoordinatorServers,
   runtime: Runtime,
 ): Promise<void> {
   const { paths, settings } = runtime;
@@ -90,6 +95,7 @@ export async function startCoordinators(
       TM_PUBLIC_URL: publicUrl,
       TM_ADMIN_TOKEN_FILE: paths.adminTokenFile,
       TM_LOG_LEVEL: settings.logLevel,
+      ...(isDemo === true && { TM_DEMO_END_FILE: paths.demoEndFile }),
       ...(demo && {
         TM_DEMO_URL: demo.controlUrl,
         TM_DEMO_SECRET_FILE: secretFile(paths.demoFolder),

@@ -7,6 +7,7 @@ import { ensurePrivateFolder } from '../../platform/data-folder/files.ts';
 import { filesOf, processGroup } from './parts.ts';
 import { environmentWithout, type Runtime } from './runtime.ts';
 import { demoTargetScript } from './scripts.ts';
+import type { Supervised } from './supervise.ts';
 import type { DemoDescription } from '../../platform/data-folder/stack-file.ts';
 import { until } from '../../platform/until.ts';
 
@@ -14,13 +15,14 @@ const START_LIMIT_MS = 15_000;
 const NAME = 'demo-target';
 
 export const DEMO_MONITOR_ID = 'demo-shop';
+export const DEMO_OWNER = 'demo';
 
 /** Whether a demo target has ever run in this folder: then its monitor is in the database. */
 export async function hasRunDemo({ paths }: Runtime): Promise<boolean> {
   return (await readTarget(paths.demoFolder)) !== null;
 }
 
-export async function startDemoTarget(runtime: Runtime): Promise<void> {
+export async function startDemoTarget(runtime: Runtime): Promise<Supervised> {
   const { paths, settings } = runtime;
   await ensurePrivateFolder(paths.demoFolder);
   const env = environmentWithout(
@@ -28,7 +30,7 @@ export async function startDemoTarget(runtime: Runtime): Promise<void> {
     settings.environment,
   );
   const start = processGroup('demo target', runtime);
-  await start(NAME, [demoTargetScript(), paths.demoFolder], env);
+  return start(NAME, [demoTargetScript(), paths.demoFolder], env);
 }
 
 export async function waitForDemoTarget(runtime: Runtime): Promise<DemoDescription> {

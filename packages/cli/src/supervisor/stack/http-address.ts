@@ -55,14 +55,15 @@ export function outerUrlOf({ host, port }: HttpAddress): string {
   return `http://${formatHttpAddress({ host: first.address, port })}`;
 }
 
-/** Reserves the requested address, or the next free port. Throws `port.taken` or `config.invalid`. */
+/** Reserves the requested address, or the next free port, until `signal` aborts. Throws `port.taken` or `config.invalid`. */
 export async function freeAddress(
   wanted: HttpAddress,
   note: (line: string) => void,
+  signal?: AbortSignal,
 ): Promise<HttpAddress> {
   const last = Math.min(65_535, wanted.port + PORTS_TRIED);
   for (let port = wanted.port; port <= last; port++) {
-    const bound = await reserve({ ...wanted, port: wanted.port && port });
+    const bound = await reserve({ ...wanted, port: wanted.port && port }, signal);
     if (bound === null) continue;
     if (bound !== wanted.port && wanted.port !== 0) {
       note(`port ${wanted.port} is taken; the API gets ${bound}`);
@@ -77,9 +78,12 @@ export async function freeAddress(
 
 /**
  * A coordinator opens its port last, and not at all while it restarts. So that other stacks leave the port alone, this
- * process holds the UDP port of the same number until it ends. Returns the port, or null if it is taken.
+ * process holds the UDP port of the same number until its stack stops. Returns the port, or null if it is taken.
  */
-async function reserve({ host, port: wanted }: HttpAddress): Promise<number | null> {
+async function reserve(
+  { host, port: wanted }: HttpAddress,
+  signal?: AbortSignal,
+): Promise<number | null> {
   const claim = createSocket(isIPv6(host) ? 'udp6' : 'udp4').unref();
   try {
     await once(
@@ -93,6 +97,7 @@ async function reserve({ host, port: wanted }: HttpAddress): Promise<number | nu
   }
   const port = await tryToBind({ host, port: claim.address().port });
   if (port === null) claim.close();
+  else signal?.addEventListener('abort', () => claim.close());
   return port;
 }
 

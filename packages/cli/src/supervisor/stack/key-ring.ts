@@ -17,8 +17,10 @@ import {
   PUSH,
   PRIVATE_OPERATOR,
   type Delegation,
+  type Envelope,
   type KeyRing,
   type RingKey,
+  type SignedRing,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import { trustedRing } from '../../platform/log/trust.ts';
@@ -63,19 +65,35 @@ export async function ensureKeyRing(
   return { version, isNew: true, isPinned: true };
 }
 
+/** The version that adds an agent to these; null if they have it. */
+export function signWithMember(
+  envelopes: readonly SignedRing[],
+  keys: StackKeys,
+  member: Member,
+  nowMs: number,
+): Envelope | null {
+  const newest = trustedRing(envelopes, keys.rootFile);
+  if (newest.hasAgent(member.agent)) return null;
+  const next = nextRing(newest, keys, wantedOf(newest, keys, [member]), nowMs);
+  return signKeyRing(vouchedIfStrict(newest, next), [keys.root()]);
+}
+
 /**
  * A new network is strict from its first version, in which the root names the stack's agents. One
  * agent is a minority of any three, so there the regions that the root adds vote in full.
  */
 export function vouchedFromStart(first: KeyRing): KeyRing {
-  const { delegation, keys } = first;
-  const isAlone = delegation !== undefined && keys.some(({ agent }) => agent === OWN_AGENT.agent);
+  const { delegation } = first;
+  const isAlone = delegation !== undefined && namesOwnAgent(first);
   return {
     ...vouchedRing(first),
     strict: true,
     ...(isAlone && { delegation: { ...delegation, voters: 'any' } }),
   };
 }
+
+const namesOwnAgent = ({ keys }: KeyRing): boolean =>
+  keys.some(({ agent }) => agent === OWN_AGENT.agent);
 
 function vouchedIfStrict(newest: TrustedKeyRing | null, next: KeyRing): KeyRing {
   if (newest === null) return vouchedFromStart(next);
@@ -105,7 +123,9 @@ export async function enrolledAmong(
 function vouchedAfter(before: KeyRing, next: KeyRing): KeyRing {
   const kids = new Set(next.keys.map(({ kid }) => kid));
   const setAside = (before.setAside ?? []).filter(({ kid }) => kids.has(kid));
-  const voters = before.delegation?.voters;
+  // The end of the demo leaves one agent, as in `vouchedFromStart`.
+  const isAlone = namesOwnAgent(next) && !namesOwnAgent(before);
+  const voters = isAlone ? 'any' : before.delegation?.voters;
   const delegation = next.delegation && { ...next.delegation, ...(voters && { voters }) };
   return vouchedRing({ ...next, setAside, ...(delegation && { delegation }) }, { before });
 }

@@ -1,5 +1,6 @@
 /** The agents that run beside the coordinator: the machine's own, or the three of the demo. */
 import { ensureIdentity, type AgentIdentity } from '@trustmonitor/agent';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { peekRing } from './key-ring-file.ts';
 import { OWN_AGENT } from './own-agent.ts';
@@ -20,16 +21,29 @@ export interface Member {
   readonly identity: AgentIdentity;
 }
 
-/** `wanted` counts for a new network. Any other keeps the agents of its first key ring. */
+/**
+ * `wanted` counts for a new network. Any other keeps the agents of its first key ring, until its demo is asked to end.
+ * The demo's agents then stay beside the machine's own until they are retired.
+ */
 export async function ensureMembers(
   paths: StackPaths,
   wanted: 'own' | 'demo' = 'demo',
 ): Promise<Member[]> {
+  if (existsSync(paths.demoEndFile)) {
+    const left = DEMO_AGENTS.filter(({ agent }) => existsSync(join(paths.agentsFolder, agent)));
+    return Promise.all([OWN_AGENT, ...left].map((one) => ensureMember(one, paths)));
+  }
   const first = await peekRing(paths, 'first');
   const isOwn =
     first === null ? wanted === 'own' : first.keys.some(({ agent }) => agent === OWN_AGENT.agent);
   return Promise.all((isOwn ? [OWN_AGENT] : DEMO_AGENTS).map((one) => ensureMember(one, paths)));
 }
+
+export const isDemoAgent = ({ agent }: Member): boolean => agent !== OWN_AGENT.agent;
+
+/** Whether the data folder has the demo's agents. */
+export const hasDemoAgents = ({ agentsFolder }: StackPaths): boolean =>
+  DEMO_AGENTS.some(({ agent }) => existsSync(join(agentsFolder, agent)));
 
 /** An agent's keys are created by the agent package, in that agent's folder. */
 export async function ensureMember(

@@ -54,13 +54,20 @@ export function processGroup(groupName: string, runtime: Runtime) {
     [script, ...args]: [string, ...string[]],
     env: NodeJS.ProcessEnv,
     ids = [name.replace(' ', '-')],
-  ) => {
+  ): Promise<Supervised> => {
     const spec = { name, script, args, env, ...filesOf(name.replace(' ', '-'), runtime) };
     const start = async (): Promise<RunningPart> => {
       const child = await startChild(spec);
       return { ...child, stop: () => child.stop(STOP_GRACE_MS) };
     };
-    started.push(await keepRunning({ name, ids, logFile: spec.logFile, start }, runtime));
+    const kept = await keepRunning({ name, ids, logFile: spec.logFile, start }, runtime);
+    started.push(kept);
+    return {
+      async stop() {
+        await kept.stop();
+        for (const id of ids) runtime.pids.delete(id);
+      },
+    };
   };
 }
 

@@ -19,6 +19,8 @@ export interface Runtime extends Steps {
   readonly say: (line: string, details?: readonly string[]) => void;
   /** Stops the stack with an error. */
   readonly fail: (error: TrustMonitorError) => void;
+  /** Stops the stack, as a signal does. */
+  readonly stop: () => void;
   /** Current pids by name, for `stack.json`. */
   readonly pids: Map<string, number>;
   readonly published: PublishedStack;
@@ -50,6 +52,7 @@ export async function runStack(
       for (const detail of details) terminal.say(terminal.paintStderr('dim', `      ${detail}`));
     },
     fail: (error) => stop.fail(error),
+    stop: () => stop.fail(new StopRequested('requested')),
     pids,
     published: new PublishedStack(paths, pids),
     hasStarted: false,

@@ -13,22 +13,25 @@ import {
 } from './coordinator.ts';
 import { requireStartable } from './database-state.ts';
 import { hasRunDemo, startDemoTarget, waitForDemoTarget } from './demo.ts';
+import { endDemo } from './demo-end.ts';
+import { readDemoEnd, requestDemoEnd } from '../../platform/data-folder/demo-end.ts';
 import { hideFromGit, ensurePrivateFolder } from '../../platform/data-folder/files.ts';
 import { urlOf, type HttpAddress } from './http-address.ts';
 import { lockFolder } from '../../platform/data-folder/lock.ts';
-import type { Member } from './members.ts';
+import { hasDemoAgents, isDemoAgent, type Member } from './members.ts';
 import { startNats } from './nats.ts';
 import { startPostgres } from './postgres.ts';
 import type { Runtime } from './runtime.ts';
 import type { DemoDescription } from '../../platform/data-folder/stack-file.ts';
 import type { Outcome } from './steps.ts';
+import type { Supervised } from './supervise.ts';
 
 export interface StartOptions {
   /** The first coordinator's address. */
   readonly http: HttpAddress;
   /** How many coordinators share the monitors. */
   readonly coordinators: number;
-  /** The agents of a new data folder. */
+  /** The agents of a new data folder. `own` also ends the demo of an existing one. */
   readonly agents: 'own' | 'demo';
   /** False if the user supplied monitors. */
   readonly wantsDemo: boolean;
@@ -41,6 +44,10 @@ export interface StartedStack extends Awaited<ReturnType<Chores['describeNetwork
   /** Starts with `apiUrl`. */
   readonly coordinatorUrls: readonly string[];
   readonly demo: DemoDescription | null;
+  /** The first coordinator's, which may differ from the one that was asked for. */
+  readonly http: HttpAddress;
+  /** Whether any of the demo is left to end. */
+  readonly isDemo: boolean;
 }
 
 /** Prints each step, and registers everything it starts with the runtime's cleanup. */
@@ -51,31 +58,66 @@ export async function startStack(
 ): Promise<StartedStack> {
   const { published, step } = runtime;
   await step('data folder', () => openDataFolder(runtime));
+  const isEnding = await prepareDemoEnd(options, runtime);
   const { trust, logVkey, all } = await step('keys', () => openKeys(options, chores, runtime));
-  const members = await step('signers', () => openKeyRing(all, chores, runtime));
+  const members = await step('signers', () => openKeyRing(all, isEnding, chores, runtime));
   const [{ natsUrl, advertised }, databaseUrl] = await bothOf(
     step('NATS', () => startNats(trust, options.http, chores, runtime)),
     step('PostgreSQL', () => startPostgres(runtime)),
   );
-  const replicas = await placeReplicas(options.http, options.coordinators, runtime.note);
+  const replicas = await placeReplicas(
+    options.http,
+    options.coordinators,
+    runtime.note,
+    runtime.signal,
+  );
   // The demo monitor stays in the database, and would be down without its target.
-  const hasDemo = options.wantsDemo || (await hasRunDemo(runtime));
-  const demo = await step('demo target', () => demoTargetStep(hasDemo, runtime));
-  // Start the others before waiting for any, so that the agents are up for the first rounds.
-  await startCoordinators(replicas, { natsUrl, advertised, databaseUrl, members, demo }, runtime);
+  const hasShop = (options.wantsDemo && all.every(isDemoAgent)) || (await hasRunDemo(runtime));
+  const shop = await step('demo target', () => demoTargetStep(hasShop, runtime));
+  const demo = isEnding ? null : (shop?.description ?? null);
+  const isDemo = all.some(isDemoAgent);
+  const servers = { natsUrl, advertised, databaseUrl, members: isEnding ? all : members };
+  await startCoordinators(replicas, { ...servers, demo, isDemo }, runtime);
   const [{ http }] = replicas;
   const api = { apiUrl: urlOf(http), publicUrl: publicUrlOf(http, runtime) };
-  const isApart = options.isApart || hasDemo;
-  await startAgents(members, { natsUrl, apiUrl: api.apiUrl, logVkey, isApart }, chores, runtime);
+  const isApart = options.isApart || hasShop || isEnding;
+  const launch = () =>
+    startAgents(members, { natsUrl, apiUrl: api.apiUrl, logVkey, isApart }, chores, runtime);
+  // The agents start before the coordinators are ready, to be up for the first rounds, unless one must be enrolled first.
+  const early = isEnding ? null : await launch();
   const coordinators = await step(replicas.length === 1 ? 'coordinator' : 'coordinators', () =>
     coordinatorsStep(replicas, chores, runtime),
   );
+  if (isEnding) await chores.enrolOwnAgent(api);
+  const agents = early ?? (await launch());
   await published.publish({ ...describe(runtime), ...api, coordinators, natsUrl, demo });
   await step('agents', () => agentsStep(api, members, chores, runtime));
   await step('monitors', async () => done(await chores.applyMonitors(api, demo)));
+  const leaving = {
+    agents: all.filter(isDemoAgent),
+    shop: shop?.description ?? null,
+    parts: [shop?.part, ...members.map((one, at) => (isDemoAgent(one) ? agents[at] : undefined))],
+  };
+  const hasEnded = isEnding && (await endDemo(leaving, api, chores, runtime));
   await step('first verdict', async () => done(await chores.firstVerdict(api)));
   const coordinatorUrls = coordinators.map(({ url }) => url);
-  return { apiUrl: api.apiUrl, coordinatorUrls, demo, ...(await chores.describeNetwork(api)) };
+  const network = await chores.describeNetwork(api);
+  return {
+    apiUrl: api.apiUrl,
+    coordinatorUrls,
+    http,
+    demo,
+    isDemo: isDemo && !hasEnded,
+    ...network,
+  };
+}
+
+/** Returns whether this start ends the demo. */
+async function prepareDemoEnd({ agents }: StartOptions, { paths }: Runtime): Promise<boolean> {
+  const end = await readDemoEnd(paths);
+  const isDue = hasDemoAgents(paths) && (end !== null || agents === 'own');
+  if (isDue && end?.state !== 'ending') await requestDemoEnd(paths);
+  return isDue || end?.state === 'ending';
 }
 
 function done(summary: string): Outcome<void> {
@@ -107,11 +149,12 @@ async function openKeys({ agents }: StartOptions, chores: Chores, { paths, setti
 /** Returns the members that are not revoked: the broker would refuse the others. */
 async function openKeyRing(
   members: readonly Member[],
+  isEnding: boolean,
   chores: Chores,
   runtime: Runtime,
 ): Promise<Outcome<Member[]>> {
   const { paths } = runtime;
-  const { version, isNew, isPinned, enrolled: value } = await chores.openKeyRing(members);
+  const { version, isNew, isPinned, enrolled: value } = await chores.openKeyRing(members, isEnding);
   if (isPinned)
     runtime.note(
       `most agents have new keys, so ${paths.rootFile} has changed: give it to your readers`,
@@ -124,13 +167,13 @@ async function openKeyRing(
 }
 
 async function demoTargetStep(
-  hasDemo: boolean,
+  hasShop: boolean,
   runtime: Runtime,
-): Promise<Outcome<DemoDescription | null>> {
-  if (!hasDemo) return { value: null, summary: 'not needed' };
-  await startDemoTarget(runtime);
-  const demo = await waitForDemoTarget(runtime);
-  return { value: demo, summary: demo.url };
+): Promise<Outcome<{ description: DemoDescription; part: Supervised } | null>> {
+  if (!hasShop) return { value: null, summary: 'not needed' };
+  const part = await startDemoTarget(runtime);
+  const description = await waitForDemoTarget(runtime);
+  return { value: { description, part }, summary: description.url };
 }
 
 async function coordinatorsStep(

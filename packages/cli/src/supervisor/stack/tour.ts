@@ -29,6 +29,7 @@ export function renderTour(
     `           ${paint('dim', `(signs you in once; later: ${name} console)`)}`,
     ...stack.coordinatorUrls.slice(1).map((url) => `           ${url}  (another coordinator)`),
     ...(stack.demo === null ? [] : ['  Tour     In the console, choose "Break the shop".']),
+    ...(stack.isDemo ? [`  Demo     To end it and keep what you made: ${name} demo end`] : []),
     `  Data     ${folder}`,
     '',
     paint('bold', 'In another terminal:'),

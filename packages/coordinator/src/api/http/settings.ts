@@ -36,6 +36,8 @@ export interface ApiSettings extends InstallerSettings, ShownSettings {
   /** Single sign-on for the console; null if users sign in with tokens only. */
   readonly oidc: OidcSettings | null;
   readonly demo?: DemoSettings | null;
+  /** Where `up` looks for the request to end its demo; null on a server that has none. */
+  readonly demoEndFile?: string | null;
 }
 
 /** The control endpoint of the shop that `up` runs as a demo. */

@@ -1,6 +1,7 @@
-/** Breaks and restores the shop that `trustmonitor up` runs as a demo, for the console's tour. */
-import { Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
+/** The demo of `trustmonitor up`: breaks and restores its shop for the console's tour, and ends it. */
+import { DemoResource, Slug, Strict, TrustMonitorError } from '@trustmonitor/protocol';
 import Type from 'typebox';
+import { readDemo, requestDemoEnd, retireDemoAgents } from '../../fleet/regions/demo.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import { outside } from '../../platform/runtime/outside.ts';
 import type { ApiContext, Router } from '../http/context.ts';
@@ -14,7 +15,37 @@ const COMMON = {
   response: { 204: Type.Null({ description: 'Done' }) },
 } as const;
 
-export function demoRoutes(app: Router, { settings, keyRings }: ApiContext): void {
+export function demoRoutes(app: Router, context: ApiContext): void {
+  shopRoutes(app, context);
+  const routes = endpoints(app, 'checks');
+  routes.get('/v1/demo', {
+    scope: 'monitors:read',
+    teams: 'shared',
+    operationId: 'getDemo',
+    summary: 'Say whether this server runs the demo',
+    response: { 200: DemoResource },
+    handler: () => readDemo(context),
+  });
+  routes.post('/v1/demo/end', {
+    scope: 'keys:write',
+    operationId: 'endDemo',
+    summary: 'End the demo, and keep everything else',
+    description: 'The server restarts with its own agent. `GET /v1/demo` gives the outcome.',
+    response: { 202: DemoResource },
+    handler: async ({ actor }, reply) =>
+      reply.status(202).send(await requestDemoEnd(actor, context)),
+  });
+  routes.post('/v1/demo/retire', {
+    scope: 'keys:write',
+    operationId: 'retireDemoAgents',
+    summary: 'Revoke the agents of a demo that is ending',
+    description: '`trustmonitor up` calls this once its own agent runs.',
+    response: { 200: DemoResource },
+    handler: ({ actor }) => retireDemoAgents(actor, context).then(() => readDemo(context)),
+  });
+}
+
+function shopRoutes(app: Router, { settings, keyRings }: ApiContext): void {
   const routes = endpoints(app, 'checks');
   const shop = (): DemoSettings =>
     found(settings.demo ?? null, 'demo shop on this server', '`npm start` runs a server with one.');

@@ -30,7 +30,7 @@ import { forgetRegion } from './regions-table.ts';
 import { openRootKey, publishAsRoot, type RootKeyDeps } from './root-key.ts';
 import { stopHolding } from '../../platform/store/held-commit.ts';
 
-type Deps = RootKeyDeps &
+export type RegionChangeDeps = RootKeyDeps &
   PlanDeps & { readonly database: Database; readonly enrolment: Pick<Enrolment, 'revoke'> };
 
 const COSIGN_WITHIN_MS = 20_000;
@@ -39,7 +39,7 @@ const POLL_MS = 250;
 export async function addRegion(
   { region, passphrase, ...wanted }: RegionInput,
   actor: Actor,
-  deps: Deps,
+  deps: RegionChangeDeps,
 ): Promise<void> {
   await requireAllowed(deps.database, region, { action: 'add', ...wanted }, deps);
   await stopHolding();
@@ -63,7 +63,7 @@ export async function changeRegion(
   region: string,
   { passphrase, ...wanted }: RegionChangeInput,
   actor: Actor,
-  deps: Deps,
+  deps: RegionChangeDeps,
 ): Promise<void> {
   const { database, keyRings } = deps;
   const change = { action: 'change', ...wanted } as const;
@@ -93,7 +93,7 @@ export async function removeRegion(
   region: string,
   { passphrase }: RegionRemovalInput,
   actor: Actor,
-  deps: Deps,
+  deps: RegionChangeDeps,
 ): Promise<void> {
   const { database, keyRings } = deps;
   await requireAllowed(database, region, { action: 'remove' }, deps);
@@ -107,7 +107,11 @@ export async function removeRegion(
 }
 
 /** Step 2 of a removal. */
-export async function revokeRegion(region: string, actor: Actor, deps: Deps): Promise<void> {
+export async function revokeRegion(
+  region: string,
+  actor: Actor,
+  deps: RegionChangeDeps,
+): Promise<void> {
   const { database, keyRings, enrolment } = deps;
   await requireAllowed(database, region, { action: 'remove' }, deps);
   const { ring } = keyRings;
@@ -119,7 +123,8 @@ export async function revokeRegion(region: string, actor: Actor, deps: Deps): Pr
     );
   }
   const findAgent = () => keyRings.ring.voters().find((voter) => voter.region === region)?.agent;
-  if (findAgent() !== undefined) await awaitCosignatures(database, ring, region);
+  if (findAgent() !== undefined)
+    await awaitCosignatures(database, ring, `${region} is private now`);
   for (let agent = findAgent(); agent !== undefined; agent = findAgent())
     await enrolment.revoke(agent, actor);
   await database.transaction(async (tx) => {
@@ -129,17 +134,17 @@ export async function revokeRegion(region: string, actor: Actor, deps: Deps): Pr
 }
 
 /** A revoked agent is disconnected, and the log would wait for its cosignature permanently. */
-async function awaitCosignatures(
+export async function awaitCosignatures(
   db: Queryable,
   { digest, isWitnessed }: TrustedKeyRing,
-  region: string,
+  change: string,
 ): Promise<void> {
   if (!isWitnessed) return;
   for (let waitedMs = 0; waitedMs < COSIGN_WITHIN_MS; waitedMs += POLL_MS) {
     if ((await selectCosignedPlaces(db, [digest])).get(digest)?.checkpoint !== null) return;
     await sleep(POLL_MS);
   }
-  const message = `${region} is private now, but keeps its agents until the witnesses have cosigned that`;
+  const message = `${change}, but keeps its agents until the witnesses have cosigned that`;
   throw new TrustMonitorError('enrolment.unavailable', message, {
     hint: 'Run "trustmonitor doctor" to see which witnesses are missing. Then remove the region again.',
   });
@@ -149,7 +154,7 @@ async function requireAllowed(
   db: Queryable,
   region: string,
   change: RegionPlanInput,
-  deps: Deps,
+  deps: RegionChangeDeps,
 ): Promise<RegionPlan> {
   const plan = await planRegion(db, region, change, deps);
   if (plan.refusal !== null) throw invalidInput('/region', plan.refusal);

@@ -221,6 +221,8 @@ const ELSEWHERE = [
   ...['/v1/borrowed-places', '/v1/globalping', '/v1/functions/{agent}'],
   // Need the demo's shop: test/e2e/responding.test.ts.
   ...['/v1/demo/break', '/v1/demo/regions/{region}/break', '/v1/demo/restore'],
+  // Need `up`: test/e2e/demo-end.test.ts.
+  ...['/v1/demo', '/v1/demo/end', '/v1/demo/retire'],
   // Need an escalation: escalations.test.ts.
   ...['/v1/incidents/{id}/escalate', '/v1/warnings/{id}/escalate', '/v1/alerts/{id}/escalate'],
   // Need a browser's votes: captures.test.ts and test/e2e/browser.test.ts.

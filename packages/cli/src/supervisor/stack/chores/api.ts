@@ -1,6 +1,12 @@
 /** The chores that call the API of the stack's first coordinator. */
 import { readFile } from 'node:fs/promises';
-import { isTrustMonitorError, RootFile, type HealthResource } from '@trustmonitor/protocol';
+import {
+  DemoResource,
+  isTrustMonitorError,
+  KeyRingResource,
+  RootFile,
+  type HealthResource,
+} from '@trustmonitor/protocol';
 import { ApiClient, readinessAt } from '../../../platform/api/client.ts';
 import { readToken } from '../../../platform/api/locate.ts';
 import {
@@ -10,7 +16,13 @@ import {
 } from '@trustmonitor/import/monitors-file';
 import { loadOrReport, sendOrReport } from '../../../platform/monitors-file/send.ts';
 import type { Context } from '../../../platform/context.ts';
-import { demoMonitors } from '../demo.ts';
+import { DEMO_OWNER, demoMonitors } from '../demo.ts';
+import { detachFromDemo } from './detach-from-demo.ts';
+import { signWithMember } from '../key-ring.ts';
+import { writeEnvelopes } from '../key-ring-file.ts';
+import { ensureKeys } from '../keys.ts';
+import { ensureMember } from '../members.ts';
+import { OWN_AGENT } from '../own-agent.ts';
 import { firstVerdict } from '../first-verdict.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
 import type { DemoDescription } from '../../../platform/data-folder/stack-file.ts';
@@ -55,6 +67,24 @@ export function apiChores(context: Context, paths: StackPaths, signal: AbortSign
     },
     applyMonitors: (address: ApiAddress, demo: DemoDescription | null) =>
       withApi(address, (api) => applyMonitors(api, own, demo, context)),
+    enrolOwnAgent: (address: ApiAddress) =>
+      withApi(address, async (api) => {
+        const keys = await ensureKeys(paths, context.settings.network);
+        const member = await ensureMember(OWN_AGENT, paths);
+        const next = signWithMember(await api.keyRings(), keys, member, Date.now());
+        if (next !== null) await api.post('/v1/keyrings', KeyRingResource, { envelopes: [next] });
+      }),
+    detachFromDemo: (
+      address: ApiAddress,
+      agents: readonly string[],
+      shop: DemoDescription | null,
+    ) => withApi(address, (api) => detachFromDemo(api, agents, shop)),
+    retireDemoAgents: (address: ApiAddress) =>
+      withApi(address, async (api) => {
+        await api.post('/v1/demo/retire', DemoResource);
+        // The coordinator writes the file only seconds later, and the next start must not sign from an older version.
+        await writeEnvelopes(paths, await api.keyRings());
+      }),
     waitUntilReady: (url: string, withinMs: number) => waitUntilReady(url, idleFor(withinMs)),
     isOwnCoordinator: (url: string) =>
       retry(() => hasRoot(url, paths.rootFile), idleFor(ANSWER_LIMIT_MS)),
@@ -108,7 +138,7 @@ async function applyMonitors(
     );
   }
   if (demo !== null) {
-    const body = { owner: 'demo', monitors: demoMonitors(demo) };
+    const body = { owner: DEMO_OWNER, monitors: demoMonitors(demo) };
     summaries.push(`demo: ${summarise(await api.apply(body), true)}`);
   }
   return summaries.join('; ') || 'those in the console';

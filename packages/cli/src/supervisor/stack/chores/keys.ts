@@ -11,7 +11,7 @@ import { readFile } from 'node:fs/promises';
 import type { Settings } from '../../../platform/settings.ts';
 import { enrolledAmong, ensureKeyRing } from '../key-ring.ts';
 import { ensureKeys, type StackKeys } from '../keys.ts';
-import { ensureMember, ensureMembers, type Member } from '../members.ts';
+import { ensureMember, ensureMembers, isDemoAgent, type Member } from '../members.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
 import { readStackTime } from '../time.ts';
 
@@ -34,11 +34,17 @@ export function keyChores(settings: Settings, paths: StackPaths) {
     },
     ensureMember,
     ensureMembers,
-    /** `enrolled` leaves out revoked members, which the broker would refuse. */
-    async openKeyRing(members: readonly Member[]) {
+    /**
+     * `enrolled` leaves out revoked members, which the broker would refuse. While the demo ends, the file may lag behind
+     * the database, so `enrolOwnAgent` signs instead.
+     */
+    async openKeyRing(members: readonly Member[], isEnding = false) {
+      const named = isEnding ? [] : members;
       const { nowMs, settledMs } = await readStackTime(members, { paths, settings });
-      const ring = await ensureKeyRing(paths, await keys(), members, nowMs, settledMs);
-      return { ...ring, enrolled: await enrolledAmong(paths, await keys(), members) };
+      const ring = await ensureKeyRing(paths, await keys(), named, nowMs, settledMs);
+      const enrolled = await enrolledAmong(paths, await keys(), members);
+      const own = isEnding ? members.filter((one) => !isDemoAgent(one)) : [];
+      return { ...ring, enrolled: [...new Set([...own, ...enrolled])] };
     },
     issueFirstCredential: async (member: Member) => issueFirstCredential(member, await keys()),
     requireBrokerAccess: async (url: string) => requireAccess(url, await keys(), paths),
