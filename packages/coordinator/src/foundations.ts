@@ -63,7 +63,7 @@ const MIGRATION_TIMEOUT_MS = 600_000;
 export interface Foundations extends CalmDeps {
   /** For background work. Whatever leads to a page, and the API, take other lanes of `pool`. */
   readonly database: Database;
-  readonly pool: Pick<Pool, 'inLane' | 'countWaiting' | 'findCongestion'>;
+  readonly pool: Pick<Pool, 'inLane' | 'countWaiting' | 'findCongestion' | 'findConnectionFault'>;
   /** Keeps both `pool` and `leaseDatabase` from a database that has gone back. */
   readonly guard: RewindGuard;
   readonly keyRings: KeyRings;
@@ -203,6 +203,7 @@ async function openPool(
     inLane: (lane: Lane) => shareWhileCalm(onNetworkTime(pool.inLane(lane), time), shared),
     countWaiting: pool.countWaiting,
     findCongestion: pool.findCongestion,
+    findConnectionFault: pool.findConnectionFault,
   };
 }
 

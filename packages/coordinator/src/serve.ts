@@ -63,6 +63,7 @@ export async function serve(
     urgentDatabase,
     backgroundDatabase: database,
     countWaiting: pool.countWaiting,
+    findConnectionFault: pool.findConnectionFault,
     bus,
     me,
     keyRings,

@@ -7,6 +7,8 @@ export interface ServerExit {
 /** A server that is up and accepts connections on loopback. */
 export interface RunningServer {
   readonly pid: number;
+  /** The path of the file that it runs. */
+  readonly program: string;
   readonly port: number;
   /** Connection URL on 127.0.0.1. PostgreSQL's holds the superuser's password. */
   readonly url: string;

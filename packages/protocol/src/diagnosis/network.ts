@@ -55,7 +55,7 @@ function databaseFinding({ health, stored }: SystemResource): Finding {
     return fail(
       'database',
       check?.detail ?? 'it does not answer',
-      'start PostgreSQL, free space on its disk, or fix DATABASE_URL; meanwhile outages are notified, but checks are not stored',
+      'start or restart PostgreSQL, free space on its disk, or fix DATABASE_URL; meanwhile outages are notified, but checks are not stored',
     );
   }
   const { version, bytes, skewMs } = stored.database;

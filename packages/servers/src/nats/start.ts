@@ -94,6 +94,7 @@ export async function startNatsServer(options: StartNatsOptions): Promise<Runnin
 
   return {
     pid: child.pid,
+    program: options.binary,
     port,
     url: `nats://127.0.0.1:${port}`,
     logFile: server.logFile,

@@ -74,6 +74,7 @@ export async function startPostgres(options: StartPostgresOptions): Promise<Runn
   const { port, child } = await serve(layout, launch, options);
   return {
     pid: child.pid,
+    program: launch.binaries.postgres,
     port,
     url: urlOf(password, port),
     logFile: layout.logFile,

@@ -58,7 +58,7 @@ export function processGroup(groupName: string, runtime: Runtime) {
     const spec = { name, script, args, env, ...filesOf(name.replace(' ', '-'), runtime) };
     const start = async (): Promise<RunningPart> => {
       const child = await startChild(spec);
-      return { ...child, stop: () => child.stop(STOP_GRACE_MS) };
+      return { ...child, program: process.execPath, stop: () => child.stop(STOP_GRACE_MS) };
     };
     const kept = await keepRunning({ name, ids, logFile: spec.logFile, start }, runtime);
     started.push(kept);
@@ -90,8 +90,8 @@ export async function keepServer<Server extends RunningServer>(
     const logStart = (await stat(logFile).catch(() => null))?.size ?? 0;
     if (!isFirst) server = await startOn(port);
     isFirst = false;
-    const { pid, exited, stop } = server;
-    return { pid, exited, stop, logTail: () => readTail(logFile, logStart) };
+    const { pid, program, exited, stop } = server;
+    return { pid, program, exited, stop, logTail: () => readTail(logFile, logStart) };
   };
   const kept = await keepRunning({ name, ids: [id], logFile, start }, runtime);
   runtime.cleanup.add({ name, stop: () => kept.stop() });
@@ -113,6 +113,11 @@ function keepRunning({ name, ids, logFile, start }: Part, runtime: Runtime): Pro
           ? `in ${delayMs / 1_000}s`
           : `every ${BACKOFF.longestDelayMs / 1_000}s until it stays up; see ${logFile}`;
       say(`${name} ${what}; it is started again ${when}`, details);
+    },
+    onReplaced(program, fault) {
+      if (fault === null) say(`${program} was replaced, as by an update; ${name} is restarted`);
+      else
+        say(`${program} no longer runs, so ${name} cannot be restarted; install it again`, [fault]);
     },
     async givesUp(failure) {
       if (runtime.signal.aborted) return true;

@@ -2,6 +2,7 @@
  * Keeps one part of a stack running: a process of ours, the broker or the database.
  *
  *     running --exits, or hangs and is killed--> waiting --backoff over--> starting --> running
+ *     running --its program is replaced--> stopping --> starting
  *     starting --fails--> waiting
  *     waiting --`givesUp`--> given up
  *     any --stop()--> stopped
@@ -10,9 +11,12 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ServerExit } from '@trustmonitor/servers';
+import { awaitReplacement, identifyProgram } from './replaced-program.ts';
 
 export interface RunningPart {
   readonly pid: number;
+  /** The path of the file that it runs. */
+  readonly program: string;
   /** Never rejects. */
   readonly exited: Promise<ServerExit>;
   /** Resolves once it has exited. Idempotent. */
@@ -38,7 +42,11 @@ export interface Supervision {
   readonly givesUp: (failure: Failure) => Promise<boolean>;
   /** Called with each new pid. */
   readonly onStart: (pid: number) => void;
+  /** Called when its program has changed. With a `fault` of the new one, the part is not restarted. */
+  readonly onReplaced: (program: string, fault: string | null) => void;
   readonly backoff?: Backoff;
+  /** How often the program is looked at. */
+  readonly pollMs?: number;
 }
 
 export interface Backoff {
@@ -62,7 +70,7 @@ export interface Supervised {
 /** Rejects if the first start fails. */
 export async function supervise(
   start: () => Promise<RunningPart>,
-  { onFailure, givesUp, onStart, backoff = BACKOFF }: Supervision,
+  { onFailure, givesUp, onStart, onReplaced, backoff = BACKOFF, pollMs }: Supervision,
 ): Promise<Supervised> {
   const stopping = new AbortController();
   const isStopping = (): boolean => stopping.signal.aborted;
@@ -70,15 +78,21 @@ export async function supervise(
   let count = 0;
   onStart(part.pid);
 
-  async function waitForExit(): Promise<Failure> {
+  /** Null if the part was stopped because its program was replaced. */
+  async function waitForExit(): Promise<Failure | null> {
     const startedAt = performance.now();
+    if (await isReplacedFirst(part, onReplaced, pollMs)) {
+      onReplaced(part.program, null);
+      await part.stop();
+      return null;
+    }
     const exit = await part.exited;
     count = performance.now() - startedAt < backoff.stableAfterMs ? count + 1 : 1;
     const what = part.hasHung?.() === true ? 'hung and was killed' : describeExit(exit);
     return { what, details: await part.logTail().catch(() => []), count };
   }
 
-  async function startAgain(): Promise<Failure> {
+  async function startAgain(): Promise<Failure | null> {
     try {
       part = await start();
     } catch (error) {
@@ -92,10 +106,13 @@ export async function supervise(
 
   async function keepRunning(): Promise<void> {
     let failure = await waitForExit();
-    while (!isStopping() && !(await givesUp(failure))) {
-      const delayMs = Math.min(backoff.firstDelayMs * 2 ** (count - 1), backoff.longestDelayMs);
-      onFailure(failure, delayMs);
-      await pause(delayMs, undefined, { signal: stopping.signal }).catch(() => undefined);
+    while (!isStopping()) {
+      if (failure !== null) {
+        if (await givesUp(failure)) return;
+        const delayMs = Math.min(backoff.firstDelayMs * 2 ** (count - 1), backoff.longestDelayMs);
+        onFailure(failure, delayMs);
+        await pause(delayMs, undefined, { signal: stopping.signal }).catch(() => undefined);
+      }
       if (!isStopping()) failure = await startAgain();
     }
   }
@@ -108,6 +125,22 @@ export async function supervise(
       await running;
     },
   };
+}
+
+/** False once the part has exited. */
+async function isReplacedFirst(
+  { program, exited }: RunningPart,
+  onReplaced: Supervision['onReplaced'],
+  pollMs: number | undefined,
+): Promise<boolean> {
+  const gone = new AbortController();
+  void exited.then(() => gone.abort());
+  const onUnusable = (fault: string): void => onReplaced(program, fault);
+  const watch = { signal: gone.signal, onUnusable, pollMs };
+  return awaitReplacement(program, await identifyProgram(program), watch).then(
+    () => true,
+    () => false,
+  );
 }
 
 function describeExit({ code, signal }: ServerExit): string {

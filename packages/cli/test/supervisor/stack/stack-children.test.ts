@@ -1,6 +1,6 @@
 /** Starts, supervises and stops real child processes, and finds orphans. */
 import { once } from 'node:events';
-import { readFile, readdir, writeFile } from 'node:fs/promises';
+import { readFile, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TrustMonitorError } from '@trustmonitor/protocol';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -89,21 +89,46 @@ describe('supervision', () => {
     const spec = await childOf(script);
     const pids: number[] = [];
     const failures: string[] = [];
+    const [program, replacements] = [`${spec.script}.program`, [] as (string | null)[]];
+    await install(program, 'exit 0');
     let starts = 0;
     const start = async () => {
       if (refusedStarts.includes(++starts)) throw new Error('port taken');
       const child = await startChild(spec);
-      return { ...child, stop: () => child.stop(120_000) };
+      return { ...child, program, stop: () => child.stop(120_000) };
     };
     const part = await supervise(start, {
       onStart: (pid) => pids.push(pid),
       onFailure: ({ what, details }, ms) => failures.push([what, ...details, ms].join(' | ')),
       givesUp: () => Promise.resolve(false),
+      onReplaced: (_program, fault) => replacements.push(fault),
       backoff,
+      pollMs: 20,
     });
     onTestFinished(() => part.stop());
-    return { spec, part, pids, failures };
+    return { spec, part, pids, failures, program, replacements };
   }
+
+  /** As a package manager does. */
+  async function install(program: string, command: string): Promise<void> {
+    await writeFile(`${program}.new`, `#!/bin/sh\n${command}\n`, { mode: 0o755 });
+    await rename(`${program}.new`, program);
+  }
+
+  test('restarts a part whose program was replaced, once the new one runs', async () => {
+    const { spec, pids, failures, program, replacements } = await supervised(SERVES);
+    await untilLogged(spec, 'ready');
+    await rm(program);
+    await expect.poll(() => replacements).toEqual(['it was removed']);
+    await install(program, 'echo libssl is missing >&2; exit 127');
+    await expect.poll(() => replacements.slice(1)).toEqual(['libssl is missing']);
+    expect(await isRunning(pids[0]!)).toBe(true);
+
+    await install(program, 'echo 2.0');
+    await expect.poll(() => pids).toHaveLength(2);
+    expect(await Promise.all(pids.map(isRunning))).toEqual([false, true]);
+    expect([replacements.slice(2), failures]).toEqual([[null], []]);
+  });
 
   test('restarts a part that has died, also if a start fails, and reports why', async () => {
     const { spec, part, pids, failures } = await supervised(SERVES, QUICK, [2, 3]);

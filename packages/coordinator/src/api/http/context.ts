@@ -64,6 +64,8 @@ export interface ApiContext extends CalmDeps {
   readonly settings: ApiSettings;
   /** This coordinator. */
   readonly me: { readonly id: string; readonly name: string };
+  /** Why a new connection to the database fails, or null. */
+  readonly findConnectionFault: () => Promise<string | null>;
   /** Null in tests that run without it. */
   readonly selfCheck: Pick<SelfCheck, 'health'> | null;
   readonly alertsInMemory: MemoryAlerts | null;

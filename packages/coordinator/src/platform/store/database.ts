@@ -16,6 +16,7 @@ import { Connector, type DatabaseAddress } from './connector.ts';
 import { asFault, isReadOnly, isUnanswered, isWrongAssumption } from './faults.ts';
 import { FEW, FewConnections } from './few-connections.ts';
 import { Lanes, POOL_SIZE, type AwaitAnswer, type Congestion, type Lane } from './lanes.ts';
+import { testNewConnections } from './new-connection.ts';
 import { atDatabaseTime } from './time-parameters.ts';
 
 export interface StatementOptions {
@@ -65,6 +66,8 @@ export interface Pool extends Database {
   /** How many statements and transactions wait for a connection. */
   readonly countWaiting: (lane: Lane) => number;
   readonly findCongestion: (lane: Lane) => Promise<Congestion>;
+  /** Why a new connection fails, or null. Never rejects. */
+  readonly findConnectionFault: () => Promise<string | null>;
 }
 
 /** Decides whether the server behind a connection may be used. Both methods throw `postgres.unavailable` if not. */
@@ -184,7 +187,18 @@ async function connect(
     await pool.end();
     throw error;
   }
-  return shareOut(connections, new Lanes(options.onOverload));
+  // Apart from the pool's, so that a test never moves the pool to another host.
+  const tester = new Connector(options, parameters?.options);
+  const findConnectionFault = testNewConnections(() =>
+    tester.openClient({
+      stream: () => new RacingSocket(),
+      connectionTimeoutMillis: stretchIfStarved(CONNECT_TIMEOUT_MS),
+      query_timeout: stretchIfStarved(CONNECT_TIMEOUT_MS),
+      application_name: 'trustmonitor-health',
+      ...parameters,
+    }),
+  );
+  return { ...shareOut(connections, new Lanes(options.onOverload)), findConnectionFault };
 }
 
 interface Connections {
@@ -201,7 +215,7 @@ interface Connections {
 
 const unwatched: AwaitAnswer = (answer) => answer;
 
-function shareOut(all: Connections, lanes: Lanes): Pool {
+function shareOut(all: Connections, lanes: Lanes): Omit<Pool, 'findConnectionFault'> {
   const [{ pool }, few] = [all, new FewConnections()];
   const inLane = (lane: Lane | null): Database => {
     const withConnection = <T>(work: (connections: Connections) => Promise<T>): Promise<T> => {

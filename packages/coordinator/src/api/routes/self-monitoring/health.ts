@@ -55,7 +55,7 @@ async function sparesBalancer(
 export async function healthOf(context: ApiContext, scope: Scope = 'all'): Promise<HealthResource> {
   const { bus, selfCheck } = context;
   const checks: Check[] = [
-    await databaseCheck(context, stretchIfStarved(DATABASE_LIMIT_MS[scope])),
+    await databaseCheck(context, scope),
     leaseCheck(context),
     { name: 'broker', ok: bus.connected, detail: bus.connected ? 'connected' : 'away' },
     keyRingCheck(context, scope),
@@ -70,11 +70,19 @@ type Check = HealthResource['checks'][number];
 /** A slower database counts as unavailable. A load balancer may wait only a second for its answer. */
 const DATABASE_LIMIT_MS = { all: 2_000, api: 400 };
 
-async function databaseCheck({ database, loop }: ApiContext, limitMs: number): Promise<Check> {
+async function databaseCheck(context: ApiContext, scope: Scope): Promise<Check> {
+  const { database, loop, findConnectionFault } = context;
+  const limitMs = stretchIfStarved(DATABASE_LIMIT_MS[scope]);
   const answer = database.query('select 1').then(() => null, errorText);
-  const late = () => `no answer in ${limitMs} ms`;
-  const error = await within(limitMs, answer, late);
-  const away = error ?? (loop.isDatabaseUnavailable ? 'decisions cannot be written' : null);
+  const [error, refusal] = await Promise.all([
+    within(limitMs, answer, () => `no answer in ${limitMs} ms`),
+    // A slow connection has not failed. A load balancer asks only what this coordinator can serve now.
+    scope === 'all' ? within(limitMs, findConnectionFault(), () => null) : null,
+  ]);
+  const away =
+    error ??
+    (refusal && `new connections fail: ${refusal}`) ??
+    (loop.isDatabaseUnavailable ? 'decisions cannot be written' : null);
   return { name: 'database', ok: away === null, detail: away ?? 'reachable' };
 }
 
