@@ -1,5 +1,6 @@
 // Takes the pictures of the README and of the manual's first ten pages. They show a real stack that has watched a shop
-// for a month of a quickened clock. `labels.json` beside them lists their labels, for test/docs/pictures.test.ts.
+// for a month of a quickened clock, with planned response times, and it fails if a chart has a hole.
+// `labels.json` beside them lists their labels, for test/docs/pictures.test.ts.
 //
 //     node scripts/pictures.mjs [--new] [--all] [--out FOLDER]
 //

@@ -1,4 +1,4 @@
-// Lets a month pass. Every result comes from an agent's check: the clock jumps by one interval, and waits for the checks.
+// Lets a month pass. Every vote comes from an agent's check: the clock jumps by one interval, and waits for the checks.
 // Intervals are long where the pictures show days, and short where they show minutes.
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
@@ -19,7 +19,7 @@ export async function runMonth(world) {
     await awaitQuiet(world);
     const nowMs = clock.now();
     const changes = paces.map(({ fromMs }) => fromMs - nowMs).filter((inMs) => inMs > 0);
-    await world.skip(Math.max(SHORTEST_JUMP_MS, Math.min(...seen.intervals.values(), ...changes)));
+    clock.jump(Math.max(SHORTEST_JUMP_MS, Math.min(...seen.intervals.values(), ...changes)));
     const jumpedMs = clock.now();
     await awaitChecks(world, (id) => jumpedMs - seen.intervals.get(id));
     await respond(world, seen.open);

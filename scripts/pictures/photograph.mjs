@@ -4,6 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { until } from '@trustmonitor/testkit/until';
 import { chromium } from 'playwright-core';
+import { watchCharts } from './holes.mjs';
 import { listScenes } from './scenes.mjs';
 import { PEOPLE, SERVICES } from './shop.mjs';
 import { collapseSpaces, readLabels } from './texts.mjs';
@@ -60,10 +61,12 @@ function listVisibleTexts(body) {
   return texts;
 }
 
-async function capturePage(page, { path, colorScheme, act }) {
+async function capturePage(page, { path, colorScheme, act, charts = 0 }) {
+  const requireWhole = watchCharts(page);
   await page.emulateMedia({ colorScheme });
   await open(page, path);
   await act?.(page);
+  await requireWhole(charts);
   await page.mouse.move(0, 0);
   const texts = await page.locator('body').evaluate(listVisibleTexts);
   return { image: await page.screenshot(), texts };

@@ -14,13 +14,13 @@ const CAUSES = {
 const LOGO = `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 48 48" width="192" height="192">
   <rect width="48" height="48" rx="10" fill="#1f5199"/><path d="M24 10 38 37h-8l-6-12-6 12h-8z" fill="#fff"/></svg>`;
 
-/** `source` is the folder that has the words of a picture. */
+/** `source` is the folder that has the words of a picture. It fails with fewer than `charts` charts. */
 export async function listScenes({ call, shop }) {
   const [open] = (await call('GET', '/v1/incidents?limit=1')).data;
   const month = new Date(new Date(shop.endMs).setUTCDate(0)).toISOString().slice(0, 7);
   const scenes = [
-    { name: 'console', path: '/?range=30d', act: dismissAdvice },
-    { name: 'monitor', path: '/monitors/checkout' },
+    { name: 'console', path: '/?range=30d', act: dismissAdvice, charts: 1 },
+    { name: 'monitor', path: '/monitors/checkout', charts: 1 },
     { name: 'phone', path: `/incidents/${open.id}`, device: 'phone', colorScheme: 'dark' },
     { name: 'incident', path: `/incidents/${open.id}` },
     { name: 'on-call', path: '/on-call' },

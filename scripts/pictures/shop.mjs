@@ -1,4 +1,5 @@
 // The shop of the pictures: its services, its team, and what happens to it in a month.
+import { hash } from 'node:crypto';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
 
@@ -25,6 +26,25 @@ export const SERVICES = [
   path,
   ms,
 }));
+
+const DISTANCE_MS = { 'eu-west': 15, 'us-east': 95, 'ap-south': 185 };
+
+/** A service is slower from afar and by day. Its noise depends on the quarter of an hour, so every run has the same. */
+export function planPhases(service, region, atMs) {
+  const quarter = Math.floor((atMs % (7 * DAY_MS)) / (15 * MINUTE_MS));
+  const noise = hash('sha256', `${service} ${region} ${quarter}`, 'buffer')[0] / 255;
+  const load = 1 - 0.35 * Math.cos((2 * Math.PI * (quarter % 96)) / 96 - 0.8);
+  const ownMs = SERVICES.find(({ id }) => id === service).ms * load * (0.9 + 0.2 * noise);
+  const tripUs = Math.round((DISTANCE_MS[region] * 1_000) / 3);
+  const phases = {
+    resolveUs: 900,
+    connectUs: tripUs,
+    tlsUs: tripUs + 1_500,
+    processingUs: tripUs + Math.round(ownMs * 1_000),
+    transferUs: 200,
+  };
+  return { ...phases, totalUs: Object.values(phases).reduce((sum, us) => sum + us) };
+}
 
 /** The people of the manual's examples. */
 export const PEOPLE = ['Ada', 'Ben', 'Cy'].map((name) => ({

@@ -3,12 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@trustmonitor/testkit/until';
 import { ROOT } from '../steps.mjs';
-
-/** After a suspend, an agent abstains until its timers have been punctual for two samples of a second. */
-const WAKING_MS = 2_300;
 
 export async function startStack(folder, { ports }, clock) {
   const url = `http://127.0.0.1:${ports.api}`;
@@ -19,6 +15,7 @@ export async function startStack(folder, { ports }, clock) {
     TM_CACHE_DIR: join(ROOT, '.cache'),
     TM_HTTP_ADDR: new URL(url).host,
     TM_RDAP_BOOTSTRAP_URL: 'off',
+    NODE_OPTIONS: `--import=${new URL('agent-hook.mjs', import.meta.url).href}`,
     // All checks come at once after a jump, on a machine that may be busy.
     TM_LOOP_DELAY_LIMIT_MS: '10000',
   };
@@ -29,7 +26,8 @@ export async function startStack(folder, { ports }, clock) {
     { id: 'ops-mail', ...mail, from: 'alerts@acme.example', to: ['ops@acme.example'] },
   ];
   await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', channels }));
-  const args = [join(ROOT, 'bin/trustmonitor.js'), 'up', '--monitors', file];
+  // Not the bundle, in which no module can be replaced.
+  const args = [join(ROOT, 'packages/cli/dist/main.js'), 'up', '--monitors', file];
   const child = spawn(process.execPath, args, { env });
   const ended = once(child, 'exit');
   let log = '';
@@ -39,18 +37,10 @@ export async function startStack(folder, { ports }, clock) {
     await ended;
   };
   const isRunning = () => log.includes('TrustMonitor is running');
-  await until('the stack', () => isRunning() || child.exitCode !== null).catch(stop);
+  await until('the stack', () => isRunning() || child.exitCode !== null, 300_000).catch(stop);
   if (!isRunning()) throw new Error(`the stack did not start:\n${log}`);
   const token = (await readFile(join(env.TM_DATA_DIR, 'admin.token'), 'utf8')).trim();
-  const { pids } = JSON.parse(await readFile(join(env.TM_DATA_DIR, 'stack.json'), 'utf8'));
-  /** Lets the clock jump, and holds the coordinator back until the agents would vote again. */
-  async function skip(ms) {
-    process.kill(pids.coordinator, 'SIGSTOP');
-    clock.jump(ms);
-    await sleep(WAKING_MS);
-    process.kill(pids.coordinator, 'SIGCONT');
-  }
-  return { url, stop, skip, call: clientOf(url, { authorization: `Bearer ${token}` }) };
+  return { url, stop, call: clientOf(url, { authorization: `Bearer ${token}` }) };
 }
 
 /** Calls the API. Resolves to the answer's body, and for a sign-in to a client with that session. */

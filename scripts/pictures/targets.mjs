@@ -1,28 +1,20 @@
-// The shop's web server, which is slower from afar and by day and fails as planned, and the receivers of its alerts.
+// The shop's web server, which fails as planned, and the receivers of its alerts.
 import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
-import { DAY_MS } from '@trustmonitor/protocol';
 import { SERVICES, outageAt } from './shop.mjs';
 
-const DISTANCE_MS = { 'eu-west': 15, 'us-east': 95, 'ap-south': 185 };
-
 export async function startTargets(shop, clock) {
-  let busyUntilMs = 0;
+  let askedAt = 0;
   const web = createHttpsServer({ key: shop.tls.key, cert: shop.tls.cert }, (request, response) => {
     const service = SERVICES.find(({ path }) => path === request.url);
     if (service === undefined) return void response.writeHead(404).end();
-    const region = /\(region ([a-z-]+)\)/.exec(request.headers['user-agent'] ?? '')?.[1];
-    const load = 1 - 0.35 * Math.cos((2 * Math.PI * (clock.now() % DAY_MS)) / DAY_MS - 0.8);
-    const ms = (DISTANCE_MS[region] ?? 0) + service.ms * load * (0.9 + 0.2 * Math.random());
     const outage = outageAt(shop, service.id, clock.now());
-    busyUntilMs = Math.max(busyUntilMs, performance.now() + ms);
-    setTimeout(() => {
-      response.writeHead(outage?.status ?? 200, { 'content-type': 'application/json' });
-      response.end(JSON.stringify(outage ? { ok: false, error: outage.error } : { ok: true }));
-    }, ms);
+    askedAt = performance.now();
+    response.writeHead(outage?.status ?? 200, { 'content-type': 'application/json' });
+    response.end(JSON.stringify(outage ? { ok: false, error: outage.error } : { ok: true }));
   });
   const mail = createServer(takeMail);
   // Stands for Slack and PagerDuty.
@@ -35,7 +27,7 @@ export async function startTargets(shop, clock) {
   await once(mail.listen(shop.ports.mail, '127.0.0.1'), 'listening');
   return {
     receiverUrl: `http://127.0.0.1:${receiver.address().port}`,
-    idleMs: () => performance.now() - busyUntilMs,
+    idleMs: () => performance.now() - askedAt,
     close() {
       web.closeAllConnections();
       web.close();

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
+import { listHoles } from '../../scripts/pictures/holes.mjs';
 import { readLabels } from '../../scripts/pictures/texts.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -31,4 +32,17 @@ test.each(Object.entries(pictures))('%s shows only labels that exist', (_, { sou
 test("the pictures show the console's sections", () => {
   const source = read('packages/console/src/shell/sections.tsx');
   expect(sections).toEqual(listMatches(source, /title: '(.*?)'/g));
+});
+
+test('a time that is left out is a hole in a chart, and so is a day without a check', () => {
+  const [timed, quorum] = [{ latency: { p50Us: 1 } }, { measuredMs: 1 }];
+  const buckets = [
+    { at: 'whole', quorum, regions: { eu: timed, us: timed } },
+    { at: 'left out', quorum, regions: { eu: timed, us: { latency: null } } },
+    { at: 'no check', quorum, regions: { eu: null } },
+    { at: 'not measured', quorum: null, regions: {} },
+    { at: 'begun', quorum: null, regions: {} },
+  ];
+  expect(listHoles({ step: '15m', buckets })).toEqual(['left out', 'not measured']);
+  expect(listHoles({ step: '1d', buckets })).toEqual(['left out', 'no check', 'not measured']);
 });

@@ -1,0 +1,4 @@
+export function listHoles(history: {
+  readonly step: string;
+  readonly buckets: readonly object[];
+}): string[];

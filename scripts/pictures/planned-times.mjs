@@ -1,0 +1,14 @@
+// Takes the place of the agents' `results.js`. Their checks and votes are real, but each response time is the one that
+// the shop plans, because an agent leaves out what it measures on a busy machine.
+import { resultsOf as measuredResults } from '../../packages/agent/dist/run/results.js';
+import { planPhases } from './shop.mjs';
+
+export * from '../../packages/agent/dist/run/results.js';
+
+export function resultsOf(job, attempts, { selfCheck }, reporter) {
+  const phases = planPhases(job.monitor, reporter.region, Date.now());
+  const durationMs = Math.round(phases.totalUs / 1_000);
+  const timed = attempts.map((attempt) => ({ ...attempt, phases, durationMs }));
+  const fitness = { selfCheck: { ...selfCheck, loopDelayUs: 0 }, unfit: null };
+  return measuredResults(job, timed, fitness, reporter);
+}
