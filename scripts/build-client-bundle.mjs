@@ -4,10 +4,10 @@ import { createHash } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { onlyOurModules, OPTIONS, plainNamespaces } from './bundling.mjs';
+import { buildWithinBudget, OPTIONS, plainNamespaces } from './bundling.mjs';
 import { joinChunks } from './lazy-chunks.mjs';
 import { onlyAgentOfUndici, plainGuardsOfTypebox, undiciWithoutHttp2 } from './library-patches.mjs';
-import { separateModules } from './module-chunks.mjs';
+import { scanImports, separateModules } from './module-chunks.mjs';
 import { ROOT } from './steps.mjs';
 
 const ENTRY = 'packages/cli/dist/start.js';
@@ -23,9 +23,7 @@ const APART = ['check', 'completion', 'coordinator', 'verify'];
 
 export async function buildClientBundle(folder) {
   const { build } = await import('esbuild');
-  const options = { ...OPTIONS, entryPoints: [ENTRY], write: false };
-  const { inputs } = (await build({ ...options, format: 'esm', plugins: [onlyOurModules] }))
-    .metafile;
+  const inputs = scanImports([ENTRY]);
   const all = await listCommands();
   const isSmall = ({ file }) => !reachedFrom(file, inputs).some((path) => LARGE.test(path));
   const bundled = all.filter((one) => !APART.includes(one.name) && isSmall(one));
@@ -33,8 +31,8 @@ export async function buildClientBundle(folder) {
   const files = new Set(leftOut.map(({ file }) => file));
   const modules = reachedFrom(ENTRY, inputs, files).filter((path) => path in inputs);
   const { entryPoints, external, read } = separateModules(modules, inputs);
-  const { outputFiles, metafile } = await build({
-    ...options,
+  const { outputFiles, metafile } = await buildWithinBudget({
+    ...OPTIONS,
     external: [...OPTIONS.external, ...external],
     entryPoints: [
       ...entryPoints,

@@ -4,8 +4,8 @@
 // The layout mirrors the checkout (`packages/coordinator/dist/main.js`,
 // `packages/coordinator/migrations`), so relative paths keep working.
 import { existsSync, readdirSync } from 'node:fs';
-import { cp, readFile, rename, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildClientBundle } from './build-client-bundle.mjs';
 import { buildConsole } from './build-console.mjs';
@@ -13,10 +13,12 @@ import { buildFunctions, FUNCTIONS } from './build-functions.mjs';
 import { buildPage, PAGE_FILE, PROOF_FILE, REPORT_FILE } from './build-page.mjs';
 import { buildServices } from './build-services.mjs';
 import { packageFile } from './build-verifier.mjs';
-import { FONTS, OPTIONS, PDF_DATA, samePlaces, toAscii } from './bundling.mjs';
+import { buildWithinBudget, FONTS, OPTIONS, PDF_DATA, samePlaces, toAscii } from './bundling.mjs';
 import { DATABASE_FUNCTIONS } from './database-functions.mjs';
 import { isFresh } from './freshness.mjs';
+import { buildWithLibrariesApart } from './libraries-apart.mjs';
 import { licences } from './licences.mjs';
+import { sizeEnvironment } from './room.mjs';
 import { ROOT, commitSuffix, runMain } from './steps.mjs';
 import { transpile, writeIfChanged } from './transpile.mjs';
 
@@ -29,6 +31,7 @@ const ENTRIES = {
   'packages/cli/dist/supervisor/chores/main': 'packages/cli/dist/supervisor/chores/main.js',
   'packages/cli/dist/verifier/verifier': 'packages/cli/dist/commands/evidence/verify/verifier.js',
 };
+const SHARED = 'packages/shared';
 const SERVICES = [
   'packages/agent/dist/main.js',
   'packages/coordinator/dist/main.js',
@@ -69,16 +72,21 @@ const SOURCES = [
   'scripts',
 ];
 
+/** A source that is itself built may be missing. */
+export const isProgramFresh = () =>
+  isFresh(join(PROGRAM, 'THIRD-PARTY.txt'), SOURCES).catch(() => false);
+
 /** Builds the program from the sources, unless it is up to date. */
 export async function buildProgram() {
-  await Promise.all([transpile(), buildConsole().then(buildPage).then(buildFunctions)]);
-  if (await isFresh(join(PROGRAM, 'THIRD-PARTY.txt'), SOURCES)) return writeVersions(PROGRAM);
+  // One after another, to save memory. The console is first, because its bundler runs beside an empty esbuild then.
+  for (const build of [buildConsole, transpile, buildPage, buildFunctions]) await build();
+  if (await isProgramFresh()) return writeVersions(PROGRAM);
   const partial = `${PROGRAM}.${process.pid}`;
   try {
     const modules = [
-      ...(await bundle(ENTRIES, true, partial)),
+      ...(await bundleCommands(partial)),
       ...(await buildServices(SERVICES, partial)),
-      ...(await bundle(RUNNER, false, partial)),
+      ...(await bundleRunner(partial)),
       ...FONTS.map((font) => join(ROOT, 'node_modules', font)),
       // The console's typeface and icons.
       join(ROOT, 'node_modules/@fontsource-variable/inter/wght.css'),
@@ -105,24 +113,35 @@ export async function buildProgram() {
   }
 }
 
-/** Returns the absolute paths of all input files. */
-async function bundle(entryPoints, splitting, outdir) {
-  // Imported lazily: loading it takes longer than the freshness check.
-  const { build } = await import('esbuild');
-  const { metafile } = await build({
-    ...OPTIONS,
-    entryPoints,
-    outdir,
-    splitting,
-    format: 'esm',
-    chunkNames: 'packages/shared/[name]-[hash]',
-    banner: { js: BANNER },
-    plugins: splitting ? [samePlaces] : [samePlaces, requiredBuiltins, copiedPlaywright],
+const programOptions = (outdir) => ({ ...OPTIONS, outdir, format: 'esm', banner: { js: BANNER } });
+
+/** Returns the absolute paths of all input files, as `bundleRunner` does. */
+async function bundleCommands(outdir) {
+  const options = {
+    ...programOptions(outdir),
+    entryPoints: ENTRIES,
+    splitting: true,
+    chunkNames: `${SHARED}/[name]-[hash]`,
+    plugins: [samePlaces],
+  };
+  const { files, inputs } = await buildWithLibrariesApart(options, SHARED);
+  for (const [path, text] of files) await writeScript(path, text);
+  return inputs.map((path) => join(ROOT, path));
+}
+
+async function bundleRunner(outdir) {
+  const { outputFiles, metafile } = await buildWithinBudget({
+    ...programOptions(outdir),
+    entryPoints: RUNNER,
+    plugins: [samePlaces, requiredBuiltins, copiedPlaywright],
   });
-  for (const path of Object.keys(metafile.outputs).map((one) => join(ROOT, one))) {
-    await writeFile(path, toAscii(await readFile(path, 'utf8')));
-  }
+  for (const { path, text } of outputFiles) await writeScript(path, text);
   return Object.keys(metafile.inputs).map((path) => join(ROOT, path));
+}
+
+async function writeScript(path, text) {
+  await mkdir(dirname(path), { recursive: true });
+  await writeFile(path, toAscii(text), { mode: text.startsWith('#!') ? 0o755 : 0o644 });
 }
 
 /** Defines the CommonJS globals, and `__root` as the equivalent of the checkout's root. */
@@ -182,8 +201,6 @@ async function copyVerifier(target) {
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) {
-  // esbuild is a Go program. It collects garbage seldom, and the whole build still stays within 1 GB.
-  process.env.GOGC ??= '300';
-  process.env.GOMEMLIMIT ??= '600MiB';
+  Object.assign(process.env, sizeEnvironment());
   await runMain(buildProgram);
 }

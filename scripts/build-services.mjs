@@ -5,10 +5,11 @@ import { createHash } from 'node:crypto';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
-import { onlyOurModules, OPTIONS, plainNamespaces, toAscii } from './bundling.mjs';
+import { buildWithinBudget, OPTIONS, plainNamespaces, toAscii } from './bundling.mjs';
 import { link, toFunctions } from './lazy-chunks.mjs';
+import { groupByLibraries } from './library-groups.mjs';
 import { plainGuardsOfTypebox, postgresOnNode } from './library-patches.mjs';
-import { separateModules } from './module-chunks.mjs';
+import { scanImports, separateModules } from './module-chunks.mjs';
 import { ROOT } from './steps.mjs';
 
 const LOADER = 'packages/cli/dist/service-bundle.js';
@@ -23,39 +24,60 @@ const UNUSED = [
 ];
 const LIBRARY_IMPORT = /^import \{([^}]*\w[^}]*)\} from ['"](?!\.|node:|@trustmonitor\/)(.+)['"]/gm;
 
+/** A library's specifier. Our own modules are chunks by then. */
+const BUNDLED_IMPORT =
+  /(?:^(?:import|export) [^;]*?\bfrom |\bimport\()['"](?!\.|node:)([^'"]+)['"]/gm;
+const MODULES_AT_ONCE = 400;
+
 /** Writes each of `entries` to the same path below `folder`. Returns the absolute paths of all input files. */
 export async function buildServices(entries, folder) {
-  const { build } = await import('esbuild');
-  const options = { ...OPTIONS, format: 'esm', outdir: folder, write: false };
-  const ours = await build({ ...options, entryPoints: entries, plugins: [onlyOurModules] });
+  const options = { ...OPTIONS, format: 'esm', outdir: folder };
+  const inputs = scanImports(entries);
   const files = [];
-  // One at a time: together they take more than a gigabyte.
-  for (const entry of entries) files.push(...(await buildService(entry, ours.metafile, options)));
+  // One at a time, to save memory.
+  for (const entry of entries) files.push(...(await buildService(entry, inputs, options)));
   return files;
 }
 
-async function buildService(entry, { inputs }, options) {
-  const { build } = await import('esbuild');
+/** In batches, to save memory. Only modules that contain the same library share chunks. */
+async function buildChunks(entry, inputs, options) {
   const modules = [...new Set([entry, ...Object.keys(inputs)])];
   const { entryPoints, external, read } = separateModules(modules, inputs);
-  const libraries = separateLibraries(entryPoints, read);
-  const { outputFiles, metafile } = await build({
-    ...options,
-    entryPoints: [
-      ...entryPoints,
-      ...libraries.entries.map((path, i) => ({ in: path, out: `m${modules.length + i}` })),
-    ],
-    external: [...OPTIONS.external, ...UNUSED, ...external],
-    splitting: true,
-    define: { 'import.meta.url': '__url' },
-    logOverride: { 'import-is-undefined': 'error' },
-    plugins: [
-      libraries.plugin,
-      postgresOnNode,
-      plainGuardsOfTypebox,
-      plainNamespaces(libraries.read),
-    ],
-  });
+  const libraries = separateLibraries(entryPoints, read, modules.length);
+  const all = [...entryPoints, ...libraries.entryPoints];
+  const listLibraries = (one) =>
+    [...libraries.readEntry(one.in).matchAll(BUNDLED_IMPORT)].map(([, specifier]) => specifier);
+  const plain = all.filter((one) => listLibraries(one).length === 0);
+  const batches = groupByLibraries(
+    all.filter((one) => !plain.includes(one)),
+    listLibraries,
+  );
+  while (plain.length > 0) batches.push(plain.splice(0, MODULES_AT_ONCE));
+  const [outputFiles, metafile] = [[], { inputs: {}, outputs: {} }];
+  for (const batch of batches) {
+    const built = await buildWithinBudget({
+      ...options,
+      entryPoints: batch,
+      external: [...OPTIONS.external, ...UNUSED, ...external, ...libraries.external],
+      splitting: true,
+      define: { 'import.meta.url': '__url' },
+      logOverride: { 'import-is-undefined': 'error' },
+      plugins: [
+        libraries.plugin,
+        postgresOnNode,
+        plainGuardsOfTypebox,
+        plainNamespaces(libraries.read),
+      ],
+    });
+    outputFiles.push(...built.outputFiles);
+    Object.assign(metafile.inputs, built.metafile.inputs);
+    Object.assign(metafile.outputs, built.metafile.outputs);
+  }
+  return { outputFiles, metafile };
+}
+
+async function buildService(entry, inputs, options) {
+  const { outputFiles, metafile } = await buildChunks(entry, inputs, options);
   const { functions } = await toFunctions(outputFiles, metafile, 'm0.js');
   const lines = Object.entries(metafile.outputs)
     .filter(([path]) => functions.has(basename(path)))
@@ -70,7 +92,7 @@ async function buildService(entry, { inputs }, options) {
   // V8 would copy a string literal, but a function's text is a slice of the source.
   const table = `String(()=>{/*\n${lines.join('\n')}\n*/})`;
   const digest = createHash('sha256').update(table).digest('hex').slice(0, 16);
-  const loader = await build({
+  const loader = await buildWithinBudget({
     ...options,
     entryPoints: [LOADER],
     format: 'iife',
@@ -89,12 +111,12 @@ function largestInput({ inputs }) {
 }
 
 /** Puts a module between each of ours and a library, which would otherwise run together with it. */
-function separateLibraries(entryPoints, read) {
+function separateLibraries(entryPoints, read, firstNumber) {
   const [sources, between] = [new Map(), []];
   for (const path of entryPoints.map((one) => join(ROOT, one.in))) {
     const redirect = (_statement, list, library) => {
       between.push({ contents: passOn(list, library), resolveDir: dirname(path) });
-      return `import {${list}} from 'library:${between.length - 1}'`;
+      return `import {${list}} from './m${firstNumber + between.length - 1}.js'`;
     };
     sources.set(path, read(path).replaceAll(LIBRARY_IMPORT, redirect));
   }
@@ -107,9 +129,12 @@ function separateLibraries(entryPoints, read) {
     build.onLoad({ filter: /^/, namespace: 'library' }, ({ path }) => between[basename(path)]);
   };
   return {
-    entries: between.map((_, i) => `library:${i}`),
+    entryPoints: between.map((_, i) => ({ in: `library:${i}`, out: `m${firstNumber + i}` })),
+    external: between.map((_, i) => `./m${firstNumber + i}.js`),
     plugin: { name: 'separate-libraries', setup },
     read: (path) => sources.get(path),
+    readEntry: (name) =>
+      sources.get(join(ROOT, name)) ?? between[name.replace('library:', '')].contents,
   };
 }
 

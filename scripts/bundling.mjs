@@ -1,7 +1,7 @@
 // What the bundles of `dist/program` have in common.
 import { readFile } from 'node:fs/promises';
 import { basename, relative, sep } from 'node:path';
-import { ROOT } from './steps.mjs';
+import { ROOT, StepFailed } from './steps.mjs';
 
 export const FONTS = [
   '@expo-google-fonts/inter/400Regular/Inter_400Regular.ttf',
@@ -29,6 +29,23 @@ export const OPTIONS = {
   metafile: true,
   logLevel: 'error',
 };
+
+/** esbuild holds about 25 times the size of a call's sources in memory, and the build must fit in 512 MB. */
+const MOST_SOURCE_BYTES = 7_500_000;
+
+/** esbuild's `build`, in memory. It fails on every machine if a small one would run out of memory. */
+export async function buildWithinBudget(options) {
+  // Imported lazily: loading it takes longer than the freshness check.
+  const { build } = await import('esbuild');
+  const result = await build({ ...options, write: false });
+  const inputs = Object.entries(result.metafile.inputs);
+  const bytes = inputs.reduce((sum, [, input]) => sum + input.bytes, 0);
+  if (bytes <= MOST_SOURCE_BYTES) return result;
+  throw new StepFailed(
+    `one call of esbuild has ${bytes} bytes of sources, ending with ${inputs.at(-1)[0]}; ${MOST_SOURCE_BYTES} is the limit. ` +
+      'Import less, or divide the call.',
+  );
+}
 
 const OUR_MODULES = /[\\/]packages[\\/][^\\/]+[\\/]dist[\\/].*\.js$/;
 
@@ -67,16 +84,6 @@ export function toAscii(code) {
   const escape = (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
   return code.replaceAll(/[\u0080-\uffff]/g, escape);
 }
-
-/** Libraries load none of our modules, so the search for large parts need not read them. */
-export const onlyOurModules = {
-  name: 'only-our-modules',
-  setup(build) {
-    build.onResolve({ filter: /^[^.]/ }, ({ path, kind }) =>
-      kind === 'entry-point' || path.startsWith('@trustmonitor/') ? undefined : { external: true },
-    );
-  },
-};
 
 /** Loads our modules from `read`. esbuild drops the unused parts of TypeBox only from an `import * as`. */
 export const plainNamespaces = (read) => ({

@@ -8,10 +8,9 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ROOT, runNpm, runQuietly, withSeconds } from './steps.mjs';
+import { ROOT, runNpm, withSeconds } from './steps.mjs';
 
 const IS_WINDOWS = process.platform === 'win32';
-const START = join(ROOT, 'scripts/start.mjs');
 const RELEASED = join(ROOT, 'packages/evidence/test/fixture/released');
 const run = promisify(execFile);
 
@@ -27,7 +26,7 @@ try {
 }
 
 async function expectAdvice() {
-  const { ok, output } = await runQuietly(process.execPath, [START]);
+  const { ok, output } = await runNpm(['start']);
   assert(!ok && output.includes('use WSL'), output);
 }
 
@@ -39,7 +38,7 @@ async function takeTour() {
   const env = { ...Object.fromEntries(withoutLocale), TM_DATA_DIR: data, TM_HTTP_ADDR: address };
   const trustmonitor = (...args) =>
     run(process.execPath, [join(ROOT, 'bin/trustmonitor.js'), ...args], { env });
-  const stack = spawn(process.execPath, [START], { env, stdio: ['ignore', 'inherit', 'pipe'] });
+  const stack = spawn('npm', ['start'], { cwd: ROOT, env, stdio: ['ignore', 'inherit', 'pipe'] });
   const ended = once(stack, 'close');
   try {
     await untilRunning(stack);

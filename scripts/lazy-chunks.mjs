@@ -13,6 +13,8 @@ const ANY_CHUNK = new RegExp(CHUNK, 'g');
 const BARE_IMPORT = new RegExp(`import${CHUNK};`, 'g');
 const DYNAMIC_IMPORT = new RegExp(String.raw`\bimport\(${CHUNK}\)`, 'g');
 const EXPORTS = /export\{([^}]*)\};?\s*$/;
+/** esbuild works on all requests together, and holds the memory of each. */
+const CHUNKS_AT_ONCE = 100;
 
 /**
  * Returns the script, whose value is a function that returns the exports of `entry`. `rangesWithout`
@@ -52,11 +54,14 @@ export async function toFunctions(files, metafile, entry) {
     return reached;
   };
   const libraries = librariesIn(metafile);
-  const functions = [...reachedWithout([])].map(async (name) => [
-    name,
-    await toFunction(texts.get(name), libraries.has(name)),
-  ]);
-  return { functions: new Map(await Promise.all(functions)), reachedWithout };
+  const [waiting, functions] = [[...reachedWithout([])], new Map()];
+  while (waiting.length > 0) {
+    const batch = waiting
+      .splice(0, CHUNKS_AT_ONCE)
+      .map(async (name) => [name, await toFunction(texts.get(name), libraries.has(name))]);
+    for (const [name, source] of await Promise.all(batch)) functions.set(name, source);
+  }
+  return { functions, reachedWithout };
 }
 
 /** The chunks without code of ours. Stack traces can do without their names. */

@@ -1,7 +1,8 @@
 // Gives each of our modules a chunk of its own. They import each other as external files, and esbuild splits only the
 // libraries: splitting modules that reach each other takes time with the square of their number.
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { ROOT } from './steps.mjs';
 
 // As transpile.mjs writes them.
@@ -14,10 +15,37 @@ const SPECIFIER =
   /(?<=^(?:import|export) (?:(?:.*|\{[^}]*\}) from )?|\bimport\()['"]([^'"]+)['"]/gm;
 
 /**
+ * What each of our modules that `entries` reach imports. A library has its specifier as its path. esbuild would take
+ * 250 MB to find the same.
+ * @param {readonly string[]} entries relative to the repository's root, like all paths here
+ * @returns {Record<string, { imports: { original: string, path: string }[] }>}
+ */
+export function scanImports(entries) {
+  const [reached, inputs] = [new Set(entries), {}];
+  for (const from of reached) {
+    const imports = [...readSource(from).matchAll(SPECIFIER)].map(([, original]) => {
+      const isOurs = /^(?:\.|@trustmonitor\/)/.test(original);
+      const path = isOurs ? locate(original, from) : original;
+      if (isOurs) reached.add(path);
+      return { original, path };
+    });
+    inputs[from] = { imports };
+  }
+  return inputs;
+}
+
+function locate(specifier, from) {
+  const file = specifier.startsWith('.')
+    ? join(ROOT, from, '..', specifier)
+    : fileURLToPath(import.meta.resolve(specifier));
+  return relative(ROOT, file).replaceAll(sep, '/');
+}
+
+/**
  * Returns the entry points that the first of `modules` reaches, the names for esbuild's `external`, and a function that
  * gives the source to build for an absolute path.
  * @param {readonly string[]} modules of which number N becomes `mN.js`
- * @param {import('esbuild').Metafile['inputs']} inputs of a build that has resolved their imports
+ * @param {ReturnType<typeof scanImports>} inputs
  */
 export function separateModules(modules, inputs) {
   const numbers = new Map(modules.map((path, i) => [path, i]));

@@ -24,7 +24,7 @@ export class StepFailed extends Error {}
  * @param {string} command
  * @param {readonly string[]} args
  * @param {NodeJS.ProcessEnv} [env]
- * @returns {Promise<{ ok: boolean, output: string }>}
+ * @returns {Promise<{ ok: boolean, output: string, signal?: string | null }>}
  */
 export function runQuietly(command, args, env = process.env) {
   return new Promise((resolve) => {
@@ -34,7 +34,7 @@ export function runQuietly(command, args, env = process.env) {
     child.stdout.setEncoding('utf8').on('data', keep);
     child.stderr.setEncoding('utf8').on('data', keep);
     child.once('error', (error) => resolve({ ok: false, output: `${output}${error.message}\n` }));
-    child.once('close', (code) => resolve({ ok: code === 0, output }));
+    child.once('close', (code, signal) => resolve({ ok: code === 0, output, signal }));
   });
 }
 
@@ -45,11 +45,11 @@ export async function runOrFail(...args) {
 }
 
 /** Uses the npm that started this script, or else the one on PATH. */
-export function runNpm(args) {
+export function runNpm(args, env = process.env) {
   const running = process.env.npm_execpath;
   return running?.endsWith('npm-cli.js') === true
-    ? runQuietly(process.execPath, [running, ...args])
-    : runQuietly('npm', args);
+    ? runQuietly(process.execPath, [running, ...args], env)
+    : runQuietly('npm', args, env);
 }
 
 /**

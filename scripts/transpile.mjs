@@ -9,6 +9,8 @@ import { commitSuffix, ROOT, runMain } from './steps.mjs';
 /** For `--version`. A packaged program has the commit in its package.json instead. */
 const COMMIT_FILE = 'packages/cli/dist/commit.txt';
 const RELATIVE_IMPORT = /((?:from |import |import\(\s*)"\.[^"]*)\.ts"/g;
+/** esbuild takes a quarter of a megabyte for each. */
+const MODULES_AT_ONCE = 400;
 
 /** @param {string} root a checkout, or the files of an earlier release */
 export async function transpile(root = ROOT) {
@@ -31,11 +33,14 @@ async function transpilePackage(folder) {
   const changed = [...modules].filter(
     (stem) => changedMs(join(source, `${stem}.ts`)) >= changedMs(join(built, `${stem}.js`)),
   );
-  if (changed.length === 0) return;
+  while (changed.length > 0) await stripTypes(changed.splice(0, MODULES_AT_ONCE), source, built);
+}
+
+async function stripTypes(stems, source, built) {
   // Imported lazily, because `npm ci` may only just have installed it.
   const { build } = await import('esbuild');
   const { outputFiles } = await build({
-    entryPoints: changed.map((stem) => join(source, `${stem}.ts`)),
+    entryPoints: stems.map((stem) => join(source, `${stem}.ts`)),
     outbase: source,
     outdir: built,
     target: 'es2023',

@@ -15,6 +15,9 @@ import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
+const { scripts } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8')) as {
+  scripts: { start: string };
+};
 const folder = await mkdtemp(join(tmpdir(), 'tm-npm-start-'));
 // PostgreSQL runs as another user when this is root, and has to reach its data.
 await chmod(folder, 0o755);
@@ -37,8 +40,10 @@ let api: ApiClient;
 
 async function start(): Promise<void> {
   const env = { TM_HTTP_ADDR: address, TM_CACHE_DIR: join(ROOT, '.cache') };
-  const script = join(ROOT, 'scripts/start.mjs');
-  stack = new TestProcess('npm start', script, env, ['--no-demo', '--data', data]);
+  const args = ['--no-demo', '--data', data];
+  // As npm runs it. The shell drops the Node.js that `TestProcess` puts before the script.
+  const asNpm = ['sh', '-c', `cd "$0" && shift 2 && ${scripts.start} "$@"`, ROOT];
+  stack = new TestProcess('npm start', 'start', env, args, asNpm);
   await until('the start', () => stack.log.includes('is running.') || !stack.isRunning || null);
   expect(stack.isRunning).toBe(true);
   const token = await readFile(join(data, 'admin.token'), 'utf8');
@@ -68,6 +73,11 @@ test('`npm start -- --no-demo --data mine` starts empty, with one agent and the 
   expect(await page.text()).toContain('<title>TrustMonitor');
 });
 
+test('no launcher stays beside `up`', async () => {
+  const described = await readFile(join(data, 'stack.json'), 'utf8');
+  expect(JSON.parse(described)).toMatchObject({ pids: { stack: stack.pid } });
+});
+
 test('an expiring certificate raises a warning that costs no uptime', async () => {
   const url = `https://127.0.0.1:${(shop.address() as AddressInfo).port}/`;
   const monitor = { id: 'shop', url, http: { tls: { ca: issuer.certificate } } };
@@ -87,7 +97,9 @@ test('Ctrl-C stops everything, and the data is kept', async () => {
   expect(pids.filter(isAlive).length).toBeGreaterThanOrEqual(4);
   expect(rounds).not.toEqual([]);
 
-  expect(await stack.end('SIGINT')).toBe(0);
+  // The terminal sends the first, and npm passes on a second.
+  stack.signal('SIGINT');
+  expect(await stack.end('SIGTERM')).toBe(0);
   expect(pids.filter(isAlive)).toEqual([]);
 
   await start();
@@ -100,19 +112,19 @@ test('`npm start -- --help` gives the help of `up`, and needs no build', async (
   const { stdout } = spawnSync(process.execPath, [CLI, 'up', '--help'], { encoding: 'utf8' });
   const help = stdout.replace('trustmonitor up', 'npm start --');
   await expect(help).toMatchFileSnapshot('../../scripts/start-help.txt');
-  const scripts = join(folder, 'unbuilt/scripts');
-  await cp(join(ROOT, 'scripts'), scripts, { recursive: true });
-  const args = [join(scripts, 'start.mjs'), '--no-demo', '--help'];
-  expect(spawnSync(process.execPath, args, { encoding: 'utf8' })).toMatchObject({
+  const copy = join(folder, 'unbuilt/scripts');
+  await cp(join(ROOT, 'scripts'), copy, { recursive: true });
+  const args = [join(copy, 'start.sh'), '--no-demo', '--help'];
+  expect(spawnSync('sh', args, { encoding: 'utf8' })).toMatchObject({
     status: 0,
     stdout: help,
   });
 });
 
 test('a failed build ends with its reason, and starts nothing', async () => {
-  const scripts = join(folder, 'incomplete/scripts');
-  await cp(join(ROOT, 'scripts'), scripts, { recursive: true });
-  const ended = spawnSync(process.execPath, [join(scripts, 'start.mjs')], { encoding: 'utf8' });
+  const copy = join(folder, 'incomplete/scripts');
+  await cp(join(ROOT, 'scripts'), copy, { recursive: true });
+  const ended = spawnSync('sh', [join(copy, 'start.sh')], { encoding: 'utf8' });
   expect(ended.stderr.trim()).toMatch(/this is not a whole checkout\.$/);
   expect(ended.status).toBe(1);
 });
@@ -120,7 +132,7 @@ test('a failed build ends with its reason, and starts nothing', async () => {
 test('a checkout with CRLF is refused before anything is installed', async () => {
   await cp(join(ROOT, 'scripts'), join(folder, 'crlf/scripts'), { recursive: true });
   await writeFile(join(folder, 'crlf/LICENSE'), 'Apache License\r\n');
-  const ended = spawnSync(process.execPath, [join(folder, 'crlf/scripts/start.mjs')], {
+  const ended = spawnSync('sh', [join(folder, 'crlf/scripts/start.sh')], {
     encoding: 'utf8',
   });
   expect(ended.stderr).toMatch(/CRLF[^]*Clone the repository again/);
@@ -128,7 +140,28 @@ test('a checkout with CRLF is refused before anything is installed', async () =>
 });
 
 test.each([
-  ['npm start', [join(ROOT, 'scripts/start.mjs')]],
+  ['memory', 'process.constrainedMemory=()=>2e8', /needs 340 MB of memory, and 200 MB[^]*add swap/],
+  [
+    'disk space',
+    'fs.statfsSync=()=>({blocks:9,bavail:5,bsize:1e6})',
+    /600 MB of disk space.* 5 MB/,
+  ],
+])('too little %s is named before anything is installed', async (name, change, words) => {
+  const clone = join(folder, name);
+  await cp(join(ROOT, 'scripts'), join(clone, 'scripts'), { recursive: true });
+  await cp(join(ROOT, 'package-lock.json'), join(clone, 'package-lock.json'));
+  const machine =
+    `data:text/javascript,import fs from 'node:fs';import module from 'node:module';${change};` +
+    `const read=fs.readFileSync;fs.readFileSync=(file,...rest)=>file==='/proc/meminfo'` +
+    `&&'MemAvailable: 900000 kB\\nSwapFree: 0 kB'||read(file,...rest);module.syncBuiltinESMExports()`;
+  const args = ['--import', machine, join(clone, 'scripts/bootstrap.mjs')];
+  const ended = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  expect(ended).toMatchObject({ status: 1, stdout: '' });
+  expect(ended.stderr).toMatch(words);
+});
+
+test.each([
+  ['npm start', [join(ROOT, 'scripts/refuse-windows.mjs')]],
   ['up', [CLI, 'up']],
 ])('on Windows, `%s` says at once to use WSL', (_name, command) => {
   const asWindows =

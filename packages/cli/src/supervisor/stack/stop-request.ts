@@ -15,14 +15,19 @@ export interface StopRequest {
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+/** Under `npm start`, one Ctrl-C comes twice: from the terminal, and from npm. */
+const ECHO_MS = 1_000;
 
-/** The first signal requests a graceful stop; another one calls `onSecond`. */
+/** The first signal requests a graceful stop; a later one calls `onSecond`. */
 export function listenForStop(onSecond: () => void): StopRequest {
   const controller = new AbortController();
   const { signal } = controller;
+  let signalledAt = -Infinity;
   const onSignal = (name: NodeJS.Signals) => {
-    if (signal.aborted) onSecond();
-    else controller.abort(new StopRequested(name));
+    if (!signal.aborted) {
+      signalledAt = performance.now();
+      controller.abort(new StopRequested(name));
+    } else if (performance.now() - signalledAt > ECHO_MS) onSecond();
   };
   for (const name of SIGNALS) process.on(name, onSignal);
 

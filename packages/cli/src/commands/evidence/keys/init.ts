@@ -121,7 +121,7 @@ export async function holdCeremony(options: CeremonyOptions) {
   const first = own === undefined ? { ...ring, strict: true as const } : vouchedFromStart(ring);
   const envelope = signKeyRing(first, signers);
   // Imported here, so that the other `keys` commands do not load the coordinator.
-  const { ensureSharedSecrets } = await import('@trustmonitor/coordinator');
+  const { ensureSharedSecrets } = await import('@trustmonitor/coordinator/for-commands');
   // All coordinators share these secrets, so they must exist before the first one starts.
   await ensureSharedSecrets(paths);
   const trust = renderTrust(await brokerTrustOf(stackKeys.broker, network));

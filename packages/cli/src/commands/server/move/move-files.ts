@@ -4,7 +4,7 @@ import { cp, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { AGENT_SETTINGS, writeJoined } from '@trustmonitor/agent';
 import { brokerTrustOf } from '@trustmonitor/bus';
-import { COORDINATOR_SETTINGS } from '@trustmonitor/coordinator';
+import { COORDINATOR_SETTINGS } from '@trustmonitor/coordinator/for-commands';
 import { formatVkey } from '@trustmonitor/evidence';
 import { gatewayUrlOf, OWN_TARGETS } from '@trustmonitor/protocol';
 import { renderTrust } from '@trustmonitor/servers';

@@ -26,7 +26,8 @@ export async function addBrowserUnits(
   programs: readonly string[],
   run = runTool,
 ): Promise<void> {
-  const { BROWSER_SERVICE, BROWSER_SOCKET } = await import('@trustmonitor/coordinator');
+  const { BROWSER_SERVICE, BROWSER_SOCKET } =
+    await import('@trustmonitor/coordinator/for-commands');
   const fill = (template: string): string =>
     template
       .replaceAll('trustmonitor-browser', NAME)
