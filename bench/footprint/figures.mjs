@@ -4,6 +4,8 @@ import { FLEETS, INTERVAL_MS } from '../fleets.mjs';
 export const [OURS, BESIDE, REFERENCE] = ['TrustMonitor', 'beside', 'reference'];
 /** Of the reference's error. */
 const WANTED_WITHIN_MS = { median: 3, p95: 10 };
+/** A time is too long by more than 2 ms or a tenth. The known time lacks the handshake, so compare with the reference. */
+export const SHARES = { short: '% too short', long: '% too long', leftOut: '% left out' };
 const DAY_MS = 86_400_000;
 
 export const round = (value, digits) => Number(value.toFixed(digits));
@@ -56,8 +58,14 @@ export function summarise(measured, title) {
       return { ...one, wanted: reference && round(one.reference + withinMs, 1) };
     }),
   );
+  const shareRows = Object.values(SHARES).flatMap((share) =>
+    (FLEETS[ours.fleet].types ?? ['http']).map((type) =>
+      row(`times, ${type}, ${share}`, ({ errors }) => errors[type][share], reference),
+    ),
+  );
   const rows = [
     ...errorRows,
+    ...shareRows,
     row('CPU in s', cpuS, reference),
     row('memory in MB', ({ pssMb }) => pssMb, reference),
     row('CPU in s, to --beside', cpuS, beside),

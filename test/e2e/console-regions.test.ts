@@ -106,12 +106,13 @@ test('the Regions page shows where a monitor fails, before the others', async ({
       .getByRole('row', { name: /^one-region / })
       .getByRole('cell')
       .allInnerTexts();
-  const time = expect.stringMatching(/\d.m?s/);
+  const time = expect.stringMatching(/\d.m?s|^up$/i);
+  // On a busy machine, an agent may leave a time out, and say that it is too busy.
   await expect.poll(cells).toEqual([time, 'HTTP 503', time]);
   expect(await table.getByRole('rowheader').first().innerText()).not.toBe('a-healthy-one');
   await page
     .getByRole('row', { name: /Settings of eu-west/ })
-    .getByText('Healthy')
+    .getByText(/Healthy|Too busy to measure/)
     .waitFor();
 
   await table.getByRole('button', { name: 'Availability, 30 d' }).click();

@@ -175,19 +175,19 @@ describe('tasks in the console', { tags: 'long' }, async () => {
   });
 
   test('charts as PNG and CSV', async () => {
+    await api.untilTimed('cart', ['eu-west']);
     for (const [path, chart, row] of [
-      ['/monitors/cart', 'latency', /Z(?:,[\d.]+){3}\r\n/],
+      ['/monitors/cart', 'latency', /Z(?=,*[\d.])(?:,[\d.]*){3}\r\n/],
       ['/monitors/cart', 'history', /Z,up,up,up,up\r\n/],
-      [`/incidents/${incident}`, 'incident', /Z,eu-west,up,[\d.]+\r\n/],
+      [`/incidents/${incident}`, 'incident', /Z,eu-west,up,[\d.]*\r\n/],
     ] as const) {
       await page.goto(path);
       if (chart !== 'incident') await page.locator('.chart canvas').waitFor();
       const download = async (name: string): Promise<Buffer> => {
         const group = page.getByRole('group', { name: new RegExp(`^Download .*${chart}`) });
-        const [file] = await Promise.all([
-          page.waitForEvent('download'),
-          group.getByText(name).click(),
-        ]);
+        const started = page.waitForEvent('download');
+        await group.getByText(name).click();
+        const file = await started;
         if (SCREENSHOTS !== '') await file.saveAs(join(SCREENSHOTS, file.suggestedFilename()));
         return readFile(await file.path());
       };

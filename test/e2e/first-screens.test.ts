@@ -124,6 +124,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await create('deployments', { service: 'shop', version: 'v2.14' });
     for (const one of broken) one.fail([]);
     await until('the recovery', async () => (await api.incidents('checkout')).data[0]?.resolvedAt);
+    await api.untilTimed('checkout', ['eu-west']);
     // So that its first checks stay on the page, however slow this machine is.
     await api.call('PATCH', '/v1/monitors/checkout', { interval: '1m' }, { 'if-match': '*' });
     await page.goto('/monitors/checkout');

@@ -122,6 +122,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
 
   test('a phone’s first screen has the reason, or the first response time', async () => {
     await api.call('POST', '/v1/monitors', { id: UP, name: 'Search', url: healthy.url });
+    await api.untilTimed(UP, ['eu-west']);
     await page.setViewportSize(PHONE);
     onTestFinished(() => page.setViewportSize(DESKTOP));
     for (const [id, text] of [

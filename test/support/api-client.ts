@@ -1,12 +1,13 @@
 /** The HTTP API as the tests use it. */
-import type {
-  AgentResource,
-  IncidentDetail,
-  IncidentResource,
-  MonitorResource,
-  Problem,
-  RoundDetail,
-  RoundResource,
+import {
+  isMistimed,
+  type AgentResource,
+  type IncidentDetail,
+  type IncidentResource,
+  type MonitorResource,
+  type Problem,
+  type RoundDetail,
+  type RoundResource,
 } from '@trustmonitor/protocol';
 
 import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
@@ -38,6 +39,23 @@ export class ApiClient {
   incidents = (monitor: string) =>
     this.#get<List<IncidentResource>>(`/v1/incidents?monitor=${monitor}`);
   incident = (id: string) => this.#get<IncidentDetail>(`/v1/incidents/${id}`);
+
+  /** Checks a healthy monitor until each region has timed it. On a busy machine, agents leave most times out. */
+  async untilTimed(id: string, regions: readonly string[]): Promise<void> {
+    const waiting = new Set(regions);
+    let read = '';
+    await until(`a response time of ${id}`, async () => {
+      const [newest] = (await this.rounds(id)).data;
+      if (newest === undefined || newest.id === read) return null;
+      read = newest.id;
+      for (const { result } of (await this.round(read)).results) {
+        if (result.outcome === 'up' && !isMistimed(result)) waiting.delete(result.region);
+      }
+      if (waiting.size === 0) return true;
+      await this.call('POST', `/v1/monitors/${id}/check`);
+      return null;
+    });
+  }
 
   /** The bundle's bytes, as they would be saved to a file. */
   async evidence(id: string): Promise<Uint8Array> {

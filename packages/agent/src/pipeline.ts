@@ -348,7 +348,7 @@ function assembleProbing(
     ...programs,
     onCapture: captureSender(link.bus, agent, log),
     vitals,
-    unreadMs: loopDelay.unreadMs,
+    startMeter: loopDelay.startMeter,
     reporter,
     tracing,
     investigations,

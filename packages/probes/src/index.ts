@@ -1,4 +1,4 @@
-export type { Attempt, Probe, ProbeContext, ResolverSettings } from './probe.ts';
+export type { Attempt, DelayMeter, Probe, ProbeContext, ResolverSettings } from './probe.ts';
 export {
   findBrowser,
   findBrowserPrograms,
@@ -21,5 +21,6 @@ export {
   type InvestigationContext,
   type Plan,
 } from './diagnosis/investigate.ts';
+export { listFindings, MAX_FINDINGS } from './timing.ts';
 export { validateCheck } from './validate/check.ts';
 export { withValuesInVote } from './values/read-values.ts';

@@ -19,6 +19,12 @@ import type { Browsers } from './browser/pool.ts';
 import type { Guard } from './guard.ts';
 import type { PluginHost } from './plugins/host.ts';
 
+/**
+ * Returns the most milliseconds that this process can have added to an attempt since the last call. A handshake or a
+ * lookup has round trips that the attempt does not see.
+ */
+export type DelayMeter = (isHandshake: boolean) => number;
+
 export interface ProbeContext extends Judged {
   /**
    * By `performance.now()`. If this leaves less than the check's full timeout, timing out is an
@@ -29,8 +35,8 @@ export interface ProbeContext extends Judged {
   readonly beganAt?: number;
   /** Aborted when the agent stops: the attempt ends at once, as an abstention. */
   readonly signal: AbortSignal;
-  /** How long what a socket delivers now may have waited for this process, which is busy with other probes too. */
-  readonly unreadMs?: () => number;
+  /** Without a meter, an attempt notices only long stalls of this process. */
+  readonly startMeter?: () => DelayMeter;
   /** Decides which addresses this agent may connect to. */
   readonly guard: Guard;
   readonly resolver?: ResolverSettings;
@@ -88,11 +94,20 @@ export interface ReadValues {
   readonly findings: readonly Finding[];
 }
 
+export interface Bounds {
+  readonly least: Phases;
+  readonly most: Phases;
+}
+
 /** What one attempt saw. `outcome` is a vote only when the attempt is the job's last. */
 export interface Attempt {
   readonly startedAtMs: number;
   readonly durationMs: number;
   readonly phases: Phases;
+  /** The least and the most that the target took. Absent if there is no doubt. */
+  readonly bounds?: Bounds;
+  /** The positions in `steps` of those whose times are not known. */
+  readonly mistimedSteps?: readonly number[];
   /** `abstain` when the failure is not the target's or its resolver's. */
   readonly outcome: Vote;
   readonly failure: Failure | null;

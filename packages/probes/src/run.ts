@@ -18,11 +18,13 @@ import {
   type Stage,
 } from './failure.ts';
 import { decodeText } from './charset.ts';
-import type { Attempt, ProbeContext } from './probe.ts';
+import type { Attempt, Bounds, ProbeContext } from './probe.ts';
 import { Answer, emptyObservation, emptyPhases } from './observation.ts';
 import type { Issued } from './x509.ts';
 import { echoesOf, redacted, withoutSecrets } from './secrets.ts';
 import { stalledMs, watchStalls } from './stalls.ts';
+import { Stopwatch } from './stopwatch.ts';
+import { addPhases, timesWithin } from './timing.ts';
 
 const MAX_EXCERPT_CHARS = 512;
 /** Per attempt. */
@@ -35,6 +37,7 @@ export const TIMEOUTS: ReadonlySet<string> = new Set([
 ]);
 
 type Phase = Exclude<keyof Phases, 'totalUs'>;
+const PHASES = ['resolveUs', 'connectUs', 'tlsUs', 'processingUs', 'transferUs'] as const;
 type Begin<T> = (done: (value: T) => void, fail: (error: unknown) => void) => void;
 
 /**
@@ -43,6 +46,7 @@ type Begin<T> = (done: (value: T) => void, fail: (error: unknown) => void) => vo
  */
 export class Run {
   readonly context: ProbeContext;
+  /** The least that each phase took. Assertions judge these, so that our own delay fails none. */
   readonly phases = emptyPhases();
   readonly seen = emptyObservation();
   readonly answer = new Answer();
@@ -58,8 +62,6 @@ export class Run {
   readonly onJudged: ((isFine: boolean) => void)[] = [];
   /** Of the last request, after redirects. */
   finalUrl: URL | null = null;
-  /** The latency, where it is not the time that the attempt took. */
-  latencyUs: number | null = null;
   stage: Stage = 'resolve';
   /** For `auth.oauth2`. */
   accessToken: string | null = null;
@@ -81,8 +83,11 @@ export class Run {
   private handedOverAt = 0;
   /** How far the deadline was extended to make up for stalls of this process. */
   private extendedMs = 0;
-  /** Time that is not the target's latency. */
-  private excludedUs = 0;
+  private readonly stopwatch: Stopwatch;
+  /** How much longer each phase may have taken. */
+  private doubt: Partial<Record<Phase, number>> = {};
+  /** The latency, where it is not the time that the attempt took. */
+  private latency: { readonly leastUs: number; readonly mostUs: number } | null = null;
   private readonly unwatchStalls = watchStalls();
   private readonly waiting: ((failure: ProbeFailure) => void)[] = [];
   private stopped: ProbeFailure | null = null;
@@ -95,6 +100,7 @@ export class Run {
     this.sensitive = echoesOf(context.secrets ?? {});
     this.fullTimeoutMs = timeoutMs;
     this.startedAt = context.beganAt ?? performance.now();
+    this.stopwatch = new Stopwatch(context.startMeter?.());
     const leftMs = Math.floor(context.deadlineAt - this.startedAt);
     this.timeoutMs = Math.max(0, Math.min(timeoutMs, leftMs));
     this.deadlineAt = this.startedAt + this.timeoutMs;
@@ -111,8 +117,8 @@ export class Run {
    * `onClose`.
    */
   step<T>(stage: Stage, begin: Begin<T>): Promise<T> {
+    this.lap();
     this.stage = stage;
-    this.handOver();
     return new Promise<T>((resolve, reject) => {
       if (this.stopped !== null) {
         reject(this.stopped);
@@ -136,13 +142,47 @@ export class Run {
     this.closers.push(close);
   }
 
-  /** Adds the time since `from` to a phase (redirects repeat phases), until its answer arrived. Returns the time now. */
+  /** Adds the time since `from` to a phase (redirects repeat phases). Returns the time now. */
   mark(phase: Phase, from: number): number {
-    const now = this.handOver();
-    const unreadUs = microsBetween(Math.max(from, now - (this.context.unreadMs?.() ?? 0)), now);
-    this.excludedUs += unreadUs;
-    this.phases[phase] = (this.phases[phase] ?? 0) + microsBetween(from, now) - unreadUs;
+    const now = this.lap();
+    const { leastUs, mostUs } = this.stopwatch.measure(from, now);
+    this.addTo(phase, leastUs, mostUs);
     return now;
+  }
+
+  /** Counts as `processing` all that came after the connection was open. */
+  markRestAsProcessing(): void {
+    this.lap();
+    this.phases.processingUs = this.doubt.processingUs = 0;
+    const { least, most } = this.bounds();
+    const restUs = ({ totalUs, resolveUs, connectUs, tlsUs }: Phases): number =>
+      Math.max(0, totalUs - (resolveUs ?? 0) - (connectUs ?? 0) - (tlsUs ?? 0));
+    this.addTo('processingUs', restUs(least), Math.max(restUs(least), restUs(most)));
+  }
+
+  /** Adds the times of a journey's step. The latency is then the sum of the steps. */
+  addStep({ least, most }: Bounds): void {
+    for (const phase of PHASES) {
+      const leastUs = least[phase];
+      if (leastUs !== null) this.addTo(phase, leastUs, most[phase] ?? leastUs);
+    }
+    const { leastUs = 0, mostUs = 0 } = this.latency ?? {};
+    this.latency = { leastUs: leastUs + least.totalUs, mostUs: mostUs + most.totalUs };
+  }
+
+  private addTo(phase: Phase, leastUs: number, mostUs: number): void {
+    this.phases[phase] = (this.phases[phase] ?? 0) + leastUs;
+    this.doubt[phase] = (this.doubt[phase] ?? 0) + mostUs - leastUs;
+  }
+
+  private lap(): number {
+    this.handedOverAt = this.stopwatch.lap(!this.isOneRoundTrip);
+    return this.handedOverAt;
+  }
+
+  /** Handshakes and lookups take several round trips, so any stall may delay them. */
+  private get isOneRoundTrip(): boolean {
+    return this.stage === 'connect' || this.stage === 'exchange';
   }
 
   /** Adds the last wait to a phase, when it ended in a refusal and the attempt goes on in another way. */
@@ -154,26 +194,26 @@ export class Run {
    * Marks that the agent is now waiting for the target. A stall during that wait costs the target
    * nothing, since its response is buffered in the socket.
    */
-  handOver(): number {
+  handOver(): void {
     this.handedOverAt = performance.now();
-    return this.handedOverAt;
   }
 
   /** Records the address being tried. */
   tries(address: string): void {
-    this.handOver();
+    this.lap();
     this.seen.address = address;
     this.seen.family = isIP(address) === 6 ? 6 : 4;
   }
 
   /** Stops the clock at `at`: later time is not charged to the target. */
   endAt(at: number): void {
+    this.stopwatch.lap(!this.isOneRoundTrip);
     this.endedAt = at;
   }
 
   /** Leaves the time since `from` out of the latency. It still counts towards the timeout. */
   exclude(from: number): void {
-    this.excludedUs += microsBetween(from, performance.now());
+    this.stopwatch.exclude(from);
   }
 
   /** Before a request is made again, so that nothing of the first response is reported or judged. */
@@ -192,12 +232,13 @@ export class Run {
       Object.assign(new Answer(), this.answer),
       { ...this.phases },
     ];
-    const [at, warnings] = [performance.now(), this.warnings.length];
+    const [at, warnings, doubt] = [performance.now(), this.warnings.length, { ...this.doubt }];
     return () => {
       delete this.seen.shape;
       Object.assign(this.seen, seen);
       Object.assign(this.answer, answer);
       Object.assign(this.phases, phases);
+      this.doubt = { ...doubt };
       this.warnings.length = warnings;
       this.exclude(at);
     };
@@ -210,6 +251,12 @@ export class Run {
   /** Sets the attempt's duration, where a program has measured it. */
   endAfter(ms: number): void {
     this.endedAt = this.startedAt + ms;
+    this.setLatency(Math.round(ms * 1_000));
+  }
+
+  /** Sets a latency that a program has measured, which no delay of this process is part of. */
+  setLatency(us: number): void {
+    this.latency = { leastUs: us, mostUs: us };
   }
 
   remainingMs(): number {
@@ -222,17 +269,27 @@ export class Run {
 
   /** Releases resources and stops the clock, so that assertions do not count as latency. */
   close(): void {
-    this.endedAt ??= performance.now();
+    this.endedAt ??= this.lap();
     clearTimeout(this.timer);
     this.unwatchStalls();
     runsOf(this.context.signal).delete(this);
     while (this.closers.length > 0) this.closers.pop()?.();
   }
 
-  /** The attempt's duration so far, or in total, excluding stalls of this process. */
+  /** The least that the target has taken so far, or in total. */
   elapsedUs(): number {
-    const wholeUs = microsBetween(this.startedAt, this.endedAt ?? performance.now());
-    return this.latencyUs ?? Math.max(0, wholeUs - this.excludedUs);
+    return this.measure().leastUs;
+  }
+
+  bounds(): Bounds {
+    const { leastUs, mostUs } = this.measure();
+    const least = { ...this.phases, totalUs: leastUs };
+    return { least, most: addPhases(least, { ...this.doubt, totalUs: mostUs - leastUs }) };
+  }
+
+  private measure(): ReturnType<Stopwatch['measure']> {
+    const { latency, startedAt, endedAt } = this;
+    return latency ?? this.stopwatch.measure(startedAt, endedAt ?? performance.now());
   }
 
   private wallTimeUs(): number {
@@ -243,7 +300,8 @@ export class Run {
     const failure = this.withRemark(this.excused(judged));
     // A timeout reports the real elapsed time.
     const isTimeout = failure !== null && TIMEOUTS.has(failure.class);
-    this.phases.totalUs = isTimeout ? this.wallTimeUs() : this.elapsedUs();
+    const { least, most } = this.bounds();
+    if (isTimeout) least.totalUs = most.totalUs = this.wallTimeUs();
     if (failure !== null && this.quotable !== null) {
       // Redact before truncating: a partial secret would not be recognised.
       const content = decodeText(this.quotable, this.answer.headers.get('content-type') ?? '');
@@ -255,8 +313,7 @@ export class Run {
     return redacted(
       {
         startedAtMs: this.startedAtMs,
-        durationMs: Math.round(this.phases.totalUs / 1_000),
-        phases: this.phases,
+        ...timesWithin({ least, most }),
         outcome: outcomeOf(failure),
         failure,
         response,
@@ -292,9 +349,7 @@ export class Run {
 
   /** Time that the target lost to stalls of this process before `at`, unless it has had its full time by then. */
   private lostMs(at: number): number {
-    // Handshakes and lookups take several round trips, so any stall may delay them.
-    const isOneRoundTrip = this.stage === 'connect' || this.stage === 'exchange';
-    const until = isOneRoundTrip ? Math.min(this.handedOverAt, at) : at;
+    const until = this.isOneRoundTrip ? Math.min(this.handedOverAt, at) : at;
     const lostMs = Math.round(stalledMs(this.startedAt, until)) - this.extendedMs;
     return this.deadlineAt + lostMs > at ? lostMs : 0;
   }
@@ -362,9 +417,4 @@ export function outcomeOf(failure: Failure | null): Attempt['outcome'] {
   return failure.attribution === 'target' || failure.attribution === 'resolver'
     ? 'down'
     : 'abstain';
-}
-
-/** Excludes stalls of this process. */
-function microsBetween(from: number, until: number): number {
-  return Math.max(0, Math.round((until - from - stalledMs(from, until)) * 1_000));
 }

@@ -1,8 +1,8 @@
 /** Clues from a failed response: part of the vote if they may be published, otherwise a separate result. */
-import type { Attempt } from '@trustmonitor/probes';
+import { MAX_FINDINGS, type Attempt } from '@trustmonitor/probes';
 import { checkKindOf, type Finding, type Result } from '@trustmonitor/protocol';
 import type { AdmittedJob } from '../jobs/admit.ts';
-import { MAX_FINDINGS, findingsResult, type Reporter } from './results.ts';
+import { findingsResult, type Reporter } from './results.ts';
 
 const isPublic = ({ check: { definition } }: AdmittedJob): boolean =>
   checkKindOf(definition).publishesExcerpts?.(definition) === true;

@@ -4,7 +4,7 @@
  * Timestamps use the local wall clock without skew correction: independent agent clocks are what
  * exposes a backdated round.
  */
-import { emptyPhases, type Attempt } from '@trustmonitor/probes';
+import { emptyPhases, listFindings, MAX_FINDINGS, type Attempt } from '@trustmonitor/probes';
 import {
   MACHINE_FINDING,
   RESULT_FORMAT,
@@ -21,9 +21,6 @@ import {
 import type { AdmittedJob } from '../jobs/admit.ts';
 import type { Fitness } from '../vitals/vitals.ts';
 import { cleanStrings } from './clean-text.ts';
-
-/** Per result. */
-export const MAX_FINDINGS = 16;
 
 export interface Reporter {
   readonly network: string;
@@ -110,7 +107,8 @@ function compose(
   reporter: Reporter,
 ): Result {
   const { network, agent, region } = reporter;
-  const { steps, findings, measurements } = attempt;
+  const { steps, measurements } = attempt;
+  const findings = listFindings(attempt);
   const result: ResultV2 = {
     v: 2,
     network,

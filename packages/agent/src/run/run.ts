@@ -5,6 +5,7 @@ import {
   withValuesInVote,
   type Attempt,
   type Browsers,
+  type DelayMeter,
   type Guard,
   type PluginHost,
   type ProbeContext,
@@ -37,7 +38,7 @@ export interface RunnerOptions {
   readonly browsers?: Browsers | undefined;
   readonly onCapture?: (capture: Capture, leftMs: number) => Promise<void>;
   readonly vitals: Vitals;
-  readonly unreadMs: () => number;
+  readonly startMeter: () => DelayMeter;
   readonly reporter: Reporter;
   readonly tracing: Pick<Tracing, 'record'>;
   readonly investigations: Pick<Investigations, 'begin' | 'of'>;
@@ -126,7 +127,7 @@ export function createRunner(options: RunnerOptions) {
 function contextOf({
   guard,
   pluginHost,
-  unreadMs,
+  startMeter,
   browsers,
   reporter,
   containerSockets = [],
@@ -138,7 +139,7 @@ function contextOf({
     pluginHost,
     containerSockets,
     userAgent,
-    unreadMs,
+    startMeter,
     ...(browsers && { browsers }),
   };
 }

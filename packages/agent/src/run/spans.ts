@@ -1,5 +1,12 @@
 /** A job's results -> its spans: the probe, and the phases of each attempt below it. */
-import { isOneOff, parseTimestamp, traceIdOf, type Job, type Result } from '@trustmonitor/protocol';
+import {
+  isMistimed,
+  isOneOff,
+  parseTimestamp,
+  traceIdOf,
+  type Job,
+  type Result,
+} from '@trustmonitor/protocol';
 import { jobSpanId, spanIdOf, type Span } from '@trustmonitor/tracing';
 
 const PHASES = [
@@ -35,6 +42,7 @@ export function spansOfProbe(
       'trustmonitor.agent': agent,
       'trustmonitor.vote': outcome,
       'trustmonitor.attempts': results.length,
+      ...(isMistimed(last) && { 'trustmonitor.mistimed': true }),
       ...(failure === null ? {} : { 'error.type': failure.class }),
       ...(typeof response?.address === 'string' && { 'network.peer.address': response.address }),
       ...(typeof response?.status === 'number' && { 'http.response.status_code': response.status }),
@@ -49,7 +57,8 @@ export function spansOfProbe(
     }),
     error: failure === null ? null : `${failure.class}: ${failure.detail}`,
   };
-  return [probe, ...results.flatMap((result) => phasesOf(result, probe))];
+  const timed = results.filter((result) => !isMistimed(result));
+  return [probe, ...timed.flatMap((result) => phasesOf(result, probe))];
 }
 
 /** Each begins where the one before it ended. */

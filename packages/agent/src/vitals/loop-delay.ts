@@ -1,4 +1,5 @@
 /** How late this process's timers fire: above a limit, what a probe measured is our own delay. */
+import type { DelayMeter } from '@trustmonitor/probes';
 import { systemClocks, type LocalClocks } from './clock.ts';
 import { Turns } from './turns.ts';
 
@@ -56,7 +57,7 @@ export function watchLoopDelay(clocks: LocalClocks = systemClocks) {
       }
     },
     /** Only `during` a probe. */
-    unreadMs: (): number => turns.unreadMs(),
+    startMeter: (): DelayMeter => turns.startMeter(),
     /**
      * Maximum delay in microseconds over the last two seconds, or from `since` (monotonic
      * milliseconds). System suspend counts as delay.

@@ -1,12 +1,12 @@
 /** A probe as spans: in the round's trace, below the job that asked for it. */
 import { createServer } from 'node:http';
-import { ONE_OFF, traceIdOf } from '@trustmonitor/protocol';
+import { ONE_OFF, isMistimed, mistimedFinding, traceIdOf, type Job } from '@trustmonitor/protocol';
 import { LOOPBACK, listen, startOtlpCollector } from '@trustmonitor/testkit/targets';
 import { jobSpanId } from '@trustmonitor/tracing';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { spansOfProbe } from '../../src/run/spans.ts';
 import { httpCheck, startNetwork, type TestNetwork } from '../kit/network.ts';
-import { aFailure } from '../kit/results.ts';
+import { aFailure, someResult } from '../kit/results.ts';
 
 let network: TestNetwork;
 beforeAll(async () => {
@@ -29,14 +29,19 @@ test('the span sent to the target is exported, with its phases as children', asy
   });
   const enrolled = await network.enrolAgent('eu-1', { OTEL_EXPORTER_OTLP_ENDPOINT: collector.url });
   const agent = await enrolled.start();
-  const job = network.job(httpCheck(`http://${LOOPBACK}:${target.port}/`));
-  network.coordinator.send(job);
-  await expect.poll(() => network.coordinator.results).toHaveLength(1);
+  let job: Job;
+  // A busy machine leaves times out, and with them the phases.
+  do {
+    const count = network.coordinator.results.length;
+    job = network.job(httpCheck(`http://${LOOPBACK}:${target.port}/`));
+    network.coordinator.send(job);
+    await expect.poll(() => network.coordinator.results).toHaveLength(count + 1);
+  } while (isMistimed(network.coordinator.results.at(-1)!));
   // Stopping flushes the spans.
   await agent.stop();
 
-  const [probe, ...phases] = collector.spans;
-  expect(traceparents).toEqual([`00-${traceIdOf(job.round)}-${probe?.spanId}-01`]);
+  const [probe, ...phases] = collector.spans.filter((one) => one.traceId === traceIdOf(job.round));
+  expect(traceparents.at(-1)).toBe(`00-${traceIdOf(job.round)}-${probe?.spanId}-01`);
   expect(probe).toMatchObject({
     name: 'probe',
     traceId: traceIdOf(job.round),
@@ -64,4 +69,12 @@ test('every attempt is reported, and the last one determines the status', () => 
   // A one-off check has no coordinator span.
   const oneOff = { ...job, monitor: ONE_OFF };
   expect(spansOfProbe(oneOff, 'ab'.repeat(8), [last])[0]?.parentSpanId).toBeNull();
+});
+
+test('a mistimed attempt has no spans for its phases', () => {
+  const job = network.job(httpCheck(`http://${LOOPBACK}/`));
+  const result = { ...someResult(), findings: [mistimedFinding(null)] };
+  expect(spansOfProbe(job, 'ab'.repeat(8), [result])).toMatchObject([
+    { name: 'probe', attributes: { 'trustmonitor.mistimed': true } },
+  ]);
 });

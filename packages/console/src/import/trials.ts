@@ -1,4 +1,5 @@
 /** Live results of monitors that are not saved yet. */
+import { shownLatencyUsOf } from '@trustmonitor/protocol';
 import { useEffect, useRef, useState } from 'react';
 import { runCheck } from '../api/check-stream.ts';
 import { NOT_STARTED, advance } from '../model/check-run.ts';
@@ -46,12 +47,12 @@ async function tryOnce(check: string, signal: AbortSignal): Promise<Trial> {
   const tone = run.verdict?.verdict ?? 'unknown';
   const results = run.regions.flatMap(({ attempts }) => attempts.at(-1)?.result ?? []);
   if (tone === 'up' || tone === 'degraded') {
-    const times = results
-      .filter(({ failure }) => failure === null)
-      .map(({ phases }) => phases.totalUs);
+    const passed = results.filter(({ failure }) => failure === null);
+    const times = passed.flatMap((result) => shownLatencyUsOf(result) ?? []);
+    const time = times.length === 0 ? '' : `, ${latency(Math.min(...times))}`;
     return {
       tone,
-      words: `${capitalised(tone)} from ${plural(times.length, 'region')}, ${latency(Math.min(...times))}`,
+      words: `${capitalised(tone)} from ${plural(passed.length, 'region')}${time}`,
     };
   }
   const detail = results.find(({ failure }) => failure !== null)?.failure?.detail;

@@ -5,7 +5,7 @@ import { useResource } from '../api/resource.ts';
 import { bytes, latency, plural, shortDigest, withLocalTimes } from '../model/words.ts';
 import { Facts, LoadState } from '../parts/basics.tsx';
 import { Mark, toneOfVote } from '../parts/mark.tsx';
-import { PhaseBar } from '../parts/phases.tsx';
+import { ResultPhases } from '../parts/phases.tsx';
 import { Steps } from '../parts/steps.tsx';
 import { Warnings } from '../parts/warnings.tsx';
 import { Moment } from '../parts/time.tsx';
@@ -82,7 +82,7 @@ function Attempt({ vote }: { readonly vote: RawVote }) {
         </p>
       )}
       <Warnings result={result} />
-      {result.phases.totalUs > 0 && <PhaseBar phases={result.phases} />}
+      {result.phases.totalUs > 0 && <ResultPhases result={result} />}
       <Steps result={result} />
       <Seen vote={vote} />
       <details>

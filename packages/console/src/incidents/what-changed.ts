@@ -1,5 +1,5 @@
 /** Compares the first failed response with the last successful one. */
-import type { RawVote, RoundDetail } from '@trustmonitor/protocol';
+import { shownLatencyUsOf, type RawVote, type RoundDetail } from '@trustmonitor/protocol';
 import { bytes, latency, shortDigest } from '../model/words.ts';
 
 export interface Change {
@@ -35,7 +35,7 @@ type Fact = (vote: RawVote) => string | null;
 
 const FACTS: readonly (readonly [name: string, fact: Fact])[] = [
   ['Status', ({ result }) => result.response?.status?.toString() ?? null],
-  ['Response time', ({ result }) => latency(result.phases.totalUs)],
+  ['Response time', ({ result }) => latency(shownLatencyUsOf(result))],
   ['Address', ({ result }) => result.response?.address ?? null],
   ['Size', ({ result }) => bytesOf(result.response?.bodyBytes)],
   ['Type', ({ result }) => result.response?.headers['content-type'] ?? null],

@@ -48,6 +48,8 @@ export function latencySeries({ buckets, regions }: History, quantile: Quantile)
         const own = bucket.regions[region] ?? null;
         const us = own?.latency?.[quantile];
         if (us !== undefined) return us / 1_000;
+        // Checks that passed without a time are no gap in the line.
+        if (own !== null && own.up > 0 && own.down === 0) return undefined;
         return own === null && (bucket.quorum?.measuredMs ?? 0) > 0 ? undefined : null;
       }),
     })),

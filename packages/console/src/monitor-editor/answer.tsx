@@ -1,5 +1,5 @@
 /** What the address answers as it is entered, and what could be asserted about that. */
-import { failureWords, type CheckKind, type Result } from '@trustmonitor/protocol';
+import { failureWords, isMistimed, type CheckKind, type Result } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { outcomeOf, type CheckRun } from '../model/check-run.ts';
 import { keepsObjects } from '../model/draft.ts';
@@ -68,12 +68,13 @@ export function Answer({
   );
 }
 
-function describe({ failure, response, phases }: Result): string {
+function describe(result: Result): string {
+  const { failure, response, phases } = result;
   if (failure !== null) return `${capitalised(failureWords(failure.class))}: ${failure.detail}`;
   const { status = null, bodyBytes = null } = response ?? {};
   return [
     status !== null && `HTTP ${status}`,
-    latency(phases.totalUs),
+    !isMistimed(result) && latency(phases.totalUs),
     bodyBytes !== null && bytes(bodyBytes),
   ]
     .filter(Boolean)

@@ -8,7 +8,7 @@ import { seenNow, type Cast } from './seen-now.ts';
 import { latency } from '../model/words.ts';
 import { Section } from '../parts/basics.tsx';
 import { Mark, toneOfVote } from '../parts/mark.tsx';
-import { PhaseBar } from '../parts/phases.tsx';
+import { ResultPhases } from '../parts/phases.tsx';
 import { Steps } from '../parts/steps.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { FailureDetail } from '../parts/failure-detail.tsx';
@@ -100,7 +100,7 @@ function RegionNow({ region, newest, last, cast, isLoading }: RegionNowProps) {
         )}
       </span>
       {failure !== null && vote !== 'up' && <FailureDetail failure={failure} />}
-      {result !== null && <PhaseBar phases={result.result.phases} />}
+      {result !== null && <ResultPhases result={result.result} />}
       {result !== null && <Steps result={result.result} />}
       {certificate !== undefined && (
         <span className="muted">

@@ -1,11 +1,18 @@
 /** The timings of each journey step in the latest checks. */
-import type { Phases, RoundDetail, Step, Vote } from '@trustmonitor/protocol';
+import {
+  listShownSteps,
+  type Phases,
+  type RoundDetail,
+  type ShownStep,
+  type Vote,
+} from '@trustmonitor/protocol';
 
 export interface StepColumn {
   readonly round: string;
   readonly at: string;
   /** Null if the check did not reach this step. */
   readonly outcome: Vote | null;
+  /** Null also if the step was not timed. */
   readonly phases: Phases | null;
 }
 
@@ -23,7 +30,7 @@ export function stepTimes(rounds: readonly RoundDetail[]): StepTimes {
       const steps = results.map(({ result }) => stepsIn(result)).find(({ length }) => length > 0);
       return steps === undefined ? [] : [{ id, closedAt, steps }];
     });
-  const fullest = checks.reduce<readonly Step[]>(
+  const fullest = checks.reduce<readonly ShownStep[]>(
     (max, { steps }) => (steps.length >= max.length ? steps : max),
     [],
   );
@@ -35,9 +42,9 @@ export function stepTimes(rounds: readonly RoundDetail[]): StepTimes {
       return { round: id, at: closedAt, outcome, phases };
     }),
   }));
-  const totals = checks.flatMap(({ steps }) => steps.map(({ phases }) => phases.totalUs));
+  const totals = checks.flatMap(({ steps }) => steps.map(({ phases }) => phases?.totalUs ?? 0));
   return { rows, longestUs: Math.max(1, ...totals) };
 }
 
-const stepsIn = (result: RoundDetail['results'][number]['result']): readonly Step[] =>
-  result.v === 1 || !result.final ? [] : (result.steps ?? []);
+const stepsIn = (result: RoundDetail['results'][number]['result']): readonly ShownStep[] =>
+  result.final ? listShownSteps(result) : [];

@@ -1,4 +1,5 @@
 /** The live result of a one-off check: a card per region, and the verdict. */
+import { shownLatencyUsOf } from '@trustmonitor/protocol';
 import { useEffect, useRef, useState } from 'react';
 import { runCheck } from '../api/check-stream.ts';
 import { useRegions } from '../api/regions.ts';
@@ -15,7 +16,7 @@ import { bytes, latency } from '../model/words.ts';
 import { ErrorMessage } from './basics.tsx';
 import { FailureDetail } from './failure-detail.tsx';
 import { Mark, StatusBadge, type Tone } from './mark.tsx';
-import { PhaseBar } from './phases.tsx';
+import { ResultPhases } from './phases.tsx';
 import { Steps } from './steps.tsx';
 import { Warnings } from './warnings.tsx';
 
@@ -89,7 +90,7 @@ function Region({ region: { region, state, attempts } }: { readonly region: Regi
       <span className="region">
         <Mark tone={TONES[state]} label={state} size={14} /> {region}
       </span>
-      <span className="figure">{last === undefined ? '…' : latency(last.phases.totalUs)}</span>
+      <span className="figure">{last === undefined ? '…' : latency(shownLatencyUsOf(last))}</span>
       {state === 'silent' && <span className="muted">no response from the agent</span>}
       {failure !== null && <FailureDetail failure={failure} />}
       {last !== undefined && <Warnings result={last} />}
@@ -106,7 +107,7 @@ function Region({ region: { region, state, attempts } }: { readonly region: Regi
         </span>
       )}
       {attempts.length > 1 && <span className="muted">attempt {attempts.length}</span>}
-      {last !== undefined && <PhaseBar phases={last.phases} />}
+      {last !== undefined && <ResultPhases result={last} />}
       {last !== undefined && <Steps result={last} />}
     </li>
   );

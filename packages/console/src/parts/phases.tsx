@@ -1,5 +1,5 @@
 /** The timing breakdown of an attempt. */
-import type { Phases } from '@trustmonitor/protocol';
+import { isMistimed, type Phases, type Result } from '@trustmonitor/protocol';
 import { latency } from '../model/words.ts';
 
 export const PHASES = [
@@ -14,6 +14,13 @@ interface PhaseBarProps {
   readonly phases: Phases;
   /** Omits the legend. */
   readonly isBare?: boolean;
+}
+
+/** A result's phases, or why it has none. */
+export function ResultPhases({ result }: { readonly result: Result }) {
+  if (isMistimed(result))
+    return <div className="phases muted">The agent was too busy to time this check.</div>;
+  return <PhaseBar phases={result.phases} />;
 }
 
 export function PhaseBar({ phases, isBare = false }: PhaseBarProps) {

@@ -1,14 +1,14 @@
 /** A waterfall of an attempt's steps: a journey's requests, or a host's addresses. */
-import type { Result } from '@trustmonitor/protocol';
+import { listShownSteps, type Result } from '@trustmonitor/protocol';
 import { latency } from '../model/words.ts';
 import { Mark, toneOfVote } from './mark.tsx';
 import { PhaseBar } from './phases.tsx';
 
 export function Steps({ result }: { readonly result: Result }) {
-  const steps = result.v === 1 ? [] : (result.steps ?? []);
+  const steps = listShownSteps(result);
   if (steps.length === 0) return null;
   const startOf = (i: number): number =>
-    steps.slice(0, i).reduce((sum, { phases }) => sum + phases.totalUs, 0);
+    steps.slice(0, i).reduce((sum, { phases }) => sum + (phases?.totalUs ?? 0), 0);
   const wholeUs = Math.max(1, startOf(steps.length));
   return (
     <ol className="attempt-steps" aria-label="Steps">
@@ -19,17 +19,19 @@ export function Steps({ result }: { readonly result: Result }) {
           </span>
           <span className="step-figure">
             {status === null ? '' : `${status} · `}
-            {latency(phases.totalUs)}
+            {phases === null ? 'not timed' : latency(phases.totalUs)}
           </span>
-          <div
-            className="step-time"
-            style={{
-              marginLeft: `${(startOf(i) / wholeUs) * 100}%`,
-              width: `${(phases.totalUs / wholeUs) * 100}%`,
-            }}
-          >
-            <PhaseBar phases={phases} isBare />
-          </div>
+          {phases !== null && (
+            <div
+              className="step-time"
+              style={{
+                marginLeft: `${(startOf(i) / wholeUs) * 100}%`,
+                width: `${(phases.totalUs / wholeUs) * 100}%`,
+              }}
+            >
+              <PhaseBar phases={phases} isBare />
+            </div>
+          )}
           {failure !== null && <span className="muted">{failure.detail}</span>}
         </li>
       ))}

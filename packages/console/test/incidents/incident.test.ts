@@ -211,6 +211,7 @@ test('changes are shown for one region, and only the differences', () => {
       outcome,
       final: true,
       phases: { totalUs: 5_000 },
+      selfCheck: { loopDelayUs: 0 },
       response: { status, headers: { server: 'nginx' }, redirects: [], certificates: [] },
     },
   });

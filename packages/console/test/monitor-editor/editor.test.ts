@@ -276,10 +276,11 @@ test('steps of a journey are moved, and keep their JSON, values and unknown fiel
 
 test('the step chart has a column per check, including steps not reached', () => {
   const phases = { totalUs: 5 };
+  const vote = { v: 2, final: true, phases, selfCheck: { loopDelayUs: 0 } };
   const round = (id: string, ...names: string[]) => ({
     id,
     closedAt: id,
-    results: [{ result: { v: 2, final: true, steps: names.map((name) => ({ name, phases })) } }],
+    results: [{ result: { ...vote, steps: names.map((name) => ({ name, phases })) } }],
   });
   const { rows, longestUs } = stepTimes([round('2', 'a'), round('1', 'a', 'b')] as never);
   expect(longestUs).toBe(5);

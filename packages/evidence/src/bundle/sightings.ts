@@ -1,6 +1,7 @@
 /** What each region saw of an incident, by its signed results. */
 import {
   describeHttpError,
+  isMistimed,
   isPush,
   warningsOf,
   type IncidentPredicate,
@@ -109,5 +110,6 @@ function seenBy(result: Result): string {
   if (failure !== null) return describeHttpError(result) ?? failure.detail;
   if (isPush(result)) return warningsOf(result)[0]?.detail ?? 'up';
   const status = response?.status ?? null;
-  return `${status === null ? 'answered' : `answered ${status}`} in ${durationMs} ms`;
+  const answered = status === null ? 'answered' : `answered ${status}`;
+  return isMistimed(result) ? answered : `${answered} in ${durationMs} ms`;
 }

@@ -19,7 +19,7 @@ import { Tunnels } from './browser/tunnels.ts';
 import { judgeReport } from './browser/verdict.ts';
 import { ProbeFailure } from '../failure.ts';
 import { emptyPhases } from '../observation.ts';
-import type { Attempt, Probe } from '../probe.ts';
+import type { Attempt, Bounds, Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
 import { withoutSecrets } from '../secrets.ts';
 
@@ -137,10 +137,17 @@ function completed(seen: Attempt, check: BrowserCheck, { report, run, tunnels }:
   const measurements = measurementsOf(run);
   return {
     ...seen,
+    ...(seen.outcome === 'up' && { bounds: boundByLoss(seen, report) }),
     ...(steps.length > 0 && { steps }),
     ...(measurements.length > 0 && { measurements }),
     ...(seen.outcome === 'down' && captureOf(report, tunnels.failures, run.sensitive)),
   };
+}
+
+/** The browser's waits for a processor may be part of the time. */
+function boundByLoss({ phases }: Attempt, { lostMs }: BrowserReport): Bounds {
+  const totalUs = Math.max(0, phases.totalUs - Math.round(lostMs.all * 1_000));
+  return { least: { ...phases, totalUs }, most: phases };
 }
 
 function measurementsOf({ answer }: Run): Measurement[] {

@@ -61,7 +61,8 @@ function record(run: Run, { sent, received, timesUs }: Echoes): Measurement[] {
     meanUs,
     maxUs: Math.max(...timesUs),
   };
-  run.latencyUs = run.phases.processingUs = meanUs;
+  run.phases.processingUs = meanUs;
+  run.setLatency(meanUs);
   if (timesUs.length < 2) return [lossOf(lossPercent)];
   // The standard deviation, which `ping` prints as mdev.
   const jitterUs = Math.sqrt(meanOf(timesUs.map((us) => (us - meanUs) ** 2)));

@@ -33,6 +33,7 @@ import type { Attempt, Probe, ProbeContext } from '../probe.ts';
 import { outcomeOf, type Run, TIMEOUTS } from '../run.ts';
 import { redacted, spellingsOf } from '../secrets.ts';
 import { stalledMs } from '../stalls.ts';
+import { boundsOf, listMistimed } from '../timing.ts';
 import { hasSource } from '../values/read-values.ts';
 import { request } from './http.ts';
 
@@ -55,6 +56,8 @@ class Journey {
   /** Shared with the overall run. */
   private sensitive: string[] = [];
   private readonly steps: Step[] = [];
+  /** The attempt of each of `steps`, if it had one. */
+  private readonly attempts: (Attempt | null)[] = [];
   /** URL of the latest response. */
   private base: URL | null = null;
   private page: Page | null = null;
@@ -231,7 +234,8 @@ class Journey {
     timeoutMs: number,
   ): void {
     const phases = seen?.phases ?? emptyPhases();
-    if (always !== true) addPhases(run, phases);
+    if (always !== true && seen !== null) run.addStep(boundsOf(seen));
+    this.attempts.push(seen);
     for (const { code, detail } of seen?.warnings ?? []) run.warn(code, `${name}: ${detail}`);
     const outcome = failure !== null && always === true ? 'abstain' : outcomeOf(failure);
     const status = seen?.response?.status ?? null;
@@ -255,17 +259,11 @@ class Journey {
           failedAssertions: failedAssertions.slice(0, MAX_REPORTED_ASSERTIONS),
         },
         ...(this.steps.length === 0 ? {} : { steps: this.steps }),
+        mistimedSteps: listMistimed(this.attempts),
         ...(clues === undefined ? {} : { clues }),
         ...(read.length > 0 && { values }),
       },
       this.sensitive,
     );
-  }
-}
-
-function addPhases(run: Run, phases: Step['phases']): void {
-  for (const name of ['resolveUs', 'connectUs', 'tlsUs', 'processingUs', 'transferUs'] as const) {
-    const us = phases[name];
-    if (us !== null) run.phases[name] = (run.phases[name] ?? 0) + us;
   }
 }

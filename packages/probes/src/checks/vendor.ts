@@ -11,6 +11,7 @@ import {
 import { attempt } from '../attempt.ts';
 import { excerpt, ProbeFailure, toFailure, toProbeFailure } from '../failure.ts';
 import type { Attempt, Probe } from '../probe.ts';
+import { boundsOf, timesWithin } from '../timing.ts';
 import type { Bulletin, Catalogue } from '../vendors/bulletin.ts';
 import { nameInGroup, type Feed } from '../vendors/feed.ts';
 import { judgeBulletin } from '../vendors/judge-bulletin.ts';
@@ -37,10 +38,9 @@ export const probeVendor: Probe<PluginCheck> = async (check, context) => {
     }))
     .catch(toProbeFailure);
   const last = visit.last ?? (await attempt(check, context, () => Promise.resolve()));
-  const { durationMs, phases, timeoutMs } = last;
   // The page's certificate is not ours to renew, so nothing may warn of it.
   const response = last.response && { ...last.response, certificates: [] };
-  const seen = { startedAtMs, durationMs, phases, timeoutMs, response };
+  const seen = { startedAtMs, ...timesWithin(boundsOf(last)), timeoutMs: last.timeoutMs, response };
   if (!(reading instanceof ProbeFailure)) return { ...seen, ...castVote(reading, visit) };
   const failure = last.failure?.attribution === 'self' ? last.failure : toFailure(reading);
   return { ...seen, outcome: 'abstain', failure, warnings: [] };

@@ -8,8 +8,9 @@ import { failureWords, type Step, type Warning } from '@trustmonitor/protocol';
 import { excerpt, MAX_DETAIL } from '../failure.ts';
 import { MAX_ADDRESSES } from '../net/resolve.ts';
 import { joinExpiring } from '../net/validity.ts';
-import type { Attempt } from '../probe.ts';
+import type { Attempt, Bounds } from '../probe.ts';
 import { MAX_WARNING_CHARS, MAX_WARNINGS } from '../run.ts';
+import { boundsOf, listMistimed, timesWithin } from '../timing.ts';
 
 export interface Part {
   /** The address at which the attempt ended, or the host that it could not resolve. */
@@ -41,7 +42,8 @@ export function combine(unordered: readonly Part[], lookup: Attempt): Attempt {
   const main = findSlowest(up) ?? unjudged ?? findSlowest(down) ?? abstaining[0];
   if (main === undefined) return lookup;
   const { attempt } = main;
-  const steps = listSteps([...abstaining, ...up, ...down]);
+  const listed = listOnce([...abstaining, ...up, ...down]);
+  const steps = listed.map(toStep);
   const failed = steps.filter(({ outcome }) => outcome === 'down');
   let { failure } = attempt;
   if (failure !== null && attempt.outcome === 'down' && failed.length > 1) {
@@ -59,6 +61,7 @@ export function combine(unordered: readonly Part[], lookup: Attempt): Attempt {
   const values = up[0]?.attempt.values;
   return {
     ...attempt,
+    ...(up.length > 0 && timesWithin(boundSlowest(up.map((part) => boundsOf(part.attempt))))),
     ...(values && { values }),
     startedAtMs: lookup.startedAtMs,
     timeoutMs: Math.max(...steps.map(({ timeoutMs }) => timeoutMs)),
@@ -66,6 +69,7 @@ export function combine(unordered: readonly Part[], lookup: Attempt): Attempt {
     response: response && { ...response, addresses: addresses.slice(0, MAX_ADDRESSES) },
     warnings: warnings.slice(0, MAX_WARNINGS),
     steps,
+    mistimedSteps: listMistimed(listed.map((part) => part.attempt)),
     ...(findings.length > 0 && { findings }),
   };
 }
@@ -76,6 +80,13 @@ const byAddress = (a: Pick<Part, 'name'>, b: Pick<Part, 'name'>): number =>
 
 const findSlowest = (parts: readonly Part[]): Part | undefined =>
   parts.toSorted((a, b) => b.attempt.durationMs - a.attempt.durationMs)[0];
+
+/** An address whose time is in doubt may have been the slowest. */
+const boundSlowest = (all: readonly Bounds[]): Bounds =>
+  all.reduce((a, b) => ({
+    least: b.least.totalUs > a.least.totalUs ? b.least : a.least,
+    most: b.most.totalUs > a.most.totalUs ? b.most : a.most,
+  }));
 
 /** A revoked one, or else the first to expire. Of the addresses that share it, the slowest. */
 function findWorstCertificate(up: readonly Part[]): Part | undefined {
@@ -115,15 +126,14 @@ function describePlace([first, ...others]: readonly string[]): string {
 }
 
 /** Of several attempts that ended at one address, the last in the list. */
-function listSteps(parts: readonly Part[]): Step[] {
-  return [...new Map(parts.map((part) => [part.name, part])).values()]
-    .toSorted(byAddress)
-    .map(({ name, attempt: { outcome, timeoutMs, phases, response, failure } }) => {
-      // A redirect's status says nothing about the address that it led to.
-      const isUnanswered = failure !== null && /^(?:dns|connect|tls)_/.test(failure.class);
-      const status = isUnanswered ? null : (response?.status ?? null);
-      return { name: excerpt(name, 100), outcome, timeoutMs, phases, status, failure };
-    });
+const listOnce = (parts: readonly Part[]): Part[] =>
+  [...new Map(parts.map((part) => [part.name, part])).values()].toSorted(byAddress);
+
+function toStep({ name, attempt: { outcome, timeoutMs, phases, response, failure } }: Part): Step {
+  // A redirect's status says nothing about the address that it led to.
+  const isUnanswered = failure !== null && /^(?:dns|connect|tls)_/.test(failure.class);
+  const status = isUnanswered ? null : (response?.status ?? null);
+  return { name: excerpt(name, 100), outcome, timeoutMs, phases, status, failure };
 }
 
 const listFailures = (steps: readonly Step[]): string =>

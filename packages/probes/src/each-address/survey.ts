@@ -16,6 +16,7 @@ import type { Candidates } from '../net/race.ts';
 import { resolveTarget } from '../net/resolve.ts';
 import type { Attempt, Pins, ProbeContext } from '../probe.ts';
 import { MAX_WARNINGS, Run } from '../run.ts';
+import { addPhases, boundsOf, timesWithin } from '../timing.ts';
 import { combine, type Part } from './combine.ts';
 
 /** A result has room for this many steps. */
@@ -55,7 +56,7 @@ class Survey {
   /** Resolves when a branch has ended that reached its address. */
   readonly #connected = new Promise<void>((resolve) => (this.#onConnected = resolve));
   /** The lookup of the monitor's own host, which counts for every branch. */
-  #resolveUs = 0;
+  #resolve = { leastUs: 0, mostUs: 0 };
 
   constructor(check: CheckDefinition, context: ProbeContext, runOne: RunOne) {
     this.#check = check;
@@ -71,7 +72,10 @@ class Survey {
     const lookup = this.#startLookup();
     try {
       const found = await resolveTarget(lookup, host, ipFamilyOf(this.#check));
-      if (!this.#isProxied) this.#resolveUs = lookup.phases.resolveUs ?? 0;
+      if (!this.#isProxied) {
+        const { least, most } = lookup.bounds();
+        this.#resolve = { leastUs: least.resolveUs ?? 0, mostUs: most.resolveUs ?? 0 };
+      }
       this.#startBranch(new Map(), host, this.#spread(lookup, new Map(), host, found));
       for (const work of this.#pending) await work;
     } catch (error) {
@@ -151,15 +155,19 @@ class Survey {
         pinned.set(host, name);
       },
     };
-    const beganAt = performance.now() - this.#resolveUs / 1_000;
+    const beganAt = performance.now() - this.#resolve.leastUs / 1_000;
     const check = { ...this.#check, timeoutMs: this.#findTimeoutMs(beganAt) };
     const attempts = await this.#runOne(check, { ...this.#context, beganAt, pins });
     const attempt = attempts.at(-1);
     if (attempt === undefined) return;
     // A retry has its own clock, and needs no lookup.
-    const resolveUs = (attempt.phases.resolveUs ?? 0) + (attempts.length > 1 ? 0 : this.#resolveUs);
-    const phases = { ...attempt.phases, resolveUs };
-    this.#parts.push({ name, attempt: { ...attempt, phases } });
+    const { leastUs, mostUs } = attempts.length > 1 ? { leastUs: 0, mostUs: 0 } : this.#resolve;
+    const { least, most } = boundsOf(attempt);
+    const times = timesWithin({
+      least: addPhases(least, { resolveUs: leastUs }),
+      most: addPhases(most, { resolveUs: mostUs, totalUs: mostUs - leastUs }),
+    });
+    this.#parts.push({ name, attempt: { ...attempt, ...times } });
     if (attempt.failure?.class.startsWith('connect_') !== true) this.#onConnected();
   }
 

@@ -4,6 +4,7 @@ import { excerpt, MAX_DETAIL, ProbeFailure, toFailure } from '../failure.ts';
 import type { Attempt, ProbeContext } from '../probe.ts';
 import { TIMEOUTS } from '../run.ts';
 import { stalledMs } from '../stalls.ts';
+import { boundsOf, timesWithin } from '../timing.ts';
 
 /** A try with less time than this is skipped. */
 const MIN_TRY_MS = 50;
@@ -32,12 +33,18 @@ export async function repeatUntilUp(
     // It had only the rest of the time, so the earlier answer counts.
     if (next.outcome !== 'down' || !isTimeout(next)) last = next;
   }
-  const { failure, phases } = last;
+  const { failure } = last;
+  const { least, most } = boundsOf(last);
+  const mostUs = Math.round((performance.now() - startedAt) * 1_000);
+  const doubtUs = Math.max(most.totalUs - least.totalUs, mostUs - Math.round(usedMs() * 1_000));
   const detail = `${failure?.detail ?? ''} (tried ${tries === 1 ? 'once' : `${tries} times`})`;
   return {
     ...last,
     timeoutMs,
-    phases: { ...phases, totalUs: Math.round(usedMs() * 1_000) },
+    ...timesWithin({
+      least: { ...least, totalUs: Math.max(0, mostUs - doubtUs) },
+      most: { ...most, totalUs: mostUs },
+    }),
     failure: failure && { ...failure, detail: excerpt(detail, MAX_DETAIL) },
   };
 }

@@ -62,14 +62,13 @@ export function visitService(
           : reveal(given, run.secrets);
       },
     });
-    const { answer, phases } = run;
+    const { answer } = run;
     // No digest is signed: that of a short value would give the value away.
     answer.content = Buffer.from(value.text);
     answer.contentBytes = answer.content.length;
     answer.values = value.json ?? null;
     answer.hasNumbersAsText = value.hasNumbersAsText ?? false;
-    const openingUs = (phases.resolveUs ?? 0) + (phases.connectUs ?? 0) + (phases.tlsUs ?? 0);
-    phases.processingUs = Math.max(0, run.elapsedUs() - openingUs);
+    run.markRestAsProcessing();
   });
 }
 

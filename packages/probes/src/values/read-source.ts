@@ -10,6 +10,7 @@ import { asTyped } from '../document.ts';
 import { capture, select, sortMembers, withinTime, type JSONValue } from '../engines.ts';
 import type * as Html from '../html/page.ts';
 import type { Run } from '../run.ts';
+import { isKnown } from '../timing.ts';
 
 /** A number with the unit of its measurement, or a text. */
 export type Read = { readonly number: number; readonly unit: string } | string;
@@ -84,7 +85,8 @@ function find(source: ValueSource, run: Run, markup: Markup | null): Read | null
 }
 
 function findLatency(phase: string, run: Run): Read | null {
-  const us = phase === 'total' ? run.elapsedUs() : run.phases[`${phase}Us` as keyof Phases];
+  const bounds = run.bounds();
+  const us = isKnown(bounds) ? bounds.most[`${phase}Us` as keyof Phases] : null;
   return measured(us === null ? null : us / 1e6, 's');
 }
 

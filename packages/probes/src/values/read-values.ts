@@ -19,12 +19,12 @@ import { challengeIn } from '../http/turned-away.ts';
 import type { Attempt, ProbeContext, ReadValues } from '../probe.ts';
 import type { Run } from '../run.ts';
 import { withoutCredentials, withoutSecrets } from '../secrets.ts';
+import { MAX_FINDINGS } from '../timing.ts';
 import { isPage, listFields } from './list-fields.ts';
 import { readsContent, readsMarkup, readSource, type Markup, type Read } from './read-source.ts';
 
 const MAX_SAMPLE_CHARS = 60;
 /** In one result. */
-const MAX_FINDINGS = 16;
 const MAX_MEASUREMENTS = 64;
 /** As a measurement's value may be written. */
 const PLAIN_NUMBER = /^-?(?:0|[1-9]\d{0,29})(?:\.\d{1,30})?$/;

@@ -1,6 +1,7 @@
 /** The parts of the API's resources that an assistant needs. Ping URLs and signed envelopes are not among them. */
 import {
   checkKindOf,
+  isMistimed,
   type MonitorResource,
   type Result,
   targetOf,
@@ -35,7 +36,8 @@ export function summariseMonitor(monitor: MonitorResource) {
 }
 
 export function summariseResult(result: Result) {
-  const { region, outcome, durationMs, failure, response } = result;
+  const { region, outcome, failure, response } = result;
+  const durationMs = isMistimed(result) ? null : result.durationMs;
   const { address, status, failedAssertions, bodyExcerpt } = response ?? {};
   const seen = { address, status, failedAssertions, bodyExcerpt };
   return { region, outcome, durationMs, failure, ...seen, warnings: warningsOf(result) };

@@ -9,8 +9,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import {
+  isAboutAgent,
   isValuesResult,
-  MACHINE_FINDING,
   SERVICE_LABEL,
   type Result,
   type Uuid7,
@@ -47,9 +47,8 @@ interface Due {
   explained?: { readonly at: number; readonly inputs: unknown };
 }
 
-/** Every down vote names its machine, which explains nothing. */
 const hasFindings = (result: Result): boolean =>
-  result.v !== 1 && (result.findings ?? []).some(({ code }) => code !== MACHINE_FINDING);
+  result.v !== 1 && (result.findings ?? []).some((finding) => !isAboutAgent(finding));
 
 export class CauseAnalyser extends BackgroundJob<TaskDeps & CalmDeps> {
   protected readonly plan = {
@@ -74,7 +73,7 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps & CalmDeps> {
       const due = this.#due.get(result.monitor);
       if (due === undefined || isValuesResult(result)) continue;
       if (result.round <= due.incident || hasFindings(result)) due.changes += 1;
-      if (counted || result.v === 1 || result.findings === undefined) continue;
+      if (counted || !hasFindings(result)) continue;
       this.#hasten(due, nowMs + GATHER_MS);
     }
   }

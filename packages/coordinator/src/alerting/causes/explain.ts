@@ -8,12 +8,12 @@ import {
 } from '@trustmonitor/alerting';
 import {
   checkKindOf,
-  MACHINE_FINDING,
   PAGE_LOG_FINDING,
   SCREENSHOT_FINDING,
   VALUE_FINDING,
   SERVICE_LABEL,
   failureSeen,
+  isAboutAgent,
   lastOriginOf,
   uuid7Time,
   type IncidentFinding,
@@ -149,18 +149,14 @@ function isSameServer({ check }: Monitor, before: Result, now: Result): boolean 
 }
 
 /** Deduplicated per region: a finding is repeated with the next vote. */
-const EXPLAIN_NOTHING = new Set([
-  MACHINE_FINDING,
-  SCREENSHOT_FINDING,
-  PAGE_LOG_FINDING,
-  VALUE_FINDING,
-]);
+const EXPLAIN_NOTHING = new Set([SCREENSHOT_FINDING, PAGE_LOG_FINDING, VALUE_FINDING]);
 
 function findingsIn(results: readonly Result[]): RegionFinding[] {
   const found = new Map<string, RegionFinding>();
   for (const result of results) {
     const { findings = [] } = result.v === 1 ? {} : result;
-    for (const finding of findings.filter(({ code }) => !EXPLAIN_NOTHING.has(code))) {
+    for (const finding of findings) {
+      if (isAboutAgent(finding) || EXPLAIN_NOTHING.has(finding.code)) continue;
       found.set(JSON.stringify([result.region, finding]), { region: result.region, ...finding });
     }
   }

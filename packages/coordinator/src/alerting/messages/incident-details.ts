@@ -1,6 +1,12 @@
 /** Details of an incident: its reason, dissenting regions, what changed, and the effect on users. */
 import { changesSince, type Seen } from '@trustmonitor/alerting';
-import { isAboutUsers, failureSeen, type Result, type Uuid7 } from '@trustmonitor/protocol';
+import {
+  isAboutUsers,
+  failureSeen,
+  isMistimed,
+  type Result,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import type { Insight, Explanation } from '../../platform/store/incidents.ts';
 import type { ResultRow } from '../../platform/store/rounds/index.ts';
 import { reasonIn } from './reason.ts';
@@ -24,7 +30,7 @@ export function insightOf(
   const sawOf = (region: string): string => {
     const result = own.find((one) => one.region === region);
     if (result === undefined) return 'no vote';
-    return reasonIn(result) ?? `it is up (${result.durationMs} ms)`;
+    return reasonIn(result) ?? `it is up${isMistimed(result) ? '' : ` (${result.durationMs} ms)`}`;
   };
   const failing: Seen[] = own.filter(({ region }) => down.has(region));
   const classes = own.flatMap((result) => failureSeen(result)?.class ?? []);

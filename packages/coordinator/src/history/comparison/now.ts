@@ -8,6 +8,7 @@ import {
   shownLatencyUsOf,
   type RegionComparison,
 } from '@trustmonitor/protocol';
+import { countFailures } from '../../platform/store/latency.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   WIDTH_MS,
@@ -71,11 +72,11 @@ function lastTurns({ monitor, intervalMs, regions }: Compared, nowMs: number): S
 }
 
 function summarise(row: RegionRow): Figures {
-  const [commonest] = Object.entries(row.failures ?? {}).toSorted(([, a], [, b]) => b - a);
+  const [commonest] = Object.entries(countFailures(row)).toSorted(([, a], [, b]) => b - a);
   const why = commonest && { reason: failureWords(commonest[0]) };
   if (row.up === 0) return { state: row.down > 0 ? 'down' : 'unknown', ...why };
   const latencyUs = Math.round(row.totalUs / Math.max(1, countOf(row)));
-  return { state: row.slow > 0 ? 'degraded' : 'up', latencyUs };
+  return { state: row.slow > 0 ? 'degraded' : 'up', ...(countOf(row) > 0 && { latencyUs }) };
 }
 
 async function addResults(

@@ -2,7 +2,7 @@
 import { countOf, quantile } from '@trustmonitor/alerting';
 import type { Availability } from '@trustmonitor/evidence';
 import type { QuorumHistory, RegionHistory, Qualifiers } from '@trustmonitor/protocol';
-import { countTimeouts } from '../../platform/store/latency.ts';
+import { countFailures, countTimeouts } from '../../platform/store/latency.ts';
 import type { RegionRow, RegionSums, Rollups } from '../../platform/store/rollups/index.ts';
 import { addRegions, byVerdict, sum } from './sums.ts';
 
@@ -24,7 +24,7 @@ export function regionHistory(
     down,
     abstain,
     slow,
-    failures: sums.failures ?? {},
+    failures: countFailures(sums),
     // The verdict does not stand for a region that has only abstained.
     ...(up + down + downMs === 0
       ? { uptime: null, measuredMs: 0, downMs }

@@ -23,11 +23,25 @@ const hasAnswer = ({ outcome, failure }: Result): boolean =>
 
 export const hasLatency = (result: Result): boolean => hasAnswer(result) && !isMistimed(result);
 
+const UNTIMED: FailureClass = 'agent_overloaded';
+
 /** What a rollup counts a result as among its failures. In a row without failures, every `up` has a latency. */
 export function failureClassOf(result: Result): string | null {
-  return (
-    result.failure?.class ?? (hasAnswer(result) && isMistimed(result) ? 'agent_overloaded' : null)
-  );
+  return result.failure?.class ?? (hasAnswer(result) && isMistimed(result) ? UNTIMED : null);
+}
+
+interface Counts {
+  readonly down: number;
+  readonly abstain: number;
+  readonly failures: Readonly<Record<string, number>> | null;
+}
+
+/** A rollup's failures as users see them: without the `up` results that only lack a time. */
+export function countFailures({ down, abstain, failures }: Counts): Record<string, number> {
+  const { [UNTIMED]: stored = 0, ...others } = failures ?? {};
+  const otherCount = Object.values(others).reduce((sum, count) => sum + count, 0);
+  const failed = Math.min(stored, down + abstain - otherCount);
+  return failed > 0 ? { ...others, [UNTIMED]: failed } : others;
 }
 
 /** The number of timeouts among failures that are counted by class. */

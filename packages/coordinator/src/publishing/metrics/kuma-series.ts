@@ -100,11 +100,13 @@ function statusOf({ stored, isInMaintenance }: KumaMonitor): number {
   return !isWaiting && (verdict === 'up' || verdict === 'degraded') ? STATUS.up : STATUS.pending;
 }
 
-function latencyMs({ stored, seen }: KumaMonitor): number {
+/** Null if the target answered, but no agent could time it. */
+function latencyMs({ stored, seen }: KumaMonitor): number | null {
   if (stored.verdict === 'down' || !isProbed(stored.definition.check)) return -1;
-  const timed = seen.filter(({ outcome, phases }) => outcome === 'up' && phases !== null);
-  const us = newest(timed)?.phases?.totalUs;
-  return us === undefined ? -1 : Math.round(us / 1_000);
+  const passed = seen.filter(({ outcome }) => outcome === 'up');
+  if (passed.length === 0) return -1;
+  const us = newest(passed.filter(({ phases }) => phases !== null))?.phases?.totalUs;
+  return us === undefined ? null : Math.round(us / 1_000);
 }
 
 const withCertificate = ({ seen }: KumaMonitor): Seen | undefined =>

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { countFailures } from '../../../src/platform/store/latency.ts';
 import { sumMinute } from '../../../src/history/rollups/sums.ts';
 
 function roundOf(totalMs: number, loopDelayMs: number) {
@@ -26,4 +27,15 @@ test('an answer that its agent was too busy to time is up, and has no latency', 
     counts: [1, 1],
     failures: { agent_overloaded: 1 },
   });
+});
+
+test.each([
+  [{ down: 0, abstain: 0, failures: { agent_overloaded: 3 } }, {}],
+  [{ down: 2, abstain: 0, failures: { agent_overloaded: 3, http_500: 2 } }, { http_500: 2 }],
+  [
+    { down: 0, abstain: 2, failures: { agent_overloaded: 3, job_late: 1 } },
+    { agent_overloaded: 1, job_late: 1 },
+  ],
+])('a time that is left out is no failure to users: %j', (counts, shown) => {
+  expect(countFailures(counts)).toEqual(shown);
 });

@@ -4,6 +4,7 @@ import { checkDigest, isSlow } from '@trustmonitor/evidence';
 import {
   Browsers,
   findBrowser,
+  listFindings,
   runCheck,
   withValuesInVote,
   type Attempt,
@@ -127,12 +128,15 @@ function toResult(
     startedAtMs,
     warnings,
     steps,
-    findings,
+    findings: _findings,
+    bounds: _bounds,
+    mistimedSteps: _mistimedSteps,
     measurements,
     clues: _clues,
     capture: _capture,
     ...seen
   } = attempt;
+  const findings = listFindings(attempt);
   return {
     v: 2,
     network: HERE,

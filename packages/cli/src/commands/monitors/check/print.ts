@@ -1,5 +1,7 @@
 /** Renders the events of a one-off check. */
 import {
+  isMistimed,
+  listShownSteps,
   showValues,
   warningsOf,
   type CheckEvent,
@@ -53,9 +55,10 @@ export class CheckPrinter {
     if (vote !== null) this.#reported.push(event);
     const word = vote ?? 'retry';
     const colour = vote === null ? 'yellow' : COLOUR_OF_VOTE[vote];
-    const seen = `${milliseconds(result.phases.totalUs).padStart(9)}  ${describeResult(result)}`;
+    const timed = isMistimed(result) ? null : result.phases;
+    const seen = `${timeColumn(timed)}  ${describeResult(result)}`;
     const line = `${region.padEnd(this.#width)}  ${this.#paint(colour, word.padEnd(7))}  ${printable(seen)}`;
-    const phases = this.#hasTiming ? waterfall(result.phases, this.#paint) : [];
+    const phases = this.#hasTiming && timed !== null ? waterfall(timed, this.#paint) : [];
     const warnings = warningsOf(result).map(
       (warning) => `  ${this.#paint('yellow', printable(warningText(warning)))}`,
     );
@@ -67,11 +70,11 @@ export class CheckPrinter {
 
   /** `  sign in   up       200    12.3ms`: requests of a journey, or addresses. */
   #steps(result: Result): string[] {
-    const steps = result.v === 1 ? [] : (result.steps ?? []);
+    const steps = listShownSteps(result);
     const width = Math.max(0, ...steps.map(({ name }) => name.length));
     return steps.map(({ name, outcome, status, phases, failure }) => {
       const word = this.#paint(COLOUR_OF_VOTE[outcome], outcome.padEnd(7));
-      const seen = `${String(status ?? '').padEnd(3)} ${milliseconds(phases.totalUs).padStart(9)}`;
+      const seen = `${String(status ?? '').padEnd(3)} ${timeColumn(phases)}`;
       // The line above has the reason of a result that failed.
       const why =
         failure === null || result.failure !== null ? '' : `  ${printable(failure.detail)}`;
@@ -140,3 +143,7 @@ function waterfall(phases: Phases, paint: Paint): string[] {
     ];
   });
 }
+
+/** Null if the agent was too busy to time the check. */
+const timeColumn = (phases: Phases | null): string =>
+  (phases === null ? 'not timed' : milliseconds(phases.totalUs)).padStart(9);

@@ -1,6 +1,7 @@
 /** The monitor stays degraded: most regions need longer than `degradedAfter`, or a plugin warns. */
 import {
   formatDuration,
+  isMistimed,
   warningsOf,
   isComposite,
   type Phases,
@@ -30,10 +31,9 @@ function problemOf({ monitor, round, results }: SeenRound): WarningDetails {
     return { summary: `${monitor.name} is degraded`, reason: plugin.detail, regions };
   }
   const limit = formatDuration(monitor.check.degradedAfterMs ?? 0);
-  const times =
-    round.members.length === 1
-      ? slow.map(({ durationMs }) => `${durationMs} ms`)
-      : slow.map(timeOf);
+  const times = slow.map(
+    (one) => `${round.members.length === 1 ? '' : `${one.region} `}${describeTime(one)}`,
+  );
   const reason = `Answers take longer than ${limit}: ${times.toSorted().join(', ')}${namePhase(slow)}`;
   return { summary: `${monitor.name} is slow`, reason, regions };
 }
@@ -61,4 +61,5 @@ function namePhase(slow: readonly Result[]): string {
   return `; ${PHASES[longest.phase]} takes ${Math.round(longest.us / 1_000)} ms${average}`;
 }
 
-const timeOf = ({ region, durationMs }: Result): string => `${region} ${durationMs} ms`;
+const describeTime = (result: Result): string =>
+  `${isMistimed(result) ? 'at least ' : ''}${result.durationMs} ms`;
