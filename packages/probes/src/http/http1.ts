@@ -22,6 +22,8 @@ export interface Forwarding {
   rewrite(request: WireRequest): WireRequest;
   /** Null unless the response is the proxy's own. */
   findFailure(head: ResponseHead): ProbeFailure | null;
+  /** Throws what a failed request says about the target. */
+  explain(error: unknown, request: WireRequest): Promise<never>;
 }
 
 export class Http1Connection implements Connection {
@@ -80,7 +82,11 @@ export class Http1Connection implements Connection {
       socket.on('data', take).resume();
       socket.write(serialise(this.#proxy?.rewrite(request) ?? request, staysOpen));
     });
-    return intake.excuseStall(exchange, () => reader.missingBytes > 0);
+    const proxy = this.#proxy;
+    const explained = proxy
+      ? exchange.catch((error: unknown) => proxy.explain(error, request))
+      : exchange;
+    return intake.excuseStall(explained, () => reader.missingBytes > 0);
   }
 
   async isIdle(): Promise<boolean> {

@@ -1,8 +1,9 @@
 /**
  * Tells a proxy's own answers from the target's, and whose failure they are. If the proxy cannot reach the target,
- * the target is down. If it refuses the request or fails itself, the agent abstains.
+ * the target is down. If it refuses the request or fails itself, the agent abstains. An answer that can mean
+ * either is an `AmbiguousAnswer`, which `proxy.ts` settles by asking again.
  */
-import type { HttpProxy } from '@trustmonitor/protocol';
+import type { FailureClass, HttpProxy } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import type { ResponseHead } from './response-head.ts';
 
@@ -10,10 +11,33 @@ import type { ResponseHead } from './response-head.ts';
 const SQUID_TARGET =
   /^ERR_(?:CONNECT_FAIL|SECURE_CONNECT_FAIL|DNS_FAIL|READ_ERROR|READ_TIMEOUT|WRITE_ERROR|ZERO_SIZE_OBJECT|INVALID_RESP)\b/;
 /**
- * With Linux's EAFNOSUPPORT, EADDRNOTAVAIL, ENETDOWN and ENETUNREACH, the packet never left the proxy. A read error
- * without a cause is what Squid also answers when its own parent or name server is dead.
+ * With Linux's EAFNOSUPPORT, EADDRNOTAVAIL, ENETDOWN and ENETUNREACH, the packet never left the proxy. But Squid tries
+ * every address of a name and reports only the last error, so the others may have failed at the target.
  */
-const SQUID_NO_ROUTE = / (?:97|99|100|101)$|^ERR_READ_ERROR 0$/;
+const SQUID_NO_ROUTE = / (?:97|99|100|101)$/;
+/** Squid has nowhere to send the request: the name does not exist, or its own parent or name server is dead. */
+const SQUID_NO_DESTINATION = /^ERR_READ_ERROR 0$|^ERR_CANNOT_FORWARD\b/;
+
+/** The agent abstains unless it learns more. */
+export class AmbiguousAnswer extends ProbeFailure {
+  /** Whether the proxy had found the target's addresses. */
+  readonly hasResolved: boolean;
+
+  constructor(failureClass: FailureClass, detail: string, hasResolved: boolean) {
+    super(failureClass, detail, 'network');
+    this.hasResolved = hasResolved;
+  }
+}
+
+function notTargets(head: ResponseHead, failureClass: FailureClass, detail: string): ProbeFailure {
+  const squid = head.headers.get('x-squid-error') ?? '';
+  return isAmbiguous(squid)
+    ? new AmbiguousAnswer(failureClass, detail, SQUID_NO_ROUTE.test(squid))
+    : new ProbeFailure(failureClass, detail, 'network');
+}
+
+const isAmbiguous = (squid: string): boolean =>
+  SQUID_NO_ROUTE.test(squid) || SQUID_NO_DESTINATION.test(squid);
 
 /** Every answer to CONNECT is the proxy's. Null if the tunnel is open. */
 export function findTunnelFailure(
@@ -23,7 +47,8 @@ export function findTunnelFailure(
 ): ProbeFailure | null {
   if (head.status < 300) return null;
   const detail = `the proxy ${url} answered CONNECT ${authority} with ${describe(head)}`;
-  return new ProbeFailure('connect_unreachable', detail, blamesTarget(head) ? 'target' : 'network');
+  if (blamesTarget(head)) return new ProbeFailure('connect_unreachable', detail, 'target');
+  return notTargets(head, 'connect_unreachable', detail);
 }
 
 /** For a request without a tunnel. Null if the answer may be the target's. */
@@ -31,7 +56,7 @@ export function findForwardingFailure({ url }: HttpProxy, head: ResponseHead): P
   if (!isFromProxy(head)) return null;
   const detail = `the proxy ${url} answered with ${describe(head)}`;
   if (blamesTarget(head)) return new ProbeFailure('connect_unreachable', detail);
-  return new ProbeFailure(head.status < 500 ? 'client_error' : 'server_error', detail, 'network');
+  return notTargets(head, head.status < 500 ? 'client_error' : 'server_error', detail);
 }
 
 /** Only a proxy sends 407 (RFC 9110 section 15.5.8). What it passes on has one more entry in `Via` than its own pages. */
@@ -44,7 +69,7 @@ function isFromProxy({ status, headers }: ResponseHead): boolean {
 
 function blamesTarget({ status, reason, headers }: ResponseHead): boolean {
   const squid = headers.get('x-squid-error');
-  if (squid !== undefined) return SQUID_TARGET.test(squid) && !SQUID_NO_ROUTE.test(squid);
+  if (squid !== undefined) return SQUID_TARGET.test(squid) && !isAmbiguous(squid);
   if (isTinyproxy(headers)) return reason === 'Unable to connect';
   return status >= 502 && status <= 504;
 }

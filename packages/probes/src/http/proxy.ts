@@ -1,25 +1,17 @@
 /** An HTTP proxy between the agent and the target (RFC 9110 section 9.3.6, RFC 9112 section 3.2.2). */
-import { Resolver } from 'node:dns/promises';
 import { isIP, type Socket } from 'node:net';
 import type { HttpProxy } from '@trustmonitor/protocol';
-import { finishesWithin } from '@trustmonitor/timeouts';
-import { closedFailure, ProbeFailure, socketFailure } from '../failure.ts';
+import { closedFailure, ProbeFailure, socketFailure, toProbeFailure } from '../failure.ts';
 import { connectTcp, type Endpoint } from '../net/connect.ts';
 import { canonicalHost, hostAndPort } from '../net/host-name.ts';
-import { addressesFromHosts, hostsPath } from '../net/system-names.ts';
 import type { Run } from '../run.ts';
 import type { Forwarding } from './http1.ts';
-import { findForwardingFailure, findTunnelFailure } from './proxy-answers.ts';
+import { listIpv4, requirePermitted } from './proxied-names.ts';
+import { AmbiguousAnswer, findForwardingFailure, findTunnelFailure } from './proxy-answers.ts';
 import type { ResponseHead } from './response-head.ts';
 import { basicAuthorization } from './request.ts';
 import { ResponseReader } from './response-reader.ts';
 import { reveal } from '../reveal.ts';
-
-/** Short, because the proxy resolves the target itself. */
-const LOOKUP_MS = 1_000;
-
-/** By host, so that a lost query is waited for once in a chain of redirects. */
-const lookups = new WeakMap<Run, Map<string, readonly string[]>>();
 
 /** Checks `target` against the guard, and connects to the proxy. */
 export async function connectToProxy(run: Run, proxy: HttpProxy, target: string): Promise<Socket> {
@@ -37,34 +29,6 @@ async function reach(run: Run, proxy: HttpProxy): Promise<Socket> {
   }
 }
 
-/**
- * The guard checks the target's address as this agent resolves it. Any further restriction is up to
- * the proxy.
- */
-async function requirePermitted(run: Run, host: string): Promise<void> {
-  const asked = lookups.get(run) ?? new Map<string, readonly string[]>();
-  const addresses = isIP(host) === 0 ? (asked.get(host) ?? (await addressesOf(run, host))) : [host];
-  lookups.set(run, asked.set(host, addresses));
-  const refusals = addresses.map((address) => run.context.guard.refusal(address, host));
-  const [first] = refusals;
-  if (typeof first === 'string' && !refusals.includes(null)) {
-    throw new ProbeFailure('blocked_target', first);
-  }
-}
-
-async function addressesOf(run: Run, host: string): Promise<string[]> {
-  const { servers, hostsFile = hostsPath() } = run.context.resolver ?? {};
-  const known = await addressesFromHosts(host, hostsFile);
-  if (known.length > 0) return known;
-  const resolver = new Resolver({ timeout: LOOKUP_MS, tries: 1 });
-  if (servers !== undefined) resolver.setServers(servers);
-  const asked = Promise.allSettled([resolver.resolve4(host), resolver.resolve6(host)]);
-  // The target must keep nearly all of its timeout.
-  const waitMs = Math.max(0, Math.min(LOOKUP_MS, run.remainingMs() / 10));
-  if (!(await finishesWithin(waitMs, asked))) resolver.cancel();
-  return (await asked).flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
-}
-
 /** For plain HTTP: the proxy gets the absolute URL and its credentials, and may answer in the target's place. */
 export function forwardingBy(run: Run, proxy: HttpProxy): Forwarding {
   return {
@@ -76,6 +40,7 @@ export function forwardingBy(run: Run, proxy: HttpProxy): Forwarding {
       return { ...request, target: origin + pathname + search, headers };
     },
     findFailure: (head) => findForwardingFailure(proxy, head),
+    explain: (error, { url }) => explainForwarding(run, proxy, error, url),
   };
 }
 
@@ -88,29 +53,97 @@ export async function openTunnel(
   const address = run.context.pins?.find(host) ?? host;
   // The guard has allowed a pinned address already.
   const socket = await (address === host ? connectToProxy(run, proxy, host) : reach(run, proxy));
-  const authority = `${isIP(address) === 6 ? `[${address}]` : address}:${port}`;
-  const failure = findTunnelFailure(
-    proxy,
-    authority,
-    await askTunnel(run, proxy, socket, authority),
-  );
-  if (failure === null) return socket;
-  // Many proxies have no IPv6, and say so in the same words as for a dead target.
-  const isDoubtful = address !== host && isIP(address) === 6;
-  throw isDoubtful ? new ProbeFailure(failure.failureClass, failure.message, 'network') : failure;
+  try {
+    return await tunnelOver(run, proxy, socket, address, port);
+  } catch (error) {
+    if (!(error instanceof ProbeFailure)) throw error;
+    if (address === host) {
+      return askByAddress(run, host, error, async (one) =>
+        tunnelOver(run, proxy, await reach(run, proxy), one, port),
+      );
+    }
+    // Many proxies have no IPv6, and say so in the same words as for a dead target.
+    const isDoubtful = isIP(address) === 6 && error.failureClass === 'connect_unreachable';
+    throw isDoubtful ? new ProbeFailure(error.failureClass, error.message, 'network') : error;
+  }
 }
 
-function askTunnel(
+async function tunnelOver(
   run: Run,
   proxy: HttpProxy,
   socket: Socket,
+  host: string,
+  port: number,
+): Promise<Socket> {
+  const authority = `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+  const head = await ask(run, proxy, socket, 'CONNECT', authority, authority);
+  const failure = findTunnelFailure(proxy, authority, head);
+  if (failure !== null) throw failure;
+  return socket;
+}
+
+/**
+ * Tells whose failure the answer to a plain request is. The request itself is not sent again: the target may have acted
+ * on it, and an address in the URL leads to another virtual host. So an answer only shows that the proxy has a route.
+ */
+async function explainForwarding(
+  run: Run,
+  proxy: HttpProxy,
+  error: unknown,
+  url: URL,
+): Promise<never> {
+  if (!(error instanceof AmbiguousAnswer)) throw error;
+  const { host, port } = hostAndPort(url);
+  const reached = await askByAddress(run, host, error, async (address) => {
+    const authority = `${address}:${port}`;
+    const socket = await reach(run, proxy);
+    const head = await ask(run, proxy, socket, 'HEAD', `http://${authority}/`, authority);
+    const failure = findForwardingFailure(proxy, head);
+    if (failure !== null) throw failure;
+    return address;
+  });
+  if (!error.hasResolved) throw error;
+  const detail = `the proxy ${proxy.url} reaches ${reached}, but got no usable answer from it for ${host}`;
+  throw new ProbeFailure('connect_unreachable', detail);
+}
+
+/**
+ * After an ambiguous answer about a name, asks for each of its IPv4 addresses, and returns the first success. The target
+ * is down if its name does not exist, or if the proxy blames it at every address.
+ */
+async function askByAddress<T>(
+  run: Run,
+  host: string,
+  first: ProbeFailure,
+  askFor: (address: string) => Promise<T>,
+): Promise<T> {
+  if (!(first instanceof AmbiguousAnswer) || isIP(host) !== 0) throw first;
+  const failures: ProbeFailure[] = [];
+  for (const address of await listIpv4(run, canonicalHost(host), first.hasResolved)) {
+    try {
+      return await askFor(address);
+    } catch (error) {
+      failures.push(toProbeFailure(error));
+    }
+  }
+  const isDown = failures.every(({ attribution }) => attribution === 'target');
+  throw (isDown ? failures[0] : undefined) ?? first;
+}
+
+/** Sends a request without a body to the proxy, and returns the head of the answer. */
+function ask(
+  run: Run,
+  proxy: HttpProxy,
+  socket: Socket,
+  method: 'CONNECT' | 'HEAD',
+  target: string,
   authority: string,
 ): Promise<ResponseHead> {
   const authorization = proxyAuthorization(run, proxy);
   const login = authorization === null ? '' : `Proxy-Authorization: ${authorization}\r\n`;
   return run.step<ResponseHead>('connect', (done, fail) => {
     const startedAt = performance.now();
-    const reader = new ResponseReader('CONNECT', {
+    const reader = new ResponseReader(method, {
       warn: (code, detail) => run.warn(code, `the proxy: ${detail}`),
       onContent: () => false,
       onHead(answer) {
@@ -129,7 +162,7 @@ function askTunnel(
     });
     socket.once('error', (error) => fail(proxyFailure(socketFailure(error, 'connect'), proxy)));
     socket.once('close', () => fail(proxyFailure(closedFailure('connect'), proxy)));
-    socket.write(`CONNECT ${authority} HTTP/1.1\r\nHost: ${authority}\r\n${login}\r\n`);
+    socket.write(`${method} ${target} HTTP/1.1\r\nHost: ${authority}\r\n${login}\r\n`);
   });
 }
 
