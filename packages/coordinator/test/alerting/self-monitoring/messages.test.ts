@@ -30,6 +30,24 @@ test.each([
   },
 );
 
+test.each([
+  [[MEMBERS[0]!.region], /^No checks get through: the agent in \w+ does not answer/],
+  [[], /^At least 2 monitors are unknown: the agent cannot measure/],
+])(
+  'with one agent and %j silent, the first monitors are not taken for all',
+  (silentRegions, words) => {
+    const first = {
+      count: 2,
+      sinceMs: T0,
+      monitors: ['cart', 'shop'],
+      members: MEMBERS.slice(0, 1),
+    };
+    expect(
+      monitoringMessageOf({ ...first, silentRegions }, T0, 'https://tm.example').summary,
+    ).toMatch(words);
+  },
+);
+
 test('a recovery says that all clocks agree only if they do', () => {
   const wrong = { topic: 'clock.wrong', detail: '', blinds: false } as const;
   const failing: FiringNotice[] = [

@@ -86,9 +86,12 @@ function gapSentence(unknowns: Unknowns): string {
   if (unknowns.isTurnedAway === true)
     return `${who} unknown: the checks are turned away, so outages go unnoticed`;
   const silent = silentRegions.length === 0 ? '' : `; no answer from ${silentRegions.join(', ')}`;
-  const isAlone = members.filter((member) => !isPush(member)).length === 1;
+  const [agent, ...others] = members.filter((member) => !isPush(member));
+  const isAlone = agent !== undefined && others.length === 0;
+  if (isAlone && silentRegions.includes(agent.region))
+    return `No checks get through: the agent in ${agent.region} does not answer, so outages go unnoticed. Check it and its network`;
   const tooFew = isAlone
-    ? `${who} unknown: no checks get through, so outages go unnoticed. Check the agent and its network`
+    ? `At least ${who} unknown: the agent cannot measure, so outages go unnoticed. Check it and its network`
     : `${who} unknown: too few regions report results${silent}${outlook(silentRegions, members)}`;
   if (forbidden.length === 0) return tooFew;
   const regions = [...new Set(forbidden.flat())].toSorted().join(', ');
@@ -122,7 +125,7 @@ export const UNKNOWN: AlertKind<MonitoringMessage> = {
       facts:
         monitors.length === 0
           ? []
-          : [fact('Monitors', monitors.join(', ') + more), ...factIf('Reason', reason)],
+          : [fact('First affected', monitors.join(', ') + more), ...factIf('Reason', reason)],
       fields: [...listFact('No answer from', silentRegions), ...timeFacts(message, false)],
       links: linksTo({ Agents: links.agents, Runbook: links.runbook }),
       severity: message.unchecked ? 'critical' : 'error',
