@@ -43,6 +43,7 @@ const shared = {
   // What tests import is loaded once a worker, not once a file: half of their time else.
   isolate: false,
   setupFiles: [
+    'test/support/cpu-time.ts',
     'test/support/property-seed.ts',
     'test/support/stop-on-interrupt.ts',
     'test/support/jitter.ts',

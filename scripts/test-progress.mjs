@@ -26,16 +26,24 @@ export class Progress {
     const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
     if (errors.length > 0) this.#showFailure(module, 'outside its tests', errors);
     this.#ended += 1;
-    const seconds = (measureMs(module) / 1000).toFixed(1).padStart(6);
-    const state = module.state().padEnd(7);
-    say(`${this.#ended}/${this.#files} ${state} ${seconds} s  ${module.relativeModuleId}`);
+    const { cpuMs } = module.meta();
+    const cpu = cpuMs === undefined ? '' : ` (CPU ${inSeconds(cpuMs)})`;
+    const outcome = `${module.state().padEnd(7)} ${inSeconds(measureMs(module))}${cpu}`;
+    say(`${this.#ended}/${this.#files} ${outcome}  ${module.relativeModuleId}`);
   }
 
   #showFailure({ relativeModuleId: file }, where, errors) {
-    const details = errors.flatMap(({ stack, message, diff }) => [stack ?? message, diff]);
+    // The stack of a timeout lacks its message.
+    const details = errors.flatMap(({ stack = '', message, diff }) => [
+      !stack.includes(message) && message,
+      stack,
+      diff,
+    ]);
     say([`FAILED ${file}: ${where}`, ...details, this.#advise(file)].filter(Boolean).join('\n'));
   }
 }
+
+const inSeconds = (ms) => `${(ms / 1000).toFixed(1).padStart(5)} s`;
 
 /** Prints a line with the minutes since the command began. */
 export function say(text) {

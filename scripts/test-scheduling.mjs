@@ -1,23 +1,27 @@
 // When each file of the gate starts. Nothing here decides whether it runs.
 import { availableParallelism, cpus } from 'node:os';
 import { clearInterval, setInterval } from 'node:timers';
-import { readSource } from './test-files.mjs';
+import { readSource, startsServer } from './test-files.mjs';
 import { hasScenario } from './test-selection.mjs';
 
 /** Tests wait more than they compute. But each has several processes, and more workers starve rounds that have a second. */
 export const WORKERS = availableParallelism() + 2;
-const SPARE_WORKERS = 3;
+const SPARE_WORKERS = 4;
 /** Long enough for a file that has just begun to start its servers. */
-const SAMPLE_MS = 4_000;
-const IDLE_SHARE = 0.3;
+const SAMPLE_MS = 3_000;
+const IDLE_SHARE = 0.15;
 
-/** Files of one folder stay together, because a worker is reused only within one of vitest's projects. */
+const isEndToEnd = (file) => /^test\/(?!sim\/)/.test(file);
+
+/** Each of vitest's projects stays together, because a worker that changes its project must load all modules again. */
 const SLOWEST_FIRST = [
   (file) => /^test\/(?:faults|released)\//.test(file) && hasScenario(file),
-  (file) => file.startsWith('test/') && hasScenario(file),
+  (file) => isEndToEnd(file) && hasScenario(file),
+  isEndToEnd,
+  (file) => startsServer(file) && hasScenario(file),
+  startsServer,
+  (file) => file.startsWith('test/sim/'),
   hasScenario,
-  (file) => file.startsWith('test/'),
-  (file) => file.startsWith('packages/coordinator/'),
   () => true,
 ];
 

@@ -20,7 +20,7 @@ const run = promisify(execFile);
 
 test(
   'an incident opens before a failover and resolves after it, with the log intact',
-  { tags: 'long', timeout: 600_000 },
+  { timeout: 600_000 },
   async ({ skip }) => {
     if (!hasPooler()) skip('pgbouncer is not installed');
     const folder = await mkdtemp(join(tmpdir(), 'tm-failover-'));

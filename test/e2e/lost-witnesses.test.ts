@@ -7,7 +7,7 @@ import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';
 import { Outages } from '../support/outages.ts';
 import { startTarget } from '../support/target.ts';
 
-test('a pinned key ring brings evidence back', { tags: 'long' }, async () => {
+test('a pinned key ring brings evidence back', { timeout: 900_000 }, async () => {
   const canary = await startTarget();
   onTestFinished(() => canary.close());
   const network = await installNetwork([]);

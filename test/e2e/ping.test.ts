@@ -8,7 +8,7 @@ import { sharedNetwork } from '../support/shared.ts';
 
 const { api } = await sharedNetwork();
 
-test('loss and jitter are charted by region', { tags: 'long' }, async ({ skip }) => {
+test('loss and jitter are charted by region', async ({ skip }) => {
   if ((await whyNoPing()) !== null) skip('ping cannot be used here');
   const browser = await startChromium(findChromium() ?? skip('there is no chromium here'));
   onTestFinished(() => browser.close());

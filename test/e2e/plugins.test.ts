@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { afterAll, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
-import { isLongRun } from '../support/long-run.ts';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 
@@ -45,11 +44,10 @@ async function start() {
   return { sql, server: new URL(url), api: network.api, outages: new Outages(network) };
 }
 
-const started = isLongRun && existsSync(PROGRAM) ? await start() : null;
+const started = existsSync(PROGRAM) ? await start() : null;
 
 test.skipIf(because('check_pgsql is not installed', started === null))(
   'a database is down when a quorum cannot log in',
-  { tags: 'long' },
   async () => {
     const { sql, server, api, outages } = started!;
     const monitor = {

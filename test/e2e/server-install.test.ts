@@ -134,31 +134,24 @@ test('an install command works only once', async () => {
   expect(existsSync(at('other/opt/trustmonitor-agent/current'))).toBe(false);
 });
 
-test(
-  'a token alone is enough to join, and revocation ends the connection to the broker',
-  { tags: 'long' },
-  async () => {
-    const { said } = await trustmonitor('agents', 'invite', '--region', 'eu-west');
-    const data = ['--data', at('by-token')];
-    const join = [CLI, 'agent', 'join', '--name', 'by-token', ...data];
-    expect(await run(process.execPath, join, {}, `${/tmj_\S+/.exec(said)?.[0]}\n`)).toEqual(
-      ended(0, /in region eu-west/),
-    );
-    const joined = new TestProcess('by-token', CLI, { NODE_EXTRA_CA_CERTS: '' }, [
-      'agent',
-      ...data,
-    ]);
-    onTestFinished(async () => {
-      await joined.end('SIGTERM');
-    });
-    await until('a connection', () => joined.log.includes('connected to the broker') || null);
-    expect(await trustmonitor('agents', 'revoke', 'by-token')).toMatchObject({ code: 0 });
-    await until(
-      'its end',
-      () => /Authentication Revoked|Authorization Violation/i.test(joined.log) || null,
-    );
-  },
-);
+test('a token alone is enough to join, and revocation ends the connection to the broker', async () => {
+  const { said } = await trustmonitor('agents', 'invite', '--region', 'eu-west');
+  const data = ['--data', at('by-token')];
+  const join = [CLI, 'agent', 'join', '--name', 'by-token', ...data];
+  expect(await run(process.execPath, join, {}, `${/tmj_\S+/.exec(said)?.[0]}\n`)).toEqual(
+    ended(0, /in region eu-west/),
+  );
+  const joined = new TestProcess('by-token', CLI, { NODE_EXTRA_CA_CERTS: '' }, ['agent', ...data]);
+  onTestFinished(async () => {
+    await joined.end('SIGTERM');
+  });
+  await until('a connection', () => joined.log.includes('connected to the broker') || null);
+  expect(await trustmonitor('agents', 'revoke', 'by-token')).toMatchObject({ code: 0 });
+  await until(
+    'its end',
+    () => /Authentication Revoked|Authorization Violation/i.test(joined.log) || null,
+  );
+});
 
 test('an agent is removed with or without its keys', async () => {
   expect(await agent('us-east', 'uninstall')).toEqual(ended(0, /agents delete us-east-1/));
@@ -182,39 +175,32 @@ test('secrets are private, and doctor warns until the root key is gone', async (
   expect((await trustmonitor('doctor')).said).not.toContain('still on this machine');
 });
 
-test(
-  'a version that migrates the database and then fails is rolled back',
-  { tags: 'long' },
-  async () => {
-    const before = await readlink(at('server/opt/trustmonitor-server/current'));
-    await cp(join(ROOT, 'dist/program'), at('next'), { recursive: true });
-    await symlink(join(ROOT, 'node_modules'), at('next/node_modules'));
-    await writeFile(
-      at('next/packages/coordinator/migrations/9999_next.sql'),
-      'create table next ()',
-    );
-    // Make startup fail by putting a folder where the server writes its ready file.
-    const fault = `if (process.argv[3] === 'run') require('node:fs').mkdirSync(process.env.TM_DATA_DIR + '/stack.json.' + process.pid + '.new');`;
-    await writeFile(
-      at('next/packages/cli/bin/trustmonitor.js'),
-      `${fault}\nimport('../dist/main.js');`,
-    );
+test('a version that migrates the database and then fails is rolled back', async () => {
+  const before = await readlink(at('server/opt/trustmonitor-server/current'));
+  await cp(join(ROOT, 'dist/program'), at('next'), { recursive: true });
+  await symlink(join(ROOT, 'node_modules'), at('next/node_modules'));
+  await writeFile(at('next/packages/coordinator/migrations/9999_next.sql'), 'create table next ()');
+  // Make startup fail by putting a folder where the server writes its ready file.
+  const fault = `if (process.argv[3] === 'run') require('node:fs').mkdirSync(process.env.TM_DATA_DIR + '/stack.json.' + process.pid + '.new');`;
+  await writeFile(
+    at('next/packages/cli/bin/trustmonitor.js'),
+    `${fault}\nimport('../dist/main.js');`,
+  );
 
-    expect(await upgrade()).toEqual(ended(1, /failed to start[^]*Rolled back to /));
-    expect(await readlink(at('server/opt/trustmonitor-server/current'))).toBe(before);
-    expect(await trustmonitor('agents')).toEqual(ended(0, /eu-west-1/));
-    const database = new pg.Client(
-      (await trustmonitor('server', 'database-url', ...SERVER)).said.trim(),
-    );
-    await database.connect();
-    const { rows } = await database
-      .query('select max(name) from migration')
-      .finally(() => database.end());
-    expect(rows).toEqual([{ max: '9999_next.sql' }]);
-  },
-);
+  expect(await upgrade()).toEqual(ended(1, /failed to start[^]*Rolled back to /));
+  expect(await readlink(at('server/opt/trustmonitor-server/current'))).toBe(before);
+  expect(await trustmonitor('agents')).toEqual(ended(0, /eu-west-1/));
+  const database = new pg.Client(
+    (await trustmonitor('server', 'database-url', ...SERVER)).said.trim(),
+  );
+  await database.connect();
+  const { rows } = await database
+    .query('select max(name) from migration')
+    .finally(() => database.end());
+  expect(rows).toEqual([{ max: '9999_next.sql' }]);
+});
 
-test('the server is upgraded, and an agent follows it', { tags: 'long' }, async () => {
+test('the server is upgraded, and an agent follows it', async () => {
   await cp(CLI, at('next/packages/cli/bin/trustmonitor.js'));
   await appendFile(at('next', AGENT_FILE), '// next\n');
   const result = await upgrade();
@@ -226,22 +212,18 @@ test('the server is upgraded, and an agent follows it', { tags: 'long' }, async 
   expect(await agent('eu-west', 'upgrade')).toEqual(ended(0, /installed already/));
 });
 
-test('an agent that does not start is rolled back', { tags: 'long' }, async () => {
+test('an agent that does not start is rolled back', async () => {
   await writeFile(at('server/opt/trustmonitor-server/current', AGENT_FILE), 'process.exit(1)');
   expect(await agent('eu-west', 'upgrade')).toEqual(ended(1, /Rolled back[^]*eu-west votes/));
 });
 
-test(
-  'one command goes back to the version and the data from before the upgrade',
-  { tags: 'long' },
-  async () => {
-    const [, command = ''] = /To go back: `.+? (server .*)`/.exec(upgraded) ?? [];
-    const [, before] = /Upgraded from (\S+)/.exec(upgraded) ?? [];
-    expect(await trustmonitor(...command.split(' '))).toEqual(ended(0, /The server is ready/));
-    expect(await readlink(at('server/opt/trustmonitor-server/current'))).toBe(`releases/${before}`);
-    expect(await trustmonitor('agents')).toEqual(ended(0, /eu-west-1/));
-  },
-);
+test('one command goes back to the version and the data from before the upgrade', async () => {
+  const [, command = ''] = /To go back: `.+? (server .*)`/.exec(upgraded) ?? [];
+  const [, before] = /Upgraded from (\S+)/.exec(upgraded) ?? [];
+  expect(await trustmonitor(...command.split(' '))).toEqual(ended(0, /The server is ready/));
+  expect(await readlink(at('server/opt/trustmonitor-server/current'))).toBe(`releases/${before}`);
+  expect(await trustmonitor('agents')).toEqual(ended(0, /eu-west-1/));
+});
 
 test('uninstall keeps keys and data until they are purged', async () => {
   expect(await trustmonitor('uninstall', ...SERVER)).toEqual(ended(0, /Kept/));

@@ -357,7 +357,7 @@ test('healthy monitors stayed silent', async () => {
   }
 });
 
-test('uptime stayed at 100 %', { tags: 'long' }, async () => {
+test('uptime stayed at 100 %', async () => {
   const all = (await api.call<UptimeOverview>('GET', '/v1/uptime')).body.data;
   const uptimes = created.map((id) => [id, all.find(({ monitor }) => monitor === id)?.uptime]);
   expect(uptimes).toEqual(created.map((id) => [id, 1]));

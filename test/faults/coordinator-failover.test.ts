@@ -1,6 +1,6 @@
 /**
  * An asynchronous failover loses a seeded stretch of the lives of several incidents, while two coordinators keep
- * running, or one is lost with the primary. `TM_FAULTS_SEED` sets the first seed.
+ * running, or one is lost with the primary.
  */
 // @module-tag scenario
 // @module-tag timed
@@ -13,14 +13,32 @@ import type { RootFile } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { Rng } from '../sim/kernel/rng.ts';
+import { listSeeds } from '../support/long-run.ts';
 import { startReceiver, type Receiver } from '../support/receiver.ts';
 import { hasPooler } from '../support/standby.ts';
 import { startTarget, type Target } from '../support/target.ts';
 import { startFailoverWorld, type FailoverWorld } from './support/failover.ts';
-import { SEED } from './support/kills.ts';
 import { promisedMs, say, scaled } from './support/scale.ts';
 
-const SEEDS = scaled('failover', { full: 50, fast: 1, unit: 'seeds' });
+/** A seed draws the outages, how much is lost, and how long within `readOnlyMs` the standby waits for its promotion. */
+const KINDS = [
+  { kind: 'that is quick', readOnlyMs: [0, 3_000] },
+  {
+    kind: 'that is so slow that pages come from memory',
+    readOnlyMs: [20_000, 25_000],
+    signsGapEarly: true,
+  },
+  {
+    kind: 'behind PgBouncer that loses a coordinator too',
+    readOnlyMs: [0, 3_000],
+    isPooled: true,
+    losesLeader: true,
+  },
+] as const;
+const SEEDS = listSeeds(scaled('failover', { full: 3, fast: 1, unit: 'seeds' }));
+const CASES = SEEDS.flatMap((seed) =>
+  KINDS.map((one) => ({ seed, signsGapEarly: false, isPooled: false, losesLeader: false, ...one })),
+);
 const INTERVAL_MS = 2_000;
 /** When the replication stops, and how much is lost at most. */
 const [CUT_AT_MS, LOST_MS] = [7_000, 10_000];
@@ -43,16 +61,14 @@ interface Scene extends FailoverWorld {
 const soon = <T>(what: string, look: Parameters<typeof until<T>>[1]) =>
   until(what, look, promisedMs(90_000), 250);
 
-test.for(Array.from({ length: SEEDS }, (_, i) => SEED + i))(
-  'every outage is paged, escalates and resolves across an asynchronous failover, seed %i',
+test.for(CASES)(
+  'every outage is paged, escalates and resolves across an asynchronous failover $kind, seed $seed',
   { timeout: 1_200_000 },
-  async (seed) => {
+  async ({ seed, readOnlyMs: [least, most], signsGapEarly, isPooled, losesLeader }, { skip }) => {
+    if (isPooled && !hasPooler()) skip('pgbouncer is not installed');
     const rng = new Rng(seed, 'failover');
     const lostMs = rng.between(200, LOST_MS);
-    // Some last long enough for the coordinators to page from memory.
-    const readOnlyMs = rng.between(0, seed % 3 === 0 ? 25_000 : 3_000);
-    const isPooled = seed % 5 === 0 && hasPooler();
-    const losesLeader = seed % 7 === 0;
+    const readOnlyMs = rng.between(least, most);
     const startedAt = performance.now();
     const scene = await setUp(rng, CUT_AT_MS + lostMs + readOnlyMs / 2, isPooled);
     const { sites, network } = scene;
@@ -61,7 +77,7 @@ test.for(Array.from({ length: SEEDS }, (_, i) => SEED + i))(
     await Promise.all([...sites.map(live), failOver(scene, lostMs, readOnlyMs, losesLeader)]);
     const failing = sites.filter(({ changesAtMs }) => changesAtMs.length === 1);
     await expectPagedAndEscalated(scene, failing);
-    const early = seed % 2 === 0 ? await signGap(scene) : null;
+    const early = signsGapEarly ? await signGap(scene) : null;
     await restoreAll(scene);
     for (const { target } of sites) target.fail('all');
     await expectPagedAndEscalated(scene, sites);

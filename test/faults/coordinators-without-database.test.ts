@@ -1,6 +1,6 @@
 /**
- * The database is away or read-only, and one of two coordinators may be lost with it. A seed draws the moments, so that
- * incidents are about to open, have just paged, or wait for their next step.
+ * The database is away or read-only, and one of two coordinators may be lost with it. Incidents are then about to open,
+ * or have paged and wait for their next step. The soak adds seeded delays to these moments.
  */
 // @module-tag scenario
 // @module-tag timed
@@ -13,9 +13,9 @@ import pg from 'pg';
 import { afterAll, expect, onTestFailed, test } from 'vitest';
 import { startReceiver } from '../../packages/coordinator/test/support/receiver.ts';
 import { Rng } from '../sim/kernel/rng.ts';
+import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { CLI } from '../support/program.ts';
 import { expectVerified } from './support/invariants.ts';
-import { SEED } from './support/kills.ts';
 import { startPair } from './support/pair.ts';
 import { promisedMs, say, scaled } from './support/scale.ts';
 import { DOWN, UP } from './support/truth.ts';
@@ -24,12 +24,12 @@ import { incidentOf, REGIONS, verdict, watch } from './support/world.ts';
 const INTERVAL_MS = 2_000;
 const STEP_MS = 10_000;
 const LIMIT_MS = promisedMs(90_000);
-/** In turn. The first two cover each kind of fault, and both fates of a coordinator. */
+/** `pagedIn` names the channels that have the page of the early outages when the database fails. */
 const FAULTS = [
-  { database: 'away', loses: 'one' },
-  { database: 'read-only', loses: 'no' },
-  { database: 'read-only', loses: 'one' },
-  { database: 'away', loses: 'no' },
+  { database: 'away', loses: 'one', pagedIn: ['first'] },
+  { database: 'read-only', loses: 'no', pagedIn: ['first'] },
+  { database: 'read-only', loses: 'one', pagedIn: [] },
+  { database: 'away', loses: 'no', pagedIn: [] },
 ] as const;
 
 const pair = await startPair({ isBundled: true });
@@ -129,19 +129,16 @@ async function settle() {
   return [holder, other];
 }
 
-const runs = Array.from(
-  { length: scaled('no database', { full: 50, fast: 2, unit: 'seeds' }) },
-  (_, i) => ({
-    seed: SEED + i,
-    ...FAULTS[(SEED + i + FAULTS.length - 1) % FAULTS.length]!,
-  }),
+const runs = listSeeds(scaled('no database', { full: 3, fast: 1, unit: 'seeds' })).flatMap((seed) =>
+  FAULTS.map((fault) => ({ seed, ...fault })),
 );
 
 test.each(runs)(
   'seed $seed: the database is $database, and $loses coordinator is lost',
-  async ({ seed, database, loses }) => {
-    const rng = new Rng(seed);
-    const name = (role: string): string => `${role}-${seed}`;
+  async ({ seed, database, loses, pagedIn }) => {
+    const rng = new Rng(seed, `${database} ${loses}`);
+    const delay = (mostMs: number) => pause(isLongRun ? rng.below(mostMs) : 0);
+    const name = (role: string): string => `${role}-${database}-${loses}-${seed}`;
     const early = ['early-ends', 'early-lasts'].map(name);
     const late = ['late-ends', 'late-lasts'].map(name);
     const all = [...early, ...late];
@@ -176,11 +173,12 @@ test.each(runs)(
     const requests = await truth.countRequests();
 
     for (const id of early) truth.set(id, DOWN);
-    await pause(rng.below(STEP_MS));
+    for (const channel of pagedIn)
+      await until(`a page in ${channel}`, () => countPages(channel, early[0]!), LIMIT_MS);
+    await delay(STEP_MS);
     await setDatabase(database);
     for (const id of late) truth.set(id, DOWN);
-    const loss =
-      loses === 'one' && pause(rng.below(2 * STEP_MS)).then(() => lost.process.signal('SIGKILL'));
+    const loss = loses === 'one' && delay(2 * STEP_MS).then(() => lost.process.signal('SIGKILL'));
     // A dependency that has lost its votes, as on a starved machine, holds no page back.
     await until('its dependency', () => countPages('first', name('early-lasts')), LIMIT_MS);
     truth.set(child, DOWN);

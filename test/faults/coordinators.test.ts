@@ -1,28 +1,55 @@
 /** Two coordinators: killed at any statement, partitioned, or missing their signing key. */
 // @module-tag scenario
 // @module-tag timed
+import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
+import { Rng } from '../sim/kernel/rng.ts';
+import { listSeeds } from '../support/long-run.ts';
 import { expectInvariants, footprint } from './support/invariants.ts';
-import { KILLS_LIMIT_MS, SEED, killAtSeededPoints } from './support/kills.ts';
-import { startPair } from './support/pair.ts';
-import { say, promisedMs } from './support/scale.ts';
+import { startPair, TAKEOVER_MS } from './support/pair.ts';
+import { promisedMs, say, scaled } from './support/scale.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { incidentOf, verdict } from './support/world.ts';
 
 /** The target when only the broker is lost: the coordinator notices, waits and hands over. */
 const BROKER_TAKEOVER_MS = promisedMs(30_000);
+/** A turn with an incident has some thirty statements, and one comes every 100 ms or so. */
+const STATEMENTS = 60;
+/** The coordinator's kills.test.ts dies at every statement, without a process to restart. */
+const SEEDS = listSeeds(scaled('fault 16', { full: 10, fast: 1, unit: 'seeds' }));
 
 const pair = await startPair();
-const { world, ways, dieAt, addReplica, roles, sharesOf, takeover } = pair;
+const { world, ways, dieAt, addReplica, replace, roles, sharesOf, takeover } = pair;
 const { truth, sql } = world;
 
-test(
-  'fault 16: a coordinator is killed -9 at seeded points',
-  () => killAtSeededPoints(pair, SEED),
-  KILLS_LIMIT_MS,
+test.each(SEEDS)(
+  'fault 16: a coordinator is killed -9 during an outage, and one during its recovery, seed %i',
+  async (seed) => {
+    const rng = new Rng(seed);
+    const before = await footprint(world);
+    const isAfterFirst = rng.chance(0.5);
+    await killDuring('down', { at: 1 + rng.below(STATEMENTS), after: isAfterFirst });
+    await killDuring('up', { at: 1 + rng.below(STATEMENTS), after: !isAfterFirst });
+    await expectInvariants(world, 'fault 16', before);
+  },
+  600_000,
 );
+
+/** `point` is for die-at.cjs. */
+async function killDuring(wanted: 'down' | 'up', point: { at: number; after: boolean }) {
+  await writeFile(dieAt, JSON.stringify(point));
+  const { holder, other } = await roles('failing');
+  truth.set('failing', wanted === 'down' ? DOWN : UP);
+  holder.process.signal('SIGUSR2');
+  await until('it to die', () => !holder.process.isRunning);
+  const tookMs = await takeover('failing');
+  say('fault 16', `taken over ${Math.round(tookMs)} ms after`);
+  expect(tookMs).toBeLessThan(TAKEOVER_MS);
+  await verdict({ network: other }, 'failing', wanted, promisedMs(60_000));
+  await replace(holder);
+}
 
 test('fault 18: coordinators are partitioned from each other', async () => {
   const before = await footprint(world);

@@ -126,80 +126,76 @@ async function fill(disk: string): Promise<void> {
   await expect(written).rejects.toMatchObject({ code: 'ENOSPC' });
 }
 
-describe.skipIf(because('needs root', !canMount))(
-  'a stack on a small disk',
-  { tags: 'long' },
-  () => {
-    beforeAll(start, LIMIT_MS);
-    beforeEach(() => {
-      onTestFailed(async () => {
-        const log = await readFile(onDisk('stack/logs/coordinator.log'), 'utf8').catch(String);
-        process.stderr.write([stack?.log, log.slice(-3_000), ...summaries()].join('\n'));
-      });
+describe.skipIf(because('needs root', !canMount))('a stack on a small disk', () => {
+  beforeAll(start, LIMIT_MS);
+  beforeEach(() => {
+    onTestFailed(async () => {
+      const log = await readFile(onDisk('stack/logs/coordinator.log'), 'utf8').catch(String);
+      process.stderr.write([stack?.log, log.slice(-3_000), ...summaries()].join('\n'));
     });
+  });
 
-    test(
-      'on a full disk, people hear of it and of outages, and everything resumes with room and a restart',
-      async () => {
-        expect(summaries(), 'a healthy start sends nothing').toEqual([]);
-        for (const disk of [EU, US, '']) await fill(disk);
-        truth.set('shop', DOWN);
-        const filledAt = performance.now();
-        await heard(/the disk of .*stack is full/, promisedMs(60_000));
-        say('full disk', `notified after ${Math.round(performance.now() - filledAt)} ms`);
-        await heard(/^shop is down.*Not yet recorded/);
-        say('full disk', `outage notified after ${Math.round(performance.now() - filledAt)} ms`);
-        expect((await fetch(`${api.url}/healthz`)).status).toBe(200);
-        expect((await fetch(`${api.url}/readyz`)).status).toBe(503);
-        await signalCoordinator('SIGKILL');
-        for (const disk of [EU, US, '']) await free(disk);
-        await expectRecovery('shop');
-        say('full disk', summaries().join('\n'));
-      },
-      LIMIT_MS,
-    );
+  test(
+    'on a full disk, people hear of it and of outages, and everything resumes with room and a restart',
+    async () => {
+      expect(summaries(), 'a healthy start sends nothing').toEqual([]);
+      for (const disk of [EU, US, '']) await fill(disk);
+      truth.set('shop', DOWN);
+      const filledAt = performance.now();
+      await heard(/the disk of .*stack is full/, promisedMs(60_000));
+      say('full disk', `notified after ${Math.round(performance.now() - filledAt)} ms`);
+      await heard(/^shop is down.*Not yet recorded/);
+      say('full disk', `outage notified after ${Math.round(performance.now() - filledAt)} ms`);
+      expect((await fetch(`${api.url}/healthz`)).status).toBe(200);
+      expect((await fetch(`${api.url}/readyz`)).status).toBe(503);
+      await signalCoordinator('SIGKILL');
+      for (const disk of [EU, US, '']) await free(disk);
+      await expectRecovery('shop');
+      say('full disk', summaries().join('\n'));
+    },
+    LIMIT_MS,
+  );
 
-    test(
-      'agents with a full disk are named, and their outages are notified even if they are most',
-      async () => {
-        const before = summaries().length;
-        await fill(EU);
-        const named = () =>
-          summaries()
+  test(
+    'agents with a full disk are named, and their outages are notified even if they are most',
+    async () => {
+      const before = summaries().length;
+      await fill(EU);
+      const named = () =>
+        summaries()
+          .slice(before)
+          .find((one) => /^On the agent eu-west-1, the disk of .* is full/.test(one));
+      await until('the notice', named, promisedMs(60_000));
+      await fill(US);
+      for (const agent of [EU, US]) await takeSpoolRoom(agent);
+      truth.set('blog', DOWN);
+      await heard(/^blog is down.*Not yet recorded, because a disk is full/);
+      for (const disk of [EU, US]) await free(disk);
+      await expectRecovery('blog');
+      say('agents’ disks', summaries().join('\n'));
+    },
+    LIMIT_MS,
+  );
+
+  test(
+    'a coordinator that hangs is restarted, and one message names the time',
+    async () => {
+      const gaps = () => summaries().filter((one) => one.startsWith('Not watching from'));
+      const before = gaps().length;
+      await signalCoordinator('SIGSTOP');
+      await until('the restart', () => stack?.log.includes('coordinator hung') || null, 120_000);
+      await until(
+        'the gap',
+        () =>
+          gaps()
             .slice(before)
-            .find((one) => /^On the agent eu-west-1, the disk of .* is full/.test(one));
-        await until('the notice', named, promisedMs(60_000));
-        await fill(US);
-        for (const agent of [EU, US]) await takeSpoolRoom(agent);
-        truth.set('blog', DOWN);
-        await heard(/^blog is down.*Not yet recorded, because a disk is full/);
-        for (const disk of [EU, US]) await free(disk);
-        await expectRecovery('blog');
-        say('agents’ disks', summaries().join('\n'));
-      },
-      LIMIT_MS,
-    );
-
-    test(
-      'a coordinator that hangs is restarted, and one message names the time',
-      async () => {
-        const gaps = () => summaries().filter((one) => one.startsWith('Not watching from'));
-        const before = gaps().length;
-        await signalCoordinator('SIGSTOP');
-        await until('the restart', () => stack?.log.includes('coordinator hung') || null, 120_000);
-        await until(
-          'the gap',
-          () =>
-            gaps()
-              .slice(before)
-              .find((one) => one.includes('hung or crashed')),
-          120_000,
-        );
-        await passes();
-        say('hung coordinator', summaries().join('\n'));
-        expect(gaps()).toHaveLength(before + 1);
-      },
-      LIMIT_MS,
-    );
-  },
-);
+            .find((one) => one.includes('hung or crashed')),
+        120_000,
+      );
+      await passes();
+      say('hung coordinator', summaries().join('\n'));
+      expect(gaps()).toHaveLength(before + 1);
+    },
+    LIMIT_MS,
+  );
+});

@@ -221,27 +221,25 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
   );
 
   // Last, because the released command line cannot read the root file afterwards.
-  test(
-    'goes over to the strict rules by one command, and its evidence goes on verifying',
-    { tags: 'long' },
-    async ({ skip }) => {
-      skip(!isBefore(version, '0.3.0'), 'its network is strict from the start');
-      const command = (...args: string[]) => run(process.execPath, [CLI, ...args], { env });
-      const [root, again] = [join(env.TM_DATA_DIR, 'root.json'), join(folder, 'again.json')];
-      const { stderr } = await command('keys', 'strict');
-      const fingerprint = (await command('keys', 'root', '--fingerprint')).stdout.trim();
-      expect(stderr).toContain(fingerprint);
-      expect((await api.call('GET', '/v1/keys/root')).body).toEqual(
-        JSON.parse(await readFile(root, 'utf8')),
-      );
-      const saved = await command('verify', BUNDLE, '--root', root, '--print-statement');
-      const { predicate } = JSON.parse(saved.stdout) as { predicate: { incident: string } };
-      await writeFile(again, await api.evidence(predicate.incident));
-      expect(await readFile(again, 'utf8')).toContain('"older":');
-      for (const { stderr: said } of [saved, await command('verify', again, '--root', root)]) {
-        expect(said).toContain('older evidence: it was logged before key ring');
-      }
-      expect((await command('keys', 'strict')).stderr).toContain('strict already');
-    },
-  );
+  test('goes over to the strict rules by one command, and its evidence goes on verifying', async ({
+    skip,
+  }) => {
+    skip(!isBefore(version, '0.3.0'), 'its network is strict from the start');
+    const command = (...args: string[]) => run(process.execPath, [CLI, ...args], { env });
+    const [root, again] = [join(env.TM_DATA_DIR, 'root.json'), join(folder, 'again.json')];
+    const { stderr } = await command('keys', 'strict');
+    const fingerprint = (await command('keys', 'root', '--fingerprint')).stdout.trim();
+    expect(stderr).toContain(fingerprint);
+    expect((await api.call('GET', '/v1/keys/root')).body).toEqual(
+      JSON.parse(await readFile(root, 'utf8')),
+    );
+    const saved = await command('verify', BUNDLE, '--root', root, '--print-statement');
+    const { predicate } = JSON.parse(saved.stdout) as { predicate: { incident: string } };
+    await writeFile(again, await api.evidence(predicate.incident));
+    expect(await readFile(again, 'utf8')).toContain('"older":');
+    for (const { stderr: said } of [saved, await command('verify', again, '--root', root)]) {
+      expect(said).toContain('older evidence: it was logged before key ring');
+    }
+    expect((await command('keys', 'strict')).stderr).toContain('strict already');
+  });
 });

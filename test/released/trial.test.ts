@@ -9,7 +9,6 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { COORDINATOR_VERSION } from '../../packages/coordinator/src/platform/store/upgrade.ts';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
-import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { COORDINATOR } from '../support/program.ts';
@@ -18,6 +17,7 @@ import {
   NOT_IN_CLONE,
   PREVIOUS,
   releasedProgram,
+  sampleNewest,
   VERSIONS,
   type Released,
 } from './program.ts';
@@ -49,13 +49,12 @@ async function install(released: Released) {
 /** 0.1.0 has no installed server to upgrade. */
 const OLDER = VERSIONS.filter((version) => version !== '0.1.0' && version !== PREVIOUS);
 
-describe.each(OLDER)('%s', async (version) => {
-  const released = isLongRun ? await releasedProgram(version) : null;
+describe.each(sampleNewest(OLDER))('%s', async (version) => {
+  const released = await releasedProgram(version);
   const installed = released && (await install(released));
 
-  test.skipIf(because(NOT_IN_CLONE, isLongRun && installed === null))(
+  test.skipIf(because(NOT_IN_CLONE, installed === null))(
     'is waited for, and reads all that was written on trial',
-    { tags: 'long' },
     async () => {
       const { network, sql, older, next } = installed!;
       const mark = join(next, MIGRATIONS, 'on-trial.txt');

@@ -26,8 +26,6 @@ interface Named extends Replica {
   readonly name: string;
 }
 
-export type Pair = Awaited<ReturnType<typeof startPair>>;
-
 const portOf = ({ api }: Replica): string => new URL(api.url).port;
 
 /**

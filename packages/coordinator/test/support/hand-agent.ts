@@ -157,6 +157,11 @@ export class HandAgent {
     });
   }
 
+  /** Sends each batch again that has no receipt yet. */
+  resend(): void {
+    for (const resend of this.#unreceipted.values()) resend();
+  }
+
   receiptOf({ digest }: Pick<SealedBatch, 'digest'>, nth = 1): Promise<Receipt> {
     return until(`receipt ${nth} for batch ${digest}`, () => this.receiptsOf(digest)[nth - 1]);
   }

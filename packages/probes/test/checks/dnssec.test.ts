@@ -71,7 +71,7 @@ const lacksTools = ['nsd', 'unbound', 'ldns-signzone', 'delv'].some((one) => !de
 
 describe.skipIf(because('needs nsd, unbound, ldnsutils and delv', lacksTools))(
   'real zones',
-  { tags: 'long' },
+  { tags: 'scenario' },
   () => {
     let tree: Awaited<ReturnType<typeof startSignedZones>>;
     beforeAll(async () => void (tree = await startSignedZones(ZONES)), 120_000);

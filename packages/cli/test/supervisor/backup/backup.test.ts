@@ -174,7 +174,7 @@ test('a database that survived is kept, unless it is to be replaced; another net
 
 test(
   'a week of daily backups is kept, and a failure lasts until one is made',
-  { tags: 'long' },
+  { tags: 'scenario' },
   async () => {
     const { backUp, data, database } = await stack();
     const first = basename((await backUp(['--daily'])).stdout.trim());
@@ -312,7 +312,7 @@ test.each(['local', 'own'])(
 
 test(
   'a restore from a folder never takes the copy that an earlier restore made',
-  { tags: 'long' },
+  { tags: 'scenario' },
   async () => {
     const { backUp, database, data, key, url } = await stack();
     await backUp();

@@ -126,12 +126,16 @@ describe('a one-off check', () => {
     expect(last(steps(await check({ timeout: '240s' })))).toMatchObject({ verdict: 'up' });
   });
 
-  test('keeps a long stream alive, and each line is still a step', { tags: 'long' }, async () => {
-    network.vote(ONE_OFF, {});
-    const answer = await check({ timeout: '48s' });
-    expect(answer.text).toContain('}\n {');
-    expect(last(steps(answer))).toMatchObject({ verdict: 'unknown' });
-  });
+  test(
+    'keeps a long stream alive, and each line is still a step',
+    { tags: 'scenario' },
+    async () => {
+      network.vote(ONE_OFF, {});
+      const answer = await check({ timeout: '48s' });
+      expect(answer.text).toContain('}\n {');
+      expect(last(steps(answer))).toMatchObject({ verdict: 'unknown' });
+    },
+  );
 
   test('is streamed as server-sent events on request', async () => {
     network.voteAll(ONE_OFF, 'up');

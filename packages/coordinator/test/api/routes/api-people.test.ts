@@ -289,7 +289,7 @@ test('a member of a team gets the first answer again for a repeated Idempotency-
 
 test(
   'the limits of an account hold when each attempt claims another client',
-  { tags: 'long' },
+  { tags: 'scenario' },
   async () => {
     const email = 'target@example.com';
     await withPassword(email);

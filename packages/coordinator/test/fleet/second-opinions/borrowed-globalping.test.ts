@@ -297,7 +297,7 @@ test('a place that refuses the connection is no sign of a cut link', async () =>
 
 test(
   'a hundred outages at once are all notified, and leave most of the allowance',
-  { tags: 'long' },
+  { tags: 'scenario' },
   async () => {
     globalping.used = 0;
     const ids = Array.from({ length: 100 }, (_, i) => `many-${i}`);

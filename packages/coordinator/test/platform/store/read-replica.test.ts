@@ -93,34 +93,38 @@ test(
   },
 );
 
-test('the API reads history from the replica and survives its loss', { tags: 'long' }, async () => {
-  const { primary, standby } = await startPair();
-  // The test network writes its routing to its own database, which needs the schema.
-  await network.stop(await network.start());
-  network.logs.length = 0;
-  await network.start({ databaseUrl: primary.url, replicaUrl: standby.url });
-  onTestFinished(() => network.stop());
-  await network.api.create('shop', { slo: { target: 99 } });
-  await expect
-    .poll(() => JSON.stringify(network.logs))
-    .toContain('reading history from the replica');
-  const reads = {
-    '/v1/monitors/shop/history': 'rollup_hour',
-    '/v1/monitors/shop/uptime?window=24h': 'verdict_hour',
-    '/v1/uptime': 'timeline',
-    '/v1/traffic/shop': 'traffic_step',
-  };
-  for (const [path, table] of Object.entries(reads)) {
-    const before = (await readFile(standby.logFile, 'utf8')).length;
-    await network.api.get(path);
-    const statements = (await readFile(standby.logFile, 'utf8')).slice(before);
-    expect([path, statements.includes(table), statements.includes('ERROR')]).toEqual([
-      path,
-      true,
-      false,
-    ]);
-  }
-  await standby.stop();
-  for (const path of Object.keys(reads))
-    expect((await network.api.call('GET', path)).status).toBe(200);
-});
+test(
+  'the API reads history from the replica and survives its loss',
+  { tags: 'scenario' },
+  async () => {
+    const { primary, standby } = await startPair();
+    // The test network writes its routing to its own database, which needs the schema.
+    await network.stop(await network.start());
+    network.logs.length = 0;
+    await network.start({ databaseUrl: primary.url, replicaUrl: standby.url });
+    onTestFinished(() => network.stop());
+    await network.api.create('shop', { slo: { target: 99 } });
+    await expect
+      .poll(() => JSON.stringify(network.logs))
+      .toContain('reading history from the replica');
+    const reads = {
+      '/v1/monitors/shop/history': 'rollup_hour',
+      '/v1/monitors/shop/uptime?window=24h': 'verdict_hour',
+      '/v1/uptime': 'timeline',
+      '/v1/traffic/shop': 'traffic_step',
+    };
+    for (const [path, table] of Object.entries(reads)) {
+      const before = (await readFile(standby.logFile, 'utf8')).length;
+      await network.api.get(path);
+      const statements = (await readFile(standby.logFile, 'utf8')).slice(before);
+      expect([path, statements.includes(table), statements.includes('ERROR')]).toEqual([
+        path,
+        true,
+        false,
+      ]);
+    }
+    await standby.stop();
+    for (const path of Object.keys(reads))
+      expect((await network.api.call('GET', path)).status).toBe(200);
+  },
+);
