@@ -2,34 +2,12 @@
 import * as router from '@trustmonitor/alerting';
 import { expect, test } from 'vitest';
 import { isLongRun, listSeeds } from '../support/long-run.ts';
+import { playClients } from './holds/clients.ts';
 import { judgeClients } from './holds/judge-clients.ts';
-import { playMix } from './holds/mix.ts';
 import type { Night } from './holds/night.ts';
-import { World, type Router } from './holds/world.ts';
-import { Rng } from './kernel/rng.ts';
+import type { Router } from './holds/world.ts';
 
-const KINDS = {
-  bakery: { perGroup: 'summary' },
-  lawyer: { perGroup: 'summary' },
-  dentist: { isProgram: true },
-  garage: { isPaging: true },
-  school: { isPaging: true, isPhone: true, perGroup: 'summary' },
-} as const;
-const CLIENTS = new Map<string, router.ChannelFacts>(
-  Object.entries(KINDS).map(([id, kind]) => [
-    id,
-    { maxItems: 100, ...kind, only: { groups: [id] } },
-  ]),
-);
 const SEEDS = listSeeds(isLongRun ? 3_000 : 100);
-
-function play(seed: number, by: Router, clients: typeof CLIENTS): Night {
-  const rng = new Rng(seed, 'clients');
-  // One client has many of the sites, so that some of theirs fail together. Others are the operator's own.
-  const [ids, main] = [[...CLIENTS.keys()], rng.pick([...CLIENTS.keys()])];
-  const chooseClient = () => (rng.chance(0.4) ? main : rng.chance(0.2) ? undefined : rng.pick(ids));
-  return playMix(seed, new World(by, { chooseClient, clients }));
-}
 
 const listPages = ({ moments }: Night): string[] =>
   moments
@@ -37,7 +15,7 @@ const listPages = ({ moments }: Night): string[] =>
     .toSorted();
 
 function listBreaches(seed: number, by: Router = router): string[] {
-  const [night, alone] = [play(seed, by, CLIENTS), play(seed, by, new Map())];
+  const [night, alone] = [playClients(seed, by), playClients(seed, by, new Map())];
   const [pages, usual] = [listPages(night), listPages(alone)];
   const other = pages.find((one, i) => one !== usual[i]) ?? usual[pages.length];
   return [...judgeClients(night), ...(other ? [`operator paged differently: ${other}`] : [])].map(

@@ -16,6 +16,7 @@ export interface Heard extends Item {
 }
 
 interface Options {
+  readonly by?: { readonly route: typeof route };
   readonly hasGroups?: boolean;
   /** Who acknowledges, and how long after their first page. */
   readonly answer?: { readonly by: string; readonly afterMs: number };
@@ -61,7 +62,7 @@ function configure(hasGroups: boolean): RoutingConfig {
 
 export function liveNight(
   outages: readonly Outage[],
-  { hasGroups = true, answer }: Options = {},
+  { by = { route }, hasGroups = true, answer }: Options = {},
 ): { heard: Heard[]; acknowledged: string[] } {
   const [sim, config] = [new Simulation(), configure(hasGroups)];
   const facts = new Map(
@@ -80,7 +81,7 @@ export function liveNight(
   const turn = (): void => {
     sim.after(1_000, null, 'turn', turn);
     if (news.length === 0 && sim.now < dueMs) return;
-    const routed = route(state, { atMs: sim.now, news: news.splice(0) }, config);
+    const routed = by.route(state, { atMs: sim.now, news: news.splice(0) }, config);
     [state, dueMs] = [routed.state, routed.nextAtMs ?? Infinity];
     for (const { key } of routed.inheritedAcks) emit(0, 'acknowledged', key);
     for (const { channel, items } of routed.sends) {
