@@ -93,7 +93,7 @@ module.exports = {
       to: {
         path: '^packages/(?!$1/)',
         pathNot:
-          '^packages/[^/]+/src/(((yaml|diagnosis|monitors-file|platform/backups|borrowed|node|validate|files|sigstore|x509)/)?index|for-commands)\\.ts$',
+          '^packages/[^/]+/src/(((yaml|diagnosis|monitors-file|platform/backups|borrowed|node|validate|files|sigstore|x509|routing)/)?index|for-commands)\\.ts$',
       },
     },
     {

@@ -41,7 +41,9 @@ const subjects = Object.entries(SUBJECTS)
       .flatMap((path) =>
         path.endsWith('.ts')
           ? path
-          : readdirSync(join(PACKAGES, path)).map((file) => `${path}/${file}`),
+          : readdirSync(join(PACKAGES, path), { recursive: true, encoding: 'utf8' })
+              .filter((file) => file.endsWith('.ts'))
+              .map((file) => `${path}/${file}`),
       )
       .filter((file) => wanted.some((part) => file.includes(part)))
       .map((file) => ({ file, ...instrument(file, readFileSync(join(PACKAGES, file), 'utf8')) })),

@@ -22,24 +22,33 @@ export const WORLDS: Record<string, (seed: number, by: Router) => unknown> = {
   },
 };
 
-/** JSON with sorted fields, without the two flags of a stored receiver that every release ignores there. */
-function writeJson(value: unknown): string {
-  return JSON.stringify(value, (_, one: unknown) => {
-    if (one instanceof Map) return [...(one as Map<unknown, unknown>)];
-    if (typeof one !== 'object' || one === null || Array.isArray(one)) return one;
-    const fields: Record<string, unknown> = { ...one };
-    if (fields['knowsAck'] === true) delete fields['wasAckNotified'];
-    if (fields['knows'] === 'nothing') delete fields['isCovered'];
-    return Object.fromEntries(Object.entries(fields).toSorted(([a], [b]) => (a < b ? -1 : 1)));
-  });
+type Fields = Record<string, unknown>;
+
+/** The two flags of a stored receiver that every release ignores there. */
+const isIgnored = (field: string, of: Fields): boolean =>
+  (field === 'wasAckNotified' && of['knowsAck'] === true) ||
+  (field === 'isCovered' && of['knows'] === 'nothing');
+
+/** Whether both would be stored alike. It runs in each turn, for which `toEqual` is too slow. */
+function areAlike(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (a instanceof Map && b instanceof Map) return areAlike([...a], [...b]);
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
+  const [ours, theirs] = [a as Fields, b as Fields];
+  for (const field in ours)
+    if (!areAlike(ours[field], theirs[field]) && !isIgnored(field, ours)) return false;
+  for (const field in theirs)
+    if (ours[field] === undefined && theirs[field] !== undefined && !isIgnored(field, ours))
+      return false;
+  return true;
 }
 
 /** Each gets the same input. The world goes on with the output of `tested`. */
 export function compareWith(reference: Router, tested: Router, name: string): Router {
   const compare = <T>(expected: T, actual: T): T => {
-    const [a, b] = [writeJson(expected), writeJson(actual)];
-    if (a !== b) expect(JSON.parse(b), name).toEqual(JSON.parse(a));
-    return actual;
+    if (areAlike(expected, actual)) return actual;
+    expect(actual, name).toEqual(expected);
+    throw new Error(`the order of the state differs with ${name}`);
   };
   return {
     route: (...input) => compare(reference.route(...input), tested.route(...input)),

@@ -164,57 +164,7 @@ export {
   findErrorLimitPpm,
   type StageLimits,
 } from './gate/stages.ts';
-export { CALM, flappingChanges, LASTS_AFTER_MS } from './routing/flapping.ts';
-export { maySee, reaches } from './routing/callees.ts';
-export { escalate, hasNextStep } from './routing/escalate.ts';
-export { reminderAt } from './routing/decide.ts';
-export { isLowUrgency, listPages } from './routing/escalation.ts';
-export { forecast, wouldCover, type Forecast } from './routing/forecast.ts';
-export { listResponding, logOf, receiversOf, withReceivers } from './routing/receiver.ts';
-export {
-  announceIncident,
-  carryInto,
-  carryOver,
-  FIRST_MEMORY_EVENT,
-  withStoredEvents,
-  type CarriedAlert,
-} from './routing/carry-over.ts';
-export { dropPending } from './routing/groups.ts';
-export { route } from './routing/route.ts';
 export { withoutPeople } from './rota/without-people.ts';
-export {
-  findAckTimeoutMs,
-  listNamed,
-  listRoutedSteps,
-  ruleOf,
-  findReceivers,
-} from './routing/find-receivers.ts';
-export type { Mute, OwnRoute, RoutingConfig, Silence, Subject } from './routing/config.ts';
-export {
-  NO_ALERTS,
-  type AlertFacts,
-  type AlertState,
-  type GroupState,
-  type Suppression,
-  type Suppression as Hold,
-  type Item,
-  type ItemStep,
-  type MonitorMemory,
-  type AlertChange,
-  type AlertChange as News,
-  type Routed,
-  type RoutingState,
-  type Send,
-  type Receiver,
-  type Receiver as Track,
-} from './routing/state.ts';
-export { MAX_CONFIRMATION_MS } from './routing/explained.ts';
-export {
-  askDependencies,
-  listDependencyQuestions,
-  LONGEST_DEPENDENCY_WAIT_MS,
-} from './routing/dependencies.ts';
-export type { BurnCauses, DependencyAnswer, DependencyQuestion } from './routing/config.ts';
 export { FACETS, formOf, type Form } from './shape/form.ts';
 export type { Facets } from './shape/facets.ts';
 export {
@@ -241,21 +191,82 @@ export {
   type Shift,
   type Span,
 } from './rota/shifts-and-handovers.ts';
-export type { Callee, ChannelFacts, Responder } from './routing/config.ts';
 export { findTurns, type Irregular } from './rota/infer-from-calendar.ts';
 export { instantOf, instantOn, wallTimeOf } from './wall-time.ts';
 export { isDependent, relate, type Sign } from './incident-groups/relate.ts';
-export { mergeInto, splitOff } from './routing/regroup.ts';
-export type { FormerDestination } from './routing/config.ts';
-export type { AckScope, InheritedAck, OtherMembers, SharedEnd } from './routing/state.ts';
-export { findSpares } from './routing/spares.ts';
-export type { WatchingComposite } from './routing/config.ts';
-export { isOutage, isRegionalOutage, readRecordId } from './routing/outage-kind.ts';
-export { isMuted } from './routing/suppression.ts';
-export { applyHours, listHoursChanges } from './routing/route-hours.ts';
-export { reportReceivers } from './routing/report.ts';
-export { STAGES } from './routing/stages.ts';
-export { findMute } from './routing/suppression.ts';
-export { hasRead } from './routing/told.ts';
-export { listRechecks } from './routing/recheck.ts';
 export { writeFullName } from './monitor-lifecycle/full-name.ts';
+export { wouldInhibit as wouldCover } from './routing/forecast.ts';
+export { dropPending } from './routing/grouping/batches.ts';
+export { askDependencies, LONGEST_DEPENDENCY_WAIT_MS } from './routing/holds/dependencies.ts';
+export { MAX_CONFIRMATION_MS } from './routing/holds/explained.ts';
+export { CALM, flappingChanges, LASTS_AFTER_MS } from './routing/holds/flapping.ts';
+export { STAGES } from './routing/holds/stages.ts';
+export { findMute, isMuted } from './routing/holds/suppression.ts';
+export type { MonitorMemory } from './routing/model/alert.ts';
+export type {
+  BurnCauses,
+  Callee,
+  ChannelFacts,
+  Contact,
+  Contact as Responder,
+  DependencyAnswer,
+  DependencyQuestion,
+  FormerDestination,
+  Mute,
+  OwnRoute,
+  RoutingConfig,
+  Silence,
+  Subject,
+  WatchingComposite,
+} from './routing/model/config.ts';
+export type {
+  AckScope,
+  AlertChange,
+  AlertChange as News,
+  AlertFacts,
+} from './routing/model/facts.ts';
+export { isLowUrgency, isOutage, isRegionalOutage, readRecordId } from './routing/model/kinds.ts';
+export type { Item, ItemStep, OtherMembers, Send, SharedEnd } from './routing/model/message.ts';
+export { ruleOf, type Suppression, type Suppression as Hold } from './routing/model/receiver.ts';
+export type { InheritedAck } from './routing/model/state.ts';
+export { maySee, reaches } from './routing/receivers/callees.ts';
+export {
+  findAckTimeoutMs,
+  listNamed,
+  listRoutedSteps,
+} from './routing/receivers/find-receivers.ts';
+export { applyHours, listHoursChanges } from './routing/receivers/route-hours.ts';
+export { FIRST_MEMORY_EVENT } from './routing/stored/carry-over.ts';
+export {
+  announceIncident,
+  carryInto,
+  carryOver,
+  escalate,
+  findReceivers,
+  findSpares,
+  forecast,
+  hasNextStep,
+  hasRead,
+  listDependencyQuestions,
+  listPages,
+  listRechecks,
+  listResponding,
+  logOf,
+  mergeInto,
+  NO_ALERTS,
+  receiversOf,
+  reminderAt,
+  reportReceivers,
+  route,
+  splitOff,
+  withReceivers,
+  withStoredEvents,
+  type AlertState,
+  type CarriedAlert,
+  type Forecast,
+  type GroupState,
+  type Receiver,
+  type Receiver as Track,
+  type Routed,
+  type RoutingState,
+} from './routing/released.ts';

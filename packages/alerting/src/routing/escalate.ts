@@ -2,11 +2,11 @@
  * Passes an open alert on to the next step of its escalation now. The later steps keep their distance
  * from that one, and an acknowledgement ends. The router's next turn sends the pages.
  */
-import { escalationStart, listPages, listPageTimes } from './escalation.ts';
-import { applySettings } from './settings.ts';
-import { isFiring, receiversOf, withLog, withReceivers } from './receiver.ts';
-import type { RoutingConfig } from './config.ts';
-import type { AlertState, Receiver } from './state.ts';
+import { escalationStart, listPages, skipToStep } from './escalation/clock.ts';
+import { mapReceivers, type AlertState } from './model/alert.ts';
+import type { RoutingConfig } from './model/config.ts';
+import { withAckEnded, type Receiver } from './model/receiver.ts';
+import { applySettings } from './receivers/settings.ts';
 
 interface EscalateRequest {
   readonly atMs: number;
@@ -38,15 +38,9 @@ export function escalate(
   if (next === undefined) return { outcome: 'last_step' };
 
   const { stepMs } = next;
-  const moved = { ...alert, acknowledged: null, escalated: { atMs, stepMs, news } };
-  const receivers = receiversOf(alert).map((receiver) => {
-    if (!isFiring(receiver)) return receiver;
-    const isDue = (receiver.againAtMs ?? Infinity) <= atMs;
-    const againAtMs = isDue ? atMs : listPageTimes(moved, receiver, atMs).find((ms) => ms >= atMs);
-    return { ...withLog(receiver, { isAckNotified: false }), againAtMs };
-  });
+  const unanswered = mapReceivers({ ...alert, acknowledged: null }, withAckEnded);
   const channels = steps.filter((one) => one.stepMs === stepMs).map(({ channel }) => channel);
-  return { outcome: 'escalated', alert: withReceivers(moved, receivers), channels };
+  return { outcome: 'escalated', alert: skipToStep(unanswered, { atMs, stepMs, news }), channels };
 }
 
 export function hasNextStep(alert: AlertState, atMs: number): boolean {
@@ -55,7 +49,7 @@ export function hasNextStep(alert: AlertState, atMs: number): boolean {
 
 /** An acknowledgement stops the escalation, so steps count as reached only up to its time. */
 function findPosition(alert: AlertState, atMs: number) {
-  const steps = receiversOf(alert).flatMap((receiver) => listSteps(alert, receiver));
+  const steps = alert.receivers.flatMap((receiver) => listSteps(alert, receiver));
   const reached = steps.filter(({ dueMs }) => dueMs <= (alert.acknowledged?.atMs ?? atMs));
   const currentMs = reached.reduce((ms, { stepMs }) => Math.max(ms, stepMs), 0);
   const [next] = steps

@@ -2,19 +2,20 @@
  * Answers "if this fails at that time, who is notified, how and when?" by running the router. Previews,
  * the list of gaps, the review of a change and imports all ask here, and know no rule of routing themselves.
  */
-import { reaches } from './callees.ts';
-import { askDependencies, dependentsOf } from './dependencies.ts';
-import { route } from './route.ts';
-import { listNamed } from './find-receivers.ts';
-import { covers } from './covers.ts';
-import { reportReceivers } from './report.ts';
-import { newAlert } from './settings.ts';
-import type { RoutingConfig } from './config.ts';
-import { NO_ALERTS, type AlertFacts, type RoutingState, type Receiver } from './state.ts';
+import { askDependencies, dependentsOf } from './holds/dependencies.ts';
+import { inhibits } from './holds/inhibition.ts';
+import type { RoutingConfig } from './model/config.ts';
+import type { AlertFacts } from './model/facts.ts';
+import { NO_ALERTS, type RoutingState } from './model/state.ts';
+import { reaches } from './receivers/callees.ts';
+import { listNamed } from './receivers/find-receivers.ts';
+import { newAlert } from './receivers/settings.ts';
+import { reportReceivers, type ReceiverReport } from './told/report.ts';
+import { route } from './turn/route.ts';
 
 export interface Forecast {
   /** Every channel that would be tried, with its delay and what would suppress it. */
-  readonly receivers: readonly Receiver[];
+  readonly receivers: readonly ReceiverReport[];
   /** Those of the channels that work, and get the alert's details. */
   readonly reached: readonly string[];
   /** The people and rotations that the alert's routes name, and whether each leads to a person. */
@@ -31,14 +32,16 @@ interface ForecastOptions {
 }
 
 /** Whether the outage of a dependency would hold that of its dependent, before anybody answers. */
-export function wouldCover(
+export function wouldInhibit(
   dependency: AlertFacts,
   dependent: AlertFacts,
   config: RoutingConfig,
   atMs: number,
 ): boolean {
   const candidate = { alert: newAlert(dependency, config, atMs), as: 'dependency' } as const;
-  return covers(candidate, { alert: newAlert(dependent, config, atMs) }, { config, atMs }) !== null;
+  return (
+    inhibits(candidate, { alert: newAlert(dependent, config, atMs) }, { config, atMs }) !== null
+  );
 }
 
 export function forecast(

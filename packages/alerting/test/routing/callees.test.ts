@@ -1,10 +1,10 @@
 /** Whom the names in a route stand for. */
 import type { Routing } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { channelsFor, defaultChannels } from '../../src/routing/callees.ts';
-import { findReceivers } from '../../src/routing/find-receivers.ts';
-import type { ChannelFacts, RoutingConfig } from '../../src/routing/config.ts';
-import type { AlertFacts } from '../../src/routing/state.ts';
+import { channelsFor, defaultChannels } from '../../src/routing/receivers/callees.ts';
+import { findReceivers } from '../../src/index.ts';
+import type { ChannelFacts, RoutingConfig } from '../../src/routing/model/config.ts';
+import type { AlertFacts } from '../../src/routing/model/facts.ts';
 
 const PAY = [{ labels: { team: 'pay' } }];
 const alertOf = (team: string) =>

@@ -1,8 +1,8 @@
 /** Indexes only propose candidates: their order decides which outage is the closest, and the exact rules still apply. */
 import { expect, test } from 'vitest';
-import { Causes } from '../../src/routing/causes.ts';
-import { isPartOf } from '../../src/routing/incident-groups.ts';
-import { OutageIndex } from '../../src/routing/outage-index.ts';
+import { Causes } from '../../src/routing/holds/causes.ts';
+import { isPartOf } from '../../src/routing/grouping/incident-groups.ts';
+import { OutageIndex } from '../../src/routing/grouping/outage-index.ts';
 import { Bench } from './bench.ts';
 
 const sign = (reason: 'dependency' | 'address') => [{ reason, place: 'there', failure: '' }];

@@ -1,6 +1,6 @@
 /** Quiet hours across clock changes and midnight. */
 import { expect, test } from 'vitest';
-import { quietUntil } from '../../src/routing/quiet-hours.ts';
+import { quietUntil } from '../../src/routing/holds/quiet-hours.ts';
 
 const night = { from: '22:00', to: '07:00', timezone: 'Europe/Berlin' };
 const gap = { from: '01:00', to: '02:30', timezone: 'Europe/Berlin' };

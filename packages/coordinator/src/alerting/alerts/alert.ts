@@ -7,13 +7,8 @@
  *
  * The verbs (`verbs.ts`) and the list (`list.ts`) work on an `AlertStore`: PostgreSQL, or memory while that is away.
  */
-import type {
-  AckScope,
-  AlertFacts,
-  AlertState,
-  RoutingConfig,
-  Severity,
-} from '@trustmonitor/alerting';
+import type { AckScope, AlertFacts, RoutingConfig, Severity } from '@trustmonitor/alerting';
+import type { AlertState } from '@trustmonitor/alerting/routing';
 import type { Timestamp, Uuid7 } from '@trustmonitor/protocol';
 import type { Actor } from '../../platform/store/audit.ts';
 import type { Memberships, Reach } from '../../platform/teams/index.ts';

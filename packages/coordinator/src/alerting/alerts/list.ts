@@ -3,12 +3,11 @@ import {
   findMute,
   isLowUrgency,
   isWorse,
-  logOf,
-  listResponding,
   type RoutingConfig,
   type Severity,
   type Suppression,
 } from '@trustmonitor/alerting';
+import { isFiring, listResponders } from '@trustmonitor/alerting/routing';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { isOpen, isWaiting, type Alert, type AlertQuery } from './alert.ts';
 import { listMonitors } from './rights.ts';
@@ -98,10 +97,10 @@ function findMuteOfAll({ facts: { monitor, about = [] } }: Alert, now: Now): Sup
 
 /** Only while nobody has been notified of the alert itself. */
 function findCover({ state }: Alert): Suppression | null {
-  const logs = listResponding(state).map(logOf);
-  if (logs.some(({ status }) => status === 'firing')) return null;
+  const responders = listResponders(state);
+  if (responders.some(isFiring)) return null;
   // An incident that has ended still explains it.
-  const holds = logs.flatMap(({ suppression }) => suppression ?? []);
+  const holds = responders.flatMap(({ hold }) => hold ?? []);
   return holds.find(({ alert, kind }) => alert !== undefined || kind === 'explained') ?? null;
 }
 

@@ -2,11 +2,12 @@
  * Reads alerts from the router's state and its events, so an event counts before it is routed. A key can be used
  * again: the events of one alert lie between two that resolve that key.
  */
+import { fromStoredAlert, type StoredAlert } from '@trustmonitor/alerting/routing';
 import { writeAckQuery } from '../../platform/store/acknowledgement.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import { readAck, withoutRepeats, type Alert, type AlertQuery } from './alert.ts';
-import { fromStoredAlert } from '../messages/stored-alert.ts';
+import { ALERT, ALERT_A } from '../../platform/store/alert-state.ts';
 
 /** As in the index `alert_event_by_alert`, of the event `e`. */
 const ID = `(coalesce(e.message ->> 'incident', e.message ->> 'warning', e.message ->> 'notice') collate "C")`;
@@ -16,8 +17,8 @@ const IS_NEWS = `e.step in ('opened', 'updated') and e.key not like 'flapping/%'
 const listOpen = (isWanted = 'true'): string => `(
   select distinct on (e.key) e.* from alert_event e
    where ${IS_NEWS} and e.id = any(array(
-           select (state ->> 'newest')::bigint from alert
-            where ${isWanted} and ended_at is null and state -> 'over' = 'null'
+           select ${ALERT.newestEvent} from alert
+            where ${isWanted} and ended_at is null and ${ALERT.isFiring}
            union all select id from alert_event where ${isWanted} and routed_at is null))
    order by e.key, e.id desc)`;
 const IS_RESOLVED = `exists (select from alert_event where key = e.key and step = 'resolved' and id > e.id)`;
@@ -32,7 +33,8 @@ export interface StampedAlert extends Alert {
   readonly stamp: string;
 }
 
-interface Row extends Omit<StampedAlert, 'ack' | 'facts'> {
+interface Row extends Omit<StampedAlert, 'ack' | 'facts' | 'state'> {
+  readonly state: StoredAlert | null;
   /** Only until they are routed. The router keeps its own up to date with the settings. */
   readonly facts: Alert['facts'] | null;
   readonly ack: AlertMessage | null;
@@ -48,7 +50,7 @@ async function selectLives(
     `select ${ID} as id, ${STAMP} as stamp, e.message, a.state, coalesce(answer.id, 0)::float8 as "ackEvent",
             case when a.state is null or e.routed_at is null then e.facts end as facts,
             coalesce(floor(extract(epoch from life.ended_at) * 1000)::float8,
-                     case when e.routed_at is not null then (a.state #>> '{over,atMs}')::float8 end) as "resolvedAtMs",
+                     case when e.routed_at is not null then ${ALERT_A.resolvedAtMs} end) as "resolvedAtMs",
             (select message from (${writeAckQuery({ key: 'given.key', ids: 'life.ids', endedAt: 'life.ended_at' })}) held) as ack
        from (${events}) as given (key, event)
       cross join lateral (
@@ -60,7 +62,7 @@ async function selectLives(
        left join lateral (select id from alert_event where key = given.key and id <@ life.ids and step = 'acknowledged'
                            order by id + 0 desc limit 1) answer on true
        left join lateral (select state from alert
-                           where key = given.key and (state ->> 'newest')::bigint <@ life.ids limit 1) a on true
+                           where key = given.key and ${ALERT.newestEvent} <@ life.ids limit 1) a on true
       where ${ID} is not null`,
     values,
   );
@@ -87,9 +89,9 @@ const BY = {
                   asked.id)::text
           order by e.id + 0 desc limit 1) found`,
   key: `select e.key, max(e.id) from alert_event e where e.key = any($1::text[]) and ${IS_NEWS} group by e.key`,
-  group: `select key, (state ->> 'newest')::bigint from alert
-           where ended_at is null and state -> 'over' = 'null'
-             and coalesce(state #>> '{member,group}', state #>> '{regionalMember,group}') = any($1::text[])`,
+  group: `select key, ${ALERT.newestEvent} from alert
+           where ended_at is null and ${ALERT.isFiring}
+             and ${ALERT.group} = any($1::text[])`,
   acknowledger: `select e.key, e.id from ${listOpen()} e where exists (
                    select from alert_event where key = e.key and message #>> '{acknowledged,by}' = any($1::text[]))`,
 };

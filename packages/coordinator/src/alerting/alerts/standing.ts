@@ -1,12 +1,15 @@
 /** Says of a line in the list who knows, and what happens next. */
+import type { Suppression } from '@trustmonitor/alerting';
 import {
-  logOf,
+  isFiring,
+  isListener,
+  isPending,
+  nextPageAt,
   receiversOf,
   reminderAt,
   reportReceivers,
   type Receiver,
-  type Suppression,
-} from '@trustmonitor/alerting';
+} from '@trustmonitor/alerting/routing';
 import { formatTimestamp, type AlertResource } from '@trustmonitor/protocol';
 import { listSome } from '../../platform/runtime/text.ts';
 import type { KeyedDelivery } from '../channels/deliveries-table.ts';
@@ -43,7 +46,7 @@ export function tellWhoKnows(line: Line, reader: Reader): Statement & { isUnhear
   const limited = new Set(
     all
       .flatMap((one) => receiversOf(one.state))
-      .flatMap((one) => (one.isLimited ? one.channel : [])),
+      .flatMap((one) => (isListener(one) ? one.channel : [])),
   );
   const responds = ({ channel }: { readonly channel: string }): boolean => !limited.has(channel);
   const sent = all.flatMap(reader.listDeliveries).filter(responds);
@@ -58,7 +61,7 @@ export function tellWhoKnows(line: Line, reader: Reader): Statement & { isUnhear
   if (failing.length > 0)
     return { ...say(`Could not notify ${nameAll(failing, reader)}`), isUnheard: true };
   const receivers = all.flatMap((one) => reportReceivers(one.state)).filter(responds);
-  const queued = receivers.filter((one) => logOf(one).status !== 'pending');
+  const queued = receivers.filter((one) => !isPending(one));
   if (queued.length > 0) return say(`Queued for ${nameAll(queued, reader)}`);
   const hold = findHold(receivers);
   if (hold !== undefined) return describeHold(hold, reader);
@@ -68,9 +71,7 @@ export function tellWhoKnows(line: Line, reader: Reader): Statement & { isUnhear
 }
 
 const findHold = (receivers: readonly Receiver[]): Suppression | undefined =>
-  receivers
-    .flatMap((one) => logOf(one).suppression ?? [])
-    .find(({ kind }) => kind !== 'escalation');
+  receivers.flatMap((one) => one.hold ?? []).find(({ kind }) => kind !== 'escalation');
 
 function describeHold(hold: Suppression, { redact, nameActor }: Reader): Statement {
   const { kind, why, who } = redact(hold);
@@ -109,13 +110,12 @@ export function tellWhatIsNext({ alert, members, hold }: Line, reader: Reader): 
 function listPlanned({ state }: Alert) {
   if (state === null) return [];
   return receiversOf(state).flatMap((receiver) => {
-    const { status, suppression } = logOf(receiver);
-    const atMs = suppression === null ? reminderAt(state, receiver) : suppression.untilMs;
-    if (atMs === null || receiver.isLeft === true) return [];
+    const atMs = receiver.hold === null ? reminderAt(state, receiver) : receiver.hold.untilMs;
+    if (atMs === null || receiver.isUnrouted === true) return [];
     return {
       channel: receiver.channel,
       atMs,
-      isRepeat: status === 'firing' && receiver.againAtMs !== atMs,
+      isRepeat: isFiring(receiver) && nextPageAt(receiver) !== atMs,
     };
   });
 }

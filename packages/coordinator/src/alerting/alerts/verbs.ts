@@ -1,11 +1,6 @@
 /** What people do about alerts of any kind, in either store. Callers check the actor's rights. */
-import {
-  escalate as passOn,
-  findAckTimeoutMs,
-  logOf,
-  listResponding,
-  type InheritedAck,
-} from '@trustmonitor/alerting';
+import { findAckTimeoutMs, type InheritedAck } from '@trustmonitor/alerting';
+import { escalate as passOn, isFiring, listResponders } from '@trustmonitor/alerting/routing';
 import { formatTimestamp } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
@@ -107,8 +102,7 @@ export async function escalate(
 /** A member that is held, as by its dependency, is still at the first step, and has no say in what comes next. */
 export function listPaged(alerts: readonly Alert[]): readonly Alert[] {
   const paged = alerts.filter(
-    ({ state }) =>
-      state?.over === null && listResponding(state).some((one) => logOf(one).status === 'firing'),
+    ({ state }) => state?.over === null && listResponders(state).some(isFiring),
   );
   if (paged.length === 0) return alerts;
   return [...new Set([...paged, ...alerts.filter(escalatesPastCover)])];
@@ -116,6 +110,6 @@ export function listPaged(alerts: readonly Alert[]): readonly Alert[] {
 
 /** Its dependency has no escalation, and so holds only its first step. */
 function escalatesPastCover({ state }: Alert): boolean {
-  const holds = new Set(listResponding(state).map((one) => logOf(one).suppression?.kind));
+  const holds = new Set(listResponders(state).map((one) => one.hold?.kind));
   return state?.over === null && holds.has('inhibition') && holds.has('escalation');
 }

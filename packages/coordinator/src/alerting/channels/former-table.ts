@@ -2,6 +2,7 @@
 import type { FormerDestination } from '@trustmonitor/alerting';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { ALERT } from '../../platform/store/alert-state.ts';
 
 export interface StoredFormer extends FormerDestination {
   /** Its alias is the address. */
@@ -15,7 +16,7 @@ export const readChannelId = (address: string): string => address.replace(/~.*/,
 const ADDRESS = `f.channel || '~' || f.number`;
 const IS_NOTIFIED = `exists (
   select from alert where ended_at is null
-     and state -> 'tracks' @> jsonb_build_array(jsonb_build_object('channel', f.channel, 'knows', 'open')))`;
+     and ${ALERT.isFiringAt('f.channel')})`;
 
 /** Keeps nothing, and so no secret, unless the channel awaits the end of an alert. */
 export async function insertFormer(

@@ -2,6 +2,7 @@
 import type { Question } from '@trustmonitor/channels';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
+import { ALERT } from '../../platform/store/alert-state.ts';
 
 export async function insertQuestions(
   db: Queryable,
@@ -54,8 +55,8 @@ export async function claimQuestions(db: Queryable, limit: number): Promise<Open
                q.created_at > $now - interval '12 hours'
                  and (exists (select from alert where key = any(o.keys) and ended_at is null)
                       or exists (select from incident where resolved_at is null and ${WAS_UNRECORDED})) as "isOpen",
-               exists (select from alert where key = any(o.keys) and state #>> '{facts,kind}' <> 'flapping'
-                          and ended_at is null and state @> '{"over": null, "acknowledged": null}') as "isUnacknowledged"`,
+               exists (select from alert where key = any(o.keys) and ${ALERT.kind} <> 'flapping'
+                          and ended_at is null and ${ALERT.isFiring} and ${ALERT.isUnacknowledged}) as "isUnacknowledged"`,
     [limit],
   );
   return rows;

@@ -1,5 +1,6 @@
 /** Says whether a person's channels would ever ring for an outage. */
-import { findReceivers, listNamed } from '@trustmonitor/alerting';
+import { listNamed } from '@trustmonitor/alerting';
+import { findReceivers } from '@trustmonitor/alerting/routing';
 import { parseRecipient, type OwnOnCall } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { holds } from '../../platform/teams/index.ts';

@@ -1,5 +1,6 @@
 /** What composites, dependencies and rotations change about who is paged. They are meant to, so these are no gaps. */
-import { findSpares, isDependent, wouldCover } from '@trustmonitor/alerting';
+import { isDependent } from '@trustmonitor/alerting';
+import { findSpares, wouldInhibit } from '@trustmonitor/alerting/routing';
 import { isMemberOf, type Monitor } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { listSome } from '../../platform/runtime/text.ts';
@@ -51,7 +52,7 @@ export async function writePlanNotes(
       const silent = [...new Set(causes)].filter(
         (one) =>
           !isMemberOf(monitor, one) &&
-          !wouldCover(asOutage(one), asOutage(monitor), withSpares, nowMs),
+          !wouldInhibit(asOutage(one), asOutage(monitor), withSpares, nowMs),
       );
       return [
         ...spares.map(([member]) => ({

@@ -1,5 +1,5 @@
 /** A rotation's gaps in words. Its card shows the next one, also if no route names it yet. */
-import { forecast } from '@trustmonitor/alerting';
+import { forecast } from '@trustmonitor/alerting/routing';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { findPerson, whyUnreachable } from '../on-call/people.ts';
 import type { StoredRotation } from '../on-call/rotations-table.ts';

@@ -3,13 +3,12 @@
  * answers. Subjects that match the same rules, in the same teams, route alike and share their forecasts.
  */
 import {
-  forecast,
   listNamed,
   type AlertFacts,
-  type Forecast,
   type RoutingConfig,
   type Subject,
 } from '@trustmonitor/alerting';
+import { firstDelayMs, forecast, type Forecast } from '@trustmonitor/alerting/routing';
 import {
   ESCALATION_LABEL,
   MINUTE_MS,
@@ -320,7 +319,7 @@ function findLate({ receivers, reached }: Forecast, config: RoutingConfig, hasRo
   const working = receivers.filter(({ channel }) => reached.includes(channel));
   const paging = hasRotation ? working.filter(({ channel }) => wakes(channel, config)) : [];
   const first = paging.length > 0 ? paging : working;
-  const afterMs = Math.min(...first.map((one) => one.afterMs + one.groupWaitMs));
+  const afterMs = Math.min(...first.map((one) => firstDelayMs(one) + one.groupWaitMs));
   return afterMs > LATE_AFTER_MS ? [late(afterMs, paging.length > 0)] : [];
 }
 

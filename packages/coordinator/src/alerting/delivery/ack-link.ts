@@ -3,7 +3,7 @@
  * their access. That of a shared channel needs a sign-in. Both end with the channel, and after two weeks.
  */
 import { createHmac } from 'node:crypto';
-import { hasRead } from '@trustmonitor/alerting';
+import { hasRead } from '@trustmonitor/alerting/routing';
 import { channelIdOf } from '../../platform/store/channels.ts';
 import { orRemembered } from '../../platform/store/or-remembered.ts';
 import { channelKindOf, DAY_MS } from '@trustmonitor/protocol';

@@ -1,5 +1,5 @@
 /** The buttons of a chat message. A value names the act and the message, in the 64 bytes that Telegram allows. */
-import { hasNextStep } from '@trustmonitor/alerting';
+import { hasNextStep } from '@trustmonitor/alerting/routing';
 import { takesClicks, type Act, type Button } from '@trustmonitor/channels';
 import type { Channel } from '@trustmonitor/protocol';
 import { isOpen, isWaiting, type Alert } from '../alerts/alert.ts';

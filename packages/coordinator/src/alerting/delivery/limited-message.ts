@@ -3,12 +3,8 @@ import { isSelected, targetOf, type Selectable, type Selector } from '@trustmoni
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectWithChecks } from '../../platform/store/selectable-table.ts';
 import type { Reach } from '../../platform/teams/index.ts';
-import {
-  closeUnseen,
-  limitAlert,
-  listNamedMonitors,
-  withPresentMonitor,
-} from '../messages/limited.ts';
+import { listNamedMonitors } from '../messages/limited.ts';
+import { prepareAlert } from '../messages/prepare.ts';
 import { groupMessages } from '../messages/message.ts';
 import type { AlertMessage, Message } from '../messages/story.ts';
 import { findFormerName } from './team-message.ts';
@@ -29,10 +25,14 @@ export async function limitedMessage(
   );
   const fitted = [];
   for (const alert of all) {
-    const present = withPresentMonitor(alert, (id) => own.get(id));
-    const seen =
-      limitAlert(present, (id) => own.has(id)) ??
-      closeUnseen(alert, await findFormerName(db, alert, isTheirs));
+    const view = { of: 'limited', findOwn: (id: string) => own.get(id) } as const;
+    let seen = prepareAlert(alert, view);
+    // Only a message without details needs the former name, which costs a statement.
+    if (seen?.type === 'alert.withheld')
+      seen = prepareAlert(alert, {
+        ...view,
+        formerName: await findFormerName(db, alert, isTheirs),
+      });
     if (seen !== null) fitted.push(seen);
   }
   return fitted.length === 0 ? null : groupMessages(fitted, Date.parse(message.at));

@@ -24,7 +24,7 @@ export async function writeOpening(db: Queryable, message: AnyNotice, team = '')
     : (await readNoticeChannels(db, Date.parse(message.at), isQuiet)).map(channelIdOf);
   const facts = {
     key,
-    kind: 'notice',
+    kind: 'notice' as const,
     subject: `notice/${key}`,
     monitor: { id, group: null, labels: {}, teams: team ? [team] : [] },
     severity,

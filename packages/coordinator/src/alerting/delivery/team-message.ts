@@ -17,7 +17,8 @@ import { BURN } from '../messages/as-warning.ts';
 import { groupMessages } from '../messages/message.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
 import { isWarning } from '../messages/kinds/warning.ts';
-import { fitNotice, fitOthers, withhold } from '../messages/withheld.ts';
+import { fitToTeams, prepareAlert } from '../messages/prepare.ts';
+import { fitNotice, withhold } from '../messages/withheld.ts';
 import { isInbound } from '../messages/kinds/inbound.ts';
 import { selectAlert, selectLatestChange } from '../messages/alerts-table.ts';
 import { isNotice, type AnyNotice, type NoticeMessage } from '../messages/kinds/notice.ts';
@@ -54,30 +55,29 @@ export function alertsIn(message: Message): AlertMessage[] {
   return all.filter((one): one is AlertMessage => 'monitor' in one || 'notice' in one);
 }
 
-/** The message's alerts as these teams get them. `isOwn`: it is about nothing but their monitors. */
-export async function alertsAsSeen(
-  db: Queryable,
-  message: Message,
-  reach: Reach,
-): Promise<{ readonly alert: AlertMessage; readonly isOwn: boolean }[]> {
+interface Seen {
+  readonly alert: AlertMessage;
+  /** It is about nothing but their monitors. */
+  readonly isOwn: boolean;
+  /** Null if they see all. */
+  readonly sees: ((monitor: string) => boolean) | null;
+}
+
+/** The message's alerts, without the monitors of other teams. */
+export async function alertsAsSeen(db: Queryable, message: Message, reach: Reach): Promise<Seen[]> {
   const among = await reach.ids(db);
-  if (among === null) return alertsIn(message).map((alert) => ({ alert, isOwn: true }));
+  if (among === null) return alertsIn(message).map((alert) => ({ alert, isOwn: true, sees: null }));
   const ids = alertsIn(message)
     .filter(isWarning)
     .map(({ warning }) => warning);
   const warnings = await selectWarningPage(db, { id: ids, among, teams: reach.teams }, ids.length);
   const own = new Set(warnings.flatMap((one) => (one.concernsOthers ? [] : [one.id])));
   const sees = (id: string): boolean => among.includes(id);
-  const seen: { alert: AlertMessage; isOwn: boolean }[] = [];
+  const seen: Seen[] = [];
   for (const one of alertsIn(message)) {
-    // A cause may name a monitor that failed at the same time.
-    const alert = isIncident(one)
-      ? { ...one, cause: null, ...fitOthers(one, sees) }
-      : isWarning(one)
-        ? { ...one, ...fitOthers(one, sees) }
-        : fitNotice(one, sees);
+    const alert = fitToTeams(one, sees);
     const isOthers = isWarning(alert) && !own.has(alert.warning);
-    seen.push({ alert, isOwn: !isOthers && (await isWithin(db, alert, reach, among)) });
+    seen.push({ alert, sees, isOwn: !isOthers && (await isWithin(db, alert, reach, among)) });
   }
   return seen;
 }
@@ -125,16 +125,15 @@ export async function fitAlerts(
   apiUrl: string,
 ): Promise<GroupMessage['alerts']> {
   const fitted = [];
-  for (const { alert, isOwn } of await alertsAsSeen(db, message, reach))
-    fitted.push(
-      isOwn
-        ? alert
-        : withhold(
-            alert,
-            apiUrl,
-            await findFormerName(db, alert, ({ teams = [] }) => reach.has({ teams })),
-          ),
+  const isTheirs = ({ teams = [] }: Selectable): boolean => reach.has({ teams });
+  for (const { alert, isOwn, sees } of await alertsAsSeen(db, message, reach)) {
+    const formerName = isOwn ? undefined : await findFormerName(db, alert, isTheirs);
+    const prepared = prepareAlert(
+      alert,
+      sees ? { of: 'teams', sees, isOwn, formerName, apiUrl } : { of: 'everything' },
     );
+    if (prepared !== null) fitted.push(prepared);
+  }
   return fitted;
 }
 

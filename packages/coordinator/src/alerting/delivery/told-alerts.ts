@@ -1,5 +1,5 @@
 /** The alerts that one message stands for, as they are now. */
-import { receiversOf } from '@trustmonitor/alerting';
+import { receiversOf } from '@trustmonitor/alerting/routing';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import {

@@ -6,7 +6,7 @@
  * question is repeated for as long as it matters, which also makes up for lost messages, restarts and moved shards.
  *
  * The loop asks at a monitor's first failure, so that both outages are confirmed side by side. The router asks for the
- * alerts that it holds, by the rules in `packages/alerting/src/routing/dependencies.ts`.
+ * alerts that it holds, by the rules in `packages/alerting/src/routing/holds/dependencies.ts`.
  */
 import { isDeepStrictEqual } from 'node:util';
 import {

@@ -1,12 +1,7 @@
 /** Stores the state of the router in memory, for the router over PostgreSQL to go on from (`routing/take-up.ts`). */
 import { isDeepStrictEqual } from 'node:util';
-import {
-  dropPending,
-  FIRST_MEMORY_EVENT,
-  withStoredEvents,
-  type MonitorMemory,
-  type RoutingState,
-} from '@trustmonitor/alerting';
+import { dropPending, FIRST_MEMORY_EVENT, type MonitorMemory } from '@trustmonitor/alerting';
+import { withStoredEvents, type RoutingState } from '@trustmonitor/alerting/routing';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   lockAlertTurn,

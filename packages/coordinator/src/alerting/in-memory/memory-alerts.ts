@@ -1,5 +1,5 @@
 /** The alerts in memory, for the list, the verbs and the links in messages. Answers wait in `Unstored`. */
-import type { AlertState } from '@trustmonitor/alerting';
+import type { AlertState } from '@trustmonitor/alerting/routing';
 import { parseTimestamp } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';

@@ -4,18 +4,20 @@
  */
 import {
   CALM,
-  escalate,
   FIRST_MEMORY_EVENT,
-  NO_ALERTS,
   type AlertChange,
   type AlertFacts,
-  type AlertState,
   type InheritedAck,
-  type Routed,
   type RoutingConfig,
-  type RoutingState,
   type Subject,
 } from '@trustmonitor/alerting';
+import {
+  escalate,
+  NO_ALERTS,
+  type AlertState,
+  type Routed,
+  type RoutingState,
+} from '@trustmonitor/alerting/routing';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Carried } from '../messages/carried-table.ts';
 import { warningFacts } from '../messages/facts.ts';

@@ -7,13 +7,13 @@
  *
  * The outbox went back too, so a channel counts as notified only if its messages had left.
  */
+import { FIRST_MEMORY_EVENT } from '@trustmonitor/alerting';
 import {
-  FIRST_MEMORY_EVENT,
-  logOf,
+  lastNotifiedAt,
   receiversOf,
   withReceivers,
   type AlertState,
-} from '@trustmonitor/alerting';
+} from '@trustmonitor/alerting/routing';
 import { parseTimestamp, UUID7_PATTERN } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
@@ -144,7 +144,7 @@ function withoutLostEvents({ acknowledged, escalated, ...alert }: AlertState): A
 function findEndedAck(copy: AlertState, stored: AlertState | undefined): number | null {
   const ack = stored?.acknowledged;
   if (!ack || copy.acknowledged !== null) return null;
-  const isNewer = receiversOf(copy).some((one) => (logOf(one).lastNotifiedAtMs ?? 0) >= ack.atMs);
+  const isNewer = receiversOf(copy).some((one) => (lastNotifiedAt(one) ?? 0) >= ack.atMs);
   return isNewer ? ack.id : null;
 }
 

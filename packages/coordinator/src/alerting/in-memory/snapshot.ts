@@ -2,7 +2,8 @@
  * Keeps the router's last state and settings in memory, on every coordinator: any of them may be the one that is left.
  * A database that cannot be written often still answers, so the copy is kept current then too.
  */
-import type { AlertChange, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
+import type { AlertChange, RoutingConfig } from '@trustmonitor/alerting';
+import type { RoutingState } from '@trustmonitor/alerting/routing';
 import { DAY_MS, isTrustMonitorError } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';

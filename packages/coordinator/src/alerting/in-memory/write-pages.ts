@@ -3,12 +3,8 @@
  * `outage.unrecorded`, because there is nothing yet that an incident's links could lead to.
  */
 import { randomUUID } from 'node:crypto';
-import {
-  receiversOf,
-  type AlertFacts,
-  type AlertState,
-  type RoutingConfig,
-} from '@trustmonitor/alerting';
+import type { AlertFacts, RoutingConfig } from '@trustmonitor/alerting';
+import { receiversOf, type AlertState } from '@trustmonitor/alerting/routing';
 import { isSelected, type Selectable, type Selector } from '@trustmonitor/protocol';
 import { listSome } from '../../platform/runtime/text.ts';
 import { reachOf } from '../../platform/teams/index.ts';
@@ -21,11 +17,12 @@ import {
 } from '../messages/kinds/notice.ts';
 import type { Acknowledgement, NamedMonitor } from '../messages/kind.ts';
 import { nameAcknowledger } from '../messages/story-facts.ts';
-import { closeUnseen, limitAlert, withPresentMonitor } from '../messages/limited.ts';
+import { limitAlert } from '../messages/limited.ts';
+import { prepareAlert } from '../messages/prepare.ts';
 import { groupMessages, isAcknowledgeable } from '../messages/message.ts';
 import type { AlertMessage, Message } from '../messages/story.ts';
 import { addToolLinks } from '../messages/tool-links.ts';
-import { fitNotice, withhold } from '../messages/withheld.ts';
+import { withhold } from '../messages/withheld.ts';
 import type { FiringNotice } from '../self-monitoring/notices/notices.ts';
 import type { Page } from './news.ts';
 import { concerns, holdsFor, recallAddressee } from './rights.ts';
@@ -77,11 +74,17 @@ export function writePages(lines: readonly Line[], context: PageContext): Writte
     token === undefined
       ? config.channels.get(channel)?.teams === undefined
       : reachOf(token, 'incidents:read')?.isLimited === false;
-  const fit = ({ message, alert: { facts } }: Line): AlertMessage => {
-    if (seesAll) return message;
-    // A cause may name a monitor of another team.
-    if (isIncident(message)) return { ...message, cause: null };
-    return fitNotice(message, (id) => may('incidents:read', { ...facts, covers: [id] }));
+  const wasTheirs = (monitor: Selectable): boolean =>
+    token === undefined
+      ? config.channels.get(channel)?.teams?.some((one) => isSelected(monitor, one)) === true
+      : reachOf(token, 'incidents:read')?.has({ teams: monitor.teams ?? [] }) === true;
+  const prepare = (line: Line) => {
+    const { facts, movedFrom } = line.alert;
+    const isOwn = isSeen(line);
+    const sees = (id: string): boolean => may('incidents:read', { ...facts, covers: [id] });
+    const formerName = movedFrom?.findLast(wasTheirs)?.name;
+    const view = { of: 'teams', sees, isOwn, formerName, apiUrl: context.apiUrl } as const;
+    return prepareAlert(line.message, seesAll && isOwn ? { of: 'everything' } : view) ?? [];
   };
   const runs = splitIntoRuns(lines, (line) =>
     line.isUnrecorded
@@ -97,14 +100,7 @@ export function writePages(lines: readonly Line[], context: PageContext): Writte
         ? describeOutages(run, context).map((one) =>
             isSeen(first) ? one : withhold(one, context.apiUrl),
           )
-        : [
-            groupMessages(
-              run.map((line) =>
-                isSeen(line) ? fit(line) : withhold(line.message, context.apiUrl),
-              ),
-              atMs,
-            ),
-          ];
+        : [groupMessages(run.flatMap(prepare), atMs)];
     const awaited = run.filter(
       (line) => line.isUnrecorded && (isOver || wantsRecovery(line, channel)),
     );
@@ -136,25 +132,22 @@ function writeLimited(run: Run, only: Selector, context: PageContext): Message[]
   const { config, atMs } = context;
   const isTheirs = (monitor?: Selectable | null): boolean =>
     Boolean(monitor && isSelected(monitor, only));
-  const sees = (id: string): boolean => isTheirs(config.subjects.get(id)?.monitor);
-  const limit = (message: Line['message']) =>
-    limitAlert(
-      withPresentMonitor(message, (id) => config.subjects.get(id)?.monitor),
-      sees,
-    );
-  const seen = run.flatMap((line) => {
-    const message = limit(line.message);
-    return message === null ? [] : { ...line, message };
-  });
-  const [first, ...others] = seen;
+  const findOwn = (id: string) => [config.subjects.get(id)?.monitor].find(isTheirs);
+  const prepare = ({ message, alert }: Line) =>
+    prepareAlert(message, {
+      of: 'limited',
+      findOwn,
+      formerName: alert.movedFrom?.findLast(isTheirs)?.name,
+    });
   if (run[0].isUnrecorded) {
+    const [first, ...others] = run.flatMap((line) => {
+      const message = prepare(line);
+      return message === null || message.type === 'alert.withheld' ? [] : { ...line, message };
+    });
     const notices = first ? describeOutages([first, ...others], { ...context, why: null }) : [];
-    return notices.flatMap((one) => limitAlert(one, sees) ?? []);
+    return notices.flatMap((one) => limitAlert(one, (id) => Boolean(findOwn(id))) ?? []);
   }
-  const alerts = run.flatMap(
-    ({ message, alert }) =>
-      limit(message) ?? closeUnseen(message, alert.movedFrom?.findLast(isTheirs)?.name) ?? [],
-  );
+  const alerts = run.flatMap((line) => prepare(line) ?? []);
   return alerts.length === 0 ? [] : [groupMessages(alerts, atMs)];
 }
 

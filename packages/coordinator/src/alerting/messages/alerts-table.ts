@@ -1,20 +1,25 @@
 /** Alert events waiting to be routed, and the router's stored state. */
-import type {
-  AlertFacts,
-  AlertState,
-  GroupState,
-  MonitorMemory,
-  AlertChange,
-  RoutingState,
-  Routed,
-} from '@trustmonitor/alerting';
+import type { AlertChange, AlertFacts, MonitorMemory } from '@trustmonitor/alerting';
+import {
+  fromStoredAlert,
+  fromStoredGroup,
+  fromStoredMonitor,
+  toStoredAlert,
+  toStoredGroup,
+  type AlertState,
+  type GroupState,
+  type Routed,
+  type RoutingState,
+  type StoredAlert,
+  type StoredGroup,
+  type StoredMonitor,
+} from '@trustmonitor/alerting/routing';
 import type { SloMessage } from './kinds/slo.ts';
 import type { AlertMessage } from './story.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Dissent } from '../../platform/store/incidents.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 import { UNFLUSHED } from '../../platform/store/unflushed.ts';
-import { fromStoredAlert, toStoredAlert } from './stored-alert.ts';
 
 export interface NewAlertEvent {
   readonly step: AlertChange['step'];
@@ -205,32 +210,27 @@ export async function raiseAlertTurn(tx: Queryable): Promise<void> {
 
 /** The state of all open alerts. */
 export async function selectRoutingState(tx: Queryable): Promise<RoutingState> {
-  const alerts = await tx.query<{ key: string; state: AlertState }>(
+  const alerts = await tx.query<{ key: string; state: StoredAlert }>(
     'select key, state from alert where ended_at is null order by key',
   );
-  const groups = await tx.query<{ key: string; state: GroupState }>(
+  const groups = await tx.query<{ key: string; state: StoredGroup }>(
     'select key, state from alert_group',
   );
-  const monitors = await tx.query<{ key: string; state: MonitorMemory }>(
+  const monitors = await tx.query<{ key: string; state: StoredMonitor }>(
     'select monitor as key, state from alert_monitor',
   );
   return {
-    alerts: readAlerts(alerts.rows),
-    groups: byKey(groups.rows),
-    monitors: byKey(
-      monitors.rows.map(({ key, state }) => ({ key, state: { ...MONITOR_DEFAULTS, ...state } })),
-    ),
+    alerts: readRows(alerts.rows, fromStoredAlert),
+    groups: readRows(groups.rows, fromStoredGroup),
+    monitors: readRows(monitors.rows, fromStoredMonitor),
   };
 }
 
-/** Defaults for fields that earlier releases did not store. */
-const MONITOR_DEFAULTS = { lastTurn: null, changes: [] } satisfies Partial<MonitorMemory>;
-
-const readAlerts = (rows: readonly { key: string; state: AlertState }[]): Map<string, AlertState> =>
-  new Map(rows.map(({ key, state }) => [key, fromStoredAlert(state)]));
-
-function byKey<T>(rows: readonly { key: string; state: T }[]): Map<string, T> {
-  return new Map(rows.map(({ key, state }) => [key, state]));
+function readRows<Stored, T>(
+  rows: readonly { key: string; state: Stored }[],
+  read: (stored: Stored) => T,
+): Map<string, T> {
+  return new Map(rows.map(({ key, state }) => [key, read(state)]));
 }
 
 /** Writes the changed parts of the router's state. Returns whether there were any. */
@@ -239,9 +239,9 @@ export async function writeChanges(
   before: RoutingState,
   { state, ended }: Pick<Routed, 'state' | 'ended'>,
 ): Promise<boolean> {
-  const alerts = changed(before.alerts, state.alerts);
-  const groups = changed(before.groups, state.groups);
-  const monitors = changed(before.monitors, state.monitors);
+  const alerts = listChanges(before.alerts, state.alerts);
+  const groups = listChanges(before.groups, state.groups);
+  const monitors = listChanges(before.monitors, state.monitors);
   const open = alerts.written.map(([, alert]) => alert);
   await upsertAlerts(tx, open, false);
   await upsertAlerts(tx, ended, true);
@@ -257,22 +257,23 @@ export function hasChanges(
   { state, ended }: Pick<Routed, 'state' | 'ended'>,
 ): boolean {
   const all = [
-    changed(before.alerts, state.alerts),
-    changed(before.groups, state.groups),
-    changed(before.monitors, state.monitors),
+    listChanges(before.alerts, state.alerts),
+    listChanges(before.groups, state.groups),
+    listChanges(before.monitors, state.monitors),
   ];
   return ended.length > 0 || all.some(({ written, gone }) => written.length + gone.length > 0);
 }
 
 /** States are immutable, so identity shows a change. */
-function changed<T>(
+export function listChanges<T>(
   before: ReadonlyMap<string, T>,
   after: ReadonlyMap<string, T>,
 ): { readonly written: [string, T][]; readonly gone: string[] } {
-  return {
-    written: [...after].filter(([key, value]) => before.get(key) !== value),
-    gone: [...before.keys()].filter((key) => !after.has(key)),
-  };
+  const [written, gone]: [[string, T][], string[]] = [[], []];
+  if (before === after) return { written, gone };
+  for (const [key, value] of after) if (before.get(key) !== value) written.push([key, value]);
+  for (const key of before.keys()) if (!after.has(key)) gone.push(key);
+  return { written, gone };
 }
 
 /** An ended alert reopens if it starts again under the same key. */
@@ -301,7 +302,7 @@ async function upsertAlertGroups(tx: Queryable, groups: [string, GroupState][]):
   await tx.query(
     `insert into alert_group (key, state) select * from unnest($1::text[], $2::jsonb[])
      on conflict (key) do update set state = excluded.state`,
-    [groups.map(([key]) => key), groups.map(([, state]) => JSON.stringify(state))],
+    [groups.map(([key]) => key), groups.map(([, state]) => JSON.stringify(toStoredGroup(state)))],
   );
 }
 
@@ -345,9 +346,10 @@ export async function countFlapping(
 
 /** An alert's current or final state; null if it is unknown. */
 export async function selectAlert(db: Queryable, key: string): Promise<AlertState | null> {
-  const { rows } = await db.query<{ state: AlertState }>('select state from alert where key = $1', [
-    key,
-  ]);
+  const { rows } = await db.query<{ state: StoredAlert }>(
+    'select state from alert where key = $1',
+    [key],
+  );
   return rows[0] === undefined ? null : fromStoredAlert(rows[0].state);
 }
 
@@ -356,11 +358,11 @@ export async function selectRoutedAlerts(
   db: Queryable,
   keys: readonly string[],
 ): Promise<Map<string, AlertState>> {
-  const { rows } = await db.query<{ key: string; state: AlertState }>(
+  const { rows } = await db.query<{ key: string; state: StoredAlert }>(
     'select key, state from alert where key = any($1::text[]) and ended_at is null',
     [keys],
   );
-  return readAlerts(rows);
+  return readRows(rows, fromStoredAlert);
 }
 
 /** When the latest acknowledgement of each of these alerts ends, for those where it does. */

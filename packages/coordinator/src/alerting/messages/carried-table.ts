@@ -1,8 +1,12 @@
 /** Alerts that were routed in memory, until the router has taken them up. */
-import type { CarriedAlert } from '@trustmonitor/alerting';
+import {
+  fromStoredAlert,
+  toStoredAlert,
+  type CarriedAlert,
+  type StoredAlert,
+} from '@trustmonitor/alerting/routing';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { fromStoredAlert, toStoredAlert } from './stored-alert.ts';
 
 /** An outage whose incident has not opened by then is paged again. */
 export const CARRIED_FOR_MS = 900_000;
@@ -25,7 +29,10 @@ export async function insertCarried(tx: Queryable, all: readonly Carried[]): Pro
 }
 
 export async function selectCarried(tx: Queryable): Promise<{ id: string; carried: Carried }[]> {
-  const { rows } = await tx.query<{ id: string; carried: Carried }>(
+  const { rows } = await tx.query<{
+    id: string;
+    carried: Omit<Carried, 'state'> & { state: StoredAlert };
+  }>(
     `select id, carried from carried_alert
       where carried is not null and stored_at > $now - make_interval(secs => $1) order by id`,
     [CARRIED_FOR_MS / 1_000],

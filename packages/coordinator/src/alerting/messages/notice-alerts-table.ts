@@ -3,6 +3,7 @@ import type { AlertFacts } from '@trustmonitor/alerting';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { AnyNotice } from './kinds/notice.ts';
+import { ALERT } from '../../platform/store/alert-state.ts';
 
 export interface NoticeAlert {
   readonly event: string;
@@ -14,7 +15,7 @@ export interface NoticeAlert {
 export async function selectNoticeAlerts(db: Queryable): Promise<NoticeAlert[]> {
   const { rows } = await db.query<NoticeAlert>(
     `select id as event, facts, message
-       from (select key from alert where ended_at is null and state -> 'facts' ? 'notice'
+       from (select key from alert where ended_at is null and ${ALERT.isNotice}
              union select key from alert_event where routed_at is null and facts ? 'notice') as open,
             lateral (select * from alert_event where key = open.key and step <> 'acknowledged'
                       order by id desc limit 1) as latest

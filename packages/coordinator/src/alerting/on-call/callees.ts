@@ -1,5 +1,5 @@
 /** Says whom the names of people and rotations stand for, and who stands in when nobody else is reached. */
-import type { Callee, Responder } from '@trustmonitor/alerting';
+import type { Callee, Contact } from '@trustmonitor/alerting';
 import { channelsOf, covers, parseRecipient, matchTeam } from '@trustmonitor/protocol';
 import { reachOf } from '../../platform/teams/index.ts';
 import { findPerson, whyUnreachable, type Person } from './people.ts';
@@ -35,7 +35,7 @@ export function calleeAt(name: string, { people, rotations }: Staff, atMs: numbe
   if (named.kind === 'everybody') {
     return { onCall: everybodyAmong(people).flatMap(responderOf), fallback: [], members: [] };
   }
-  const respondersOf = (names: readonly string[]): Responder[] =>
+  const respondersOf = (names: readonly string[]): Contact[] =>
     names.flatMap((who) => responderOf(findPerson(people, who)));
   const rotation = rotations.find(({ definition }) => definition.id === named.id);
   if (named.kind !== 'rotation' || rotation === undefined) {
@@ -81,7 +81,7 @@ export function adminsAmong(people: readonly Person[]): Person[] {
   return admins.length > 0 ? admins : reachable;
 }
 
-export function responderOf(person: Person | null): Responder[] {
+export function responderOf(person: Person | null): Contact[] {
   const reach = person && reachOf(person.token, 'incidents:read');
   const usable = person?.channels.filter(({ stored }) => stored !== null) ?? [];
   if (reach === null || usable.length === 0) return [];

@@ -1,5 +1,13 @@
 /** Runs the router on an imagined alert. Nothing is stored or sent. */
-import { forecast, listPages, logOf, ruleOf, type Receiver } from '@trustmonitor/alerting';
+import { ruleOf } from '@trustmonitor/alerting';
+import {
+  firstDelayMs,
+  forecast,
+  isListener,
+  isResponder,
+  listPages,
+  type Receiver,
+} from '@trustmonitor/alerting/routing';
 import {
   completeRouting,
   formatTimestamp,
@@ -80,8 +88,7 @@ function showReceiver(
   people: readonly Person[],
   reach: Reach,
 ): RoutingPreview['recipients'][number] {
-  const { channel, afterMs, remindEveryMs } = receiver;
-  const { suppression } = logOf(receiver);
+  const { channel, hold: suppression } = receiver;
   const owner = people.find(
     (one) => isColleague(reach, one) && one.channels.some(({ id }) => id === channel),
   );
@@ -94,10 +101,10 @@ function showReceiver(
     person: owner?.name ?? null,
     ...(by !== undefined && { by }),
     rule: ruleOf(receiver),
-    ...(receiver.isLimited && { limited: true }),
-    afterMs,
+    ...(isListener(receiver) && { limited: true }),
+    afterMs: firstDelayMs(receiver),
     ...(againAfterMs.length > 0 && { againAfterMs }),
-    remindEveryMs,
+    remindEveryMs: isResponder(receiver) ? receiver.remindEveryMs : null,
     held:
       suppression === null || suppression.kind === 'escalation'
         ? null

@@ -4,8 +4,9 @@ import type { Queryable } from '../../platform/store/database.ts';
 import type { Doubt } from '../../platform/store/doubted-incidents.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import type { NewMessage } from '../channels/outbox-table.ts';
+import { ALERT, ALERT_A } from '../../platform/store/alert-state.ts';
 
-const IS_FIRING = `a.ended_at is null and a.state -> 'over' = 'null'`;
+const IS_FIRING = `a.ended_at is null and ${ALERT_A.isFiring}`;
 const isRouted = (key: string): string =>
   `not exists (select from alert_event where key = ${key} and routed_at is null)`;
 
@@ -14,8 +15,8 @@ export async function selectDisagreements(db: Queryable): Promise<Doubt[]> {
   const { rows } = await db.query<Doubt>(
     `select incident, coalesce(opened.monitor, firing.monitor) as monitor, firing.monitor is null as "needsPage"
        from (select id::text as incident, monitor from incident where resolved_at is null) as opened
-       full join (select key as incident, state #>> '{facts,monitor,id}' as monitor from alert a
-                   where ${IS_FIRING} and state #>> '{facts,kind}' = 'incident'
+       full join (select key as incident, ${ALERT.monitor} as monitor from alert a
+                   where ${IS_FIRING} and ${ALERT.kind} = 'incident'
                      and key ~ '^[0-9a-f-]{36}$') as firing using (incident)
       where (opened.monitor is null) <> (firing.monitor is null) and ${isRouted('incident')}
         and incident not in (select d.incident::text from doubted_incident d

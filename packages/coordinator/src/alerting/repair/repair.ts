@@ -12,11 +12,12 @@
  */
 import {
   findReceivers,
-  logOf,
+  isPending,
+  isResponder,
   receiversOf,
   withReceivers,
   type AlertState,
-} from '@trustmonitor/alerting';
+} from '@trustmonitor/alerting/routing';
 import { targetOf, uuid7Time, type Monitor } from '@trustmonitor/protocol';
 import { QUIET_HEAD_EVERY_MS } from '../../history/evidence/log/pace.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
@@ -167,13 +168,13 @@ function listLaterSteps(
   { openedAtMs, resolvedAtMs }: StoredIncident,
 ): string[] {
   const lastedMs = resolvedAtMs === null ? 0 : resolvedAtMs - openedAtMs + QUIET_HEAD_EVERY_MS;
-  return receivers.flatMap(({ afterMs, channel }) =>
-    afterMs > 0 && afterMs <= lastedMs ? channel : [],
-  );
+  return receivers
+    .filter(isResponder)
+    .flatMap(({ afterMs, channel }) => (afterMs > 0 && afterMs <= lastedMs ? channel : []));
 }
 
 const listNotified = (alert: AlertState | null): string[] =>
-  receiversOf(alert).flatMap((one) => (logOf(one).status === 'pending' ? [] : one.channel));
+  receiversOf(alert).flatMap((one) => (isPending(one) ? [] : one.channel));
 
 function describeLost(
   { incident: id, monitor }: Doubt,

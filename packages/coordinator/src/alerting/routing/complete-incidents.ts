@@ -1,5 +1,5 @@
 /** Adds to the messages of incidents what has become known since they were written. */
-import { logOf, receiversOf, type RoutingState } from '@trustmonitor/alerting';
+import { receiversOf, type RoutingState } from '@trustmonitor/alerting/routing';
 import type { Logger } from 'pino';
 import { addOutages, type Outage } from '../../history/timeline/outages.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -104,7 +104,7 @@ async function describeSymptoms(
   monitors: ReadonlySet<string>,
 ): Promise<{ by: string; words: string }[]> {
   const explained = [...alerts.values()].flatMap((alert) => {
-    const suppressions = receiversOf(alert).map((receiver) => logOf(receiver).suppression);
+    const suppressions = receiversOf(alert).map((receiver) => receiver.hold);
     const by = suppressions.find((one) => one?.kind === 'explained')?.by ?? '';
     return alert.over === null && monitors.has(by) ? { by, newest: alert.newest } : [];
   });

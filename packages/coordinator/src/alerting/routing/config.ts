@@ -34,6 +34,7 @@ import { selectDrains } from '../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../fleet/quarantine/quarantine-table.ts';
 import { selectSettingsInUse, type SettingsInUse } from './settings-table.ts';
 import { selectOpenSilences } from './silences-table.ts';
+import type { SubjectCache } from './subject-cache.ts';
 import { selectSubjects } from './subjects-table.ts';
 import { quarantinedIn } from '../../fleet/quarantine/plan.ts';
 import {
@@ -70,8 +71,9 @@ export async function readRoutingConfig(
   db: Queryable,
   atMs: number,
   keys: readonly string[] = [],
+  cache?: SubjectCache,
 ): Promise<RoutingConfig> {
-  return (await readRouting(db, atMs, keys)).configAt(atMs);
+  return (await readRouting(db, atMs, keys, undefined, cache)).configAt(atMs);
 }
 
 /** What the database cannot say while it is away. */
@@ -95,10 +97,11 @@ export async function readRouting(
   readAtMs: number,
   keys: readonly string[] = [],
   unsaved?: Routing,
+  cache?: SubjectCache,
 ): Promise<ReadRouting> {
   const uses = await selectSettingsInUse(db, readAtMs);
   const written = unsaved ?? (uses.tree ? await selectRouting(db) : null) ?? {};
-  const rules = await readRules(db, readAtMs, keys, uses);
+  const rules = await readRules(db, readAtMs, keys, uses, cache);
   const stored = uses.channels ? await selectSealedChannels(db) : [];
   const known = await readKnown(db, stored, uses);
   const retired = uses.formers ? await selectFormers(db) : [];
@@ -107,7 +110,9 @@ export async function readRouting(
     perGroup: old ? readFacts(old.definition).perGroup : undefined,
   }));
   const tree = await confineRoutes(db, written, (name) => listCalleeTeams(name, known));
-  const own = [...rules.subjects.values()].map(({ alerts }) => alerts);
+  const own = [...rules.subjects.values()]
+    .map(({ alerts }) => alerts)
+    .filter((one) => one !== null);
   return {
     channels: [
       ...stored,
@@ -156,6 +161,7 @@ async function readRules(
   atMs: number,
   keys: readonly string[],
   uses: SettingsInUse,
+  cache?: SubjectCache,
 ): Promise<Omit<RoutingConfig, 'version' | 'channels' | 'tree'>> {
   const windows = uses.maintenance ? await runningWindows(db, atMs) : [];
   const planners = await selectPlanners(db, windows);
@@ -163,7 +169,7 @@ async function readRules(
   const drained = uses.drains ? [...(await selectDrains(db)).region.keys()] : [];
   const silences = uses.silences ? await selectOpenSilences(db, new Date(atMs)) : [];
   return {
-    subjects: await selectSubjects(db, keys),
+    subjects: await selectSubjects(db, keys, cache?.read),
     silences: silences.map(({ id, match, claim, startsAt, endsAt, reason, createdBy }) => ({
       id,
       match: confine(match, claim),

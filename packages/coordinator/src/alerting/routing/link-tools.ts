@@ -1,5 +1,6 @@
 /** Links each alert about a monitor to the operator's dashboard, logs and trace. */
-import type { AlertFacts, RoutingState } from '@trustmonitor/alerting';
+import type { AlertFacts } from '@trustmonitor/alerting';
+import type { RoutingState } from '@trustmonitor/alerting/routing';
 import { SERVICE_LABEL } from '@trustmonitor/protocol';
 import { isIncident } from '../messages/kinds/incident.ts';
 import { findMonitor } from '../messages/kinds/which-monitor.ts';

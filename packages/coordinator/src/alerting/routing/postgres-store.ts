@@ -2,7 +2,8 @@
  * Keeps the router's state in PostgreSQL, and commits it with the messages. If two routers overlap, a row lock
  * serialises them and the second reloads the state. After a crash, the next routes the uncommitted events again.
  */
-import type { AlertChange, AlertFacts, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
+import type { AlertChange, AlertFacts, RoutingConfig } from '@trustmonitor/alerting';
+import type { RoutingState } from '@trustmonitor/alerting/routing';
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
@@ -20,6 +21,7 @@ import {
   STAGED_KEY,
   hasAlertEvents,
   isAlertTurnAt,
+  listChanges,
   lockAlertTurn,
   markRouted,
   raiseAlertTurn,
@@ -36,6 +38,7 @@ import { loadCompletions, tryMeasure } from './complete-incidents.ts';
 import { findProblemTraces } from './problem-traces.ts';
 import { readRoutingConfig } from './config.ts';
 import type { RoutingInput, RoutingOutput, RoutingStore } from './store.ts';
+import { SubjectCache } from './subject-cache.ts';
 import { listSubjectKeys } from './subjects-table.ts';
 import { releaseRelapsed, takeUpCarried } from './take-up.ts';
 import { countUnreached } from './unreached.ts';
@@ -61,6 +64,7 @@ interface Known {
 export class PostgresStore implements RoutingStore {
   readonly #deps: Deps;
   readonly #composites = new CompositeReader();
+  readonly #subjects = new SubjectCache();
   #known: Known | null = null;
   #startedAtMs: number | undefined;
 
@@ -121,7 +125,7 @@ export class PostgresStore implements RoutingStore {
     const events = await withStoredGroups(tx, own.length > 0 ? own : waiting);
     const isMore = events.length < waiting.length || events.length === MAX_EVENTS_PER_TURN;
     const atMs = clock();
-    const config = await readRoutingConfig(tx, atMs, subjectsOf(state, events));
+    const config = await readRoutingConfig(tx, atMs, subjectsOf(state, events), this.#subjects);
     const taken = hasCarried
       ? await takeUpCarried(tx, state, { events, isMore, config, atMs })
       : null;
@@ -142,6 +146,7 @@ export class PostgresStore implements RoutingStore {
       before,
       events: taken?.events ?? events,
       isMore,
+      mayPause: true,
       config: { ...config, ...burns, ...conditions, ...covers, composites },
       burns,
       readMessages: (ids) => selectAlertMessages(tx, ids),
@@ -244,15 +249,17 @@ export function subjectsOf(
   { alerts, monitors }: RoutingState,
   events: readonly AlertChange[],
 ): string[] {
-  const all = [...alerts.values(), ...events].map(({ facts }) => facts);
-  return [...new Set([...monitors.keys(), ...all.flatMap(listSubjectKeys)])];
+  const keys = new Set(monitors.keys());
+  for (const { facts } of [...alerts.values(), ...events])
+    for (const key of listSubjectKeys(facts)) keys.add(key);
+  return [...keys];
 }
 
 function flappingEvents(before: RoutingState, after: RoutingState, atMs: number): LiveEvent[] {
   const isFlapping = ({ monitors }: RoutingState, monitor: string): boolean =>
     (monitors.get(monitor)?.flappingSinceMs ?? null) !== null;
-  const all = new Set([...before.monitors.keys(), ...after.monitors.keys()]);
-  return [...all].flatMap((monitor): LiveEvent[] => {
+  const { written, gone } = listChanges(before.monitors, after.monitors);
+  return [...written.map(([monitor]) => monitor), ...gone].flatMap((monitor): LiveEvent[] => {
     const flaps = isFlapping(after, monitor);
     if (flaps === isFlapping(before, monitor)) return [];
     const type = flaps ? 'monitor.flapping' : 'monitor.settled';

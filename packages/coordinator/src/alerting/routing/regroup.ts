@@ -1,12 +1,12 @@
 /** Stores incident groups: those that the router forms, and a person's merges and splits. */
+import type { AlertChange } from '@trustmonitor/alerting';
 import {
   mergeInto,
   splitOff,
-  type AlertChange,
   type AlertState,
   type Routed,
   type RoutingState,
-} from '@trustmonitor/alerting';
+} from '@trustmonitor/alerting/routing';
 import { formatTimestamp, type Uuid7 } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
@@ -23,6 +23,7 @@ import { selectIncident, selectIncidents } from '../../platform/store/incidents.
 import type { Reach } from '../../platform/teams/index.ts';
 import { loadGroupMembers } from '../incidents/group-members.ts';
 import {
+  listChanges,
   lockAlertTurn,
   raiseAlertTurn,
   selectLatestEvent,
@@ -51,7 +52,8 @@ export async function storeGroups(
   { state, ended }: Routed,
   atMs: number,
 ): Promise<void> {
-  const places = [...state.alerts.values(), ...ended].flatMap(
+  const changed = listChanges(before.alerts, state.alerts).written.map(([, alert]) => alert);
+  const places = [...changed, ...ended].flatMap(
     ({ facts: { key, kind }, member }): GroupPlace[] => {
       const known = before.alerts.get(key)?.member;
       if (

@@ -2,7 +2,13 @@
  * Routes alerts: passes new events and elapsed time to the pure router, and gives its state and the messages to a
  * store (`store.ts`). Over PostgreSQL, it runs on one coordinator at a time.
  */
-import { listDependencyQuestions, listRechecks, route, type Routed } from '@trustmonitor/alerting';
+import {
+  finish,
+  listDependencyQuestions,
+  listRechecks,
+  Router,
+  type Routed,
+} from '@trustmonitor/alerting/routing';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import type { DependencyAsker } from '../dependencies/asker.ts';
@@ -16,6 +22,7 @@ import type { AlertMessage } from '../messages/story.ts';
 import { withCurrentFigures } from '../slo/open-burns.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { BEAT_MS, untilBeat } from '../../platform/runtime/tick.ts';
+import { startSlices } from '../../platform/runtime/yield.ts';
 import { joinNoticeDrafts } from './join-notices.ts';
 import { placeMonitor } from '../messages/kinds/which-monitor.ts';
 import { asKnown } from '../messages/continued.ts';
@@ -51,6 +58,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
     rest: this.deps.calm.rest(BEAT_MS, ['alerts']),
   };
   readonly #store: RoutingStore;
+  readonly #router = new Router();
   #last: Routed | null = null;
   #isWoken = false;
   #sweepAtMs = 0;
@@ -99,7 +107,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
     this.#isWoken = false;
     this.#sweepAtMs = this.#planSweep();
     const turn = await this.#store.turn(async (input) => {
-      const routed = this.#route(input);
+      const routed = await this.#route(input);
       const drafts = joinNoticeDrafts(await writeMessages(routed, input, this.deps));
       return { routed, drafts, isMore: input.isMore };
     });
@@ -124,7 +132,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
     this.#sweepAtMs = this.#planSweep();
     const input = await this.#store.peek?.();
     if (!input) return true;
-    const routed = this.#route(input);
+    const routed = await this.#route(input);
     if (hasChanges(before, routed) || routed.sends.length + routed.inheritedAcks.length > 0)
       return true;
     this.#last = routed;
@@ -136,10 +144,15 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
     return this.deps.clock() + inMs - POLL_EVERY_MS / 2;
   }
 
-  #route({ before, atMs, events, config }: RoutingInput): Routed {
+  async #route({ before, atMs, events, config, mayPause }: RoutingInput): Promise<Routed> {
     const { dependencies } = this.deps;
     this.#answers = dependencies?.answers;
-    const routed = route(before, { atMs, news: events }, { ...config, answers: this.#answers });
+    const turn = this.#router.turn(
+      before,
+      { atMs, news: events },
+      { ...config, answers: this.#answers },
+    );
+    const routed = mayPause ? await finishInSlices(turn) : finish(turn);
     dependencies?.ask([
       ...listDependencyQuestions(routed.state, config, atMs),
       ...listRechecks(routed.state, atMs),
@@ -199,7 +212,7 @@ async function writeMessages(
     state,
   );
   const link = await loadToolLinks(all, state, input, links);
-  const finish = ({ item, message }: Notification): AlertMessage => {
+  const writeFully = ({ item, message }: Notification): AlertMessage => {
     if (!isIncident(message)) return message;
     if (item.alert === message.incident) return asKnown(complete(message), item);
     const alert = state.alerts.get(item.alert) ?? before.alerts.get(item.alert);
@@ -217,9 +230,19 @@ async function writeMessages(
     alerts: alerts.map((one) => ({
       item: one.item,
       message: {
-        ...link(placeMonitor(finish(one), config, one.item.formerName), one),
+        ...link(placeMonitor(writeFully(one), config, one.item.formerName), one),
         ...(one.item.reopens && { reopens: true }),
       },
     })),
   }));
+}
+
+/** A storm's turn shares its thread with the decisions about outages. */
+async function finishInSlices(turn: Generator<void, Routed>): Promise<Routed> {
+  const pause = startSlices();
+  for (;;) {
+    const next = turn.next();
+    if (next.done) return next.value;
+    await pause();
+  }
 }

@@ -1,11 +1,6 @@
 /** What the router needs of the place where alerts are kept: PostgreSQL, or memory while that cannot be written. */
-import type {
-  AlertChange,
-  Item,
-  Routed,
-  RoutingConfig,
-  RoutingState,
-} from '@trustmonitor/alerting';
+import type { AlertChange, Item, RoutingConfig } from '@trustmonitor/alerting';
+import type { Routed, RoutingState } from '@trustmonitor/alerting/routing';
 import type { IncidentMessage } from '../messages/kinds/incident.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import type { OpenBurns } from '../slo/open-burns.ts';
@@ -27,6 +22,8 @@ export interface RoutingInput {
   readonly events: readonly AlertChange[];
   /** Whether further events wait. */
   readonly isMore: boolean;
+  /** Whether other work may run during the turn. That would change the state of a store in memory. */
+  readonly mayPause?: true;
   readonly config: RoutingConfig;
   readonly burns: OpenBurns | undefined;
   /** By the id of their event. */

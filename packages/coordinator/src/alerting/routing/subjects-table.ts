@@ -45,13 +45,25 @@ const QUALIFIER = `(
 export async function selectSubjects(
   db: Queryable,
   keys: readonly string[],
+  readMonitors = selectMonitorSubjects,
 ): Promise<Map<string, Subject>> {
   if (keys.length === 0) return new Map();
   const shared = [
     ...(await selectSharedWarnings(db, keys)),
     ...(await selectNoticeSubjects(db, keys)),
   ];
-  const { rows: monitors } = await db.query<MonitorRow>(
+  const subjects = await readMonitors(db, [...keys, ...shared.flatMap(({ covers }) => covers)]);
+  for (const row of await selectSlos(db, keys)) subjects.set(row.id, subjectOfSlo(row));
+  for (const { id, ...row } of shared) subjects.set(id, { ...NO_SETTINGS, ...row });
+  return subjects;
+}
+
+/** Those of the monitors with these ids, and of all composites. */
+export async function selectMonitorSubjects(
+  db: Queryable,
+  ids: readonly string[],
+): Promise<Map<string, Subject>> {
+  const { rows } = await db.query<MonitorRow>(
     `select ${SELECTABLE}, m.revision, m.deleted_at is not null as is_deleted, ${QUALIFIER},
             (r.definition ->> 'enabled')::boolean as enabled,
             r.definition -> 'dependsOn' as depends_on, nullif(r.definition -> 'alerts', 'null') as alerts,
@@ -59,15 +71,10 @@ export async function selectSubjects(
             (r.definition -> 'policy' ->> 'recoverRounds')::int as recover_rounds, ${COMPOSITE_CHECK}
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.id = any($1::text[] || ${COMPOSITE_IDS})`,
-    [[...keys, ...shared.flatMap(({ covers }) => covers)]],
+    [ids],
     { isCacheable: true },
   );
-  const slos = await selectSlos(db, keys);
-  return new Map([
-    ...monitors.map((row): [string, Subject] => [row.id, subjectOfMonitor(row)]),
-    ...slos.map((row): [string, Subject] => [row.id, subjectOfSlo(row)]),
-    ...shared.map(({ id, ...row }): [string, Subject] => [id, { ...NO_SETTINGS, ...row }]),
-  ]);
+  return new Map(rows.map((row) => [row.id, subjectOfMonitor(row)]));
 }
 
 async function selectSlos(db: Queryable, keys: readonly string[]): Promise<SloRow[]> {
@@ -148,5 +155,5 @@ export function listSubjectKeys({
   about = [],
   covers = [],
 }: AlertFacts): string[] {
-  return [subject ?? [], monitor?.id ?? [], about, covers].flat();
+  return [subject, monitor?.id, ...about, ...covers].filter((key) => key !== undefined);
 }

@@ -9,20 +9,22 @@
  *     outage that ended in memory -- its incident opens late -> as a stored alert that recovered in memory
  */
 import {
-  announceIncident,
   CALM,
-  carryInto,
-  carryOver,
   dropPending,
   FIRST_MEMORY_EVENT,
-  logOf,
-  receiversOf,
   type AlertChange,
   type AlertFacts,
-  type AlertState,
   type RoutingConfig,
-  type RoutingState,
 } from '@trustmonitor/alerting';
+import {
+  announceIncident,
+  carryInto,
+  carryOver,
+  isFiring,
+  receiversOf,
+  type AlertState,
+  type RoutingState,
+} from '@trustmonitor/alerting/routing';
 import { uuid7Time } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertDoubts, type Doubt } from '../../platform/store/doubted-incidents.ts';
@@ -95,9 +97,7 @@ function listHalfRecovered(before: RoutingState, alerts: RoutingState['alerts'])
     } = alert;
     const isNew =
       recoveredAtMs !== undefined && before.alerts.get(incident)?.recoveredAtMs === undefined;
-    const isOpen = receiversOf(alert).some(
-      (one) => one.onResolve && logOf(one).status === 'firing',
-    );
+    const isOpen = receiversOf(alert).some((one) => one.onResolve && isFiring(one));
     return isNew && isOpen && monitor !== null
       ? { incident, monitor: monitor.id, needsPage: true }
       : [];

@@ -1,13 +1,11 @@
 /** Counts the alerts that the router gives to nobody. `sources/watch.ts` and `paging-gaps.ts` report the first. */
 import {
   reaches,
-  receiversOf,
-  findReceivers,
   type AlertChange,
   type AlertFacts,
   type RoutingConfig,
-  type RoutingState,
 } from '@trustmonitor/alerting';
+import { findReceivers, receiversOf, type RoutingState } from '@trustmonitor/alerting/routing';
 import type { Queryable } from '../../platform/store/database.ts';
 import { addUnreached } from '../sources/sources-table.ts';
 import { insertUnreached } from './unreached-table.ts';

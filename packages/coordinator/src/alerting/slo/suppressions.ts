@@ -1,5 +1,5 @@
 /** Why an SLO's burn rate alerts are not sent. */
-import { logOf, receiversOf } from '@trustmonitor/alerting';
+import { receiversOf } from '@trustmonitor/alerting/routing';
 import { formatTimestamp, type SloDetail, type SloResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectAlert } from '../messages/alerts-table.ts';
@@ -12,7 +12,7 @@ export async function readSuppressions(
   const held: SloDetail['held'] = [];
   for (const { sli } of indicators.filter(({ alert }) => alert.state === 'burning')) {
     const alert = await selectAlert(db, burnKey(id, sli));
-    const suppressions = receiversOf(alert).flatMap((one) => logOf(one).suppression ?? []);
+    const suppressions = receiversOf(alert).flatMap((one) => one.hold ?? []);
     for (const [kind, ms] of new Map(suppressions.map((one) => [one.kind, one.untilMs]))) {
       held.push({ sli, kind, until: ms === null ? null : formatTimestamp(ms) });
     }

@@ -10,6 +10,7 @@ import {
 import { writeAckQuery } from '../../platform/store/acknowledgement.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Onset } from './kind.ts';
+import { ALERT_A } from '../../platform/store/alert-state.ts';
 
 export interface StoredWarning {
   readonly id: Uuid7;
@@ -260,7 +261,7 @@ export interface WarningFilter {
 /** An outage burns the budgets of all its monitors, and those alerts are held. They would bury it in a list. */
 const IS_LISTED = `(w.slo is null or w.resolved_at is not null or exists (
   select from alert a where a.key = w.alert_key and a.ended_at is null
-     and (a.state -> 'tracks' @> '[{"knows": "open"}]' or a.state -> 'tracks' = '[]')))`;
+     and (${ALERT_A.hasFiringReceiver} or ${ALERT_A.hasNoReceiver})))`;
 
 /** Newest first. */
 export async function selectWarningPage(

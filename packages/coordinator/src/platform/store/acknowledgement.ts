@@ -2,6 +2,7 @@
  * The one rule for which acknowledgement is in force. Its record is the event `acknowledged`, from any release. An
  * incident's note and a warning's column repeat it for their history, which outlives events, and for the previous release.
  */
+import { ALERT } from './alert-state.ts';
 
 /** SQL expressions. Without the last two, it is about the alert that is open now. */
 interface Life {
@@ -22,8 +23,8 @@ export function writeAckQuery({
            where coalesce(ack.ack_until, 'infinity') > coalesce(${endedAt}, $now)
              -- The router has ended it.
              and (ack.routed_at is null
-                  or not exists (select from alert where key = ack.key and state -> 'acknowledged' = 'null'
-                                    and (state ->> 'newest')::bigint <@ ${ids}))
+                  or not exists (select from alert where key = ack.key and ${ALERT.isUnacknowledged}
+                                    and ${ALERT.newestEvent} <@ ${ids}))
              -- An update has made it worse, which the router has yet to learn. An outage that spreads is the same outage.
              and not exists (select from alert_event later
                               where later.key = ack.key and later.id > ack.id and later.id <@ ${ids}

@@ -10,8 +10,8 @@ import type { Queryable, StatementOptions } from './database.ts';
 
 const COUNTERS = '(select json_agg(json_build_array(table_name, version)) from change_counter)';
 /** A change that bypassed the triggers is found within this time. */
-const REMEMBER_MS = 300_000;
-const MAX_REMEMBERED_ROWS = 200;
+export const REMEMBER_MS = 300_000;
+export const MAX_REMEMBERED_ROWS = 200;
 
 /** One without a table stands for all. */
 type Counter = readonly [table: string | null, version: number];

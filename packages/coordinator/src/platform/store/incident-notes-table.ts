@@ -2,6 +2,7 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { writeAckQuery } from './acknowledgement.ts';
 import type { Queryable } from './database.ts';
+import { ALERT } from './alert-state.ts';
 
 export interface IncidentNote {
   readonly id: Uuid7;
@@ -73,7 +74,7 @@ export async function selectAcks(
   const { rows } = await db.query<IncidentNote>(
     `select ${COLUMNS} from incident_note n
       where incident = any($1::uuid[]) and kind = 'ack'
-        and case when exists (select from alert where key = n.incident::text and state -> 'over' = 'null')
+        and case when exists (select from alert where key = n.incident::text and ${ALERT.isFiring})
                  then exists (${writeAckQuery({ key: 'n.incident::text' })})
                  else until is null
                       or until > (select coalesce(resolved_at, $now) from incident i where i.id = n.incident) end`,

@@ -1,5 +1,6 @@
 /** Converts alerts to their API resources, as one caller may see them. */
-import { hasNextStep, isOutage, reportReceivers } from '@trustmonitor/alerting';
+import { isOutage } from '@trustmonitor/alerting';
+import { hasNextStep, reportReceivers } from '@trustmonitor/alerting/routing';
 import { formatTimestamp, type AlertDetail, type AlertResource } from '@trustmonitor/protocol';
 import {
   isOpen,
@@ -175,7 +176,7 @@ function showLine(line: Line, reader: View, monitor?: string): AlertResource {
 }
 
 function describeStandIn(alert: Alert, { config, sees }: Scene): string {
-  const by = alert.state?.spared?.[0]?.held?.by ?? null;
+  const by = alert.state?.spared?.[0]?.hold?.by ?? null;
   if (by === null || !isSpare(alert) || !isOpen(alert) || !sees(by)) return '';
   return `, and ${config.subjects.get(by)?.monitor?.name ?? by} still works`;
 }

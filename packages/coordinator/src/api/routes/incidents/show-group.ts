@@ -1,5 +1,11 @@
 /** Converts an incident group to its API resource. */
-import { hasNextStep, logOf, receiversOf, type AlertState } from '@trustmonitor/alerting';
+import {
+  hasNextStep,
+  isFiring,
+  nextPageAt,
+  receiversOf,
+  type AlertState,
+} from '@trustmonitor/alerting/routing';
 import { formatTimestamp, type IncidentGroupResource, type Uuid7 } from '@trustmonitor/protocol';
 import { selectDeliveriesOf } from '../../../alerting/channels/deliveries-table.ts';
 import { loadGroupMembers } from '../../../alerting/incidents/group-members.ts';
@@ -28,9 +34,7 @@ export async function loadGroup(
   const stored = new Map((await selectIncidents(db, ids)).map((one) => [one.id, one]));
   const incidents = ids.map((one) => found(stored.get(one) ?? null, `incident ${one}`));
   const alerts = [...(await selectRoutedAlerts(db, ids)).values()];
-  const paged = alerts.filter((alert) =>
-    receiversOf(alert).some((one) => logOf(one).status === 'firing'),
-  );
+  const paged = alerts.filter((alert) => receiversOf(alert).some(isFiring));
   const timeline = [
     ...withoutRepeats(await selectIncidentNotes(db, ids)).map(noteEntry),
     ...(await selectDeliveriesOf(db, ids, MAX_DELIVERIES_SHOWN)).map(deliveryEntry),
@@ -66,9 +70,8 @@ async function showNext(
     .filter(({ over, acknowledged }) => over === null && acknowledged === null)
     .flatMap(receiversOf)
     .flatMap((receiver) => {
-      const { suppression } = logOf(receiver);
-      const atMs =
-        (suppression?.kind === 'escalation' ? suppression.untilMs : receiver.againAtMs) ?? 0;
+      const { hold } = receiver;
+      const atMs = (hold?.kind === 'escalation' ? hold.untilMs : nextPageAt(receiver)) ?? 0;
       return atMs < nowMs ? [] : { atMs, channel: receiver.channel };
     });
   if (pages.length === 0) return null;

@@ -1,12 +1,12 @@
 /** Converts a stored incident, with its notes and notifications, to its API resource. */
+import type { Suppression } from '@trustmonitor/alerting';
 import {
   hasNextStep,
-  logOf,
+  lastNotifiedAt,
   reportReceivers,
-  type Suppression,
   type AlertState,
-  type Receiver,
-} from '@trustmonitor/alerting';
+  type ReceiverReport,
+} from '@trustmonitor/alerting/routing';
 import {
   isAboutUsers,
   formatTimestamp,
@@ -234,16 +234,15 @@ export function showHold({ kind, why, by, who, untilMs, ends }: Suppression) {
 
 type Sent = Omit<KeyedDelivery, 'keys'>;
 
-export function showReceiver(receiver: Receiver, deliveries: readonly Sent[]): IncidentAlert {
-  const { channel } = receiver;
-  const { firstNotifiedAtMs, lastNotifiedAtMs, suppression, lastHold } = logOf(receiver);
+export function showReceiver(receiver: ReceiverReport, deliveries: readonly Sent[]): IncidentAlert {
+  const { channel, firstSentAtMs: firstNotifiedAtMs, hold, lastHold } = receiver;
   const delivery = summarise(deliveries.filter((one) => one.channel === channel));
   return {
     channel,
     firstToldAt: showTime(firstNotifiedAtMs),
-    lastToldAt: showTime(lastNotifiedAtMs),
+    lastToldAt: showTime(lastNotifiedAt(receiver)),
     ...(delivery && (firstNotifiedAtMs !== null || delivery.state !== 'delivered') && { delivery }),
-    held: suppression && showHold(suppression),
+    held: hold && showHold(hold),
     ...(lastHold && firstNotifiedAtMs !== null && { heldBefore: showHold(lastHold) }),
   };
 }

@@ -1,0 +1,78 @@
+/** Which members of an incident group an acknowledgement answers for, although it was made without them. */
+import { isWorse } from '../../severity.ts';
+import { findReceiver, listResponders, type AlertState } from '../model/alert.ts';
+import type { RoutingConfig } from '../model/config.ts';
+import { findStandIn } from '../model/stand-in.ts';
+import type { InheritedAck, RoutingState } from '../model/state.ts';
+import { areStrangers, isOpen, isPartOf } from './incident-groups.ts';
+import { isObserved } from './observed.ts';
+
+/** The member must be no worse, of the same teams, and routed to the person who acknowledged or to nobody new. */
+export function answersFor(peer: AlertState, alert: AlertState, config: RoutingConfig): boolean {
+  const { isForGroup = false, by, severity = peer.facts.severity } = peer.acknowledged ?? {};
+  if (alert.member?.wasAcknowledged) return false;
+  if (findStandIn(alert.facts, config)?.outage === peer.facts.key) return true;
+  if (isPartOf(peer.facts, alert.facts, config) || areStrangers(peer, alert, config)) return false;
+  if (!isForGroup && !isPartOf(alert.facts, peer.facts, config)) return false;
+  if (isWorse(alert.facts.severity, severity) || nameTeams(peer) !== nameTeams(alert)) return false;
+  // The acknowledgement of a warning does not answer for an outage.
+  if (peer.acknowledged?.isOfSpare && findStandIn(alert.facts, config) === undefined) return false;
+  const routed = listResponders(alert).map(({ channel }) => channel);
+  return (
+    routed.some((channel) => by !== undefined && config.channels.get(channel)?.owner === by) ||
+    routed.every((channel) => findReceiver(peer, channel) !== undefined)
+  );
+}
+
+export function listInheritedAcks(
+  wave: readonly AlertState[],
+  config: RoutingConfig,
+  atMs: number,
+): InheritedAck[] {
+  const open = wave.filter(isOpen);
+  const waiting = open.filter(({ acknowledged }) => acknowledged === null);
+  if (waiting.length === 0) return [];
+  const answered = open.filter(({ acknowledged }) => acknowledged !== null);
+  const distinct = [...new Map(answered.map((one) => [nameAnswer(one, config), one])).values()];
+  return waiting.flatMap((alert) => {
+    const peer = distinct.find(
+      (one) => isObserved(one, alert, atMs) && answersFor(one, alert, config),
+    );
+    return peer === undefined ? [] : { key: alert.facts.key, from: peer.facts.key };
+  });
+}
+
+/** A spare's acknowledgement answers for its outage, not only for its warning, once the composite that names it has one. */
+export function followComposite(
+  alert: AlertState,
+  alerts: RoutingState['alerts'],
+  config: RoutingConfig,
+): AlertState {
+  const { acknowledged: own, facts, openedAtMs } = alert;
+  const composite = alerts.get(findStandIn(facts, config)?.outage ?? '');
+  if (composite?.over !== null || own === null || !(own.isOfSpare ?? own.isOfComposite))
+    return alert;
+  const { atMs = -Infinity, isInherited = false } = composite.acknowledged ?? {};
+  const wasShown = !isInherited && openedAtMs <= atMs;
+  if (wasShown === (own.isOfComposite ?? false)) return alert;
+  const flags = { isOfComposite: wasShown || undefined, isOfSpare: !wasShown || undefined };
+  return { ...alert, acknowledged: { ...own, ...flags } };
+}
+
+const nameTeams = ({ facts }: AlertState): string => (facts.monitor?.teams ?? []).toSorted().join();
+
+/** Equal for peers that answer for the same members. */
+function nameAnswer(peer: AlertState, config: RoutingConfig): string {
+  if (config.subjects.get(peer.facts.monitor?.id ?? '')?.rule) return peer.facts.key;
+  const { by, severity, isOfSpare, isForGroup } = peer.acknowledged ?? {};
+  return [
+    by,
+    severity,
+    isOfSpare,
+    isForGroup,
+    peer.sight?.isLost,
+    peer.member?.reason === 'member',
+    nameTeams(peer),
+    ...listResponders(peer).map(({ channel }) => channel),
+  ].join(' ');
+}

@@ -1,0 +1,120 @@
+/**
+ * Flap detection.
+ *
+ * Each beginning and each end of an incident is a turn; these and each change of an open incident's
+ * verdict are changes.
+ *
+ *     calm     -- the fifth turn (a third outage) within an hour, ----> flapping
+ *                 or the fourth change of one incident's verdict
+ *     flapping -- no change for CALM_AFTER --------------------------> calm, and counts again
+ *
+ * A calm monitor is reported at once. The change that makes it flap is notified at once, as a separate
+ * flapping alert. After that, incidents are still recorded, but notified only once they have been open
+ * for LASTS_AFTER. So flapping delays a lasting outage by that much at most, and never its reminders or
+ * its recovery.
+ *
+ * The last message stays true: once a state has lasted STABLE_AFTER, each receiver that was last notified of
+ * another one gets an update: of the incident if it was notified of that, or else of the flapping alert.
+ */
+import { HOUR_MS, type Verdict } from '@trustmonitor/protocol';
+import type { MonitorMemory } from '../model/alert.ts';
+import type { AlertFacts } from '../model/facts.ts';
+
+const TURNS = 5;
+const VERDICT_CHANGES = 4;
+export const CALM_AFTER_MS = 1_800_000;
+export const LASTS_AFTER_MS = 300_000;
+/** A wrong last message must be corrected within two minutes, and grouping and delivery need the rest. */
+export const STABLE_AFTER_MS = 90_000;
+/** Longer than any dependent needs to recover, and than any symptom looks back. */
+const RECOVERED_FOR_MS = 24 * HOUR_MS;
+
+export const CALM: MonitorMemory = {
+  changes: [],
+  flappingSinceMs: null,
+  lastTurn: null,
+  notices: [],
+  recoveredAtMs: null,
+};
+
+export const flappingKey = (monitor: string): string => `flapping/${monitor}`;
+
+/** The flapping alert, routed like the incident that triggered it. */
+export function flappingFacts(incident: AlertFacts, monitor: string): AlertFacts {
+  return { ...incident, key: flappingKey(monitor), kind: 'flapping' };
+}
+
+/** Records that an incident opened, resolved or changed its verdict. */
+export function noteChange(
+  memory: MonitorMemory,
+  { news, isTurn }: { readonly news: number; readonly isTurn: boolean },
+  atMs: number,
+): MonitorMemory {
+  const recent = memory.changes.filter((change) => atMs - change.atMs < HOUR_MS);
+  const all = [...recent, { atMs, isTurn }];
+  const turns = all.filter((change) => change.isTurn).slice(-TURNS);
+  const verdicts = isTurn ? [] : all.filter((change) => !change.isTurn).slice(-VERDICT_CHANGES);
+  const changes = [...turns, ...verdicts];
+  const isOften = turns.length === TURNS || verdicts.length === VERDICT_CHANGES;
+  const flappingSinceMs = memory.flappingSinceMs ?? (isOften ? atMs : null);
+  return { ...memory, changes, flappingSinceMs, lastTurn: news };
+}
+
+/** Applies elapsed time. Null once the memory can be dropped. */
+export function calmDown(memory: MonitorMemory, atMs: number): MonitorMemory | null {
+  if (memory.flappingSinceMs !== null) {
+    const isOver = atMs >= (calmAt(memory) ?? Infinity);
+    return isOver ? { ...memory, flappingSinceMs: null, changes: [], lastWords: [] } : memory;
+  }
+  return atMs >= forgetsAt(memory) ? null : memory;
+}
+
+/** When the memory of a calm monitor has no effect any more. */
+export function forgetsAt({ changes, recoveredAtMs, incidentEndedAtMs }: MonitorMemory): number {
+  const endedAtMs = Math.max(recoveredAtMs ?? -Infinity, incidentEndedAtMs ?? -Infinity);
+  return Math.max(endedAtMs + RECOVERED_FOR_MS, ...changes.map(({ atMs }) => atMs + HOUR_MS));
+}
+
+/** Replays a monitor's changes, oldest first. Returns those that happened while it was flapping. */
+export function flappingChanges<Change extends { readonly atMs: number; readonly isTurn: boolean }>(
+  changes: readonly Change[],
+): Change[] {
+  let memory = CALM;
+  return changes.filter(({ atMs, isTurn }) => {
+    memory = noteChange(calmDown(memory, atMs) ?? CALM, { news: 0, isTurn }, atMs);
+    return memory.flappingSinceMs !== null;
+  });
+}
+
+/** When flapping ends; null if the monitor is not flapping. */
+export function calmAt(memory: MonitorMemory): number | null {
+  const changedAtMs = lastChangeAt(memory);
+  return changedAtMs === null ? null : changedAtMs + CALM_AFTER_MS;
+}
+
+/** When the latest state counts as stable; null if the monitor is not flapping. */
+export function stableAt(memory: MonitorMemory): number | null {
+  const changedAtMs = lastChangeAt(memory);
+  return changedAtMs === null ? null : changedAtMs + STABLE_AFTER_MS;
+}
+
+/** When a flapping monitor last changed. */
+function lastChangeAt({ changes, flappingSinceMs }: MonitorMemory): number | null {
+  return flappingSinceMs === null ? null : (changes.at(-1)?.atMs ?? flappingSinceMs);
+}
+
+export function findNotifiedVerdict(
+  { lastWords }: MonitorMemory,
+  channel: string,
+): Verdict | undefined {
+  return lastWords?.find((one) => one.channel === channel)?.verdict;
+}
+
+export function noteNotifiedVerdict(
+  memory: MonitorMemory,
+  channel: string,
+  verdict: Verdict,
+): MonitorMemory {
+  const others = memory.lastWords?.filter((one) => one.channel !== channel) ?? [];
+  return { ...memory, lastWords: [...others, { channel, verdict }] };
+}

@@ -1,0 +1,163 @@
+/** The stages that hold a notification without another alert, such as silences. Their order is in `stages.ts`. */
+import { isSelected, type Selectable } from '@trustmonitor/protocol';
+import { isWorse } from '../../severity.ts';
+import { escalationStart, listPageTimes } from '../escalation/clock.ts';
+import { awaitRecoveryBeforeStep } from '../escalation/recheck.ts';
+import { findReceiver, type AlertState } from '../model/alert.ts';
+import type { RoutingConfig } from '../model/config.ts';
+import type { AlertFacts } from '../model/facts.ts';
+import {
+  isListener,
+  isPending,
+  type Receiver,
+  type Responder,
+  type Suppression,
+} from '../model/receiver.ts';
+import { asRouted } from '../receivers/find-receivers.ts';
+import { hadMessage } from '../told/told.ts';
+import type { Dependent } from './causes.ts';
+import type { Now, RoutingContext } from './context.ts';
+import {
+  CALM,
+  findNotifiedVerdict,
+  LASTS_AFTER_MS,
+  STABLE_AFTER_MS,
+  stableAt,
+} from './flapping.ts';
+import { quietUntil } from './quiet-hours.ts';
+
+type Muted = (Suppression & { readonly kind: 'maintenance' | 'silence' }) | null;
+
+export function findMute(monitor: Selectable, now: Now): Muted {
+  return suppressInMaintenance({ monitor }, now) ?? suppressInSilence({ monitor }, now);
+}
+
+export const isMuted = (monitor: Selectable, config: RoutingConfig, atMs: number): boolean =>
+  findMute(monitor, { config, atMs }) !== null;
+
+export function suppressInMaintenance(
+  { monitor }: Pick<Dependent, 'monitor'>,
+  { config, atMs }: Now,
+): Muted {
+  const [longest] = config.mutesOf(monitor, atMs).toSorted((a, b) => b.untilMs - a.untilMs);
+  return longest ?? null;
+}
+
+export function suppressInSilence(
+  { monitor }: Pick<Dependent, 'monitor'>,
+  { config, atMs }: Now,
+): Muted {
+  const [longest] = config.silences
+    .filter(({ fromMs, untilMs }) => fromMs <= atMs && atMs < untilMs)
+    .filter(({ match }) => isSelected(monitor, match))
+    .toSorted((a, b) => b.untilMs - a.untilMs);
+  if (longest === undefined) return null;
+  const { id, reason, untilMs, createdBy } = longest;
+  return { kind: 'silence', why: reason, by: id, untilMs, who: createdBy };
+}
+
+export function suppressIfRecovered({ recoveredAtMs }: AlertState): Suppression | null {
+  if (recoveredAtMs === undefined) return null;
+  const why = 'it recovered while the database was unavailable';
+  return { kind: 'inhibition', why, by: null, untilMs: null, ends: 'it fails again' };
+}
+
+export function suppressIfRegionsAreOut(
+  { facts: { verdict, regionsDown } }: AlertState,
+  { config }: RoutingContext,
+): Suppression | null {
+  if (verdict !== 'partial' || regionsDown.length === 0) return null;
+  if (!regionsDown.every((region) => config.regionsOut.has(region))) return null;
+  const by = regionsDown.join(', ');
+  const why = regionsDown.map((region) => `${region}: ${config.regionsOut.get(region) ?? ''}`);
+  return {
+    kind: 'region',
+    why: `only ${why.join('; ')}`,
+    by,
+    untilMs: null,
+    ends: 'a working region sees the failure',
+  };
+}
+
+export function suppressIfAcknowledged(
+  alert: AlertState,
+  receiver: Responder,
+  { memoryOf, groups }: RoutingContext,
+): Suppression | null {
+  const { acknowledged, member, facts } = alert;
+  if (acknowledged === null) return null;
+  const { by: who, isForGroup, isOfComposite } = acknowledged;
+  // A channel that knows of the monitor's flapping gets the acknowledgement with that.
+  const memory = memoryOf(facts.monitor?.id ?? '') ?? CALM;
+  const hasHeard =
+    receiver.isAfterAck === true ||
+    findNotifiedVerdict(memory, receiver.channel) !== undefined ||
+    receiver.hold?.kind === 'acknowledged' ||
+    // It is about to recover, or to outlast its fault and page.
+    (groups.faultEndedAt(alert) !== null &&
+      groups.findPeer(alert, (peer) => hadMessage(findReceiver(peer, receiver.channel))) !==
+        undefined);
+  // The group may have been acknowledged before anybody heard of this member.
+  if (isForGroup === true && !isOfComposite && !hasHeard && member && receiver.afterMs === 0)
+    return null;
+  const ends = 'the acknowledgement ends';
+  return { kind: 'acknowledged', why: 'it is acknowledged', by: null, untilMs: null, who, ends };
+}
+
+/** For a receiver in a later step of an escalation. */
+export function suppressUntilStep(
+  alert: AlertState,
+  receiver: Responder,
+  now: Now,
+): Suppression | null {
+  const { atMs } = now;
+  if (receiver.afterMs === 0) return null;
+  const waiting = { kind: 'escalation', by: null, untilMs: null } as const;
+  const why = 'notified unless it is acknowledged by then';
+  if (escalationStart(alert, receiver) === null) return { ...waiting, why };
+  const [untilMs] = listPageTimes(alert, receiver, atMs);
+  if (untilMs === undefined) return { ...waiting, why: 'it was passed on to the next step' };
+  return atMs >= untilMs
+    ? awaitRecoveryBeforeStep(alert, untilMs, now)
+    : { ...waiting, why, untilMs };
+}
+
+/** While its monitor flaps, suppresses an incident until it has lasted, and an update until the state is stable. */
+export function suppressWhileFlapping(
+  { facts: { kind, monitor }, openedAtMs }: AlertState,
+  receiver: Receiver,
+  context: RoutingContext,
+): Suppression | null {
+  const memory = monitor === null || kind !== 'incident' ? undefined : context.memoryOf(monitor.id);
+  const stableAtMs = memory === undefined ? null : stableAt(memory);
+  if (memory === undefined || stableAtMs === null) return null;
+  // Receivers of the flapping alert get its updates meanwhile, so they can wait longer than the others.
+  const waitMs =
+    findNotifiedVerdict(memory, receiver.channel) === undefined ? STABLE_AFTER_MS : LASTS_AFTER_MS;
+  const untilMs = isPending(receiver) ? openedAtMs + waitMs : stableAtMs;
+  return context.atMs < untilMs
+    ? { kind: 'flapping', why: 'it is flapping', by: null, untilMs }
+    : null;
+}
+
+export const suppressIfQuiet = (
+  { facts }: AlertState,
+  receiver: Receiver,
+  { config, atMs }: Now,
+): Suppression | null => suppressInQuietHours(receiver, asRouted(facts, config), atMs);
+
+export function suppressInQuietHours(
+  receiver: Receiver,
+  { severity }: AlertFacts,
+  atMs: number,
+): Suppression | null {
+  if (isListener(receiver) || receiver.quietHours === null) return null;
+  const { quietHours, hold } = receiver;
+  // Time zone calculations are slow, so an earlier answer is reused until it expires.
+  if (hold?.kind === 'quiet_hours' && (hold.untilMs ?? 0) > atMs) return hold;
+  const { minSeverity, from, to, timezone } = quietHours;
+  const passes = minSeverity !== undefined && !isWorse(minSeverity, severity);
+  const untilMs = passes ? null : quietUntil(quietHours, atMs);
+  if (untilMs === null) return null;
+  return { kind: 'quiet_hours', why: `${from} to ${to}, ${timezone}`, by: null, untilMs };
+}

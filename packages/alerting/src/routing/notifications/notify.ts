@@ -1,0 +1,30 @@
+/** Asks for each receiver of an alert what it is owed (`decide.ts`), and queues that. */
+import { restartAfterHandover } from '../escalation/handover.ts';
+import { withRegionalCause } from '../holds/dependencies.ts';
+import { listResponders, withReceivers } from '../model/alert.ts';
+import { firstNotifiedAt, type Receiver } from '../model/receiver.ts';
+import { setAlert, type Turn } from '../turn-state.ts';
+import { decideAll } from './decide.ts';
+import { enqueue } from './enqueue.ts';
+
+export function notify(turn: Turn, key: string): void {
+  const known = turn.alerts.get(key);
+  if (known === undefined) return;
+  const alert = restartAfterHandover(withRegionalCause(known, turn), turn);
+  setAlert(turn, alert);
+  const receivers = decideAll(alert, turn).map((decision) => {
+    const { receiver, steps, isPagedAgain = false } = decision;
+    for (const step of steps) enqueue(turn, alert, receiver, step, { isPagedAgain });
+    return receiver;
+  });
+  const isSame = receivers.every((receiver, i) => receiver === alert.receivers[i]);
+  if (isSame) return;
+  const next = withReceivers(alert, receivers);
+  setAlert(turn, next);
+  // The first notification starts the escalation, which gives the waiting steps their times.
+  const [before, after] = [listResponders(alert), listResponders(next)];
+  const isStart = !before.some(wasNotified) && after.some(wasNotified);
+  if (isStart && !after.every(wasNotified)) notify(turn, key);
+}
+
+const wasNotified = (receiver: Receiver): boolean => firstNotifiedAt(receiver) !== null;

@@ -1,0 +1,113 @@
+/**
+ * Merges what a router did in memory into the stored state of an alert. The stored facts stay, because only signed
+ * votes change them. Memory adds who was notified, and the acknowledgement.
+ *
+ * Every coordinator hands over its own copy, so merging twice changes nothing.
+ */
+import { withReceivers, type AlertState } from '../model/alert.ts';
+import type { RoutingConfig } from '../model/config.ts';
+import type { AlertChange } from '../model/facts.ts';
+import {
+  addressOf,
+  isDeduplicated,
+  isFiring,
+  lastNotifiedAt,
+  notifiedEvent,
+  resetReceiver,
+  withNotified,
+  type Receiver,
+} from '../model/receiver.ts';
+
+/** The events that exist only in memory count from here, so that they are newer than any stored one. */
+export const FIRST_MEMORY_EVENT = 2 ** 50;
+
+export interface CarriedAlert {
+  readonly state: AlertState;
+  /** The stored acknowledgement that the router in memory began with. */
+  readonly knownAck: number | null;
+}
+
+const notifiedAt = (receiver: Receiver): number => lastNotifiedAt(receiver) ?? -Infinity;
+const escalatedAt = ({ escalated }: AlertState): number => escalated?.atMs ?? -Infinity;
+
+export function carryOver(stored: AlertState, carried: CarriedAlert): AlertState {
+  const memory = withStoredEvents(carried.state, stored.newest);
+  const { acknowledged, over, openedAtMs } = memory;
+  const receivers = mergeLogs(stored, memory);
+  if (over === null) {
+    const isNewAck = stored.acknowledged !== null && stored.acknowledged.id !== carried.knownAck;
+    const merged = {
+      ...stored,
+      // The next turn applies the current settings.
+      settings: '',
+      standIn: undefined,
+      openedAtMs: Math.min(openedAtMs, stored.openedAtMs),
+      acknowledged: isNewAck ? stored.acknowledged : acknowledged,
+      escalated: escalatedAt(memory) >= escalatedAt(stored) ? memory.escalated : stored.escalated,
+      recoveredAtMs: undefined,
+      continuedAs: stored.continuedAs ?? memory.continuedAs,
+      member:
+        stored.member === null || memory.continuedAs ? null : (memory.member ?? stored.member),
+    };
+    return withReceivers(merged, receivers);
+  }
+  if (stored.over !== null) return withReceivers(stored, receivers);
+  if (stored.receivers.some((one) => notifiedAt(one) > over.atMs)) return stored;
+  // Those who got the recovery need no second one, and must be paged again if it does not last.
+  const recoveredAtMs = stored.facts.kind === 'incident' ? over.atMs : undefined;
+  const recovered = { ...stored, acknowledged: null, escalated: undefined, recoveredAtMs };
+  return withReceivers(recovered, receivers.map(resetReceiver));
+}
+
+/** The alert as it is just before `opening` is routed. */
+export function carryInto({ id, facts }: AlertChange, carried: CarriedAlert): AlertState {
+  const empty = { ...carried.state, facts, newest: id, acknowledged: null, over: null };
+  return carryOver(withReceivers(empty, []), carried);
+}
+
+/** An outage has got its incident. Programs hear it open, and it is an update for the other channels that wake nobody. */
+export function announceIncident(alert: AlertState, { channels }: RoutingConfig): AlertState {
+  const receivers = alert.receivers.map((receiver) => {
+    const { isPaging = false, isPersonal = false } = channels.get(receiver.channel) ?? {};
+    return isPaging || isPersonal || isDeduplicated(receiver)
+      ? receiver
+      : withNotified(receiver, { eventId: null });
+  });
+  return withReceivers(alert, receivers);
+}
+
+/** Replaces the events that existed only in memory by a stored one. */
+export function withStoredEvents(alert: AlertState, stored: number): AlertState {
+  const replace = (id: number): number => (id < FIRST_MEMORY_EVENT ? id : stored);
+  const { newest, acknowledged, over } = alert;
+  return withReceivers(
+    {
+      ...alert,
+      newest: replace(newest),
+      acknowledged: acknowledged && { ...acknowledged, id: replace(acknowledged.id) },
+      over: over && { ...over, id: replace(over.id) },
+    },
+    alert.receivers.map((receiver) => {
+      const eventId = notifiedEvent(receiver);
+      // A database that has gone back gives the ids of lost events to new ones.
+      return eventId === null
+        ? receiver
+        : withNotified(receiver, { eventId: Math.min(eventId, stored) });
+    }),
+  );
+}
+
+/** For each channel, the side that notified it last. */
+function mergeLogs(stored: AlertState, carried: AlertState): Receiver[] {
+  const isUnrecorded = carried.facts.key !== stored.facts.key;
+  const merged = new Map(stored.receivers.map((one) => [addressOf(one), one]));
+  for (const receiver of carried.receivers) {
+    const known = merged.get(addressOf(receiver));
+    // Memory did not know the incident, so its recovery has not closed the incident's page.
+    const isOwed = isUnrecorded && known !== undefined && isFiring(known);
+    if (isOwed && receiver.state.status === 'resolved') continue;
+    if (known === undefined || notifiedAt(receiver) >= notifiedAt(known))
+      merged.set(addressOf(receiver), receiver);
+  }
+  return [...merged.values()];
+}

@@ -1,0 +1,53 @@
+/**
+ * Which outages each destination and each person has been notified of. A destination is notified of an outage by that outage's own
+ * message, or by one of its group that names or counts it. The receiver keeps that (`model/receiver.ts`), so the record goes
+ * wherever the alert goes. Everything that depends on what somebody knows asks here, and compares no times.
+ */
+import { findReceiver, mapReceivers, type AlertState } from '../model/alert.ts';
+import type { RoutingConfig } from '../model/config.ts';
+import { isDeduplicated, isPending, lastNotifiedAt, type Receiver } from '../model/receiver.ts';
+
+/** It has had a message of this alert itself. */
+export function hadMessage(receiver: Receiver | undefined): boolean {
+  return receiver !== undefined && !isPending(receiver) && !isDeduplicated(receiver);
+}
+
+export const wasTold = (receiver: Receiver | undefined): boolean =>
+  hadMessage(receiver) || receiver?.isMentioned === true;
+
+/** Whether the channel was told, or another of its owner's. A call leaves nothing to read, so it counts only for itself. */
+export function hasRead(alert: AlertState, channel: string, { channels }: RoutingConfig): boolean {
+  const owner = channels.get(channel)?.owner;
+  return alert.receivers.some((receiver) => {
+    const { owner: theirs, isCall } = channels.get(receiver.channel) ?? {};
+    const isSame = receiver.channel === channel || (Boolean(owner) && theirs === owner && !isCall);
+    return isSame && wasTold(receiver);
+  });
+}
+
+/** Notes that a message of its group has named or counted it. Returns the same object if that is no news. */
+export function withMention(alert: AlertState, channel: string): AlertState {
+  const receiver = findReceiver(alert, channel);
+  if (receiver === undefined || wasTold(receiver)) return alert;
+  return mapReceivers(alert, (one) => (one === receiver ? { ...one, isMentioned: true } : one));
+}
+
+/** The previous release keeps no mentions. Each of its messages counted the members that had opened by then. */
+export function recallMentions(wave: readonly AlertState[]): AlertState[] {
+  const isUnknown = (one: Receiver): boolean => one.isMentioned === undefined;
+  const unknown = wave.filter((alert) => alert.receivers.some(isUnknown));
+  const sentAtMs = new Map<string, number>();
+  for (const one of unknown.length === 0
+    ? []
+    : wave.flatMap(({ receivers }) => receivers).filter(hadMessage)) {
+    const ms = Math.max(lastNotifiedAt(one) ?? 0, sentAtMs.get(one.channel) ?? 0);
+    sentAtMs.set(one.channel, ms);
+  }
+  return unknown.map((alert) => {
+    const recall = (one: Receiver): Receiver => ({
+      ...one,
+      isMentioned: alert.openedAtMs <= (sentAtMs.get(one.channel) ?? -1),
+    });
+    return mapReceivers(alert, (one) => (isUnknown(one) ? recall(one) : one));
+  });
+}

@@ -1,0 +1,34 @@
+/** What a release stored of the router's state goes into the model, and comes out as it was. */
+// @module-tag main
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import * as model from '@trustmonitor/alerting/routing';
+import { expect, test } from 'vitest';
+import { VERSIONS } from './program.ts';
+
+/** The column `state` of each row of a table, in the release's dump. */
+function readStates<State>(version: string, table: string): State[] {
+  const dump = gunzipSync(
+    readFileSync(new URL(`data/${version}/database.sql.gz`, import.meta.url)),
+  ).toString();
+  const inserts =
+    dump.match(new RegExp(`^INSERT INTO public\\.${table} VALUES.*?\\);$`, 'gms')) ?? [];
+  const rows = inserts.flatMap((one) => [
+    ...one.matchAll(/\('(?:[^']|'')*', '(\{(?:[^']|'')*\})'/g),
+  ]);
+  return rows.map(([, state]) => JSON.parse(state!.replaceAll("''", "'")) as State);
+}
+
+const asStored = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
+
+test.for(VERSIONS)('a round trip changes no alert and no group of %s', (version) => {
+  const alerts = readStates<model.StoredAlert>(version, 'alert');
+  const groups = readStates<model.StoredGroup>(version, 'alert_group');
+  expect(alerts.flatMap(({ tracks }) => tracks)).not.toEqual([]);
+  expect(asStored(alerts.map(model.fromStoredAlert).map(model.toStoredAlert))).toStrictEqual(
+    alerts,
+  );
+  expect(asStored(groups.map(model.fromStoredGroup).map(model.toStoredGroup))).toStrictEqual(
+    groups,
+  );
+});
