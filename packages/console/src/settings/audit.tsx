@@ -76,7 +76,7 @@ function Entries({ filter }: { readonly filter: AuditFilter }) {
             <div className="grow">
               <b>{eventWords(action)}</b>{' '}
               {!UUID.test(subject) && (
-                <bdi>{action.startsWith('monitor.') ? nameOf(subject) : subject}</bdi>
+                <bdi>{/^(?:monitor|check)\./.test(action) ? nameOf(subject) : subject}</bdi>
               )}
               <p className="muted">
                 <bdi>{actor}</bdi>
