@@ -46,6 +46,12 @@ export function requireRoom(step) {
 /** The environment for npm and the build. Where memory is short, Node.js and esbuild, a Go program, trade time for it. */
 export function sizeEnvironment(env = process.env) {
   if (measureMemory().memoryMb >= PLENTY_MB) return { GOGC: '300', GOMEMLIMIT: '600MiB', ...env };
-  const NODE_OPTIONS = `--max-old-space-size=192 --max-semi-space-size=2 ${env.NODE_OPTIONS ?? ''}`;
-  return { GOMEMLIMIT: '190MiB', MALLOC_ARENA_MAX: '1', ...env, NODE_OPTIONS };
+  const NODE_OPTIONS = `--max-old-space-size=144 --max-semi-space-size=1 ${env.NODE_OPTIONS ?? ''}`;
+  // npm holds each download in large buffers, which the C library returns only if they are mapped by themselves.
+  const npm = {
+    npm_config_maxsockets: '3',
+    MALLOC_ARENA_MAX: '1',
+    MALLOC_MMAP_THRESHOLD_: '65536',
+  };
+  return { GOMEMLIMIT: '190MiB', ...npm, ...env, NODE_OPTIONS };
 }
