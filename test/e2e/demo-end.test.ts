@@ -129,7 +129,6 @@ test.skipIf(because('it needs chromium', chromium === null))(
   async () => {
     const { stack, api, regions } = await startDemo({ TM_ALLOW_TARGETS: '127.0.0.1/32' });
     const office = await startSite('127.0.0.2');
-    await api.call('POST', '/v1/monitors', { id: 'office', url: office.url, interval: '5s' });
     const browser = await startChromium(chromium ?? '');
     onTestFinished(() => browser.close());
     const page = await browser.newPage({ baseURL: stack.url });
@@ -138,7 +137,11 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await page.goto(`/#sign-in=${body.code}`);
     const button = { name: 'End the demo' };
     await page.getByRole('complementary', { name: 'Demo' }).getByRole('button', button).waitFor();
+    await page.getByLabel('URL').fill((await startSite('127.0.0.1')).url.replace('http', 'https'));
+    await page.getByRole('button', { name: 'Create monitor' }).click();
+    await page.getByRole('button', { name: 'Create anyway' }).waitFor();
     await review(page, 'demo-overview');
+    await api.call('POST', '/v1/monitors', { id: 'office', url: office.url, interval: '5s' });
     await page.goto('/monitors/office');
     await page.getByRole('button', button).waitFor();
     await review(page, 'demo-may-not-check');

@@ -59,6 +59,7 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await open('Set schedule');
     await page.getByText('selects the group Billing, which matches no monitor').waitFor();
     await page.getByLabel('Interval').fill('5m');
+    await page.getByLabel('Failed checks before an incident').fill('4');
     await review(page, 'edits-schedule');
     await press('Set schedule for cards');
     await page.getByText('Set the schedule of cards.').waitFor();
@@ -68,7 +69,21 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await page.waitForURL('**/monitors/cards-copy');
     expect((await api.monitor('cards-copy')).spec).toMatchObject({
       interval: '5m',
+      confirm: { rounds: 4 },
       http: (await api.monitor('cards')).spec.http,
     });
+
+    await api.call('POST', '/v1/monitors', { id: 'health', url: `${api.url}/healthz` });
+    await api.call('DELETE', '/v1/monitors/health');
+    await page.goto('/monitors/health');
+    await page.getByRole('button', { name: 'Restore this version' }).waitFor();
+    await review(page, 'edits-deleted');
+    await press('Restore this version');
+    await page.getByRole('button', { name: 'Check now' }).waitFor();
+    await review(page, 'edits-restored');
+    await press('Delete');
+    await press('Yes');
+    await press('Undo');
+    await expect.poll(async () => (await api.call('GET', '/v1/monitors/health')).status).toBe(200);
   },
 );

@@ -181,12 +181,15 @@ test.skipIf(because('there is no chromium here', chromium === null))(
     closers.push(() => browser.close());
     const page = await browser.newPage();
     const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
-    const url = await serve((_request, response) => response.end('{"jobs": 3, "commit": "ab12"}'));
+    const url = await serve((_request, response) =>
+      response.end('{"jobs": 3, "commit": "ab12", "ok": true}'),
+    );
     await api.call('POST', '/v1/monitors', { id: 'worker', name: 'Worker', url });
     await page.goto(`${api.url}/monitors/worker/edit#sign-in=${body.code}`);
     await page.getByRole('button', { name: /^Run test from/ }).click();
     await page.getByRole('button', { name: 'json($.jobs) 3' }).click();
     await page.getByRole('button', { name: 'json($.commit) ab12' }).click();
+    await page.getByRole('button', { name: 'json($.ok) true' }).click();
     expect(await violationsIn(page)).toEqual([]);
     await page.getByRole('button', { name: 'Save changes' }).click();
     await page.waitForURL('**/monitors/worker');
@@ -194,6 +197,8 @@ test.skipIf(because('there is no chromium here', chromium === null))(
       { name: 'commit', from: 'json($.commit)', changes: 'warn' },
       { name: 'jobs', from: 'json($.jobs)' },
     ]);
+
+    expect((await api.monitor('worker')).spec.assertions).toContain('json($.ok) == true');
 
     // Last, because the chart waits for the rollup of the first minute.
     await page.goto(`${api.url}/monitors/shop`);

@@ -18,6 +18,7 @@ const CASES: [input: object, meanings: string[]][] = [
     { url, assertions: ['url contains "/cart"', 'text contains "Cart"'] },
     ['maxRedirects: 20', 'subject: text', 'subject: url'],
   ],
+  [{ url, assertions: ['header(age) < 300'] }, ['maxRedirects: 20', 'subject: number']],
   [{ type: 'journey', steps: [{ name: 'Home', request: { url } }] }, ['maxRedirects: 20']],
   [{ type: 'composite', members: ['a', 'b'] }, ['type: composite']],
   [{ url: 'redis://cache.example' }, ['type: redis']],

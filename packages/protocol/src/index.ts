@@ -148,6 +148,7 @@ export {
   locatorOf,
 } from './check-definitions/browser-steps.ts';
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
+export { BUILT_IN_PREFIX } from './check-definitions/built-in.ts';
 export { BUILT_IN_PLUGINS, serviceEndpointsOf, serviceTypeOf } from './check-definitions/check.ts';
 export { connectionAdviceFor, maskAddress } from './check-definitions/refused-address.ts';
 export type { HostAndPort, Service } from './check-definitions/service.ts';

@@ -189,6 +189,27 @@ test('a limited channel that has a monitor does not warn', async () => {
   expect(await run('channels edit typo only.groups=Crumb')).toMatchObject({ code: 0, stderr: '' });
 });
 
+test('an edit of several monitors changes all of them, or none', async () => {
+  for (const id of ['left', 'right']) await ok(`monitors add http://127.0.0.1:${port}/ --id ${id}`);
+  expect((await run('monitors edit left absent confirm.rounds=4')).code).not.toBe(0);
+  const said = await ok('monitors edit left right confirm.rounds=4');
+  expect(said.match(/Changed monitor \w+/g)).toEqual([
+    'Changed monitor left',
+    'Changed monitor right',
+  ]);
+});
+
+test('the search finds a monitor by its port and by its type', async () => {
+  await ok(`monitors add redis://127.0.0.1:${port} --id cache --name Cache`);
+  await ok(`monitors add --id socket --name Socket type=tcp host=127.0.0.1 port=${port}`);
+  const find = async (q: string) =>
+    (await network.api.get<{ data: { id: string }[] }>(`/v1/monitors?q=${q}`)).data.map(
+      ({ id }) => id,
+    );
+  expect(await find(`:${port}`)).toEqual(expect.arrayContaining(['cache', 'socket']));
+  expect(await find('tcp')).toEqual(['socket']);
+});
+
 test('an edit does not overwrite a change that is made meanwhile', async () => {
   await ok('sources add raced type=grafana');
   const spy = vi.spyOn(ApiClient.prototype, 'described').mockImplementationOnce(async function (

@@ -10,7 +10,8 @@ import type {
 import { nameGroup } from '../model/incident-group.ts';
 import { selectorBatches } from '../model/selector.ts';
 import { clockOf, plural } from '../model/words.ts';
-import { remove, write } from './client.ts';
+import { get, remove, send, write } from './client.ts';
+import { reloadAll } from './resource.ts';
 import { showToast } from '../model/toast.ts';
 
 /** The target of an action, and its label. */
@@ -100,5 +101,14 @@ export async function setPaused(
 export async function deleteAll({ monitors, words }: Subject, onChange: () => void): Promise<void> {
   await changeAll(monitors, 'delete');
   onChange();
-  showToast(`Deleted ${words}. History and incidents are kept.`);
+  showToast(`Deleted ${words}. History and incidents are kept.`, async () => {
+    for (const id of monitors) await restoreMonitor(id);
+    reloadAll();
+  });
+}
+
+/** The newest change is the deletion, and the one before it holds the last version. */
+async function restoreMonitor(id: string): Promise<void> {
+  const { data } = await get(route('/v1/monitors/{id}/changes', { id, limit: 2 }));
+  await send('PUT', route('/v1/monitors/{id}', { id }), { body: data[1]?.spec });
 }

@@ -27,6 +27,8 @@ export interface Series {
     readonly values: readonly (number | null | undefined)[];
   }[];
   readonly marks?: readonly ChartMark[];
+  /** What the legend calls the last point. */
+  readonly latest?: string;
   /** The ends of the time axis, if they are not those of `times`. */
   readonly span?: readonly [from: number, to: number];
   /** How many probes timed out at each of `times`. */

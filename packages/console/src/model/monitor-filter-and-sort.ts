@@ -16,7 +16,7 @@ export type ShownState = (typeof SHOWN_STATES)[number];
 
 export type Listed = Pick<
   MonitorUptime,
-  'monitor' | 'name' | 'address' | 'group' | 'labels' | 'state' | 'planned'
+  'monitor' | 'name' | 'type' | 'address' | 'port' | 'group' | 'labels' | 'state' | 'planned'
 >;
 
 /** Planned work is shown as such, whatever its checks say. */
@@ -67,9 +67,11 @@ export function matcherOf({ text, states, group }: Filters): (listed: Listed) =>
   };
 }
 
-function textOf({ monitor, name, address = '', group, labels }: Listed): string {
+function textOf({ monitor, name, type = '', address = '', port, group, labels }: Listed): string {
   const pairs = Object.entries(labels).map(([key, value]) => `${key}=${value}`);
-  return [monitor, name, address, group ?? '', ...pairs].join(' ').toLowerCase();
+  return [monitor, name, type, [address, port ?? []].flat().join(':'), group ?? '', ...pairs]
+    .join(' ')
+    .toLowerCase();
 }
 
 const ALPHABET = new Intl.Collator('en', { numeric: true });

@@ -3,6 +3,7 @@ import { MAX_VALUES, readFields } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import type { CheckRun } from '../model/check-run.ts';
 import { isSame, withFields, type Fields } from '../model/fields.ts';
+import { toggled } from '../model/sets.ts';
 import { readValueRows, toggleField, writeValueRows, type ValueRow } from '../model/values.ts';
 import { Checkbox, Field } from '../parts/field.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -88,23 +89,43 @@ export function ResponseFields({ run, form: { written, write } }: PickerProps) {
   const fields = results.map(readFields).find(({ length }) => length > 0);
   if (fields === undefined) return null;
   const rows = readValueRows(written['values']);
+  const assertions: unknown[] = Array.isArray(written['assertions']) ? written['assertions'] : [];
+  const toggleAssertion = (one: string): Fields => {
+    const next = [...toggled(new Set(assertions), one)];
+    return { assertions: next.length === 0 ? undefined : next };
+  };
   return (
     <div className="response-fields" role="group" aria-label="Fields of the response">
       <p className="muted">
-        Select a number to chart it, or a text to be notified when it changes.
+        Select a number to chart it, a text to be notified when it changes, or true or false to
+        require it.
       </p>
       <div className="chips">
         {fields.map((field) => {
-          const isOn = rows.some(({ from }) => from === field.from);
+          const assertion =
+            /^(true|false)$/.test(field.sample) && field.from.startsWith('json(')
+              ? `${field.from} == ${field.sample}`
+              : null;
+          const isOn =
+            assertion === null
+              ? rows.some(({ from }) => from === field.from)
+              : assertions.includes(assertion);
           return (
             <button
               key={field.from}
               type="button"
               className="chip"
               aria-pressed={isOn}
-              disabled={!isOn && rows.length >= MAX_VALUES}
+              disabled={!isOn && assertion === null && rows.length >= MAX_VALUES}
               onClick={() =>
-                write(withFields(written, { values: writeValueRows(toggleField(rows, field)) }))
+                write(
+                  withFields(
+                    written,
+                    assertion === null
+                      ? { values: writeValueRows(toggleField(rows, field)) }
+                      : toggleAssertion(assertion),
+                  ),
+                )
               }
             >
               <Icon name={isOn ? 'tick' : 'plus'} /> <bdi>{field.from}</bdi>{' '}

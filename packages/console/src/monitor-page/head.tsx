@@ -9,8 +9,8 @@ import {
   type MonitorResource,
   type SilenceResource,
 } from '@trustmonitor/protocol';
-import { endSilence } from '../api/actions.ts';
-import { remove, write } from '../api/client.ts';
+import { deleteAll, endSilence } from '../api/actions.ts';
+import { write } from '../api/client.ts';
 import { silenceOf, useOpenSilences } from '../api/overview.ts';
 import { reloadAll } from '../api/resource.ts';
 import { SecondOpinion } from '../incidents/second-opinion.tsx';
@@ -45,6 +45,7 @@ export function MonitorHead({ monitor }: HeadProps) {
   const silence = silenceOf({ ...monitor, monitor: monitor.id }, silences.data ?? []);
   return (
     <PageHead
+      isWide
       over={
         <>
           <Link to={paths.overview}>Monitors</Link>
@@ -172,8 +173,9 @@ function Actions({ monitor }: HeadProps) {
         className="quiet"
         confirm="Delete this monitor? History and incidents are kept."
         work={async () => {
-          await remove(at);
-          navigate(paths.overview);
+          await deleteAll({ monitors: [monitor.id], words: monitor.name }, () =>
+            navigate(paths.overview),
+          );
         }}
       >
         Delete

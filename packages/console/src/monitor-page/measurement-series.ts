@@ -31,6 +31,7 @@ export function measurementSeries({ buckets, regions }: History, { name, unit }:
       values: buckets.map((bucket) => bucket.regions[region]?.measurements?.[name]?.mean ?? null),
     })),
     words: (value) => figure(value, unit),
+    latest: 'Latest average',
   };
 }
 

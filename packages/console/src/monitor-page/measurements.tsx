@@ -5,7 +5,12 @@ import { measuredIn, measurementSeries, newestFigures } from './measurement-seri
 import { Empty, Loading, Section } from '../parts/basics.tsx';
 import { Chart } from '../parts/chart.tsx';
 
-export function MonitorMeasurements({ history }: { readonly history: History | null }) {
+interface Props {
+  readonly title: string;
+  readonly history: History | null;
+}
+
+export function MonitorMeasurements({ title, history }: Props) {
   // That of a ping matters more than its jitter.
   const [chosen, choose] = useState('loss');
   const all = useMemo(() => (history === null ? [] : measuredIn(history)), [history]);
@@ -16,7 +21,7 @@ export function MonitorMeasurements({ history }: { readonly history: History | n
   );
   return (
     <Section
-      title="Measurements"
+      title={title}
       aside={
         all.length > 1 && (
           <select
@@ -47,7 +52,8 @@ export function MonitorMeasurements({ history }: { readonly history: History | n
             <bdi>{shown.name}</bdi>:{' '}
             {newestFigures(history, shown)
               .map(({ region, words }) => `${words} from ${region}`)
-              .join(', ')}
+              .join(', ')}{' '}
+            <span className="muted">(the latest average)</span>
           </p>
         </>
       )}

@@ -15,7 +15,7 @@ import { SharedMachines } from '../parts/shared-machines.tsx';
 import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
 import { readFilters } from '../model/monitor-filter-and-sort.ts';
 import { Link, useQuery } from '../navigation.tsx';
-import { ErrorMessage, PageState, Section } from '../parts/basics.tsx';
+import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { MonitorAssertions } from './assertions.tsx';
@@ -27,6 +27,7 @@ import { LatestIncidents, useIncidents } from './incidents.tsx';
 import { ImportedHistory } from './imported-history.tsx';
 import { Judgements } from './judgements.tsx';
 import { MonitorLanes } from './lanes.tsx';
+import { MissingMonitor } from './deleted.tsx';
 import { MonitorLatency } from './latency.tsx';
 import { measuredIn } from './measurement-series.ts';
 import { MonitorMeasurements } from './measurements.tsx';
@@ -59,7 +60,7 @@ export function MonitorPage({ id }: { readonly id: string }) {
   // Keep the previous round until the next has loaded.
   const detail = useLastSeen(useResource(newest && route('/v1/rounds/{id}', { id: newest.id })));
   const isLoading = rounds.data === null || (newest !== null && detail === null);
-  if (monitor.data === null) return <PageState of={monitor} />;
+  if (monitor.data === null) return <MissingMonitor id={id} of={monitor} />;
   const { data, error, reload } = monitor;
   return (
     <>
@@ -143,7 +144,10 @@ function Shown({ monitor, round, recent, isLoading, reload }: ShownProps) {
       {kind.stepsOf !== undefined && <MonitorSteps recent={recent} isLoading={isLoading} />}
       <MonitorValues monitor={monitor} round={round} />
       {(kind.hasMeasurements === true || hasNumbers) && (
-        <MonitorMeasurements history={past.history} />
+        <MonitorMeasurements
+          title={kind.hasMeasurements === true ? 'Measurements' : 'Chart of the values'}
+          history={past.history}
+        />
       )}
       {service !== undefined && <MonitorTraffic service={service} range={range} />}
       {service !== undefined && <TrafficBans service={service} />}

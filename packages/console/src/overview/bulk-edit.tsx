@@ -192,7 +192,12 @@ function ScheduleEdit(props: EditProps) {
   const known = useRegions();
   const [times, setTimes] = useState({ interval: '', timeout: '' });
   const [regions, setRegions] = useState<string[]>([]);
-  const given = pickBy(times, (text) => text.trim() !== '');
+  const [confirm, setConfirm] = useState({ rounds: '', after: '' });
+  const after = confirm.after.trim() === '' ? {} : { after: confirm.after };
+  const given = {
+    ...pickBy(times, (text) => text.trim() !== ''),
+    ...(confirm.rounds !== '' && { confirm: { rounds: Number(confirm.rounds), ...after } }),
+  };
   const probed = props.chosen.filter(({ type = 'http' }) => !isUnprobed(type));
   return (
     <EditForm
@@ -217,6 +222,21 @@ function ScheduleEdit(props: EditProps) {
         value={times.timeout}
         onValue={(timeout) => setTimes({ ...times, timeout })}
       />
+      <Field
+        label="Failed checks before an incident"
+        type="number"
+        placeholder="unchanged"
+        value={confirm.rounds}
+        onValue={(rounds) => setConfirm({ ...confirm, rounds })}
+      />
+      {confirm.rounds !== '' && (
+        <Field
+          label="Over at least"
+          placeholder="5s"
+          value={confirm.after}
+          onValue={(text) => setConfirm({ ...confirm, after: text })}
+        />
+      )}
       <Picker
         label="Regions"
         placeholder="unchanged"

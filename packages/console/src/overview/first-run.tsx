@@ -1,10 +1,12 @@
 /** Onboarding: create the first monitor, see its verdict, and set up alerts. */
 import { route } from '@trustmonitor/client';
-import type { RegionResource } from '@trustmonitor/protocol';
+import type { CheckEvent, RegionResource } from '@trustmonitor/protocol';
 import { useEffect, useState } from 'react';
+import { runCheck } from '../api/check-stream.ts';
 import { createMonitor } from '../api/create-monitor.ts';
 import { useLive } from '../api/live.ts';
 import { useResource } from '../api/resource.ts';
+import { advance, NOT_STARTED } from '../model/check-run.ts';
 import { stateOf } from '../model/monitor-filter-and-sort.ts';
 import { nameFor } from '../model/new-id.ts';
 import { latency, plural } from '../model/words.ts';
@@ -85,9 +87,13 @@ export function FirstRun({ regions }: { readonly regions: readonly RegionResourc
 
 function UrlForm({ regions }: { readonly regions: number }) {
   const [url, setUrl] = useState('');
+  const [failed, setFailed] = useState<{ url: string; why: string } | null>(null);
+  const hasFailed = failed?.url === url;
   const submit = async (): Promise<void> => {
-    const made = await createMonitor(inputOf(url.trim()), []);
-    setQuery({ welcome: made.id });
+    const input = inputOf(url.trim());
+    const why = hasFailed ? null : await findFailure(input.url);
+    if (why === null) setQuery({ welcome: (await createMonitor(input, [])).id });
+    else setFailed({ url, why: `${input.url} is down: ${why}.` });
   };
   return (
     <>
@@ -105,8 +111,13 @@ function UrlForm({ regions }: { readonly regions: number }) {
           value={url}
           onChange={(event) => setUrl(event.target.value)}
         />
-        <Submit>Create monitor</Submit>
+        <Submit>{hasFailed ? 'Create anyway' : 'Create monitor'}</Submit>
       </ActionForm>
+      {hasFailed && (
+        <p className="warn" role="alert">
+          <bdi>{failed.why}</bdi> Check the address, and whether it begins with http:// or https://.
+        </p>
+      )}
       <p className="lead">
         {regions === 0 ? (
           <>
@@ -123,6 +134,20 @@ function UrlForm({ regions }: { readonly regions: number }) {
       </p>
     </>
   );
+}
+
+const TEST_LIMIT_MS = 15_000;
+
+/** A mistyped address would open an incident, which stays in the history. Null also if it cannot be tested. */
+async function findFailure(url: string): Promise<string | null> {
+  let run = NOT_STARTED;
+  const note = (event: CheckEvent): void => {
+    run = advance(run, event);
+  };
+  await runCheck({ url }, note, AbortSignal.timeout(TEST_LIMIT_MS)).catch(() => undefined);
+  if (run.verdict?.verdict !== 'down') return null;
+  const [failure] = run.regions.flatMap(({ attempts }) => attempts.at(-1)?.result.failure ?? []);
+  return failure?.detail ?? 'no answer';
 }
 
 const READ_EVERY_MS = 2_000;

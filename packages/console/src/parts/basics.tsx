@@ -14,11 +14,21 @@ interface HeadProps {
   readonly over?: ReactNode;
   /** The lead stands beside the title, where there is room. */
   readonly isInline?: boolean;
+  /** The lead also takes the room below the actions. */
+  readonly isWide?: boolean;
 }
 
-export function PageHead({ title, lead, actions, over, isInline = false }: HeadProps) {
+export function PageHead({
+  title,
+  lead,
+  actions,
+  over,
+  isInline = false,
+  isWide = false,
+}: HeadProps) {
+  const manner = isInline ? ' inline' : isWide ? ' wide-lead' : '';
   return (
-    <header className={isInline ? 'page-head inline' : 'page-head'}>
+    <header className={`page-head${manner}`}>
       <div>
         {over !== undefined && <p className="over">{over}</p>}
         <h1>{title}</h1>

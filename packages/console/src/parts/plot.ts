@@ -14,7 +14,7 @@ const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle
 /** Draws into `place` until the function that it returns is called. */
 export function plot(
   place: HTMLElement,
-  { times, lines, words, timeouts = [], top = 0, marks = [], span, onPick }: Series,
+  { times, lines, words, timeouts = [], top = 0, marks = [], span, latest, onPick }: Series,
 ): () => void {
   const dots = timeouts.some((count) => count > 0) ? [timeouts.map((count) => count || null)] : [];
   const axis = {
@@ -49,7 +49,7 @@ export function plot(
         {
           label: 'At',
           value: (_chart, at: number | null) =>
-            at === null ? 'Latest' : MOMENT.format(at * 1_000),
+            at === null ? (latest ?? 'Latest') : MOMENT.format(at * 1_000),
         },
         ...lines.map(({ name, values }, i) => ({
           label: name,

@@ -5,7 +5,7 @@ import { endSilence, unacknowledge } from '../api/actions.ts';
 import { ALERTS_REFRESH } from '../api/alerts.ts';
 import { reloadAll } from '../api/resource.ts';
 import { describeReason, isOngoing, isUrgent } from '../model/alert.ts';
-import { capitalised, roughly } from '../model/words.ts';
+import { capitalised, lasted } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Empty, LoadState, PageHead } from '../parts/basics.tsx';
@@ -117,7 +117,7 @@ function Row({ alert, mayWrite }: AlertProps & Pick<ListProps, 'mayWrite'>) {
           {resolvedAt === null ? (
             <Since at={since} />
           ) : (
-            roughly(Date.parse(resolvedAt) - Date.parse(since))
+            lasted(alert.outageMs ?? Date.parse(resolvedAt) - Date.parse(since))
           )}
         </p>
       </div>

@@ -43,6 +43,9 @@ export const AlertResource = Strict({
   runbook: Type.String(),
   since: Timestamp,
   resolvedAt: Nullable(Timestamp),
+  outageMs: Type.Optional(
+    Type.Number({ description: 'In the list of resolved alerts: the length of its outage.' }),
+  ),
   acknowledged: Nullable(
     Strict({
       by: Type.String(),

@@ -45,10 +45,11 @@ export const BulkInput = Strict({
         'For `move` of a whole group to a new name: also change every selector that names the group.',
     }),
   ),
-  /** For `set-schedule`, which needs at least one of these three. */
+  /** For `set-schedule`, which needs at least one of these four. */
   interval: Type.Optional(MONITOR_FIELDS.interval.schema),
   timeout: Type.Optional(MONITOR_FIELDS.timeout.schema),
   regions: Type.Optional(MONITOR_FIELDS.regions.schema),
+  confirm: Type.Optional(MONITOR_FIELDS.confirm.schema),
   /** For `set-channels`: null leaves it to the routing rules, and an empty list notifies nobody. */
   channels: Type.Optional(Nullable(Type.Array(Slug, { maxItems: 16 }))),
   /** For `add-recipient`: a channel, a person or a rotation to add to the monitors' own `alerts`. */

@@ -11,6 +11,7 @@ export const MonitorUptime = Strict({
   name: Type.String(),
   type: Type.Optional(Type.String({ examples: ['http'] })),
   address: Type.Optional(Type.String({ description: 'Its URL or host, which `q` searches too.' })),
+  port: Type.Optional(Type.Integer({ description: 'The port of a host.' })),
   group: Nullable(Type.String()),
   labels: Type.Record(Type.String(), Type.String()),
   state: Type.Enum(['up', 'degraded', 'partial', 'down', 'unknown', 'pending', 'paused']),

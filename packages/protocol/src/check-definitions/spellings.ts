@@ -2,7 +2,7 @@
  * The values of a signed definition that stand for something else, because released verifiers refuse a new field.
  * docs/evidence.md lists them for other verifiers.
  */
-import { isAboutText, isAboutUrl } from '../assertions/assertion-grammar.ts';
+import { isAboutText, isAboutUrl, readHeaderNumber } from '../assertions/assertion-grammar.ts';
 import { isObject } from '../values/objects.ts';
 import { isRule } from './browser-rules.ts';
 import { BUILT_IN_PREFIX } from './built-in.ts';
@@ -55,5 +55,6 @@ function readMeaning(field: string, value: unknown, check: CheckDefinition): Mea
   if (!endsIn('assertions')) return undefined;
   const assertion = value as CheckDefinition['assertions'][number];
   if (isAboutUrl(assertion)) return ['name', 'subject', 'url'];
+  if (readHeaderNumber(assertion) !== null) return ['name', 'subject', 'number'];
   return isAboutText(assertion) ? ['name', 'subject', 'text'] : undefined;
 }

@@ -15,5 +15,5 @@ export {
 export { jobFindings } from './jobs.ts';
 export { CLOCK_WARN_MS, apart, examineNetwork } from './network.ts';
 export { lastResortFindings, votingGroupFindings } from './survival.ts';
-export { versionFindings } from './versions.ts';
+export { NODE_ENDS, versionFindings } from './versions.ts';
 export { describeWitnesses } from './witnesses.ts';

@@ -12,7 +12,7 @@ const POSTGRES_ENDS: Readonly<Record<string, string>> = {
 };
 
 /** The same from github.com/nodejs/Release. */
-const NODE_ENDS: Readonly<Record<string, string>> = {
+export const NODE_ENDS: Readonly<Record<string, string>> = {
   20: '2026-04-30',
   21: '2024-06-01',
   22: '2027-04-30',

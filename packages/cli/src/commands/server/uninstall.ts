@@ -1,18 +1,24 @@
 /** `trustmonitor uninstall`. An agent on the same machine keeps its files. */
 import { Command } from 'commander';
+import { existsSync } from 'node:fs';
 import { rm, rmdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Context } from '../../platform/context.ts';
 import { rootOption, type RootOption } from '../../platform/input/options.ts';
 import { removeCommand } from './install/command-file.ts';
 import { placesOf, type Places } from '../../platform/data-folder/installed-server.ts';
+import { pathsOf } from '../../platform/data-folder/paths.ts';
 import { serviceOf } from '../../supervisor/server/service/choose.ts';
 import { readSettingsFile } from '../../supervisor/server/settings-file.ts';
+
+const OF_UP =
+  '`npm start` and `trustmonitor up` install nothing. To remove their data, stop them and delete their data folder, by default .trustmonitor.';
 
 export function command(context: Context): Command {
   return new Command('uninstall')
     .option('--purge', 'delete its keys, settings, local database and local backups, too')
     .option(...rootOption)
+    .addHelpText('after', `\n${OF_UP}`)
     .action(({ root, purge = false }: RootOption & { purge?: boolean }) =>
       uninstallServer(placesOf(root), purge, context),
     );
@@ -23,6 +29,11 @@ async function uninstallServer(
   purge: boolean,
   { settings, terminal }: Context,
 ): Promise<void> {
+  if (
+    existsSync(pathsOf(settings.dataDirectory).rootFile) &&
+    pathsOf(settings.dataDirectory).root !== places.data
+  )
+    terminal.say(OF_UP);
   await readSettingsFile(places);
   const service = serviceOf(places, settings);
   await service.stop();

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { at, knownKeys } from '@trustmonitor/import/monitors-file';
 import {
   isTrustMonitorError,
+  MONITOR_KIND,
   TrustMonitorError,
   type DescribedKind,
   type FieldChange,
@@ -11,6 +12,7 @@ import { connectApi } from '../api/client.ts';
 import { connectToChange } from '../ask-first.ts';
 import type { Context } from '../context.ts';
 import { describeField } from '../monitors-file/print-plan.ts';
+import { withMonitor } from '../names/resolve.ts';
 import { printable } from '../output/printable.ts';
 import { listAssignments, readAssignments } from './assignments.ts';
 import {
@@ -69,8 +71,34 @@ export const add = advising('add', async (view, line, context) => {
   if (options.dryRun === true) terminal.say(DRY);
 });
 
+/** Several monitors can stand before the fields. Each is tried in a dry run before any is changed. */
+export const edit: Verb = async (view, { words, options }, context) => {
+  const count =
+    view.kind.path === MONITOR_KIND.path
+      ? words.findIndex((word, i) => i > 0 && word.includes('='))
+      : 1;
+  if (count < 2) return editOne(view, { words, options }, context);
+  const api = await connectApi(options, context.settings);
+  const mute = (): void => undefined;
+  const quiet = {
+    ...context,
+    terminal: { ...context.terminal, say: mute, print: mute, json: mute },
+  };
+  for (const isTrial of options.dryRun === true ? [false] : [true, false]) {
+    for (const name of words.slice(0, count)) {
+      await withMonitor(api, name, (id) => {
+        const line = {
+          words: [id, ...words.slice(count)],
+          options: isTrial ? { ...options, dryRun: true } : options,
+        };
+        return editOne(view, line, isTrial ? quiet : context);
+      });
+    }
+  }
+};
+
 /** Sends only what differs, and only if nobody has changed the resource since it was read. */
-export const edit = advising('edit', async (view, { words, options }, context) => {
+const editOne = advising('edit', async (view, { words, options }, context) => {
   const [{ kind, answers }, { terminal }] = [view, context];
   const [id = '', ...rest] = takesId(kind) ? words : ['', ...words];
   view.requireChangeable?.(id);

@@ -15,6 +15,7 @@ import {
   failureSeen,
   isAboutAgent,
   lastOriginOf,
+  takesPings,
   uuid7Time,
   type IncidentFinding,
   type Monitor,
@@ -22,6 +23,7 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import { reasonIn } from '../messages/reason.ts';
+import { describeJobOutput } from '../messages/server-says.ts';
 import {
   selectLastDeployments,
   type StoredDeployment,
@@ -31,7 +33,7 @@ import type { Explanation } from '../../platform/store/incidents.ts';
 import { findReporting, usersFindings } from '../traffic/users.ts';
 import type { GroupNeighbour } from './around-table.ts';
 import { neighboursOf, plannedFor, type Around } from './around.ts';
-import { selectFailedRounds, selectWithFindings } from './findings-table.ts';
+import { selectFailedRounds, selectJobOutputs, selectWithFindings } from './findings-table.ts';
 
 /** Deployments this recent are listed; the cause rules decide whether one is to blame. */
 const DEPLOYED_WITHIN_MS = 30 * 60_000;
@@ -84,6 +86,8 @@ export async function explain(
     failures.flatMap(({ service }) => service ?? []),
     failures.reduce((ms, { failedAtMs }) => Math.min(ms, failedAtMs), Infinity),
   );
+  const jobs = incidents.flatMap(({ monitor }) => (takesPings(monitor.check) ? monitor.id : []));
+  const outputs = await selectJobOutputs(db, jobs);
   const explanations = new Map<Uuid7, Explanation>();
   for (const [i, { opened, failedAtMs, service = '' }] of failures.entries()) {
     const { id, monitor } = opened;
@@ -93,7 +97,10 @@ export async function explain(
       deployments: listRecent(deployments[i] ?? [], failedAtMs),
     };
     const users = reporting.has(service) ? await usersFindings(db, monitor, failedAtMs, null) : [];
-    explanations.set(id, explainOne(opened, found, users, around));
+    explanations.set(
+      id,
+      explainOne(opened, found, [...describeJobOutput(outputs.get(monitor.id)), ...users], around),
+    );
   }
   return explanations;
 }
@@ -101,7 +108,7 @@ export async function explain(
 function explainOne(
   opened: Opened,
   found: Pick<Scene, 'failedAtMs' | 'findings' | 'deployments'>,
-  users: Explanation['findings'],
+  others: Explanation['findings'],
   around: Around,
 ): Explanation {
   const { monitor, votes, regions } = opened;
@@ -113,7 +120,7 @@ function explainOne(
     neighbours: neighboursOf(monitor, opened.neighbours ?? [], around),
     maintenance: plannedFor(monitor, failedAtMs, around),
   };
-  const findings = [...scene.findings, ...knownIn(scene), ...users];
+  const findings = [...scene.findings, ...knownIn(scene), ...others];
   return { cause: causeOf(scene), findings, addresses, failedAtMs };
 }
 

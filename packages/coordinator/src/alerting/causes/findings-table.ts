@@ -12,6 +12,22 @@ import {
 /** Confirmation takes a few rounds, or more if regions disagree for long. */
 const ROUNDS_BACK = 32;
 const MAX_RESULTS = 200;
+
+/** By heartbeat monitor, the newest output that its job has sent since its last success. */
+export async function selectJobOutputs(
+  db: Queryable,
+  monitors: readonly string[],
+): Promise<Map<string, string>> {
+  if (monitors.length === 0) return new Map();
+  const { rows } = await db.query<{ monitor: string; output: string }>(
+    `select distinct on (monitor) monitor, output from ping p
+      where monitor = any($1::text[]) and output is not null
+        and not exists (select from ping later where later.monitor = p.monitor and later.kind = 'ok' and later.id >= p.id)
+      order by monitor, id desc`,
+    [monitors],
+  );
+  return new Map(rows.map(({ monitor, output }) => [monitor, output]));
+}
 /** Neither the machine, with which every down vote ends its findings, nor a monitor's value explains a failure. */
 const HAS_FINDINGS = /"findings":\[\{"code":"(?!machine"|value")/;
 

@@ -62,11 +62,14 @@ export function nameSender(letter: Letter, operator: StoredOperator | null): Let
 /** Alerts to a client's mailbox are from the operator too. No page to the operator waits for this. */
 export async function findFromName(
   db: Queryable,
-  { definition }: StoredChannel,
+  channel: StoredChannel,
 ): Promise<string | undefined> {
-  if (definition.type !== 'email' || definition.only === undefined) return undefined;
+  if (!isClientMailbox(channel)) return undefined;
   return (await selectOperator(db).catch(() => null))?.name;
 }
+
+export const isClientMailbox = ({ definition }: StoredChannel): boolean =>
+  definition.type === 'email' && definition.only !== undefined;
 
 /** An embedded logo travels as a file, since mail programs show no data URL. */
 export function attachLogo(logo: string | null = null): NonNullable<Letter['sender']>['logo'] {

@@ -15,6 +15,7 @@ import { channelIdOf, type StoredChannel } from '../../platform/store/channels.t
 import { unsealChannel } from '../channels/channels.ts';
 import { deliver, type Message } from '../channels/registry.ts';
 import { backOffSeconds, repeatInSeconds } from '../channels/delivery-backoff.ts';
+import { isClientMailbox } from '../channels/send-mail.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
 import { buildStory } from '../messages/story.ts';
 import { canHurry, dropSuperseded, OVERDUE_MS, YIELD_AFTER_MS, yieldSeconds } from './turns.ts';
@@ -54,6 +55,8 @@ const isSending = ({ startedAtMs }: Queued): boolean => startedAtMs !== null;
 export class DirectSender {
   /** As last read. Each attempt takes the newest definition. */
   channels: readonly StoredChannel[] = [];
+  /** As last read. Mail to clients is from the operator. */
+  operatorName: string | undefined;
   /** The channels that have refused a message, failed twice or are overdue, and have taken none since. */
   readonly failing = new Set<string>();
   readonly #deps: DirectSenderDeps;
@@ -129,6 +132,7 @@ export class DirectSender {
     const questions: Question[] = [];
     const failure = await sendDirectly(channel, { ...queued.message, payload }, this.#deps, {
       signal: attempt.signal,
+      fromName: isClientMailbox(channel) ? this.operatorName : undefined,
       onAsked: (asked) => questions.push(...asked),
       onWait({ isSent }) {
         const fromMs = clock() + YIELD_AFTER_MS;
@@ -212,7 +216,7 @@ export async function sendDirectly(
   {
     onAsked,
     ...attempt
-  }: Pick<Attempt, 'signal' | 'onWait'> & { readonly onAsked?: Queued['onSent'] },
+  }: Pick<Attempt, 'signal' | 'onWait' | 'fromName'> & { readonly onAsked?: Queued['onSent'] },
 ): Promise<FailedDelivery | null> {
   let delivery: Delivery;
   try {

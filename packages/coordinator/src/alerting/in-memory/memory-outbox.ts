@@ -167,6 +167,7 @@ export class MemoryOutbox {
   async sendDue(turn: Turn, why: string): Promise<void> {
     for (const written of this.#release(turn, why)) await this.#send(written);
     this.#sender.channels = this.#deps.snapshot().routing.channels;
+    this.#sender.operatorName = this.#deps.snapshot().operatorName;
     void this.#sender.sendDue();
   }
 

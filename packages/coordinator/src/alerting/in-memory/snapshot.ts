@@ -11,6 +11,7 @@ import { LINK_DAYS } from '../../platform/retention-periods.ts';
 import { BackgroundJob, type JobPlan } from '../../platform/runtime/background-job.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { selectOperator } from '../../platform/store/operator.ts';
 import { selectMemberships, type Memberships } from '../../platform/teams/index.ts';
 import {
   selectAlertEvents,
@@ -56,6 +57,7 @@ interface Settings {
   readonly memberships: Memberships;
   /** Those for problems of the monitoring itself. */
   readonly noticeChannels: readonly StoredChannel[];
+  readonly operatorName?: string | undefined;
 }
 
 interface Alerts {
@@ -177,6 +179,7 @@ async function readSettings(db: Queryable, nowMs: number): Promise<Settings> {
   return {
     mark: await markRead(db, nowMs),
     noticeChannels: await readNoticeChannels(db, nowMs),
+    operatorName: (await selectOperator(db))?.name,
     memberships: await selectMemberships(db),
     routing: await readRouting(db, nowMs),
   };

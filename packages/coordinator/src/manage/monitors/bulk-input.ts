@@ -1,7 +1,7 @@
 /** Which fields of a bulk change belong together. */
 import { TrustMonitorError, isEverything, type BulkInput } from '@trustmonitor/protocol';
 
-const SCHEDULE_FIELDS = ['interval', 'timeout', 'regions'] as const;
+const SCHEDULE_FIELDS = ['interval', 'timeout', 'regions', 'confirm'] as const;
 
 /** The field that each action needs, and no other action takes. */
 const ARGUMENTS = [
@@ -35,7 +35,11 @@ export function requireMeant(input: BulkInput): void {
   }
   const scheduled = SCHEDULE_FIELDS.find((field) => input[field] !== undefined);
   if (action === 'set-schedule' && scheduled === undefined) {
-    throw misfit('/action', 'needs interval, timeout or regions', 'Such as "interval": "1m".');
+    throw misfit(
+      '/action',
+      'needs interval, timeout, regions or confirm',
+      'Such as "interval": "1m".',
+    );
   }
   if (action !== 'set-schedule' && scheduled !== undefined) {
     throw misfit(`/${scheduled}`, 'is only for the action set-schedule', 'Leave it out.');

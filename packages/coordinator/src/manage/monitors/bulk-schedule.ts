@@ -1,4 +1,4 @@
-/** The bulk action `set-schedule`: how often, how long and from where monitors are checked. */
+/** The bulk action `set-schedule`: how often, how long and from where monitors are checked, and what confirms an outage. */
 import {
   TrustMonitorError,
   isProbed,
@@ -15,12 +15,15 @@ import { prepareMonitor } from './monitors.ts';
 /** Validates it like any edit. No region checks a heartbeat or a composite, so those stay as they are. */
 export function reschedule(
   stored: StoredMonitor,
-  { interval, timeout, regions }: BulkInput,
+  { interval, timeout, regions, confirm }: BulkInput,
   { members, isAdmin }: Pick<Run, 'members' | 'isAdmin'>,
 ): PreparedMonitor {
   const { definition } = stored;
   if (!isProbed(definition.check)) return { definition, secrets: {} };
-  const fields: object = pickBy({ interval, timeout, regions }, (value) => value !== undefined);
+  const fields: object = pickBy(
+    { interval, timeout, regions, confirm },
+    (value) => value !== undefined,
+  );
   try {
     const prepared = prepareMonitor({ ...writtenMonitor(definition), ...fields }, {}, members);
     requireKept(prepared, stored, { isAdmin });

@@ -1,6 +1,12 @@
 /** Filtering, sorting and paging of monitor lists, without loading whole monitors. */
 import { countOf } from '@trustmonitor/alerting';
-import { BUILT_IN_PLUGINS, MINUTE_MS, type OwnerName, type Verdict } from '@trustmonitor/protocol';
+import {
+  BUILT_IN_PLUGINS,
+  BUILT_IN_PREFIX,
+  MINUTE_MS,
+  type OwnerName,
+  type Verdict,
+} from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
 import type { Regional } from '@trustmonitor/quorum';
 import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
@@ -59,6 +65,13 @@ const TYPE = `case r.definition #>> '{check,plugin,name}'
                    ${[...BUILT_IN_PLUGINS].map(([name, type]) => `when '${name}' then '${type}'`).join(' ')}
                    else case when ${IS_COMPOSITE} then 'composite' else r.definition #>> '{check,type}' end end`;
 
+/** A service's URL is an argument of its built-in plugin, and is given without its login. */
+const ADDRESS = `coalesce(r.definition #>> '{check,url}', r.definition #>> '{check,host}',
+  case when starts_with(r.definition #>> '{check,plugin,name}', '${BUILT_IN_PREFIX}') then
+    (select regexp_replace(value, '(?<=//).*@', '') from jsonb_each_text(r.definition #> '{check,plugin,arguments}')
+      where key like '%-url' limit 1) end)`;
+const PORT = `(r.definition #>> '{check,port}')::int`;
+
 const FROM = `
   from monitor m
   join monitor_revision r on r.monitor = m.id and r.revision = m.revision
@@ -71,8 +84,7 @@ const FROM = `
    and ($5::boolean is null or (r.definition ->> 'enabled')::boolean = $5)
    and ($6::text is null or m.owner = $6)
    and ($7::text is null or strpos(lower(concat_ws(' ', m.id, r.definition ->> 'name',
-         r.definition ->> 'group', r.definition #>> '{check,url}',
-         r.definition #>> '{check,host}')), lower($7)) > 0)
+         r.definition ->> 'group', ${TYPE}, concat_ws(':', ${ADDRESS}, ${PORT}))), lower($7)) > 0)
    and ($8::text[] is null or m.id = any($8))
    and ($9::text is null or $9 = ${TYPE})`;
 
@@ -120,6 +132,7 @@ export interface MonitorRow {
   readonly type: string;
   /** Its URL or host. */
   readonly address: string | null;
+  readonly port: number | null;
   readonly group: string | null;
   readonly labels: Readonly<Record<string, string>>;
   readonly teams: readonly string[];
@@ -144,7 +157,7 @@ export async function selectMonitorRows(
   const { rows } = await db.query<Omit<MonitorRow, 'latencyUs'>>(
     `select ${SELECTABLE}, ${TYPE} as type, ${STATE} as state, ${UNKNOWN_REASON} as "unknownReason",
             case when s.verdict = 'partial' then s.state -> 'regional' end as regional,
-            coalesce(r.definition #>> '{check,url}', r.definition #>> '{check,host}') as address,
+            ${ADDRESS} as address, ${PORT} as port,
             (r.definition ->> 'intervalMs')::int as "intervalMs", m.created_at as "createdAt",
             (select last_round_at from current_state(m.id) as latest) as "lastRoundAt", m.owner,
             (select f.flapping_since from alert_monitor f where f.monitor = m.id) as "flappingSince"

@@ -81,6 +81,12 @@ export class MonthlyReporter extends BackgroundJob<ReporterDeps> {
     const { database, clock, settled, reportKey } = this.deps;
     const period = sla.next;
     if (period.toMs > settled() - SETTLE_MS) return;
+    // Customers could not verify it.
+    const { expires } = this.deps.keyRings.ring.document;
+    if (Date.parse(expires) <= clock())
+      throw new Error(
+        `it waits for the key ring, which expired at ${expires}: run "trustmonitor keys renew"`,
+      );
     const monitors =
       'monitor' in sla ? [sla.monitor] : (await selectMembers(database, sla)).map(({ id }) => id);
     const excess = findExcess(monitors.length);

@@ -1,7 +1,8 @@
 /** Heartbeat monitors: a job that reports in over HTTP, from its ping to the evidence. */
-import type { MonitorResource, PingResource } from '@trustmonitor/protocol';
+import type { IncidentDetail, MonitorResource, PingResource } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { quoteServer } from '../../../src/alerting/messages/server-says.ts';
 import { hashToken, newToken } from '../../../src/platform/runtime/token.ts';
 import { DAILY, PATIENT, QUICK, heartbeatsOf, pathOf } from '../../support/heartbeats.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
@@ -124,6 +125,10 @@ describe('a job', () => {
     expect(await ping(`${path}/2`, { method: 'POST', body })).toBe(200);
     const incident = await network.api.incidentOf('scripted', 'open');
     expect((await failureOf(incident)).detail).toMatch(/^failed at 20\S+: exit code 2; no ok ping/);
+    const { findings = [] } = await network.api.get<IncidentDetail>(`/v1/incidents/${incident.id}`);
+    expect(quoteServer(findings, { reason: incident.reason, failureClass: null })).toBe(
+      '<b>disk full</b>',
+    );
     const pings = () => network.api.get<{ data: PingResource[] }>('/v1/monitors/scripted/pings');
     expect((await pings()).data).toMatchObject([
       {

@@ -86,6 +86,11 @@ test('the report covers days whose rounds have expired, and each recipient gets 
   await applyRetention(database, retention, MARCH);
   expect((await database.query('select from round')).rowCount).toBe(14 * 24);
 
+  await workAt(Date.parse(ring.document.expires));
+  expect(await selectSla(database, 'checkout')).toMatchObject({
+    next: { toMs: MARCH },
+    error: expect.stringContaining('waits for the key ring'),
+  });
   await workAt(MARCH + HOUR_MS, () => {
     throw new Error('no key');
   });

@@ -8,20 +8,10 @@ import { certificateFiles } from '../../../supervisor/server/certificate.ts';
 import type { StackPaths } from '../../../platform/data-folder/paths.ts';
 import { identityOf } from '@trustmonitor/locks';
 import { readStackFile, type StackDescription } from '../../../platform/data-folder/stack-file.ts';
-import { fail, ok, warn, type Finding } from '@trustmonitor/protocol/diagnosis';
+import { fail, NODE_ENDS, ok, warn, type Finding } from '@trustmonitor/protocol/diagnosis';
 import { hasOwnAgent } from '../../../supervisor/stack/own-agent.ts';
 
 const OLDEST_NODE = [20, 19] as const;
-/** From github.com/nodejs/Release. */
-const NODE_ENDS: Readonly<Record<number, string>> = {
-  20: '2026-04-30',
-  21: '2024-06-01',
-  22: '2027-04-30',
-  23: '2025-06-01',
-  24: '2028-04-30',
-  25: '2026-06-01',
-  26: '2029-04-30',
-};
 /** With less room than both. The second is the rule of the notice `disk.filling`. */
 const DISK_WARN = { share: 0.2, bytes: 2 * 1024 ** 3 };
 const DISK_FAIL = { share: 0.05, bytes: 256 * 1024 ** 2 };

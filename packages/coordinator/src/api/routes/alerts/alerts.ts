@@ -22,6 +22,7 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { BY_UUID, paginate } from '../../http/pagination.ts';
 import { ANSWERING, Answers, ESCALATE_SUMMARY, openAlertStores } from '../answer-alerts.ts';
+import { withOutageLengths } from './outage-lengths.ts';
 import { findRecord, loadAlertDetail, loadAlertPage } from './show.ts';
 
 const READING = { ...ANSWERING, scope: 'incidents:read' } as const;
@@ -52,7 +53,10 @@ export function alertRoutes(app: Router, context: ApiContext): void {
       const { state = 'open' } = request.query;
       const query = { ...request.query, state, reach: reachIn(request), atMs: context.clock() };
       const stores = openAlertStores(context);
-      if (state === 'resolved') return loadAlertPage(stores.stored, query);
+      if (state === 'resolved')
+        return loadAlertPage(stores.stored, query).then((page) =>
+          withOutageLengths(context.database, page, query.atMs),
+        );
       if (stores.memory?.isRouting) return loadAlertPage(stores.memory, query);
       return inEitherStore(stores, [], (store) => loadAlertPage(store, query));
     },

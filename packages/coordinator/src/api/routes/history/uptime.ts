@@ -83,6 +83,7 @@ function show(
     name,
     type: row.type,
     ...(row.address !== null && { address: row.address }),
+    ...(row.port !== null && { port: row.port }),
     group,
     labels: { ...labels },
     ...showTeams(row),

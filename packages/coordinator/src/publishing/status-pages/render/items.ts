@@ -43,7 +43,7 @@ export function incidentItem(story: Story, view: PageView, up = ''): Markup {
     ? markup`<a href="${up}incidents/${id}.html">${words.phases.postmortem}</a> `
     : null;
   const evidence =
-    isDeclared(source) || outages.length > 1
+    isDeclared(source) || outages.length > 1 || !offersEvidence(view.page, source)
       ? null
       : markup`${linkEvidence(story, view, words.proof.proof, up)} `;
   const { beganAtMs, lengthMs } = timeStory(story, view.atMs);
