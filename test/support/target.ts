@@ -12,7 +12,7 @@ export interface Target {
   close(): Promise<void>;
 }
 
-export async function startTarget(): Promise<Target> {
+export async function startTarget(body = 'fine'): Promise<Target> {
   let failing: 'all' | readonly string[] = [];
   let status = 503;
   const requests = new Map<string, number>();
@@ -21,7 +21,7 @@ export async function startTarget(): Promise<Target> {
     requests.set(region, (requests.get(region) ?? 0) + 1);
     const fails = failing === 'all' || failing.includes(region);
     response.writeHead(fails ? status : 200, { 'content-type': 'text/plain' });
-    response.end(fails ? 'out of order' : 'fine');
+    response.end(fails ? 'out of order' : body);
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
