@@ -17,7 +17,7 @@ const LONGEST_LIMIT_MS = 2 ** 31 - 1;
  * @param {import('./test-selection.mjs').Selection} [how.selection] the tests that count; by default, all
  * @param {object} [how.defaults] vitest's options, where `args` does not set them
  * @param {boolean} [how.isOrdered] whether the files start in the order of `args`
- * @param {number} [how.limitMs] after which no test starts
+ * @param {number} [how.limitMs] after which the run is cancelled
  * @returns {Promise<TestSummary>}
  */
 export async function runVitest(args, how = {}) {
@@ -48,12 +48,12 @@ function keepOrder(BaseSequencer, files) {
   };
 }
 
-/** A reporter. The tests that are running at the limit go on to their end. */
+/** A reporter. Vitest abandons the tests that are running at the limit. */
 function stopAfter(limitMs, summary) {
   let vitest;
   let timer;
   const stop = () => {
-    summary.isTimeUp = true;
+    summary.cutShort(vitest.state.getTestModules(), vitest.state.getUnhandledErrors());
     void vitest.cancelCurrentRun('time-limit');
   };
   return {

@@ -1,5 +1,5 @@
 // `npm run soak`, the search: new seeds, full sizes, limits on time, and seeded delays. By default it makes one pass, of hours.
-//   -- --minutes=N   makes passes with new seeds, and starts no test after this time
+//   -- --minutes=N   makes passes with new seeds, and ends after this time
 //   -- --seed=N      the seed of the first pass
 //   -- FILES...      only the files that have one of these in their path
 //   -- --shard=1/4   a quarter of the files

@@ -5,24 +5,33 @@ export class Progress {
   #ended = 0;
   #files = 0;
   #advise;
+  #vitest;
+  #isCancelled = false;
 
   /** @param {(file: string) => string} [advise] what to print below a failure */
   constructor(advise = () => '') {
     this.#advise = advise;
   }
 
+  onInit(vitest) {
+    this.#vitest = vitest;
+  }
+
   onTestRunStart(specifications) {
     this.#files = specifications.length;
+    this.#vitest.onCancel(() => (this.#isCancelled = true));
   }
 
   /** @param {import('vitest/node').TestCase} test */
   onTestCaseResult(test) {
     const { state, errors } = test.result();
-    if (state === 'failed') this.#showFailure(test.module, test.fullName, errors);
+    if (state === 'failed' && !this.#isCancelled)
+      this.#showFailure(test.module, test.fullName, errors);
   }
 
   /** @param {import('vitest/node').TestModule} module */
   onTestModuleEnd(module) {
+    if (this.#isCancelled) return;
     const errors = [module, ...module.children.allSuites()].flatMap((suite) => suite.errors());
     if (errors.length > 0) this.#showFailure(module, 'outside its tests', errors);
     this.#ended += 1;

@@ -15,7 +15,7 @@ import { ALLOWED_SKIPS } from './allowed-skips.mjs';
  * @param {object} rules
  * @param {(tags: readonly string[]) => boolean} rules.isSelected other tests belong to another command
  * @param {boolean} rules.refusesSkips whether a skip that is not allowed fails the file
- * @param {boolean} rules.isCutShort whether the run was stopped, which vitest reports as skips
+ * @param {boolean} rules.isCutShort whether the run was stopped, so that tests which have not run are no skips
  * @returns {FileResult}
  */
 export function readResult(module, { isSelected, refusesSkips, isCutShort }) {

@@ -7,8 +7,6 @@ const SLOWEST = 10;
 
 /** A vitest reporter whose fields are read after the run. */
 export class TestSummary {
-  /** Whether the soak has stopped the run. The tests that it did not reach count for nothing. */
-  isTimeUp = false;
   isInterrupted = false;
   /** @type {string[]} Why a run failed, where that belongs to no file. */
   otherFailures = [];
@@ -16,6 +14,7 @@ export class TestSummary {
   #files = [];
   #rules;
   #mayBeEmpty;
+  #isCutShort = false;
 
   /**
    * @param {object} [how]
@@ -36,15 +35,26 @@ export class TestSummary {
    * @param {import('vitest/node').TestRunEndReason} reason
    */
   onTestRunEnd(modules, errors, reason) {
-    const rules = { ...this.#rules, isCutShort: this.isTimeUp };
-    this.#files = modules.map((module) => [module.relativeModuleId, readResult(module, rules)]);
-    this.isInterrupted = reason === 'interrupted' && !this.isTimeUp;
+    if (this.#isCutShort) return;
+    this.#read(modules);
+    this.isInterrupted = reason === 'interrupted';
     const lacksTests = this.passed === 0 && !this.#mayBeEmpty;
-    const isUnexplained =
-      this.failed === 0 && !this.isTimeUp && (reason !== 'passed' || lacksTests);
+    const isUnexplained = this.failed === 0 && (reason !== 'passed' || lacksTests);
     if (errors.length > 0) this.otherFailures.push(describeUnhandled(errors[0]));
     else if (this.isInterrupted) this.otherFailures.push('it was interrupted');
     else if (isUnexplained) this.otherFailures.push('no test ran; any reason is further up');
+  }
+
+  /** Takes the results so far as final, because an abandoned test may fail while it is cleaned up. */
+  cutShort(modules, errors) {
+    this.#isCutShort = true;
+    this.#read(modules);
+    if (errors.length > 0) this.otherFailures.push(describeUnhandled(errors[0]));
+  }
+
+  #read(modules) {
+    const rules = { ...this.#rules, isCutShort: this.#isCutShort };
+    this.#files = modules.map((module) => [module.relativeModuleId, readResult(module, rules)]);
   }
 
   /** Includes the results of a run of other files. */

@@ -33,11 +33,26 @@ test('a file that starts a server runs with delays, and at its full size', async
 });
 
 test('no test starts after the time is up, and that is no failure', async () => {
-  const slow = `test('slow', () => new Promise((resolve) => setTimeout(resolve, 1000)));`;
+  const slow = `test('slow', () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1000));`;
   const { run } = plant({ 'test/sim/endless.test.ts': testFile(slow.repeat(1_000)) });
   const { code, output } = await run('soak --minutes=0.02', { CI: 'true' });
   expect(output).toMatch(/\n\d{1,2} passed, 0 failed\n/);
   expect(code).toBe(0);
+});
+
+test('a test that outlasts the time is abandoned, and an earlier failure still counts', async () => {
+  const hangs = `import { afterAll } from 'vitest';
+    afterAll(() => { throw new Error('a leak'); });
+    test('hangs', () => new Promise(() => setInterval(() => {}, 1000)));`;
+  const soak = (body: string) =>
+    plant({ 'test/sim/endless.test.ts': testFile(body) }).run('soak --minutes=0.02');
+  const [quiet, failed] = await Promise.all([
+    soak(PASSES + hangs),
+    soak(`test('fails', () => expect(1).toBe(2)); ${hangs}`),
+  ]);
+  expect(quiet.output).toContain('1 passed, 0 failed');
+  expect(failed.output).toMatch(/To repeat it: [^\n]+\n0 passed, 1 failed/);
+  expect([quiet.code, failed.code]).toEqual([0, 1]);
 });
 
 test.each(['--minutes=soon', '--part=long', '--shard=3/2'])('%s is refused', async (option) => {

@@ -3,6 +3,9 @@
  * `exit`, which a signal skips. Vitest forbids `process.exit` in a worker, so the event is emitted here.
  * A signal to the runner alone reaches a worker only as `disconnect`.
  */
+import { setImmediate } from 'node:timers/promises';
+import { beforeEach } from 'vitest';
+
 const INSTALLED = Symbol.for('trustmonitor.stopOnInterrupt');
 
 // A worker runs this before each of its files.
@@ -15,3 +18,6 @@ if (!(INSTALLED in process)) {
     });
   }
 }
+
+// Tests that only compute never return to the event loop, where the soak's request to stop arrives.
+if (process.env['TM_SEED'] !== undefined) beforeEach(() => setImmediate());
