@@ -8,12 +8,17 @@
 export function listHoles({ step, buckets }) {
   const isWhole = ({ quorum, regions }) => {
     const checked = Object.values(regions).filter(Boolean);
-    // A chart joins the checks on both sides of a short bucket. The overview's lines have a point for each day.
-    if (checked.length === 0) return step !== '1d' && quorum?.measuredMs > 0;
+    // Only the chart of a day joins the checks on both sides of a bucket.
+    if (checked.length === 0) return step === '15m' && quorum?.measuredMs > 0;
     return checked.every(({ latency }) => latency);
   };
+  // The console takes the latest minutes from their rounds.
+  const end =
+    step === '1m'
+      ? buckets.findLastIndex(({ regions }) => Object.values(regions).some(Boolean))
+      : -1;
   return buckets
-    .slice(0, -1)
+    .slice(0, end)
     .filter((bucket) => !isWhole(bucket))
     .map(({ at }) => at);
 }

@@ -2,10 +2,16 @@
 // Intervals are long where the pictures show days, and short where they show minutes.
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
+import { nextTick } from '../../packages/coordinator/dist/core/rounds/schedule.js';
 import { SHORTEST_JUMP_MS } from './clock.mjs';
 import { PEOPLE, SERVICES, outageAt } from './shop.mjs';
 
 const POLL_MS = 250;
+/** Steady results are sent on a beat, so a jump ends just in time for its checks to make the next one. */
+const BEAT_MS = 5_000;
+const BEFORE_BEAT_MS = 2_000;
+/** A jump from later in a minute could skip the next one. */
+const LATEST_JUMP_MS = 42_000;
 const wait = (what, look) => until(what, look, 120_000, POLL_MS);
 
 export async function runMonth(world) {
@@ -16,10 +22,12 @@ export async function runMonth(world) {
   for (let shown = null; clock.now() < shop.endMs;) {
     await setIntervals(world, paces, seen.intervals);
     await deploy(world, seen.deployed);
-    await awaitQuiet(world);
+    await awaitQuiet(world, seen.intervals);
+    if (Math.min(...seen.intervals.values()) === MINUTE_MS && (await fillMinute(world))) continue;
     const nowMs = clock.now();
     const changes = paces.map(({ fromMs }) => fromMs - nowMs).filter((inMs) => inMs > 0);
-    clock.jump(Math.max(SHORTEST_JUMP_MS, Math.min(...seen.intervals.values(), ...changes)));
+    const jumpMs = Math.max(SHORTEST_JUMP_MS, Math.min(...seen.intervals.values(), ...changes));
+    clock.jump(jumpMs + BEAT_MS - ((nowMs + jumpMs + BEFORE_BEAT_MS) % BEAT_MS));
     const jumpedMs = clock.now();
     await awaitChecks(world, (id) => jumpedMs - seen.intervals.get(id));
     await respond(world, seen.open);
@@ -89,7 +97,7 @@ async function setIntervals(world, paces, intervals) {
       name,
       group,
       labels: { service: id },
-      url: `https://${host}:${shop.ports.shop}${path}`,
+      url: `https://${host}:${shop.ports.services[id]}${path}`,
       http: { tls: { ca: shop.tls.ca } },
       ipFamily: 'ipv4',
       interval: `${intervalMs / MINUTE_MS}m`,
@@ -111,11 +119,30 @@ async function deploy({ call, shop, clock }, deployed) {
   }
 }
 
-/** A jump would void a round that is open. Rounds open in the first moments of every five seconds. */
-const awaitQuiet = ({ clock, targets }) =>
-  until('a moment without checks', () => {
-    const phaseMs = clock.now() % 5_000;
-    return targets.idleMs() > 400 && phaseMs > 1_000 && phaseMs < 4_700;
+/**
+ * The open incident's chart has a point for each minute, but a jump is longer than one. Returns whether it had to wait
+ * for the next minute, or to check in this one.
+ */
+async function fillMinute({ call, shop, clock }) {
+  const path = `/v1/monitors/${shop.outages.at(-1).id}`;
+  const isLate = () => clock.now() % MINUTE_MS > LATEST_JUMP_MS;
+  const wasLate = isLate();
+  await wait('the next minute', () => !isLate());
+  const minuteMs = clock.now() - (clock.now() % MINUTE_MS);
+  const isChecked = async () => Date.parse((await call('GET', path)).lastRoundAt) >= minuteMs;
+  if (await isChecked()) return wasLate;
+  await call('POST', `${path}/check`);
+  return wait('a check in this minute', isChecked);
+}
+
+/** A jump would void a round that is open, so each monitor's next round must still lie ahead. */
+const awaitQuiet = ({ call, clock, targets }, intervals) =>
+  wait('a moment without checks', async () => {
+    const { data } = await call('GET', '/v1/monitors');
+    const dueMs = data.map(({ id, lastRoundAt }) =>
+      nextTick(id, intervals.get(id), Date.parse(lastRoundAt), BEAT_MS),
+    );
+    return targets.idleMs() > 400 && Math.min(...dueMs) > clock.now() + 200;
   });
 
 /** Until each monitor was checked after its time, and its incident is open or over as its service is. */
@@ -153,7 +180,9 @@ async function respond({ call, clock }, open) {
 }
 
 /** Charts are drawn from sums, which are made in the background. */
-export function awaitHistory({ call, clock }) {
+export async function awaitHistory(world) {
+  const { call, clock } = world;
+  await fillMinute(world);
   const from = new Date(clock.now() - 2 * MINUTE_MS).toISOString();
   return wait('the latest minutes', async () => {
     const { buckets } = await call('GET', `/v1/monitors/checkout/history?step=1m&from=${from}`);

@@ -8,7 +8,7 @@ export * from '../../packages/agent/dist/run/results.js';
 export function resultsOf(job, attempts, { selfCheck }, reporter) {
   const phases = planPhases(job.monitor, reporter.region, Date.now());
   const durationMs = Math.round(phases.totalUs / 1_000);
-  const timed = attempts.map((attempt) => ({ ...attempt, phases, durationMs }));
+  const timed = attempts.map((attempt) => ({ ...attempt, phases, durationMs, bounds: undefined }));
   const fitness = { selfCheck: { ...selfCheck, loopDelayUs: 0 }, unfit: null };
   return measuredResults(job, timed, fitness, reporter);
 }

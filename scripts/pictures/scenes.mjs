@@ -22,7 +22,7 @@ export async function listScenes({ call, shop }) {
     { name: 'console', path: '/?range=30d', act: dismissAdvice, charts: 1 },
     { name: 'monitor', path: '/monitors/checkout', charts: 1 },
     { name: 'phone', path: `/incidents/${open.id}`, device: 'phone', colorScheme: 'dark' },
-    { name: 'incident', path: `/incidents/${open.id}` },
+    { name: 'incident', path: `/incidents/${open.id}`, charts: 1 },
     { name: 'on-call', path: '/on-call' },
     { name: 'add-monitor', path: '/monitors/new', device: 'laptop' },
     { name: 'channels', path: '/notifications', device: 'laptop', prepare: addChannels },
@@ -44,10 +44,11 @@ export async function listScenes({ call, shop }) {
   }));
 }
 
-/** The overview says that the regions share a machine, until somebody has read that. */
+/** The overview says that the regions share a machine, until somebody has read that. They are the demo's, which the shop's are not. */
 async function dismissAdvice(page) {
   const button = page.getByRole('button', { name: 'Dismiss advice' });
   if (await button.isVisible()) await button.click();
+  await page.locator('.tour').evaluateAll((all) => all.forEach((one) => one.remove()));
 }
 
 /** The example of docs/alerts.md. */

@@ -77,11 +77,14 @@ export async function planShop(nowMs) {
     issuer: authority,
     validForDays: 365,
   });
+  // A port for each, because the checks of one server are spaced, and the month would take an hour.
+  const services = {};
+  for (const { id } of SERVICES) services[id] = await freePort();
   return {
     beginMs: endMs - WATCHED_MS,
     endMs,
     tls: { key, cert: certificate, ca: authority.certificate },
-    ports: { api: await freePort(), shop: await freePort(), mail: await freePort() },
+    ports: { api: await freePort(), mail: await freePort(), services },
     outages: OUTAGES.map(([id, beforeMs, minutes, status, error, release]) => ({
       id,
       fromMs: endMs - beforeMs,

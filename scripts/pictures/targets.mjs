@@ -8,14 +8,21 @@ import { SERVICES, outageAt } from './shop.mjs';
 
 export async function startTargets(shop, clock) {
   let askedAt = 0;
-  const web = createHttpsServer({ key: shop.tls.key, cert: shop.tls.cert }, (request, response) => {
+  const answer = (request, response) => {
     const service = SERVICES.find(({ path }) => path === request.url);
     if (service === undefined) return void response.writeHead(404).end();
     const outage = outageAt(shop, service.id, clock.now());
     askedAt = performance.now();
     response.writeHead(outage?.status ?? 200, { 'content-type': 'application/json' });
     response.end(JSON.stringify(outage ? { ok: false, error: outage.error } : { ok: true }));
-  });
+  };
+  const sites = SERVICES.map(({ id }) =>
+    createHttpsServer({ key: shop.tls.key, cert: shop.tls.cert }, answer).listen(
+      shop.ports.services[id],
+      '127.0.0.1',
+    ),
+  );
+  await Promise.all(sites.map((site) => once(site, 'listening')));
   const mail = createServer(takeMail);
   // Stands for Slack and PagerDuty.
   const receiver = createHttpServer((request, response) => {
@@ -23,16 +30,12 @@ export async function startTargets(shop, clock) {
     response.writeHead(request.url === '/chat' ? 200 : 202).end('ok');
   });
   await once(receiver.listen(0, '127.0.0.1'), 'listening');
-  await once(web.listen(shop.ports.shop, '127.0.0.1'), 'listening');
   await once(mail.listen(shop.ports.mail, '127.0.0.1'), 'listening');
   return {
     receiverUrl: `http://127.0.0.1:${receiver.address().port}`,
     idleMs: () => performance.now() - askedAt,
     close() {
-      web.closeAllConnections();
-      web.close();
-      receiver.closeAllConnections();
-      receiver.close();
+      for (const server of [...sites, receiver]) server.close().closeAllConnections();
       mail.close();
     },
   };
