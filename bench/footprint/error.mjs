@@ -39,7 +39,7 @@ async function readTimes(system) {
 export async function measureError(system, monitors) {
   const fleet = FLEETS[system.fleet];
   const times = await readTimes(system);
-  for (let read = monitors; read < WANTED_TIMES; read += monitors) {
+  for (let read = monitors; read > 0 && read < WANTED_TIMES; read += monitors) {
     await pause(INTERVAL_MS);
     times.push(...(await readTimes(system)));
   }

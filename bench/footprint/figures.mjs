@@ -10,6 +10,8 @@ const DAY_MS = 86_400_000;
 
 export const round = (value, digits) => Number(value.toFixed(digits));
 
+const gbPerDay = (bytes, windowMs) => (bytes * DAY_MS) / windowMs / 1e9;
+
 export function printSystems(measured, windowMs) {
   const cells = ({ cpuMs, pssMb }) => ({
     'CPU, % of a core': round((100 * cpuMs) / windowMs, 1),
@@ -20,7 +22,7 @@ export function printSystems(measured, windowMs) {
     const { label, written, probes, incidents, batches, newSegments } = one;
     table[label] = {
       ...cells(one),
-      'GB written a day': round((written * DAY_MS) / windowMs / 1e9, 2),
+      'GB written a day': round(gbPerDay(written, windowMs), 2),
       probes,
       ...(one.data && { batches, incidents, 'new WAL segments': newSegments }),
     };
@@ -37,7 +39,7 @@ export function printSystems(measured, windowMs) {
 }
 
 /** The rows of the summary, for the first fleet. */
-export function summarise(measured, title) {
+export function summarise(measured, title, windowMs) {
   const [ours] = measured;
   const find = (name, fleet = ours.fleet) =>
     measured.find((one) => one.name === name && one.fleet === fleet);
@@ -48,6 +50,8 @@ export function summarise(measured, title) {
   });
   const [reference, beside] = [find(REFERENCE), find(BESIDE)];
   const cpuS = ({ cpuMs }) => cpuMs / 1_000;
+  const written = row('GB written a day', (one) => gbPerDay(one.written, windowMs), reference);
+  if (ours.probes === 0) return [written];
   const errorRows = Object.entries(WANTED_WITHIN_MS).flatMap(([figure, withinMs]) =>
     (FLEETS[ours.fleet].types ?? ['http']).map((type) => {
       const one = row(
@@ -66,6 +70,7 @@ export function summarise(measured, title) {
   const rows = [
     ...errorRows,
     ...shareRows,
+    written,
     row('CPU in s', cpuS, reference),
     row('memory in MB', ({ pssMb }) => pssMb, reference),
     row('CPU in s, to --beside', cpuS, beside),

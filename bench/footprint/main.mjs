@@ -1,13 +1,13 @@
-// `npm run bench:footprint`: what the whole system costs. Linux only; see docs/benchmarks/footprint.md.
+// `npm run bench -- footprint`: what the whole system costs. Linux only; see docs/benchmarks/footprint.md.
 //
 //     [--rows system,agent,start,commands,year,hours,month] [--monitors 100,1000] [--stacks one-agent,demo]
 //     [--warm-up 180] [--window 1800] [--hours 6] [--quicken 20] [--rounds 8640000] [--program FOLDER]
 //     [--fleets real,flapping,plain] [--beside VERSION|FOLDER] [--kuma FOLDER] [--statements] [--wait-for FILE]
-//     [--no-reference]
+//     [--names 1] [--no-reference]
 //
 // `--beside` and `--kuma` check the same sites with another release or an installed checkout of Uptime Kuma 2. Kuma
 // starts about 90 monitors a minute, so allow for that in `--warm-up`, or create the file of `--wait-for` to end it.
-// `--statements` adds a minute that counts statements and flushes.
+// `--names` puts the sites on so many host names. `--monitors 0` measures an idle system. `--statements` adds a minute that counts statements and flushes.
 //
 // The rows other than `system` use the plain fleet. `hours` runs `--quicken` times as fast, which overstates memory:
 // every statement seems slow, and slow statements open more connections. `month` makes `--rounds` probes. For
@@ -52,6 +52,7 @@ const { values } = parseArgs({
         .join(),
     },
     monitors: { type: 'string', default: '100,1000' },
+    names: { type: 'string' },
     stacks: { type: 'string', default: 'one-agent' },
     'warm-up': { type: 'string', default: '180' },
     window: { type: 'string', default: '1800' },
@@ -79,9 +80,11 @@ function namesIn(option, known) {
   return refuse(option, `some of ${Object.keys(known).join()}`);
 }
 
-function numbersIn(option) {
-  const isValid = /^[1-9]\d*(,[1-9]\d*)*$/.test(values[option]);
-  return isValid ? values[option].split(',').map(Number) : refuse(option, 'whole numbers above 0');
+function numbersIn(option, least = 1) {
+  const numbers = /^\d+(,\d+)*$/.test(values[option])
+    ? values[option].split(',').map(Number)
+    : [-1];
+  return Math.min(...numbers) >= least ? numbers : refuse(option, `whole numbers from ${least}`);
 }
 
 const chosen = namesIn('rows', ROWS);
@@ -90,7 +93,8 @@ if (chosen.includes('system') && process.getuid() !== 0) {
   process.exit(2);
 }
 const options = {
-  monitors: numbersIn('monitors'),
+  monitors: numbersIn('monitors', 0),
+  names: values.names && numbersIn('names')[0],
   stacks: namesIn('stacks', STACKS),
   warmUpMs: numbersIn('warm-up')[0] * 1_000,
   windowMs: numbersIn('window')[0] * 1_000,

@@ -32,12 +32,13 @@ export async function inScratch(use) {
   }
 }
 
-export async function startTarget(atEnd, fleet = 'plain', sites = 1, nameServer) {
+export async function startTarget(atEnd, fleet = 'plain', sites = 1, nameServer, names = sites) {
   const child = fork(join(import.meta.dirname, 'target.mjs'), [fleet], { execArgv: [] });
   atEnd(() => child.kill());
   const [port] = await once(child, 'message');
-  const hosts = Array.from({ length: sites }, (_, site) => `site-${site}.${DOMAIN}`);
-  const front = FLEETS[fleet].scheme === 'https' ? await startFront(hosts, port, atEnd) : null;
+  const hosts = Array.from({ length: sites }, (_, site) => `site-${site % names}.${DOMAIN}`);
+  const front =
+    FLEETS[fleet].scheme === 'https' ? await startFront([...new Set(hosts)], port, atEnd) : null;
   const originOf = (site) =>
     front ? `https://${hosts[site]}:${front.port}` : `http://127.0.0.1:${port}`;
   const urlOf = (caller, site) =>

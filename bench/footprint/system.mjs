@@ -40,7 +40,7 @@ export async function measureSystem(stack, monitors, options) {
       const counts = stacks.map(async ({ label, data }) => [label, await countMinute(data)]);
       console.table(Object.fromEntries(await Promise.all(counts)));
     }
-    return summarise(measured, title);
+    return summarise(measured, title, options.windowMs);
   });
 }
 
@@ -55,7 +55,7 @@ const startOnce = (program) =>
 /** The reference and Uptime Kuma check only the first fleet. */
 async function startSystems(fleet, run) {
   const { program, beside, kuma, monitors, flags, wrapper, atEnd } = run;
-  const target = await startTarget(atEnd, fleet, monitors, run.nameServer);
+  const target = await startTarget(atEnd, fleet, monitors, run.nameServer, run.names);
   // A backup is written once a day, so a window must not multiply it.
   const env = { NODE_EXTRA_CA_CERTS: join(run.folder, `${fleet}.pem`), TM_BACKUP_TO: 'off' };
   await writeFile(env.NODE_EXTRA_CA_CERTS, target.ca);
@@ -63,7 +63,7 @@ async function startSystems(fleet, run) {
   const starts = { [OURS]: (where) => startUp({ ...up, ...where, program }, atEnd) };
   if (beside) starts[BESIDE] = (where) => startUp({ ...up, ...where, program: beside }, atEnd);
   const isFirst = fleet === run.fleets[0];
-  if (isFirst && run.hasReference) {
+  if (isFirst && run.hasReference && monitors > 0) {
     starts[REFERENCE] = async ({ folder, urls }) => {
       const isCompressed = (site) => pageOf(FLEETS[fleet], site).isLarge;
       const sites = { ca: target.ca, wrapper, isCompressed };

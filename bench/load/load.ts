@@ -6,7 +6,6 @@ import { fnv1a } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
 import { lightly } from '../../packages/cli/src/supervisor/stack/memory.ts';
-import { leadMs, slotMsAt } from '../../packages/coordinator/src/core/rounds/schedule.ts';
 import { readJournal } from '../../packages/coordinator/src/platform/store/rounds/journal-table.ts';
 import { ROUND_COLUMNS } from '../../packages/coordinator/src/platform/store/rounds/rounds.ts';
 import type { StoredRound } from '../../packages/coordinator/src/platform/store/rounds/index.ts';
@@ -30,7 +29,6 @@ const AGED = process.env['TM_LOAD_AGED'] === '1';
 const REFERENCE = process.env['TM_LOAD_REFERENCE'] === '1';
 const NODE_OPTIONS = process.env['TM_LOAD_NODE_OPTIONS'] ?? '';
 const REGIONS = ['ap-south', 'eu-west', 'sa-east', 'us-east', 'za-south'];
-const SLOT_MS = slotMsAt((MONITORS * 1_000) / INTERVAL_MS / COORDINATORS);
 const OUTAGES = 20;
 const PER_CALL = ANSWERED ? 5_000 : 100;
 const SETTLE_MS = 60_000;
@@ -203,8 +201,7 @@ async function isOnSchedule(): Promise<true | null> {
   return (newest !== undefined && latenessOf(newest.monitor, newest.at.getTime()) < 500) || null;
 }
 
-const latenessOf = (monitor: string, atMs: number): number =>
-  (atMs - fnv1a(monitor) + leadMs(monitor, INTERVAL_MS, SLOT_MS)) % INTERVAL_MS;
+const latenessOf = (monitor: string, atMs: number): number => (atMs - fnv1a(monitor)) % INTERVAL_MS;
 
 /** In the first half some go down, and in the second they come back. */
 function outages(minute: number): void {

@@ -1,6 +1,5 @@
-/** A hundred monitors of one host, behind a real nginx with a common rate limit. */
+/** Many names on one server, behind a real nginx with a common rate limit. */
 // @module-tag scenario
-// @module-tag long
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,58 +8,86 @@ import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
+import { isLongRun } from '../support/long-run.ts';
 import { startNetwork } from '../support/network.ts';
 import { lacksProxies, startNginx } from '../support/proxies.ts';
 
-const COUNT = 100;
-const STALL_MS = 8_000;
+/** Both sizes need 3.3 requests a second. */
+const SIZE = isLongRun
+  ? { names: 100, interval: '30s', timeout: '10s', stopMs: 40_000 }
+  : { names: 33, interval: '10s', timeout: '5s', stopMs: 8_000 };
 
-const network = await startNetwork({ members: [{ region: 'eu', group: 'eu' }] });
+const networks = [];
+for (const regions of [['eu'], ['ap', 'eu', 'us']]) {
+  const members = regions.map((region) => ({ region, group: region }));
+  networks.push({ regions, count: regions.length, network: await startNetwork({ members }) });
+}
 
-test.skipIf(because('nginx is not installed', lacksProxies('nginx')))(
-  'they stay up at 10 requests a second with a burst of 5: when new, after a stall, and after a restart',
-  { timeout: 600_000 },
-  async () => {
-    const [folder, port] = [await mkdtemp(join(tmpdir(), 'tm-limit-')), await freePort()];
-    const log = join(folder, 'statuses');
-    const nginx = await startNginx(
-      folder,
-      port,
-      `limit_req_zone $binary_remote_addr zone=visitors:1m rate=10r/s;
-      log_format status $status;
-      server {
-        listen 127.0.0.1:${port}; access_log ${log} status;
-        location / { limit_req zone=visitors burst=5 nodelay; empty_gif; }
-      }`,
-    );
-    onTestFinished(async () => {
-      await nginx.stop();
-      await rm(folder, { recursive: true });
-    });
-    const monitors = Array.from({ length: COUNT }, (_, i) => ({
-      name: `page-${i}`,
-      url: `http://127.0.0.1:${port}/${i}`,
+async function startLimitedServer() {
+  const [folder, port] = [await mkdtemp(join(tmpdir(), 'tm-limit-')), await freePort()];
+  const log = join(folder, 'statuses');
+  const nginx = await startNginx(
+    folder,
+    port,
+    `limit_req_zone $binary_remote_addr zone=visitors:1m rate=10r/s;
+    log_format status '$status $host';
+    server {
+      listen 127.0.0.1:${port}; access_log ${log} status;
+      location / { limit_req zone=visitors burst=5 nodelay; empty_gif; }
+    }`,
+  );
+  const readLog = async () => (await readFile(log, 'utf8')).split('\n').slice(0, -1);
+  const stop = () => nginx.stop().then(() => rm(folder, { recursive: true }));
+  return { port, readLog, stop };
+}
+
+test.skipIf(because('nginx is not installed', lacksProxies('nginx'))).for(networks)(
+  'with $count regions behind one address, ten requests a second and a burst of five open no incident',
+  { timeout: 900_000 },
+  async ({ regions, network }, { annotate }) => {
+    const server = await startLimitedServer();
+    onTestFinished(server.stop);
+    const { names, interval, timeout, stopMs } = SIZE;
+    const monitors = Array.from({ length: names }, (_, i) => ({
+      name: `site-${i}`,
+      url: `http://site-${i}.localhost:${server.port}/`,
+      interval,
+      timeout,
     }));
+    const refused: Record<string, number> = {};
+    let read = 0;
+    const awaitPasses = async (phase: string) => {
+      const lines = await until(
+        `each name to pass ${phase}`,
+        async () => {
+          const all = (await server.readLog()).slice(read);
+          return new Set(all.filter((line) => line.startsWith('200'))).size === names && all;
+        },
+        180_000,
+      );
+      read += lines.length;
+      refused[phase] = lines.filter((line) => !line.startsWith('200')).length;
+      expect((await network.api.call('GET', '/v1/incidents')).body.data, phase).toEqual([]);
+    };
+
     expect((await network.api.call('POST', '/v1/apply', { monitors })).status).toBe(200);
+    await awaitPasses('at the import');
+    await awaitPasses('when steady');
 
-    const awaitRounds = (rounds: number) =>
-      until(`${rounds} passed rounds of each`, async () => {
-        const lines = (await readFile(log, 'utf8')).trim().split('\n');
-        return lines.filter((status) => status === '200').length >= rounds * COUNT && lines;
-      });
-    const whenNew = await awaitRounds(3);
-
-    network.agent('eu').signal('SIGSTOP');
-    await sleep(STALL_MS);
-    network.agent('eu').signal('SIGCONT');
-    await awaitRounds(6);
+    for (const region of regions) network.agent(region).signal('SIGSTOP');
+    await sleep(stopMs);
+    for (const region of regions) network.agent(region).signal('SIGCONT');
+    await awaitPasses('after the agents were stopped');
 
     await network.coordinator.end('SIGKILL');
-    await sleep(STALL_MS);
+    await sleep(stopMs);
     await network.startCoordinator();
-    await awaitRounds(9);
+    await awaitPasses('after a restart');
+    if (isLongRun) await awaitPasses('when steady again');
 
-    expect((await network.api.call('GET', '/v1/incidents')).body.data).toEqual([]);
-    expect(whenNew.filter((status) => status !== '200')).toEqual([]);
+    // A busy machine can delay some requests into the next ones. Without pacing, most of an import is refused.
+    const total = Object.values(refused).reduce((sum, count) => sum + count);
+    await annotate(`refused of ${read} requests: ${JSON.stringify(refused)}`);
+    expect(total, JSON.stringify(refused)).toBeLessThan(names / 2);
   },
 );

@@ -27,6 +27,10 @@ export function agentPorts(world: World): AgentPorts {
       const listeners = (): typeof world.coordinators => world.coordinators;
       network.publish(from, 'batch', listeners, (to) => to.offer(batch, from.name));
     },
+    reportOverdue(from, probe) {
+      const listeners = (): typeof world.coordinators => world.coordinators;
+      network.publish(from, 'overdue', listeners, (to) => to.offerOverdue(probe));
+    },
     beat(from, reply) {
       const listeners = (): typeof world.coordinators => world.coordinators;
       network.publish(from, 'beat', listeners, (to) => {
@@ -78,6 +82,8 @@ export function coordinatorPorts(world: World): CoordinatorPorts {
         coordinator: from.name,
         owned: from.shards,
         recheckCanaries,
+        mayFailWidely: (monitor: string) =>
+          rules.brakesFleet && rules.asksCanariesAgain && from.mayFailWidely(monitor),
       };
       for (const job of asks.flatMap((ask) => buildJobs(ask, sender))) sendJob(world, from, job);
     },

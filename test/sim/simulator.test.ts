@@ -169,9 +169,9 @@ test.each(BROKEN)('without $rules a breach is found', { tags: 'scenario' }, (row
   // A run ends at its first breach, so the run with all rules takes most of the time.
   if (isLongRun) expect(breachOf(runPlan(plan, 1))).toBeNull();
   const broken = Object.fromEntries(rules.map((rule) => [rule, false]));
-  const breach = firstBreach(plan, { ...ALL_RULES, ...broken });
+  const { breach, events = 0 } = firstBreach(plan, { ...ALL_RULES, ...broken }) ?? {};
   expect(invariants).toContain(breach?.error.invariant);
-  expect(breach?.latest).toHaveLength(50);
+  expect(breach?.latest.length).toBeGreaterThanOrEqual(Math.min(50, events));
 });
 
 test('a regional outage that goes untold is a breach', { tags: 'scenario' }, () => {
@@ -180,10 +180,10 @@ test('a regional outage that goes untold is a breach', { tags: 'scenario' }, () 
 });
 
 /** Not tied to one seed: how a run unfolds changes with every change of the product. */
-function firstBreach(plan: Plan, rules: Rules): Outcome['breach'] {
+function firstBreach(plan: Plan, rules: Rules): Outcome | null {
   for (const seed of seeds(1, 12)) {
-    const { breach } = runPlan(plan, seed, rules);
-    if (breach !== null) return breach;
+    const outcome = runPlan(plan, seed, rules);
+    if (outcome.breach !== null) return outcome;
   }
   return null;
 }

@@ -1,4 +1,4 @@
-/** Holding the votes that repeat "down" or "slow" costs no request, and delays neither a page nor a recovery. */
+/** Holding the votes that repeat "up", "down" or "slow" costs no request, and delays neither a page nor a recovery. */
 import { isRegionalOutage } from '@trustmonitor/quorum';
 import { describe, expect, test } from 'vitest';
 import { unchangedHoldMs } from '../../packages/coordinator/src/core/rounds/schedule.ts';
@@ -68,6 +68,38 @@ describe.each<[string, Setting]>([
     });
     expect(delays.filter(({ byMs }) => byMs > 0)).toEqual([]);
   });
+});
+
+describe.each<[string, Setting]>([
+  ['one region', settingOf(1)],
+  ['three regions', settingOf(3)],
+  ['every region in each round', settingOf(3, { mode: 'all' })],
+  ['no wait', settingOf(3, { confirm: { rounds: 1, after: '0s' } })],
+  ['four rounds', settingOf(1, { confirm: { rounds: 4, after: '5s' } })],
+  ['a short timeout', settingOf(3, { interval: '10s', timeout: '2s' })],
+])('with %s and agents that report overdue probes', (_name, setting) => {
+  const reporting = { ...setting, reportsOverdue: true };
+
+  test.each([
+    ['healthy', UP],
+    ['slow', SLOW],
+  ])(
+    'a %s target that fails pages no later than the report takes, however long its errors take',
+    (_what, before) => {
+      const errors = Array.from({ length: 24 }, (_, i) => ({ ...ERROR, afterMs: 40 + i * 400 }));
+      const delays = [...errors, HANGS].map((after) => delayMs(reporting, [before], [after]));
+      expect(Math.max(...delays)).toBeLessThanOrEqual(TRANSPORT_MS);
+    },
+  );
+});
+
+test('an agent that falls silent in a hold gets no confirming round ahead, which would reach the target together with the first', () => {
+  const setting = { ...settingOf(1), reportsOverdue: true, longestHoldMs: 6_000 };
+  const asked: number[] = [];
+  new TimedRun(setting, (_region, atMs) => (atMs < 60_000 ? UP : (asked.push(atMs), null))).run(
+    70_000,
+  );
+  expect(asked).toEqual([60_000]);
 });
 
 test.each<[string, Setting, Seen, Seen, number]>([

@@ -8,6 +8,7 @@ import {
   parseTimestamp,
   type Keepalive,
   type CheckType,
+  type OverdueProbe,
   type ServerMove,
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -56,6 +57,8 @@ export interface Keepalives {
   readonly first: Promise<void>;
   /** Sends an extra keepalive that names monitors whose definitions are missing. */
   readonly requestChecks: (monitors: readonly string[]) => void;
+  /** Sends an extra keepalive that names probes without a result. */
+  readonly reportOverdue: (probes: readonly OverdueProbe[]) => void;
   /** Sends an extra keepalive with votes that are not stored. */
   readonly sendVotes: (votes: Unrecorded) => void;
   readonly sendKeepalive: () => void;
@@ -101,7 +104,7 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
     sendExtra({ missingChecks: [...monitors] });
   const sendVotes = (votes: Unrecorded) => sendExtra(votes);
 
-  function sendExtra(extra: Pick<Keepalive, 'missingChecks'> | Unrecorded): void {
+  function sendExtra(extra: Pick<Keepalive, 'missingChecks' | 'overdue'> | Unrecorded): void {
     const request = { ...compose(options, startedAt), ...extra };
     // If it is lost, the rounds ask other regions.
     requestBeat(options.bus, request, TIMEOUT_MS).catch(() => undefined);
@@ -113,6 +116,7 @@ export function startKeepalives(options: KeepaliveOptions): Keepalives {
     startedAt,
     first,
     requestChecks,
+    reportOverdue: (probes) => sendExtra({ overdue: [...probes] }),
     sendVotes,
     sendKeepalive: () => void beat(),
     stop: () => clearInterval(timer),

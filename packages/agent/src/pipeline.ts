@@ -20,11 +20,11 @@ import type { AgentConfig } from './config.ts';
 import type { RecentWarnings } from './diagnostics/recent-warnings.ts';
 import { DiagnosticsReporter } from './diagnostics/reporter.ts';
 import type { AgentKeys } from './identity.ts';
-import type { AdmittedJob, OwnJob } from './jobs/admit.ts';
+import { wasHeldUp, type AdmittedJob, type OwnJob } from './jobs/admit.ts';
 import type { Installation } from './installation.ts';
 import { Drained } from './jobs/drained.ts';
 import { takeJobs } from './jobs/jobs.ts';
-import { LimitedHosts } from './jobs/limited-hosts.ts';
+import { OverdueProbes } from './jobs/overdue.ts';
 import { createQueue } from './jobs/queue.ts';
 import type { LastResort } from './last-resort/last-resort.ts';
 import type { Link } from './broker-events.ts';
@@ -106,9 +106,9 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
   const onResults = resultsTo(metrics, attest, repeats, log, (all) => keepalives.sendVotes(all));
   const pluginHost = await findPlugins(config, log);
   const { browsers, noBrowser } = await openBrowser(config, log);
-  const sinks = { onResults, onFound: attest.add.bind(attest) };
+  const sinks = { onResults, onFound: attest.add.bind(attest), keepalives: () => keepalives };
   const probing = assembleProbing(deps, sinks, loopDelay, { pluginHost, browsers });
-  const { hosts, queue, runner, investigations } = probing;
+  const { start, queue, runner, investigations } = probing;
   const shortages = watchShortages(config.dataDirectory, attest, probing.reporters);
   const drained = new Drained(log);
   const keepalives = startKeepalives({
@@ -132,7 +132,7 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
   // The default canary is the broker, which has just been reached.
   if (config.canaries.length > 0) void probing.selfTests.testAtStart(deps.guard.isPrivate, log);
   const traffic = await assembleTraffic(deps, clock);
-  const intake = { ...config, bus, clock, hosts, repeats, attest, drained, log };
+  const intake = { ...config, bus, clock, start, repeats, attest, drained, log };
   const jobs = takeJobs({ ...intake, ...keepalives, canReport: () => !attest.blocked });
   // Wait until the broker has the subscriptions. If it is down, reconnecting restores them.
   await bus.flush().catch(() => undefined);
@@ -317,18 +317,21 @@ function resultsTo(
 /** job -> queue -> probe -> results, followed by the investigation of failures */
 function assembleProbing(
   { config, link, tracing, log, runCheck, ownClock, guard }: Deps,
-  sinks: { readonly onResults: OnResults; readonly onFound: OnResults },
+  sinks: {
+    readonly onResults: OnResults;
+    readonly onFound: OnResults;
+    readonly keepalives: () => Pick<Keepalives, 'reportOverdue'>;
+  },
   loopDelay: LoopDelay,
   programs: Pick<RunnerOptions, 'pluginHost' | 'browsers'>,
 ) {
   const { network, agent, region, concurrency } = config;
   const reporter = { network, agent, region, machine: machineId() };
   const mistimed = new MistimedShare();
+  const overdue = new OverdueProbes((probes) => sinks.keepalives().reportOverdue(probes));
   const onResults: OnResults = (job, results) => {
-    for (const result of results.filter(({ final }) => final)) {
-      mistimed.count(result);
-      hosts.note(job, result, performance.now());
-    }
+    for (const result of results) if (result.final) mistimed.count(result);
+    overdue.noteDone(job);
     sinks.onResults(job, ownClock.correct(results));
   };
   const onFound: OnResults = (job, results) => sinks.onFound(job, ownClock.correct(results));
@@ -358,10 +361,13 @@ function assembleProbing(
     async (job) => onResults(job, await loopDelay.during(() => runner.run(job))),
     (job, error) => log.error({ err: error, ...namesOf(job) }, 'job failed with an internal error'),
   );
-  const hosts = new LimitedHosts((job) => {
-    if (queue.offer(job, { isUrgent: job.routine !== true })) return;
-    const fitness = vitals.overloaded(`${queue.waiting} jobs are already queued`);
-    onResults(job, [abstention(job, fitness, reporter)]);
-  });
-  return { hosts, queue, runner, investigations, selfTests, reporters: [selfTests, mistimed] };
+  const abstain = (job: AdmittedJob, why: string): void =>
+    onResults(job, [abstention(job, vitals.overloaded(why), reporter)]);
+  const start = (job: AdmittedJob): void => {
+    const [now, stalledMs] = [performance.now(), Math.round(loopDelay.worstUs() / 1_000)];
+    if (wasHeldUp(job, now, stalledMs)) abstain(job, `the agent stalled for ${stalledMs} ms`);
+    else if (queue.offer(job, { isUrgent: job.routine !== true })) overdue.watch(job, now);
+    else abstain(job, `${queue.waiting} jobs are already queued`);
+  };
+  return { start, queue, runner, investigations, selfTests, reporters: [selfTests, mistimed] };
 }

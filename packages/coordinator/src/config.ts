@@ -84,6 +84,8 @@ export interface CoordinatorConfig extends ApiSettings, TrustSettings {
   readonly secretKeyFile: string;
   /** The target number of shards. It never decreases. */
   readonly shards: number;
+  /** The requests a second that checks may send to one server, unless their schedule needs more. */
+  readonly serverRequestsPerSecond: number;
   readonly retention: Retention;
   /** The operator's word that today is this day, in UTC. */
   readonly confirmedDate: string | null;
@@ -101,6 +103,7 @@ export interface CoordinatorConfig extends ApiSettings, TrustSettings {
   readonly logLevel: string;
 }
 
+const MAX_SERVER_RATE = 100_000;
 const LOG_LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
 
 /** Reads and checks all settings; throws one `config.invalid` that names every bad variable. */
@@ -142,6 +145,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     secretKeyFile: () =>
       given(env, 'TM_SECRET_KEY_FILE') ?? join(dirname(adminTokenFile()), 'secret.key'),
     shards: () => Number(oneOf(env, 'TM_SHARDS', SHARD_CHOICES)),
+    serverRequestsPerSecond: () => wholeNumber(env, 'TM_SERVER_RATE', MAX_SERVER_RATE, 1),
     confirmedDate: () => readConfirmedDate(env),
     retention: () =>
       readAll({

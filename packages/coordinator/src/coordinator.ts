@@ -152,6 +152,7 @@ async function start(
     answerKeepalives({
       ...fleet.keepalives,
       onMissingChecks: (agent, monitors) => loop.resendJobs(agent, monitors),
+      onOverdue: (probes) => loop.offerOverdue(probes),
       onUnrecordedVotes: (keepalive) => stores?.takeVotes(keepalive),
     }),
   );

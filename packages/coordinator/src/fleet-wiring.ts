@@ -26,7 +26,7 @@ export interface Fleet {
   readonly lastResort: LastResortAssigner;
   readonly repeaters: Repeaters;
   /** For `answerKeepalives`, which must wait until the loop exists. */
-  readonly keepalives: Omit<KeepaliveDeps, 'onMissingChecks' | 'onUnrecordedVotes'>;
+  readonly keepalives: Omit<KeepaliveDeps, 'onMissingChecks' | 'onOverdue' | 'onUnrecordedVotes'>;
 }
 
 export async function openFleet(

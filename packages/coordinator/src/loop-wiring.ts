@@ -6,6 +6,7 @@ import { SecondOpinions, type BorrowedPlaces } from './fleet/second-opinions/ind
 import { FleetBrake } from './fleet/brake/brake.ts';
 import { BrakeEvaluator } from './fleet/brake/evaluator.ts';
 import type { Closing } from './platform/runtime/closing.ts';
+import type { AgentRoster } from './core/agents/roster.ts';
 import { Cohorts } from './core/loop/cohorts.ts';
 import { emptyStats, type LoopStats } from './core/loop/loop-stats.ts';
 import { DecisionLoop } from './core/loop/decision-loop.ts';
@@ -26,6 +27,7 @@ import type { Queryable } from './platform/store/database.ts';
 import { notify } from './platform/store/notifications.ts';
 import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
 import { storeWarningsInPostgres } from './alerting/warnings/store.ts';
+import { Pacer } from './core/rounds/pacing/pacer.ts';
 import { Scheduler } from './core/rounds/scheduler.ts';
 import type { Decisions } from './core/rounds/decisions.ts';
 import { UndecidedThrottle } from './core/rounds/undecided-throttle.ts';
@@ -45,7 +47,8 @@ interface LoopDeps {
   /** The agents' reported capabilities. */
   readonly roster: QuarantineDeps['roster'] &
     JobSenderDeps['roster'] &
-    WarningEvaluatorDeps['roster'];
+    WarningEvaluatorDeps['roster'] &
+    Pick<AgentRoster, 'listReporting'>;
   readonly unstoredWarnings: NonNullable<WarningEvaluatorDeps['unstored']>;
   readonly push: PushVoter | null;
   readonly borrowed: BorrowedPlaces;
@@ -76,7 +79,7 @@ export interface WiredLoop {
 
 export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDeps): WiredLoop {
   const { database, me, clock, log } = common;
-  const share = createShare(common, deps, () => loop);
+  const share = createShare(common, config, deps, () => loop);
   const features = createFeatures(common, config, deps, share, () => loop);
   const recoveries = new Recoveries({ ...common, ...share, repeaters: deps.repeaters });
   deps.repeaters.onReturn = (repeater) => recoveries.noteReturn(repeater);
@@ -122,12 +125,17 @@ interface Share {
 
 function createShare(
   { pool, leaseDatabase, bus, brokerLink, secretBox, me, calm, clock, log }: Common,
+  { serverRequestsPerSecond }: CoordinatorConfig,
   { leaderTasks, leaseTimes }: LoopDeps,
   loop: () => DecisionLoop,
 ): Share {
   const wake = (): void => loop().wake();
   const stats = emptyStats();
-  const scheduler = new Scheduler(secretBox);
+  // Coordinators share a server's monitors as they share the shards.
+  const pacer = new Pacer(
+    (): number => (serverRequestsPerSecond * Math.max(1, ownership.owned.size)) / leases.shardCount,
+  );
+  const scheduler = new Scheduler(secretBox, pacer);
   const ownership = new ShardOwnership({
     database: pool.inLane('deciding'),
     scheduler,
@@ -137,7 +145,6 @@ function createShare(
         loop().offer({ agent, shard, message, arrivedAtMs: clock() }),
       ),
     onChange: wake,
-    stats,
     clock,
     log,
   });
@@ -146,6 +153,7 @@ function createShare(
     me,
     brokerLink,
     tenant: ownership,
+    isCommitting: () => loop().isInTurn,
     onFresh: wake,
     times: leaseTimes,
     calm,
@@ -266,6 +274,7 @@ function createLoop(
     receipts: new ReceiptSender({ bus, heartbeats, stats, onObserved, log }),
     heartbeats,
     exclusions: quarantine,
+    listReporting: () => roster.listReporting(),
     brake,
     recoveries: features.recoveries,
     secondOpinions,

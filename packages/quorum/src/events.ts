@@ -32,13 +32,15 @@ export type EngineEvent =
       readonly borrowed?: Borrowed | undefined;
       /** Asks every region, although the monitor is healthy. */
       readonly asksAll?: boolean | undefined;
-      /** The target's host has no turn free, so a first round, or a look for intermittent failures, asks one region. */
+      /** The round has waited for its server, so a round that confirms nothing asks one region if it can. */
       readonly isHostCrowded?: boolean | undefined;
       /** How long a vote that changes nothing may wait in its agent; absent if somebody awaits the round. */
       readonly longestHoldMs?: number | undefined;
+      /** The regions whose agents say when a probe is overdue. */
+      readonly reporting?: readonly string[] | undefined;
     } & Excluded)
-  /** The next round is wanted, so the open one must not wait for held votes. */
-  | { readonly type: 'hurry'; readonly at: number }
+  /** The next round is wanted, or a probe is overdue, so the open round must not wait for held votes. */
+  | { readonly type: 'hurry'; readonly at: number; readonly isOverdue?: boolean }
   /** All borrowed places have answered, and the functions' votes are cast. */
   | ({ readonly type: 'opinion'; readonly at: number; readonly round: Uuid7 } & Opinion)
   /** A region's final vote, verified. `region` comes from the signing key. */
@@ -95,7 +97,7 @@ export type Effect =
       readonly expiresInMs: number;
       /** `hedge`: the primary is late. `ahead`: the round has not opened yet. */
       readonly early?: 'hedge' | 'ahead';
-      readonly hold?: Pick<Hold, 'failure' | 'forMs'>;
+      readonly hold?: Omit<Hold, 'dueAt'>;
     }
   /** Tell the agents of `regions` to send their votes without waiting. */
   | {

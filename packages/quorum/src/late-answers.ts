@@ -10,7 +10,7 @@
 import { hasConfirmedState } from './confirmed-state.ts';
 import type { MonitorState, OpenRound, Pace } from './types.ts';
 
-/** How long an agent may hold a plain `up` back, to share a batch. It must arrive before it looks late. */
+/** How long any agent may hold a plain `up` back, to share a batch. Outside a hold (`unchanged.ts`), it must arrive before it looks late. */
 export const LONGEST_HOLD_MS = 1_000;
 
 /** Of the 3 s that a page may take beyond its settings, this leaves the rest for lingering and delivery. */

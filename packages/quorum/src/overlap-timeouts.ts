@@ -2,7 +2,7 @@
  * Overlaps the waits for a target that hangs. With the default settings:
  *
  *     0 s      the primary is asked
- *     1.75 s   it is late (`late-answers.ts`), so the others are asked               the hedge
+ *     1.75 s   its probe is overdue (`late-answers.ts`), so the others are asked     the hedge
  *     6.75 s   `confirmAfterMs` later, all are asked for the confirming round        asked ahead
  *     11.75 s  the first round closes `down`, and the confirming round opens
  *     16.75 s  that closes `down`, and the incident opens
@@ -38,7 +38,10 @@ export function lateAt(state: MonitorState): number | null {
   // New and undecided monitors wait: they come in thousands when agents are overloaded.
   if (!hasConfirmedState(state) || confirmedStateOf(state) === 'down' || unknown !== null)
     return null;
-  return hasAskedAll(round) ? aheadAt(state, round) : round.openedAt + lateAfterMs(state);
+  const { hold, openedAt } = round;
+  if (!hasAskedAll(round)) return Math.max(openedAt + lateAfterMs(state), hold?.dueAt ?? 0);
+  // No agent has said that its probe is overdue, so it is the agents that are silent, and not the target.
+  return hold?.overdueAfterMs !== undefined && hold.forMs > 0 ? null : aheadAt(state, round);
 }
 
 /** If the open round is late at `at`, the time for the id of a round that is asked ahead; else null. */

@@ -34,8 +34,8 @@ import { hasAskedAll, spareIdAt } from './overlap-timeouts.ts';
 import { NO_ANSWER } from './second-opinion.ts';
 import { requiredOf } from './decide-round.ts';
 import { deferWhilePaused, isRateLimited, wasReached } from './turned-away.ts';
-import type { CountedVote, MonitorState, OpenRound, Phase } from './types.ts';
-import { endHold, isUnchanged, planHold } from './unchanged.ts';
+import type { CountedVote, Hold, MonitorState, OpenRound, Phase } from './types.ts';
+import { endHold, isHolding, isUnchanged, planHold } from './unchanged.ts';
 import { close, closeIfDecided, takeOpinion } from './close-round.ts';
 import { countVote } from './accept-vote.ts';
 import {
@@ -63,7 +63,8 @@ export function openRound(draft: Draft, due: RoundDue): void {
   const asksOne =
     isSpaced(state) || (rotates(state, due) && !inside.asksAll && due.asksAll !== true);
   const primary = asksOne ? nextPrimary(members, unasked, state.rotation) : undefined;
-  const hold = asksOne ? undefined : planHold(state, due.longestHoldMs);
+  const first = primary ? [primary] : members.filter(({ region }) => !unasked.includes(region));
+  const hold = planHold(state, due, first);
   const round: OpenRound = {
     id: due.round,
     openedAt: at,
@@ -92,7 +93,8 @@ export function castVotes(draft: Draft, round: Uuid7, votes: readonly CountedVot
     (vote) => leaves(draft, round, vote) || countVote(draft, round, vote),
   );
   const hold = draft.state.round?.hold;
-  if (hold !== undefined && !counted.every((vote) => isUnchanged(hold, vote))) endHold(draft);
+  if (hold !== undefined && !counted.every((vote) => isUnchanged(hold, vote)))
+    endHold(draft, hold.failure !== undefined);
   const { round: open } = draft.state;
   if (open?.id !== round || counted.length === 0 || open.borrowing !== undefined) return;
   if (isSpaced(draft.state)) closeOrPassOn(draft, open);
@@ -101,8 +103,8 @@ export function castVotes(draft: Draft, round: Uuid7, votes: readonly CountedVot
   else if (!closeIfDecided(draft, open) && open.phase === 'primary') askMore(draft, open);
 }
 
-export function hurry(draft: Draft): void {
-  endHold(draft);
+export function hurry(draft: Draft, { isOverdue = false }: { readonly isOverdue?: boolean }): void {
+  endHold(draft, !isOverdue);
   const { round } = draft.state;
   if (round?.hold !== undefined && round.borrowing === undefined) closeIfDecided(draft, round);
 }
@@ -167,7 +169,8 @@ export function askEarly(draft: Draft, time: Extract<EngineEvent, { type: 'time'
     emit(draft, { type: 'ask', ...job, regions: asked, early: 'ahead' });
   } else {
     const hedged = members.length - unasked.length - asked.length;
-    ask(draft, { ...round, hedged }, 'verify');
+    // Without a report of an overdue probe, the primary's agent is silent, and nothing suggests that the target hangs.
+    ask(draft, { ...round, hedged, ...(isHolding(draft.state) && { patient: true }) }, 'verify');
   }
 }
 
@@ -190,8 +193,12 @@ function ask(draft: Draft, round: OpenRound, phase: Phase, regions?: readonly st
     !round.asked.includes(region) && !round.unasked.includes(region);
   const asking = regions ?? round.members.map(({ region }) => region).filter(isLeft);
   const asked = [...round.asked, ...asking];
+  const times = timesOf(draft.state, phase);
+  // Regions that are asked later are waited for.
+  const hold = round.hold && (round.asked.length === 0 ? round.hold : { ...round.hold, forMs: 0 });
+  const resendAt = times.resendAt && Math.max(times.resendAt, hold?.dueAt ?? 0);
   change(draft, {
-    round: Object.assign(copyRound(round), { phase, asked }, timesOf(draft.state, phase)),
+    round: Object.assign(copyRound(round), { phase, asked }, times, hold && { hold, resendAt }),
   });
   emit(draft, {
     type: 'ask',
@@ -201,9 +208,11 @@ function ask(draft: Draft, round: OpenRound, phase: Phase, regions?: readonly st
     at,
     expiresInMs: config.jobMs,
     ...(round.hedged !== undefined && { early: 'hedge' }),
-    ...(round.hold && { hold: { failure: round.hold.failure, forMs: round.hold.forMs } }),
+    ...(hold !== undefined && hold.forMs > 0 && { hold: withoutDueAt(hold) }),
   });
 }
+
+const withoutDueAt = ({ dueAt: _dueAt, ...forAgents }: Hold): Omit<Hold, 'dueAt'> => forAgents;
 
 /** The times of a phase that starts now. */
 function timesOf(

@@ -80,7 +80,7 @@ export function step(
       resendWhenDue(draft);
       break;
     case 'hurry':
-      hurry(draft);
+      hurry(draft, event);
       break;
     case 'revised':
       revise(draft, event);

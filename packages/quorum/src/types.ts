@@ -43,7 +43,7 @@ export interface CountedVote {
   readonly vote: Vote;
   /** `up`, but above the monitor's latency limit. */
   readonly slow: boolean;
-  /** How long a slow answer took, which its arrival does not tell if it was held. Rounds do not keep it. */
+  /** How long an `up` took, which its arrival does not tell if it was held. Rounds do not keep it. */
   readonly tookMs?: number;
   /** `up` at only some addresses. */
   readonly partly?: boolean;
@@ -117,8 +117,10 @@ export interface Overruled {
 
 /** Which votes may wait in their agents: see `unchanged.ts`. */
 export interface Hold {
-  /** A `down` of this kind; null for a slow `up`. */
-  readonly failure: string | null;
+  /** A `down` of this kind; null for a slow `up`; absent for a plain one. */
+  readonly failure?: string | null;
+  /** From the round's opening, when an agent without a result says so. Absent if none will. */
+  readonly overdueAfterMs?: number;
   /** From the round's opening; 0 once the hold has been ended. */
   readonly forMs: number;
   /** When held votes should have arrived. */
@@ -152,7 +154,7 @@ export interface OpenRound {
   readonly hedged?: number;
   /** Confirming rounds that were asked before they open. Their `openedAt` is the earliest they may. */
   readonly ahead?: readonly OpenRound[];
-  /** It was late and got no spare id, so it waits for its deadline. */
+  /** It was late and got no spare id, or only its agent was late, so it waits for its deadline. */
   readonly patient?: boolean;
   readonly hold?: Hold;
   readonly borrowed?: Borrowed | undefined;

@@ -62,7 +62,8 @@ export function rotates(state: MonitorState, due: RoundDue): boolean {
     unknown === null
       ? verdict === 'up' || countsAsUp
       : unknown.turnedAway === true && confirmedStateOf(state) === 'up';
-  const looks = intermittent !== undefined && unknown === null && due.isHostCrowded !== true;
-  const isSuspect = streak !== null || grey.score > 0 || looks;
+  // A crowded server may owe its passing failures to our own requests.
+  const looks = grey.score > 0 || (intermittent !== undefined && unknown === null);
+  const isSuspect = streak !== null || (looks && due.isHostCrowded !== true);
   return config.mode === 'rotate' && isHealthy && !isSuspect && !hasUnsettledRegion(state);
 }

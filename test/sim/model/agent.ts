@@ -2,9 +2,9 @@
  * An agent: the real job admission, network clock, batching and lanes, around a model of the probe
  * and the disk. Only spooled batches survive a crash.
  */
-import type { Job, Receipt, Result } from '@trustmonitor/protocol';
+import type { Job, OverdueProbe, Receipt, Result } from '@trustmonitor/protocol';
 import { Gather, heldUntil, paceOf } from '../../../packages/agent/src/attest/gather.ts';
-import { admit, type AdmittedJob } from '../../../packages/agent/src/jobs/admit.ts';
+import { admit, issuedAtOf, type AdmittedJob } from '../../../packages/agent/src/jobs/admit.ts';
 import { createSeenRounds, type SeenRounds } from '../../../packages/agent/src/jobs/seen-rounds.ts';
 import { Lane } from '../../../packages/agent/src/report/lane.ts';
 import { createNetworkClock, type NetworkClock } from '../../../packages/agent/src/vitals/clock.ts';
@@ -44,6 +44,7 @@ export interface AgentPorts extends ProbeParts {
   readonly notary: Notary;
   reachesBroker(from: Agent): boolean;
   publish(from: Agent, batch: SealedBatch): void;
+  reportOverdue(from: Agent, probe: OverdueProbe): void;
   /** Requests the coordinator's time; times out after `BEAT_TIMEOUT_MS`. */
   beat(from: Agent, reply: (coordinatorMs: number) => void): void;
 }
@@ -118,7 +119,18 @@ export class Agent extends Party {
       sim.note(this, `refuses ${job.round}: ${admission.refusal}`);
       return;
     }
-    probe(this, admission.job, this.#ports, (results) => this.#add(admission.job, results));
+    let isDone = false;
+    const { monitor, round, overdueAfterMs } = job;
+    if (overdueAfterMs !== undefined) {
+      const waitMs = Math.max(0, Math.ceil(issuedAtOf(admission.job) + overdueAfterMs - sim.now));
+      sim.after(waitMs, this, 'probe may be overdue', () => {
+        if (!isDone) this.#ports.reportOverdue(this, { monitor, round });
+      });
+    }
+    probe(this, admission.job, this.#ports, (results) => {
+      isDone = true;
+      this.#add(admission.job, results);
+    });
   }
 
   takeReceipt({ seq, batch, agent }: Receipt): void {
@@ -132,7 +144,7 @@ export class Agent extends Party {
     for (const { result, provenance } of results) this.#provenance.set(result, provenance);
     const inBacklog = (this.#lanes.get(job.shard)?.size ?? 0) >= BACKLOG;
     const seen = results.map(({ result }) => result);
-    const [{ now }, until] = [this.#ports.sim, heldUntil(job, seen)];
+    const [{ now }, until] = [this.#ports.sim, heldUntil(job, seen, this.#ports.sim.now)];
     const kept = this.#gather.add(job.shard, seen, now, paceOf(job, inBacklog, until > now), until);
     if (kept) this.#scheduleSeal();
   }

@@ -2,14 +2,17 @@
  * A coordinator: the real watch list, decisions and clock, in an event-driven version of the loop
  * in `decision-loop.ts`. One turn runs at a time, and nothing is sent before its commit.
  */
-import type { Member, Receipt } from '@trustmonitor/protocol';
+import type { Member, OverdueProbe, Receipt } from '@trustmonitor/protocol';
 import { makeUuid7 } from '@trustmonitor/protocol';
 import { SteadyClock } from '@trustmonitor/timeouts';
 import { Backlog } from '../../../packages/coordinator/src/core/loop/backlog.ts';
 import { FleetBrake } from '../../../packages/coordinator/src/fleet/brake/brake.ts';
 import type { Clock } from '../../../packages/coordinator/src/platform/runtime/clock.ts';
 import type { BrokerState } from '../../../packages/coordinator/src/platform/leases/broker-link.ts';
-import { advanceMonitor } from '../../../packages/coordinator/src/core/rounds/advance-monitor.ts';
+import {
+  advanceMonitor,
+  noteOverdue,
+} from '../../../packages/coordinator/src/core/rounds/advance-monitor.ts';
 import { countVotes } from '../../../packages/coordinator/src/core/votes/count-votes.ts';
 import { Decisions } from '../../../packages/coordinator/src/core/rounds/decisions.ts';
 import type { MonitorEffect, Ask } from '../../../packages/coordinator/src/core/rounds/effects.ts';
@@ -36,6 +39,8 @@ const RETRY_MS = 500;
 /** When the connection to the store is taken to be dead. */
 const COMMIT_TIMEOUT_MS = 5_000;
 const LONGEST_WAIT_MS = 1_000;
+/** As in `roster.ts`: a region that was heard within this time is counted on to report an overdue probe. */
+const RECENT_MS = 3_000;
 const FLEET_STEP_MS = 1_000;
 const REGION_STEP_MS = 2_000;
 
@@ -87,10 +92,14 @@ interface Memory {
   readonly newRoundId: (atMs: number) => string;
   readonly brake: FleetBrake;
   readonly regions: RegionKeeper;
+  /** By region. */
+  readonly heardAt: Map<string, number>;
+  readonly overdue: OverdueProbe[];
 }
 
 interface Turn {
   readonly intakes: readonly Intake[];
+  readonly overdue: readonly OverdueProbe[];
   readonly due: readonly string[];
   readonly atMs: number;
 }
@@ -170,12 +179,24 @@ export class Coordinator extends Party {
       newRoundId,
       brake: new FleetBrake({ scheduler, clock, log: { info: note, warn: note } }),
       regions: new RegionKeeper(members, scheduler, newRoundId),
+      heardAt: new Map(),
+      overdue: [],
     };
   }
 
   /** Records an agent's keepalive. */
   hear(agent: string, region: string): void {
     this.#memory.regions.hear({ agent, region, atMs: this.#clock() });
+    this.#memory.heardAt.set(region, this.#clock());
+  }
+
+  offerOverdue(probe: OverdueProbe): void {
+    this.#memory.overdue.push(probe);
+    this.#wakeIn(0);
+  }
+
+  mayFailWidely(monitor: string): boolean {
+    return this.#scheduler.pacer.mayFailWidely(monitor);
   }
 
   /** The shards that it holds. */
@@ -231,12 +252,12 @@ export class Coordinator extends Party {
   #nextTurn(): void {
     if (!this.#memory.holding.isFresh) return;
     const turn = this.#gather();
-    if (turn.intakes.length + turn.due.length > 0) this.#decide(turn);
+    if (turn.intakes.length + turn.overdue.length + turn.due.length > 0) this.#decide(turn);
   }
 
   #waitMs(): number {
     if (!this.#memory.holding.isFresh) return LONGEST_WAIT_MS;
-    if (this.#backlog.size > 0) return 0;
+    if (this.#backlog.size + this.#memory.overdue.length > 0) return 0;
     const dueAt = this.#scheduler.nextDueAt ?? Infinity;
     return Math.min(dueAt - this.#clock(), LONGEST_WAIT_MS);
   }
@@ -248,7 +269,7 @@ export class Coordinator extends Party {
     const due = this.#scheduler.takeDue(atMs, MAX_DUE_PER_TURN);
     const isMine = ({ sealed }: Arrival): boolean => this.#memory.holding.has(sealed.shard);
     const intakes = arrivals.filter(isMine).map((arrival) => this.#takeIn(arrival));
-    return { intakes, due, atMs };
+    return { intakes, overdue: this.#memory.overdue.splice(0), due, atMs };
   }
 
   #takeIn(arrival: Arrival): Intake {
@@ -272,10 +293,14 @@ export class Coordinator extends Party {
     };
     const brakeSinceMs = rules.brakesFleet ? brake.sinceMs : null;
     const decisions = new Decisions(brakeSinceMs);
-    const deps = { scheduler, enrolled: members, newRoundId, exclusions };
+    const reporting = [...this.#memory.heardAt].flatMap(([region, atMs]) =>
+      turn.atMs - atMs <= RECENT_MS ? region : [],
+    );
+    const deps = { scheduler, enrolled: members, reporting, newRoundId, exclusions };
     for (const intake of turn.intakes) {
       if (intake.accepted) countVotes(decisions, { ...intake, shard: intake.sealed.shard }, deps);
     }
+    for (const probe of turn.overdue) noteOverdue(decisions, probe, turn.atMs, deps);
     for (const id of turn.due) advanceMonitor(decisions, id, turn.atMs, deps);
     this.#ports.decided(this, decisions);
     if (!decisions.mustBeWritten) {
@@ -323,15 +348,16 @@ export class Coordinator extends Party {
   }
 
   /** Retries the turn without the lost shards. */
-  #again({ intakes, due, atMs }: Turn): void {
+  #again({ intakes, overdue, due, atMs }: Turn): void {
     const mine = intakes.filter(({ sealed }) => this.#memory.holding.has(sealed.shard));
     const left = due.filter((id) => this.#scheduler.get(id) !== undefined);
-    this.#decide({ intakes: mine, due: left, atMs });
+    this.#decide({ intakes: mine, overdue, due: left, atMs });
   }
 
   #carryOut(turn: Turn, decisions: Decisions): void {
     for (const [id, decided] of decisions.states) this.#scheduler.adopt(id, decided);
     this.#scheduler.reschedule(turn.due.filter((id) => !decisions.states.has(id)));
+    this.#scheduler.pacer.observe(decisions, turn.atMs);
     this.#memory.regions.observe(decisions, this.#clock());
     this.#memory.brake.observe(decisions.rounds);
     this.#ports.dispatch(this, decisions.asks, decisions.brakeSinceMs !== null);

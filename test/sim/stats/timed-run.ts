@@ -39,6 +39,8 @@ export interface Setting {
   /** How long a vote that changes nothing may wait. Agents use all of it, unless they ignore it as earlier releases do. */
   readonly longestHoldMs?: number;
   readonly ignoresHolds?: boolean;
+  /** Agents say when a probe is overdue, and so may hold a plain `up` for seconds. */
+  readonly reportsOverdue?: boolean;
 }
 
 export class TimedRun {
@@ -55,6 +57,8 @@ export class TimedRun {
   #votes: (Extract<EngineEvent, { type: 'vote' }> & { readonly readyAt: number })[] = [];
   /** The regions that took a job, by round: an agent refuses the same round again. */
   #taken = new Set<string>();
+  /** When agents will say that the open round's probe is overdue. */
+  #overdueAt = Infinity;
   #nextTickMs = 0;
   #ids = 0;
 
@@ -70,17 +74,23 @@ export class TimedRun {
       const { wantsRoundAt } = this.state;
       const dueMs = nextWake(this.state) ?? Math.min(this.#nextTickMs, wantsRoundAt ?? Infinity);
       const [vote] = this.#votes;
-      const atMs = Math.max(this.atMs, Math.min(dueMs, vote?.at ?? Infinity));
+      const atMs = Math.max(this.atMs, Math.min(dueMs, vote?.at ?? Infinity, this.#overdueAt));
       if (atMs > untilMs) return;
       this.atMs = atMs;
       if (vote !== undefined && vote.at <= atMs) this.#feed(this.#votes.shift() ?? vote);
+      else if (this.#overdueAt <= atMs) this.#reportOverdue();
       else if (this.state.round === null) this.#open();
       else this.#wake();
     }
   }
 
+  #reportOverdue(): void {
+    this.#overdueAt = Infinity;
+    this.#feed({ type: 'hurry', at: this.atMs, isOverdue: true });
+  }
+
   #open(): void {
-    const { regions, intervalMs, longestHoldMs } = this.#setting;
+    const { regions, intervalMs, longestHoldMs, reportsOverdue } = this.#setting;
     const at = this.atMs;
     while (this.#nextTickMs <= at) this.#nextTickMs += intervalMs;
     this.#taken = new Set();
@@ -90,6 +100,7 @@ export class TimedRun {
       round: this.#id(at),
       members: groups(regions),
       longestHoldMs,
+      reporting: reportsOverdue === true ? groups(regions).map(({ region }) => region) : [],
       ...this.excluded,
     });
   }
@@ -111,6 +122,7 @@ export class TimedRun {
     this.state = state;
     for (const effect of effects) {
       if (effect.type === 'incident') this.incidents.push(effect);
+      if (effect.type === 'round.closed') this.#overdueAt = Infinity;
       if (effect.type === 'round.closed') this.onRound?.(effect.round);
       if (effect.type === 'hold.ended') this.#endHold(effect.round);
       if (effect.type === 'ask') for (const region of effect.regions) this.#probe(effect, region);
@@ -139,7 +151,11 @@ export class TimedRun {
     const { retried = false, slow = false, failure } = answer;
     this.requests += retried ? 2 : 1;
     const vote = answer.afterMs > expiresInMs ? 'down' : answer.vote;
-    const isHeld = phase === 'primary' && vote === 'up' && !retried && !slow;
+    const isPlain = vote === 'up' && !retried && !slow;
+    const isHeld = phase === 'primary' && isPlain && hold === undefined;
+    const { overdueAfterMs = Infinity } = hold ?? {};
+    if (Math.min(answer.afterMs, expiresInMs) > overdueAfterMs)
+      this.#overdueAt = at + overdueAfterMs + TRANSPORT_MS;
     const heldMs = isHeld ? holdMs(this.#setting.intervalMs, expiresInMs) : 0;
     const tookMs = Math.max(heldMs, Math.min(answer.afterMs, expiresInMs)) + TRANSPORT_MS;
     const cast = {
@@ -154,7 +170,7 @@ export class TimedRun {
     const readyAt = at + Math.ceil(tookMs);
     const waits =
       hold !== undefined &&
-      hold.failure === (slow ? null : failure) &&
+      (hold.failure === undefined ? isPlain : hold.failure === (slow ? null : failure)) &&
       this.#setting.ignoresHolds !== true;
     const arrivesAt = waits ? Math.max(readyAt, at + hold.forMs + TRANSPORT_MS) : readyAt;
     if (arrivesAt > readyAt) this.heldVotes += 1;

@@ -48,7 +48,7 @@ const LIMITS: GatherLimits = {
   lingerMs: 25,
   calmLingerMs: 500,
   backlogLingerMs: 1_000,
-  batchResults: 100,
+  batchResults: 250,
   maxResults: 20_000,
 };
 /**

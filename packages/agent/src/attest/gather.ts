@@ -5,10 +5,12 @@ import {
   HOLD_STEP_MS,
   isPartlyUp,
   isValuesResult,
+  parseTimestamp,
+  RESULT_BEAT_MS,
   type CheckDefinition,
   type Result,
 } from '@trustmonitor/protocol';
-import type { AdmittedJob } from '../jobs/admit.ts';
+import { issuedAtOf, type AdmittedJob } from '../jobs/admit.ts';
 import type { JobResults, Parcel } from './chain.ts';
 
 export interface GatherLimits {
@@ -49,11 +51,14 @@ export function paceOf(
   return isHeld ? 'unchanged' : 'alert';
 }
 
-/** Until when these results may be held. Only those that the coordinator expects ever are. */
+/** Until when these results are held: the next beat, if their job allows. Only those that the coordinator expects ever are. */
 export function heldUntil(
-  job: Pick<AdmittedJob, 'check' | 'deadlineAt' | 'expiresInMs' | 'holdMs' | 'holdUnchanged'>,
+  job: Pick<
+    AdmittedJob,
+    'check' | 'issuedAt' | 'deadlineAt' | 'expiresInMs' | 'holdMs' | 'holdUnchanged'
+  >,
   results: JobResults,
-  now = -Infinity,
+  now: number,
 ): number {
   const { failure, forMs = job.holdMs } = job.holdUnchanged ?? {};
   const isExpected = results.every(
@@ -61,11 +66,13 @@ export function heldUntil(
   );
   if (!isExpected || forMs === undefined) return -Infinity;
   const until = job.deadlineAt - Math.max(0, job.expiresInMs - forMs);
-  if (until > now || job.holdUnchanged !== undefined || forMs <= HOLD_STEP_MS) return until;
-  // It has missed its batch, and takes the next. The wait for its probe's start counts towards that wait.
+  const coordinatorNow = parseTimestamp(job.issuedAt) + now - issuedAtOf(job);
+  if (until > now) return Math.min(until, now + RESULT_BEAT_MS - (coordinatorNow % RESULT_BEAT_MS));
+  if (job.holdUnchanged !== undefined || forMs <= HOLD_STEP_MS) return until;
+  // It has missed its batch, and takes the next.
   const nextAt = until + (Math.floor((now - until) / HOLD_STEP_MS) + 1) * HOLD_STEP_MS;
   const tookMs = results.reduce((sum, { durationMs }) => sum + durationMs, 0);
-  const lateAt = job.deadlineAt - job.expiresInMs + Math.max(IN_TIME_MS, tookMs + HOLD_STEP_MS);
+  const lateAt = issuedAtOf(job) + Math.max(IN_TIME_MS, tookMs + HOLD_STEP_MS);
   return Math.max(now + 1, Math.min(nextAt, lateAt));
 }
 

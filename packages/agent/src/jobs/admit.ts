@@ -19,6 +19,20 @@ export interface AdmittedJob extends OwnJob {
  */
 export const OVERTIME_MS = 500;
 
+/** After a stall this long, the jobs of all that time arrive together. */
+const BACKLOG_STALL_MS = 1_000;
+
+/** When the job was issued, on our monotonic clock. */
+export const issuedAtOf = (job: Pick<AdmittedJob, 'deadlineAt' | 'expiresInMs'>): number =>
+  job.deadlineAt - job.expiresInMs;
+
+/**
+ * Whether a stall of the agent has cost the job its whole timeout. Such jobs would reach their servers in a burst, so
+ * they get an abstention, and the coordinator decides when to check again.
+ */
+export const wasHeldUp = (job: AdmittedJob, now: number, stalledMs: number): boolean =>
+  stalledMs >= BACKLOG_STALL_MS && now - issuedAtOf(job) > OVERTIME_MS;
+
 /** A phase of a round outlasts its jobs by a second, and a coordinator may end it late. */
 const PHASE_SLACK_MS = 5_000;
 

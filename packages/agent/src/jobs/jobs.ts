@@ -1,16 +1,14 @@
-/** From the broker to the queue: parsed -> admitted -> spaced -> queued, or refused and counted. */
+/** From the broker to the queue: parsed -> admitted -> queued, or refused and counted. */
 import { onDirectJob, onJob, onStandingJobs, type Bus, type OnMalformed } from '@trustmonitor/bus';
 import type { ShortJob } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import { limitLog } from '../log-limit.ts';
 import type { NetworkClock } from '../vitals/clock.ts';
-import { admit, type OwnJob } from './admit.ts';
+import { admit, type AdmittedJob, type OwnJob } from './admit.ts';
 import type { Drained } from './drained.ts';
 import { createKnownChecks, type KnownChecks } from './known-checks.ts';
-import type { LimitedHosts } from './limited-hosts.ts';
 import { createSeenRounds } from './seen-rounds.ts';
 import type { Repeats } from './repeats.ts';
-import { Starts } from './starts.ts';
 
 export interface JobIntake {
   readonly bus: Bus;
@@ -19,7 +17,7 @@ export interface JobIntake {
   readonly region: string;
   readonly clock: NetworkClock;
   /** The way into the queue. */
-  readonly hosts: Pick<LimitedHosts, 'add' | 'clear'>;
+  readonly start: (job: AdmittedJob) => void;
   /** False while results cannot be spooled, which makes probing pointless. */
   readonly canReport: () => boolean;
   readonly attest: { endHold(round: string): void };
@@ -37,11 +35,10 @@ const ALREADY_VERIFIED: Pick<KnownChecks, 'matches'> = { matches: () => true };
 
 /** Takes jobs until stopped, except while drained. */
 export function takeJobs(intake: JobIntake): { run(job: OwnJob): void; stop(): void } {
-  const { bus, network, region, clock, hosts } = intake;
+  const { bus, network, region, clock } = intake;
   const limited = limitLog(intake.log);
   const seen = createSeenRounds();
   const known = createKnownChecks();
-  const starts = new Starts((job) => hosts.add(job, performance.now()));
 
   function handle(job: OwnJob, checks: typeof ALREADY_VERIFIED): void {
     if (job.isRepeated !== true) noteContact(intake);
@@ -61,7 +58,7 @@ export function takeJobs(intake: JobIntake): { run(job: OwnJob): void; stop(): v
       // At half time a round asks its silent regions again, so every target that hangs causes repeats.
       const level = refusal === 'repeated' ? 'debug' : 'warn';
       limited(refusal, { refusal, round: job.round, monitor: job.monitor }, 'job refused', level);
-    } else starts.add(admission.job, now);
+    } else intake.start(admission.job);
   }
 
   function handleShort(jobs: readonly ShortJob[]): void {
@@ -99,8 +96,6 @@ export function takeJobs(intake: JobIntake): { run(job: OwnJob): void; stop(): v
     stop() {
       isStopped = true;
       settle(true);
-      starts.clear();
-      hosts.clear();
     },
   };
 }

@@ -136,7 +136,12 @@ describe('batches', () => {
   test.each([
     ['up', { holdMs: 3_000 }, someResult(), 2_900],
     ['up, for a released coordinator', {}, someResult(), 250],
-    ['up, with a hold beyond the deadline', { holdMs: 60_000 }, someResult(), 9_900],
+    [
+      'up, with a hold beyond the deadline',
+      { holdMs: 60_000, expiresInMs: 2_000, deadlineAt: 1_900 },
+      someResult(),
+      1_900,
+    ],
     ['slow', { holdMs: 3_000 }, someResult({ durationMs: 101 }), 250],
     ['abstaining', { holdMs: 3_000 }, someResult({ outcome: 'abstain' }), 25],
     ['down', { holdMs: 3_000 }, aFailure(), -Infinity],
@@ -146,25 +151,26 @@ describe('batches', () => {
       const definition = { ...httpCheck('http://127.0.0.1/'), degradedAfterMs: 100 };
       const job = {
         check: { digest: '', definition },
+        issuedAt: '2026-01-31T12:00:00.000Z',
         expiresInMs: 10_000,
         deadlineAt: 9_900,
         ...hold,
       };
       const gather = new Gather(limits);
-      gather.add(1, [result], 0, 'calm', heldUntil(job, [result]));
+      gather.add(1, [result], 0, 'calm', heldUntil(job, [result], 0));
       expect(gather.nextDueAt()).toBe(dueAt);
     },
   );
 
-  test('have about a hundred results at most, and never half a job', async () => {
+  test('have about 250 results at most, and never half a job', async () => {
     const attest = attestTo(spool);
-    const jobs = Array.from({ length: 84 }, () => {
+    const jobs = Array.from({ length: 184 }, () => {
       const attempts = [1, 2, 3].map((attempt) => someResult({ attempt, final: attempt === 3 }));
       return attempts;
     });
     for (const job of jobs) attest.add(alertAt(1), job);
     await attest.close();
-    expect(opened().map(({ leaves }) => leaves.length)).toEqual([99, 99, 54]);
+    expect(opened().map(({ leaves }) => leaves.length)).toEqual([249, 249, 54]);
     expect(rounds(opened())).toEqual(jobs.flat().map(({ round }) => round));
     expectOneChain(opened());
   });

@@ -1,4 +1,4 @@
-/** A result that repeats "down" or "slow" shares the batch of healthy ones, if its job allows that. */
+/** A result that repeats "up", "down" or "slow" shares a batch with others, if its job allows that. */
 import { failureKindOf, type Job, type Result } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { Gather, heldUntil, paceOf } from '../../src/attest/gather.ts';
@@ -26,6 +26,7 @@ function add(gather: Gather, fields: Partial<Job>, results: Result[], now = 0): 
   const job = {
     phase: 'verify' as const,
     check,
+    issuedAt: '2026-01-31T12:00:00.000Z',
     expiresInMs: 10_000,
     deadlineAt: 10_000,
     ...fields,
@@ -61,6 +62,15 @@ test.each([
   expect(add(new Gather(LIMITS), fields, [someResult({ durationMs })], now).nextDueAt()).toBe(
     dueAt,
   );
+});
+
+test.each([
+  ['before a beat leaves at that beat', '02.000', 50, 3_000],
+  ['after a beat leaves at the next', '04.500', 700, 5_500],
+  ['too long before the next leaves at the end of its hold', '03.500', 1_600, 6_000],
+])('a held result that is ready %s', (_name, second, now, dueAt) => {
+  const job = { holdMs: 6_000, issuedAt: `2026-01-31T12:00:${second}Z` };
+  expect(add(new Gather(LIMITS), job, [someResult()], now).nextDueAt()).toBe(dueAt);
 });
 
 test('held results leave with the next healthy ones', () => {

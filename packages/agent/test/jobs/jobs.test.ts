@@ -9,7 +9,7 @@ import {
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { admit } from '../../src/jobs/admit.ts';
+import { admit, wasHeldUp } from '../../src/jobs/admit.ts';
 import { Drained } from '../../src/jobs/drained.ts';
 import { createKnownChecks } from '../../src/jobs/known-checks.ts';
 import { createSeenRounds } from '../../src/jobs/seen-rounds.ts';
@@ -64,6 +64,27 @@ test('a held failure is sent when its hold ends, without another probe', async (
   expect((await arrived(job.round)).filter(({ final }) => final)).toMatchObject([
     { outcome: 'down' },
   ]);
+});
+
+test('a probe without a result is reported as overdue, and one that has answered is not', async () => {
+  const hanging = await startTarget(() => undefined);
+  const listOverdue = () => network.coordinator.beats.flatMap(({ overdue = [] }) => overdue);
+  await arrived(send(httpCheck(target.url), { overdueAfterMs: 600_000 }).round);
+  const { monitor, round } = send(httpCheck(hanging.url), { overdueAfterMs: 50 });
+  await expect.poll(listOverdue).toEqual([{ monitor, round }]);
+  await hanging.stop();
+});
+
+test.each([
+  ['that waited during a stall is held up', 600, 40_000, true],
+  ['that still has its whole timeout after a stall is not', 400, 40_000, false],
+  ['that is late because its link is slow is not', 3_000, 20, false],
+])('a job %s', (_name, ageMs, stalledMs, isHeldUp) => {
+  const job = {
+    ...network.job(httpCheck(target.url), { expiresInMs: 10_000 }),
+    deadlineAt: 10_000,
+  };
+  expect(wasHeldUp(job, ageMs, stalledMs)).toBe(isHeldUp);
 });
 
 describe('a short job', () => {

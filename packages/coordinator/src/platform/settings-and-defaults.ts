@@ -95,6 +95,10 @@ const STORAGE = {
     fallback: `${SHARD_COUNT}`,
     what: '16, 32, 64, 128 or 256: [how many coordinators](own-servers.md#more-than-16-coordinators) can share the work.',
   },
+  TM_SERVER_RATE: {
+    fallback: '8',
+    what: 'How many requests a second the checks may [send to one server](reference/monitors.md#many-monitors-on-one-server).',
+  },
   ...RETENTION_SETTINGS,
   TM_CONFIRM_DATE: {
     what: 'Today’s date in UTC, to accept a [jump of the clock](reliability.md#wrong-clocks).',

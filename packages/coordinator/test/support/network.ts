@@ -337,6 +337,8 @@ export async function testNetwork(
       adminTokenFile: join(keys.folder, 'admin.token'),
       secretKeyFile: join(keys.folder, 'secret.key'),
       shards: 16,
+      // Scripted agents send no requests.
+      serverRequestsPerSecond: 100_000,
       retention: { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 },
       traceUrlTemplate: null,
       dashboardUrlTemplate: null,

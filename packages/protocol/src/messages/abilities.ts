@@ -23,6 +23,9 @@ export const WARN_ABILITY = 'warn';
 /** It takes `Job.holdUnchanged` and `Job.endsHold`. */
 export const HOLD_ABILITY = 'hold-unchanged';
 
+/** It takes `Job.overdueAfterMs`. */
+export const OVERDUE_ABILITY = 'overdue';
+
 /** As a witness, it keeps the log's tail and can cross a gap; see `witness-tail.ts`. */
 export const TAIL_ABILITY = 'log-tail';
 
@@ -66,6 +69,7 @@ export const AGENT_ABILITIES: readonly string[] = [
   ...REQUEST_ABILITIES.map(([ability]) => ability),
   WARN_ABILITY,
   HOLD_ABILITY,
+  OVERDUE_ABILITY,
   TAIL_ABILITY,
   RINGS_ABILITY,
   RING_DIFFERENCES_ABILITY,

@@ -44,6 +44,11 @@ export const UnrecordedVote = Strict({
 export type UnrecordedVote = Static<typeof UnrecordedVote>;
 export const MAX_UNRECORDED_VOTES = 200;
 
+/** A probe that has no result after its job's `overdueAfterMs`. */
+const OverdueProbe = Strict({ monitor: Slug, round: Uuid7 });
+export type OverdueProbe = Static<typeof OverdueProbe>;
+export const MAX_OVERDUE_PROBES = 200;
+
 /** An agent's keepalive, sent as a request so that the reply measures the clock offset. */
 export const Beat = Strict({
   v: Type.Literal(1),
@@ -68,6 +73,8 @@ export const Beat = Strict({
   shortJobs: Type.Optional(Type.Boolean()),
   /** Monitors whose short job it could not run: their coordinator sends the whole job to its inbox. */
   missingChecks: Type.Optional(Type.Array(Slug, { maxItems: MAX_SHORT_JOBS })),
+  /** Each is named once, in a keepalive that is sent for it. */
+  overdue: Type.Optional(Type.Array(OverdueProbe, { maxItems: MAX_OVERDUE_PROBES })),
   /** Kinds of checks that it cannot run, such as `icmp` without a usable `ping`; absent for none. */
   unsupported: Type.Optional(Type.Array(Slug, { maxItems: 32 })),
   /** The supported check types added after the first release. */

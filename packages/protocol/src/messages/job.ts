@@ -19,6 +19,9 @@ import { MonitorValues } from '../monitors/value-fields.ts';
 /** Coordinators end all but the shortest holds on such steps, so that results leave together. */
 export const HOLD_STEP_MS = 500;
 
+/** A held result leaves at the next multiple of this on the coordinator's clock, so that all agents' batches share a commit. */
+export const RESULT_BEAT_MS = 5_000;
+
 /** One region's self-contained work for one round. Sent on `tm.v1.job.<region>`, at most once. */
 export const Job = Strict({
   v: Type.Literal(1),
@@ -38,7 +41,9 @@ export const Job = Strict({
   routine: Type.Optional(Type.Boolean()),
   /** From `issuedAt`: how long a plain `up` may wait to share a batch. */
   holdMs: Type.Optional(Millis),
-  /** The same for a result that changes nothing: a failure of this kind or, with null, a slow `up`. */
+  /** From `issuedAt`: a probe without a result by then is reported in `Beat.overdue`. Only for agents with `OVERDUE_ABILITY`. */
+  overdueAfterMs: Type.Optional(Millis),
+  /** Like `holdMs`, for another result that changes nothing: a failure of this kind or, with null, a slow `up`. */
   holdUnchanged: Type.Optional(Strict({ failure: Nullable(Type.String()), forMs: Millis })),
   /** Asks for no probe, but for the round's result without a wait. Only for agents with `HOLD_ABILITY`. */
   endsHold: Type.Optional(Type.Boolean()),

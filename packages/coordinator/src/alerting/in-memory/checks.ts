@@ -30,7 +30,7 @@ const KEPT_RESULTS = 64;
 
 export interface ChecksDeps extends Omit<
   MemoryLoopDeps,
-  'exclusions' | 'findOutage' | 'onDecided'
+  'exclusions' | 'pacer' | 'findOutage' | 'onDecided'
 > {
   /** The loop over PostgreSQL. */
   readonly loop: () => Pick<
@@ -63,6 +63,7 @@ export class Checks {
     this.#loop = new MemoryLoop({
       ...deps,
       exclusions: deps.loop().quarantine,
+      pacer: deps.loop().monitors.pacer.fork(),
       findOutage: (monitor) => this.#findOutage(monitor),
       onDecided: (decisions) => this.#observe(decisions),
     });

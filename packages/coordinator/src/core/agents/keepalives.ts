@@ -7,6 +7,7 @@ import {
   type Keepalive,
   type LastResortOrders,
   type LastResortReport,
+  type OverdueProbe,
   type ServerMove,
 } from '@trustmonitor/protocol';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
@@ -33,6 +34,8 @@ export interface KeepaliveDeps extends Pick<TaskDeps, 'clock' | 'log'> {
   readonly onStranger: (keepalive: Keepalive) => void;
   /** Called when an enrolled agent lacks the definitions of these monitors. */
   readonly onMissingChecks: (agent: string, monitors: readonly string[]) => void;
+  /** Called when an enrolled agent says that probes are overdue. */
+  readonly onOverdue: (probes: readonly OverdueProbe[]) => void;
   /** Called with an enrolled agent's votes on jobs that are `unrecorded`. */
   readonly onUnrecordedVotes: (keepalive: Keepalive) => void;
   /** Returns an enrolled agent's new orders for the last-resort alert, if any. */
@@ -85,6 +88,7 @@ function answerEnrolled(
   const { agent, missingChecks, unrecorded = [], lastResort: report } = keepalive;
   onKeepalive(keepalive, nowMs);
   if (missingChecks !== undefined) onMissingChecks(agent, missingChecks);
+  if (keepalive.overdue !== undefined) deps.onOverdue(keepalive.overdue);
   if (unrecorded.length > 0) onUnrecordedVotes(keepalive);
   const credential = credentials?.forKeepalive(keepalive);
   const lastResort = report && lastResortOrders(agent, report);

@@ -9,6 +9,7 @@ import {
   fnv1a,
   isEphemeral,
   matchRegions,
+  OVERDUE_ABILITY,
   parseTimestamp,
   WARN_ABILITY,
   type AgentDiagnostics,
@@ -27,6 +28,8 @@ import type { Revocations } from './revocations.ts';
 import type { StatusWriter } from './status-writer.ts';
 import { findUnvouched } from './unvouched.ts';
 
+/** An agent that has missed a keepalive may be gone, and would not report an overdue probe. */
+const RECENT_MS = 3_000;
 const NONE: ReadonlySet<string> = new Set();
 
 interface RosterDeps {
@@ -278,6 +281,19 @@ export class AgentRoster {
   /** Whether all of a region's agents take `Job.warn`. */
   takesWarn(region: string): boolean {
     return !this.#lacking([WARN_ABILITY]).has(region);
+  }
+
+  /** The regions in which every agent that may get a job would say when its probe is overdue. */
+  listReporting(): string[] {
+    const nowMs = this.#deps.clock();
+    const regions = new Map<string, boolean>();
+    for (const { agent, region, lastSeenAtMs } of this.#statuses.values()) {
+      if (!this.isAlive(agent) || this.hasConfirmedDrain(agent)) continue;
+      const reports =
+        nowMs - lastSeenAtMs <= RECENT_MS && this.announces(agent, OVERDUE_ABILITY) === true;
+      regions.set(region, reports && regions.get(region) !== false);
+    }
+    return [...regions.keys()].filter((region) => regions.get(region));
   }
 
   readDiagnostics(agent: string): AgentDiagnostics | undefined {

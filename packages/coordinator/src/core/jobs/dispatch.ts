@@ -29,6 +29,8 @@ export interface DispatchContext extends Sender {
   readonly log: Logger;
   /** Whether agents must test their own connection (their canaries) again before reporting a failure. */
   readonly recheckCanaries?: boolean;
+  /** The same for one monitor. The fleet brake counts failures, and pacing delays those of a server's other monitors. */
+  readonly mayFailWidely?: (monitor: string) => boolean;
   /** Whether agents are to vote in a keepalive, and keep nothing. */
   readonly isUnrecorded?: boolean;
   /** Shards whose results reach the sender. */
@@ -64,9 +66,8 @@ export function chooseResultShard(
 }
 
 /**
- * How long a steady result may wait in its agent. A batch takes some 500 bytes of disk however few results
- * it has, so fuller ones cost less. The round still closes before it looks late, and long before the next tick.
- * The longest waits end on half seconds, so that the batches of several regions can share a commit.
+ * How long a steady result may wait in an agent that does not say when a probe is overdue, or at a short interval. The
+ * round still closes before it looks late. The longest waits end on half seconds, so that regions can share a commit.
  */
 export function holdMs(intervalMs: number, expiresInMs: number, atMs = 0): number {
   const longestMs = LONGEST_HOLD_MS - (atMs % HOLD_STEP_MS);
@@ -78,7 +79,9 @@ export function buildJobs(
   context: Omit<DispatchContext, 'bus' | 'log' | 'roster'> &
     Partial<Pick<DispatchContext, 'roster'>>,
 ): Job[] {
-  const { network, coordinator, recheckCanaries = false, owned, results } = context;
+  const { network, coordinator, owned, results } = context;
+  const recheckCanaries =
+    context.recheckCanaries === true || context.mayFailWidely?.(scheduled.definition.id) === true;
   const isInvestigated = results !== undefined && context.isUnrecorded !== true;
   const isFirst = isInvestigated && isHealthy(scheduled.state) && effect.early !== 'ahead';
   // A late primary may be unable to connect, and says so only after the others have answered.
@@ -100,10 +103,7 @@ export function buildJobs(
     coordinator,
     expiresInMs: effect.expiresInMs,
     ...(confirmsNothing(scheduled.state) && { routine: true }),
-    ...(effect.phase === 'primary'
-      ? { holdMs: holdMs(scheduled.definition.intervalMs, effect.expiresInMs, effect.at) }
-      : {}),
-    ...(effect.hold && { holdUnchanged: effect.hold }),
+    ...describeHold(effect, scheduled.definition.intervalMs),
     check: { digest: scheduled.checkDigest, definition: scheduled.definition.check },
     secrets: scheduled.secrets,
     ...(warn !== undefined && context.roster?.takesWarn(region) === true ? { warn } : {}),
@@ -115,6 +115,20 @@ export function buildJobs(
     ...(tracePath ? { tracePath } : {}),
     ...(recheckCanaries ? { recheckCanaries } : {}),
   }));
+}
+
+/** Which result may wait in the agent, and for how long. */
+function describeHold(
+  { phase, hold, expiresInMs, at }: Ask,
+  intervalMs: number,
+): Pick<Job, 'holdMs' | 'holdUnchanged' | 'overdueAfterMs'> {
+  if (hold === undefined)
+    return phase === 'primary' ? { holdMs: holdMs(intervalMs, expiresInMs, at) } : {};
+  const { failure, forMs, ...report } = hold;
+  return {
+    ...report,
+    ...(failure === undefined ? { holdMs: forMs } : { holdUnchanged: { failure, forMs } }),
+  };
 }
 
 /** One for each region. They have expired, so that no agent probes for them. */

@@ -22,7 +22,7 @@ export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log' | 'is
     AgentRoster,
     'chooseAgent' | 'takesWarn' | 'keepsChecksSince' | 'announces'
   >;
-  readonly scheduler: Pick<Scheduler, 'get'>;
+  readonly scheduler: Pick<Scheduler, 'get' | 'pacer'>;
   readonly ownership: { readonly owned: Epochs };
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
   readonly brake: { readonly sinceMs: number | null };
@@ -45,7 +45,7 @@ export class JobSender {
     this.#decided = states;
     for (const ended of endedHolds) this.#endHold(ended);
     if (asks.length === 0) return;
-    const { roster, keyRings, clock, isUnrecorded = false } = this.#deps;
+    const { roster, scheduler, keyRings, clock, isUnrecorded = false } = this.#deps;
     const { members } = keyRings;
     const keptMs = new Map(
       members.map(({ region }) => [region, clock() - roster.keepsChecksSince(region)]),
@@ -54,6 +54,7 @@ export class JobSender {
       ...this.#context(brakeSinceMs),
       states,
       results,
+      mayFailWidely: (monitor) => scheduler.pacer.mayFailWidely(monitor),
       // A newly started agent gets full jobs until each region has had its turn.
       knowsCheck: (region, { definition }) =>
         !isUnrecorded && (keptMs.get(region) ?? 0) > definition.intervalMs * members.length,

@@ -8,7 +8,7 @@
  * `loop-wiring.ts`, beside `core/`, connects it to NATS and to the other features.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isTrustMonitorError } from '@trustmonitor/protocol';
+import { isPush, isTrustMonitorError, type OverdueProbe } from '@trustmonitor/protocol';
 import { Wakeup } from '../../platform/runtime/wakeup.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { JobSender } from '../jobs/job-sender.ts';
@@ -37,7 +37,9 @@ const MAX_DUE_PER_TURN = 500;
 /** Due rounds wait 1 ms per 1,000 monitors, so that many share a turn and a message. */
 const LONGEST_GRACE_MS = 50;
 /** In a small network, a batch waits this long for those of other regions: a commit costs more than its results. */
-const GATHER_MS = 15;
+const GATHER = { waitMs: 15, upToMonitors: 2_000 };
+/** While the loop is paused. A report that is dropped only delays asking other regions. */
+const MAX_OVERDUE = 10_000;
 const RETRY_MS = 500;
 /** The timer is never set for longer, so that a missed wake-up costs a second at most. */
 const LONGEST_WAIT_MS = 1_000;
@@ -63,12 +65,13 @@ export interface DecisionLoopDeps extends TurnDeps {
 export class DecisionLoop {
   readonly stats: LoopStats;
   /** The monitors of the owned shards. */
-  readonly monitors: Pick<Scheduler, 'all' | 'get' | 'size'>;
+  readonly monitors: Pick<Scheduler, 'all' | 'get' | 'size' | 'pacer'>;
   readonly quarantine: Exclusions;
   readonly brake: Brake;
   readonly #deps: DecisionLoopDeps & FailedCommitDeps;
   readonly #backlog = new Backlog<ReceivedBatch>();
   readonly #unsigned: UnsignedResult[] = [];
+  readonly #overdue: OverdueProbe[] = [];
   readonly #wakeup = new Wakeup();
   /** When the turn in progress began; null between turns. */
   #turnSince: number | null = null;
@@ -106,6 +109,11 @@ export class DecisionLoop {
   /** True while decisions cannot be written. */
   get isDatabaseUnavailable(): boolean {
     return this.#deps.writer.isUnavailable;
+  }
+
+  /** Whether a turn has begun and not ended, as while it waits for its commit. */
+  get isInTurn(): boolean {
+    return this.#turnSince !== null;
   }
 
   /** Why the database refuses the decisions of some monitors. */
@@ -173,6 +181,12 @@ export class DecisionLoop {
     this.#wakeup.wake();
   }
 
+  /** Takes an agent's word that these probes are overdue. */
+  offerOverdue(probes: readonly OverdueProbe[]): void {
+    if (this.#overdue.length < MAX_OVERDUE) this.#overdue.push(...probes);
+    this.#wakeup.wake();
+  }
+
   /** Resolves when a round that is due now would have opened. Replaces an earlier call. */
   queueUp(): Promise<void> {
     return new Promise((resolve) => {
@@ -203,23 +217,22 @@ export class DecisionLoop {
   }
 
   async #run(): Promise<void> {
-    let wasPaused = false;
     while (!this.#stopping) {
       await this.#wakeup.wait(this.#waitMs());
-      if (this.#backlog.size === 1 && this.#deps.scheduler.slotMs > 0) await sleep(GATHER_MS);
+      if (this.#expectsMoreBatches()) await sleep(GATHER.waitMs);
       await this.#deps.ownership.settle();
-      const isPaused = this.#isPaused();
-      wasPaused ||= isPaused;
-      if (isPaused) continue;
+      if (this.#isPaused()) continue;
       this.#turnSince = this.#deps.clock();
-      if (wasPaused) this.stats.missedRounds += this.#deps.scheduler.spreadOverdue(this.#turnSince);
-      const { commitRetries } = this.stats;
       await runTurnSafely(this.#gather(), this.#deps);
-      wasPaused = this.stats.commitRetries > commitRetries;
       this.#turnSince = null;
       const nextDueAt = this.#deps.scheduler.nextDueAt ?? Infinity;
       if (this.#queued !== null && nextDueAt >= this.#queued.atMs) this.#queued.resolve();
     }
+  }
+
+  #expectsMoreBatches(): boolean {
+    if (this.#backlog.size !== 1 || this.#deps.scheduler.size > GATHER.upToMonitors) return false;
+    return this.#deps.keyRings.current.members.filter((one) => !isPush(one)).length > 1;
   }
 
   #isPaused(): boolean {
@@ -230,7 +243,7 @@ export class DecisionLoop {
     const { ownership, scheduler, clock } = this.#deps;
     if (ownership.hasChanges) return 0;
     if (this.#isPaused()) return LONGEST_WAIT_MS;
-    if (this.#backlog.size > 0) return 0;
+    if (this.#backlog.size + this.#overdue.length > 0) return 0;
     const dueAt = scheduler.nextDueAt;
     if (dueAt === null) return LONGEST_WAIT_MS;
     const graceMs = Math.min(LONGEST_GRACE_MS, Math.floor(scheduler.size / 1_000));
@@ -248,7 +261,8 @@ export class DecisionLoop {
     throttle.release();
     const due = throttle.admit(scheduler.takeDue(atMs, MAX_DUE_PER_TURN));
     this.stats.waitingUnknown = throttle.waiting;
-    return { keys: keyRings.current, received, unsigned: this.#unsigned.splice(0), due, atMs };
+    const [unsigned, overdue] = [this.#unsigned.splice(0), this.#overdue.splice(0)];
+    return { keys: keyRings.current, received, unsigned, overdue, due, atMs };
   }
 
   async #reloadKeys(): Promise<KeyRingSnapshot> {

@@ -22,7 +22,8 @@ export interface FailedCommitDeps extends TurnDeps {
 }
 
 export async function runTurnSafely(turn: Turn, deps: FailedCommitDeps): Promise<void> {
-  if (turn.received.length + turn.due.length + (turn.unsigned?.length ?? 0) === 0) return;
+  const { received, due, unsigned = [], overdue = [] } = turn;
+  if (received.length + due.length + unsigned.length + overdue.length === 0) return;
   try {
     await runWholeOrSplit(turn, deps);
   } catch (error) {

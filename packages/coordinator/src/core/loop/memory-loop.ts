@@ -13,6 +13,7 @@ import type { AgentRoster } from '../agents/roster.ts';
 import { JobSender, type JobSenderDeps } from '../jobs/job-sender.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
+import type { Pacer } from '../rounds/pacing/pacer.ts';
 import type { Exclusions } from '../rounds/round-members.ts';
 import { NO_ATTEMPTS, Scheduler, trySchedule, type ScheduledMonitor } from '../rounds/scheduler.ts';
 import { UndecidedThrottle } from '../rounds/undecided-throttle.ts';
@@ -26,6 +27,7 @@ export interface MemoryLoopDeps extends TaskDeps, Pick<JobSenderDeps, 'bus' | 's
   readonly secretBox: SecretBox;
   readonly time: DecisionLoopDeps['time'];
   readonly exclusions: Exclusions;
+  readonly pacer?: Pacer;
   /** The outage that the router knows of. A copied state may be older or newer than that. */
   readonly findOutage: (monitor: string) => MonitorState['incident'];
   readonly onDecided: (decisions: Decisions) => void;
@@ -56,7 +58,7 @@ export class MemoryLoop {
   readonly #loop: DecisionLoop;
 
   constructor(deps: MemoryLoopDeps) {
-    const scheduler = new Scheduler(deps.secretBox);
+    const scheduler = new Scheduler(deps.secretBox, deps.pacer);
     const shared = { ...deps, scheduler, ownership: NO_SHARDS, brake: { sinceMs: null } };
     this.#deps = deps;
     this.#scheduler = scheduler;
@@ -97,7 +99,6 @@ export class MemoryLoop {
       this.#scheduler.copy(scheduled);
       this.#align(scheduled.definition.id);
     }
-    this.#scheduler.spreadOverdue(this.#deps.clock());
     this.#loop.wake();
   }
 

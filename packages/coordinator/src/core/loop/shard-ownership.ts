@@ -13,7 +13,6 @@
  * overwrite them.
  */
 import { DUTY_SHARD, TrustMonitorError } from '@trustmonitor/protocol';
-import type { LoopStats } from './loop-stats.ts';
 import { reconcile } from './reconcile.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import { selectMonitors, selectShardMonitors } from '../../platform/store/monitors.ts';
@@ -31,7 +30,6 @@ export interface ShardOwnershipDeps extends TaskDeps {
   readonly subscribe: (shard: number) => { unsubscribe(): void };
   /** Called when a change is queued. */
   readonly onChange: () => void;
-  readonly stats: LoopStats;
 }
 
 interface Handover {
@@ -157,15 +155,14 @@ export class ShardOwnership {
   }
 
   async #load(shard: number, epoch: number): Promise<void> {
-    const { scheduler, database, leaderTasks, subscribe, clock, stats, log } = this.#deps;
+    const { scheduler, database, leaderTasks, subscribe, clock, log } = this.#deps;
     // The heartbeat voter must be running before the first round opens.
     if (shard === DUTY_SHARD) await leaderTasks.start();
     const stored = await reconcile(await selectShardMonitors(database, shard), this.#deps);
     scheduler.forgetShard(shard);
     // After a split they may still be listed under the parent, and would be dropped with it.
     for (const { definition } of stored) scheduler.forget(definition.id);
-    for (const monitor of stored)
-      stats.missedRounds += trySchedule(scheduler, monitor, clock(), log);
+    for (const monitor of stored) trySchedule(scheduler, monitor, clock(), log);
     this.#owned.set(shard, epoch);
     this.#subscriptions.get(shard)?.unsubscribe();
     this.#subscriptions.set(shard, subscribe(shard));
@@ -182,7 +179,7 @@ export class ShardOwnership {
 
   /** Reloads changed monitors. After a failure they stay marked for a retry. */
   async #reloadChanged(): Promise<void> {
-    const { scheduler, database, clock, stats, log } = this.#deps;
+    const { scheduler, database, clock, log } = this.#deps;
     const ids = [...this.#changed].slice(0, MAX_CHANGES_PER_PASS);
     if (ids.length === 0) return;
     // Unmark first: a change during the read needs another one.
@@ -200,6 +197,6 @@ export class ShardOwnership {
       });
     const there = new Set(ours.map(({ definition }) => definition.id));
     for (const id of ids) if (!there.has(id)) scheduler.forget(id);
-    for (const monitor of ours) stats.missedRounds += trySchedule(scheduler, monitor, clock(), log);
+    for (const monitor of ours) trySchedule(scheduler, monitor, clock(), log);
   }
 }

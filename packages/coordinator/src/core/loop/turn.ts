@@ -9,14 +9,14 @@
  * Only jobs leave the process before the commit: their deadlines are running, and a needless one costs just a probe.
  * A turn that only opens rounds writes nothing, so a crash loses no more than open rounds.
  */
-import { isProbed } from '@trustmonitor/protocol';
+import { isProbed, type OverdueProbe } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { JobSender } from '../jobs/job-sender.ts';
 import type { KeyRingSnapshot } from '../keys/keyrings.ts';
 import { Decisions, type RecoveryHolds } from '../rounds/decisions.ts';
 import type { MonitorEffect, Ask } from '../rounds/effects.ts';
-import { advanceMonitor } from '../rounds/advance-monitor.ts';
+import { advanceMonitor, noteOverdue } from '../rounds/advance-monitor.ts';
 import { newRoundId } from '../rounds/round-id.ts';
 import type { Exclusions, SecondOpinionSource } from '../rounds/round-members.ts';
 import type { Scheduler } from '../rounds/scheduler.ts';
@@ -42,6 +42,8 @@ export interface Turn {
   readonly received: readonly ReceivedBatch[];
   /** What agents send instead of batches while the store is memory: see `memory-loop.ts`. */
   readonly unsigned?: readonly UnsignedResult[];
+  /** Probes that their agents have reported as overdue. */
+  readonly overdue?: readonly OverdueProbe[];
   /** Monitors whose next round or deadline has come. */
   readonly due: readonly string[];
   readonly atMs: number;
@@ -59,6 +61,8 @@ export interface TurnDeps {
   /** Null if the network has no key for heartbeats. */
   readonly heartbeats: HeartbeatVoter | null;
   readonly exclusions: Exclusions;
+  /** The regions whose agents say when a probe is overdue. Without it, no `up` waits for more than a second. */
+  readonly listReporting?: () => readonly string[];
   readonly brake: Brake;
   readonly recoveries?: RecoveryHolds;
   readonly secondOpinions: SecondOpinionSource;
@@ -96,20 +100,23 @@ export async function decideAndAct(
 /** Votes go first: one that arrived before its deadline counts even if the turn runs later. */
 function decide(turn: Turn, batches: readonly CheckedBatch[], deps: TurnDeps): Decisions {
   const { scheduler, ownership, brake, exclusions, secondOpinions } = deps;
-  const rules = { scheduler, exclusions, secondOpinions, enrolled: turn.keys.members, newRoundId };
+  const [enrolled, reporting] = [turn.keys.members, deps.listReporting?.()];
+  const rules = { scheduler, exclusions, secondOpinions, enrolled, reporting, newRoundId };
   const isOurs = (batch: CheckedBatch): batch is VerifiedBatch =>
     batch.accepted && ownership.owns(batch);
 
   const decisions = new Decisions(brake.sinceMs, deps.recoveries);
   for (const batch of batches.filter(isOurs)) countVotes(decisions, batch, rules, turn.part);
   for (const result of turn.unsigned ?? []) countUnsigned(decisions, result, rules);
+  for (const probe of turn.overdue ?? []) noteOverdue(decisions, probe, turn.atMs, rules);
   for (const monitor of turn.due) advanceMonitor(decisions, monitor, turn.atMs, rules);
   return decisions;
 }
 
-function adoptStates(decisions: Decisions, { due }: Turn, deps: TurnDeps): void {
+function adoptStates(decisions: Decisions, { due, atMs }: Turn, deps: TurnDeps): void {
   for (const [id, progress] of decisions.states) deps.scheduler.adopt(id, progress);
   deps.scheduler.reschedule(due.filter((id) => !decisions.states.has(id)));
+  deps.scheduler.pacer.observe(decisions, atMs);
   deps.throttle.note(decisions);
 }
 

@@ -1,19 +1,23 @@
 /** What happens when a monitor is due: the open round's deadline passes, or the next round opens. */
-import { isProbed, type Member, type Uuid7 } from '@trustmonitor/protocol';
-import { isHolding, onlyLooks, spareIdAt, type Excluded } from '@trustmonitor/quorum';
+import { isProbed, type Member, type OverdueProbe, type Uuid7 } from '@trustmonitor/protocol';
+import { isHolding, spareIdAt, type Excluded } from '@trustmonitor/quorum';
 import type { Decisions } from './decisions.ts';
 import { chooseRegions, type Exclusions, type SecondOpinionSource } from './round-members.ts';
-import { missedTicks, nextTick, unchangedHoldMs } from './schedule.ts';
-import { hasAskedEarly, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
+import { isTick, missedTicks, nextTick, unchangedHoldMs } from './schedule.ts';
+import { hasAskedEarly, isSteady, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
 
 const AWAIT_ABILITIES_MS = 1_000;
+/** A round that has waited so long for its server asks as few regions as it can. */
+const CROWDED_MS = 1_000;
 
 export interface RoundDeps {
-  readonly scheduler: Pick<Scheduler, 'get' | 'hostTurns' | 'roomForConfirmingRounds' | 'slotMs'>;
+  readonly scheduler: Pick<Scheduler, 'get' | 'pacer' | 'roomForConfirmingRounds'>;
   /** The regions in the key ring. */
   readonly enrolled: readonly Member[];
   readonly exclusions: Exclusions;
   readonly secondOpinions?: SecondOpinionSource | undefined;
+  /** The regions whose agents say when a probe is overdue. */
+  readonly reporting?: readonly string[] | undefined;
   readonly newRoundId: (atMs: number) => Uuid7;
 }
 
@@ -27,32 +31,48 @@ export function advanceMonitor(
   if (scheduled === undefined) return;
   passTime(decisions, scheduled, nowMs, deps);
   const { state, nextTickAt } = decisions.read(scheduled);
-  const isTick = nextTickAt <= nowMs;
-  if (isTick && isHolding(state)) {
-    decisions.apply(scheduled, { type: 'hurry', at: nowMs });
-    return;
-  }
+  const isDue = nextTickAt <= nowMs;
   // The engine wants a round before the tick to confirm a change.
   const isWanted = state.wantsRoundAt !== null && state.wantsRoundAt <= nowMs;
-  if (isTick) scheduleNextTick(decisions, scheduled, nowMs, deps);
-  if (!isTick && !isWanted) return;
-  const { definition } = scheduled;
-  if (deps.exclusions.awaitsAbilities?.(definition) === true) {
-    postponeRound(decisions, scheduled, nowMs + AWAIT_ABILITIES_MS);
-    return;
-  }
-  const isHostCrowded = onlyLooks(state)
-    ? !admitsLook(scheduled, nowMs, deps)
-    : deps.scheduler.hostTurns.isCrowded(definition, nowMs);
-  if (!isTick && onlyLooks(state) && isHostCrowded)
-    postponeRound(decisions, scheduled, nowMs + (state.config.lookMs ?? definition.intervalMs));
-  else openRound(decisions, scheduled, { nowMs, isHostCrowded }, deps);
+  if (isDue && isHolding(state)) decisions.apply(scheduled, { type: 'hurry', at: nowMs });
+  else if (isDue || isWanted) openWhenAdmitted(decisions, scheduled, nowMs, deps);
+  else deps.scheduler.pacer.cancel(id);
 }
 
-/** A look for intermittent failures asks every region. Those of many monitors would keep up the failures that a host's rate limit causes. */
-function admitsLook({ definition }: ScheduledMonitor, nowMs: number, deps: RoundDeps): boolean {
-  const { members } = chooseRegions(definition, deps.enrolled, deps.exclusions);
-  return deps.scheduler.hostTurns.takeIfFree(definition, nowMs, members.length);
+/** An agent has said that its probe is overdue, so the round's silence no longer means that an `up` is being held. */
+export function noteOverdue(
+  decisions: Decisions,
+  { monitor, round }: OverdueProbe,
+  nowMs: number,
+  { scheduler }: Pick<RoundDeps, 'scheduler'>,
+): void {
+  const scheduled = scheduler.get(monitor);
+  if (scheduled === undefined || decisions.read(scheduled).state.round?.id !== round) return;
+  decisions.apply(scheduled, { type: 'hurry', at: nowMs, isOverdue: true });
+  scheduler.pacer.noteOverdue(monitor, round);
+}
+
+/** A round that must wait for its server changes nothing, and is due again when the pacer calls it. */
+function openWhenAdmitted(
+  decisions: Decisions,
+  scheduled: ScheduledMonitor,
+  nowMs: number,
+  deps: RoundDeps,
+): void {
+  const { definition } = scheduled;
+  const { state, nextTickAt } = decisions.read(scheduled);
+  const awaitsAbilities = deps.exclusions.awaitsAbilities?.(definition) === true;
+  const chosen = chooseRegions(definition, deps.enrolled, deps.exclusions);
+  const regions = chosen.members.length;
+  const asks = isSteady(state) && definition.mode === 'rotate' ? 1 : regions;
+  const waitedMs =
+    state.round === null && !awaitsAbilities
+      ? deps.scheduler.pacer.admit({ definition, state, nextTickAt, regions, asks }, nowMs)
+      : 0;
+  if (waitedMs === null) return;
+  if (nextTickAt <= nowMs) scheduleNextTick(decisions, scheduled, nowMs, waitedMs);
+  if (awaitsAbilities) postponeRound(decisions, scheduled, nowMs + AWAIT_ABILITIES_MS);
+  else openRound(decisions, scheduled, { ...chosen, waitedMs }, nowMs, deps);
 }
 
 function postponeRound(
@@ -99,13 +119,15 @@ function scheduleNextTick(
   decisions: Decisions,
   scheduled: ScheduledMonitor,
   nowMs: number,
-  { scheduler }: RoundDeps,
+  waitedMs: number,
 ): void {
   const { id, intervalMs } = scheduled.definition;
   const { state, nextTickAt: tickAt, attempts } = decisions.read(scheduled);
-  decisions.ticks.push(tickAt);
-  decisions.counts.missedRounds += missedTicks(intervalMs, tickAt, nowMs);
-  const nextTickAt = nextTick(id, intervalMs, nowMs, scheduler.slotMs);
+  // A round that waits for its server is not late, and a monitor has no checks to miss before its first.
+  decisions.ticks.push(Math.min(nowMs, tickAt + waitedMs));
+  const dueAt = state.verdict === null ? tickAt + waitedMs : tickAt;
+  decisions.counts.missedRounds += missedTicks(intervalMs, dueAt, nowMs);
+  const nextTickAt = nextTick(id, intervalMs, nowMs);
   decisions.write(scheduled, { state, nextTickAt, attempts });
 }
 
@@ -113,12 +135,13 @@ function scheduleNextTick(
 function openRound(
   decisions: Decisions,
   scheduled: ScheduledMonitor,
-  { nowMs, isHostCrowded }: { readonly nowMs: number; readonly isHostCrowded: boolean },
-  { scheduler, enrolled, exclusions, secondOpinions, newRoundId }: RoundDeps,
+  asking: ReturnType<typeof chooseRegions> & { readonly waitedMs: number },
+  nowMs: number,
+  { reporting, secondOpinions, newRoundId }: RoundDeps,
 ): void {
   const { definition } = scheduled;
   const asksAll = scheduled.asksAll === true || decisions.recoveries?.needsQuorum(definition.id);
-  const { members, quarantined, drained } = chooseRegions(definition, enrolled, exclusions);
+  const { members, quarantined, drained, waitedMs } = asking;
   // The engine's time may be ahead of a clock that was set back; the id must match it.
   const at = Math.max(nowMs, decisions.read(scheduled).state.clock);
   const round = newRoundId(at);
@@ -129,17 +152,18 @@ function openRound(
     round,
     borrowed,
     asksAll,
-    isHostCrowded,
-    longestHoldMs: asksAll === true ? 0 : longestHoldMs(scheduled, scheduler.slotMs),
+    isHostCrowded: waitedMs >= CROWDED_MS,
+    longestHoldMs: asksAll === true ? 0 : longestHoldMs(scheduled, nowMs - waitedMs),
+    reporting,
     members,
     quarantined,
     drained,
   });
 }
 
-/** A round that is off the schedule was requested, so somebody waits for it. */
-function longestHoldMs({ definition, nextTickAt }: ScheduledMonitor, slotMs: number): number {
-  const { id, intervalMs, check } = definition;
-  const isOnSchedule = nextTick(id, intervalMs, nextTickAt - 1, slotMs) === nextTickAt;
-  return isOnSchedule && isProbed(check) ? unchangedHoldMs(intervalMs) : 0;
+/** A round that is off the schedule was requested or is overdue, so somebody waits for it. */
+function longestHoldMs({ definition, nextTickAt }: ScheduledMonitor, dueAt: number): number {
+  const holdMs = unchangedHoldMs(definition.intervalMs);
+  const isOnSchedule = isTick(definition, nextTickAt) && dueAt - nextTickAt < holdMs;
+  return isOnSchedule && isProbed(definition.check) ? holdMs : 0;
 }

@@ -24,6 +24,7 @@ import { isProbed, type Monitor } from '@trustmonitor/protocol';
 import {
   roundOf,
   step,
+  suspend,
   type Effect,
   type EngineEvent,
   type MonitorState,
@@ -45,6 +46,13 @@ import type {
 } from './effects.ts';
 import { classifyRefusal, withLastRoundOnly } from './past-rounds.ts';
 import { NO_ATTEMPTS, type MonitorProgress, type ScheduledMonitor } from './scheduler.ts';
+
+/** A deadline that is noticed this late has passed while the coordinator stood still. */
+const STALLED_MS = 5_000;
+
+/** Such a round starts again, in its server's turn. All that were open would otherwise ask their other regions at once. */
+const wasStalled = ({ round }: MonitorState, atMs: number): boolean =>
+  round?.phase === 'primary' && round.hold !== undefined && atMs - round.deadlineAt > STALLED_MS;
 
 /** Votes that did not count, and rounds that did not open. */
 export interface DecisionCounts {
@@ -120,7 +128,8 @@ export class Decisions {
 
   /** Runs one event through the quorum engine, and keeps the new state and the effects. */
   apply(scheduled: ScheduledMonitor, event: EngineEvent): readonly Effect[] {
-    const { state: before, nextTickAt, attempts } = this.read(scheduled);
+    const { state: found, nextTickAt, attempts } = this.read(scheduled);
+    const before = wasStalled(found, event.at) ? suspend(found) : found;
     // The brake makes agents test their own connection again. No agent checks a heartbeat, so it is not braked.
     const brakedSince = isProbed(scheduled.definition.check) ? this.brakeSinceMs : null;
     const isHeld = this.recoveries?.holds(scheduled.definition, before, event.at);

@@ -1,6 +1,6 @@
 /** Compares opened rounds with their scheduled ticks to find late and missed rounds. */
-import type { Monitor } from '@trustmonitor/protocol';
-import { LONGEST_SKIPPED_MS, leadMs, nextTick, SLOTS_MS } from './schedule.ts';
+import { MINUTE_MS, type Monitor } from '@trustmonitor/protocol';
+import { nextTick, type Scheduled } from './schedule.ts';
 
 export interface Punctuality {
   readonly rounds: number;
@@ -14,7 +14,7 @@ export interface Punctuality {
  * A round may be late by one interval, but at most by `lateMs`, or by the `timeouts` that a slow round takes if those are
  * longer. After the grace period on top of that, its monitor is overdue.
  */
-export const OVERDUE = { lateMs: LONGEST_SKIPPED_MS, timeouts: 3, graceMs: 30_000 } as const;
+export const OVERDUE = { lateMs: MINUTE_MS, timeouts: 3, graceMs: 30_000 } as const;
 
 /** `quietSinceMs` is the latest of the last round, the last edit, and the end of a pause that the target asked for. */
 export function isOverdue(
@@ -24,38 +24,6 @@ export function isOverdue(
 ): boolean {
   const lateMs = Math.min(intervalMs, Math.max(OVERDUE.lateMs, OVERDUE.timeouts * check.timeoutMs));
   return enabled && nowMs - quietSinceMs > intervalMs + lateMs + OVERDUE.graceMs;
-}
-
-interface Scheduled {
-  readonly id: string;
-  readonly intervalMs: number;
-}
-
-/** The last tick up to `atMs`, at the earliest time that any slot gives it. */
-function earliestTick({ id, intervalMs }: Scheduled, atMs: number): number {
-  return nextTick(id, intervalMs, atMs, SLOTS_MS[0]) - intervalMs;
-}
-
-/** The same tick at its latest time up to `atMs`, since only the monitor's coordinator knows the slot. */
-function nearestTick(monitor: Scheduled, atMs: number): number {
-  const { id, intervalMs } = monitor;
-  const spread = earliestTick(monitor, atMs) + leadMs(id, intervalMs);
-  const ticks = SLOTS_MS.map((slotMs) => spread - leadMs(id, intervalMs, slotMs));
-  return Math.max(...ticks.filter((tick) => tick <= atMs));
-}
-
-/** The first tick after `nowMs`, in the slot that the rounds of `openedAt` last had. */
-export function expectedTick(
-  monitor: Scheduled,
-  openedAt: readonly number[],
-  nowMs: number,
-): number {
-  const { id, intervalMs } = monitor;
-  const lastMs = openedAt.at(-1);
-  if (lastMs === undefined) return nextTick(id, intervalMs, nowMs);
-  const since = earliestTick(monitor, lastMs);
-  const tick = nearestTick(monitor, openedAt.find((at) => at >= since) ?? lastMs);
-  return tick + (Math.floor((nowMs - tick) / intervalMs) + 1) * intervalMs;
 }
 
 /**
@@ -68,15 +36,13 @@ export function measurePunctuality(
   openedAt: readonly number[],
   { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
 ): Punctuality {
-  const { intervalMs } = monitor;
-  const findTick = (at: number): number => earliestTick(monitor, at);
+  const { id, intervalMs } = monitor;
+  const findTick = (at: number): number => nextTick(id, intervalMs, at) - intervalMs;
   const first = new Map<number, number>();
   for (const at of openedAt) if (!first.has(findTick(at))) first.set(findTick(at), at);
   const wanted = Math.max(0, (findTick(toMs) - findTick(fromMs - 1)) / intervalMs - 1);
   const inTime = [...first.keys()].filter((tick) => tick >= fromMs && tick < findTick(toMs));
-  const lateness = [...first.values()]
-    .map((at) => at - nearestTick(monitor, at))
-    .toSorted((a, b) => a - b);
+  const lateness = [...first.values()].map((at) => at - findTick(at)).toSorted((a, b) => a - b);
   return {
     rounds: openedAt.length,
     missed: wanted - inTime.length,

@@ -11,7 +11,6 @@ import {
   type EnrolledRegion,
 } from '@trustmonitor/protocol';
 import {
-  awaitsConfirmation,
   hasConfirmedState,
   initialState,
   isHolding,
@@ -24,24 +23,13 @@ import {
 } from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
 import { buildEngineConfig } from './engine-config.ts';
-import { HostTurns } from './host-turns.ts';
-import { Load } from './load.ts';
+import { Pacer } from './pacing/pacer.ts';
 import { haveSameHost } from './private-targets.ts';
-import {
-  catchUpDelayMs,
-  missedTicks,
-  nextTick,
-  resumeSchedule,
-  steadyStartAt,
-  type Resumption,
-} from './schedule.ts';
+import { nextTick } from './schedule.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
 import { SharedValues } from './shared-values.ts';
 import { TimerHeap } from './timer-heap.ts';
-
-/** Rate limit for off-schedule rounds, however many monitors are taken over. */
-const URGENT_PER_SECOND = 500;
 
 /** How many rounds may have asked early at a time. Overloaded agents are late too, and must not get triple the jobs. */
 const MOST_EARLY = 200;
@@ -72,19 +60,18 @@ export interface ScheduledMonitor {
 export type MonitorProgress = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'attempts'>;
 
 export class Scheduler {
-  readonly hostTurns = new HostTurns();
+  /** Decides when a round that is due may open. */
+  readonly pacer: Pacer;
   readonly #secretBox: SecretBox;
   readonly #monitors = new Map<string, ScheduledMonitor>();
   readonly #shared = new SharedValues();
   readonly #census = { settled: 0, failing: 0 };
   readonly #due = new TimerHeap();
-  readonly #load = new Load();
-  /** Earliest time for the next off-schedule round. */
-  #urgentAt = 0;
   #early = 0;
   #edits = 0;
 
-  constructor(secretBox: SecretBox) {
+  constructor(secretBox: SecretBox, pacer = new Pacer()) {
+    this.pacer = pacer;
     this.#secretBox = secretBox;
   }
 
@@ -107,11 +94,6 @@ export class Scheduler {
     return Math.max(MOST_EARLY, this.size * MOST_EARLY_SHARE) - this.#early;
   }
 
-  /** What the ticks are gathered into: see `schedule.ts`. */
-  get slotMs(): number {
-    return this.#load.slotMs;
-  }
-
   get(id: string): ScheduledMonitor | undefined {
     return this.#monitors.get(id);
   }
@@ -122,34 +104,34 @@ export class Scheduler {
 
   /** The earliest due time, or null if nothing is scheduled. */
   get nextDueAt(): number | null {
-    return this.#due.earliest;
+    const atMs = Math.min(this.#due.earliest ?? Infinity, this.pacer.nextCallAt ?? Infinity);
+    return atMs === Infinity ? null : atMs;
   }
 
-  /** Monitors with a due tick, requested round or deadline, earliest first. */
+  /** Monitors whose wait for their server has ended, and then those with a due tick, requested round or deadline. */
   takeDue(nowMs: number, limit: number): string[] {
-    return this.#due.takeDue(nowMs, limit);
+    const called = this.pacer.takeCalled(nowMs, limit);
+    for (const id of called) this.#due.delete(id);
+    return [...called, ...this.#due.takeDue(nowMs, limit - called.length)];
   }
 
   /**
-   * Starts watching a stored monitor, and returns how many rounds it missed. A new revision goes to
-   * the engine as an event, so an open incident survives. New and revised monitors are due as soon
-   * as possible; for unchanged ones see `resumeSchedule`. The current revision or an older one is
-   * ignored.
+   * Starts watching a stored monitor. A new revision goes to the engine as an event, so an open incident survives.
+   * The current revision or an older one is ignored.
    *
    * Throws `key.invalid` if a secret cannot be read. The monitor is then not watched, because
    * probing without the secret would report a false failure.
    */
-  watch(stored: StoredMonitor, nowMs: number): number {
+  watch(stored: StoredMonitor, nowMs: number): void {
     const { revision, checkDigest, shard } = stored;
     const definition = this.#shared.ofMonitor(stored.definition);
     const before = this.#monitors.get(definition.id);
-    if (before !== undefined && before.revision >= revision) return 0;
+    if (before !== undefined && before.revision >= revision) return;
     this.forget(definition.id);
-    if (!definition.enabled) return 0;
+    if (!definition.enabled) return;
     const secrets = this.#secretBox.openAll(definition.id, stored.sealedSecrets);
     const config = buildEngineConfig(definition);
     const known = before?.state ?? resume(stored, config);
-    const resumption = findNextTick(stored, known, nowMs, this.slotMs);
     const isSameHost = before && haveSameHost(before.definition.check, definition.check);
     const state =
       known.revision === revision
@@ -161,11 +143,10 @@ export class Scheduler {
       checkDigest,
       shard,
       secrets: Object.keys(secrets).length === 0 ? NO_SECRETS : secrets,
-      nextTickAt: resumption.nextTickAt,
+      nextTickAt: findNextTick(stored, known, nowMs),
       state: { ...state, config: this.#shared.of(config) },
       attempts: NO_ATTEMPTS,
     });
-    return resumption.isUrgent ? this.#hurry(definition.id, nowMs) : resumption.missed;
   }
 
   /** Goes on from another scheduler's state, without its open round. */
@@ -174,55 +155,12 @@ export class Scheduler {
     this.#set(scheduled.definition.id, { ...scheduled, state, attempts: NO_ATTEMPTS });
   }
 
-  /** Queues the monitor behind other urgent ones, and returns how many rounds it missed. */
-  #hurry(id: string, nowMs: number): number {
-    const scheduled = this.#monitors.get(id);
-    if (scheduled === undefined) return 0;
-    const wantedAt = Math.max(this.#urgentAt, nowMs);
-    this.#urgentAt = wantedAt + 1_000 / URGENT_PER_SECOND;
-    return this.#queue(scheduled, nowMs, wantedAt);
-  }
-
-  /** After the loop has stood still. Monitors that are up go last. Returns how many rounds were missed. */
-  spreadOverdue(nowMs: number): number {
-    const ids = this.#due.takeDue(nowMs, Infinity);
-    this.reschedule(ids);
-    const idle = ids
-      .flatMap((id) => this.#monitors.get(id) ?? [])
-      .filter(({ state }) => state.round === null);
-    const steady = idle.filter(({ state }) => isSteady(state));
-    let missed = 0;
-    for (const one of idle) if (!isSteady(one.state)) missed += this.#queue(one, nowMs, nowMs);
-    for (const [place, one] of steady.entries())
-      missed += this.#queue(one, nowMs, nowMs + catchUpDelayMs(place, steady.length));
-    return missed;
-  }
-
-  /**
-   * Makes a round that is off the schedule due at its host's turn after `wantedAt`, or at the next tick if that is earlier.
-   * One that confirms something takes no turn. Returns the missed rounds that its opening will not count.
-   */
-  #queue(scheduled: ScheduledMonitor, nowMs: number, wantedAt: number): number {
-    const { definition, state, nextTickAt } = scheduled;
-    const { id, intervalMs } = definition;
-    const tickAt = nextTick(id, intervalMs, nowMs, this.slotMs);
-    const soonestAt = Math.min(wantedAt, tickAt);
-    const turnAt = awaitsConfirmation(state)
-      ? soonestAt
-      : this.hostTurns.take(definition, soonestAt, tickAt);
-    // A round that waits for its host's turn is not late.
-    const waits = turnAt > soonestAt;
-    if (waits) this.#set(id, { ...scheduled, nextTickAt: turnAt });
-    this.#due.set(id, turnAt);
-    return waits ? missedTicks(intervalMs, nextTickAt, nowMs) : 0;
-  }
-
   forget(id: string): void {
     this.#edits += 1;
     const scheduled = this.#monitors.get(id);
     if (scheduled === undefined) return;
     this.#count(scheduled, -1);
-    this.#load.count(scheduled.definition, -1);
+    this.pacer.remove(id);
     this.#monitors.delete(id);
     this.#due.delete(id);
   }
@@ -258,7 +196,7 @@ export class Scheduler {
       wantsRoundAt: null,
       ...(dropsStreak && { streak: null }),
     };
-    const nextTickAt = nextTick(id, intervalMs, afterMs, this.slotMs);
+    const nextTickAt = nextTick(id, intervalMs, afterMs);
     this.adopt(id, { state, nextTickAt, attempts: NO_ATTEMPTS });
   }
 
@@ -266,6 +204,7 @@ export class Scheduler {
   hasten(id: string, nowMs: number, asksAll = false): void {
     const scheduled = this.#monitors.get(id);
     if (scheduled === undefined) return;
+    this.pacer.request(id);
     this.#set(id, { ...scheduled, asksAll, nextTickAt: Math.min(scheduled.nextTickAt, nowMs) });
   }
 
@@ -273,8 +212,12 @@ export class Scheduler {
   reschedule(ids: Iterable<string>): void {
     for (const id of ids) {
       const scheduled = this.#monitors.get(id);
-      if (scheduled !== undefined) this.#due.set(id, dueAt(scheduled, this.slotMs));
+      if (scheduled !== undefined) this.#setTimer(id, scheduled);
     }
+  }
+
+  #setTimer(id: string, scheduled: ScheduledMonitor): void {
+    this.#due.set(id, this.pacer.waitsUntil(id) ?? dueAt(scheduled));
   }
 
   #count({ definition, state }: ScheduledMonitor, sign: 1 | -1): void {
@@ -289,11 +232,11 @@ export class Scheduler {
     if (before !== undefined) this.#count(before, -1);
     this.#count(scheduled, 1);
     if (before?.definition !== scheduled.definition) {
-      if (before !== undefined) this.#load.count(before.definition, -1);
-      this.#load.count(scheduled.definition, 1);
+      this.pacer.remove(id);
+      this.pacer.add(scheduled.definition, scheduled.state);
     }
     this.#monitors.set(id, scheduled);
-    this.#due.set(id, dueAt(scheduled, this.slotMs));
+    this.#setTimer(id, scheduled);
   }
 }
 
@@ -315,19 +258,17 @@ function resume(stored: StoredMonitor, config: EngineConfig): MonitorState {
   };
 }
 
-/** When the monitor's next round is due, given its `known` state. */
+/** When the monitor's next round is due, given its `known` state. That is in the past if it has missed a tick. */
 function findNextTick(
   { definition, revision, lastRoundAt }: StoredMonitor,
   known: MonitorState,
   nowMs: number,
-  slotMs: number,
-): Resumption {
+): number {
   // A composite's members may have changed while no coordinator followed them.
-  if (known.revision !== revision || lastRoundAt === null || isComposite(definition.check)) {
-    return { nextTickAt: nowMs, isUrgent: true, missed: 0 };
-  }
-  const last = { lastRoundAtMs: lastRoundAt.getTime(), isSteady: isSteady(known) };
-  return resumeSchedule(definition, last, nowMs, slotMs);
+  if (known.revision !== revision || lastRoundAt === null || isComposite(definition.check))
+    return nowMs;
+  const tickAt = nextTick(definition.id, definition.intervalMs, lastRoundAt.getTime());
+  return isSteady(known) ? tickAt : Math.min(tickAt, nowMs);
 }
 
 /** The verdict is `up` and no change is pending. */
@@ -345,30 +286,28 @@ export function isSteady({
 }
 
 /**
- * Watches a monitor or logs why it cannot, and returns how many rounds it missed. A monitor with
- * unreadable secrets does not block the others, and resumes once its secrets are saved again.
+ * Watches a monitor or logs why it cannot. A monitor with unreadable secrets does not block the others,
+ * and resumes once its secrets are saved again.
  */
 export function trySchedule(
   scheduler: Scheduler,
   stored: StoredMonitor,
   nowMs: number,
   log: Logger,
-): number {
+): void {
   try {
-    return scheduler.watch(stored, nowMs);
+    scheduler.watch(stored, nowMs);
   } catch (error) {
     log.error({ err: error, monitor: stored.definition.id }, 'cannot schedule a monitor');
-    return 0;
   }
 }
 
 /** The earliest of: the next tick, a round the engine asks for, and a deadline it waits for. */
-function dueAt({ nextTickAt, state, opinion }: ScheduledMonitor, slotMs: number): number {
+function dueAt({ nextTickAt, state, opinion }: ScheduledMonitor): number {
   const wake = opinion?.at ?? nextWake(state);
   if (isHolding(state)) return Math.min(nextTickAt, wake ?? Infinity);
   if (state.round !== null) return wake ?? nextTickAt;
-  const tickAt = isSteady(state) ? steadyStartAt(nextTickAt, slotMs) : nextTickAt;
-  return Math.min(tickAt, state.wantsRoundAt ?? Infinity, wake ?? Infinity);
+  return Math.min(nextTickAt, state.wantsRoundAt ?? Infinity, wake ?? Infinity);
 }
 
 /**

@@ -107,7 +107,7 @@ function countVote(
     at: arrivedAtMs,
     round: result.round,
     ...vote,
-    ...(vote.slow && { tookMs: result.durationMs }),
+    ...(vote.vote === 'up' && { tookMs: result.durationMs }),
   });
   return effects.some((effect) => effect.type === 'vote.counted');
 }

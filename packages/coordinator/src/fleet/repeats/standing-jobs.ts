@@ -24,7 +24,7 @@ import {
   type Exclusions,
   type SecondOpinionSource,
 } from '../../core/rounds/round-members.ts';
-import { nextTick } from '../../core/rounds/schedule.ts';
+import { planRepeats, type RepeatTimes } from '../../core/rounds/pacing/repeats.ts';
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
@@ -44,7 +44,7 @@ const REST_MS_PER_MONITOR = 0.5;
 
 interface Deps extends Pick<TaskDeps, 'clock' | 'log'>, CalmDeps {
   readonly bus: Bus;
-  readonly scheduler: Pick<Scheduler, 'all' | 'size' | 'version'>;
+  readonly scheduler: Pick<Scheduler, 'all' | 'size' | 'version' | 'pacer'>;
   readonly ownership: { readonly owned: ReadonlyMap<number, number> };
   readonly keyRings: Pick<KeyRings, 'ring' | 'members' | 'voters'>;
   readonly repeaters: Pick<Repeaters, 'all'>;
@@ -55,7 +55,7 @@ interface Deps extends Pick<TaskDeps, 'clock' | 'log'>, CalmDeps {
 
 interface List {
   readonly jobs: StandingJob[];
-  /** Of its monitors' revisions, in any order. */
+  /** Of its monitors' revisions and times, in any order. */
   sum: number;
   bytes: number;
 }
@@ -79,6 +79,7 @@ export class StandingJobSender extends BackgroundJob<Deps> {
     const inputs = JSON.stringify([
       [
         scheduler.version,
+        scheduler.pacer.unresolved,
         keyRings.ring.version,
         shards,
         ...exclusions.regions,
@@ -98,25 +99,27 @@ export class StandingJobSender extends BackgroundJob<Deps> {
 
   /** Returns how many monitors did not fit. */
   async #assign(agents: readonly Repeater[]): Promise<number> {
-    const { scheduler, keyRings, exclusions, log } = this.deps;
+    const { scheduler, keyRings, log } = this.deps;
     const candidates = listCandidates(agents, keyRings);
     const lists = new Map<string, List>();
     const leftOut = new Set<string>();
-    await mapInSlices([...scheduler.all()], (scheduled) => {
+    const repeated = await mapInSlices([...scheduler.all()], (scheduled) => {
+      const regions = this.#listRegions(scheduled.definition, candidates);
+      return {
+        scheduled,
+        definition: scheduled.definition,
+        asked: regions,
+        regions: regions.length,
+      };
+    });
+    const timesOf = planRepeats(repeated, scheduler.pacer);
+    await mapInSlices(repeated, ({ scheduled, asked }) => {
+      if (asked.length === 0) return;
       const { definition, shard, revision, checkDigest } = scheduled;
-      if (!mayRepeat(definition.check)) return;
-      const { members, quarantined, drained } = chooseRegions(
-        definition,
-        keyRings.members,
-        exclusions,
-      );
-      if (needsSecondOpinion(definition, members, this.deps.secondOpinions)) return;
-      const job = toStandingJob(scheduled);
+      const job = toStandingJob(scheduled, timesOf(definition));
       const bytes = Buffer.byteLength(JSON.stringify(job));
-      for (const { region } of members) {
+      for (const region of asked) {
         const among = candidates.get(region) ?? [];
-        if (among.length === 0 || quarantined.includes(region) || drained.includes(region))
-          continue;
         // The hash's low bits chose the shard.
         const key = `${among[(fnv1a(job.monitor) >>> 8) % among.length]} ${shard}`;
         const list = lists.get(key) ?? { jobs: [], sum: 0, bytes: 0 };
@@ -125,7 +128,9 @@ export class StandingJobSender extends BackgroundJob<Deps> {
           continue;
         }
         list.jobs.push(job);
-        list.sum += fnv1a(`${job.monitor} ${revision} ${checkDigest}`);
+        list.sum += fnv1a(
+          `${job.monitor} ${revision} ${checkDigest} ${job.everyMs} ${job.offsetMs}`,
+        );
         list.bytes += bytes;
         lists.set(key, list);
       }
@@ -137,6 +142,17 @@ export class StandingJobSender extends BackgroundJob<Deps> {
         'too many monitors to check them all while agents are cut off: add agents to their regions',
       );
     return leftOut.size;
+  }
+
+  /** The regions that repeat the monitor. */
+  #listRegions(monitor: Monitor, candidates: ReadonlyMap<string, unknown>): string[] {
+    if (!mayRepeat(monitor.check)) return [];
+    const { keyRings, exclusions, secondOpinions } = this.deps;
+    const { members, quarantined, drained } = chooseRegions(monitor, keyRings.members, exclusions);
+    if (needsSecondOpinion(monitor, members, secondOpinions)) return [];
+    return members
+      .map(({ region }) => region)
+      .filter((one) => candidates.has(one) && !quarantined.includes(one) && !drained.includes(one));
   }
 
   #send({ agent, digests, startedAt }: Repeater): void {
@@ -177,15 +193,17 @@ function listCandidates(
   );
 }
 
-const toStandingJob = ({ definition, checkDigest, secrets }: ScheduledMonitor): StandingJob => ({
+const toStandingJob = (
+  { definition, checkDigest, secrets }: ScheduledMonitor,
+  times: RepeatTimes,
+): StandingJob => ({
   monitor: definition.id,
   name: definition.name,
   check: { digest: checkDigest, definition: definition.check },
   secrets,
   ...pickForAgents(definition),
   resultFormat: RESULT_FORMAT,
-  everyMs: definition.intervalMs,
-  offsetMs: nextTick(definition.id, definition.intervalMs, -1),
+  ...times,
 });
 
 /** Its owner does not trust one voting group alone, and no borrowed place can check the past. */

@@ -13,9 +13,9 @@
  * Every second renewal waits for the disk, and only those keep it fresh. So a disk that hangs ends the
  * leases, and a crash of the database undoes no renewal that it relies on.
  *
- * A calm coordinator has no peer that waits for its renewals, and leaves out those in between. A turn's commit
- * shows that the disk works, so it renews after that commit, and waits for the disk only if none comes. A crash may
- * undo that renewal. A peer that starts just then can cause doubled jobs for some seconds, but no second decision.
+ * A calm coordinator has no peer that waits for its renewals, so it renews less often, and without a flush. It waits for the
+ * disk only beside a turn's commit that does, and when no commit has shown for half a minute that the disk works. A crash may
+ * undo its renewals. A peer that starts just then can cause doubled jobs for some seconds, but no second decision.
  *
  * An expired lease that no other coordinator took is simply renewed. So a starved coordinator without peers stays fresh
  * for longer: it renews late, and nobody else would decide.
@@ -62,8 +62,8 @@ const MARGIN = 0.1;
 const LIVE = 0.5;
 /** A renewal waits for the disk once this fraction of a lease has passed since the last that did. */
 const FLUSH_AFTER = 0.25;
-/** While calm, the steps from a flush to the next renewal. After a commit they outlast the five seconds between batches. */
-const CALM_STEPS = { afterRenewal: 2, afterCommit: 3 };
+/** While calm: the steps between two renewals, and the leases between two signs that the disk works. */
+const CALM = { steps: 3, flushAfter: 3 };
 
 export interface LeaseManagerDeps extends CalmDeps {
   /** Its own connection: a renewal must not wait for decisions. */
@@ -75,6 +75,8 @@ export interface LeaseManagerDeps extends CalmDeps {
     take(shard: number, epoch: number): Promise<void>;
     drop(shard: number): Promise<void>;
   };
+  /** Whether a turn is waiting for its commit. */
+  readonly isCommitting?: () => boolean;
   /** Called when it may decide again. */
   readonly onFresh: () => void;
   readonly log: Logger;
@@ -88,8 +90,10 @@ export class LeaseManager {
   /** The shards given to the tenant, with their epochs. */
   readonly #mine = new Map<number, number>();
   readonly #releasing = new Set<number>();
+  /** When the last renewal that counts was asked for. */
+  #renewedAt = -Infinity;
+  /** When a renewal or a turn last reached the disk. */
   #flushedAt = -Infinity;
-  #committedAt = -Infinity;
   #shardCount = SHARD_COUNT;
 
   constructor(deps: LeaseManagerDeps) {
@@ -103,7 +107,7 @@ export class LeaseManager {
   /** Whether its leases are known to be valid. */
   get isFresh(): boolean {
     const validMs = this.#times.ttlMs * (1 - MARGIN);
-    const ageMs = performance.now() - this.#flushedAt;
+    const ageMs = performance.now() - this.#renewedAt;
     return ageMs < (this.#deps.calm.hasPeers ? validMs : stretchIfStarved(validMs));
   }
 
@@ -130,11 +134,7 @@ export class LeaseManager {
 
   /** A turn has reached the disk. */
   noteCommitted(): void {
-    const now = performance.now();
-    if (this.#deps.calm.isCalm) this.#committedAt = now;
-    // Also when the calm has ended, because its long wait may still run.
-    const isDue = now - this.#flushedAt >= CALM_STEPS.afterRenewal * this.#times.stepMs;
-    if (isDue) this.#job.wake();
+    this.#flushedAt = performance.now();
   }
 
   /** Releases all shards for immediate takeover. Call only after the loop has stopped. */
@@ -156,14 +156,13 @@ export class LeaseManager {
     const ttlSeconds = this.#times.ttlMs / 1_000;
     const askedAt = performance.now();
     const broker = brokerLink.at(askedAt);
-    const committedAt = this.#committedAt;
-    const followsCommit = calm.isCalm && this.isFresh && committedAt > this.#flushedAt;
-    const isFlushed =
-      !followsCommit && askedAt - this.#flushedAt >= this.#times.ttlMs * FLUSH_AFTER;
+    const isAlone = calm.isCalm && this.isFresh;
+    const isFlushed = this.#mustFlush(askedAt, isAlone);
     const renewal = await renew(database, me, broker, ttlSeconds, ttlSeconds * LIVE, isFlushed);
     const { owned, leases, live, nowMs } = renewal;
     calm.hasPeers = live.length > 1;
-    if (isFlushed || followsCommit) this.#renewed(isFlushed ? askedAt : committedAt);
+    if (isFlushed) this.#flushedAt = Math.max(this.#flushedAt, askedAt);
+    if (isFlushed || isAlone) this.#renewed(askedAt);
     calm.note('alone', live.length === 1 && owned.size === leases.length && broker === 'there');
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
     this.#shardCount = leases.length;
@@ -174,20 +173,25 @@ export class LeaseManager {
     }
     const watched = Promise.all(this.#follow(owned));
     for (const shard of release) void this.#release(shard);
-    const waitMs = calm.isCalm ? this.#calmWaitMs(followsCommit) : this.#times.stepMs;
+    const waitMs = calm.isCalm ? this.#calmWaitMs() : this.#times.stepMs;
     return { watched, nextInMs: Math.min(waitMs, untilExpiry(view)) };
   }
 
-  #calmWaitMs(followsCommit: boolean): number {
+  #mustFlush(now: number, isAlone: boolean): boolean {
+    const { ttlMs } = this.#times;
+    if (!isAlone) return now - this.#renewedAt >= ttlMs * FLUSH_AFTER;
+    return this.#deps.isCommitting?.() === true || now - this.#flushedAt >= ttlMs * CALM.flushAfter;
+  }
+
+  #calmWaitMs(): number {
     const { stepMs, ttlMs } = this.#times;
-    const steps = followsCommit ? CALM_STEPS.afterCommit : CALM_STEPS.afterRenewal;
-    const dueAt = this.#flushedAt + Math.min(steps * stepMs, ttlMs - 2 * stepMs);
+    const dueAt = this.#renewedAt + Math.min(CALM.steps * stepMs, ttlMs - 2 * stepMs);
     return Math.max(stepMs, dueAt - performance.now());
   }
 
   #renewed(askedAt: number): void {
     const wasFresh = this.isFresh;
-    this.#flushedAt = askedAt;
+    this.#renewedAt = askedAt;
     if (!wasFresh) this.#deps.onFresh();
   }
 

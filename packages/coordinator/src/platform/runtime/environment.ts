@@ -43,11 +43,17 @@ export function oneOf(env: Environment, name: DefaultedName, values: readonly st
   return value;
 }
 
-/** From 0 to `most`. */
-export function wholeNumber(env: Environment, name: DefaultedName, most: number): number {
+/** From `least` to `most`. */
+export function wholeNumber(
+  env: Environment,
+  name: DefaultedName,
+  most: number,
+  least = 0,
+): number {
   const value = valueOf(env, name);
-  if (/^\d{1,15}$/.test(value) && Number(value) <= most) return Number(value);
-  throw invalid(name, `is "${value}", not a whole number from 0 to ${most}`);
+  if (/^\d{1,15}$/.test(value) && Number(value) >= least && Number(value) <= most)
+    return Number(value);
+  throw invalid(name, `is "${value}", not a whole number from ${least} to ${most}`);
 }
 
 export function intervalMsOf(env: Environment, name: DefaultedName, most: number): number {

@@ -1,7 +1,7 @@
-/** Which jobs let a repeated failure wait in its agent, and who is told when it must not wait any longer. */
+/** Which jobs let an unchanged result wait in its agent, and who is told when it must not wait any longer. */
 import { AGENT_ABILITIES, type Job } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { testNetwork, THREE } from '../../support/network.ts';
 
 const network = await testNetwork(THREE);
@@ -29,4 +29,26 @@ test('a scheduled round holds until the next is requested, and only agents that 
   const ofRound = jobs.filter((job) => job.round === round);
   expect(ofRound[0]).toMatchObject({ shard: 0, holdUnchanged: { forMs: 1_000 } });
   expect(ofRound.filter(({ endsHold }) => endsHold)).toMatchObject([{ region: 'eu' }]);
+});
+
+test('only a region that reports overdue probes holds a plain up, and its report asks the other regions', async () => {
+  const jobs: Job[] = [];
+  const reporter = network.agent('us-1');
+  await network.agent('eu-1').beat();
+  const keepalive = { laterChecks: [...AGENT_ABILITIES] };
+  const timer = setInterval(() => void reporter.beat(keepalive), 500);
+  onTestFinished(() => clearInterval(timer));
+  network.behave('blog', (job) => {
+    jobs.push(job);
+    if (job.overdueAfterMs === undefined) return job.endsHold === true ? null : 'up';
+    void reporter.beat({ ...keepalive, overdue: [{ monitor: job.monitor, round: job.round }] });
+    return null;
+  });
+  await network.api.create('blog', { mode: 'rotate', interval: '5s', timeout: '4s' });
+  const { round } = await until('a hold to end', () => jobs.find(({ endsHold }) => endsHold));
+  const listAsked = () => jobs.filter((job) => job.round === round && job.endsHold !== true);
+  await until('the other regions', () => listAsked().length === 3);
+  expect(listAsked()[0]).toMatchObject({ region: 'us', holdMs: 1_250, overdueAfterMs: 1_750 });
+  const others = jobs.filter(({ region }) => region === 'ap');
+  expect(others.filter((job) => 'overdueAfterMs' in job || job.holdMs! > 1_000)).toEqual([]);
 });

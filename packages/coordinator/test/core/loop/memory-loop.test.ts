@@ -11,7 +11,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
 import { MemoryLoop, type MemoryLoopDeps } from '../../../src/core/loop/memory-loop.ts';
-import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
+import type { ScheduledMonitor, Scheduler } from '../../../src/core/rounds/scheduler.ts';
 import { resultBy } from '../../support/hand-agent.ts';
 import { scheduledMonitor, T0 } from '../../support/scheduled.ts';
 
@@ -66,9 +66,7 @@ function startLoop(
     nowMs += seconds * 1_000;
     // Wakes the loop.
     loop.takeVotes({ agent: 'eu' } as Keepalive);
-    await until('the ticks', () =>
-      [...loop.monitors.all()].every(({ nextTickAt }) => nextTickAt > nowMs),
-    );
+    await until('what is due', () => (loop.monitors as Scheduler).nextDueAt! > nowMs);
   }
   return { jobs, verdicts, pass };
 }
@@ -112,7 +110,11 @@ test('no region checks until a target’s Retry-After has passed', async () => {
   const { jobs, verdicts, pass } = startLoop([healthy('limited')], () => ({
     outcome: 'abstain',
     failure: { class: 'rate_limited', attribution: 'network', detail: 'HTTP 429' },
-    response: { status: 429, headers: { 'retry-after': '60' } } as unknown as Observation,
+    response: {
+      status: 429,
+      addresses: [],
+      headers: { 'retry-after': '60' },
+    } as unknown as Observation,
   }));
   await pass(10);
   await until('the round', () => verdicts.length);
@@ -127,9 +129,13 @@ test('every monitor of a large fleet is checked within its interval', async () =
   const one = healthy('one');
   const fleet = Array.from({ length: 12_000 }, (_, i) => ({
     ...one,
-    definition: { ...one.definition, id: `m${i}` },
+    definition: {
+      ...one.definition,
+      id: `m${i}`,
+      check: { ...one.definition.check, url: `https://10.0.${i >> 8}.${i % 256}/` },
+    },
   }));
   const { jobs, pass } = startLoop(fleet, () => null);
-  await pass(10);
+  for (let step = 0; step < 100; step += 1) await pass(0.1);
   expect(new Set(jobs.map(({ monitor }) => monitor)).size).toBe(fleet.length);
 });

@@ -1,12 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { expectedTick, measurePunctuality } from '../../../src/core/rounds/punctuality.ts';
-import { nextTick, SLOTS_MS } from '../../../src/core/rounds/schedule.ts';
+import { measurePunctuality } from '../../../src/core/rounds/punctuality.ts';
+import { nextTick } from '../../../src/core/rounds/schedule.ts';
 
 const monitor = { id: 'shop', intervalMs: 30_000 };
 const FROM = 1_800_000_000_000;
-const tick = (n: number): number =>
-  nextTick(monitor.id, monitor.intervalMs, FROM, SLOTS_MS[0]) + n * 30_000;
+const tick = (n: number): number => nextTick(monitor.id, monitor.intervalMs, FROM) + n * 30_000;
 const over = (n: number) => ({ fromMs: tick(0), toMs: tick(n) });
 
 test('rounds on schedule miss no tick', () => {
@@ -16,19 +15,6 @@ test('rounds on schedule miss no tick', () => {
     missed: 0,
     lateness: { medianMs: 1, maxMs: 3 },
   });
-});
-
-test.each(SLOTS_MS)('rounds in a slot of %i ms are on schedule too', (slotMs) => {
-  const first = nextTick(monitor.id, monitor.intervalMs, FROM + 10_000, slotMs);
-  const opened = [0, 1, 2].map((n) => first + n * 30_000 + 3);
-  expect(
-    measurePunctuality(monitor, opened, { fromMs: first - 6_000, toMs: first + 89_000 }),
-  ).toEqual({
-    rounds: 3,
-    missed: 0,
-    lateness: { medianMs: 3, maxMs: 3 },
-  });
-  expect(expectedTick(monitor, opened, first + 89_000)).toBe(first + 90_000);
 });
 
 test('an extra round between ticks is neither late nor counted as a tick', () => {

@@ -34,7 +34,7 @@ test('a dead coordinator’s shards are taken when their leases expire, before t
 });
 
 /** A lone coordinator that renews only when the test says so. `waits`: whether each renewal waited for the disk. */
-async function startAlone(calm = new Calm()) {
+async function startAlone(calm = new Calm(), isCommitting = () => false) {
   const log = pino({ level: 'silent' });
   let nowMs = 0;
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
@@ -55,6 +55,7 @@ async function startAlone(calm = new Calm()) {
     brokerLink: new BrokerLink(true, 0),
     tenant: { take: () => Promise.resolve(), drop: () => Promise.resolve() },
     onFresh: () => undefined,
+    isCommitting,
     log,
     times: { ttlMs: 5 * HOUR_MS, stepMs: HOUR_MS },
   });
@@ -83,15 +84,21 @@ test('only renewals that wait for the disk keep the leases fresh', async () => {
   expect([isFreshAt(6.4), isFreshAt(6.6)]).toEqual([true, false]);
 });
 
-test('a calm coordinator counts on the flush of a turn, and waits for the disk without one', async () => {
+test('a calm coordinator waits for the disk only beside a commit, or when none has reached it for three leases', async () => {
   const calm = new Calm();
   vi.spyOn(calm, 'isCalm', 'get').mockReturnValue(true);
-  const { manager, waits, renewAt, isFreshAt } = await startAlone(calm);
-  for (const hours of [2.5, 5]) await renewAt(hours, () => manager.noteCommitted());
-  expect([isFreshAt(9.4), isFreshAt(9.6)]).toEqual([true, false]);
-  await renewAt(8);
+  let isCommitting = false;
+  const { manager, waits, renewAt, isFreshAt } = await startAlone(calm, () => isCommitting);
+  await renewAt(3);
+  manager.noteCommitted();
+  for (const hours of [6, 9, 12, 15, 18]) await renewAt(hours);
+  isCommitting = true;
+  await renewAt(21);
+  isCommitting = false;
+  await renewAt(24);
   await manager.stop();
-  expect(waits).toEqual(['on', 'off', 'off', 'on']);
+  expect(waits).toEqual(['on', 'off', 'off', 'off', 'off', 'off', 'on', 'on', 'off']);
+  expect([isFreshAt(28.4), isFreshAt(28.6)]).toEqual([true, false]);
 });
 
 /**

@@ -1,5 +1,11 @@
 /** What 100 monitors cost the database, and what ends a coordinator's calm. */
-import { ONE_OFF, type Job } from '@trustmonitor/protocol';
+import {
+  HOLD_ABILITY,
+  ONE_OFF,
+  OVERDUE_ABILITY,
+  RESULT_BEAT_MS,
+  type Job,
+} from '@trustmonitor/protocol';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
 import { backgroundJob, listJobs } from '../../../src/platform/runtime/background-job.ts';
@@ -25,13 +31,18 @@ const answer = (job: Job) =>
 network.voteAll(ONE_OFF, 'down');
 beforeEach(() => network.showLogsOnFailure());
 
-/** As a real agent does, it answers the jobs that come together in one batch. */
+const keepalive = { startedAt, laterChecks: [HOLD_ABILITY, OVERDUE_ABILITY] };
+const mayWait = (job: Job) =>
+  failing.has(job.monitor) ? job.holdUnchanged !== undefined : job.overdueAfterMs !== undefined;
+const countBeats = () => Math.floor(Date.now() / RESULT_BEAT_MS);
+
+/** As a real agent does, it holds the results that may wait until the next beat. */
 async function passSecond(): Promise<void> {
-  await network.fastForwardUnstored(1_000, { startedAt });
-  const jobs = agent.jobs.splice(0);
-  const isComplete = held.length > 0;
-  held.push(...jobs);
-  if (isComplete) agent.send(...held.splice(0).map(answer));
+  const beats = countBeats();
+  await network.fastForwardUnstored(1_000, keepalive);
+  held.push(...agent.jobs.splice(0).filter(({ endsHold }) => endsHold !== true));
+  const isDue = countBeats() > beats || !held.every(mayWait);
+  if (isDue && held.length > 0) agent.send(...held.splice(0).map(answer));
   await agent.receipted();
 }
 

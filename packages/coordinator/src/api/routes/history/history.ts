@@ -12,7 +12,8 @@ import {
   formatTimestamp,
   parseTimestamp,
 } from '@trustmonitor/protocol';
-import { expectedTick, isOverdue, measurePunctuality } from '../../../core/rounds/punctuality.ts';
+import { isOverdue, measurePunctuality } from '../../../core/rounds/punctuality.ts';
+import { nextTick } from '../../../core/rounds/schedule.ts';
 import { selectHistorySubject } from '../../../history/uptime/subject-table.ts';
 import { historyOf, uptimeOf } from '../../../history/uptime/history.ts';
 import { selectMonitor, type StoredMonitor } from '../../../platform/store/monitors.ts';
@@ -94,7 +95,9 @@ async function scheduleOf(
     monitor: id,
     intervalMs,
     lastRoundAt: lastRoundAt?.toISOString() ?? null,
-    nextTickAt: enabled ? formatTimestamp(expectedTick(definition, openings, nowMs)) : null,
+    nextTickAt: enabled
+      ? formatTimestamp(nextTick(definition.id, definition.intervalMs, nowMs))
+      : null,
     overdue: isOverdue(definition, quietSince, nowMs),
     since: formatTimestamp(over.fromMs),
     ...found,

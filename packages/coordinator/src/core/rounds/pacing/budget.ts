@@ -1,0 +1,56 @@
+/** A leaky bucket with a queue: the requests that one server may get, and the monitors that wait for them. */
+import { TimerHeap } from '../timer-heap.ts';
+
+/** A round opens while the earlier requests are paid off within this time, or within that of one request. */
+const BURST_MS = 125;
+/** Requests within a round never wait. What they spend beyond this is forgiven, so that no queue stands still. */
+const LONGEST_DEBT_MS = 2_000;
+
+export class Budget {
+  #paidOffAt = 0;
+  /** By their place in the queue. Null while no monitor waits, as at most servers. */
+  #waiting: TimerHeap | null = null;
+
+  get isIdle(): boolean {
+    return this.#waiting === null;
+  }
+
+  /** From when the next round may open. */
+  freeAt(perSecond: number, nowMs: number): number {
+    // The clock may have been set back.
+    this.#paidOffAt = Math.min(this.#paidOffAt, nowMs + longestDebtMs(perSecond));
+    return Math.ceil(this.#paidOffAt - Math.max(BURST_MS, 1_000 / perSecond));
+  }
+
+  /** Whether a round with this place in the queue may open now. */
+  admits(place: number, perSecond: number, nowMs: number): boolean {
+    return place <= (this.#waiting?.earliest ?? Infinity) && this.freeAt(perSecond, nowMs) <= nowMs;
+  }
+
+  /** A negative number gives requests back. */
+  spend(requests: number, perSecond: number, nowMs: number): void {
+    const paidOffAt = Math.max(this.#paidOffAt, nowMs) + (requests * 1_000) / perSecond;
+    this.#paidOffAt = Math.min(paidOffAt, nowMs + longestDebtMs(perSecond));
+  }
+
+  enqueue(monitor: string, place: number): void {
+    (this.#waiting ??= new TimerHeap()).set(monitor, place);
+  }
+
+  remove(monitor: string): void {
+    this.#waiting?.delete(monitor);
+    if (this.#waiting?.size === 0) this.#waiting = null;
+  }
+
+  /** Removes as many of the first monitors as could open a round of one request now. */
+  takeFirst(perSecond: number, nowMs: number, limit: number): string[] {
+    const spareMs = Math.min(nowMs - this.freeAt(perSecond, nowMs), BURST_MS);
+    const count = spareMs < 0 ? 0 : 1 + Math.floor((spareMs * perSecond) / 1_000);
+    const first = this.#waiting?.takeDue(Infinity, Math.min(count, limit)) ?? [];
+    if (this.#waiting?.size === 0) this.#waiting = null;
+    return first;
+  }
+}
+
+/** At a low rate, one round of several regions must still be paid in full. */
+const longestDebtMs = (perSecond: number): number => Math.max(LONGEST_DEBT_MS, 10_000 / perSecond);

@@ -1,0 +1,192 @@
+/** The real scheduler, pacer and engine in simulated time, with agents that check servers which may limit their rate. */
+import { fnv1a, makeUuid7, RESULT_BEAT_MS, type Monitor } from '@trustmonitor/protocol';
+import { suspend } from '@trustmonitor/quorum';
+import { advanceMonitor, noteOverdue } from '../../src/core/rounds/advance-monitor.ts';
+import { Decisions } from '../../src/core/rounds/decisions.ts';
+import type { Ask } from '../../src/core/rounds/effects.ts';
+import { Pacer } from '../../src/core/rounds/pacing/pacer.ts';
+import { Scheduler } from '../../src/core/rounds/scheduler.ts';
+import { TimerHeap } from '../../src/core/rounds/timer-heap.ts';
+import { SecretBox } from '../../src/platform/runtime/secret-box.ts';
+import { monitorOf, T0 } from './scheduled.ts';
+
+export type Reply = 'up' | 'down' | 'hangs' | 'silent';
+
+export interface Request {
+  readonly monitor: string;
+  readonly atMs: number;
+  readonly reply: Reply;
+}
+
+interface Options {
+  readonly regions: readonly string[];
+  readonly reply: (monitor: string, atMs: number) => Reply;
+  readonly addressOf?: (monitor: string) => string;
+  readonly leastPerSecond?: number;
+}
+
+/** nginx's `limit_req` with `nodelay`: the excess leaks at the rate, and a request that would overfill it is refused. */
+export function limitRate(perSecond: number, burst: number) {
+  let [excess, lastMs] = [0, -Infinity];
+  return (_monitor: string, atMs: number): Reply => {
+    const next = Math.max(0, excess - ((atMs - lastMs) * perSecond) / 1_000 + 1);
+    if (next > burst) return 'down';
+    [excess, lastMs] = [next, atMs];
+    return 'up';
+  };
+}
+
+export class PacedFleet {
+  nowMs = T0;
+  scheduler: Scheduler;
+  readonly requests: Request[] = [];
+  readonly opened: { monitor: string; atMs: number }[] = [];
+  readonly closed: { monitor: string; openedAt: number }[] = [];
+  missedRounds = 0;
+  readonly #options: Options;
+  readonly #lastRoundAt = new Map<string, number>();
+  readonly #taken = new Set<string>();
+  readonly #events = new Map<string, (decisions: Decisions) => void>();
+  #eventsAt = new TimerHeap();
+  #ids = 0;
+
+  constructor(options: Options) {
+    this.#options = options;
+    this.scheduler = this.#newScheduler();
+  }
+
+  add(count: number, settings: (i: number) => Record<string, unknown> = () => ({})): void {
+    const first = this.scheduler.size;
+    for (let i = first; i < first + count; i += 1) this.#watch(monitorOf(`site${i}`, settings(i)));
+  }
+
+  /** Open rounds and addresses are lost. */
+  restart(downMs: number): void {
+    const all = [...this.scheduler.all()];
+    this.scheduler = this.#newScheduler();
+    this.pause(downMs);
+    for (const { definition, state } of all)
+      this.#watch(definition, suspend({ ...state, round: null }));
+  }
+
+  /** The loop stands still, and what agents sent meanwhile is lost. */
+  pause(forMs: number): void {
+    this.#eventsAt = new TimerHeap();
+    this.nowMs += forMs;
+  }
+
+  run(forMs: number): void {
+    const untilMs = this.nowMs + forMs;
+    for (;;) {
+      const dueAt = Math.min(
+        this.scheduler.nextDueAt ?? untilMs,
+        this.#eventsAt.earliest ?? untilMs,
+      );
+      this.nowMs = Math.max(this.nowMs, Math.min(dueAt, untilMs));
+      if (dueAt >= untilMs) return;
+      this.#turn();
+    }
+  }
+
+  #newScheduler(): Scheduler {
+    const { leastPerSecond } = this.#options;
+    const pacer = leastPerSecond === undefined ? undefined : new Pacer(() => leastPerSecond);
+    return new Scheduler(new SecretBox(Buffer.alloc(32)), pacer);
+  }
+
+  #watch(definition: Monitor, state: unknown = null): void {
+    const atMs = this.#lastRoundAt.get(definition.id);
+    const lastRoundAt = atMs === undefined ? null : new Date(atMs);
+    const stored = { definition, revision: 1, shard: 0, sealedSecrets: {}, state, lastRoundAt };
+    this.scheduler.watch(stored as never, this.nowMs);
+  }
+
+  #turn(): void {
+    const { scheduler, nowMs } = this;
+    const decisions = new Decisions();
+    for (const id of this.#eventsAt.takeDue(nowMs, Infinity)) {
+      this.#events.get(id)?.(decisions);
+      this.#events.delete(id);
+    }
+    const { regions } = this.#options;
+    const deps = {
+      scheduler,
+      enrolled: regions.map((region) => ({ region, group: region })),
+      reporting: regions,
+      exclusions: {
+        regions: new Set<string>(),
+        drained: new Set<string>(),
+        isProbation: () => false,
+      },
+      newRoundId: (atMs: number) => makeUuid7(atMs, this.#nextBytes()),
+    };
+    const due = scheduler.takeDue(nowMs, 500);
+    for (const id of due) advanceMonitor(decisions, id, nowMs, deps);
+    for (const [id, progress] of decisions.states) scheduler.adopt(id, progress);
+    scheduler.pacer.observe(decisions, nowMs);
+    this.missedRounds += decisions.counts.missedRounds;
+    for (const { scheduled, effect } of decisions.asks)
+      for (const region of effect.regions) this.#probe(scheduled.definition.id, region, effect);
+    for (const { effect } of decisions.endedHolds)
+      for (const region of effect.regions) this.#release(effect.round + region);
+    for (const { scheduled, effect } of decisions.rounds) {
+      this.#lastRoundAt.set(scheduled.definition.id, nowMs);
+      this.closed.push({ monitor: scheduled.definition.id, openedAt: effect.round.openedAt });
+    }
+    for (const { scheduled, effect } of decisions.incidents)
+      if (effect.step === 'open')
+        this.opened.push({ monitor: scheduled.definition.id, atMs: nowMs });
+  }
+
+  #nextBytes(): Uint8Array {
+    const bytes = new Uint8Array(10);
+    new DataView(bytes.buffer).setUint32(6, (this.#ids += 1));
+    return bytes;
+  }
+
+  #release(job: string): void {
+    if (this.#events.has(`held ${job}`)) this.#eventsAt.set(`held ${job}`, this.nowMs + 40);
+  }
+
+  #at(atMs: number, event: (decisions: Decisions) => void, id = `${(this.#ids += 1)}`): void {
+    this.#events.set(id, event);
+    this.#eventsAt.set(id, atMs);
+  }
+
+  #probe(monitor: string, region: string, { round, hold, expiresInMs }: Ask): void {
+    if (this.#taken.has(round + region)) return;
+    this.#taken.add(round + region);
+    const { nowMs } = this;
+    const reply = this.#options.reply(monitor, nowMs);
+    if (reply === 'silent') return;
+    this.requests.push({ monitor, atMs: nowMs, reply });
+    const overdueAfterMs = hold?.overdueAfterMs;
+    if (reply === 'hangs' && overdueAfterMs !== undefined) {
+      this.#at(nowMs + overdueAfterMs, (decisions) =>
+        noteOverdue(decisions, { monitor, round }, this.nowMs, this),
+      );
+    }
+    const doneAt = nowMs + (reply === 'hangs' ? expiresInMs : 10 + (fnv1a(round + region) % 30));
+    const beatAt = Math.ceil(doneAt / RESULT_BEAT_MS) * RESULT_BEAT_MS;
+    const isHeld = reply === 'up' && hold !== undefined && overdueAfterMs !== undefined;
+    const vote = (decisions: Decisions) =>
+      this.#vote(decisions, { monitor, region, round }, reply === 'up' ? 'up' : 'down');
+    if (isHeld) this.#at(Math.min(beatAt, nowMs + hold.forMs), vote, `held ${round}${region}`);
+    else this.#at(doneAt, vote);
+  }
+
+  #vote(
+    decisions: Decisions,
+    { monitor, region, round }: Record<'monitor' | 'region' | 'round', string>,
+    vote: 'up' | 'down',
+  ): void {
+    const cast = { agent: region, region, vote, slow: false, tookMs: 20 };
+    const event = { type: 'vote', at: this.nowMs, round, ...cast } as const;
+    const effects = decisions.apply(this.scheduler.get(monitor)!, event);
+    const address = this.#options.addressOf?.(monitor) ?? '192.0.2.1';
+    const response = { address, addresses: [address], redirects: [] };
+    const result = { v: 2, monitor, round, outcome: vote, response };
+    const counted = effects.some(({ type }) => type === 'vote.counted');
+    decisions.results.push({ result, counted } as never);
+  }
+}
