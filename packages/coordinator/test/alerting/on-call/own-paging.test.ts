@@ -58,7 +58,7 @@ test('a plan names the person whose new channel no outage would reach', async ()
   const person = 'ben@example.com';
   const personalChannels = [{ id: 'second', person, by: 'channel', channel: hook('second') }];
   const plan = async (notify: string) => {
-    const body = { monitors: [], personalChannels, routing: { notify: [notify] } };
+    const body = { monitors: [], personalChannels, routing: { notify: ['chat', notify] } };
     const answer = await api.call<PlanResult>('POST', '/v1/plan', { body });
     expect(answer.status, answer.text).toBe(200);
     return answer.body.pagingNotes;
