@@ -7,9 +7,6 @@ import { SHORTEST_JUMP_MS } from './clock.mjs';
 import { PEOPLE, SERVICES, outageAt } from './shop.mjs';
 
 const POLL_MS = 250;
-/** Steady results are sent on a beat, so a jump ends just in time for its checks to make the next one. */
-const BEAT_MS = 5_000;
-const BEFORE_BEAT_MS = 2_000;
 /** A jump from later in a minute could skip the next one. */
 const LATEST_JUMP_MS = 42_000;
 const wait = (what, look) => until(what, look, 120_000, POLL_MS);
@@ -27,7 +24,7 @@ export async function runMonth(world) {
     const nowMs = clock.now();
     const changes = paces.map(({ fromMs }) => fromMs - nowMs).filter((inMs) => inMs > 0);
     const jumpMs = Math.max(SHORTEST_JUMP_MS, Math.min(...seen.intervals.values(), ...changes));
-    clock.jump(jumpMs + BEAT_MS - ((nowMs + jumpMs + BEFORE_BEAT_MS) % BEAT_MS));
+    clock.jump(jumpMs);
     const jumpedMs = clock.now();
     await awaitChecks(world, (id) => jumpedMs - seen.intervals.get(id));
     await respond(world, seen.open);
@@ -140,7 +137,7 @@ const awaitQuiet = ({ call, clock, targets }, intervals) =>
   wait('a moment without checks', async () => {
     const { data } = await call('GET', '/v1/monitors');
     const dueMs = data.map(({ id, lastRoundAt }) =>
-      nextTick(id, intervals.get(id), Date.parse(lastRoundAt), BEAT_MS),
+      nextTick(id, intervals.get(id), Date.parse(lastRoundAt)),
     );
     return targets.idleMs() > 400 && Math.min(...dueMs) > clock.now() + 200;
   });
