@@ -51,6 +51,8 @@ export interface AlertRouterDeps extends TaskDeps, CalmDeps {
   readonly dependencies?: Pick<DependencyAsker, 'answers' | 'ask'>;
 }
 
+class FellBehind extends Error {}
+
 export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
   protected readonly plan = {
     name: 'route-alerts',
@@ -95,6 +97,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
       return isMore ? 0 : this.#waitMs();
     } catch (error) {
       this.#forget();
+      if (error instanceof FellBehind) return POLL_EVERY_MS;
       throw error;
     }
   }
@@ -107,6 +110,8 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
     this.#isWoken = false;
     this.#sweepAtMs = this.#planSweep();
     const turn = await this.#store.turn(async (input) => {
+      // The turn may have waited for the database all the while that memory took over.
+      if (this.deps.isBehind?.() === true) throw new FellBehind();
       const routed = await this.#route(input);
       const drafts = joinNoticeDrafts(await writeMessages(routed, input, this.deps));
       return { routed, drafts, isMore: input.isMore };
