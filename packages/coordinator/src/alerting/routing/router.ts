@@ -51,7 +51,10 @@ export interface AlertRouterDeps extends TaskDeps, CalmDeps {
   readonly dependencies?: Pick<DependencyAsker, 'answers' | 'ask'>;
 }
 
-class FellBehind extends Error {}
+/** Rolls a turn back. */
+class FellBehind extends Error {
+  override message = 'the database lacks what was routed in memory';
+}
 
 export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
   protected readonly plan = {

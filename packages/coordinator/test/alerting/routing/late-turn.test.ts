@@ -11,15 +11,15 @@ import { insertMonitor, newId } from '../../support/rows.ts';
 import { monitorOf } from '../../support/scheduled.ts';
 
 const { database } = await testStore();
+for (const id of ['ada', 'ben'])
+  await database.query('insert into channel (id, definition) values ($1, $2)', [
+    id,
+    { id, type: 'webhook' },
+  ]);
+const escalate = [{ afterMs: 60_000, notify: ['ben'] }];
+await upsertRouting(database, { groupIntervalMs: 0, notify: ['ada'], escalate }, []);
 
 test('a reply that came meanwhile is read before the next step', async () => {
-  for (const id of ['ada', 'ben'])
-    await database.query('insert into channel (id, definition) values ($1, $2)', [
-      id,
-      { id, type: 'webhook' },
-    ]);
-  const escalate = [{ afterMs: 60_000, notify: ['ben'] }];
-  await upsertRouting(database, { groupIntervalMs: 0, notify: ['ada'], escalate }, []);
   await insertMonitor(database, 'shop');
   let nowMs = Date.now();
   const id = newId(nowMs);
@@ -46,4 +46,29 @@ test('a reply that came meanwhile is read before the next step', async () => {
     { channel: 'ada', type: 'incident.opened' },
     { channel: 'ada', type: 'incident.acknowledged' },
   ]);
+});
+
+test('a turn routes nothing if memory took over while it waited for the database', async () => {
+  await insertMonitor(database, 'wiki');
+  const id = newId(Date.now());
+  const facts = incidentFacts(monitorOf('wiki'), { id, verdict: 'down', regionsDown: [] });
+  const message = incidentMessage({ incident: id });
+  await insertAlertEvents(database, [{ step: 'opened', facts, message }]);
+  let isBehind = true;
+  const router = routerOver('PostgreSQL', {
+    database,
+    apiUrl: '',
+    clock: () => Date.now() + 200_000,
+    log: pino({ enabled: false }),
+    onQueued: () => undefined,
+    isBehind: () => isBehind,
+  });
+  const listPaged = async () =>
+    (await database.query('select channel from outbox where payload::text like $1', [`%${id}%`]))
+      .rows;
+  await expect(router.look()).rejects.toThrow('routed in memory');
+  expect(await listPaged()).toEqual([]);
+  isBehind = false;
+  await router.look();
+  expect(await listPaged()).toEqual([{ channel: 'ada' }]);
 });
