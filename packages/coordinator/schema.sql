@@ -1696,6 +1696,7 @@ CREATE TABLE maintenance_window (
   updated_at timestamp with time zone NOT NULL DEFAULT now(),
   removed_at timestamp with time zone,
   claim jsonb,
+  lease_until timestamp with time zone,
   CONSTRAINT maintenance_window_pkey PRIMARY KEY (id)
 );
 CREATE TRIGGER window_reselected BEFORE UPDATE OF definition ON maintenance_window FOR EACH ROW WHEN ((old.definition -> 'selector'::text) <> (new.definition -> 'selector'::text)) EXECUTE FUNCTION forget_claim();

@@ -21,6 +21,11 @@ export const MAINTENANCE_SAMPLES = {
     status: 200,
     body: { by: '30m' },
   }),
+  'POST /v1/maintenance/{id}/lease': () => ({
+    path: '/v1/maintenance/sample/lease',
+    status: 200,
+    body: { duration: '30m' },
+  }),
   'POST /v1/maintenance/{id}/end': () => ({ path: '/v1/maintenance/sample/end', status: 200 }),
   'DELETE /v1/maintenance/{id}': () => ({ path: '/v1/maintenance/sample', status: 204 }),
 };

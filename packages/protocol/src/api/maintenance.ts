@@ -27,6 +27,9 @@ export const MaintenanceResource = Strict({
   endsAt: Type.Optional(
     Type.String({ ...Timestamp, description: 'While it runs: its end, with all extensions.' }),
   ),
+  leaseUntil: Type.Optional(
+    Type.String({ ...Timestamp, description: 'While it runs with a lease: when that expires.' }),
+  ),
   countsAsDowntime: Type.Optional(
     Type.Array(Slug, {
       description:

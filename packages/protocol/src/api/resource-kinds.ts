@@ -240,8 +240,11 @@ export const MAINTENANCE_KIND: ResourceKind<MaintenanceWindow, typeof Maintenanc
   input: MaintenanceInput,
   path: '/v1/maintenance',
   shown: MaintenanceResource,
-  exported: ({ state, id, selector, schedule, reason, uptime }) =>
-    state === 'over' ? null : { id, selector, schedule, reason, uptime },
+  // A window with a lease belongs to a running job.
+  exported: ({ state, leaseUntil, id, selector, schedule, reason, uptime }) =>
+    state === 'over' || leaseUntil !== undefined
+      ? null
+      : { id, selector, schedule, reason, uptime },
   written: writtenMaintenance,
   mapSelectors: (window, map) => ({ ...window, selector: map(window.selector) }),
 };

@@ -112,6 +112,10 @@ export const MaintenanceExtension = Strict({
 });
 export type MaintenanceExtension = Static<typeof MaintenanceExtension>;
 
+/** For how long from now a running window may go on without another renewal. */
+export const MaintenanceLease = Strict({ duration: DurationInput });
+export type MaintenanceLease = Static<typeof MaintenanceLease>;
+
 /** The new end. `nextMs`: when the window recurs. Throws `input.invalid` with the field. */
 export function readExtension(
   input: MaintenanceExtension,

@@ -2,6 +2,8 @@
 import { randomBytes } from 'node:crypto';
 import {
   MaintenanceResource,
+  MINUTE_MS,
+  parseDuration,
   TrustMonitorError,
   type MaintenanceInput,
   type Selector,
@@ -44,19 +46,45 @@ export function drawWindowId(nowMs: number): string {
   return `${minute}-${randomBytes(3).toString('hex')}`;
 }
 
-/** Throws `not_found` for a window that starts now and covers no monitor. A later one may be for monitors to come. */
-export async function requireMatch(api: ApiClient, window: MaintenanceInput): Promise<void> {
-  const { from = '', until = '', selector } = window;
-  if (!(Date.parse(from) <= Date.now() && Date.now() < Date.parse(until))) return;
-  const query = { dryRun: 'true' };
-  const request = { method: 'POST', path: '/v1/maintenance', body: window, query } as const;
-  const { occurrences } = (await api.described(
-    request,
-    MaintenanceResource,
-  )) as MaintenanceResource;
-  if (!occurrences.some(({ monitors }) => monitors === 0)) return;
-  const message = `no monitor matches ${selectorWords(selector)}, so no window was added`;
-  throw new TrustMonitorError('not_found', message, {
-    hint: 'check --monitor, --group and --label, also for upper and lower case; `trustmonitor monitors` lists them',
+/** The value of `--for`, in milliseconds. */
+export function readLength(text: string | number): number {
+  const ms = parseDuration(text, '--for');
+  if (ms >= MINUTE_MS) return ms;
+  throw new TrustMonitorError('config.invalid', `--for ${text} is shorter than a minute`, {
+    where: '--for',
+    hint: 'a window lasts at least a minute: write --for 1m',
   });
+}
+
+/** Whether a pattern of `--monitor` selects alerts that belong to no monitor. */
+export const namesNoMonitor = (pattern: string): boolean => /^(notice|source):/.test(pattern);
+
+/**
+ * Throws `not_found` for a window that starts now, if one of its names or groups matches no monitor. A later window may be
+ * for monitors to come. It asks with dry runs, because the token need not be allowed to list monitors.
+ */
+export async function requireMatch(api: ApiClient, window: MaintenanceInput): Promise<void> {
+  const { from = '', until = '' } = window;
+  if (!(Date.parse(from) <= Date.now() && Date.now() < Date.parse(until))) return;
+  for (const selector of splitSelector(window.selector)) {
+    const [body, query] = [{ ...window, selector }, { dryRun: 'true' }];
+    const { occurrences } = (await api.described(
+      { method: 'POST', path: '/v1/maintenance', body, query },
+      MaintenanceResource,
+    )) as MaintenanceResource;
+    if (!occurrences.some(({ monitors }) => monitors === 0)) continue;
+    const message = `no monitor matches ${selectorWords(selector)}, so no window was added`;
+    throw new TrustMonitorError('not_found', message, {
+      hint: 'check --monitor, --group and --label, also for upper and lower case; `trustmonitor monitors` lists them',
+    });
+  }
+}
+
+/** One selector for each name, and for each of several groups. */
+function splitSelector(selector: Selector): Selector[] {
+  const { monitors, groups = [] } = selector;
+  const byGroup = groups.length > 1 ? groups.map((one) => ({ ...selector, groups: [one] })) : [];
+  if (monitors === undefined) return byGroup.length > 0 ? byGroup : [selector];
+  const names = monitors.filter((one) => !namesNoMonitor(one));
+  return [...names.map((one) => ({ ...selector, monitors: [one] })), ...byGroup];
 }

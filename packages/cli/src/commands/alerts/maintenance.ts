@@ -3,7 +3,6 @@ import { route } from '@trustmonitor/client';
 import {
   completeMaintenance,
   formatTimestamp,
-  parseDuration,
   parseInstant,
   MaintenanceResource,
   warnOfCountedTime,
@@ -25,6 +24,7 @@ import {
   missing,
   noMonitors,
   readCovered,
+  readLength,
   requireMatch,
   withCovered,
   type CoveredOptions,
@@ -130,7 +130,7 @@ function complete(given: Fields): Fields {
     return { ...rest, from };
   }
   if (until !== undefined) throw missing('--for', 'how long it is, in place of its until');
-  const untilMs = (parseInstant(from) ?? NaN) + parseDuration(duration, '--for');
+  const untilMs = (parseInstant(from) ?? NaN) + readLength(duration);
   if (Number.isNaN(untilMs))
     throw missing('--from', 'a time with its zone, such as 2027-12-01T01:00:00Z');
   return { ...rest, from, until: formatTimestamp(untilMs) };

@@ -6,6 +6,7 @@ import {
   Strict,
   MAINTENANCE_KIND,
   MaintenanceExtension,
+  MaintenanceLease,
   type MaintenanceInput,
 } from '@trustmonitor/protocol';
 import { showWindow } from '../../history/maintenance/show.ts';
@@ -19,6 +20,7 @@ import { endpoints } from '../http/endpoints.ts';
 import { keeping } from '../http/pagination.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { outOfReach } from '../http/access/teams.ts';
+import type { Operations } from '../http/resources/operations.ts';
 import { ResourceRoutes } from '../http/resources/routes.ts';
 import { WINDOWS } from '../../history/maintenance/resource.ts';
 import {
@@ -28,11 +30,14 @@ import {
   prepareWindow,
   extendWindow,
 } from '../../history/maintenance/windows.ts';
+import { renewLease } from '../../history/maintenance/lease.ts';
 import { changeSigned } from '../../alerting/incidents/signed-change.ts';
 import { lockById, shareLock } from '../../platform/store/advisory-locks.ts';
 import { CHANGES_REFERRER } from '../http/gap-review.ts';
 import { DryRunQuery } from '../http/dry-run.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+
+type WindowOperations = Pick<Operations<unknown, unknown, StoredWindow>, 'guard' | 'get'>;
 
 export function maintenanceRoutes(app: Router, context: ApiContext): void {
   const { database, clock } = context;
@@ -68,6 +73,13 @@ export function maintenanceRoutes(app: Router, context: ApiContext): void {
     })
     .addGet()
     .addWrites();
+  addActions(app, context, operations);
+}
+
+/** What can be done with a running window. */
+function addActions(app: Router, context: ApiContext, operations: WindowOperations): void {
+  const { database, clock } = context;
+  const api = endpoints(app, 'maintenance');
 
   api.post('/v1/maintenance/:id/extend', {
     scope: 'maintenance:write',
@@ -84,6 +96,23 @@ export function maintenanceRoutes(app: Router, context: ApiContext): void {
         await extendWindow(tx, stored, body, change);
         return showWindow(tx, stored, change.nowMs);
       }),
+  });
+
+  api.post('/v1/maintenance/:id/lease', {
+    scope: 'maintenance:write',
+    teams: (request) => operations.guard(request),
+    operationId: 'renewMaintenanceLease',
+    summary: 'End a running one-off window after a duration, unless this is called again',
+    description: 'The window ends within a minute after its lease expires, or at its own end.',
+    params: Strict({ id: Slug }),
+    body: MaintenanceLease,
+    response: { 200: MaintenanceResource },
+    handler: async ({ params: { id }, body }, reply) => {
+      await database.transaction(async (tx) =>
+        renewLease(tx, await lockWindow(tx, id), body, clock()),
+      );
+      return (await operations.get(reply)) as MaintenanceResource;
+    },
   });
 
   api.post('/v1/maintenance/:id/end', {

@@ -10,13 +10,16 @@ export interface StoredWindow {
   readonly claim: Claim | null;
   /** Occurrences that start earlier are announced or skipped. */
   readonly plannedUntilMs: number;
+  /** When it is ended, unless its lease is renewed; null without a lease. */
+  readonly leaseUntilMs: number | null;
   readonly createdAtMs: number;
 }
 
 export type WrittenWindow = Pick<StoredWindow, 'definition' | 'owner' | 'claim'>;
 
 const SELECT = `select definition, owner, claim, ${epochMs('planned_until')} as "plannedUntilMs",
-  ${epochMs('created_at')} as "createdAtMs" from maintenance_window where removed_at is null`;
+  ${epochMs('lease_until')} as "leaseUntilMs", ${epochMs('created_at')} as "createdAtMs"
+  from maintenance_window where removed_at is null`;
 
 export async function selectWindow(db: Queryable, id: string): Promise<StoredWindow | null> {
   const { rows } = await db.query<StoredWindow>(`${SELECT} and id = $1`, [id]);
@@ -80,13 +83,17 @@ export async function selectWindowsOwned(
   return rows.map(({ id }) => id);
 }
 
-/** Ids of recurring windows whose occurrences are not announced up to that time. */
-export async function selectWindowsToPlan(db: Queryable, untilMs: number): Promise<string[]> {
+/** Ids of recurring windows whose occurrences are not announced up to `untilMs`, and of windows whose lease has expired. */
+export async function selectWindowsToPlan(
+  db: Queryable,
+  untilMs: number,
+  nowMs: number,
+): Promise<string[]> {
   const { rows } = await db.query<{ id: string }>(
     `select id from maintenance_window
-      where removed_at is null and planned_until < $1
-        and definition -> 'schedule' ->> 'type' = 'cron' order by id`,
-    [new Date(untilMs)],
+      where removed_at is null and (lease_until <= $2
+         or planned_until < $1 and definition -> 'schedule' ->> 'type' = 'cron') order by id`,
+    [new Date(untilMs), new Date(nowMs)],
   );
   return rows.map(({ id }) => id);
 }
@@ -101,7 +108,7 @@ export async function upsertWindow(
     `insert into maintenance_window (id, definition, owner, planned_until) values ($1, $2, $3, $4)
      on conflict (id) do update
        set definition = excluded.definition, owner = excluded.owner,
-           planned_until = excluded.planned_until, updated_at = $now, removed_at = null,
+           planned_until = excluded.planned_until, updated_at = $now, removed_at = null, lease_until = null,
            created_at = case when maintenance_window.removed_at is null
                              then maintenance_window.created_at else $now end`,
     [definition.id, definition, owner, new Date(plannedUntilMs)],
@@ -127,6 +134,17 @@ export async function updatePlannedUntil(
   await tx.query('update maintenance_window set planned_until = $2 where id = $1', [
     id,
     new Date(plannedUntilMs),
+  ]);
+}
+
+export async function updateLease(
+  tx: Queryable,
+  id: string,
+  untilMs: number | null,
+): Promise<void> {
+  await tx.query('update maintenance_window set lease_until = $2 where id = $1', [
+    id,
+    untilMs === null ? null : new Date(untilMs),
   ]);
 }
 

@@ -1,12 +1,14 @@
 /**
- * Announces occurrences of recurring windows a day ahead. It runs on one coordinator at a time; if
- * two overlap, the window's lock serialises them.
+ * Announces occurrences of recurring windows a day ahead, and ends windows whose lease has expired. It runs on one
+ * coordinator at a time; if two overlap, the window's lock serialises them.
  */
 import { longestOccurrenceMs } from '@trustmonitor/alerting';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import { lockById } from '../../platform/store/advisory-locks.ts';
 import { selectWindow, selectWindowsToPlan } from './maintenance-table.ts';
 import { ANNOUNCE_AHEAD_MS, announceDue } from './announce.ts';
+import { expireLease } from './lease.ts';
+import { SYSTEM } from '../../platform/store/audit.ts';
 import { signing, type SigningDeps } from '../../core/signing/documents.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
@@ -26,7 +28,7 @@ export class MaintenancePlanner extends BackgroundJob<PlannerDeps> {
   async run(): Promise<void> {
     const { database, clock, log } = this.deps;
     const reachMs = clock() + ANNOUNCE_AHEAD_MS - STEP_MS;
-    for (const id of await selectWindowsToPlan(polled(database), reachMs)) {
+    for (const id of await selectWindowsToPlan(polled(database), reachMs, clock())) {
       try {
         await this.#announce(id);
       } catch (error) {
@@ -41,15 +43,17 @@ export class MaintenancePlanner extends BackgroundJob<PlannerDeps> {
     return signing(this.deps, async (tx, ring) => {
       await lockById(tx, 'window', id);
       const window = await selectWindow(tx, id);
-      if (window?.definition.schedule.type !== 'cron') return;
+      if (window === null) return;
+      const [nowMs, announcer] = [clock(), { network, signer, ring, isLogged }];
+      await expireLease(tx, window, { actor: SYSTEM, nowMs, announcer });
+      if (window.definition.schedule.type !== 'cron') return;
       const { plannedUntilMs } = window;
-      const nowMs = clock();
       // Catch up on occurrences that were due while no planner ran.
       const fromMs = Math.max(
         plannedUntilMs,
         nowMs - longestOccurrenceMs(window.definition.schedule),
       );
-      await announceDue(tx, window, fromMs, nowMs, { network, signer, ring, isLogged });
+      await announceDue(tx, window, fromMs, nowMs, announcer);
     });
   }
 }

@@ -20,7 +20,7 @@ const MAX_SHOWN = 50;
 
 export async function showWindow(
   db: Queryable,
-  { definition, owner, claim, createdAtMs }: StoredWindow,
+  { definition, owner, claim, leaseUntilMs, createdAtMs }: StoredWindow,
   nowMs: number,
 ): Promise<MaintenanceResource> {
   const occurrences = await selectNewestOccurrences(db, definition.id, MAX_SHOWN);
@@ -40,6 +40,7 @@ export async function showWindow(
     state: running ? 'running' : nextMs === null ? 'over' : 'planned',
     occurrences: occurrences.map((occurrence) => showOccurrence(occurrence, statements)),
     ...(running && { endsAt: formatTimestamp(running.endsAtMs) }),
+    ...(running && leaseUntilMs !== null && { leaseUntil: formatTimestamp(leaseUntilMs) }),
     ...(counted && { countsAsDowntime: counted }),
     nextAt: nextMs === null ? null : formatTimestamp(nextMs),
     createdAt: formatTimestamp(createdAtMs),

@@ -92,7 +92,7 @@ export async function requireChangeable(
   requireAfter(window, await selectBegunUntil(db, window.id, nowMs), nowMs);
 }
 
-const findRunning = async (db: Queryable, id: string, nowMs: number) =>
+export const findRunning = async (db: Queryable, id: string, nowMs: number) =>
   (await selectRunning(db, nowMs)).findLast(({ window }) => window === id);
 
 /** Null unless the edit changes nothing but the end of a running one-off window, and does not bring it forward. */
@@ -229,7 +229,7 @@ export function exists(id: string, where: string, owner: OwnerName | null): Trus
   });
 }
 
-const idle = (id: string, hint: string): TrustMonitorError =>
+export const idle = (id: string, hint: string): TrustMonitorError =>
   new TrustMonitorError('maintenance.idle', `no occurrence of ${id} is running`, { hint });
 
 function begun(id: string, isRunning: boolean): TrustMonitorError {

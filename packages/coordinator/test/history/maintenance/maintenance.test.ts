@@ -1,11 +1,6 @@
 /** Maintenance: written, announced in the log, shown, ended, and left out of figures. */
-import {
-  parseMaintenance,
-  payloadOf,
-  verifyReport,
-  type TrustedKeyRing,
-} from '@trustmonitor/evidence';
-import { generateSigner, nodeVerifier } from '@trustmonitor/evidence/node';
+import { parseMaintenance, payloadOf, verifyReport } from '@trustmonitor/evidence';
+import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type {
   AuditResource,
   MaintenanceInput,
@@ -15,20 +10,15 @@ import type {
   StatusResource,
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
-import pino from 'pino';
 import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { MaintenancePlanner } from '../../../src/history/maintenance/planner.ts';
 import {
   endWindow,
   prepareWindow,
   removeWindow,
   writeWindow,
-  type Change,
 } from '../../../src/history/maintenance/windows.ts';
 import { lockById } from '../../../src/platform/store/advisory-locks.ts';
-import { SYSTEM } from '../../../src/platform/store/audit.ts';
-import type { Queryable } from '../../../src/platform/store/database.ts';
 import {
   lockLogTree,
   selectLogEntries,
@@ -41,6 +31,7 @@ import {
 } from '../../../src/history/maintenance/occurrences-table.ts';
 import { insertMonitor } from '../../support/rows.ts';
 import type { List } from '../../support/api-client.ts';
+import { announceInto } from '../../support/announcing.ts';
 import { applyWindows } from '../../support/apply-windows.ts';
 import { testStore } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -211,23 +202,7 @@ describe('over the API', () => {
 });
 
 describe('in the log', () => {
-  const ring = { version: 1, digest: '00'.repeat(32) } as TrustedKeyRing;
-  const signer = generateSigner();
-  const parts = {
-    database,
-    log: pino({ enabled: false }),
-    network: 'test',
-    isLogged: true,
-    signer,
-    reportKey: { inForce: () => signer },
-    keyRings: {
-      current: { ring, members: [] },
-      refresh: () => Promise.resolve(false),
-    },
-  };
-  const change = (nowMs: number, work: (tx: Queryable, change: Change) => Promise<void>) =>
-    database.transaction((tx) => work(tx, { actor: SYSTEM, nowMs, announcer: { ...parts, ring } }));
-  const planAt = (nowMs: number) => new MaintenancePlanner({ ...parts, clock: () => nowMs }).run();
+  const { change, planAt } = announceInto(database);
   const day = (n: number) => Date.UTC(2026, 2, 27 + n);
 
   /** Step, start and end of everything logged, with when it was recorded. */
