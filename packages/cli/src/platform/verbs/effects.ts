@@ -40,9 +40,10 @@ export async function foreseeUndoing(
 }
 
 async function planOne(api: ApiClient, { path }: DescribedKind, fields: Fields) {
-  const kind = RESOURCE_KINDS.find((one) => one.path === path && !one.isSingle);
+  const kind = RESOURCE_KINDS.find((one) => one.path === path);
   if (kind === undefined) return null;
-  return api.plan({ keepOwners: true, monitors: [], [kind.planKey]: [fields] }).catch(() => null);
+  const section = kind.isSingle ? fields : [fields];
+  return api.plan({ keepOwners: true, monitors: [], [kind.planKey]: section }).catch(() => null);
 }
 
 function warnOfOwner(kind: DescribedKind, id: string, owner: unknown): string[] {

@@ -42,7 +42,10 @@ export function foldAlerts(known: readonly Alert[], now: Now): Line[] {
     const own = all.flatMap(({ alert, root }) => (alert === root ? alert : []));
     const covered = all.flatMap(({ alert, root }) => (alert === root ? [] : alert));
     const [lead, ...members] = own.toSorted(
-      (a, b) => Number(isCause(b)) - Number(isCause(a)) || (a.id < b.id ? -1 : 1),
+      (a, b) =>
+        Number(isCause(b)) - Number(isCause(a)) ||
+        Number(notifies(b)) - Number(notifies(a)) ||
+        (a.id < b.id ? -1 : 1),
     );
     return lead === undefined ? [] : { ...toLine(lead, now, members), covered };
   });
@@ -86,6 +89,9 @@ function rate(alert: Alert): Severity {
 
 const isCause = ({ state }: Alert): boolean =>
   state?.member?.reason === 'cause' || state?.member?.reason === 'composite';
+
+/** Messages are named after such a member, so the line is too. */
+const notifies = ({ state }: Alert): boolean => listResponders(state).length > 0;
 
 /** The router notes a hold only when a notification is due, but a silence counts from its start. */
 function findMuteOfAll({ facts: { monitor, about = [] } }: Alert, now: Now): Suppression | null {

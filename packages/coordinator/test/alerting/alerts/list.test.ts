@@ -58,6 +58,13 @@ test('a group is one line with one answer, until a member is answered alone', as
   });
 });
 
+test('a monitor that notifies nobody does not head its group', async () => {
+  await network.watch('staging', { alerts: [] });
+  await network.watch('store');
+  for (const id of ['staging', 'store']) await network.trigger(id, failAt('192.0.2.8'));
+  await expectLine('staging', { title: 'store is down, and 1 monitor with it' });
+});
+
 test('a dependant is in the line of its dependency, which another team is not told of', async () => {
   await network.watch('db');
   await network.watch('orders', { dependsOn: ['db'], labels: { team: 'web' } });

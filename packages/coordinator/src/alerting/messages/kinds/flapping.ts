@@ -94,7 +94,9 @@ export function writeFlapping(
     ...(isUnobserved && { unobservedFrom }),
     runbook,
     summary: isOver
-      ? `${monitor.name} has stopped flapping: it is ${life === 'watched' ? state : life}`
+      ? life === 'watched'
+        ? `${monitor.name} has stopped flapping: it is ${state}`
+        : `${monitor.name} is ${life}, so its flapping alert has ended`
       : `${monitor.name} is flapping, and is ${state} now`,
     since: formatTimestamp(sinceMs),
     links: {
