@@ -120,14 +120,17 @@ test('`--no-demo` ends it too, and a region that an agent of the user has joined
   expect(next.log).toContain('ended: its shop, monitors and regions are removed');
   expect(await monitors()).toEqual([]);
   expect(await regions()).toEqual(['eu-west', 'local']);
-  expect((await trustmonitor(['demo', 'break', ...data])).said).toContain('no demo target');
+  expect(next.log).toContain('1 of 1 region alive (local)');
+  expect((await trustmonitor(['demo', 'break', ...data])).said).toContain('its demo has ended');
   await next.end('SIGINT');
 });
 
 test.skipIf(because('it needs chromium', chromium === null))(
   'a monitor that the demo may not check offers to end it',
   async () => {
-    const { stack, api, regions } = await startDemo({ TM_ALLOW_TARGETS: '127.0.0.1/32' });
+    const { stack, api, data, run, regions } = await startDemo({
+      TM_ALLOW_TARGETS: '127.0.0.1/32',
+    });
     const office = await startSite('127.0.0.2');
     const browser = await startChromium(chromium ?? '');
     onTestFinished(() => browser.close());
@@ -141,6 +144,22 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await page.getByRole('button', { name: 'Create monitor' }).click();
     await page.getByRole('button', { name: 'Create anyway' }).waitFor();
     await review(page, 'demo-overview');
+    await run('demo', 'break', '--wait');
+    await page.goto('/');
+    const bar = page.getByRole('complementary', { name: 'Demo' });
+    await bar.getByRole('button', { name: 'Restore the shop' }).waitFor();
+    await bar.getByRole('button', button).waitFor();
+    await review(page, 'demo-broken');
+    await page.goto('/monitors/new');
+    await page.getByLabel('URL').first().fill(office.url);
+    const answer = page.getByRole('group', { name: 'Answer' });
+    await answer.getByRole('button', button).waitFor();
+    expect(await answer.innerText()).toContain('No region could check it');
+    await review(page, 'demo-add-monitor');
+    expect((await trustmonitor(['check', office.url, ...data])).said).toContain('demo end');
+    const added = await run('monitors', 'add', 'http://10.0.0.1/', '--id', 'lan', 'enabled=false');
+    expect(added.said).toContain('demo end');
+    await api.call('DELETE', '/v1/monitors/lan');
     await api.call('POST', '/v1/monitors', { id: 'office', url: office.url, interval: '5s' });
     await page.goto('/monitors/office');
     await page.getByRole('button', button).waitFor();

@@ -1,5 +1,6 @@
 /** Opens the dialog that ends the demo. */
 import { useSyncExternalStore } from 'react';
+import { useIsDemo } from '../api/demo.ts';
 import { Store } from '../model/store.ts';
 import { lazyPart } from '../parts/lazy.tsx';
 import { useMay } from '../session.tsx';
@@ -14,6 +15,16 @@ export function EndDemoButton() {
     <button type="button" onClick={() => isOpen.set(true)}>
       End the demo
     </button>
+  );
+}
+
+/** For a target that no region may probe. Renders nothing outside the demo. */
+export function DemoLimit() {
+  if (!useIsDemo()) return null;
+  return (
+    <p>
+      The demo may not check your private network. <EndDemoButton />
+    </p>
   );
 }
 

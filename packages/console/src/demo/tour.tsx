@@ -3,6 +3,7 @@ import { route } from '@trustmonitor/client';
 import type { IncidentResource } from '@trustmonitor/protocol';
 import { useEffect, useState, type ReactNode } from 'react';
 import { write } from '../api/client.ts';
+import { useIsDemo } from '../api/demo.ts';
 import { useNamed, useRegions } from '../api/regions.ts';
 import { useResource } from '../api/resource.ts';
 import { Link, navigate } from '../navigation.tsx';
@@ -46,8 +47,28 @@ export function TourStart() {
     write('POST', route('/v1/demo/regions/{region}/break', { region: name }), undefined).then(() =>
       setBroken('once'),
     );
-  if (!useMay('monitors:write') || shop?.enabled !== true || incident !== null) return null;
-  if (isPartial) return <TourPartial />;
+  if (!useMay('monitors:write') || shop === null) return null;
+  if (!shop.enabled) return <TourLeave />;
+  if (isPartial) {
+    const text =
+      'The shop fails for some of its users. One failing region is a warning, and two would page.';
+    return (
+      <TourBroken
+        key="partial"
+        text={text}
+        to={paths.monitor(DEMO_SHOP)}
+        label="Show the regions"
+      />
+    );
+  }
+  if (incident !== null)
+    return (
+      <TourBroken
+        text="The demo’s shop is down."
+        to={paths.incident(incident)}
+        label="Show the incident"
+      />
+    );
   const texts = {
     everywhere:
       'The shop answers 503. The regions are confirming it, which takes about ten seconds…',
@@ -76,6 +97,7 @@ export function TourStart() {
 
 /** For the overview of a demo whose shop is not watched. */
 export function TourLeave() {
+  if (!useIsDemo()) return null;
   return (
     <Step text="The demo’s three regions share this machine, and may not check your private network.">
       <EndDemoButton />
@@ -85,19 +107,24 @@ export function TourLeave() {
 
 const RECOVERING = 'The shop answers again. The regions are confirming the recovery…';
 
-function TourPartial() {
+interface BrokenProps {
+  readonly text: string;
+  readonly to: string;
+  readonly label: string;
+}
+
+function TourBroken({ text, to, label }: BrokenProps) {
   const [isRestored, setRestored] = useState(false);
   const restore = () => write('POST', '/v1/demo/restore', undefined).then(() => setRestored(true));
-  const text =
-    'The shop fails for some of its users. One failing region is a warning, and two would page.';
   return (
     <Step text={isRestored ? RECOVERING : text}>
-      <Link to={paths.monitor(DEMO_SHOP)} className="button primary">
-        Show the regions
+      <Link to={to} className="button primary">
+        {label}
       </Link>
       <ActionButton disabled={isRestored} work={restore}>
         Restore the shop
       </ActionButton>
+      <EndDemoButton />
     </Step>
   );
 }

@@ -52,6 +52,7 @@ function inRegion(run: CheckRun, region: string, change: (r: RegionRun) => Regio
 
 /** Summarises the verdict and the vote count. */
 export function outcomeOf({ verdict, up, down, required }: VerdictStep): string {
+  if (up.length + down.length === 0) return 'No region could check it';
   if (required === 1 && up.length + down.length === 1)
     return `${up.length === 1 ? 'Up' : 'Down'} from 1 region`;
   const total = plural(up.length + down.length, 'region');

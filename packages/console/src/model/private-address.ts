@@ -1,12 +1,15 @@
 /** Whether a monitor's address is private, and how to find out who reaches it. */
-import { completeMonitor, monitorInputParser, serviceEndpointsOf } from '@trustmonitor/protocol';
+import {
+  completeMonitor,
+  looksPrivate,
+  monitorInputParser,
+  serviceEndpointsOf,
+} from '@trustmonitor/protocol';
 import type { CheckRun } from './check-run.ts';
 import { attempt } from './errors.ts';
 import type { Fields } from './fields.ts';
 
-const PRIVATE_IP =
-  /^(?:(?:10|127)\.\d+|192\.168|172\.(?:1[6-9]|2\d|3[01]))\.\d+\.\d+$|^f[cd][\da-f]{2}:/i;
-const PRIVATE_NAME = /\.(?:lan|local|localdomain|internal|home|corp|home\.arpa)\.?$/i;
+const LOOPBACK = /^127\.\d+\.\d+\.\d+$/;
 /** Their ports take no TCP connection. */
 const OVER_UDP: readonly unknown[] = ['udp', 'snmp', 'ntp'];
 
@@ -38,8 +41,8 @@ export function buildKnock(written: Fields): Knock | null {
 export function seemsPrivate(host: string, run: CheckRun | undefined): boolean {
   const failures = run?.regions.map(({ attempts }) => attempts.at(-1)?.result.failure?.class) ?? [];
   return (
-    PRIVATE_IP.test(host) ||
-    PRIVATE_NAME.test(host) ||
+    LOOPBACK.test(host) ||
+    looksPrivate(host) ||
     failures.some((one) => one === 'blocked_target' || one === 'dns_nxdomain')
   );
 }

@@ -1,6 +1,8 @@
 /** For a private address, offers the regions that reach it. */
 import { useState } from 'react';
+import { useIsDemo } from '../api/demo.ts';
 import { useRegions } from '../api/regions.ts';
+import { DemoLimit } from '../demo/end-button.tsx';
 import type { CheckRun } from '../model/check-run.ts';
 import { buildKnock, seemsPrivate } from '../model/private-address.ts';
 import { Icon } from '../parts/icon.tsx';
@@ -17,6 +19,7 @@ interface Props extends Pick<FormProps, 'draft' | 'written' | 'onChange'> {
 
 export function ReachingRegions({ draft, written, onChange, run }: Props) {
   const online = useRegions().filter(({ alive, drain }) => alive > 0 && drain === null);
+  const isDemo = useIsDemo();
   const knock = buildKnock(written);
   // The offer stays when a chosen region makes the check pass.
   const [host, setHost] = useState<string | null>(null);
@@ -34,6 +37,7 @@ export function ReachingRegions({ draft, written, onChange, run }: Props) {
     state === 'up' ? region : [],
   );
   if (reaching.length === 0) {
+    if (isDemo && isBlocked === true) return <DemoLimit />;
     const none =
       'No region reaches this address. If it is in a private network, add a private region there.';
     return (

@@ -2,6 +2,7 @@
 import { route } from '@trustmonitor/client';
 import {
   checkKindOf,
+  isForbiddenReason,
   cleanText,
   isProbed,
   targetOf,
@@ -21,9 +22,7 @@ import { Link, navigate } from '../navigation.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { AlertTags } from '../parts/alert-tags.tsx';
 import { PageHead } from '../parts/basics.tsx';
-import { useIsDemo } from '../api/demo.ts';
-import { EndDemoButton } from '../demo/end-button.tsx';
-import { isForbidden } from '../parts/failure-detail.tsx';
+import { DemoLimit } from '../demo/end-button.tsx';
 import { Logo } from '../parts/icon.tsx';
 import { StatusBadge } from '../parts/mark.tsx';
 import { Ago, In, Moment } from '../parts/time.tsx';
@@ -87,15 +86,6 @@ interface SituationProps extends HeadProps {
   readonly silence: SilenceResource | null;
 }
 
-function DemoLimit() {
-  if (!useIsDemo()) return null;
-  return (
-    <p>
-      The demo may not check your private network. <EndDemoButton />
-    </p>
-  );
-}
-
 function Situation({ monitor, silence }: SituationProps) {
   const { check, inMaintenance, openAnomalies } = monitor;
   return (
@@ -105,7 +95,7 @@ function Situation({ monitor, silence }: SituationProps) {
           No verdict, so an outage would go unnoticed: <bdi>{monitor.unknownReason}</bdi>
         </p>
       )}
-      {isForbidden(monitor.unknownReason ?? '') && <DemoLimit />}
+      {isForbiddenReason(monitor.unknownReason ?? '') && <DemoLimit />}
       <p>
         <Logo type={checkKindOf(check).type} />{' '}
         {'heartbeat' in check && takesPings(check) ? (

@@ -2,7 +2,6 @@
 import type { MonitorUptime, RegionResource, SilenceResource } from '@trustmonitor/protocol';
 import { useContext, useMemo, useState } from 'react';
 import { silenceOf, useMonitorList, useOpenIncidents, useOpenSilences } from '../api/overview.ts';
-import { useIsDemo } from '../api/demo.ts';
 import { useRegions } from '../api/regions.ts';
 import {
   HOLDS,
@@ -46,7 +45,6 @@ export function OverviewPage() {
   const monitors = useMonitorList(filters.range);
   const regions = useRegions();
   const welcome = useWelcome();
-  const isDemo = useIsDemo();
   const { data, error, reload } = monitors;
   if (data === null) return <LoadState of={monitors} />;
   if (data.length === 0 || welcome !== null) {
@@ -62,7 +60,7 @@ export function OverviewPage() {
   return (
     <>
       <ErrorMessage error={error} retry={reload} />
-      {data.some(({ monitor }) => monitor === DEMO_SHOP) ? <TourStart /> : isDemo && <TourLeave />}
+      {data.some(({ monitor }) => monitor === DEMO_SHOP) ? <TourStart /> : <TourLeave />}
       {data.every(({ monitor }) => DEMO.has(monitor)) && <FirstRun regions={regions} />}
       <Shown monitors={data} regions={regions} reload={reload} isStale={error !== null} />
     </>

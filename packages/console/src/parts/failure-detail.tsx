@@ -5,9 +5,6 @@ import { useIsDemo } from '../api/demo.ts';
 /** As the agent's guard words it. */
 const FORBIDDEN = /^([\da-f.:]+) is an? \w+ address/;
 
-/** Whether a monitor is unknown because its agents may not probe its target. */
-export const isForbidden = (reason: string): boolean => / is an? \w+ address/.test(reason);
-
 export function FailureDetail({ failure }: { readonly failure: NonNullable<Result['failure']> }) {
   const address =
     failure.class === 'blocked_target' ? FORBIDDEN.exec(failure.detail)?.[1] : undefined;

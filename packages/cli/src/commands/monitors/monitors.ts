@@ -5,6 +5,8 @@ import {
   targetOf,
   type MonitorResource,
   isComposite,
+  isForbiddenReason,
+  looksPrivate,
   type RoundResource,
   MONITOR_KIND,
   MonitorInput,
@@ -13,6 +15,7 @@ import {
 import type { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
 import { withApiData, collect } from '../../platform/input/options.ts';
+import { DEMO_LIMIT, isDemo } from '../../platform/output/demo-limit.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
 import { printable } from '../../platform/output/printable.ts';
 import type { Cell, Fact } from '../../platform/output/table.ts';
@@ -92,7 +95,8 @@ export function command(context: Context): Command {
     .addCommand(checkNowCommand(context));
 }
 
-function printAdded(monitor: MonitorResource, { options, terminal, settings }: Call): void {
+async function printAdded(monitor: MonitorResource, call: Call): Promise<void> {
+  const { api, options, terminal, settings } = call;
   const { id, enabled, intervalMs, pingUrl } = monitor;
   if (options.json === true) {
     terminal.json(monitor);
@@ -101,6 +105,9 @@ function printAdded(monitor: MonitorResource, { options, terminal, settings }: C
   const checked = enabled ? `checked every ${formatDuration(intervalMs)}` : 'paused';
   if (pingUrl === null) terminal.print(`Added ${id}, ${checked}.`);
   else terminal.print(`Added ${id}. After each run, its job must request ${pingUrl}`);
+  const host = targetOf(monitor.check).replace(/^\w+:\/\//, '');
+  const isPrivate = looksPrivate(URL.parse(`tcp://${host}`)?.hostname.replace('[', '') ?? '');
+  if (isPrivate && (await isDemo(api))) terminal.say(DEMO_LIMIT);
   terminal.say(`See its verdict: ${settings.commandName} monitors show ${id}`);
 }
 
@@ -112,6 +119,8 @@ async function showMonitor(monitor: MonitorResource, call: Call): Promise<void> 
   const shown = lastRound?.members.map(({ region }) => region) ?? [];
   if (options.json === true) return;
   await mentionSharedMachines(api, terminal, shown);
+  if (isForbiddenReason(monitor.unknownReason ?? '') && (await isDemo(api)))
+    terminal.say(DEMO_LIMIT);
   terminal.say(
     `For all that is set: ${call.settings.commandName} monitors show ${monitor.id} --fields`,
   );

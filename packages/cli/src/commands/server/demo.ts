@@ -112,9 +112,13 @@ async function run(mode: DemoMode | undefined, options: Options, context: Contex
   const secret = await readSecret(paths.demoFolder);
   if (stack === null || stack.demo === null || secret === null) {
     const what = stack === null ? 'no stack runs' : 'the stack has no demo target';
+    const up = `${settings.commandName} up`;
+    const hasEnded = (await readDemoEnd(paths)) !== null;
     throw new TrustMonitorError('stack.not_running', `${what} in ${paths.root}`, {
       where: paths.stackFile,
-      hint: `\`${settings.commandName} up\` without --monitors starts one with a demo target`,
+      hint: hasEnded
+        ? `its demo has ended; \`${up} --data NEW-FOLDER\` starts another`
+        : `\`${up}\` without --monitors starts one with a demo target`,
     });
   }
   const { url, controlUrl } = stack.demo;

@@ -73,7 +73,7 @@ export async function startStack(
   );
   // The demo monitor stays in the database, and would be down without its target.
   const hasShop = (options.wantsDemo && all.every(isDemoAgent)) || (await hasRunDemo(runtime));
-  const shop = await step('demo target', () => demoTargetStep(hasShop, runtime));
+  const shop = await step('demo target', () => demoTargetStep(hasShop, isEnding, runtime));
   const demo = isEnding ? null : (shop?.description ?? null);
   const isDemo = all.some(isDemoAgent);
   const servers = { natsUrl, advertised, databaseUrl, members: isEnding ? all : members };
@@ -91,7 +91,18 @@ export async function startStack(
   if (isEnding) await chores.enrolOwnAgent(api);
   const agents = early ?? (await launch());
   await published.publish({ ...describe(runtime), ...api, coordinators, natsUrl, demo });
-  await step('agents', () => agentsStep(api, members, chores, runtime));
+  await step('agents', async () => {
+    const outcome = await agentsStep(api, members, chores, runtime);
+    // The demo's agents must be alive to cosign their removal, but only the others are reported.
+    return isEnding
+      ? agentsStep(
+          api,
+          members.filter((one) => !isDemoAgent(one)),
+          chores,
+          runtime,
+        )
+      : outcome;
+  });
   await step('monitors', async () => done(await chores.applyMonitors(api, demo)));
   const leaving = {
     agents: all.filter(isDemoAgent),
@@ -99,7 +110,8 @@ export async function startStack(
     parts: [shop?.part, ...members.map((one, at) => (isDemoAgent(one) ? agents[at] : undefined))],
   };
   const hasEnded = isEnding && (await endDemo(leaving, api, chores, runtime));
-  await step('first verdict', async () => done(await chores.firstVerdict(api)));
+  // The verdicts so far are those of the regions that have just been removed.
+  if (!hasEnded) await step('first verdict', async () => done(await chores.firstVerdict(api)));
   const coordinatorUrls = coordinators.map(({ url }) => url);
   const network = await chores.describeNetwork(api);
   return {
@@ -168,12 +180,16 @@ async function openKeyRing(
 
 async function demoTargetStep(
   hasShop: boolean,
+  isEnding: boolean,
   runtime: Runtime,
 ): Promise<Outcome<{ description: DemoDescription; part: Supervised } | null>> {
   if (!hasShop) return { value: null, summary: 'not needed' };
   const part = await startDemoTarget(runtime);
   const description = await waitForDemoTarget(runtime);
-  return { value: { description, part }, summary: description.url };
+  return {
+    value: { description, part },
+    summary: isEnding ? 'runs until the demo has ended' : description.url,
+  };
 }
 
 async function coordinatorsStep(

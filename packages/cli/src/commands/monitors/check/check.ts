@@ -13,6 +13,7 @@ import { connectApi } from '../../../platform/api/client.ts';
 import type { Context } from '../../../platform/context.ts';
 import { EXIT, type ExitCode } from '../../../platform/exit.ts';
 import { collect, withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
+import { DEMO_LIMIT, isDemo } from '../../../platform/output/demo-limit.ts';
 import { mentionSharedMachines } from '../../../platform/output/shared-machines.ts';
 import { CheckPrinter } from './print.ts';
 import {
@@ -109,6 +110,7 @@ export function command(context: Context): Command {
 
 interface Checker {
   readonly check: (body: CheckInput) => AsyncIterable<CheckEvent>;
+  readonly isDemo?: () => Promise<boolean>;
   readonly afterVerdict?: (regions: readonly string[]) => Promise<void>;
 }
 
@@ -125,6 +127,7 @@ async function openRemote(options: Options, { settings, terminal }: Context): Pr
   });
   return {
     check: (body) => api.check(body),
+    isDemo: () => isDemo(api),
     afterVerdict: (regions) => mentionSharedMachines(api, terminal, regions),
   };
 }
@@ -155,7 +158,9 @@ async function follow(
       requireRegions(filters, event.members);
       shown = event.members.map(({ region }) => region);
     }
-    const line = json === true ? JSON.stringify(event) : printer.render(event);
+    const isRefused = event.type === 'check.verdict' && printer.isForbidden;
+    const remedy = isRefused && (await checker.isDemo?.()) === true ? DEMO_LIMIT : undefined;
+    const line = json === true ? JSON.stringify(event) : printer.render(event, remedy);
     if (json !== true && event.type === 'check.started') terminal.say(line);
     else terminal.print(line);
     if (event.type !== 'check.verdict') continue;

@@ -21,6 +21,9 @@ type Started = Extract<CheckEvent, { type: 'check.started' }>;
 type Reported = Extract<CheckEvent, { type: 'check.result' }>;
 type Verdict = Extract<CheckEvent, { type: 'check.verdict' }>;
 
+const ALLOW_TARGET =
+  'To allow a private address, add it to TM_ALLOW_TARGETS of the agent, and restart it.';
+
 export class CheckPrinter {
   readonly #paint: Paint;
   readonly #hasTiming: boolean;
@@ -36,10 +39,16 @@ export class CheckPrinter {
     this.#hasTiming = hasTiming;
   }
 
-  render(event: CheckEvent): string {
+  /** Whether a region may not probe the target. */
+  get isForbidden(): boolean {
+    return this.#reported.some(({ result }) => result.failure?.class === 'blocked_target');
+  }
+
+  /** `remedy`: the advice for a forbidden target. */
+  render(event: CheckEvent, remedy = ALLOW_TARGET): string {
     if (event.type === 'check.started') return this.#started(event);
     if (event.type === 'check.result') return this.#result(event);
-    if (event.type === 'check.verdict') return this.#verdict(event);
+    if (event.type === 'check.verdict') return this.#verdict(event, remedy);
     return `${event.region.padEnd(this.#width)}  ${this.#paint('dim', 'silent')}   no answer in time: no vote`;
   }
 
@@ -82,27 +91,24 @@ export class CheckPrinter {
     });
   }
 
-  #verdict({ verdict, required, up, down, abstained }: Verdict): string {
+  #verdict({ verdict, required, up, down, abstained }: Verdict, remedy: string): string {
     const counts = [`${up.length} up`, `${down.length} down`, `${abstained.length} without a vote`];
     const summary = counts.filter((text) => !text.startsWith('0 ')).join(', ');
     const isScattered = verdict === 'partial' && up.length === 0 && down.length >= required;
     const rule = `${required} must agree${isScattered ? ' on the step that fails' : ''}`;
     const line = `${this.#paint(COLOUR_OF_VERDICT[verdict], verdict)}: ${summary}; ${rule}`;
-    return [...this.#notes(verdict, abstained), line].join('\n');
+    return [...this.#notes(verdict, abstained, remedy), line].join('\n');
   }
 
   /** Why regions that reported have no vote. */
-  #notes(verdict: Verdict['verdict'], abstained: readonly string[]): string[] {
+  #notes(verdict: Verdict['verdict'], abstained: readonly string[], remedy: string): string[] {
     const without = this.#reported.filter(({ region }) => abstained.includes(region));
     const outside = without.flatMap(({ region, vote }) => (vote === 'down' ? [region] : []));
-    const isForbidden = without.some(({ result }) => result.failure?.class === 'blocked_target');
     return [
       ...(outside.length > 0
         ? [`Not counted, as outside the target's private network: ${outside.join(', ')}`]
         : []),
-      ...(isForbidden && verdict === 'unknown'
-        ? ['To allow a private address, add it to TM_ALLOW_TARGETS of the agent, and restart it.']
-        : []),
+      ...(this.isForbidden && verdict === 'unknown' ? [remedy] : []),
     ];
   }
 }
