@@ -78,7 +78,8 @@ export async function startUp(options, atEnd) {
   const monitors = urls.map((url, i) => ({ id: `site-${i}`, ...checkOf(url), ...settings }));
   await writeFile(file, JSON.stringify({ apiVersion: 'trustmonitor/v1', monitors }));
   const address = `127.0.0.1:${await freePort()}`;
-  const args = ['up', ...flags, '--monitors', file, '--data', data, '--http-addr', address];
+  const applied = monitors.length > 0 ? ['--monitors', file] : [];
+  const args = ['up', ...flags, ...applied, '--data', data, '--http-addr', address];
   const [command, ...rest] = [...wrapper, process.execPath, commandOf(program), ...args];
   const child = spawn(command, rest, {
     env: { ...process.env, ...env, TM_CANARIES: `tcp://127.0.0.1:${canaryPort}` },
