@@ -4,7 +4,7 @@ import type { Attempt, Button, Deliver, Delivery, Outgoing } from '../channel.ts
 import { pick, pickText } from '../pick.ts';
 import { listMentions } from '../mentions.ts';
 import { parseObject, post, under, type Answer, type Judgement } from '../post.ts';
-import { writeSlackMessage } from './slack.ts';
+import { isWholeChannel, writeSlackMessage } from './slack.ts';
 
 export const SLACK_API = 'https://slack.com/api';
 /** The response repeats the message. */
@@ -23,14 +23,17 @@ const ADVICE = new Map([
 ]);
 
 export const deliverSlackApp: Deliver<'slackapp'> = async (channel, message, attempt) => {
-  const { story, thread, replaces } = message;
+  const { story, replaces } = message;
   if (replaces !== undefined) {
     // Unlike a new message, an edit would have its text parsed as if a person had typed it.
     const edit = { channel: replaces.chat, ts: replaces.id, parse: 'none' };
     const fields = { ...edit, ...writeContent(message, []) };
     return (await callSlack(channel, 'chat.update', fields, attempt)).delivery;
   }
-  const content = writeContent(message, listMentions(channel, message));
+  const mentions = listMentions(channel, message);
+  const content = writeContent(message, mentions);
+  // In a thread, Slack notifies nobody of a mention of the whole channel.
+  const thread = mentions.some(isWholeChannel) ? undefined : message.thread;
   const send = (place: object) => {
     const fields = { channel: channel.channelId, unfurl_links: false, unfurl_media: false };
     return callSlack(channel, 'chat.postMessage', { ...fields, ...content, ...place }, attempt);

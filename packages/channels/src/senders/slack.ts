@@ -37,9 +37,12 @@ export function writeSlackMessage(story: Story, mentions: readonly string[]) {
   };
 }
 
+export const isWholeChannel = (mention: string): boolean =>
+  ['channel', 'here', 'everyone'].includes(mention);
+
 /** https://docs.slack.dev/messaging/formatting-message-text#advanced */
 function renderMention(name: string): string {
-  if (['channel', 'here', 'everyone'].includes(name)) return `<!${name}>`;
+  if (isWholeChannel(name)) return `<!${name}>`;
   if (/^S[A-Z0-9]+$/.test(name)) return `<!subteam^${name}>`;
   return /^[UW][A-Z0-9]+$/.test(name) ? `<@${name}>` : `@${name}`;
 }

@@ -177,6 +177,30 @@ describe.each<[string, () => Promise<ChatMock>]>([
   });
 });
 
+test.each([
+  { mention: 'channel', isReply: false },
+  { mention: '@here', isReply: false },
+  { mention: 'S0123ABCD', isReply: true },
+])(
+  'an escalation that mentions $mention goes where Slack notifies of it',
+  async ({ mention, isReply }) => {
+    const id = `calls-${mention.replace('@', '').toLowerCase()}`;
+    const chat = await startSlackApp();
+    chat.channel = { ...chat.channel, mention: [mention] };
+    const { first, incident } = await failIn(chat, id, { notify: id }, { notify: id, after: '1h' });
+    await callOk(api, 'POST', `/v1/incidents/${incident}/escalate`, {});
+    const second = await until('the escalation', () => chat.posts[1]);
+    expect(second.text).toContain(mention.replace('@', ''));
+    expect([second.parent, labels(second)]).toEqual([isReply ? first.id : null, ['Acknowledge']]);
+
+    await network.trigger(id, 'up');
+    const recovery = await until('the recovery', () => chat.posts[2]);
+    expect(recovery.parent).toBe(isReply ? first.id : second.id);
+    await soon('the edit', () => first.text.includes('is up again'));
+    await soon('all buttons to go', () => chat.posts.flatMap(labels).length === 0);
+  },
+);
+
 test('a click needs a link, from that service, to an account that may answer this alert', async () => {
   const { chat, first, incident } = await failIn(await startTelegram(), 'rights');
   await callOk(api, 'PUT', '/v1/teams/blog', { selector: { labels: { team: 'blog' } } });
