@@ -53,7 +53,8 @@ class Poller {
         offset,
         timeout,
         limit: MAX_UPDATES,
-        allowed_updates: ['callback_query', 'message'],
+        // Telegram's default. It keeps any other list for the bot, also for the next program that polls it.
+        allowed_updates: [],
       });
       if (!delivery.ok) return delivery;
       if (!Array.isArray(result)) throw new Error('the response to getUpdates lists no updates');
@@ -87,9 +88,26 @@ class Poller {
   }
 
   async #takeStart(message: unknown): Promise<void> {
-    const isPrivate = pick(message, 'chat', 'type') === 'private';
-    if (!isPrivate || pickText(message, 'text') !== '/start link') return;
-    const { id } = this.#readUser(message);
+    const text = pickText(message, 'text').toLowerCase();
+    if (text === '/start' || text === `/start@${this.#bot.toLowerCase()}`)
+      await this.#nameChat(message);
+    else if (text === '/start link' && pick(message, 'chat', 'type') === 'private')
+      await this.#sendLink(this.#readUser(message));
+  }
+
+  /** Polling consumes the update in which a person would look the id up. */
+  async #nameChat(message: unknown): Promise<void> {
+    const chat = pickText(message, 'chat', 'id');
+    const topic =
+      pick(message, 'is_topic_message') === true ? pickText(message, 'message_thread_id') : '';
+    await this.#tell('sendMessage', {
+      chat_id: chat,
+      text: `chatId: ${chat}${topic && `\nthreadId: ${topic}`}`,
+      ...(topic && { message_thread_id: Number(topic) }),
+    });
+  }
+
+  async #sendLink({ id }: ChatUser): Promise<void> {
     const reply = this.#links.get(id);
     this.#links.delete(id);
     await this.#tell('sendMessage', {

@@ -70,6 +70,22 @@ test('a bot that another program polls too is a notice, although each attempt co
   await remove('shared');
 });
 
+test('a polled bot answers /start with the ids of its chat, and leaves no filter behind', async () => {
+  const chat = await startTelegram();
+  chat.allowedUpdates = ['callback_query', 'message'];
+  await connect(chat, 'ids');
+  chat.writeInTopic(5, '/start@other_bot');
+  chat.writeInTopic(7, '/start@Example_bot');
+  chat.write('42', '/start');
+  expect(await until('the answer', () => chat.whispers[0])).toEqual({
+    user: '42',
+    text: 'chatId: 42',
+  });
+  expect(chat.posts.map(({ text }) => text)).toEqual(['chatId: -1001234\nthreadId: 7']);
+  await remove('ids');
+  expect(chat.allowedUpdates).toEqual([]);
+});
+
 test('Slack’s socket outlasts frames of any shape, a refresh and a limit', async () => {
   const chat = await connect(await startSlackApp(), 'odd');
   for (const frame of [null, 7, { type: 'ws_message' }, { type: 'interactive', payload: null }])

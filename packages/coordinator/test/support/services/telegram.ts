@@ -32,6 +32,8 @@ class TelegramMock implements ChatMock {
   readonly faults: string[] = [];
   readonly limited = new Set<string>();
   readonly methods = { send: 'sendMessage', edit: 'editMessageText' };
+  /** The kinds of updates that the last poll has asked for. Empty for the default. */
+  allowedUpdates: unknown = [];
   /** They stay until a poll's offset is above their id. */
   #updates: { update_id: number }[] = [];
   #lastId = 500;
@@ -79,6 +81,12 @@ class TelegramMock implements ChatMock {
     this.#add({ message: { from: writeUser(user), chat: { id: +user, type: 'private' }, text } });
   }
 
+  writeInTopic(topic: number, text: string): void {
+    const place = { is_topic_message: true, message_thread_id: topic };
+    const chat = { id: CHAT, type: 'supergroup' };
+    this.#add({ message: { from: writeUser('1'), chat, ...place, text } });
+  }
+
   #add(update: object): void {
     this.#updates.push({ update_id: ++this.#lastId, ...update });
     this.#poll?.(accept(this.#updates));
@@ -105,7 +113,9 @@ class TelegramMock implements ChatMock {
     return refuse(400, `Bad Request: ${words}`);
   }
 
-  #getUpdates({ offset, timeout }: Fields, { socket }: IncomingMessage): Answer | Promise<Answer> {
+  #getUpdates(fields: Fields, { socket }: IncomingMessage): Answer | Promise<Answer> {
+    const { offset, timeout, allowed_updates: allowed = this.allowedUpdates } = fields;
+    this.allowedUpdates = allowed;
     if (this.#isBlocked) return refuse(409, WEBHOOK);
     if (this.#poll !== null) this.faults.push('two polls at once');
     this.interrupt();
