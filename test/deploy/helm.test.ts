@@ -144,7 +144,7 @@ test('every coordinator and agent setting is either set or configurable', () => 
   // The root key stays out of the cluster.
   never.push('TM_ROOT_KEY_FILE');
   // Only `up` has a demo.
-  never.push('TM_DEMO_URL', 'TM_DEMO_SECRET_FILE');
+  never.push('TM_DEMO_URL', 'TM_DEMO_SECRET_FILE', 'TM_DEMO_END_FILE');
   // Only the supervisor of `up` reads it.
   never.push('TM_CHANNELS_FILE');
   // Every agent of a cluster joins.
