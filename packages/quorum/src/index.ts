@@ -6,7 +6,7 @@ export { initialState, nextWake, step, suspend } from './step.ts';
 export { OPENS_WITHIN_MS, roundOf, spareIdAt } from './overlap-timeouts.ts';
 export { LONGEST_HOLD_MS } from './late-answers.ts';
 export { isHolding } from './unchanged.ts';
-export { awaitsConfirmation, onlyLooks } from './urgency.ts';
+export { awaitsConfirmation, confirmsChange, onlyLooks } from './urgency.ts';
 export { regionsOutside } from './lan.ts';
 export { isVetoed, isVetoed as isHeldBack } from './second-opinion.ts';
 export { isRegionalOutage, listAffected, listRegionsIn, listUnobserved } from './affected.ts';

@@ -21,6 +21,8 @@ export interface Request {
 interface Options {
   readonly regions: readonly string[];
   readonly reply: (monitor: string, atMs: number) => Reply;
+  /** How many redirects a check follows. */
+  readonly redirects?: (atMs: number) => number;
   readonly addressOf?: (monitor: string) => string;
   readonly leastPerSecond?: number;
 }
@@ -157,7 +159,10 @@ export class PacedFleet {
     if (this.#taken.has(round + region)) return;
     this.#taken.add(round + region);
     const { nowMs } = this;
-    const reply = this.#options.reply(monitor, nowMs);
+    const wanted = this.#options.redirects?.(nowMs) ?? 0;
+    let [reply, redirects] = [this.#options.reply(monitor, nowMs), 0];
+    for (; reply === 'up' && redirects < wanted; redirects += 1)
+      reply = this.#options.reply(monitor, nowMs);
     if (reply === 'silent') return;
     this.requests.push({ monitor, atMs: nowMs, reply });
     const overdueAfterMs = hold?.overdueAfterMs;
@@ -170,7 +175,7 @@ export class PacedFleet {
     const beatAt = Math.ceil(doneAt / RESULT_BEAT_MS) * RESULT_BEAT_MS;
     const isHeld = reply === 'up' && hold !== undefined && overdueAfterMs !== undefined;
     const vote = (decisions: Decisions) =>
-      this.#vote(decisions, { monitor, region, round }, reply === 'up' ? 'up' : 'down');
+      this.#vote(decisions, { monitor, region, round }, reply === 'up' ? 'up' : 'down', redirects);
     if (isHeld) this.#at(Math.min(beatAt, nowMs + hold.forMs), vote, `held ${round}${region}`);
     else this.#at(doneAt, vote);
   }
@@ -179,12 +184,17 @@ export class PacedFleet {
     decisions: Decisions,
     { monitor, region, round }: Record<'monitor' | 'region' | 'round', string>,
     vote: 'up' | 'down',
+    redirects: number,
   ): void {
     const cast = { agent: region, region, vote, slow: false, tookMs: 20 };
     const event = { type: 'vote', at: this.nowMs, round, ...cast } as const;
     const effects = decisions.apply(this.scheduler.get(monitor)!, event);
     const address = this.#options.addressOf?.(monitor) ?? '192.0.2.1';
-    const response = { address, addresses: [address], redirects: [] };
+    const response = {
+      address,
+      addresses: [address],
+      redirects: Array.from({ length: redirects }),
+    };
     const result = { v: 2, monitor, round, outcome: vote, response };
     const counted = effects.some(({ type }) => type === 'vote.counted');
     decisions.results.push({ result, counted } as never);

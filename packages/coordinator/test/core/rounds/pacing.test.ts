@@ -81,6 +81,52 @@ describe.each([
     expect([countRefused(fleet), fleet.opened, fleet.missedRounds]).toEqual([refused, [], 0]);
   });
 
+  test('100 names that redirect open no incident, and once known are never refused', () => {
+    const fleet = new PacedFleet({ regions, reply: limitRate(10, 5), redirects: () => 1 });
+    fleet.add(100);
+    fleet.run(80_000);
+    // A first check is paid for as one request.
+    const refused = countRefused(fleet);
+    expect(refused).toBeLessThanOrEqual(1);
+    fleet.run(4 * MINUTE_MS);
+    for (const { definition } of [...fleet.scheduler.all()].slice(0, 20))
+      fleet.scheduler.hasten(definition.id, fleet.nowMs);
+    fleet.run(5 * MINUTE_MS);
+    expect([countRefused(fleet), fleet.opened]).toEqual([refused, []]);
+    expect(listVerdicts(fleet)).toEqual(new Set(['up']));
+  });
+
+  test('names that begin to redirect while the queue is full are never refused', () => {
+    let fromMs = Infinity;
+    const redirects = (atMs: number) => Number(atMs >= fromMs);
+    const fleet = new PacedFleet({ regions, reply: limitRate(10, 5), redirects });
+    fleet.add(100);
+    fleet.run(2 * MINUTE_MS);
+    fleet.pause(40_000);
+    fromMs = fleet.nowMs;
+    fleet.run(5 * MINUTE_MS);
+    expect([countRefused(fleet), fleet.opened]).toEqual([0, []]);
+    expect(listVerdicts(fleet)).toEqual(new Set(['up']));
+  });
+
+  test.each([false, true])('a server that is back is not overrun (restart: %s)', (restarts) => {
+    const limited = limitRate(10, 5);
+    let isDown = false;
+    const reply = (monitor: string, atMs: number) => (isDown ? 'down' : limited(monitor, atMs));
+    const fleet = new PacedFleet({ regions, reply });
+    fleet.add(100);
+    fleet.run(2 * MINUTE_MS);
+    isDown = true;
+    fleet.run(50_000);
+    if (restarts) fleet.restart(8_000);
+    fleet.run(40_000);
+    isDown = false;
+    const failed = countRefused(fleet);
+    fleet.run(2 * MINUTE_MS);
+    expect(countRefused(fleet)).toBe(failed);
+    expect(listVerdicts(fleet)).toEqual(new Set(['up']));
+  });
+
   test('without pacing, the same import opens incidents', () => {
     const fleet = new PacedFleet({ regions, reply: limitRate(10, 5), leastPerSecond: 100_000 });
     fleet.add(100);
@@ -126,6 +172,22 @@ describe.each([
     const { times } = pageTimes(300, (i) => (i < 12 ? 'down' : i < 16 ? 'hangs' : 'up'));
     expect(times).toHaveLength(16);
     expect(times.at(-1)).toBeLessThan(48_000);
+  });
+
+  test('the checks of many open incidents delay no page for another monitor of their server', () => {
+    let [first, second] = [Infinity, Infinity];
+    const reply = (monitor: string, atMs: number): Reply => {
+      const i = Number(monitor.slice(4));
+      return atMs >= (i % 2 === 0 ? first : i < 20 ? second : Infinity) ? 'down' : 'up';
+    };
+    const fleet = new PacedFleet({ regions, reply });
+    fleet.add(200);
+    fleet.run(3 * MINUTE_MS);
+    first = fleet.nowMs;
+    fleet.run(5 * MINUTE_MS);
+    second = fleet.nowMs;
+    fleet.run(38_000);
+    expect(fleet.opened).toHaveLength(110);
   });
 
   test('a requested check goes before the first rounds of an import', () => {

@@ -3,11 +3,15 @@ import { TimerHeap } from '../timer-heap.ts';
 
 /** A round opens while the earlier requests are paid off within this time, or within that of one request. */
 const BURST_MS = 125;
+/** With them, its own must be paid off within this time, or within that of four. A larger round waits until all are. */
+const LONGEST_BURST_MS = 500;
 /** Requests within a round never wait. What they spend beyond this is forgiven, so that no queue stands still. */
 const LONGEST_DEBT_MS = 2_000;
 
 export class Budget {
   #paidOffAt = 0;
+  /** Of the round that is first in the queue, once it has asked. */
+  #nextRequests = 1;
   /** By their place in the queue. Null while no monitor waits, as at most servers. */
   #waiting: TimerHeap | null = null;
 
@@ -19,12 +23,18 @@ export class Budget {
   freeAt(perSecond: number, nowMs: number): number {
     // The clock may have been set back.
     this.#paidOffAt = Math.min(this.#paidOffAt, nowMs + longestDebtMs(perSecond));
-    return Math.ceil(this.#paidOffAt - Math.max(BURST_MS, 1_000 / perSecond));
+    const eachMs = 1_000 / perSecond;
+    const roomMs = Math.max(LONGEST_BURST_MS, 4 * eachMs) - this.#nextRequests * eachMs;
+    return Math.ceil(this.#paidOffAt - Math.max(0, Math.min(roomMs, Math.max(BURST_MS, eachMs))));
   }
 
   /** Whether a round with this place in the queue may open now. */
-  admits(place: number, perSecond: number, nowMs: number): boolean {
-    return place <= (this.#waiting?.earliest ?? Infinity) && this.freeAt(perSecond, nowMs) <= nowMs;
+  admits(place: number, requests: number, perSecond: number, nowMs: number): boolean {
+    if (place > (this.#waiting?.earliest ?? Infinity)) return false;
+    this.#nextRequests = requests;
+    if (this.freeAt(perSecond, nowMs) > nowMs) return false;
+    this.#nextRequests = 1;
+    return true;
   }
 
   /** A negative number gives requests back. */

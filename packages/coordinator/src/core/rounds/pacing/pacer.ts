@@ -5,13 +5,14 @@
  *
  *     urgent     it confirms a change, or somebody has asked for it
  *     scheduled  its tick has come
+ *     ongoing    the same during an incident, when no first page depends on it
  *     extra      a first round, an overdue one, or a look for intermittent failures; at its next tick it is scheduled
  *
  * An open round never waits, so each probe has its whole timeout. The requests that it adds are taken from the budget too.
  * Extra rounds come in thousands after an import or a pause, so they first pass a budget that protects the agents.
  */
 import { isProbed, type Monitor, type Result, type Uuid7 } from '@trustmonitor/protocol';
-import { awaitsConfirmation, type MonitorState } from '@trustmonitor/quorum';
+import { confirmsChange, type MonitorState } from '@trustmonitor/quorum';
 import { SETTINGS } from '../../../platform/settings-and-defaults.ts';
 import { isTick, nextTick } from '../schedule.ts';
 import { TimerHeap } from '../timer-heap.ts';
@@ -19,11 +20,13 @@ import {
   computeNeed,
   countRequests,
   isAddress,
+  NO_NEED,
   readAddress,
   readEndpoint,
   Server,
   UnknownServer,
   type Endpoint,
+  type Need,
 } from './servers.ts';
 
 /** Extra rounds start at this rate, or so that those of all monitors would start within this time. */
@@ -32,7 +35,7 @@ const EXTRA = { perSecond: 100, allWithinSeconds: 5 };
 const ON_TIME_MS = 1_000;
 /** A place in a queue is a rank and then a time, which is less than this. */
 const RANK_SPAN = 1e13;
-const RANKS = { urgent: 0, scheduled: 1, extra: 2 } as const;
+const RANKS = { urgent: 0, scheduled: 1, ongoing: 2, extra: 3 } as const;
 /** Addresses of names that no monitor has any more are dropped once there are this many. */
 const MOST_UNUSED_NAMES = 1_000;
 
@@ -70,13 +73,14 @@ interface PacedMonitor {
   readonly name: string;
   server: Server;
   /** Its part of the server's need. */
-  need: number;
+  need: Need;
   /** For one check, as last seen. */
   requests: number;
   /** Checks that were paid for when its round was admitted. */
   prepaid: number;
   /** How many regions were asked last. */
   asked: number;
+  hasIncident: boolean;
   isRequested: boolean;
   wait: Wait | null;
 }
@@ -132,8 +136,8 @@ export class Pacer {
     if (endpoint === null) return;
     const name = `${endpoint.host} ${endpoint.port}`;
     const server = this.#findServer({ endpoint, name });
-    const paced = { id, endpoint, name, server, need: 0, requests: 1, prepaid: 0, asked: 0 };
-    const monitor = { ...paced, isRequested: false, wait: null };
+    const paced = { id, endpoint, name, server, need: NO_NEED, requests: 1, prepaid: 0, asked: 0 };
+    const monitor = { ...paced, hasIncident: false, isRequested: false, wait: null };
     this.#monitors.set(id, monitor);
     this.#agents.monitors += 1;
     server.monitors += 1;
@@ -183,7 +187,7 @@ export class Pacer {
     const [monitor, perSecond] = [this.#monitors.get(id), this.#leastPerSecond()];
     if (monitor === undefined || monitor.server === this.#unknown) return null;
     const { server, requests } = monitor;
-    return server.need > 2 * perSecond ? null : { server: server.key, perSecond, requests };
+    return server.need.full > 2 * perSecond ? null : { server: server.key, perSecond, requests };
   }
 
   /** How long the round has waited, if it may open now. Otherwise it is queued, and the answer is null. */
@@ -226,7 +230,8 @@ export class Pacer {
 
   /** A probe that hangs shows a server that is down ten seconds before its vote does. */
   noteOverdue(id: string, round: Uuid7): void {
-    this.#monitors.get(id)?.server.noteVote({ outcome: 'down', round });
+    const monitor = this.#monitors.get(id);
+    if (monitor !== undefined) noteVote(monitor, { outcome: 'down', round });
   }
 
   /** Takes a turn's jobs from the budgets, and learns from its votes. */
@@ -252,12 +257,15 @@ export class Pacer {
     if (address !== undefined) this.#lastSeen.set(name, `${address} ${endpoint.port}`);
     else if (vote.outcome !== 'abstain' && !this.#lastSeen.has(name))
       this.#lastSeen.set(name, name);
-    if (vote.outcome === 'up') monitor.requests = countRequests(vote);
+    const [paid, made] = [monitor.requests, countRequests(vote)];
+    // A check that fails may stop before its last request.
+    if (vote.outcome === 'up' || made > paid) monitor.requests = made;
     this.#followServer(monitor);
     // The round was paid for before its server was known.
     if (before === this.#unknown && monitor.server !== before)
       this.#spend(monitor.server, monitor.asked * monitor.requests, nowMs);
-    monitor.server.noteVote(vote);
+    else if (made > paid) this.#spend(monitor.server, monitor.asked * (made - paid), nowMs);
+    noteVote(monitor, vote);
   }
 
   #pass(
@@ -267,7 +275,7 @@ export class Pacer {
     requests: number,
     nowMs: number,
   ): boolean {
-    if (!server.isPaced || server.admits(place, this.#rateOf(server, nowMs), nowMs)) {
+    if (!server.isPaced || server.admits(place, requests, this.#rateOf(server, nowMs), nowMs)) {
       this.#spend(server, requests, nowMs);
       return true;
     }
@@ -304,9 +312,11 @@ export class Pacer {
   #update(monitor: PacedMonitor, definition: Monitor, state: MonitorState, regions: number): void {
     this.#followServer(monitor);
     const isServerKnown = monitor.server !== this.#unknown;
-    const need = monitor.requests * computeNeed(definition, state, { regions, isServerKnown });
-    monitor.server.need += need - monitor.need;
+    const { requests } = monitor;
+    const need = computeNeed(definition, state, { regions, requests, isServerKnown });
+    monitor.server.replaceNeed(monitor.need, need);
     monitor.need = need;
+    monitor.hasIncident = state.incident !== null;
   }
 
   /** Moves the monitor to the server that its name led to last, unless it is in a queue. */
@@ -317,7 +327,7 @@ export class Pacer {
     this.#leaveServer(monitor);
     monitor.server = server;
     server.monitors += 1;
-    server.need += monitor.need;
+    server.replaceNeed(NO_NEED, monitor.need);
   }
 
   #findServer({ endpoint, name }: Pick<PacedMonitor, 'endpoint' | 'name'>): Server {
@@ -329,7 +339,7 @@ export class Pacer {
 
   #leaveServer({ server, need }: PacedMonitor): void {
     server.monitors -= 1;
-    server.need -= need;
+    server.replaceNeed(need, NO_NEED);
     if (server.monitors === 0 && server !== this.#unknown) this.#servers.delete(server.key);
   }
 
@@ -337,6 +347,11 @@ export class Pacer {
     const used = new Set(Array.from(this.#monitors.values(), ({ name }) => name));
     for (const name of this.#lastSeen.keys()) if (!used.has(name)) this.#lastSeen.delete(name);
   }
+}
+
+/** A monitor that is known to be down says nothing about the others of its server. */
+function noteVote(monitor: PacedMonitor, vote: Pick<Result, 'outcome' | 'round'>): void {
+  if (!monitor.hasIncident || vote.outcome === 'up') monitor.server.noteVote(vote);
 }
 
 function beginWait({ id, intervalMs }: Monitor, nowMs: number): Wait {
@@ -350,11 +365,10 @@ function rankRound(
   { tickAt }: Wait,
   nowMs: number,
 ): number {
-  if (isRequested || awaitsConfirmation(state)) return RANKS.urgent;
+  if (isRequested || confirmsChange(state)) return RANKS.urgent;
   const isOnTime = nextTickAt <= nowMs && nowMs - nextTickAt < ON_TIME_MS;
-  return tickAt <= nowMs || (isOnTime && isTick(definition, nextTickAt))
-    ? RANKS.scheduled
-    : RANKS.extra;
+  if (tickAt > nowMs && !(isOnTime && isTick(definition, nextTickAt))) return RANKS.extra;
+  return state.incident === null ? RANKS.scheduled : RANKS.ongoing;
 }
 
 /**

@@ -14,6 +14,8 @@ import { Budget } from './budget.ts';
 
 /** What each monitor adds to its scheduled requests, for the rounds that confirm, catch up or look again. */
 const SPARE_REQUESTS = 0.5;
+/** A schedule that takes at most this share of a server's rate leaves enough for those rounds. */
+const FITTING_SHARE = 7 / 8;
 /** A first round may ask every region. At this share of that, all are done before any is overdue. */
 const FIRST_ROUND_SHARE = 1 / 3;
 /** The monitors that may be anywhere come on top of a known server's scheduled checks. */
@@ -47,32 +49,43 @@ export function readAddress({ response }: Result): string | undefined {
   return response?.addresses.toSorted()[0] ?? response?.address ?? undefined;
 }
 
-/** Requests that a passed check has made: one for each redirect and step. */
+/** Requests that a check has made: one for each redirect and step. */
 export function countRequests(result: Result): number {
   const steps = result.v === 1 ? 1 : (result.steps?.length ?? 1);
   return steps + (result.response?.redirects.length ?? 0);
 }
 
-/** Requests a second that the monitor's schedule needs, if each of its checks is one request. */
+/** Requests a second. */
+export interface Need {
+  /** For the schedule of a monitor that is not down. A failure adds nothing, because our own requests may be its cause. */
+  readonly scheduled: number;
+  /** With every region during an outage, and with spare requests. */
+  readonly full: number;
+}
+
+export const NO_NEED: Need = { scheduled: 0, full: 0 };
+
+/** `requests`: those of one check. */
 export function computeNeed(
   { intervalMs, mode }: Pick<Monitor, 'intervalMs' | 'mode'>,
   state: MonitorState,
-  { regions, isServerKnown }: { readonly regions: number; readonly isServerKnown: boolean },
-): number {
+  check: { readonly regions: number; readonly requests: number; readonly isServerKnown: boolean },
+): Need {
+  const { regions, requests, isServerKnown } = check;
   const isNew = state.verdict === null;
-  // An unconfirmed failure adds nothing, because our own requests may be its cause.
-  const asksAll =
-    mode === 'all' || state.verdict === 'degraded' || confirmedStateOf(state) !== 'up';
+  const asksAll = mode === 'all' || state.verdict === 'degraded';
   const asked = asksAll ? regions : isNew ? Math.max(1, regions * FIRST_ROUND_SHARE) : 1;
   const everyMs = isServerKnown || isNew ? intervalMs : Math.min(intervalMs, LONGEST_CATCH_UP_MS);
-  return ((asked + SPARE_REQUESTS) * 1_000) / everyMs;
+  const each = (requests * 1_000) / everyMs;
+  const full = (confirmedStateOf(state) === 'up' ? asked : regions) + SPARE_REQUESTS;
+  return { scheduled: asked * each, full: full * each };
 }
 
 export class Server extends Budget {
   readonly key: string;
   monitors = 0;
   /** The sum of its monitors' needs. */
-  need = 0;
+  need = NO_NEED;
   #failures = 0;
   #failingSinceMs = 0;
   #failedAtMs = 0;
@@ -92,10 +105,18 @@ export class Server extends Budget {
     return this.#failures >= DOWN.failures && this.isPaced;
   }
 
-  /** `least` is what any server is taken to bear. */
+  replaceNeed(before: Need, after: Need): void {
+    this.need = {
+      scheduled: this.need.scheduled + after.scheduled - before.scheduled,
+      full: this.need.full + after.full - before.full,
+    };
+  }
+
+  /** `least` is what any server is taken to bear. Only a schedule that needs more shows that this one bears more. */
   perSecond(least: number, _nowMs: number): number {
     const isDown = this.isFailing && this.#failedAtMs - this.#failingSinceMs >= DOWN.forMs;
-    return Math.max(least, this.need) * (isDown ? DOWN.factor : 1);
+    if (!isDown && this.need.scheduled <= least * FITTING_SHARE) return least;
+    return Math.max(least, this.need.full) * (isDown ? DOWN.factor : 1);
   }
 
   noteVote({ outcome, round }: Pick<Result, 'outcome' | 'round'>): void {
@@ -121,7 +142,8 @@ export class UnknownServer extends Server {
   /** Each answer takes a monitor away from here. The rate stays, or the last ones would wait longest. */
   override perSecond(least: number, nowMs: number): number {
     const isOver = this.isIdle && Math.abs(nowMs - this.#peak.atMs) > MINUTE_MS;
-    if (this.need > this.#peak.need || isOver) this.#peak = { need: this.need, atMs: nowMs };
+    if (this.need.full > this.#peak.need || isOver)
+      this.#peak = { need: this.need.full, atMs: nowMs };
     return Math.max(least * UNKNOWN_SHARE, this.#peak.need);
   }
 }
