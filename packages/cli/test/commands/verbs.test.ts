@@ -86,7 +86,7 @@ test('every resource is added, listed, shown, edited and deleted', async () => {
 
   await ok('routing edit notify= escalate= routes=');
   await ok('monitors edit shop alerts=');
-  expect((await run('routing edit notify=ops --dry-run')).stderr).toMatch(
+  expect((await run('routing edit notify=hook --dry-run')).stderr).toMatch(
     /no longer gets? outages/,
   );
   for (const [noun, id] of added) {

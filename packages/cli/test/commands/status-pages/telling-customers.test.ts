@@ -142,9 +142,10 @@ test('measured incidents are shown as one, and again alone if they outlast it', 
     status: { indicator: 'critical' },
     incidents: [{ id, components: [{ id: 'api' }] }],
   });
-  expect(await visit(`merged/incidents/${id}.html`)).toContain(
-    `../incidents/${outage}.html#verify`,
-  );
+  const merged = await visit(`merged/incidents/${id}.html`);
+  expect(merged).toContain(`"../incidents/${outage}.html"`);
+  // The page publishes no evidence.
+  expect(merged).not.toContain(`${outage}.html#verify`);
   await json('update', id, 'Fixed.', '--phase', 'resolved');
   expect(await summaryOf('merged')).toMatchObject({ incidents: [{ id: outage, declared: false }] });
 });

@@ -21,7 +21,7 @@ test('a bulk edit sets interval, timeout and regions, for all or none', async ()
   const editor = await api.withScopes('monitors:read', 'monitors:write');
   const set = async (more: object) =>
     (await bulk({ ids: ['fast', 'job', 'slow'], action: 'set-schedule', ...more }, editor)).body;
-  expect((await set({})).detail).toContain('needs interval, timeout or regions');
+  expect((await set({})).detail).toContain('needs interval, timeout, regions or confirm');
   expect((await set({ interval: '30s' })).detail).toMatch(
     /^monitor slow: .*longer than the interval/,
   );

@@ -35,7 +35,7 @@ const GIVEN: Readonly<Record<string, Given>> = {
   'alerting/traffic/traffic-table.ts selectTraffic': { stepMs: '[60000, HOUR_MS]' },
 };
 
-/** These pass on the statements of others, or assemble theirs from what exists only at run time. */
+/** These pass on the statements of others, or assemble theirs from what exists only at run time. Nor can `do` be prepared. */
 const LEFT_OUT = [
   'fleet/clocks/repair-table.ts setNetworkDefaults',
   'platform/backups/backup-table.ts recordBackup',
@@ -57,6 +57,7 @@ const LEFT_OUT = [
   'platform/store/migrate.ts installFunctions',
   'platform/store/network-time.ts atTime',
   'platform/store/network-time.ts onNetworkTime',
+  'platform/store/new-connection.ts useOnce',
   'platform/store/partitions.ts isSparse',
   'platform/store/partitions.ts makePartition',
   'platform/store/partitions.ts rewrite',

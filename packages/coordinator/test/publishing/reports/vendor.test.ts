@@ -50,7 +50,8 @@ const deps = {
 
 async function vote({ definition, checkDigest }: ScheduledMonitor, round: string, region: string) {
   const { agent, signer } = AGENTS.find((one) => one.region === region)!;
-  const { startedAtMs: _real, ...seen } = (await runCheck(definition.check, contextOf()))[0]!;
+  const [attempt] = await runCheck(definition.check, contextOf());
+  const { startedAtMs: _real, bounds: _unsigned, ...seen } = attempt!;
   const [at, by] = [formatTimestamp(nowMs), { network: ring.network, agent }];
   const result = {
     ...seen,

@@ -48,6 +48,7 @@ const BY_PATH: Readonly<Record<string, readonly [object, object?]>> = {
     { timezone: 'Europe/Berlin' },
   ],
   '/v1/maintenance': [{ id: 'upgrade', selector, ...night, reason }, { reason: 'Network upgrade' }],
+  '/v1/maintenance/{id}/lease': [{ duration: '2m' }],
   '/v1/status-pages': [
     {
       id: 'checkout',
