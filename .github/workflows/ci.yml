@@ -10,7 +10,7 @@ permissions:
   contents: read
 
 jobs:
-  # The steps of .ci/run, with the gate in shards.
+  # The steps of .ci/run, with the whole gate in shards.
   test:
     name: ${{ matrix.run }} (Node.js ${{ matrix.node }})
     strategy:

@@ -24,25 +24,22 @@ const LABEL_AT = `/labels/${ESCALATION_LABEL}`;
 const SILENT_AT = `/labels/${SILENT_LABEL.name}`;
 
 export function MonitorNotify(of: WrittenProps) {
-  const { written, onWrite } = of;
+  return <NotifySelect {...of} escalations={useEscalations()} />;
+}
+
+export function MeantSilent({ written, onWrite }: WrittenProps) {
   // With the default routing, a monitor is meant to page.
   const isOwn = Array.isArray(written['alerts']) || valueAt(written, LABEL_AT) !== undefined;
   const isSilent = valueAt(written, SILENT_AT) === SILENT_LABEL.value;
+  if (!isOwn && !isSilent) return null;
   return (
-    <>
-      <NotifySelect {...of} escalations={useEscalations()} />
-      {(isOwn || isSilent) && (
-        <div className="boxes">
-          <Checkbox
-            label="Meant to wake nobody, such as staging"
-            checked={isSilent}
-            onCheck={(is) =>
-              onWrite(changeAt(written, SILENT_AT, is ? SILENT_LABEL.value : undefined))
-            }
-          />
-        </div>
-      )}
-    </>
+    <div className="boxes">
+      <Checkbox
+        label="Meant to wake nobody, such as staging"
+        checked={isSilent}
+        onCheck={(is) => onWrite(changeAt(written, SILENT_AT, is ? SILENT_LABEL.value : undefined))}
+      />
+    </div>
   );
 }
 

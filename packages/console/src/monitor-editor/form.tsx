@@ -9,7 +9,7 @@ import { Fold, withCurrent, SelectAt } from '../parts/written-fields.tsx';
 import { Answer, MustContain } from './answer.tsx';
 import { bind, type FormProps, type PartProps } from './bind.ts';
 import { BrowserEditor } from './browser-steps.tsx';
-import { MonitorNotify, Reminders } from './channels.tsx';
+import { MeantSilent, MonitorNotify, Reminders } from './channels.tsx';
 import { DependsOn } from './depends-on.tsx';
 import { HeartbeatFields } from './heartbeat.tsx';
 import { HttpOptions } from './http.tsx';
@@ -100,6 +100,7 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
         {isProbed && <Interval {...props} />}
         <MonitorNotify {...of} />
       </div>
+      <MeantSilent {...of} />
       {Steps && <Steps {...of} />}
       <div>
         <Grouping {...props} kind={kind} />
