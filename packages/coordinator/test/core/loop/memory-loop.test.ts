@@ -113,6 +113,7 @@ test('no region checks until a target’s Retry-After has passed', async () => {
     response: {
       status: 429,
       addresses: [],
+      redirects: [],
       headers: { 'retry-after': '60' },
     } as unknown as Observation,
   }));
