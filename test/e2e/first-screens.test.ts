@@ -21,7 +21,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
   const servers = await Promise.all([
     startTarget(),
     startReceiver(),
-    ...BROKEN.map(() => startTarget()),
+    ...BROKEN.map(() => startTarget('fine', 300)),
   ]);
   // Each on its own server, so that their outages are no group.
   const [healthy, receiver, ...broken] = servers;

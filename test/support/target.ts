@@ -12,7 +12,8 @@ export interface Target {
   close(): Promise<void>;
 }
 
-export async function startTarget(body = 'fine'): Promise<Target> {
+/** `waitMs`: a busy agent knows the time of a slow answer within a tenth, and leaves out most of the quick ones. */
+export async function startTarget(body = 'fine', waitMs = 0): Promise<Target> {
   let failing: 'all' | readonly string[] = [];
   let status = 503;
   const requests = new Map<string, number>();
@@ -21,7 +22,9 @@ export async function startTarget(body = 'fine'): Promise<Target> {
     requests.set(region, (requests.get(region) ?? 0) + 1);
     const fails = failing === 'all' || failing.includes(region);
     response.writeHead(fails ? status : 200, { 'content-type': 'text/plain' });
-    response.end(fails ? 'out of order' : body);
+    const end = () => response.end(fails ? 'out of order' : body);
+    if (waitMs === 0) end();
+    else setTimeout(end, waitMs);
   });
   server.listen(0, '127.0.0.1');
   await once(server, 'listening');
