@@ -95,7 +95,7 @@ test('the Regions page shows where a monitor fails, before the others', async ({
   const page = await signIn(skip);
   const settings = { interval: '3s', timeout: '3s', mode: 'all' };
   await using _healthy = await outages.watch('a-healthy-one', settings);
-  await using target = await outages.watch('one-region', settings);
+  await using target = await outages.watch('one-region', settings, 300);
   await outages.verdictOf('one-region', 'up');
   target.fail(['eu-west'], 503);
   await page.getByRole('link', { name: 'Regions', exact: true }).click();

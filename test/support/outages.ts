@@ -23,8 +23,9 @@ export class Outages {
   async watch(
     id: string,
     settings: Record<string, unknown> = {},
+    waitMs = 0,
   ): Promise<Target & AsyncDisposable> {
-    const target = await startTarget();
+    const target = await startTarget('fine', waitMs);
     const input = {
       id,
       name: id,
