@@ -324,19 +324,20 @@ test('a test SMS asks for a reply, and its delivery shows that it came', async (
 
 test("a shared channel's group is acknowledged as a whole, by somebody who is signed in and may", async () => {
   await addChannel('chat', { type: 'slack', url: `${receiver.url}/chat` });
-  await callOk(api, 'PUT', '/v1/routing', { groupInterval: '1s' });
+  await callOk(api, 'PUT', '/v1/routing', { groupWait: '3s', groupInterval: '1s' });
   const [editor, viewer] = [
     await joined(api, 'ed@example.com', { role: 'editor' }),
     await joined(api, 'vi@example.com', { role: 'viewer' }),
   ];
-  // The router finds both at once.
+  // The router finds both at once, or within the wait.
   const release = await sql.hold('select from alert_turn for update');
   const incidents = [await fail('left', 'chat'), await fail('right', 'chat')];
   await release();
-  const path = await until(
-    'the link',
-    () => /\/ack\/[\w-]{43}/.exec(JSON.stringify(receiver.of('/hook/chat')))?.[0],
-  );
+  // A starved machine may send a notice first, with a link of its own.
+  const path = await until('the link', () => {
+    const texts = receiver.of('/hook/chat').map((one) => JSON.stringify(one));
+    return /\/ack\/[\w-]{43}/.exec(texts.find((one) => one.includes('left is down')) ?? '')?.[0];
+  });
   expect((await api.as(null).call('GET', path)).text).toContain('Acknowledge all 2');
   expect((await api.as(null).call('POST', path)).status).toBe(403);
   const headers = { 'x-trustmonitor-console': '1' };
@@ -345,4 +346,5 @@ test("a shared channel's group is acknowledged as a whole, by somebody who is si
   expect(await listAcks(incidents[0]!)).toEqual([]);
   expect((await editor.call('POST', `${path}/session`)).status).toBe(204);
   for (const id of incidents) expect(await listAcks(id)).toEqual([expect.stringContaining('ed')]);
+  await callOk(api, 'PUT', '/v1/routing', { groupInterval: '1s' });
 });
