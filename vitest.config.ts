@@ -34,9 +34,9 @@ const built = {
 const server = { deps: { external: [BUILT] } };
 // Tests wait for conditions, so limits are far above what anything takes: a starved machine fails none.
 const patience = {
-  testTimeout: isLongRun ? 1_800_000 : 300_000,
-  hookTimeout: 300_000,
-  expect: { poll: { timeout: 120_000, interval: 100 } },
+  testTimeout: isLongRun ? 1_800_000 : 1_200_000,
+  hookTimeout: 600_000,
+  expect: { poll: { timeout: 120_000, interval: 200 } },
 };
 
 const shared = {

@@ -155,7 +155,6 @@ describe.skipIf(because('it needs chromium and nginx', isMissing))(
       const page = await (
         await browser.newContext({ baseURL: api.url, viewport: DESKTOP })
       ).newPage();
-      page.setDefaultTimeout(120_000);
       await page.goto(/http\S+/.exec((await tm('console')).stdout)![0]);
       await page.getByRole('link', { name: 'Alerts' }).first().waitFor();
       await page.goto('/traffic?service=shop');

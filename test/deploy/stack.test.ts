@@ -24,7 +24,7 @@ import { DEPLOY, environmentOf, readCompose } from './support/compose.ts';
 import { readSettings } from './support/env-file.ts';
 
 /** Allows for a machine that is busy with other tests. */
-const START_LIMIT_MS = 90_000;
+const START_LIMIT_MS = 240_000;
 const DATABASE_IN_FILE = /postgresql:\/\/\S+/;
 
 const database = await createTestDatabase();

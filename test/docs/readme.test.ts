@@ -42,7 +42,7 @@ test('the README verifies evidence, calls the API, and adds and removes a region
   async function paste(name: string, commands: string): Promise<string> {
     terminal.stdin.write(`{\n${commands}\n} > ${name} 2>&1 < /dev/null; touch ${name}.done\n`);
     const isOver = () => terminal.exitCode !== null || existsSync(stack.at(`${name}.done`));
-    await until(`the end of the ${name}`, isOver, 180_000);
+    await until(`the end of the ${name}`, isOver);
     const printed = await readFile(stack.at(name), 'utf8');
     expect(terminal.exitCode, printed).toBeNull();
     return printed;

@@ -121,7 +121,6 @@ test.skipIf(because('it needs chromium', chromium === null))(
     const browser = await startChromium(chromium!);
     onTestFinished(() => browser.close());
     const page = await browser.newPage({ baseURL: api.url });
-    page.setDefaultTimeout(60_000);
     const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
     await page.goto(`/regions#sign-in=${body.code}`);
     await page.getByRole('note').getByText('trustmonitor keys vouch').waitFor();

@@ -64,63 +64,54 @@ async function makeOld(site: string, isNextBroken: boolean): Promise<void> {
   else await rm(at(served), { recursive: true });
 }
 
-test(
-  'a site without its canaries says so, and its outage is an incident',
-  { timeout: 600_000 },
-  async () => {
-    for (const region of SITES) {
-      expect(await onServer('regions', 'add', region, '--private')).toMatch(/^0 /);
-    }
-    for (const region of SITES) {
-      const { body } = await api.call<JoinTokenResource>('POST', '/v1/agents/join-tokens', {
-        region,
-      });
-      await mkdir(stack.at(region, 'etc/trustmonitor'), { recursive: true });
-      await writeFile(
-        stack.at(region, 'etc/trustmonitor/agent.env'),
-        `TM_CANARIES=tcp://127.0.0.1:${await closedPort()}\n`,
-      );
-      expect(
-        await on(region, `(curl -fsS ${stack.url}/install && echo join ${body.token}) | sh`),
-      ).toMatch(/^0 /);
-    }
-    erp.fail('all');
-    await api.call('POST', '/v1/monitors', {
-      id: 'erp',
-      url: erp.url,
-      interval: '10s',
-      regions: ['corp'],
+test('a site without its canaries says so, and its outage is an incident', async () => {
+  for (const region of SITES) {
+    expect(await onServer('regions', 'add', region, '--private')).toMatch(/^0 /);
+  }
+  for (const region of SITES) {
+    const { body } = await api.call<JoinTokenResource>('POST', '/v1/agents/join-tokens', {
+      region,
     });
-    await until('the incident', async () => (await api.incidents('erp')).data[0]);
-    expect(await onServer('agents', 'show', 'corp-1')).toMatch(
-      /state +alive[^]*auto-upgrade +off[^]*Uplink +failed: tcp:[^]*TM_CANARIES/,
+    await mkdir(stack.at(region, 'etc/trustmonitor'), { recursive: true });
+    await writeFile(
+      stack.at(region, 'etc/trustmonitor/agent.env'),
+      `TM_CANARIES=tcp://127.0.0.1:${await closedPort()}\n`,
     );
-    expect(await manage('corp', 'rollback')).toMatch(/^1 .*no release to go back to/);
-  },
-);
+    expect(
+      await on(region, `(curl -fsS ${stack.url}/install && echo join ${body.token}) | sh`),
+    ).toMatch(/^0 /);
+  }
+  erp.fail('all');
+  await api.call('POST', '/v1/monitors', {
+    id: 'erp',
+    url: erp.url,
+    interval: '10s',
+    regions: ['corp'],
+  });
+  await until('the incident', async () => (await api.incidents('erp')).data[0]);
+  expect(await onServer('agents', 'show', 'corp-1')).toMatch(
+    /state +alive[^]*auto-upgrade +off[^]*Uplink +failed: tcp:[^]*TM_CANARIES/,
+  );
+  expect(await manage('corp', 'rollback')).toMatch(/^1 .*no release to go back to/);
+});
 
-test(
-  'an upgrade needs consent, and halts at a release that does not start',
-  { timeout: 600_000 },
-  async () => {
-    await Promise.all([makeOld('corp', true), makeOld('depot', false)]);
-    expect(await onServer('agents', 'upgrade', 'corp-1')).toMatch(/^1 [^]*auto-upgrade is off/);
-    for (const site of SITES) await manage(site, 'auto-upgrade on');
-    await expect.poll(plan).not.toContain('skipped');
-    expect(await onServer('agents', 'upgrade')).toMatch(
-      /^1 [^]*Halted at corp-1[^]*depot-1 .* waiting/,
-    );
-    await expect
-      .poll(() => manage('corp', 'status'), { interval: 1_000 })
-      .toMatch(/^0 [^]*release +0\.8\.9[^]*did not get ready/);
-  },
-);
+test('an upgrade needs consent, and halts at a release that does not start', async () => {
+  await Promise.all([makeOld('corp', true), makeOld('depot', false)]);
+  expect(await onServer('agents', 'upgrade', 'corp-1')).toMatch(/^1 [^]*auto-upgrade is off/);
+  for (const site of SITES) await manage(site, 'auto-upgrade on');
+  await expect.poll(plan).not.toContain('skipped');
+  expect(await onServer('agents', 'upgrade')).toMatch(
+    /^1 [^]*Halted at corp-1[^]*depot-1 .* waiting/,
+  );
+  await expect
+    .poll(() => manage('corp', 'status'), { interval: 1_000 })
+    .toMatch(/^0 [^]*release +0\.8\.9[^]*did not get ready/);
+});
 
 test('the Regions page shows the halt and the self-tests, and fits a phone', async ({ skip }) => {
   const browser = await startChromium(findChromium() ?? skip('there is no chromium here'));
   onTestFinished(() => browser.close());
   const page = await browser.newPage();
-  page.setDefaultTimeout(90_000);
   const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
   await page.goto(`${api.url}/regions#sign-in=${body.code}`);
   await page.getByText('has halted at corp-1').waitFor();
@@ -132,26 +123,20 @@ test('the Regions page shows the halt and the self-tests, and fits a phone', asy
   await expect.poll(() => page.evaluate(hidden)).toEqual([0, 0]);
 });
 
-test(
-  'a second run upgrades both, and a rollback stays until its owner ends it',
-  { timeout: 600_000 },
-  async () => {
-    expect(await onServer('agents', 'upgrade')).toMatch(/^0 [^]*Upgraded 2 of 2 agents/);
-    expect(await manage('corp', 'upgrade 0.7.0')).toMatch(/^1 .*no release 0\.7\.0.* 0\.8\.9/);
-    const back: unknown = expect.stringMatching(
-      /^0 Rolled back from \S+ to 0\.8\.9\+0\. \w+ votes/,
-    );
-    expect(
-      await Promise.all([manage('corp', 'rollback'), manage('depot', `upgrade ${OLD}`)]),
-    ).toEqual([back, back]);
-    expect(await manage('corp', 'rollback')).toMatch(/^1 .*rolled back already/);
-    await expect.poll(plan).toMatch(/rolled back.*rolled back/);
-    expect(await manage('corp', 'upgrade')).toMatch(/^0 Upgraded from 0\.8\.9/);
-    expect(await manage('corp', 'logs 200')).toContain('the server asks for an upgrade');
-    await manage('corp', 'stop');
-    expect(await manage('corp', 'status')).toMatch(/^1 [^]*stopped/);
-  },
-);
+test('a second run upgrades both, and a rollback stays until its owner ends it', async () => {
+  expect(await onServer('agents', 'upgrade')).toMatch(/^0 [^]*Upgraded 2 of 2 agents/);
+  expect(await manage('corp', 'upgrade 0.7.0')).toMatch(/^1 .*no release 0\.7\.0.* 0\.8\.9/);
+  const back: unknown = expect.stringMatching(/^0 Rolled back from \S+ to 0\.8\.9\+0\. \w+ votes/);
+  expect(
+    await Promise.all([manage('corp', 'rollback'), manage('depot', `upgrade ${OLD}`)]),
+  ).toEqual([back, back]);
+  expect(await manage('corp', 'rollback')).toMatch(/^1 .*rolled back already/);
+  await expect.poll(plan).toMatch(/rolled back.*rolled back/);
+  expect(await manage('corp', 'upgrade')).toMatch(/^0 Upgraded from 0\.8\.9/);
+  expect(await manage('corp', 'logs 200')).toContain('the server asks for an upgrade');
+  await manage('corp', 'stop');
+  expect(await manage('corp', 'status')).toMatch(/^1 [^]*stopped/);
+});
 
 test('two signatures of the root at once both succeed, and a removal is told in plain words', async () => {
   const both = await Promise.all([onServer('keys', 'vouch'), onServer('keys', 'vouch')]);

@@ -21,7 +21,7 @@ expect((await api.call('PUT', '/v1/channels/between', channel)).status).toBe(200
 
 const messagesOf = (id: string) => receiver.notifications.filter((one) => one.monitor?.id === id);
 const announced = (id: string, type: string) =>
-  until(`${type} of ${id}`, () => messagesOf(id).find((one) => one.type === type), 90_000);
+  until(`${type} of ${id}`, () => messagesOf(id).find((one) => one.type === type));
 
 /** Answers each request with the status that `status` gives; null leaves it unanswered. */
 async function startServer(status: () => number | null) {

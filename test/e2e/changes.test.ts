@@ -78,7 +78,7 @@ const CHANGES: Readonly<Record<ChangeName, () => Promise<void>>> = {
 const typesOf = (id: string, receiver = ops): string[] =>
   receiver.notifications.filter(({ monitor }) => monitor?.id === id).map(({ type }) => type);
 const notified = (id: string, type: string, receiver = ops) =>
-  until(`${type} of ${id}`, () => (typesOf(id, receiver).includes(type) ? true : null), 150_000);
+  until(`${type} of ${id}`, () => (typesOf(id, receiver).includes(type) ? true : null));
 
 const incidentsOf = async (id: string) => (await api.incidents(id)).data;
 
@@ -175,4 +175,4 @@ test('each change affects an open incident as documented', async () => {
   await notified('silence', 'incident.reminder');
   await notified('maintenance', 'incident.reminder');
   await partial.close();
-}, 400_000);
+});

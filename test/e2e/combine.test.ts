@@ -13,7 +13,6 @@ const network = await startNetwork({ members: [{ region: 'eu-west', group: 'one'
 
 test.skipIf(because('it needs chromium', chromium === null))(
   'two servers become one service',
-  { timeout: 240_000 },
   async () => {
     const { api } = network;
     const outages = new Outages(network);

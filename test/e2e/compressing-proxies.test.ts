@@ -10,6 +10,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
+import { isLongRun } from '../support/long-run.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import {
@@ -96,7 +97,9 @@ async function run(...args: string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, [CLI, ...args], { env })).stdout;
 }
 
-for (const name of ['nginx', 'caddy', 'current-caddy', 'traefik'] as const) {
+const CADDIES = isLongRun ? (['caddy', 'current-caddy'] as const) : (['current-caddy'] as const);
+
+for (const name of ['nginx', ...CADDIES, 'traefik'] as const) {
   const isMissing = chromium === null || lacksProxies(name);
 
   describe.skipIf(because(`it needs chromium and ${name}`, isMissing))(`behind ${name}`, () => {

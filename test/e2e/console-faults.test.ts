@@ -10,7 +10,6 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { startConsoleServer, type Answer } from '../support/console-server.ts';
 
 const executablePath = findChromium();
-const PATIENCE_MS = 60_000;
 const MONITORS = 90;
 const MINUTE = 60_000;
 
@@ -135,7 +134,6 @@ describe('the console', async () => {
   beforeAll(async () => {
     browser = await startChromium(executablePath, { expected: /could not be loaded/ });
     page = await browser.newPage();
-    page.setDefaultTimeout(PATIENCE_MS);
     await page.clock.install();
     await page.goto(server.url);
   });
@@ -166,7 +164,6 @@ describe('the console', async () => {
 
   test('links a disk forecast to advice, and keeps it dismissed until it gets worse', async () => {
     const other = await browser.newPage();
-    other.setDefaultTimeout(PATIENCE_MS);
     const show = async (...ids: string[]) => {
       const data = ids.map((id) => ({ id, topic: 'disk.filling', detail: `Full within a ${id}` }));
       known.set('GET /v1/notices', () => ({ data, nextCursor: null }));
@@ -209,8 +206,8 @@ describe('the console', async () => {
     // One more than the browser's connection limit per server.
     const open = async (): Promise<void> => {
       const own = await context.newPage();
-      await own.goto(`${server.url}/incidents`, { timeout: PATIENCE_MS });
-      await own.getByText('Live', { exact: true }).waitFor({ timeout: PATIENCE_MS });
+      await own.goto(`${server.url}/incidents`);
+      await own.getByText('Live', { exact: true }).waitFor();
     };
     await Promise.all(Array.from({ length: 7 }, open));
     // One for this context, and one for the other tests' page.

@@ -15,7 +15,6 @@ const ROOT = resolve(import.meta.dirname, '../..');
 const SITE = join(ROOT, 'packages/console/dist');
 const ORIGIN = 'http://console.test';
 /** Allows for a busy machine. */
-const PATIENCE_MS = 60_000;
 
 interface Sent {
   readonly method: string;
@@ -49,7 +48,6 @@ describe('a form', () => {
   beforeAll(async () => {
     browser = await startChromium(executablePath);
     const context = await browser.newContext({ baseURL: ORIGIN });
-    context.setDefaultTimeout(PATIENCE_MS);
     page = await context.newPage();
     await page.route('**/*', (route) => answer(route));
   });

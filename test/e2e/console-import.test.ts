@@ -11,7 +11,6 @@ test('asks for its variables, shows its plan, and applies it', async ({ skip }) 
   const browser = await startChromium(findChromium() ?? skip('there is no chromium here'));
   onTestFinished(() => browser.close());
   const page = await browser.newPage();
-  page.setDefaultTimeout(60_000);
   const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
   await page.goto(`${api.url}/#sign-in=${body.code}`);
   await page.getByRole('button', { name: 'Sign out' }).waitFor();

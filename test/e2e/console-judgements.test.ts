@@ -13,7 +13,6 @@ test('a button turns one of them on', async ({ skip }) => {
   const strict = { wholeBody: false, rateLimit: false };
   await api.call('PUT', '/v1/monitors/lenient', { url: api.url, enabled: false, strict });
   const page = await browser.newPage();
-  page.setDefaultTimeout(60_000);
   const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
   await page.goto(`${api.url}/#sign-in=${body.code}`);
   await page.getByRole('button', { name: 'Sign out' }).waitFor();

@@ -19,77 +19,64 @@ async function signIn(skip: (why: string) => never) {
   const browser = await startChromium(findChromium() ?? skip('there is no chromium here'));
   onTestFinished(() => browser.close());
   const page = await browser.newPage();
-  page.setDefaultTimeout(90_000);
   const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
   await page.goto(`${api.url}/#sign-in=${body.code}`);
   await page.getByRole('button', { name: 'Sign out' }).waitFor();
   return page;
 }
 
-test(
-  'two regions page after a minute, and the pages name them',
-  { timeout: 300_000 },
-  async ({ skip }) => {
-    const id = 'two-regions';
-    const page = await signIn(skip);
-    const receiver = await startReceiver();
-    onTestFinished(() => receiver.close());
-    await api.call('PUT', `/v1/channels/${id}`, { id, type: 'webhook', url: receiver.url });
-    const settings = {
-      quorum: 'all',
-      interval: '10s',
-      timeout: '5s',
-      confirm: undefined,
-      alerts: [{ notify: id }],
-    };
-    await using target = await outages.watch(id, settings);
-    await outages.verdictOf(id, 'up');
-    target.fail(['eu-west', 'us-east']);
-    const notified = (words: string) =>
-      until(
-        words,
-        () => receiver.notifications.find(({ summary }) => summary === `${id} ${words}`),
-        120_000,
-      );
-    await notified('fails from eu-west and us-east');
-    expect(await notified('is down from eu-west and us-east')).toMatchObject({
-      severity: 'critical',
-    });
-    const pagedAtMs = Date.now();
-    const sinceMs = Date.parse((await api.monitor(id)).regionStates![0]!.since);
-    expect(pagedAtMs - sinceMs).toBeLessThan(promisedMs(63_000));
+test('two regions page after a minute, and the pages name them', async ({ skip }) => {
+  const id = 'two-regions';
+  const page = await signIn(skip);
+  const receiver = await startReceiver();
+  onTestFinished(() => receiver.close());
+  await api.call('PUT', `/v1/channels/${id}`, { id, type: 'webhook', url: receiver.url });
+  const settings = {
+    quorum: 'all',
+    interval: '10s',
+    timeout: '5s',
+    confirm: undefined,
+    alerts: [{ notify: id }],
+  };
+  await using target = await outages.watch(id, settings);
+  await outages.verdictOf(id, 'up');
+  target.fail(['eu-west', 'us-east']);
+  const notified = (words: string) =>
+    until(words, () => receiver.notifications.find(({ summary }) => summary === `${id} ${words}`));
+  await notified('fails from eu-west and us-east');
+  expect(await notified('is down from eu-west and us-east')).toMatchObject({
+    severity: 'critical',
+  });
+  const pagedAtMs = Date.now();
+  const sinceMs = Date.parse((await api.monitor(id)).regionStates![0]!.since);
+  expect(pagedAtMs - sinceMs).toBeLessThan(promisedMs(63_000));
 
-    await page.goto(`${api.url}/monitors/${id}`);
-    await page
-      .getByLabel('Availability by region')
-      .getByText(/^down since/)
-      .nth(1)
-      .waitFor();
-    const regionNames = { 'eu-west': 'Europe', 'us-east': 'America' };
-    const groups = [{ name: 'Shop', select: { monitors: [id] } }];
-    await api.call('PUT', `/v1/status-pages/${id}`, { id, title: 'Shop', regionNames, groups });
-    await page.goto(`${api.url}/status/${id}/`);
-    await page.getByText(/Affects: .*Europe.*America/).waitFor();
-    await api.call('DELETE', `/v1/status-pages/${id}`);
-  },
-);
+  await page.goto(`${api.url}/monitors/${id}`);
+  await page
+    .getByLabel('Availability by region')
+    .getByText(/^down since/)
+    .nth(1)
+    .waitFor();
+  const regionNames = { 'eu-west': 'Europe', 'us-east': 'America' };
+  const groups = [{ name: 'Shop', select: { monitors: [id] } }];
+  await api.call('PUT', `/v1/status-pages/${id}`, { id, title: 'Shop', regionNames, groups });
+  await page.goto(`${api.url}/status/${id}/`);
+  await page.getByText(/Affects: .*Europe.*America/).waitFor();
+  await api.call('DELETE', `/v1/status-pages/${id}`);
+});
 
-test(
-  'a button leaves out a region that a geo-block turns away',
-  { timeout: 180_000 },
-  async ({ skip }) => {
-    const id = 'geo-blocked';
-    const page = await signIn(skip);
-    await using target = await outages.watch(id, { enabled: false });
-    target.fail(['ap-south'], 451);
-    await api.call('PUT', `/v1/monitors/${id}`, { url: target.url, interval: '2s', timeout: '2s' });
-    await page.goto(`${api.url}/monitors/${id}`);
-    await page.getByText(/^turned away since/).waitFor();
-    await page.getByRole('button', { name: 'Leave out ap-south' }).click();
-    await page.getByText(/^turned away since/).waitFor({ state: 'detached' });
-    expect((await api.monitor(id)).regions).toEqual(['*', '!ap-south']);
-  },
-);
+test('a button leaves out a region that a geo-block turns away', async ({ skip }) => {
+  const id = 'geo-blocked';
+  const page = await signIn(skip);
+  await using target = await outages.watch(id, { enabled: false });
+  target.fail(['ap-south'], 451);
+  await api.call('PUT', `/v1/monitors/${id}`, { url: target.url, interval: '2s', timeout: '2s' });
+  await page.goto(`${api.url}/monitors/${id}`);
+  await page.getByText(/^turned away since/).waitFor();
+  await page.getByRole('button', { name: 'Leave out ap-south' }).click();
+  await page.getByText(/^turned away since/).waitFor({ state: 'detached' });
+  expect((await api.monitor(id)).regions).toEqual(['*', '!ap-south']);
+});
 
 test('the Regions page shows where a monitor fails, before the others', async ({ skip }) => {
   const page = await signIn(skip);

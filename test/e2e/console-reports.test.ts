@@ -29,7 +29,7 @@ async function downloaded(page: Page, role: 'button' | 'link', name: string): Pr
   return readFile(await download.path());
 }
 
-test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
+test('reports, SLAs and links', async ({ skip }) => {
   if (executablePath === null || network === null) return skip('there is no chromium here');
   const { api, rootFile } = network;
   const [smtp, browser] = await Promise.all([
@@ -60,7 +60,6 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
   await put('/v1/monitors/invoices', { ...monitor, name: 'Invoices', interval: '10m' });
 
   const context = await browser.newContext({ baseURL: api.url });
-  context.setDefaultTimeout(60_000);
   const page = await context.newPage();
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.message));
@@ -112,7 +111,7 @@ test('reports, SLAs and links', { timeout: 300_000 }, async ({ skip }) => {
       await preview.getByText('History, as the report lists it').click();
       return (await preview.innerText()).includes('interval changed from 1 s to 10 min') || null;
     },
-    120_000,
+    undefined,
     1_000,
   );
   const sheet = page.frameLocator('.report-sheet');

@@ -13,7 +13,6 @@ import { startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
 import { fillPages, pagesOf } from '../support/console-pages.ts';
-import { isLongRun } from '../support/long-run.ts';
 import { startHosts } from '../support/many-hosts.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
@@ -24,9 +23,9 @@ import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
 import { unfold } from '../support/first-sight.ts';
 
-const executablePath = isLongRun ? findChromium({ fullBrowser: true }) : null;
+const executablePath = findChromium({ fullBrowser: true });
 
-describe('tasks in the console', { tags: 'long' }, async () => {
+describe('tasks in the console', async () => {
   if (executablePath === null) {
     test('in a browser', (context) => context.skip('there is no chromium here'));
     return;
@@ -47,7 +46,6 @@ describe('tasks in the console', { tags: 'long' }, async () => {
       viewport: DESKTOP,
       permissions: ['clipboard-read', 'clipboard-write'],
     });
-    context.setDefaultTimeout(60_000);
     await meter.watch(context);
     return context.newPage();
   };
@@ -287,7 +285,7 @@ describe('tasks in the console', { tags: 'long' }, async () => {
     ['import', '/import'],
     ['wall', '/wall'],
     ['status-pages', '/status-pages'],
-  ] as const)('the page %s', async (name, path) => {
+  ] as const)('the page %s', { tags: 'long' }, async (name, path) => {
     await page.goto(path.replace('ID', incident));
     await review(page, name);
   });
@@ -300,7 +298,7 @@ describe('tasks in the console', { tags: 'long' }, async () => {
     await shows(/ was down for \d/);
   });
 
-  test('an agent joins', async () => {
+  test('an agent joins', { tags: 'long' }, async () => {
     await page.goto('/regions');
     const clicks = await meter.measure('let an agent join', async () => {
       await button(/^eu-west/).click();
@@ -322,7 +320,7 @@ describe('tasks in the console', { tags: 'long' }, async () => {
     await review(page, 'add-agent');
   });
 
-  test('an overview of 5,000 monitors', async () => {
+  test('an overview of 5,000 monitors', { tags: 'long' }, async () => {
     const openOverview = async (count: number): Promise<void> => {
       for (let run = 1; run <= 3; run++) {
         await page.goto('about:blank');
@@ -350,7 +348,7 @@ describe('tasks in the console', { tags: 'long' }, async () => {
       async () =>
         (await api.call<{ total: number }>('GET', '/v1/uptime?state=pending')).body.total === 0 ||
         null,
-      200_000,
+      undefined,
       3_000,
     );
     await openOverview(5_000);

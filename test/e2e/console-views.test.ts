@@ -7,7 +7,6 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
-import { isLongRun } from '../support/long-run.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
@@ -15,7 +14,7 @@ import { inventPast } from '../support/showcase.ts';
 import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
 
-const executablePath = isLongRun ? findChromium() : null;
+const executablePath = findChromium();
 
 /** The checkout was down for 18 of the last 60 minutes, and its users' requests failed meanwhile. */
 const PAST = [
@@ -36,7 +35,7 @@ const PAST = [
   `insert into traffic_due select distinct service, date_bin('1 hour', at, 'epoch') from traffic_step`,
 ];
 
-describe('every day in the console', { tags: 'long' }, async () => {
+describe('every day in the console', async () => {
   if (executablePath === null) {
     test('in a browser', (context) => context.skip('there is no chromium here'));
     return;
@@ -48,7 +47,6 @@ describe('every day in the console', { tags: 'long' }, async () => {
   const [target, receiver] = await Promise.all([startTarget(), startReceiver()]);
   const browser = await startChromium(executablePath);
   const page = await (await browser.newContext({ baseURL: api.url, viewport: DESKTOP })).newPage();
-  page.setDefaultTimeout(60_000);
   const button = (name: string) => page.getByRole('button', { name, exact: true });
   const shows = (text: string | RegExp) => page.getByText(text).first().waitFor();
   const row = (id: string) => page.locator(`[data-monitor="${id}"]`);

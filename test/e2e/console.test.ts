@@ -17,7 +17,6 @@ import { ON_TRIGGER, TriggeredOutages } from '../support/triggered-outages.ts';
 const executablePath = findChromium();
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 /** Allows for a busy machine. */
-const PATIENCE_MS = 60_000;
 const DESKTOP = { width: 1440, height: 900 };
 const PHONE = { width: 390, height: 844 };
 
@@ -35,9 +34,7 @@ const IS_AT_REST = `document.getAnimations().every((one) => one.playState !== 'r
 
 /** Every page is opened. Inspecting one costs three times as much, so the short form takes three. */
 const isInspected = (name: string): boolean =>
-  isLongRun ||
-  process.env['TM_SCREENSHOTS'] !== undefined ||
-  ['overview', 'editor', 'incident'].includes(name);
+  isLongRun || SCREENSHOTS !== '' || ['overview', 'editor', 'incident'].includes(name);
 
 async function inspect(page: Page, name: string, colorScheme: 'light' | 'dark'): Promise<void> {
   await page.setViewportSize(DESKTOP);
@@ -97,7 +94,6 @@ describe('the console', async () => {
       /of 409 .*\/evidence|of 412 .*\/status-pages\/|of 401 .*\/v1\/(?!session)|of 503/;
     browser = await startChromium(executablePath, { isStrict: true, expected });
     context = await browser.newContext({ viewport: DESKTOP });
-    context.setDefaultTimeout(PATIENCE_MS);
     page = await context.newPage();
     watch(page);
   });

@@ -135,7 +135,6 @@ test.skipIf(because('it needs chromium', chromium === null))(
     const browser = await startChromium(chromium ?? '');
     onTestFinished(() => browser.close());
     const page = await browser.newPage({ baseURL: stack.url });
-    page.setDefaultTimeout(120_000);
     const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
     await page.goto(`/#sign-in=${body.code}`);
     const button = { name: 'End the demo' };

@@ -12,7 +12,6 @@ const network = await startNetwork({ members: [{ region: 'eu-west', group: 'one'
 
 test.skipIf(because('it needs chromium', chromium === null))(
   'the console carries selectors and secrets along, and asks before a loss',
-  { timeout: 240_000 },
   async () => {
     const { api } = network;
     const http = { auth: { bearer: { secret: 'open sesame' } } };
@@ -35,19 +34,21 @@ test.skipIf(because('it needs chromium', chromium === null))(
     };
     await page.request.post('/v1/apply', { data, headers });
     const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
-    const open = async (edit: string) => {
-      await page.goto('/');
+    const open = async (edit: string, path = '/') => {
+      await page.goto(path);
       await page.getByLabel('Select cards').check();
       await press(edit);
     };
 
-    await open('Move to group');
+    await open('Move to group', '/groups/Payments');
     await page.getByLabel('Group', { exact: true }).fill('Billing');
     await press('Move cards');
     await page.getByText('This also changes the status page shop.').waitFor();
     await review(page, 'edits-rename');
     await press('Move cards anyway');
     await page.getByText('Moved cards to Billing.').waitFor();
+    await page.waitForURL('/groups/Billing');
+    await page.getByLabel('Select cards').waitFor();
 
     await open('Move to group');
     await press('Ungroup cards');

@@ -27,7 +27,6 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
     afterAll(() => browser.close());
     const signIn = async (token: string) => {
       const context = await browser.newContext({ baseURL: api.url, viewport: DESKTOP });
-      context.setDefaultTimeout(30_000);
       const headers = { 'x-trustmonitor-console': '1', origin: api.url };
       await context.request.post('/v1/session', { data: { token }, headers });
       return context.newPage();

@@ -32,7 +32,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     viewport: DESKTOP,
     timezoneId: 'Europe/Berlin',
   });
-  context.setDefaultTimeout(40_000);
   const page = await context.newPage();
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.message));

@@ -30,7 +30,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
   const browser = await startChromium(chromium, { isStrict: true, expected });
   afterAll(() => Promise.all([browser, ...servers].map((one) => one.close())));
   const page = await browser.newPage({ baseURL: api.url, viewport: DESKTOP });
-  page.setDefaultTimeout(40_000);
 
   const field = (label: string) => page.getByLabel(label, { exact: true });
   const button = (name: string) => page.getByRole('button', { name, exact: true });

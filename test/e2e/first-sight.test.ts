@@ -31,7 +31,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   const [healthy, broken, receiver, browser] = servers;
   afterAll(() => Promise.all(servers.map((one) => one.close())));
   const page = await browser.newPage({ baseURL: api.url, viewport: DESKTOP });
-  page.setDefaultTimeout(40_000);
   await page.request.post('/v1/session', {
     data: { token: (await readFile(adminTokenFile, 'utf8')).trim() },
     headers: { 'x-trustmonitor-console': '1', origin: api.url },

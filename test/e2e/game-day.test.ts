@@ -64,33 +64,33 @@ test('a region is lost, and comes back', async () => {
   const { code, said } = await run('region-loss', '--region', 'us-east', '--brief');
   expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
   expect(said).toMatch(/seen after .* the other regions agree, and an incident opens/);
-}, 400_000);
+});
 
 test('the broker is lost, and comes back', async () => {
   const { code, said } = await run('broker-loss');
   expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
   expect(said).toMatch(/seen after .* broker\.away is open/);
-}, 400_000);
+});
 
 test('the gate reports a failed deployment', async () => {
   const { code, said } = await run('deployment-failure');
   expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
   expect(said).toMatch(/holds .* counts as a failed deployment/);
   expect(said).not.toContain('NOT RESTORED');
-}, 400_000);
+});
 
 test('a saturated host raises the warnings of the manual’s example', async () => {
   const { code, said } = await run('host-saturation');
   expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
   const lines = hostMonitor.match(/json\(.*?\) < \d+/g) ?? [];
   expect(lines.map((line) => said.includes(line))).toEqual([true, true, true]);
-}, 400_000);
+});
 
 test('a target is slow for one region, then for all', async () => {
   const { code, said } = await run('latency', '--region', 'us-east');
   expect([code, said]).toEqual([0, expect.stringContaining('PASSED')]);
   expect(said).toMatch(/holds .* no round was down[^]*seen after .* an incident opens/);
-}, 400_000);
+});
 
 test.skipIf(because('needs Linux', process.platform !== 'linux'))(
   'an interrupted exercise restores what it broke',

@@ -189,7 +189,7 @@ test('the same commands work after the root vouches for the agents', async () =>
   await writeFile(at('bundle.json'), await ok('evidence', incident.id));
   const after = await tm('verify', at('bundle.json'), '--root', at('root.json'));
   expect([after.code, after.err]).toEqual([0, expect.stringContaining('PASSED')]);
-}, 300_000);
+});
 
 test.skipIf(because('Chromium is not installed', executablePath === null))(
   'the console creates a join token, shows the agent online, and revokes it',
@@ -199,7 +199,6 @@ test.skipIf(because('Chromium is not installed', executablePath === null))(
     const browser = await startChromium(executablePath ?? '');
     try {
       const page = await browser.newPage();
-      page.setDefaultTimeout(60_000);
       await page.goto(`${api.url}/#sign-in=${body.code}`);
       await page.getByRole('link', { name: 'Regions', exact: true }).click();
       await page
@@ -224,5 +223,4 @@ test.skipIf(because('Chromium is not installed', executablePath === null))(
       await browser.close();
     }
   },
-  180_000,
 );

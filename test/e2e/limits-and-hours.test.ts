@@ -24,7 +24,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('limits and hou
     viewport: DESKTOP,
     timezoneId: 'Europe/Berlin',
   });
-  context.setDefaultTimeout(40_000);
   const page = await context.newPage();
   const token = (await readFile(adminTokenFile, 'utf8')).trim();
   const headers = { 'x-trustmonitor-console': '1', origin: api.url };

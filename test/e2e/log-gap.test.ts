@@ -126,7 +126,7 @@ test('a log that lacks nothing gets no gap', async () => {
   before = await outage();
   await evidenceOf(before);
   expect(await said(tm('log', 'continue'))).toContain('no entries are missing');
-}, 120_000);
+});
 
 test('after the backup of an hour ago, alerts work at once and evidence follows the root key', async () => {
   showLogsOnFailure(network, REGIONS);
@@ -156,7 +156,7 @@ test('after the backup of an hour ago, alerts work at once and evidence follows 
   expect(audit).toContain(`incident ${lost} of shop: opened`);
   expect(audit).toMatch(/PASSED: .* with 1 declaration of missing entries/);
   expect(await said(tm('log', 'continue'))).toContain('no entries are missing');
-}, 180_000);
+});
 
 const shifting = test.skipIf(because('shifting clocks needs Linux and gcc', !canShiftClocks));
 
@@ -188,7 +188,6 @@ shifting(
       'with 2 declarations of missing entries',
     );
   },
-  180_000,
 );
 
 shifting(
@@ -207,5 +206,4 @@ shifting(
     );
     expect(await said(verify(await evidenceOf(late)))).toContain('renewed late');
   },
-  180_000,
 );

@@ -326,14 +326,10 @@ describe('a log that is rolled back', () => {
     await network.coordinator.end('SIGTERM');
     await copyDatabase(BACKUP, DATABASE);
     await network.startCoordinator();
-    const grown = await until(
-      'the witnesses to agree again',
-      async () => {
-        const note = await checkpoint();
-        return note === (await checkpointIn('quiet')) ? null : note;
-      },
-      150_000,
-    );
+    const grown = await until('the witnesses to agree again', async () => {
+      const note = await checkpoint();
+      return note === (await checkpointIn('quiet')) ? null : note;
+    });
     expect(grown).toContain('trustmonitor/e2e/log');
     // Agents resend a receipted batch if it is not in the log after a minute. Poll the database
     // first, because an audit takes a second of CPU time.
@@ -341,9 +337,9 @@ describe('a log that is rolled back', () => {
     await until('the gaps to close', async () => (await sql.rows(gaps)).length === 0 || null);
     let findings = '';
     const whole = async () => ((findings = (await auditReport()).findings) === '' ? true : null);
-    await until('no batch to be missing', whole, 150_000, 3_000).catch(() => undefined);
+    await until('no batch to be missing', whole, undefined, 3_000).catch(() => undefined);
     expect(findings).toBe('');
-  }, 300_000);
+  });
 });
 
 async function checkpointIn(prefix: string): Promise<string> {

@@ -89,7 +89,6 @@ test.skipIf(because('there is no chromium here', chromium === null))(
     const browser = await startChromium(chromium!);
     onTestFinished(() => browser.close());
     const page = await browser.newPage({ reducedMotion: 'reduce' });
-    page.setDefaultTimeout(120_000);
     const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
     await page.goto(`${api.url}/#sign-in=${body.code}`);
     await page.getByText('HTTP 503').first().waitFor();

@@ -20,7 +20,7 @@ import { DESKTOP, PHONE, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
 
-const chromium = findChromium({ fullBrowser: true });
+const chromium = findChromium();
 
 interface Published {
   readonly title: string;
@@ -63,7 +63,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
       viewport: DESKTOP,
       timezoneId: 'Europe/Berlin',
     });
-    context.setDefaultTimeout(40_000);
     await meter.watch(context);
     const page = await context.newPage();
     page.on('pageerror', (error) => faults.push(error.message));

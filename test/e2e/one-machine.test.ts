@@ -234,7 +234,7 @@ describe.skipIf(because('it needs root, chromium, nginx and tinyproxy', isMissin
           .map(({ agent }) => agent);
       await command('agents', 'revoke', 'local-1');
       await server(['restart']);
-      await expect.poll(alive, { timeout: 60_000 }).toEqual(['eu-west-1']);
+      await expect.poll(alive).toEqual(['eu-west-1']);
       const stack = await readFile(join(data, 'stack.json'), 'utf8');
       expect(stack).not.toContain('local-1');
     });

@@ -52,7 +52,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
   async function device(viewport: typeof DESKTOP): Promise<Page> {
     const permissions = ['clipboard-read', 'clipboard-write'];
     const context = await browser.newContext({ baseURL: base, viewport, permissions });
-    context.setDefaultTimeout(40_000);
     await meter.watch(context);
     const page = await context.newPage();
     page.on('pageerror', (error) => faults.push(error.message));
@@ -173,7 +172,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     ]) {
       await ben.goto(`/${path}`);
       await ben.locator('h1').waitFor();
-      await expect.poll(() => ben.locator('.loading').count(), { timeout: 20_000 }).toBe(0);
+      await expect.poll(() => ben.locator('.loading').count()).toBe(0);
       expect([path, await ben.locator('.fault, :text("Wiki")').allInnerTexts()]).toEqual([
         path,
         [],

@@ -23,7 +23,6 @@ test('loss and jitter are charted by region', async ({ skip }) => {
     await api.call('DELETE', '/v1/monitors/pinged');
   });
   const page = await browser.newPage();
-  page.setDefaultTimeout(60_000);
   const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
   await page.goto(`${api.url}/#sign-in=${body.code}`);
   await page.getByRole('button', { name: 'Sign out' }).waitFor();

@@ -56,7 +56,6 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))('
     await once(server.listen(0, '127.0.0.1'), 'listening');
     browser = await startChromium(executablePath!);
     page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
-    page.setDefaultTimeout(30_000);
   });
   afterAll(async () => {
     await browser.close();

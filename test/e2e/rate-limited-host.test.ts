@@ -57,14 +57,10 @@ test.skipIf(because('nginx is not installed', lacksProxies('nginx'))).for(networ
     const refused: Record<string, number> = {};
     let read = 0;
     const awaitPasses = async (phase: string) => {
-      const lines = await until(
-        `each name to pass ${phase}`,
-        async () => {
-          const all = (await server.readLog()).slice(read);
-          return new Set(all.filter((line) => line.startsWith('200'))).size === names && all;
-        },
-        180_000,
-      );
+      const lines = await until(`each name to pass ${phase}`, async () => {
+        const all = (await server.readLog()).slice(read);
+        return new Set(all.filter((line) => line.startsWith('200'))).size === names && all;
+      });
       read += lines.length;
       refused[phase] = lines.filter((line) => !line.startsWith('200')).length;
       expect((await network.api.call('GET', '/v1/incidents')).body.data, phase).toEqual([]);

@@ -35,7 +35,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
   const api = new ApiClient(stack.url, token.trim());
   const settings = { baseURL: stack.url, viewport: DESKTOP, timezoneId: 'UTC', hasTouch: true };
   const page = await browser.newPage(settings);
-  page.setDefaultTimeout(60_000);
   const errors: string[] = [];
   page.on('pageerror', ({ message }) => errors.push(message));
   page.on('console', (one) => {

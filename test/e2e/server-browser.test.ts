@@ -25,11 +25,11 @@ const lacksTools =
   process.getuid?.() !== 0 ||
   ['systemd-socket-activate', 'ip'].some((name) => findProgram([name], PATH) === undefined);
 
-describe.skipIf(because(missing, missing !== ''))('add-browser', { timeout: 300_000 }, () => {
+describe.skipIf(because(missing, missing !== ''))('add-browser', () => {
   let network: Awaited<ReturnType<typeof installNetwork>>;
   beforeAll(async () => {
     network = await installNetwork([], { TM_RDAP_BOOTSTRAP_URL: 'off' });
-  }, 300_000);
+  });
   afterAll(() => network.remove());
   const server = (verb: string, env = {}) =>
     trustmonitor(['server', verb, '--root', network.at('first')], env);

@@ -122,7 +122,7 @@ test('an installed server moves to two coordinators with its agents, an open inc
     }),
   );
   expect(audit.said).not.toContain('restore');
-}, 400_000);
+});
 
 test('the folder of `up` moves once it is stopped, and a failed move changes nothing', async () => {
   const stack = await startStack('move');
@@ -154,4 +154,4 @@ test('the folder of `up` moves once it is stopped, and a failed move changes not
   startCoordinator(folder, { TM_HTTP_ADDR: new URL(stack.url).host });
   startAgent(folder, 'eu-west-1');
   await until('its agent', () => sql.count('agent_status', 'last_seen_at > $1', [movedAt]));
-}, 400_000);
+});

@@ -55,7 +55,7 @@ beforeAll(async () => {
     await writeFile(settings, `TM_CANARIES=tcp://127.0.0.1:${tls}\n`);
     expect(await runNewLine(region)).toEqual(ended(0, /votes/));
   }
-}, 240_000);
+});
 
 afterAll(async () => {
   await Promise.all(REGIONS.map((region) => agent(region, 'stop')));
@@ -145,7 +145,7 @@ test('a backup from before the rename brings back running agents, and one that s
       natsUrl: `tls://localhost:${nats}`,
     });
   }
-}, 240_000);
+});
 
 test('an agent joins again without a purge: with its keys, or with new ones once it is revoked', async () => {
   const key = await agentFile('us-east', 'keys/vote.pem');

@@ -49,7 +49,6 @@ test('the console shows the lines to paste, and then the alert', async ({ skip }
     reason: 'test',
   });
   const page = await browser.newPage();
-  page.setDefaultTimeout(60_000);
   const press = (name: string) => page.getByRole('button', { name }).click();
   const review = async (name: string) => {
     if (SCREENSHOTS !== '') await page.screenshot({ path: join(SCREENSHOTS, `${name}.png`) });

@@ -218,7 +218,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       const page = await browser.newPage();
       await page.goto(`${api.url}/status/shop/`);
       await page.getByRole('link', { name: 'Verify this incident' }).click();
-      await page.locator('.grade').waitFor({ timeout: 30_000 });
+      await page.locator('.grade').waitFor();
       expect(await page.locator('#owner').textContent()).toBe('The shop');
       await page.getByRole('link', { name: 'Back to the status page' }).click();
       await page.getByRole('link', { name: 'Open the evidence' }).waitFor();

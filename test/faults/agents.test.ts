@@ -9,7 +9,7 @@ import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { startNames, whyNoOwnNames, type NameServers } from './support/names.ts';
-import { limitFor, say, scaled } from './support/scale.ts';
+import { limitFor, promisedMs, say, scaled } from './support/scale.ts';
 import { UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch, votesOf } from './support/world.ts';
 
@@ -111,13 +111,13 @@ test.skipIf(because('needs namespaces and name servers', names === null))(
         (await sql.count('any_round', "monitor = 'named'")) > rounds + 3 ? true : null,
       );
     }
-    await verdict(world, 'named', 'partial', 60_000);
+    await verdict(world, 'named', 'partial', promisedMs(60_000));
     expect(await votesOf(world, 'named', 'eu-west', since)).toContain('down');
     // It may be the target that fails for this region.
     expect(await flagged()).toBe(false);
     expect(await sql.count('incident', "monitor = 'named'")).toBe(0);
     names!.set('eu-west', ['127.0.0.1']);
-    await verdict(world, 'named', 'up', 60_000);
+    await verdict(world, 'named', 'up', promisedMs(60_000));
     expect((await api.call('DELETE', '/v1/monitors/named')).status).toBe(204);
     truth.forget('named');
     await expectInvariants(world, 'fault 12', before);

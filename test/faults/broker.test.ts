@@ -61,9 +61,9 @@ async function resumption(monitor: string, limitMs: number): Promise<number> {
 async function outage(): Promise<void> {
   const { data } = await api.incidents('failing');
   truth.set('failing', DOWN);
-  await verdict(world, 'failing', 'down', 60_000);
+  await verdict(world, 'failing', 'down', promisedMs(60_000));
   truth.set('failing', UP);
-  await verdict(world, 'failing', 'up', 60_000);
+  await verdict(world, 'failing', 'up', promisedMs(60_000));
   expect((await api.incidents('failing')).data).toHaveLength(data.length + 1);
 }
 
@@ -95,7 +95,7 @@ test('fault 2: the broker loses its data directory', async () => {
   await broker.loseData();
   await broker.startAgain();
   truth.set('failing', UP);
-  await verdict(world, 'failing', 'up', 60_000);
+  await verdict(world, 'failing', 'up', promisedMs(60_000));
   expect((await incidentOf(world, 'failing', 'resolved')).id).toBe(incident.id);
   await expectInvariants(world, 'fault 2', before);
 });
@@ -146,7 +146,7 @@ test(
     await until(
       'a message about the monitoring itself',
       () => receiver.notifications.slice(earlier).find(({ type }) => type === 'monitoring.unknown'),
-      60_000,
+      promisedMs(60_000),
     );
     say('fault 4', `self-alert after ${Math.round(performance.now() - began)} ms`);
     expect(
@@ -159,7 +159,7 @@ test(
     say('fault 4', `incident ${Math.round(performance.now() - healed)} ms after healing`);
     if (isLongRun) await expectUsual(healed);
     truth.set('failing', UP);
-    await verdict(world, 'failing', 'up', 60_000);
+    await verdict(world, 'failing', 'up', promisedMs(60_000));
     await expectInvariants(world, 'fault 4', before);
   },
   limitFor(GONE, 1_000),
@@ -178,7 +178,7 @@ test(
     await pause(seconds * 1_000);
     ways.get('eu-west')!.heal();
     truth.set('failing', UP);
-    await verdict(world, 'failing', 'up', 60_000);
+    await verdict(world, 'failing', 'up', promisedMs(60_000));
     await expectInvariants(world, 'fault 10', before);
     const disordered = await sql.rows(
       `select * from (select agent, seq, received_at, lag(received_at) over

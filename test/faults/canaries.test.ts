@@ -7,6 +7,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
+import { promisedMs } from './support/scale.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch, votesOf } from './support/world.ts';
 
@@ -69,13 +70,17 @@ test('fault 9: all agents lose their network', async () => {
   const alertsBefore = selfAlerts().length;
   for (const way of ways.values()) way.inject(BLACK_HOLE);
   for (const id of truth.monitors) truth.set(id, { is: 'hanging', regions: REGIONS });
-  await verdict(world, 'steady', 'unknown', 60_000);
-  await verdict(world, 'failing', 'unknown', 60_000);
-  await until('the self-alert', () => (selfAlerts().length > alertsBefore ? true : null), 60_000);
+  await verdict(world, 'steady', 'unknown', promisedMs(60_000));
+  await verdict(world, 'failing', 'unknown', promisedMs(60_000));
+  await until(
+    'the self-alert',
+    () => (selfAlerts().length > alertsBefore ? true : null),
+    promisedMs(60_000),
+  );
   for (const way of ways.values()) way.heal();
   for (const id of truth.monitors) truth.set(id, UP);
-  await verdict(world, 'steady', 'up', 60_000);
-  await verdict(world, 'failing', 'up', 60_000);
+  await verdict(world, 'steady', 'up', promisedMs(60_000));
+  await verdict(world, 'failing', 'up', promisedMs(60_000));
   expect(await sql.count('incident')).toBe(incidents);
   expect(selfAlerts()).toHaveLength(alertsBefore + 1);
   await expectInvariants(world, 'fault 9', before);

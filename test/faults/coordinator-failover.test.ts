@@ -13,7 +13,7 @@ import type { RootFile } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { Rng } from '../sim/kernel/rng.ts';
-import { listSeeds } from '../support/long-run.ts';
+import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { startReceiver, type Receiver } from '../support/receiver.ts';
 import { hasPooler } from '../support/standby.ts';
 import { startTarget, type Target } from '../support/target.ts';
@@ -44,6 +44,8 @@ const INTERVAL_MS = 2_000;
 const [CUT_AT_MS, LOST_MS] = [7_000, 10_000];
 /** Beyond its ticks: the rounds that confirm its changes, and those after a reload or a handover. */
 const EXTRA_ROUNDS = 15;
+/** An audit takes a second of CPU time. */
+const AUDIT_EVERY_MS = 10_000;
 
 interface Site {
   readonly id: string;
@@ -58,8 +60,8 @@ interface Scene extends FailoverWorld {
   readonly channels: readonly [Receiver, Receiver];
 }
 
-const soon = <T>(what: string, look: Parameters<typeof until<T>>[1]) =>
-  until(what, look, promisedMs(90_000), 250);
+const soon = <T>(what: string, look: Parameters<typeof until<T>>[1], everyMs = 250) =>
+  until(what, look, promisedMs(90_000), everyMs);
 
 test.for(CASES)(
   'every outage is paged, escalates and resolves across an asynchronous failover $kind, seed $seed',
@@ -95,8 +97,11 @@ test.for(CASES)(
 /** Each has one outage around the failover, and one after it. A third would count as flapping. */
 function drawLives(rng: Rng, lastMs: number): number[][] {
   const anyTime = (): number => rng.below(lastMs);
-  const lasting = [1, 2, 3].map(() => [anyTime()]);
-  const ending = [1, 2].map(() => [rng.below(2_000), rng.between(CUT_AT_MS - 3_000, lastMs)]);
+  const lasting = (isLongRun ? [1, 2, 3] : [1]).map(() => [anyTime()]);
+  const ending = (isLongRun ? [1, 2] : [1]).map(() => [
+    rng.below(2_000),
+    rng.between(CUT_AT_MS - 3_000, lastMs),
+  ]);
   return [...lasting, ...ending, [anyTime(), anyTime()].toSorted((a, b) => a - b)];
 }
 
@@ -246,5 +251,5 @@ async function expectEvidence(scene: Scene): Promise<void> {
   const audit = () => scene.run('log', 'audit', '--root', rootFile);
   // What agents checked without the server arrives behind their live results.
   // Without a gap, agents send the lost batches again once they have been unproven for a minute.
-  expect(await soon('the audit', audit)).toContain('PASSED');
+  expect(await soon('the audit', audit, AUDIT_EVERY_MS)).toContain('PASSED');
 }

@@ -34,7 +34,6 @@ test.each(SEEDS)(
     await killDuring('up', { at: 1 + rng.below(STATEMENTS), after: !isAfterFirst });
     await expectInvariants(world, 'fault 16', before);
   },
-  600_000,
 );
 
 /** `point` is for die-at.cjs. */
@@ -58,11 +57,11 @@ test('fault 18: coordinators are partitioned from each other', async () => {
   ways.get(holder.name)!.database.inject({ timeout: { timeoutMs: 0 } });
   truth.set('failing', DOWN);
   say('fault 18', `taken over ${Math.round(await takeover('failing'))} ms after`);
-  await verdict({ network: other }, 'failing', 'down', 60_000);
+  await verdict({ network: other }, 'failing', 'down', promisedMs(60_000));
   expect((await roles('failing')).holder.name).toBe(other.name);
   ways.get(holder.name)!.database.heal();
   truth.set('failing', UP);
-  await verdict({ network: other }, 'failing', 'up', 60_000);
+  await verdict({ network: other }, 'failing', 'up', promisedMs(60_000));
   expect(holder.process.isRunning).toBe(true);
   await expectInvariants(world, 'fault 18', before);
 });
@@ -79,7 +78,7 @@ test('fault 18: one coordinator loses only its broker connection', async () => {
   // It stays on standby without shards.
   expect(await sharesOf(holder)).toBe(0);
   truth.set('failing', UP);
-  await verdict({ network: other }, 'failing', 'up', 60_000);
+  await verdict({ network: other }, 'failing', 'up', promisedMs(60_000));
   const [latest] = (await other.api.incidents('failing')).data;
   expect([latest?.id, latest?.state]).toEqual([incident.id, 'resolved']);
   ways.get(holder.name)!.broker.heal();

@@ -123,7 +123,11 @@ async function write({ id, input }: Target, changes = {}): Promise<void> {
 }
 
 /** Monitors with their targets. The last three are healthy as far as they are asked to be checked. */
-async function setUp(fault: Name, at: (seconds: number) => number): Promise<Target[]> {
+async function setUp(
+  fault: Name,
+  at: (seconds: number) => number,
+  isEdited: () => boolean,
+): Promise<Target[]> {
   const draw = (id: string, phase: Phase): number => {
     const [least, most] = PHASES[phase];
     return (
@@ -143,7 +147,7 @@ async function setUp(fault: Name, at: (seconds: number) => number): Promise<Targ
     const isAbandoned = FAULTS[fault].hasApi && (name === 'edited' || name === 'paused');
     const fails = (region: string, now = Date.now()): boolean =>
       (now >= at(from) && now < at(to)) ||
-      (isAbandoned && now > at(25)) ||
+      (isAbandoned && now > at(25) && isEdited()) ||
       (fault === 'region-cut' && region === 'eu' && now > at(5) && now < at(GAP_S - 5));
     const url = await there!.internet.host(`${id}.test`, (region) => (fails(region) ? 503 : 200));
     const input = {
@@ -202,7 +206,6 @@ test
   .skipIf(because(why ?? '', there === null))
   .each((isLongRun ? Object.keys(FAULTS) : ['broker-killed']) as Name[])(
   'fault 33: %s',
-  { timeout: 600_000 },
   async (name) => {
     const { network, sql, receiver } = there!;
     showLogsOnFailure(network, ['eu', 'office']);
@@ -210,7 +213,8 @@ test
     let startMs = Infinity;
     const at = (seconds: number): number => startMs + seconds * 1_000;
     const reach = (seconds: number) => sleep(Math.max(0, at(seconds) - Date.now()));
-    const targets = await setUp(name, at);
+    let editedAtMs = Infinity;
+    const targets = await setUp(name, at, () => Date.now() > editedAtMs + INTERVAL_MS);
     const [healthy, edited, paused] = targets.slice(-3) as [Target, Target, Target];
     const earlier = receiver.notifications.length;
     startMs = Date.now() + 20_000;
@@ -219,6 +223,7 @@ test
     await reach(15);
     if (fault.hasApi) await write(edited, { url: healthy.input.url });
     if (fault.hasApi) await write(paused, { enabled: false });
+    editedAtMs = Date.now();
     await reach(GAP_S);
     await fault.end();
     await reach(PHASES.after[1] + 15);

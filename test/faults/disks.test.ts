@@ -18,7 +18,6 @@ import { DOWN, Truth, UP } from './support/truth.ts';
 
 /** In a user namespace, PostgreSQL would refuse to run as its root. */
 const canMount = spawnSync('unshare', ['-m', 'true']).status === 0;
-const LIMIT_MS = 300_000;
 const [EU, US] = ['stack/agents/eu-west-1', 'stack/agents/us-east-1'];
 
 const [truth, receiver] = await Promise.all([Truth.start(), startReceiver()]);
@@ -34,7 +33,7 @@ afterAll(async () => {
 const onDisk = (...names: string[]): string => join(`/proc/${stack?.pid}/root`, folder, ...names);
 const summaries = (): string[] => receiver.notifications.map(({ summary }) => summary);
 
-function heard(text: RegExp, limitMs = 120_000): Promise<string> {
+function heard(text: RegExp, limitMs = promisedMs(120_000)): Promise<string> {
   return until(`a message like ${text}`, () => summaries().find((one) => text.test(one)), limitMs);
 }
 
@@ -62,7 +61,11 @@ async function start(): Promise<void> {
     'exec "$@"',
   ].join(' && ');
   stack = new TestProcess('up', CLI, env, ['up'], ['unshare', '-m', 'sh', '-c', mount, folder]);
-  await until('the first verdict', () => stack?.log.includes('first verdict') || null, 120_000);
+  await until(
+    'the first verdict',
+    () => stack?.log.includes('first verdict') || null,
+    promisedMs(120_000),
+  );
   const token = await readFile(onDisk('stack', 'admin.token'), 'utf8');
   api = new ApiClient(`http://${address}`, token.trim());
   await api.call('PUT', '/v1/channels/ops', { id: 'ops', type: 'webhook', url: receiver.url });
@@ -78,16 +81,17 @@ function passes(): Promise<true> {
   return until(
     'the self-check to pass',
     async () => /passed [0-4]s ago/.test(await (await fetch(`${api.url}/readyz`)).text()) || null,
-    120_000,
+    promisedMs(120_000),
   );
 }
 
+/** Waits for one that runs, because a starved one may just be restarting. */
 async function signalCoordinator(signal: NodeJS.Signals): Promise<void> {
-  const described = await readFile(onDisk('stack', 'stack.json'), 'utf8');
-  process.kill(
-    (JSON.parse(described) as { pids: { coordinator: number } }).pids.coordinator,
-    signal,
-  );
+  await until('a running coordinator', async () => {
+    const described = await readFile(onDisk('stack', 'stack.json'), 'utf8');
+    const { pids } = JSON.parse(described) as { pids: { coordinator: number } };
+    return process.kill(pids.coordinator, signal);
+  });
 }
 
 /** The notices that the channel has got without their recovery. A forecast may outlast the test. */
@@ -127,7 +131,7 @@ async function fill(disk: string): Promise<void> {
 }
 
 describe.skipIf(because('needs root', !canMount))('a stack on a small disk', () => {
-  beforeAll(start, LIMIT_MS);
+  beforeAll(start);
   beforeEach(() => {
     onTestFailed(async () => {
       const log = await readFile(onDisk('stack/logs/coordinator.log'), 'utf8').catch(String);
@@ -135,67 +139,59 @@ describe.skipIf(because('needs root', !canMount))('a stack on a small disk', () 
     });
   });
 
-  test(
-    'on a full disk, people hear of it and of outages, and everything resumes with room and a restart',
-    async () => {
-      expect(summaries(), 'a healthy start sends nothing').toEqual([]);
-      for (const disk of [EU, US, '']) await fill(disk);
-      truth.set('shop', DOWN);
-      const filledAt = performance.now();
-      await heard(/the disk of .*stack is full/, promisedMs(60_000));
-      say('full disk', `notified after ${Math.round(performance.now() - filledAt)} ms`);
-      await heard(/^shop is down.*Not yet recorded/);
-      say('full disk', `outage notified after ${Math.round(performance.now() - filledAt)} ms`);
-      expect((await fetch(`${api.url}/healthz`)).status).toBe(200);
-      expect((await fetch(`${api.url}/readyz`)).status).toBe(503);
-      await signalCoordinator('SIGKILL');
-      for (const disk of [EU, US, '']) await free(disk);
-      await expectRecovery('shop');
-      say('full disk', summaries().join('\n'));
-    },
-    LIMIT_MS,
-  );
+  test('on a full disk, people hear of it and of outages, and everything resumes with room and a restart', async () => {
+    expect(summaries(), 'a healthy start sends nothing').toEqual([]);
+    for (const disk of [EU, US, '']) await fill(disk);
+    truth.set('shop', DOWN);
+    const filledAt = performance.now();
+    await heard(/the disk of .*stack is full/, promisedMs(60_000));
+    say('full disk', `notified after ${Math.round(performance.now() - filledAt)} ms`);
+    await heard(/^shop is down.*Not yet recorded/);
+    say('full disk', `outage notified after ${Math.round(performance.now() - filledAt)} ms`);
+    expect((await fetch(`${api.url}/healthz`)).status).toBe(200);
+    expect((await fetch(`${api.url}/readyz`)).status).toBe(503);
+    await signalCoordinator('SIGKILL');
+    for (const disk of [EU, US, '']) await free(disk);
+    await expectRecovery('shop');
+    say('full disk', summaries().join('\n'));
+  });
 
-  test(
-    'agents with a full disk are named, and their outages are notified even if they are most',
-    async () => {
-      const before = summaries().length;
-      await fill(EU);
-      const named = () =>
-        summaries()
+  test('agents with a full disk are named, and their outages are notified even if they are most', async () => {
+    const before = summaries().length;
+    await fill(EU);
+    const named = () =>
+      summaries()
+        .slice(before)
+        .find((one) => /^On the agent eu-west-1, the disk of .* is full/.test(one));
+    await until('the notice', named, promisedMs(60_000));
+    await fill(US);
+    for (const agent of [EU, US]) await takeSpoolRoom(agent);
+    truth.set('blog', DOWN);
+    await heard(/^blog is down.*Not yet recorded, because a disk is full/);
+    for (const disk of [EU, US]) await free(disk);
+    await expectRecovery('blog');
+    say('agents’ disks', summaries().join('\n'));
+  });
+
+  test('a coordinator that hangs is restarted, and one message names the time', async () => {
+    const gaps = () => summaries().filter((one) => one.startsWith('Not watching from'));
+    const before = gaps().length;
+    await signalCoordinator('SIGSTOP');
+    await until(
+      'the restart',
+      () => stack?.log.includes('coordinator hung') || null,
+      promisedMs(120_000),
+    );
+    await until(
+      'the gap',
+      () =>
+        gaps()
           .slice(before)
-          .find((one) => /^On the agent eu-west-1, the disk of .* is full/.test(one));
-      await until('the notice', named, promisedMs(60_000));
-      await fill(US);
-      for (const agent of [EU, US]) await takeSpoolRoom(agent);
-      truth.set('blog', DOWN);
-      await heard(/^blog is down.*Not yet recorded, because a disk is full/);
-      for (const disk of [EU, US]) await free(disk);
-      await expectRecovery('blog');
-      say('agents’ disks', summaries().join('\n'));
-    },
-    LIMIT_MS,
-  );
-
-  test(
-    'a coordinator that hangs is restarted, and one message names the time',
-    async () => {
-      const gaps = () => summaries().filter((one) => one.startsWith('Not watching from'));
-      const before = gaps().length;
-      await signalCoordinator('SIGSTOP');
-      await until('the restart', () => stack?.log.includes('coordinator hung') || null, 120_000);
-      await until(
-        'the gap',
-        () =>
-          gaps()
-            .slice(before)
-            .find((one) => one.includes('hung or crashed')),
-        120_000,
-      );
-      await passes();
-      say('hung coordinator', summaries().join('\n'));
-      expect(gaps()).toHaveLength(before + 1);
-    },
-    LIMIT_MS,
-  );
+          .find((one) => one.includes('hung or crashed')),
+      promisedMs(120_000),
+    );
+    await passes();
+    say('hung coordinator', summaries().join('\n'));
+    expect(gaps()).toHaveLength(before + 1);
+  });
 });

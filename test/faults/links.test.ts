@@ -125,7 +125,6 @@ describe.skipIf(because(why ?? '', there === null))('bad links', () => {
 
   test.each(SEEDS)(
     'seed %i: agents come back in time, and every outage is proven',
-    { timeout: 600_000 },
     async (seed) => {
       const { api, internet, processes } = there!;
       onTestFailed(

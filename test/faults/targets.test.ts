@@ -39,7 +39,7 @@ async function watchMany(ids: readonly string[], settings: Record<string, unknow
       ids.length
         ? true
         : null,
-    180_000,
+    promisedMs(180_000),
     POLL_MS,
   );
 }
@@ -71,7 +71,7 @@ const barOf = (intervalS: number): number => promisedMs(1_500 * intervalS + 5_00
 
 /** Outside the long run, fault 28 checks the same limit. */
 const HARD_INTERVAL_S = 30;
-test('fault 24: a target is hard down', { tags: 'long', timeout: 600_000 }, async () => {
+test('fault 24: a target is hard down', { tags: 'long' }, async () => {
   const ids = named('hard', 200);
   await watchMany(ids, { interval: `${HARD_INTERVAL_S}s`, timeout: '1s' });
   const diedAt = new Map<string, number>();
@@ -84,7 +84,7 @@ test('fault 24: a target is hard down', { tags: 'long', timeout: 600_000 }, asyn
   await until(
     'an incident of each',
     async () => ((await detections(diedAt)).length === ids.length ? true : null),
-    120_000,
+    promisedMs(120_000),
   );
   const sorted = await detections(diedAt);
   const bar = barOf(HARD_INTERVAL_S);
@@ -99,52 +99,48 @@ test('fault 24: a target is hard down', { tags: 'long', timeout: 600_000 }, asyn
   await forget(ids);
 });
 
-test(
-  'fault 26: 30 % of the requests fail',
-  async () => {
-    const ids = named('grey', isLongRun ? 200 : 6);
-    const intervalMs = isLongRun ? 30_000 : 1_000;
-    await watchMany(ids, { interval: `${intervalMs / 1_000}s`, timeout: '1s', mode: 'all' });
-    const since = Date.now();
-    for (const id of ids) truth.set(id, { is: 'failing', share: 0.3 });
-    const limitMs = promisedMs(10 * intervalMs);
-    // A bad verdict may not last, and a busy machine may skip some intervals.
-    const once = new Set<string>();
-    let now = 0;
-    await until(
-      isLongRun ? 'ten intervals' : 'most to be shown to be unwell',
-      async () => {
-        const rows = await sql.rows<{ monitor: string }>(
-          `select monitor from monitor_state
+test('fault 26: 30 % of the requests fail', async () => {
+  const ids = named('grey', isLongRun ? 200 : 6);
+  const intervalMs = isLongRun ? 30_000 : 1_000;
+  await watchMany(ids, { interval: `${intervalMs / 1_000}s`, timeout: '1s', mode: 'all' });
+  const since = Date.now();
+  for (const id of ids) truth.set(id, { is: 'failing', share: 0.3 });
+  const limitMs = promisedMs(10 * intervalMs);
+  // A bad verdict may not last, and a busy machine may skip some intervals.
+  const once = new Set<string>();
+  let now = 0;
+  await until(
+    isLongRun ? 'ten intervals' : 'most to be shown to be unwell',
+    async () => {
+      const rows = await sql.rows<{ monitor: string }>(
+        `select monitor from monitor_state
             where monitor = any($1) and verdict in ('degraded', 'partial', 'down')`,
-          [ids],
-        );
-        for (const { monitor } of rows) once.add(monitor);
-        now = rows.length;
-        return (isLongRun ? Date.now() - since >= limitMs : now > ids.length / 2) ? true : null;
-      },
-      2 * limitMs,
-    );
-    const intervals = Math.round((Date.now() - since) / intervalMs);
-    say(
-      'fault 26',
-      `of ${ids.length}, ${once.size} shown to be unwell within ${intervals} intervals, ${now} at their end`,
-    );
-    expect(now / ids.length).toBeGreaterThan(isLongRun ? 0.85 : 0.5);
-    if (isLongRun) expect(once.size / ids.length).toBeGreaterThanOrEqual(0.97);
-    // Some monitors go down. Let their incidents resolve before deleting them.
-    for (const id of ids) truth.set(id, UP);
-    const open = 'resolved_at is null and monitor = any($1)';
-    await until(
-      'their incidents to end',
-      async () => ((await sql.count('incident', open, [ids])) === 0 ? true : null),
-      60_000 + 2 * intervalMs,
-    );
-    await forget(ids);
-    await expectInvariants(world, 'fault 26', before);
-  },
-  isLongRun ? 900_000 : 120_000,
-);
+        [ids],
+      );
+      for (const { monitor } of rows) once.add(monitor);
+      now = rows.length;
+      return (isLongRun ? Date.now() - since >= limitMs : now > ids.length / 2) ? true : null;
+    },
+    2 * limitMs,
+  );
+  const intervals = Math.round((Date.now() - since) / intervalMs);
+  say(
+    'fault 26',
+    `of ${ids.length}, ${once.size} shown to be unwell within ${intervals} intervals, ${now} at their end`,
+  );
+  expect(now / ids.length).toBeGreaterThan(isLongRun ? 0.85 : 0.5);
+  if (isLongRun) expect(once.size / ids.length).toBeGreaterThanOrEqual(0.97);
+  // Some monitors go down. Let their incidents resolve before deleting them.
+  for (const id of ids) truth.set(id, UP);
+  const open = 'resolved_at is null and monitor = any($1)';
+  await until(
+    'their incidents to end',
+    async () => ((await sql.count('incident', open, [ids])) === 0 ? true : null),
+    promisedMs(60_000 + 2 * intervalMs),
+  );
+  await forget(ids);
+  await expectInvariants(world, 'fault 26', before);
+});
 
 const FLEET = { full: 10_000, fast: 60, unit: 'monitors, a tenth of them down in one second' };
 const FLEET_INTERVAL_S = isLongRun ? 60 : 3;

@@ -1,6 +1,5 @@
 /** Real requests through nginx and Caddy, real bans in the kernel and the proxies. Only the agent's clock is virtual. */
 // @module-tag scenario
-// @module-tag long
 // @module-tag alone
 import { pino } from 'pino';
 import { because } from '@trustmonitor/testkit';
@@ -11,10 +10,13 @@ import { Defence } from '../../packages/agent/src/traffic/defence.ts';
 import { LogReader } from '../../packages/agent/src/traffic/log-source.ts';
 import { parseSources, type LogSource } from '../../packages/agent/src/traffic/settings.ts';
 import { Sums } from '../../packages/agent/src/traffic/sums.ts';
+import { isLongRun } from '../support/long-run.ts';
 import { whyNoFloods } from './support/needs.ts';
 import { IPV6_CLIENTS, OTHER_PORT, startSite, type Visit } from './support/site.ts';
 
 const why = whyNoFloods();
+/** The baseline takes ten of them to learn. */
+const ORDINARY_MINUTES = isLongRun ? 24 * 60 : 30;
 const BOT = '198.18.200.7';
 const NEIGHBOUR = '198.18.200.8';
 const many = <T>(length: number, make: (i: number) => T): T[] =>
@@ -76,7 +78,7 @@ describe.skipIf(because(why?.trim() ?? '', why !== null)).each(['nginx', 'caddy'
           return defence.bans.takeNews()!.changed.map(({ client, error }) => error ?? client);
         }
 
-        while (minute < 24 * 60) expect(await pass()).toEqual([]);
+        while (minute < ORDINARY_MINUTES) expect(await pass()).toEqual([]);
         expect(site.dropped()).toBe(0);
 
         expect(await pass({ from: BOT, count: 1_000 })).toEqual([BOT]);

@@ -11,6 +11,7 @@ import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
+import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure, startNetwork, type Network } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
@@ -20,7 +21,9 @@ import { startSite } from './support/site.ts';
 const chromium = findChromium();
 const why = whyNoFloods() ?? (chromium === null ? ' (chromium is not installed)' : null);
 const started =
-  why === null ? await startNetwork({ members: [{ region: 'eu', group: 'eu' }] }) : null;
+  isLongRun && why === null
+    ? await startNetwork({ members: [{ region: 'eu', group: 'eu' }] })
+    : null;
 const BOTS = ['198.18.200.7', '198.18.201.7'] as const;
 
 /** With a saved baseline, which takes ten minutes to learn. */

@@ -14,8 +14,8 @@ interface Violation {
 /** Serious and critical violations, or all with `isStrict`, each with its first element. */
 export async function violationsIn(page: Page, isStrict = false): Promise<string[]> {
   if (!(await page.evaluate(`'axe' in window`))) await page.evaluate(await readFile(AXE, 'utf8'));
-  const { violations } = await page.evaluate<{ violations: Violation[] }>(
-    `axe.run({ resultTypes: ['violations'] })`,
+  const violations = await page.evaluate<Violation[]>(
+    `axe.run({ resultTypes: ['violations'] }).then(({ violations }) => violations)`,
   );
   return violations
     .filter(({ impact }) => isStrict || impact === 'serious' || impact === 'critical')

@@ -1,6 +1,6 @@
 /** Chromium for tests of pages. */
 import { existsSync } from 'node:fs';
-import { delimiter, join, resolve } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { chromium, type Browser, type BrowserContext, type Page } from 'playwright-core';
 
 const FULL_BROWSERS = ['chromium', 'chromium-browser', 'google-chrome'];
@@ -9,10 +9,11 @@ const HEADLESS_SHELL = 'chromium-headless-shell';
 /** On a busy machine, the API's reference takes longer to draw than Playwright's 30 s. */
 const PATIENCE_MS = 120_000;
 
-/** The folder for screenshots, which CI keeps by default. Empty if they are disabled. */
-export const SCREENSHOTS =
-  process.env['TM_SCREENSHOTS'] ??
-  (process.env['CI'] === undefined ? '' : resolve(import.meta.dirname, '../../.cache/screenshots'));
+/** The folder for screenshots. Empty if none are wanted. */
+export const SCREENSHOTS = process.env['TM_SCREENSHOTS'] ?? '';
+
+/** Pages live too briefly to repay V8's optimizers, which take a fifth of the CPU time. */
+const UNOPTIMIZED = '--js-flags=--no-turbofan --no-maglev';
 
 /** Warns and returns null if Chromium is missing. `npm test` installs it where permitted. */
 export function findChromium({ fullBrowser = false } = {}): string | null {
@@ -67,7 +68,7 @@ export async function startChromium(
 ): Promise<Browser> {
   const browser = await chromium.launch({
     executablePath,
-    args: process.getuid?.() === 0 ? ['--no-sandbox'] : [],
+    args: [UNOPTIMIZED, ...(process.getuid?.() === 0 ? ['--no-sandbox'] : [])],
   });
   const newContext = browser.newContext.bind(browser);
   const close = browser.close.bind(browser);

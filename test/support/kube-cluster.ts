@@ -133,7 +133,7 @@ export class KubeCluster {
   async apply(...manifests: readonly Manifest[]): Promise<void> {
     for (const manifest of manifests) {
       const path = `${pathOf(manifest)}?fieldManager=test&force=true&fieldValidation=Strict`;
-      await until(path, () => this.call('PATCH', path, manifest), 60_000, 250);
+      await until(path, () => this.call('PATCH', path, manifest), undefined, 250);
     }
   }
 

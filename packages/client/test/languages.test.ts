@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
 import { currentProgram } from '../../../test/support/current-programs.ts';
+import { isLongRun } from '../../../test/support/long-run.ts';
 import {
   certificateFiles,
   ensureCertificate,
@@ -49,15 +50,16 @@ const PYTHON = {
   args: ['scenario.py'],
 };
 const GO = { language: 'go', probe: ['version'], args: ['run', './scenario'] };
+/** It first compiles its standard library, which takes minutes on a busy machine. */
+const CURRENT_GO = { ...GO, id: 'new-go', needs: 'a current Go', program: currentProgram('go') };
 
 test.for([
   { ...PYTHON, id: 'old-python', needs: 'Python 3.11', program: 'python3' },
   { ...PYTHON, id: 'new-python', needs: 'a current Python', program: currentProgram('python3') },
   { ...GO, id: 'old-go', needs: 'Go 1.19', program: 'go' },
-  { ...GO, id: 'new-go', needs: 'a current Go', program: currentProgram('go') },
+  ...(isLongRun ? [CURRENT_GO] : []),
 ])(
   '$needs: creates a monitor, acknowledges, writes back what it read, and resumes events',
-  // A current Go first compiles its standard library, which takes minutes on a busy machine.
   { timeout: 900_000 },
   async ({ id, language, needs, program, probe, args }, { skip, signal }) => {
     await run(program, probe).catch(() => skip(`${needs} is not installed`));

@@ -1,12 +1,15 @@
 /** The one way for a test to wait for a value. It needs no test runner, so set-up and benchmarks use it too. */
 import { setTimeout as pause } from 'node:timers/promises';
 
-/**
- * The polling delay is a fifth of the time waited so far, so short waits end promptly and long ones
- * use little CPU: a poll of the API takes 10 to 20 ms of it.
- */
 const SOONEST_MS = 20;
-const LATEST_MS = 200;
+/** The delay between polls is a share of the time waited so far, so short waits end promptly and long ones use little CPU. */
+const PACES = {
+  inMemory: { share: 0.2, latestMs: 100 },
+  // Five polls of the API a second take more CPU than a whole network that checks a monitor each second.
+  asking: { share: 0.5, latestMs: 600 },
+};
+/** A poll that runs a command, or any on a starved machine, is followed by a rest of twice its time, up to this. */
+const LONGEST_REST_MS = 3_000;
 /** For polls that fail until ready: the API throttles 20 failed requests a second. */
 export const IN_VAIN_MS = 250;
 /** Far above any normal wait, so only a real failure reaches it. */
@@ -25,9 +28,13 @@ export async function until<T>(
 ): Promise<T> {
   const startedAt = performance.now();
   let last: unknown;
+  let pace = PACES.inMemory;
   for (;;) {
+    const lookedAt = performance.now();
     try {
-      const found = await look();
+      const looking = look();
+      if (looking instanceof Promise) pace = PACES.asking;
+      const found = await looking;
       if (found !== null && found !== undefined && found !== false && found !== 0) return found;
     } catch (error) {
       last = error;
@@ -36,6 +43,7 @@ export async function until<T>(
     if (waitedMs >= limitMs) {
       throw new Error(`waited ${limitMs} ms in vain for: ${what}`, { cause: last });
     }
-    await pause(Math.max(atLeastMs, Math.min(waitedMs / 5, LATEST_MS)));
+    const restMs = Math.min(2 * (performance.now() - lookedAt), LONGEST_REST_MS);
+    await pause(Math.max(atLeastMs, restMs, Math.min(waitedMs * pace.share, pace.latestMs)));
   }
 }

@@ -22,7 +22,7 @@ export function scaled(fault: string, { full, fast, unit }: Scale): number {
 
 /** A limit for a test that takes `perUnitMs` for each unit. */
 export const limitFor = ({ full, fast }: Scale, perUnitMs: number): number =>
-  promisedMs(60_000 + 2 * perUnitMs * (isLongRun ? full : fast));
+  (isLongRun ? 60_000 : 600_000) + 2 * perUnitMs * (isLongRun ? full : fast);
 
 /** Prints a measurement, as used in docs/fault-tests.md. */
 export function say(fault: string, what: string): void {

@@ -1,11 +1,9 @@
 /** Prerequisites of the flood tests. */
 import { spawnSync } from 'node:child_process';
 import { whyNoInternet } from '@trustmonitor/testkit/internet';
-import { isLongRun } from '../../support/long-run.ts';
 
 /** The skip reason as a title suffix; null if they run. */
 export function whyNoFloods(): string | null {
-  if (!isLongRun) return ' (only in npm run soak)';
   const missing = ['nginx', 'caddy'].find(
     (program) => spawnSync(program, ['-h']).error !== undefined,
   );

@@ -269,7 +269,7 @@ describe('leaving something out, or writing it the old way', () => {
     );
   }
 
-  it('never turns a refusal into a pass', { timeout: 600_000 }, () => {
+  it('never turns a refusal into a pass', () => {
     const attempts = ATTEMPTS.filter(
       ({ refusedBy, isHonestWithout }) => refusedBy && !isHonestWithout,
     );
@@ -292,7 +292,7 @@ describe('leaving something out, or writing it the old way', () => {
     );
   });
 
-  it('never raises the grade', { timeout: 600_000 }, () => {
+  it('never raises the grade', () => {
     const vouched = new World();
     const accepted: File[] = [
       ...CASES.flatMap((one) => [files(...one).current, files(...one).older]),

@@ -30,7 +30,7 @@ const bundle = () => JSON.parse(decodeUtf8(bytes)) as Bundle;
 const written = (value: Bundle) => canonicalBytes(value);
 
 describe('a bundle with one byte changed', () => {
-  it(`is refused (${CASES} cases)`, { timeout: 600_000 }, () => {
+  it(`is refused (${CASES} cases)`, () => {
     const change = fc.tuple(fc.nat(bytes.length - 2), fc.integer({ min: 1, max: 255 }));
     fc.assert(
       fc.property(change, ([position, mask]) => {
@@ -42,7 +42,7 @@ describe('a bundle with one byte changed', () => {
     );
   });
 
-  it('is refused with a byte removed, doubled or inserted', { timeout: 600_000 }, () => {
+  it('is refused with a byte removed, doubled or inserted', () => {
     const change = fc.tuple(fc.nat(bytes.length - 2), fc.constantFrom('remove', 'double', 'x'));
     fc.assert(
       fc.property(change, ([position, how]) => {

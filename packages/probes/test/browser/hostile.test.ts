@@ -6,6 +6,8 @@ import { readFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { promisedMs } from '../../../../test/faults/support/scale.ts';
+import { isLongRun } from '../../../../test/support/long-run.ts';
 import { Browsers } from '../../src/index.ts';
 import { sizeOf } from '../../src/plugins/process-tree.ts';
 import { browse, found, missing, openBrowsers, serve, vote } from '../support/browsing.ts';
@@ -15,6 +17,16 @@ afterAll(() => browsers.close());
 
 const NEVER = [{ expect: { text: 'Never' } }];
 const DONE = [{ expect: { text: 'Done' } }];
+const ENDLESS = [
+  ['loops for ever', '<script>for (;;);</script>'],
+  [
+    'floods the console',
+    '<script>setInterval(() => { for (let i = 0; i < 999; i++) console.error(i) })</script>',
+  ],
+  ['reloads for ever', '<script>location.reload()</script>'],
+  ['asks without end', '<script>for (;;) alert(1)</script>'],
+  ['opens pop-ups without end', '<script>setInterval(() => open("/"), 20)</script>'],
+];
 
 const read = (pid: string, file: string): string => {
   try {
@@ -31,48 +43,38 @@ async function renderers(): Promise<string[]> {
 }
 
 describe.skipIf(because(missing, missing !== ''))('a hostile page', () => {
-  test.each([
-    ['loops for ever', '<script>for (;;);</script>'],
-    [
-      'floods the console',
-      '<script>setInterval(() => { for (let i = 0; i < 999; i++) console.error(i) })</script>',
-    ],
-    ['reloads for ever', '<script>location.reload()</script>'],
-    ['asks without end', '<script>for (;;) alert(1)</script>'],
-    ['opens pop-ups without end', '<script>setInterval(() => open("/"), 20)</script>'],
-  ])('that %s ends in time, and leaves no browser', { tags: 'long' }, async (_what, page) => {
-    const url = await serve({ '/': page });
-    const startedAt = performance.now();
-    const attempt = await browse(browsers, {
-      url,
-      steps: NEVER,
-      timeout: '20s',
-      browser: { stepTimeout: '3s' },
-    });
-    expect(attempt.outcome).not.toBe('up');
-    expect(attempt.failure?.class).toMatch(/step_failed|agent_overloaded|browser_failed/);
-    expect(performance.now() - startedAt).toBeLessThan(23_000);
-    await expect.poll(renderers).toEqual([]);
-  });
-
-  test(
-    'that takes all memory is ended, the agent abstains, and the next check runs',
-    { tags: 'long' },
-    async () => {
-      const site = await serve({
-        '/': '<script>const all = []; setInterval(() => all.length < 24 && all.push(new Uint8Array(2 ** 26).fill(1)), 30)</script>',
-        '/well': 'Done',
-      });
-      const { outcome, failure } = await browse(browsers, {
-        url: site,
+  test.each(isLongRun ? ENDLESS : ENDLESS.slice(0, 1))(
+    'that %s ends in time, and leaves no browser',
+    async (_what, page) => {
+      const url = await serve({ '/': page });
+      const startedAt = performance.now();
+      const attempt = await browse(browsers, {
+        url,
         steps: NEVER,
-        browser: { stepTimeout: '1m' },
+        timeout: '20s',
+        browser: { stepTimeout: '3s' },
       });
-      expect([outcome, failure?.class]).toEqual(['abstain', 'browser_failed']);
-      expect(failure?.detail).toContain('needs more than 512 MiB');
-      expect((await vote(browsers, { url: `${site}/well`, steps: DONE })).outcome).toBe('up');
+      expect(attempt.outcome).not.toBe('up');
+      expect(attempt.failure?.class).toMatch(/step_failed|agent_overloaded|browser_failed/);
+      expect(performance.now() - startedAt).toBeLessThan(promisedMs(23_000));
+      await expect.poll(renderers).toEqual([]);
     },
   );
+
+  test('that takes all memory is ended, the agent abstains, and the next check runs', async () => {
+    const site = await serve({
+      '/': '<script>const all = []; setInterval(() => all.length < 24 && all.push(new Uint8Array(2 ** 26).fill(1)), 30)</script>',
+      '/well': 'Done',
+    });
+    const { outcome, failure } = await browse(browsers, {
+      url: site,
+      steps: NEVER,
+      browser: { stepTimeout: '1m' },
+    });
+    expect([outcome, failure?.class]).toEqual(['abstain', 'browser_failed']);
+    expect(failure?.detail).toContain('needs more than 512 MiB');
+    expect((await vote(browsers, { url: `${site}/well`, steps: DONE })).outcome).toBe('up');
+  });
 
   test('that downloads without end is cut off, and a file is not saved', async () => {
     let sentBytes = 0;
@@ -179,7 +181,7 @@ describe.skipIf(because(missing, missing !== ''))('a hostile page', () => {
     release();
   });
 
-  test('abstains if the machine stalls while a step waits', { tags: 'long' }, async () => {
+  test('abstains if the machine stalls while a step waits', async () => {
     let isAsked = (): void => undefined;
     const asked = new Promise<void>((resolve) => (isAsked = resolve));
     const site = await serve({ '/': () => isAsked() });

@@ -11,7 +11,7 @@ const leadTo = (url: string) => `<script>location.replace('${url}')</script>`;
 const SHEET = '<div style="position:fixed;inset:0;background:#fff"></div>';
 const button = (name: string) => ({ role: 'button', name });
 
-describe.skipIf(because(missing, missing !== ''))('as for a visitor', { timeout: 300_000 }, () => {
+describe.skipIf(because(missing, missing !== ''))('as for a visitor', () => {
   test.each([
     ['/script', /^server_error/],
     ['/refresh', /^server_error/],

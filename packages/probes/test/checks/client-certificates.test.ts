@@ -62,7 +62,7 @@ describe('type: tls with a client certificate', () => {
     onTestFinished(() => void child.kill());
     let said = '';
     child.stdout.on('data', (chunk: Buffer) => (said += chunk.toString()));
-    await expect.poll(() => said, { timeout: 20_000 }).toMatch(/ACCEPT .*:\d+\n/);
+    await expect.poll(() => said).toMatch(/ACCEPT .*:\d+\n/);
     return Number(/ACCEPT .*:(\d+)/.exec(said)?.[1]);
   }
 

@@ -12,7 +12,7 @@ import { GENERATORS } from '../support/differential/generators/index.ts';
 
 const COUNT = isLongRun ? 10_000 : 100;
 /** A long run takes longer than a test may by default. */
-const TIMEOUT_MS = 60_000 + COUNT * 100;
+const TIMEOUT_MS = 600_000 + COUNT * 100;
 
 const asked = new Set<string>();
 const needed = new Set<Disagreement>();

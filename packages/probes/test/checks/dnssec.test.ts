@@ -74,7 +74,7 @@ describe.skipIf(because('needs nsd, unbound, ldnsutils and delv', lacksTools))(
   { tags: 'scenario' },
   () => {
     let tree: Awaited<ReturnType<typeof startSignedZones>>;
-    beforeAll(async () => void (tree = await startSignedZones(ZONES)), 120_000);
+    beforeAll(async () => void (tree = await startSignedZones(ZONES)));
     afterAll(() => tree.close());
 
     const probe = (host: string, dnssec: Monitored['dnssec'] = {}) =>

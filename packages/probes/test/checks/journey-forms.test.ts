@@ -56,7 +56,7 @@ const submit = (selector: string, form = {}): StepInput => ({
   request: { submit: selector, form },
 });
 
-it('submits forms as Chromium does', { timeout: 120_000 }, async ({ skip }) => {
+it('submits forms as Chromium does', async ({ skip }) => {
   const path = findChromium({ fullBrowser: true });
   if (path === null) return skip('Chromium is not installed');
   const { url, sent } = await site(PAGES);

@@ -112,7 +112,7 @@ describe.each(APPLICATIONS)('$program', (app) => {
   const isMissing = chromium === null || debianProgram(app.program) === undefined;
   it.skipIf(because(`needs Chromium and ${app.program}`, isMissing))(
     'takes the right password and refuses a wrong one, as in Chromium',
-    { tags: 'long', timeout: 240_000 },
+    { tags: 'long' },
     async () => {
       const folder = await mkdtemp(join(tmpdir(), 'tm-login-'));
       onTestFinished(() => rm(folder, { recursive: true }));

@@ -1,9 +1,11 @@
 /** Checks of real nginx and Apache, directly and through tinyproxy and Squid, have the verdict that curl gives. */
 // @module-tag scenario
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import { closedPort } from '@trustmonitor/testkit/targets';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { isLongRun } from '../../../../test/support/long-run.ts';
 import type { Attempt } from '../../src/index.ts';
 import { askCurl, type CurlAnswer, type CurlRequest } from '../support/differential/curl.ts';
@@ -120,12 +122,11 @@ describe.skipIf(because('a web server, a proxy or curl is missing', LACKS_WEB_SE
       }));
       web = await startWebServers();
       return () => web.close();
-    }, 120_000);
+    });
     afterAll(() => dns.close());
 
     test.each(['nginx', 'apache'] as const)(
       'redirects, addresses, names, proxies and versions at %s',
-      { timeout: 300_000 },
       async (server) => {
         const requests = ROWS.map((row) => toCurl(row, web[server][row.scheme]));
         const answers = await askCurl(requests.flat());
@@ -179,6 +180,21 @@ describe.skipIf(because('a web server, a proxy or curl is missing', LACKS_WEB_SE
       test("passes on the target's 401, which is down", async () => {
         const url = `http://${SITES.origin.address}:${web.nginx.http}/private`;
         expect(judgeOurs(await probe({ url, http: { proxy: proxyOf(name) } }))).toBe('down 401');
+      });
+    });
+
+    test('a target that breaks off its headers is down behind tinyproxy', async () => {
+      const server = createServer((socket) =>
+        socket
+          .on('error', () => undefined)
+          .once('data', () => socket.end('HTTP/1.1 200 OK\r\nA: b\r\n')),
+      );
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      onTestFinished(() => void server.close());
+      const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+      expect(await probe({ url, http: { proxy: proxyOf('tinyproxy') } })).toMatchObject({
+        outcome: 'down',
+        failure: { detail: expect.stringContaining('Could not retrieve all the headers') },
       });
     });
 

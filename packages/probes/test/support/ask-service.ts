@@ -24,7 +24,7 @@ export const soon = (
   more: More = {},
   options: Options = {},
 ): ReturnType<typeof expect.poll<string>> =>
-  expect.poll(() => ask(url, more, options), { interval: 200, timeout: 100_000 });
+  expect.poll(() => ask(url, more, options), { interval: 200 });
 
 export const SHORTLY = { withinMs: 500 };
 

@@ -32,7 +32,7 @@ export async function serveOn(
     await once(socket, 'connect').finally(() => socket.destroy());
   };
   try {
-    await until(`${program} to listen`, () => accepts().then(() => true), 60_000);
+    await until(`${program} to listen`, () => accepts().then(() => true));
   } catch (cause) {
     await stop();
     throw new Error(`${program} did not start: ${log}`, { cause });

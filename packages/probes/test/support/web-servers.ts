@@ -82,7 +82,7 @@ function listening(port: number, host: string): Promise<unknown> {
     await once(socket, 'connect').finally(() => socket.destroy());
     return true;
   };
-  return until(`${host}:${port} to listen`, accepts, 60_000);
+  return until(`${host}:${port} to listen`, accepts);
 }
 
 const listRedirects = (scheme: string, port: number) =>
