@@ -1231,6 +1231,13 @@ CREATE TABLE drain (
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON drain FOR EACH ROW EXECUTE FUNCTION count_change();
 CREATE TRIGGER count_truncation AFTER TRUNCATE ON drain FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
+CREATE TABLE ended_sla (
+  key text NOT NULL,
+  spec jsonb NOT NULL,
+  ended_at timestamp with time zone NOT NULL,
+  CONSTRAINT ended_sla_pkey PRIMARY KEY (key)
+);
+
 CREATE TABLE enrolled_agent (
   agent text NOT NULL,
   nkey text NOT NULL,
@@ -1409,6 +1416,7 @@ CREATE TABLE incident_note (
   phase text,
   edits jsonb NOT NULL DEFAULT '[]'::jsonb,
   until timestamp with time zone,
+  audience jsonb,
   CONSTRAINT incident_note_pkey PRIMARY KEY (id),
   CONSTRAINT incident_note_check CHECK (num_nonnulls(incident, declared) = 1),
   CONSTRAINT incident_note_kind_check CHECK (kind = ANY (ARRAY['ack'::text, 'former_ack'::text, 'unack'::text, 'note'::text])),
@@ -1416,6 +1424,7 @@ CREATE TABLE incident_note (
 );
 CREATE INDEX incident_note_by_declared ON incident_note USING btree (declared, id) WHERE declared IS NOT NULL;
 CREATE INDEX incident_note_by_incident ON incident_note USING btree (incident, id);
+CREATE INDEX incident_note_without_audience ON incident_note USING btree (id) WHERE is_public AND incident IS NOT NULL AND audience IS NULL;
 CREATE UNIQUE INDEX incident_note_one_ack ON incident_note USING btree (incident) WHERE kind = 'ack'::text;
 
 CREATE TABLE join_token (
@@ -1758,6 +1767,17 @@ CREATE TABLE monitor_form (
   CONSTRAINT monitor_form_pkey PRIMARY KEY (monitor)
 );
 
+CREATE TABLE monitor_group (
+  id uuid NOT NULL DEFAULT gen_random_uuid(),
+  name text NOT NULL,
+  created_at timestamp with time zone NOT NULL DEFAULT now(),
+  ended_at timestamp with time zone,
+  origin uuid,
+  former_clients text[] NOT NULL DEFAULT '{}'::text[],
+  CONSTRAINT monitor_group_pkey PRIMARY KEY (id)
+);
+CREATE UNIQUE INDEX monitor_group_by_name ON monitor_group USING btree (name) WHERE ended_at IS NULL;
+
 CREATE TABLE monitor_move (
   monitor text NOT NULL,
   revision integer NOT NULL,
@@ -2080,6 +2100,7 @@ CREATE TABLE report_link (
   created_by text NOT NULL,
   created_at timestamp with time zone NOT NULL DEFAULT now(),
   presentation jsonb NOT NULL DEFAULT '{}'::jsonb,
+  parts jsonb,
   CONSTRAINT report_link_pkey PRIMARY KEY (id)
 );
 
@@ -2465,6 +2486,7 @@ CREATE TABLE sla_delivery (
   error text,
   monitors text[],
   chosen_at timestamp with time zone NOT NULL DEFAULT now(),
+  parts jsonb,
   CONSTRAINT sla_delivery_pkey PRIMARY KEY (monitor, starts_at, recipient)
 );
 CREATE INDEX sla_delivery_due ON sla_delivery USING btree (due_at) WHERE sent_at IS NULL;
@@ -2595,6 +2617,20 @@ CREATE TABLE team (
 );
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON team FOR EACH ROW EXECUTE FUNCTION count_change();
 CREATE TRIGGER count_truncation AFTER TRUNCATE ON team FOR EACH STATEMENT EXECUTE FUNCTION count_change();
+
+CREATE TABLE tenure (
+  monitor text NOT NULL,
+  revision integer NOT NULL,
+  last_revision integer,
+  group_id uuid,
+  began_at timestamp with time zone,
+  ended_at timestamp with time zone,
+  clients text[] NOT NULL DEFAULT '{}'::text[],
+  dropped text[] NOT NULL DEFAULT '{}'::text[],
+  teams text[],
+  CONSTRAINT tenure_pkey PRIMARY KEY (monitor, revision)
+);
+CREATE INDEX tenure_by_group ON tenure USING btree (group_id, ended_at);
 
 CREATE TABLE timeline (
   at_ms bigint NOT NULL,

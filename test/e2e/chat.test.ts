@@ -11,7 +11,7 @@ import { startNetwork } from '../support/network.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 
-const chromium = findChromium({ fullBrowser: true });
+const chromium = findChromium();
 const { api } = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
 
 test.skipIf(because('it needs chromium', chromium === null))(
@@ -22,7 +22,6 @@ test.skipIf(because('it needs chromium', chromium === null))(
     onTestFinished(() => browser.close());
     onTestFinished(() => target.close());
     const context = await browser.newContext({ baseURL: api.url, viewport: DESKTOP });
-    context.setDefaultTimeout(40_000);
     const page = await context.newPage();
     const ada = { email: 'ada@example.com', name: 'Ada', roles: [{ role: 'admin' }] };
     const { url } = (await api.call<UserLink>('POST', '/v1/users', ada)).body;

@@ -26,6 +26,7 @@ const BAKERY = ['bakery-website', 'cake-orders', 'gift-cards'];
 const LAW_FIRM = ['law-firm-website', 'case-portal'];
 const OF_LAW_FIRM = /law.firm|case.portal|harlow/i;
 const [CHANNEL, PAGE, OWNER] = ['bakery-slack', 'crumb-co-bakery', 'owner@crumb.example'];
+const LAWYER = 'partner@harlow.example';
 const HOUR_MS = 3_600_000;
 
 const executablePath = findChromium();
@@ -47,7 +48,6 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
     const [smtp, slack, browser] = servers;
     afterAll(() => Promise.all(servers.map((one) => one.close())));
     const context = await browser.newContext({ baseURL: api.url, viewport: DESKTOP });
-    context.setDefaultTimeout(30_000);
     const meter = new TaskMeter();
     await meter.watch(context);
     const page = await context.newPage();
@@ -203,7 +203,6 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await review(page, 'clients-paused');
       await press('Resume group');
       await expect.poll(listPaused).toEqual([]);
-      await page.close();
     });
 
     test('the first report is emailed when the month is over', async () => {
@@ -219,6 +218,40 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       expect(smtp.mails.filter(({ to }) => to.includes(OWNER)).map(({ text }) => text)).toEqual([
         expect.stringMatching(/Subject: Uptime of Bakery[^]*application\/pdf/),
       ]);
+    });
+
+    test('removing a client ends what is its own, and offers the last report', async () => {
+      await api.call('POST', '/v1/slas', {
+        body: {
+          id: 'harlow',
+          name: 'Harlow',
+          selector: { groups: ['Law firm'] },
+          email: { channel: 'mail', to: [LAWYER] },
+        },
+      });
+      await page.goto('/groups/Law%20firm');
+      await press('Remove client');
+      await dialog
+        .getByRole('region', { name: 'This goes' })
+        .getByText('The status page harlow-law')
+        .waitFor();
+      await dialog.getByRole('region', { name: 'This stays' }).getByText('Case portal').waitFor();
+      await dialog.getByLabel('Also delete its monitors').check();
+      await dialog.getByRole('region', { name: 'This goes' }).getByText('Case portal').waitFor();
+      expect(await dialog.innerText()).not.toContain('file');
+      await review(page, 'clients-remove');
+      await dialog.getByRole('button', { name: 'Remove client' }).click();
+      await press(`Email to ${LAWYER}`);
+      await shows(`Report sent to ${LAWYER}.`);
+      await review(page, 'clients-removed');
+      await press('Done');
+      await page.getByRole('link', { name: 'Open group Bakery' }).waitFor();
+      expect(await listParts()).toEqual([[CHANNEL, 'mail'], [PAGE], ['bakery']]);
+      expect(await listIds('monitors')).toEqual(BAKERY);
+      expect(smtp.mails.filter(({ to }) => to.includes(LAWYER)).map(({ text }) => text)).toEqual([
+        expect.stringMatching(/Subject: Uptime of Law firm[^]*application\/pdf/),
+      ]);
+      await page.close();
     });
   },
 );

@@ -14,7 +14,7 @@ import { startNetwork } from '../support/network.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 
-const chromium = findChromium({ fullBrowser: true });
+const chromium = findChromium();
 const PEOPLE = ['ada@example.com', 'ben@example.com'];
 
 describe.skipIf(because('it needs chromium', chromium === null))('escalation', async () => {
@@ -36,7 +36,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('escalation', a
     phones.close();
   });
   const context = await browser.newContext({ baseURL: api.url, viewport: DESKTOP });
-  context.setDefaultTimeout(40_000);
   const page = await context.newPage();
   const faults: string[] = [];
   page.on('pageerror', (error) => faults.push(error.message));

@@ -40,7 +40,6 @@ async function serve(names: readonly string[], more: object = {}) {
 
 test.skipIf(because('it needs chromium', chromium === null))(
   'each outage that nobody knows of rings, and no other',
-  { timeout: 600_000 },
   async () => {
     const api = new ApiClient(network.api.url, network.api.token);
     const [receiver, twilio] = [await startReceiver(), await startTwilio((url) => url)];

@@ -39,7 +39,6 @@ test.skipIf(because('Chromium is not installed', executablePath === null))(
     const meter = new TaskMeter();
     await meter.watch(context);
     const page = await context.newPage();
-    page.setDefaultTimeout(60_000);
     const button = (name: string) => page.getByRole('button', { name, exact: true });
     const shows = (text: string | RegExp) => page.getByText(text).first().waitFor();
     const open = async (path: string): Promise<void> => {

@@ -51,7 +51,6 @@ await assistant.connect(
 const DATABASE = new URL(network.databaseUrl).pathname.slice(1);
 const ROOT_KEY = join(dirname(network.rootFile), 'root.pem');
 const FROM = formatTimestamp(Date.now());
-const LIMIT_MS = 90_000;
 const SLO = '/v1/slos/monitor:shop';
 
 async function call<T>(path: string, body?: object, method = body ? 'POST' : 'GET'): Promise<T> {
@@ -86,7 +85,7 @@ async function readReport(to: string) {
       const body = new Uint8Array(await response.arrayBuffer());
       return response.ok ? body : null;
     },
-    LIMIT_MS,
+    undefined,
     2 * IN_VAIN_MS,
   );
   const root = JSON.parse(await readFile(network.rootFile, 'utf8')) as RootFile;
@@ -223,10 +222,9 @@ test('during an outage, across a crash, and just after it', async () => {
       receiver.notifications.find(
         (one) => one.incident === id && one.type === 'incident.resolved',
       ) ?? null,
-    LIMIT_MS,
   );
   expect(recovery).toMatchObject({ outageMs });
-}, 240_000);
+});
 
 test('around a window of a few seconds', async () => {
   const before = await readOverview();
@@ -250,7 +248,7 @@ test('around a window of a few seconds', async () => {
   await turn('resolved');
   await tm(['maintenance', 'end', 'short']);
   expect(await expectOneFigure()).toBe(before.downMs);
-}, 240_000);
+});
 
 test('after a restore that lost an outage', async () => {
   await restartWithCopy(DATABASE, `${DATABASE}_backup`);
@@ -271,14 +269,10 @@ test('after a restore that lost an outage', async () => {
   await restartWithCopy(`${DATABASE}_backup`, DATABASE);
   expect((await readOverview(to)).downMs).toBeLessThan(downMs);
 
-  await until(
-    'the lost incident',
-    async () => {
-      await tm(['log', 'continue', '--root-key', ROOT_KEY]);
-      return api.incident(id);
-    },
-    LIMIT_MS,
-  );
+  await until('the lost incident', async () => {
+    await tm(['log', 'continue', '--root-key', ROOT_KEY]);
+    return api.incident(id);
+  });
   const restoredMs = await expectOneFigure();
   expect((await readOverview(to)).downMs).toBe(downMs);
   const failed = (await api.rounds('shop')).data.filter(
@@ -292,4 +286,4 @@ test('after a restore that lost an outage', async () => {
   const audit = await tm(['log', 'audit', '--monitor', 'shop', '--root', network.rootFile], token);
   expect(audit).toContain(`incident ${id} of shop`);
   expect(audit).toMatch(/Incidents as of \S+: 3/);
-}, 240_000);
+});

@@ -19,7 +19,7 @@ import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-p
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
 
-const chromium = findChromium({ fullBrowser: true });
+const chromium = findChromium();
 const PASSWORD = 'a long enough password';
 
 describe.skipIf(because('it needs chromium', chromium === null))('paging', async () => {
@@ -54,7 +54,6 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
     front.close();
   });
   const context = await browser.newContext({ baseURL: base, viewport: DESKTOP });
-  context.setDefaultTimeout(40_000);
   await meter.watch(context);
   const page = await context.newPage();
   const faults: string[] = [];

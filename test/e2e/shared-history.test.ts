@@ -47,11 +47,7 @@ test(
   { timeout: 3 * LIMIT_MS },
   async () => {
     const owners = () => sql.rows('select distinct owner from shard where owner is not null');
-    await until(
-      'all three to hold shards',
-      async () => (await owners()).length === 3 || null,
-      LIMIT_MS,
-    );
+    await until('all three to hold shards', async () => (await owners()).length === 3 || null);
     await recordWrites(sql);
     const hourMs = (Math.floor(Date.now() / HOUR_MS) - 5) * HOUR_MS;
 
@@ -63,7 +59,6 @@ test(
       await until(
         'one to be writing its hours',
         async () => (await sql.count('pg_locks', isWaiting)) > 0 || null,
-        LIMIT_MS,
       );
       await held.process.end('SIGKILL');
     } finally {
@@ -72,7 +67,6 @@ test(
     await until(
       'every hour to be packed',
       async () => (await written('round_block')).length >= monitors.length || null,
-      LIMIT_MS,
     );
 
     expect(await written('rollup_hour')).toEqual(monitors);

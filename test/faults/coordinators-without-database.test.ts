@@ -30,6 +30,7 @@ const FAULTS = [
   { database: 'read-only', loses: 'no', pagedIn: ['first'] },
   { database: 'read-only', loses: 'one', pagedIn: [] },
   { database: 'away', loses: 'no', pagedIn: [] },
+  { database: 'away', loses: 'no', pagedIn: ['first', 'second'] },
 ] as const;
 
 const pair = await startPair({ isBundled: true });
@@ -134,11 +135,11 @@ const runs = listSeeds(scaled('no database', { full: 3, fast: 1, unit: 'seeds' }
 );
 
 test.each(runs)(
-  'seed $seed: the database is $database, and $loses coordinator is lost',
+  'seed $seed: the database is $database, and $loses coordinator is lost, after pages in $pagedIn',
   async ({ seed, database, loses, pagedIn }) => {
     const rng = new Rng(seed, `${database} ${loses}`);
     const delay = (mostMs: number) => pause(isLongRun ? rng.below(mostMs) : 0);
-    const name = (role: string): string => `${role}-${database}-${loses}-${seed}`;
+    const name = (role: string): string => `${role}-${database}-${loses}-${pagedIn.length}-${seed}`;
     const early = ['early-ends', 'early-lasts'].map(name);
     const late = ['late-ends', 'late-lasts'].map(name);
     const all = [...early, ...late];

@@ -15,7 +15,7 @@ import { showLogsOnFailure } from '../support/network.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { startFlood } from './support/flood.ts';
 import { metricsOf } from './support/metrics.ts';
-import { limitFor, say, scaled } from './support/scale.ts';
+import { limitFor, promisedMs, say, scaled } from './support/scale.ts';
 import { fragileBroker, fragilePostgres, type FragileServer } from './support/servers.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, startWorld, verdict, watch } from './support/world.ts';
@@ -61,11 +61,11 @@ test(
       expect(await sql.count('any_result'), 'results after the crash').toBeGreaterThanOrEqual(
         results,
       );
-      await verdict(world, 'failing', i % 2 === 0 ? 'down' : 'up', 60_000);
+      await verdict(world, 'failing', i % 2 === 0 ? 'down' : 'up', promisedMs(60_000));
       taken.push(performance.now() - began);
     }
     truth.set('failing', UP);
-    await verdict(world, 'failing', 'up', 60_000);
+    await verdict(world, 'failing', 'up', promisedMs(60_000));
     say('fault 19', `the change is decided ${Math.round(Math.max(...taken))} ms after, at most`);
     await expectInvariants(world, 'fault 19', before);
   },
@@ -94,7 +94,7 @@ test(
     const status = await until(
       'all connections to be taken',
       () => readinessWithoutConnections((seconds * 1_000) / 2),
-      120_000,
+      promisedMs(120_000),
     );
     expect(status).toBe(503);
     await expectInvariants(world, 'fault 20', before);
@@ -108,7 +108,7 @@ test('an outage that begins and ends without the database counts as downtime', a
     until(
       `${text}`,
       () => receiver.notifications.some(({ summary }) => text.test(summary)),
-      120_000,
+      promisedMs(120_000),
     );
   await watch(world, 'unrecorded', { interval: '3s', timeout: '3s' });
   // The routing of such outages is read every five seconds.
@@ -136,12 +136,12 @@ test('an outage that begins and ends without the database counts as downtime', a
       const { body } = await api.call<Uptime>('GET', '/v1/monitors/unrecorded/uptime?window=1h');
       return body.quorum?.timeMs.down;
     },
-    60_000,
+    promisedMs(60_000),
   );
   expect(downMs).toBeGreaterThan(leastMs);
   expect(downMs).toBeLessThan(mostMs);
   expect((await api.incidents('unrecorded')).data).toEqual([]);
-}, 400_000);
+});
 
 const PAUSES = { full: 300, fast: 6, unit: 'pauses' };
 const LONGEST_MS = isLongRun ? 10_000 : 2_000;
@@ -168,7 +168,7 @@ test(
       await pause(100 * (LONGEST_MS / 100) ** rng.float());
       go();
     }
-    await verdict(world, 'slow', 'up', 60_000);
+    await verdict(world, 'slow', 'up', promisedMs(60_000));
     const blamed = await sql.rows(
       "select agent, failure, leaf from result where monitor = 'slow' and outcome = 'down'",
     );
@@ -217,7 +217,7 @@ async function hoardConnections(): Promise<pg.Client[]> {
   return clients;
 }
 
-const PATIENCE_MS = 60_000;
+const PATIENCE_MS = promisedMs(60_000);
 const GONE = { full: 120, fast: 8, unit: 'seconds without a database' };
 const JOBS_PER_SECOND = 100;
 /** Most of these results are separate batches, and each batch needs a log entry. */

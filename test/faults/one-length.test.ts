@@ -41,7 +41,7 @@ const world =
 
 test.skipIf(because(NOT_IN_CLONE, released === null))(
   'one outage has one length',
-  { tags: 'long', timeout: 600_000 },
+  { tags: 'long' },
   async () => {
     const { network, sql, receiver } = world!;
     const { api, rootFile } = network;

@@ -88,5 +88,4 @@ test.each(sampleNewest(VERSIONS))(
     const { id } = await outages.incidentOf('next', 'open');
     expect(await outages.verify(await api.evidence(id))).toMatchObject({ code: 0 });
   },
-  600_000,
 );

@@ -161,7 +161,7 @@ describe.each(sampleEnds(VERSIONS.slice(1)))('an upgrade from %s', async (versio
     return stdout + stderr;
   };
 
-  test.skipIf(isSkipped)('changes only what is listed', { timeout: 480_000 }, async () => {
+  test.skipIf(isSkipped)('changes only what is listed', async () => {
     const { api } = network!;
     showLogsOnFailure(network!, ['eu']);
     expect(await command(released!.cli, 'apply', FILE)).toContain('created');

@@ -27,7 +27,6 @@ const listPaged = () =>
 
 test.skipIf(because(NOT_IN_CLONE, released === null))(
   'it follows members that the previous release decides, verifies with 0.7.0, and pages after a rollback',
-  { timeout: 360_000 },
   async () => {
     const { api, rootFile } = network;
     for (const [id, { url }] of Object.entries({ chat, pager }))
@@ -39,7 +38,7 @@ test.skipIf(because(NOT_IN_CLONE, released === null))(
     });
     const old = await network.startReplica(await installOlder(released!));
     await expect
-      .poll(async () => (await fetch(`${old.api.url}/readyz`)).text(), { timeout: 60_000 })
+      .poll(async () => (await fetch(`${old.api.url}/readyz`)).text())
       .toContain('8 of 16 shards');
     // A coordinator hands over its highest shards.
     const members = Array.from({ length: 16 }, (_, i) => `web-${i}`)

@@ -17,7 +17,14 @@ import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vites
 import { ApiClient } from '../support/api-client.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
-import { confirmedDate, isBefore, NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
+import {
+  confirmedDate,
+  isBefore,
+  NOT_IN_CLONE,
+  releasedProgram,
+  sampleEnds,
+  VERSIONS,
+} from './program.ts';
 
 const run = promisify(execFile);
 /** Fields that keep changing or depend on the stack's address. */
@@ -160,7 +167,7 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
 
   test.skipIf(because(NOT_IN_CLONE, released === null))(
     'released commands work with the current server',
-    { tags: 'long' },
+    { tags: sampleEnds(VERSIONS).includes(version) ? [] : 'long' },
     async () => {
       const commands = [
         'agents',

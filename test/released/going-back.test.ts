@@ -76,7 +76,6 @@ describe.each(sampleNewest(VERSIONS))('from %s', async (version) => {
 
   test.skipIf(because(NOT_IN_CLONE, network === null))(
     'a rollback needs the backup and loses later data',
-    { timeout: 600_000 },
     async () => {
       const { api, rootFile } = network!;
       showLogsOnFailure(network!, REGIONS);

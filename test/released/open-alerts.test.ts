@@ -48,7 +48,6 @@ describe.each(sampleNewest(['0.8.0', PREVIOUS] as const))('from %s', async (vers
 
   test.skipIf(because(NOT_IN_CLONE, network === null))(
     'nobody is paged again, and every page gets its recovery',
-    { timeout: 480_000 },
     async () => {
       const { api, databaseUrl } = network!;
       const sql = new Sql(databaseUrl);
@@ -74,13 +73,12 @@ describe.each(sampleNewest(['0.8.0', PREVIOUS] as const))('from %s', async (vers
       ]);
       const app = await watch('app', 'db', { dependsOn: ['db'] });
       const texted = (id: string, count: number) =>
-        until(`text ${count} about ${id}`, () => readInboxes(id).texts.length >= count, 150_000);
+        until(`text ${count} about ${id}`, () => readInboxes(id).texts.length >= count);
       const ended = async (...ids: string[]) => {
         const isOpen = "ended_at is null and state #>> '{facts,monitor,id}' = any($1)";
         await until(
           `the end of ${ids.join()}`,
           async () => !(await sql.count('alert', isOpen, [ids])),
-          90_000,
         );
         await until('its messages', async () => !(await sql.count('outbox_turn')));
       };
@@ -94,12 +92,12 @@ describe.each(sampleNewest(['0.8.0', PREVIOUS] as const))('from %s', async (vers
       if (!isRolling) await network!.coordinator.end('SIGTERM');
       const next = await network!.startReplica(COORDINATOR);
       if (isRolling) await network!.coordinator.end('SIGTERM');
-      await until('the new router', () => sql.count('alert', "state ? 'continuedAs'"), 60_000);
+      await until('the new router', () => sql.count('alert', "state ? 'continuedAs'"));
       if (isRolling) {
         // Another old coordinator still decides monitors and sends messages.
         const old = await network!.startReplica(await installOlder(released!));
         await expect
-          .poll(async () => (await fetch(`${old.api.url}/readyz`)).text(), { timeout: 60_000 })
+          .poll(async () => (await fetch(`${old.api.url}/readyz`)).text())
           .toContain('8 of 16 shards');
       }
       for (const one of [grows, back]) one.fail('all');

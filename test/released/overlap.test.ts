@@ -55,7 +55,7 @@ test.skipIf(because(NOT_IN_CLONE, released === null))(
 test('with one of the two lost, the failure that the other sees is notified', async () => {
   await api.call('PUT', '/v1/channels/ops', { id: 'ops', type: 'webhook', url: receiver.url });
   const announced = (type: string) =>
-    until(type, () => receiver.notifications.find((one) => one.type === type), 90_000);
+    until(type, () => receiver.notifications.find((one) => one.type === type));
   await using target = await outages.watch('shop-2', { name: 'Shop' });
   await outages.verdictOf('shop-2', 'up');
   await network.agent('us-east').end('SIGKILL');

@@ -1,9 +1,11 @@
 /** The program as it was released, built from this repository's history. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { copyFile, mkdir, readdir, rename, rm, symlink } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { copyFile, mkdir, readdir, rename, symlink } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { parseIdentity, takeLock } from '@trustmonitor/locks';
+import { until } from '@trustmonitor/testkit/until';
 import { build as bundle } from 'esbuild';
 import { transpile } from '../../scripts/transpile.mjs';
 import { isLongRun } from '../support/long-run.ts';
@@ -67,10 +69,23 @@ export async function releasedProgram(version: Version = '0.1.0'): Promise<Relea
       () => false,
     );
     if (!known) return null;
-    await build(version, folder);
+    await buildOnce(version, folder);
   }
   const main = (name: string): string => join(folder, 'packages', name, 'dist/main.js');
   return { folder, cli: main('cli'), agent: main('agent'), coordinator: main('coordinator') };
+}
+
+/** The files that start a run all ask for the same releases. */
+async function buildOnce(version: Version, target: string): Promise<void> {
+  await mkdir(dirname(target), { recursive: true });
+  const unlock = await until(`the build of ${version}`, () =>
+    takeLock(`${target}.lock`, { write: JSON.stringify, read: parseIdentity }),
+  );
+  try {
+    if (!existsSync(target)) await build(version, target);
+  } finally {
+    await unlock();
+  }
 }
 
 async function build(version: Version, target: string): Promise<void> {
@@ -79,8 +94,7 @@ async function build(version: Version, target: string): Promise<void> {
   await extract(folder, ['packages', 'docs', 'tsconfig*.json'], version);
   await transpile(folder);
   await linkModules(folder);
-  // Another run may have been quicker.
-  await rename(folder, target).catch(() => rm(folder, { recursive: true }));
+  await rename(folder, target);
 }
 
 /** Links the release's packages and this checkout's dependencies. */

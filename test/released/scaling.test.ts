@@ -80,7 +80,7 @@ function start(name: string, token: string, more = {}): TestProcess {
 const scaleIn = (some: readonly TestProcess[]) =>
   Promise.all(some.map((one) => one.end('SIGKILL')));
 const soon = <T>(what: string, look: Parameters<typeof until<T>>[1]) =>
-  until(what, look, 180_000, 500);
+  until(what, look, undefined, 500);
 const countVersions = async () =>
   (await api.call<unknown[]>('GET', '/.well-known/trustmonitor/keyring.json')).body.length;
 const readWitnesses = async () =>
@@ -122,82 +122,73 @@ async function awaitEphemeralVote(monitor: string, region: string): Promise<void
   );
 }
 
-describe.skipIf(because(NOT_IN_CLONE, released === null))(
-  'the verifier of 0.7.0',
-  { timeout: 600_000 },
-  () => {
-    test('accepts outages while ephemeral agents come and go', async () => {
-      const eu = await invite('eu-west', '--reusable', '--limit', '3', '--ttl', '60d');
-      const us = await invite('us-east', '--reusable', '--limit', '1');
-      const versions = await countVersions();
-      const group = ['a', 'b', 'c'].map((name) => start(name, eu.token));
-      const suspended = start('suspended', us.token);
-      await awaitEphemeral(4);
-      expect(await tm('agents', 'tokens')).toMatch(/eu-west +reusable +3 of 3/);
-      const first = await proveOutage('out', {}, () => awaitEphemeralVote('out', 'us-east'));
-      await suspended.end('SIGTERM');
-      const successor = start('successor', us.token);
-      await proveOutage('one-region', { regions: ['eu-west'] });
+describe.skipIf(because(NOT_IN_CLONE, released === null))('the verifier of 0.7.0', () => {
+  test('accepts outages while ephemeral agents come and go', async () => {
+    const eu = await invite('eu-west', '--reusable', '--limit', '3', '--ttl', '60d');
+    const us = await invite('us-east', '--reusable', '--limit', '1');
+    const versions = await countVersions();
+    const group = ['a', 'b', 'c'].map((name) => start(name, eu.token));
+    const suspended = start('suspended', us.token);
+    await awaitEphemeral(4);
+    expect(await tm('agents', 'tokens')).toMatch(/eu-west +reusable +3 of 3/);
+    const first = await proveOutage('out', {}, () => awaitEphemeralVote('out', 'us-east'));
+    await suspended.end('SIGTERM');
+    const successor = start('successor', us.token);
+    await proveOutage('one-region', { regions: ['eu-west'] });
 
-      expect(await tm('keys', 'vouch')).toContain(
-        '3 of 3 witnesses can cosign; 1 can still be lost',
-      );
-      await proveOutage('in', {}, () => scaleIn(group));
-      await soon('the successor to get the slot', () => successor.log.includes('joined us-east'));
-      expect(successor.log).toContain('at its limit of 1');
-      await awaitEphemeral(1);
-      await proveOutage('again', {}, () => awaitEphemeralVote('again', 'us-east'));
-      // One for each token, and the root's.
-      expect(await countVersions()).toBe(versions + 3);
-      expect(await tmReleased('log', 'audit')).toContain('PASSED');
+    expect(await tm('keys', 'vouch')).toContain('3 of 3 witnesses can cosign; 1 can still be lost');
+    await proveOutage('in', {}, () => scaleIn(group));
+    await soon('the successor to get the slot', () => successor.log.includes('joined us-east'));
+    expect(successor.log).toContain('at its limit of 1');
+    await awaitEphemeral(1);
+    await proveOutage('again', {}, () => awaitEphemeralVote('again', 'us-east'));
+    // One for each token, and the root's.
+    expect(await countVersions()).toBe(versions + 3);
+    expect(await tmReleased('log', 'audit')).toContain('PASSED');
 
-      const back = start('suspended', '');
-      await soon('it to wait for a slot, with the token that it kept', () =>
-        back.log.includes('at its limit'),
-      );
-      await tm('agents', 'tokens', 'revoke', us.id!);
-      await soon('the token’s agents to stop', () => !back.isRunning && !successor.isRunning);
-      expect(successor.log).toContain('was revoked');
-      await expectAccepted(first);
-    });
+    const back = start('suspended', '');
+    await soon('it to wait for a slot, with the token that it kept', () =>
+      back.log.includes('at its limit'),
+    );
+    await tm('agents', 'tokens', 'revoke', us.id!);
+    await soon('the token’s agents to stop', () => !back.isRunning && !successor.isRunning);
+    expect(successor.log).toContain('was revoked');
+    await expectAccepted(first);
+  });
 
-    test('accepts outages again after the way out of lost witnesses', async () => {
-      const versions = await countVersions();
-      const names = ['w1', 'w2', 'w3'];
-      const added: TestProcess[] = [];
-      for (const name of names)
-        added.push(start(name, (await invite('ap-south')).token, { TM_AGENT: name }));
-      await soon(
-        'their vote and witness keys',
-        async () => (await countVersions()) === versions + 6,
-      );
-      await scaleIn(added.slice(-1));
-      await soon('w3 to be lost', async () =>
-        (await api.agents()).data.some(({ agent, state }) => agent === 'w3' && state === 'lost'),
-      );
-      expect(await tm('keys', 'vouch')).toMatch(
-        /w3 is left out[^]*5 of 5 witnesses can cosign; 2 can/,
-      );
-      added.push(start('w3', ''));
-      await soon('its witness key again', async () => (await countVersions()) === versions + 8);
-      expect(await tm('keys', 'vouch')).toContain('6 of 6 witnesses can cosign; 2 can');
-      await proveOutage('six');
+  test('accepts outages again after the way out of lost witnesses', async () => {
+    const versions = await countVersions();
+    const names = ['w1', 'w2', 'w3'];
+    const added: TestProcess[] = [];
+    for (const name of names)
+      added.push(start(name, (await invite('ap-south')).token, { TM_AGENT: name }));
+    await soon('their vote and witness keys', async () => (await countVersions()) === versions + 6);
+    await scaleIn(added.slice(-1));
+    await soon('w3 to be lost', async () =>
+      (await api.agents()).data.some(({ agent, state }) => agent === 'w3' && state === 'lost'),
+    );
+    expect(await tm('keys', 'vouch')).toMatch(
+      /w3 is left out[^]*5 of 5 witnesses can cosign; 2 can/,
+    );
+    added.push(start('w3', ''));
+    await soon('its witness key again', async () => (await countVersions()) === versions + 8);
+    expect(await tm('keys', 'vouch')).toContain('6 of 6 witnesses can cosign; 2 can');
+    await proveOutage('six');
 
-      await scaleIn(added);
-      await soon('the log to be blocked', async () => (await readWitnesses()).blockedBy);
-      expect(await tm('agents', 'revoke', 'w1')).toMatch(
-        /the log is blocked[^]*bring back w[23], w[23]/,
-      );
-      for (const name of ['w2', 'w3']) await api.call('POST', `/v1/agents/${name}/revoke`);
-      const wayOut = /an earlier key ring block the log: only 3 of 6[^]*keys root --pin/;
-      expect(await tm('keys', 'vouch')).toMatch(wayOut);
-      expect(await tm('doctor')).toMatch(wayOut);
-      await tm('keys', 'root', '--pin', '-o', rootFile);
-      await proveOutage('pinned');
-      expect(await readWitnesses()).toMatchObject({ spare: 1, blockedBy: null });
-    });
-  },
-);
+    await scaleIn(added);
+    await soon('the log to be blocked', async () => (await readWitnesses()).blockedBy);
+    expect(await tm('agents', 'revoke', 'w1')).toMatch(
+      /the log is blocked[^]*bring back w[23], w[23]/,
+    );
+    for (const name of ['w2', 'w3']) await api.call('POST', `/v1/agents/${name}/revoke`);
+    const wayOut = /an earlier key ring block the log: only 3 of 6[^]*keys root --pin/;
+    expect(await tm('keys', 'vouch')).toMatch(wayOut);
+    expect(await tm('doctor')).toMatch(wayOut);
+    await tm('keys', 'root', '--pin', '-o', rootFile);
+    await proveOutage('pinned');
+    expect(await readWitnesses()).toMatchObject({ spare: 1, blockedBy: null });
+  });
+});
 
 test.skipIf(because('Chromium is not installed', chromium === null))(
   'the console creates, lists and revokes a reusable token',
@@ -206,7 +197,6 @@ test.skipIf(because('Chromium is not installed', chromium === null))(
     const browser = await startChromium(chromium!);
     onTestFinished(() => browser.close());
     const page = await browser.newPage();
-    page.setDefaultTimeout(60_000);
     await page.goto(`${api.url}/#sign-in=${body.code}`);
     await page.getByRole('link', { name: 'Regions', exact: true }).click();
     await page.getByText('Agents that come and go').click();

@@ -22,7 +22,6 @@ const { write } = visitorOf(network);
 
 test.skipIf(because(NOT_IN_CLONE, released === null))(
   'this release and the previous one verify the report, and audit the log',
-  { timeout: 300_000 },
   async () => {
     const groups = ['bakery', 'garage'];
     for (const group of groups) await network.watch(`${group}-site`, { group, alerts: [] });

@@ -6,12 +6,13 @@ import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import type { KindOfAlert } from '../../packages/coordinator/src/alerting/alerts/kinds.ts';
 import { isLongRun, listSeeds } from '../support/long-run.ts';
+import { ROUTES, type Route } from './holds/configure.ts';
 import { judge } from './holds/judge.ts';
-import { KEPT_SEEDS, playMix } from './holds/mix.ts';
+import { drawBatching, KEPT_SEEDS, playMix } from './holds/mix.ts';
 import { MOVES } from './holds/moves.ts';
 import { MINUTE } from './holds/people.ts';
 import { loadRelease, isMissing } from './holds/released.ts';
-import { ROUTES, World, type Route, type Router } from './holds/world.ts';
+import { World, type Router } from './holds/world.ts';
 import { Rng } from './kernel/rng.ts';
 
 interface Scene {
@@ -131,7 +132,9 @@ test.for(Object.entries(KINDS))('each hold of an alert of the kind %s', ([, fact
 });
 
 const mix = (seed: number): string[] =>
-  judge(playMix(seed, new World(router))).map((breach) => `${breach} with seed ${seed}`);
+  judge(playMix(seed, new World(router, drawBatching(seed)))).map(
+    (breach) => `${breach} with seed ${seed}`,
+  );
 
 test('random mixes, with edits and restarts during the outage', { timeout: 900_000 }, () => {
   const seeds = listSeeds(isLongRun ? 3_000 : 100);
@@ -200,6 +203,12 @@ test('a later outage of a dependency does not postpone an escalation, however it
 test.for([
   ['a spare’s warning is grouped as the root route says', 1_532],
   ['a move ends an acknowledgement that is routed in the same step', 2_676],
+  ['a page that waits is not sent to the person who has handed over', 21],
+  ['a recovery does not pass the opening that it stands for', 302],
+  ['a recovery does not rely on a page that is taken back', 605],
+  ['the quiet hours of a composite hold no step of its members', 667],
+  ['an outage whose page is held explains no symptom', 742],
+  ['an acknowledged episode that gets worse rings the pager', 1_143],
 ] as const)('%s', ([, seed]) => {
   expect(mix(seed)).toEqual([]);
 });

@@ -81,7 +81,12 @@ test.each(SEEDS)(
       .filter((one) => one.fault === fault && one.facts.monitor?.labels['team'] === 'shop')
       .filter(({ resolvedAtMs }) => !isAfterFault || resolvedAtMs === Infinity)
       .map(({ facts }) => facts.key);
-    expect(acknowledged.toSorted()).toEqual(covered.toSorted());
+    // A dependent of which nobody has heard needs no acknowledgement, and gets none.
+    const needed = outages
+      .filter(({ facts }) => covered.includes(facts.key) && facts.dependsOn.length === 0)
+      .map(({ facts }) => facts.key);
+    expect(covered).toEqual(expect.arrayContaining(acknowledged));
+    expect(acknowledged).toEqual(expect.arrayContaining(needed));
     expect(heard.filter((one) => one.channel === answer.by && one.step === 'acknowledged')).toEqual(
       [],
     );
@@ -90,7 +95,12 @@ test.each(SEEDS)(
         const [pages = [], before = []] = [heard, unanswered.heard].map((all) =>
           select(all, person).flatMap((one) => (isPage(one) && one.atMs < endMs ? one.atMs : [])),
         );
-        if (i !== fault || person.startsWith('pay')) expect(pages, person).toEqual(before);
+        // Whoever answers for the cause also stops the later steps of another team's dependents.
+        const isCovered =
+          person === 'pay-second' &&
+          !select(heard, 'pay-first').some((one) => isPage(one) && one.atMs < endMs);
+        if (i === fault && isCovered) expect(pages, person).toEqual([]);
+        else if (i !== fault || person.startsWith('pay')) expect(pages, person).toEqual(before);
         else if (person === 'expert') expect(pages[0]).toBe(before[0]);
         else expect(pages, person).toHaveLength(person === answer.by && !isAfterFault ? 1 : 0);
       }

@@ -2,66 +2,11 @@
 import * as router from '@trustmonitor/alerting';
 import { because } from '@trustmonitor/testkit';
 import { expect, test } from 'vitest';
-import { judge } from './holds/judge.ts';
-import { MINUTE } from './holds/people.ts';
+import { NIGHTS, playNight, type Name } from './holds/nights.ts';
 import { isMissing, loadRelease } from './holds/released.ts';
-import { World, type Router } from './holds/world.ts';
+import type { Router } from './holds/world.ts';
 
-function failAndAnswer(world: World, id: string): void {
-  world.fail(id);
-  world.wait(15_000);
-  world.acknowledge(id);
-}
-
-const NIGHTS = {
-  'nobody answers': (world) => world.fail('shop'),
-  'a silenced and a planned outage'(world) {
-    world.edit('shop', { silenced: true });
-    world.edit('blog', { planned: true });
-    for (const id of world.ids) world.fail(id);
-  },
-  'the database fails three minutes after the blog'(world) {
-    for (const id of ['blog', 'shop', 'checkout']) world.edit(id, { needs: ['db'] });
-    failAndAnswer(world, 'blog');
-    world.wait(3 * MINUTE);
-    for (const id of ['db', 'shop', 'checkout']) world.fail(id);
-  },
-  'twelve follow the one that was answered'(world) {
-    const ids = Array.from({ length: 13 }, (_, i) => `m${i}`);
-    for (const id of ids) world.edit(id, { host: 'web', intervalMs: MINUTE });
-    failAndAnswer(world, 'm0');
-    for (const id of ids) {
-      world.fail(id);
-      world.wait(4_000);
-    }
-  },
-  'an acknowledged reboot'(world) {
-    world.fail('shop');
-    world.wait(5 * MINUTE);
-    world.acknowledge('shop');
-    world.wait(MINUTE);
-    world.changeReason('shop');
-  },
-  'an acknowledgement ends'(world) {
-    failAndAnswer(world, 'shop');
-    world.wait(MINUTE);
-    world.unacknowledge();
-  },
-  'an acknowledged outage is handed over'(world) {
-    failAndAnswer(world, 'shop');
-    world.wait(MINUTE);
-    world.handOver();
-  },
-} satisfies Record<string, (world: World) => void>;
-
-type Name = keyof typeof NIGHTS;
-
-function play(name: Name, by: Router): string {
-  const world = new World(by);
-  NIGHTS[name](world);
-  world.wait(20 * MINUTE);
-  return judge(world.end()).join('\n');
-}
+const play = (name: Name, by: Router): string => playNight(name, by).join('\n');
 
 test.for(Object.keys(NIGHTS) as Name[])('%s', (name) => {
   expect(play(name, router)).toBe('');

@@ -197,7 +197,11 @@ export { isDependent, relate, type Sign } from './incident-groups/relate.ts';
 export { writeFullName } from './monitor-lifecycle/full-name.ts';
 export { wouldInhibit as wouldCover } from './routing/forecast.ts';
 export { dropPending } from './routing/grouping/batches.ts';
-export { askDependencies, LONGEST_DEPENDENCY_WAIT_MS } from './routing/holds/dependencies.ts';
+export {
+  askDependencies,
+  dependentsOf,
+  LONGEST_DEPENDENCY_WAIT_MS,
+} from './routing/holds/dependencies.ts';
 export { MAX_CONFIRMATION_MS } from './routing/holds/explained.ts';
 export { CALM, flappingChanges, LASTS_AFTER_MS } from './routing/holds/flapping.ts';
 export { STAGES } from './routing/holds/stages.ts';

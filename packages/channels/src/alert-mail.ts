@@ -7,9 +7,10 @@ const STATES = { critical: 'failing', error: 'failing', warning: 'warning', info
 const SPACED = 'margin:0 8px 8px 0;border:1px solid #1d4f94';
 const OTHER_BUTTON = `${BUTTON};background:#fff;color:#1d4f94`;
 
-/** `pictureId` is the content id of the screenshot, if the mail has one. */
-export function renderAlertHtml(story: Story, pictureId?: string): string {
+/** `pictureId` is the content id of the screenshot, if the mail has one. `senderName` heads it, in place of the product's. */
+export function renderAlertHtml(story: Story, pictureId?: string, senderName?: string): string {
   const letter: Letter = {
+    ...(senderName && { sender: { name: senderName, language: { tag: 'en', dir: 'ltr' } } }),
     title: oneLine(story.title),
     state: isRecovery(story) ? 'resolved' : STATES[story.severity],
     lead: listLead(story).join('\n'),

@@ -140,7 +140,7 @@ export interface Attempt {
   readonly onWait?: ((wait: Wait) => void) | undefined;
   readonly client: Pick<OutboundClient, 'request' | 'connect'>;
   readonly nowMs: number;
-  /** The name in an email's `From`, in place of the product's. */
+  /** The sender that a mail, a call or a Discord message names, in place of the product. */
   readonly fromName?: string | undefined;
   /** Needed for Web Push only. */
   readonly vapid?: VapidKeys | undefined;

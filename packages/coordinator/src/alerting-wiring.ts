@@ -5,6 +5,7 @@ import { DependencyAsker } from './alerting/dependencies/asker.ts';
 import { OutboxSender, type Attempt } from './alerting/delivery/outbox-sender.ts';
 import type { SentPages } from './alerting/repair/sent-pages.ts';
 import { storedAlerts } from './alerting/routing/stored-alerts.ts';
+import { OverduePages } from './alerting/delivery/overdue-pages.ts';
 import { AlertRouter } from './alerting/routing/router.ts';
 import { recallAlerts } from './alerting/in-memory/recall.ts';
 import { readSnapshot } from './alerting/in-memory/snapshot.ts';
@@ -81,8 +82,11 @@ export async function openAlerting(
   const isBehind = (): boolean => watch.stores?.isBehind ?? lasting.unstored.handovers.size > 0;
   const [stores, wakeRouter] = [() => watch.stores, (): void => router.wake()];
   const { chats, chatEditor } = createChats(common, stores, wakeRouter);
+  const dependencies = createAsker(common, deps, stores, wakeRouter);
+  const overdue = createOverdue(common, { dependencies, chats }, () => outbox.takeAnswers());
   const delivering = pool.inLane('delivering');
-  const outbox = new OutboxSender({
+  const outbox: OutboxSender = new OutboxSender({
+    overdue,
     database: delivering,
     secretBox,
     stored: storedAlerts(delivering),
@@ -104,14 +108,13 @@ export async function openAlerting(
     watch.stores?.readAlerts();
     if (chats.isInUse) chatEditor.wake();
   };
-  const dependencies = createAsker(common, deps, stores, wakeRouter);
   const router: AlertRouter = new AlertRouter({
     database,
     dependencies,
     apiUrl,
     links: linksOf(config),
     onQueued: onRouted,
-    takeAnswers: () => outbox.takeAnswers(),
+    overdue,
     isBehind,
     calm,
     clock,
@@ -150,6 +153,13 @@ function createChats(
     chatEditor: new ChatEditor({ ...shared, database, stored: storedAlerts(database) }),
   };
 }
+
+const createOverdue = (
+  common: Common,
+  { dependencies: checks, chats }: Pick<Alerting, 'dependencies' | 'chats'>,
+  takeAnswers: () => Promise<void>,
+): OverduePages =>
+  new OverduePages({ ...common, checks, takeAnswers, awaitsClicks: () => chats.isStarting });
 
 function createAsker(
   common: Common,

@@ -38,6 +38,7 @@ import type { Lane } from './platform/store/lanes.ts';
 import { onNetworkTime } from './platform/store/network-time.ts';
 import { ensurePartitions } from './platform/store/partitions.ts';
 import { RewindGuard, selectWalTimeline } from './platform/store/rewind-guard.ts';
+import { adoptEarlierWrites } from './platform/store/tenures/index.ts';
 import { migrate } from './platform/store/migrate.ts';
 import type { LeaderTask } from './platform/leases/leader-tasks.ts';
 import {
@@ -177,6 +178,7 @@ async function takeOver(database: Database, isOnTrial: boolean, log: Logger): Pr
   // The API needs every row's teams from its first request.
   const claim = () => claimUnclaimed(database).then(() => true);
   await (isOnTrial ? claim() : convertOnce(database, 'teams', claim));
+  await adoptEarlierWrites(database);
 }
 
 async function openPool(

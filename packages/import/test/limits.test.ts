@@ -46,7 +46,7 @@ describe('YAML', () => {
     expect([fault, fault]).toEqual([message, where]);
   });
 
-  test('tokens are counted before they are parsed', { tags: 'long' }, () => {
+  test('tokens are counted before they are parsed', { tags: 'scenario' }, () => {
     expect(() => readYamlValue('\n'.repeat(3_000_001))).toThrow('(limit yaml-tokens)');
   });
 

@@ -12,7 +12,7 @@ const KINDS = {
   garage: { isPaging: true },
   school: { isPaging: true, isPhone: true, perGroup: 'summary' },
 } as const;
-const CLIENTS = new Map<string, ChannelFacts>(
+export const CLIENTS = new Map<string, ChannelFacts>(
   Object.entries(KINDS).map(([id, kind]) => [
     id,
     { maxItems: 100, ...kind, only: { groups: [id] } },

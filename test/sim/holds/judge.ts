@@ -2,113 +2,36 @@
  * Judges a night by its truth and its inboxes. It knows nothing of the router: no group, state or time limit. Each rule
  * yields its breaches. The night must end with everything up.
  */
-import type { Message, Moment, Night, Target } from './night.ts';
-
-/** How long people put up with hearing nothing. A flapping monitor waits the longest. */
-export const PATIENCE_MS = 7 * 60_000;
+import {
+  escalatesInTime,
+  keepsSteps,
+  remindsEnough,
+  tellsTheGrowth,
+  wakesAtOnce,
+  wakesFirst,
+  wakesSecond,
+} from './judge-owed.ts';
+import { find, isWaking, PATIENCE_MS, type Message, type Night } from './night.ts';
 
 export function judge(night: Night): string[] {
   const rules = [
-    (all: Night) => wakesEnough(all, 1, 'nobody woken'),
-    (all: Night) => wakesEnough(all, 2, 'not escalated'),
+    wakesAtOnce,
+    escalatesInTime,
+    wakesFirst,
+    wakesSecond,
+    remindsEnough,
+    tellsTheGrowth,
+    keepsSteps,
     wakesOnce,
     keepsQuiet,
     keepsHours,
     tellsTheSize,
     ringsThePager,
+    stopsThePager,
     tellsTheEnd,
+    endsOnce,
   ];
   return [...new Set(rules.flatMap((rule) => [...rule(night)]))];
-}
-
-const find = ({ targets }: Moment, id = '') => targets.find((one) => one.id === id);
-
-/** A pager shows each message about an open alert, but rings only for the first. */
-const isWaking = ({ by, says }: Message): boolean => says === 'down' && by !== 'chat';
-
-/** Each outage wakes so many people in time, unless they know of its fault already. */
-function* wakesEnough({ moments, stepMs }: Night, count: number, breach: string) {
-  const woken = new Map<string | undefined, Set<string>>();
-  const [knownAtMs, taken] = [new Map<string, number>(), new Set<string | undefined>()];
-  // Two outages stay one fault when a third that linked them ends, unless a person splits them.
-  const linked = new Set<string>();
-  for (const moment of moments) {
-    const { atMs, targets, messages } = moment;
-    for (const { down, ack, toWake } of targets) {
-      if (ack === 'binding') taken.add(down?.key);
-      // Its acknowledgement has ended, so somebody must be woken again.
-      else if (taken.delete(down?.key) && ack === undefined && toWake && count === 1)
-        woken.delete(down?.key);
-    }
-    for (const { names, person } of messages.filter(isWaking))
-      for (const key of names.map((id) => find(moment, id)?.down?.key))
-        if (person) woken.set(key, (woken.get(key) ?? new Set<string>()).add(person));
-    const listWoken = ({ down }: Target) => [...(woken.get(down?.key) ?? [])];
-    for (const one of targets) {
-      // A dependency may wake the first person, and its dependent the second.
-      const isHeard = (other: Target): boolean =>
-        new Set([other, one].flatMap(listWoken)).size >= (other.members.length > 0 ? 1 : count);
-      const isOwed =
-        countToWake(one, targets) >= count && !one.isUnobserved && !isSpare(one, targets);
-      if (!one.down || !isOwed || isKnown(one, targets, isHeard, linked))
-        knownAtMs.set(one.id, atMs);
-      else {
-        const waitedMs = atMs - Math.max(knownAtMs.get(one.id) ?? 0, one.down.sinceMs);
-        if (waitedMs > PATIENCE_MS + (count - 1) * stepMs) yield `${breach}: ${one.id}`;
-      }
-    }
-  }
-}
-
-/** The route of a composite that is down decides how far its members escalate, and an outage's how far its symptoms do. */
-function countToWake({ id, symptomOf, toWake = 0 }: Target, all: readonly Target[]): number {
-  if (all.some((one) => one.id === symptomOf && one.down)) return Math.min(toWake, 1);
-  const wholes = all.filter(({ down, members }) => down && members.includes(id));
-  return Math.min(toWake, ...wholes.map((whole) => whole.toWake || toWake));
-}
-
-const isSpare = ({ id }: Target, all: readonly Target[]): boolean =>
-  all.some(
-    (whole) =>
-      whole.members.includes(id) &&
-      whole.toWake &&
-      !whole.down &&
-      !whole.isMuted &&
-      !whole.isUnobserved,
-  );
-
-const nameLink = (...two: Target[]) => two.map(({ down }) => down?.faults).join(' ');
-
-function isKnown(
-  page: Target,
-  all: readonly Target[],
-  isHeard: (one: Target) => boolean,
-  linked: Set<string>,
-): boolean {
-  const ask = (one: Target, seen: readonly Target[], mayBeMuted: boolean): boolean => {
-    if (!one.down || seen.includes(one) || page.members.includes(one.id)) return false;
-    if (!mayBeMuted) linked.add(nameLink(page, one));
-    const isObserved = !one.isUnobserved || one.members.includes(page.id);
-    if (isObserved && (isHeard(one) || one.ack || (mayBeMuted && one.isMuted))) return true;
-    return all.some((other) => {
-      const isAbove =
-        [...one.needs, one.symptomOf].includes(other.id) || other.members.includes(one.id);
-      return (
-        (isAbove || linked.has(nameLink(one, other)) || failedWith(one, other, all)) &&
-        ask(other, [...seen, one], mayBeMuted && isAbove)
-      );
-    });
-  };
-  return ask(page, [], true);
-}
-
-function failedWith(one: Target, other: Target, all: readonly Target[]): boolean {
-  // A composite fails with whatever took its members down.
-  const members = all.filter(({ id }) => one.members.includes(id));
-  if (members.some((part) => part.needs.includes(other.id) || failedWith(part, other, all)))
-    return true;
-  if (one.members.some((id) => other.members.includes(id))) return true;
-  return one.down?.faults.some((fault) => other.down?.faults.includes(fault)) === true;
 }
 
 /** A fault wakes each phone once, and again only for a reminder or a change. A pager has an alert for each outage. */
@@ -130,17 +53,21 @@ function* wakesOnce({ moments, remindEveryMs }: Night) {
   }
 }
 
-/** What is muted or acknowledged wakes nobody. A person who takes over gets one text, which says who has it. */
-function* keepsQuiet({ moments }: Night) {
+/** What is over, muted or acknowledged wakes nobody. A person who takes over gets one text, which says who has it. */
+function* keepsQuiet(night: Night) {
+  const { moments } = night;
+  yield* keepsSilences(night);
   let [onCall, briefed] = [moments[0]?.onCall, undefined as Set<string> | undefined];
   for (const moment of moments) {
     if (moment.onCall !== onCall) [onCall, briefed] = [moment.onCall, new Set()];
     for (const message of moment.messages.filter(({ says }) => says === 'down')) {
       const { inbox, by, person, key, names, isSummary, saysWhoHasIt } = message;
-      const { isMuted, ack } = find(moment, names[0]) ?? {};
-      if (isMuted) yield `not quiet: ${inbox} for ${key}`;
+      const { down, ack, isFlapping } = find(moment, names[0]) ?? {};
+      if (key.startsWith('flapping/') && !isFlapping) yield `not flapping: ${inbox} for ${key}`;
+      const isOver = !down || (key !== down.key && !key.startsWith('flapping/'));
+      if (isOver && by !== 'chat') yield `woken for what is over: ${inbox} for ${key}`;
       if (isSummary && by === 'call') yield `called for a summary: ${inbox} for ${key}`;
-      if (ack !== 'binding') continue;
+      if (isOver || ack !== 'binding') continue;
       if (!saysWhoHasIt) yield `acknowledgement left out: ${inbox} for ${key}`;
       if (by === 'chat' || isSummary) continue;
       if (by === 'text' && person === onCall && briefed?.has(key) === false) briefed.add(key);
@@ -149,8 +76,25 @@ function* keepsQuiet({ moments }: Night) {
   }
 }
 
+/** A chat still gets what happened before the silence, if that has waited for other messages. */
+export function* keepsSilences({ moments, batchMs }: Night) {
+  const mutedAtMs = new Map<string, number>();
+  for (const moment of moments) {
+    for (const { id, isMuted } of moment.targets) {
+      if (!isMuted) mutedAtMs.delete(id);
+      else if (!mutedAtMs.has(id)) mutedAtMs.set(id, moment.atMs);
+    }
+    for (const { inbox, by, says, key, names } of moment.messages) {
+      const { id = '', isMuted } = find(moment, names[0]) ?? {};
+      const sinceMs = Math.max(mutedAtMs.get(id) ?? 0, moment.backAtMs);
+      const hasWaited = by === 'chat' && moment.atMs - sinceMs < batchMs;
+      if (says === 'down' && isMuted && !hasWaited) yield `not quiet: ${inbox} for ${key}`;
+    }
+  }
+}
+
 /** By day nobody is woken, and the chat knows of each outage that nothing else stands for. */
-function* keepsHours({ moments }: Night) {
+function* keepsHours({ moments, batchMs }: Night) {
   const [told, excusedAtMs] = [new Set<string | undefined>(), new Map<string, number>()];
   for (const moment of moments) {
     const { atMs, isDay, messages, targets } = moment;
@@ -163,7 +107,8 @@ function* keepsHours({ moments }: Night) {
     for (const { id, down, ack, isMuted, isDrained } of targets) {
       if (!isDay || !down || !isAlone || ack || isMuted || isDrained) excusedAtMs.set(id, atMs);
       else if (
-        atMs - Math.max(excusedAtMs.get(id) ?? 0, down.sinceMs) > PATIENCE_MS &&
+        atMs - Math.max(excusedAtMs.get(id) ?? 0, down.sinceMs, moment.backAtMs) >
+          PATIENCE_MS + batchMs &&
         !told.has(down.key)
       )
         yield `not told by day: ${id}`;
@@ -172,7 +117,7 @@ function* keepsHours({ moments }: Night) {
 }
 
 /** No phone is left to believe in a fault of a fifth of its size, and none gets the size of the same outages twice. */
-function* tellsTheSize({ moments }: Night) {
+function* tellsTheSize({ moments, batchMs }: Night) {
   const told = new Map<string, { inbox: string; fault: string | undefined; size: number }>();
   const named = new Set<string>();
   for (const moment of moments) {
@@ -188,7 +133,11 @@ function* tellsTheSize({ moments }: Night) {
     }
     const lasting = moment.targets.filter(
       ({ down, toWake, isMuted, isUnobserved }) =>
-        down && toWake && !isMuted && !isUnobserved && moment.atMs - down.sinceMs > PATIENCE_MS,
+        down &&
+        toWake &&
+        !isMuted &&
+        !isUnobserved &&
+        moment.atMs - Math.max(down.sinceMs, moment.backAtMs) > PATIENCE_MS + batchMs,
     );
     for (const { inbox, fault, size } of told.values()) {
       const { length } = lasting.filter(({ down }) => down?.faults[0] === fault);
@@ -214,6 +163,25 @@ function* ringsThePager({ moments }: Night) {
   }
 }
 
+/** A pager rings until it hears of the acknowledgement, also if that was given outside its hours. */
+function* stopsThePager({ moments, batchMs }: Night) {
+  const ringing = new Map<string, number>();
+  for (const { atMs, backAtMs, targets, messages } of moments) {
+    for (const { by, says, key } of messages) {
+      if (by === 'pager' && says === 'down') ringing.set(key, atMs);
+      else if (by === 'pager') ringing.delete(key);
+    }
+    for (const { down, ack, hasPager } of targets) {
+      const sinceMs = ringing.get(down?.key ?? '');
+      if (!down || sinceMs === undefined) continue;
+      if (!hasPager) ringing.delete(down.key);
+      else if (ack !== 'binding') ringing.set(down.key, atMs);
+      else if (atMs - Math.max(sinceMs, backAtMs) > PATIENCE_MS + batchMs)
+        yield `not stopped: pager for ${down.key}`;
+    }
+  }
+}
+
 /** Each inbox that heard "down" hears the end, and not before it. */
 export function* tellsTheEnd({ moments }: Night) {
   const awaited = new Set<Message>();
@@ -230,4 +198,21 @@ export function* tellsTheEnd({ moments }: Night) {
     }
   }
   for (const { inbox, key } of awaited) yield `no end: ${inbox} of ${key}`;
+}
+
+/** A phone hears once that a fault is over, if its outages end within a minute and nothing else has happened. */
+function* endsOnce({ moments }: Night) {
+  const faults = new Map<string | undefined, string | undefined>();
+  const [pages, endsMs] = [new Map<string, number>(), new Map<string, number>()];
+  for (const { atMs, targets, messages } of moments) {
+    for (const { down } of targets) faults.set(down?.key, down?.faults[0]);
+    for (const { inbox, by, says, key } of messages) {
+      if (by !== 'text' || !faults.has(key)) continue;
+      const name = `${inbox} of ${faults.get(key)}`;
+      if (says !== 'up') pages.set(name, (pages.get(name) ?? 0) + 1);
+      else if (pages.get(name) === 1 && atMs - (endsMs.get(name) ?? -Infinity) < 60_000)
+        yield `ended twice: ${name}`;
+      else endsMs.set(name, atMs);
+    }
+  }
 }

@@ -1,6 +1,7 @@
 /** What can happen to a target in a night. No move names a stage: the test finds out which ones each reaches. */
+import type { Route } from './configure.ts';
 import { MINUTE } from './people.ts';
-import type { Route, World } from './world.ts';
+import { PARTIAL, type World } from './world.ts';
 
 export interface Play {
   /** The target that may cover this one. */
@@ -15,7 +16,7 @@ export type Move = (world: World, id: string, route: Route) => Play;
 const NOTHING: Play = { start: () => undefined };
 
 const toggle =
-  (flag: 'silenced' | 'planned' | 'isQuiet' | 'isUnobserved' | 'isDrained'): Move =>
+  (flag: 'planned' | 'isQuiet' | 'isUnobserved' | 'isDrained'): Move =>
   (world, id) => ({
     start: () => world.edit(id, { [flag]: true }),
     stop: () => world.edit(id, { [flag]: false }),
@@ -58,7 +59,10 @@ function flap(world: World, ids: readonly string[]): void {
 }
 
 export const MOVES: Readonly<Record<string, Move>> = {
-  silence: toggle('silenced'),
+  silence: (world, id) => ({
+    start: () => world.silence(id, 600 * MINUTE),
+    stop: () => world.silence(id, 0),
+  }),
   maintenance: toggle('planned'),
   'quiet hours': toggle('isQuiet'),
   'lost agents': toggle('isUnobserved'),
@@ -108,4 +112,37 @@ export const DISTURBANCES: typeof EDITS = [
   (world) => world.handOver(),
   (world) => world.unacknowledge(),
   (world, id) => world.changeReason(id),
+];
+
+/** It is down for so long, and then up for so long, again and again. It ends down. */
+export function crash(
+  world: World,
+  id: string,
+  times: number,
+  downMs: number,
+  upMs = 40_000,
+): void {
+  for (let i = 0; i < times; i++) {
+    world.fail(id);
+    world.wait(downMs);
+    world.fix(id);
+    world.wait(upMs);
+  }
+  world.fail(id);
+}
+
+/** What takes time. */
+export const SPELLS: typeof EDITS = [
+  (world, id) => world.silence(id, 4 * MINUTE),
+  (world) => world.restart(4 * MINUTE),
+  (world, id) => crash(world, id, 8, 100_000),
+  (world, id) => {
+    if (!isPlain(world, id) || isMember(world, id) || world.get(id).down) return;
+    world.edit(id, { facts: PARTIAL });
+    world.fail(id);
+    world.wait(20_000);
+    world.acknowledge(id);
+    world.wait(20_000);
+    world.worsen(id);
+  },
 ];

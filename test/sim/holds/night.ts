@@ -4,6 +4,8 @@ import type { Send } from '@trustmonitor/alerting';
 export interface Outage {
   readonly key: string;
   readonly sinceMs: number;
+  /** The same for the outages of a target that fails again and again. Otherwise its key. */
+  readonly episode: string;
   /** What broke and took it down, the oldest first. */
   readonly faults: readonly string[];
 }
@@ -12,6 +14,13 @@ export interface Target {
   readonly id: string;
   /** The client whose site it is, which is also the name of their inbox. */
   readonly client?: string | undefined;
+  team: string;
+  /** Its alert is no outage, such as that of a burning budget. */
+  isWarning?: boolean;
+  /** It fails again and again. */
+  isFlapping?: boolean;
+  /** Its route names the pager, at least at night. */
+  hasPager?: boolean;
   /** It fails only where nobody can judge it. */
   isDrained?: boolean;
   down?: Outage | undefined;
@@ -56,6 +65,8 @@ export interface Moment {
   /** How often something has happened so far that may be worth waking a person again, such as a handover. */
   readonly changes: number;
   readonly onCall: string;
+  /** When the server last came back. Nothing can be sent while it is away. */
+  readonly backAtMs: number;
   /** People have asked for every alert to go to the chat alone at this time. */
   readonly isDay: boolean;
 }
@@ -64,5 +75,17 @@ export interface Night {
   /** What people have asked for: the time between two steps, and between two reminders. */
   readonly stepMs: number;
   readonly remindEveryMs: number;
+  /** The time between a person's text and their call. */
+  readonly callMs: number;
+  /** How long a message may wait for others, with which it is sent together. */
+  readonly batchMs: number;
   readonly moments: readonly Moment[];
 }
+
+/** How long people put up with hearing nothing. A flapping monitor waits the longest. */
+export const PATIENCE_MS = 7 * 60_000;
+
+export const find = ({ targets }: Moment, id = '') => targets.find((one) => one.id === id);
+
+/** A pager shows each message about an open alert, but rings only for the first. */
+export const isWaking = ({ by, says }: Message): boolean => says === 'down' && by !== 'chat';

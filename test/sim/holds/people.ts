@@ -4,6 +4,7 @@ import type { Message } from './night.ts';
 
 export const MINUTE = 60_000;
 export const STEP_MS = 3 * MINUTE;
+export const CALL_MS = MINUTE;
 export const REMIND_EVERY_MS = 8 * MINUTE;
 const PEOPLE = ['ada', 'ben', 'cy'] as const;
 
@@ -39,7 +40,7 @@ export function listCallees(shift: number): Map<string, Callee> {
   const call = (who: string): Callee => {
     const channels = [
       { channel: `${who}-text`, afterMs: 0 },
-      { channel: `${who}-call`, afterMs: MINUTE },
+      { channel: `${who}-call`, afterMs: CALL_MS },
     ];
     return { onCall: [{ channels, sees: null }], fallback: [], members: [] };
   };

@@ -16,4 +16,5 @@ export interface Setup {
   /** The clients' inboxes. */
   readonly clients?: RoutingConfig['channels'];
   readonly day?: Day;
+  readonly batching?: { readonly groupWaitMs: number; readonly groupIntervalMs: number };
 }

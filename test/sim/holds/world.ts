@@ -3,51 +3,33 @@ import type * as Alerting from '@trustmonitor/alerting';
 import type { AlertChange, AlertFacts, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
 import { applyHours } from '@trustmonitor/alerting';
 import { goesWith } from './composites.ts';
-import type { Moment, Night, Target } from './night.ts';
+import { configure, select, type Watched } from './configure.ts';
+import { Episodes } from './episodes.ts';
+import type { Moment, Night } from './night.ts';
 import {
+  CALL_MS,
   CHANNELS,
   findOnCall,
-  listCallees,
   MINUTE,
   readInbox,
   REMIND_EVERY_MS,
-  RULES,
   STEP_MS,
 } from './people.ts';
 import type { Setup } from './setup.ts';
 
-export const ROUTES = ['wakes', 'rings', 'chats', 'missing'] as const;
-export type Route = (typeof ROUTES)[number];
-export type Router = Pick<typeof Alerting, 'route' | 'splitOff'>;
-
-interface Watched extends Target {
-  route: Route;
-  team: string;
-  host?: string | undefined;
-  facts?: Partial<AlertFacts>;
-  intervalMs?: number;
-  silenced?: boolean;
-  planned?: boolean;
-  isQuiet?: boolean;
-}
+export type Router = Pick<typeof Alerting, 'route' | 'splitOff'> &
+  Partial<Pick<typeof Alerting, 'applyHours'>>;
 
 /** In this world a fault reaches all that it will within a minute. What breaks later is another. */
 const SPREAD_MS = MINUTE;
 const TO_WAKE = { wakes: 2, rings: 1, chats: 0, missing: 0 };
 const START_MS = Date.parse('2026-01-07T01:00:00Z');
-const QUIET = { quietHours: { from: '00:00', to: '05:00', timezone: 'UTC' } };
-const ALWAYS = { fromMs: 0, untilMs: 2 * START_MS };
 
 /** Any other alert, such as a warning, is a problem apart. */
 const isOutage = ({ facts = {} }: Watched): boolean =>
   facts.kind === undefined || facts.regionsDown !== undefined;
 
-const select = ({ id, client, team, route, isQuiet }: Watched) => ({
-  id,
-  group: client ?? null,
-  labels: { route, quiet: String(isQuiet) },
-  teams: [team],
-});
+export const PARTIAL = { verdict: 'partial', severity: 'error', regionsDown: ['eu'] } as const;
 
 export class World {
   readonly #moments: Moment[] = [];
@@ -58,12 +40,15 @@ export class World {
   #state: RoutingState = { alerts: new Map(), groups: new Map(), monitors: new Map() };
   #atMs: number;
   #dueMs = Infinity;
+  #backAtMs = 0;
   #events = 0;
   #edits = 0;
   #changes = 0;
   #shift = 0;
   /** When each began. */
   readonly #faultsMs = new Map<string, number>();
+  readonly #episodes = new Episodes();
+  readonly #answered = new Set<string>();
   readonly #ackEndsMs = new Map<string, number>();
 
   constructor(router: Router, setup: Setup = {}) {
@@ -107,7 +92,10 @@ export class World {
     const isRelapse = [...this.#faultsMs.keys()].some((fault) => fault.startsWith(`${id}#`));
     if (isRelapse) this.#noteChange();
     this.#faultsMs.set(key, this.#atMs);
-    one.down = { key, sinceMs: this.#atMs, faults: [...this.#findFaults(one), key] };
+    const isCounted = one.facts?.kind === undefined && one.planned !== true;
+    const episode = this.#episodes.fail(id, key, this.#atMs, isCounted);
+    if (episode === key) one.ack = undefined;
+    one.down = { key, episode, sinceMs: this.#atMs, faults: [...this.#findFaults(one), key] };
     one.isUnobserved = false;
     this.#emit('opened', one);
     for (const whole of this.#targets.values())
@@ -122,10 +110,12 @@ export class World {
     const faults = new Set<string>();
     for (const other of this.#targets.values()) {
       if (!isOutage(one) || !isOutage(other)) continue;
-      const { id, host, needs, down } = other;
+      const { id, host, needs, down, team } = other;
       // A dependent that has a cause already does not link two of its dependencies.
       const isCause = needs.includes(one.id) && !needs.some((need) => this.get(need).down);
       const isNear = isCause || (host !== undefined && host === one.host);
+      // Another team is owed a page of its own.
+      if (down && isNear && team !== one.team) this.#noteChange();
       for (const fault of down?.faults ?? [])
         if (one.needs.includes(id) || (isNear && isSpreading(fault))) faults.add(fault);
     }
@@ -133,8 +123,8 @@ export class World {
     return [...faults].toSorted((a, b) => this.#faultsMs.get(a)! - this.#faultsMs.get(b)!);
   }
 
-  #noteChange(): void {
-    if (this.#faultsMs.size > 0) this.#changes += 1;
+  #noteChange(isForeseen = false): void {
+    if (isForeseen || this.#faultsMs.size > 0) this.#changes += 1;
   }
 
   /** It fails in another way, as while its server restarts. */
@@ -144,6 +134,19 @@ export class World {
     if (!one.down || (one.facts?.kind ?? 'incident') !== 'incident') return;
     if (one.ack !== 'binding') this.#noteChange();
     this.#emit('updated', one);
+  }
+
+  /** An outage in some regions becomes one in all, for which nobody has answered. */
+  worsen(id: string): void {
+    const one = this.get(id);
+    if (!one.down || one.facts !== PARTIAL) return;
+    this.edit(id, { facts: {}, ack: undefined });
+    this.#emit('updated', one);
+  }
+
+  silence(id: string, forMs: number): void {
+    this.edit(id, { silencedUntilMs: this.#atMs + forMs });
+    this.#noteChange(forMs > 0);
   }
 
   handOver(): void {
@@ -158,7 +161,9 @@ export class World {
     const { faults } = one.down;
     this.#noteChange();
     this.#emit('resolved', one);
-    Object.assign(one, { down: undefined, ack: undefined, isUnobserved: false });
+    this.#episodes.recover(id, this.#atMs);
+    if (!this.#episodes.isFlapping(id, this.#atMs)) one.ack = undefined;
+    Object.assign(one, { down: undefined, isUnobserved: false });
     if (one.members.length > 0 && one.members.every((part) => this.get(part).down))
       this.fix(one.members.at(-1)!);
     for (const other of this.#targets.values()) {
@@ -176,9 +181,11 @@ export class World {
   acknowledge(id: string): void {
     this.wait(1);
     const one = this.get(id);
-    const heard = this.#moments
-      .flatMap(({ messages }) => messages)
-      .filter(({ key, says }) => key === one.down?.key && says === 'down');
+    const heard = this.#moments.flatMap(({ messages, targets }) => {
+      const isSame = targets.some(({ down }) => down && down.episode === one.down?.episode);
+      const keys = [one.down?.key, isSame && `flapping/${id}`];
+      return messages.filter(({ key, says }) => keys.includes(key) && says === 'down');
+    });
     if (heard.length === 0) return;
     const shown = this.#listShown();
     const read = ({ down }: Watched) => this.#state.alerts.get(down?.key ?? '');
@@ -186,8 +193,8 @@ export class World {
     const isNew = one.ack === undefined && read(one)?.acknowledged === null;
     for (const other of this.#targets.values()) {
       if (other !== one && (group === undefined || read(other)?.member?.group !== group)) continue;
-      if (read(other)?.acknowledged === null) this.#answer(other, !shown.has(other.down?.key));
-      if (other.down && shown.has(other.down.key)) other.ack ??= 'given';
+      if (read(other)?.acknowledged === null) this.#answer(other, !shown.has(other.down?.episode));
+      if (other.down && shown.has(other.down.episode)) other.ack ??= 'given';
     }
     const isPart = [...this.#targets.values()].some(({ members }) => members.includes(id));
     if (!isNew || isPart || heard.every(({ by }) => by === 'chat')) return;
@@ -195,12 +202,12 @@ export class World {
       if (part === one || goesWith(part, one, [...this.#targets.values()])) part.ack = 'binding';
   }
 
-  /** The keys of the outages that any inbox has been told of. */
+  /** The episodes that any inbox has been told of. */
   #listShown(): Set<string | undefined> {
     const keys = this.#moments.flatMap(({ messages, targets }) =>
       messages
         .flatMap(({ says, names }) => (says === 'down' ? names : []))
-        .map((id) => targets.find((one) => one.id === id)?.down?.key),
+        .map((id) => targets.find((one) => one.id === id)?.down?.episode),
     );
     return new Set(keys);
   }
@@ -209,14 +216,13 @@ export class World {
   unacknowledge(): void {
     this.wait(1);
     this.#noteChange();
-    for (const one of this.#targets.values()) {
-      one.ack = undefined;
-      if (one.down) this.#ackEndsMs.set(one.down.key, this.#atMs);
-    }
+    for (const one of this.#targets.values()) one.ack = undefined;
+    for (const key of this.#answered) this.#ackEndsMs.set(key, this.#atMs);
     this.wait(1);
   }
 
   #answer(one: Watched, isInherited: boolean, by = findOnCall(this.#shift)): void {
+    this.#answered.add(one.down!.key);
     this.#ackEndsMs.delete(one.down!.key);
     const ack = { by, isForGroup: true, ...(isInherited && { isInherited }) };
     this.#emit('acknowledged', one, { ack });
@@ -249,13 +255,13 @@ export class World {
     this.#noteChange();
   }
 
-  /** The state comes back from JSON, in another order, after half a minute. */
-  restart(): void {
+  /** The state comes back from JSON, in another order, after the server has been away. */
+  restart(awayMs = 30_000): void {
     const reload = <T>(map: ReadonlyMap<string, T>) =>
       new Map((JSON.parse(JSON.stringify([...map])) as [string, T][]).toReversed());
     const { alerts, groups, monitors } = this.#state;
     this.#state = { alerts: reload(alerts), groups: reload(groups), monitors: reload(monitors) };
-    this.#atMs += 30_000;
+    this.#backAtMs = this.#atMs += awayMs;
   }
 
   wait(ms: number): void {
@@ -274,10 +280,16 @@ export class World {
     for (const id of this.ids) {
       this.fix(id);
     }
+    this.wait(MINUTE + this.#batchMs);
+    this.#backAtMs = this.#atMs += 300 * MINUTE;
     this.wait(MINUTE);
-    this.#atMs += 300 * MINUTE;
-    this.wait(MINUTE);
-    return { moments: this.#moments, stepMs: STEP_MS, remindEveryMs: REMIND_EVERY_MS };
+    this.wait(this.#batchMs);
+    const times = { stepMs: STEP_MS, remindEveryMs: REMIND_EVERY_MS, callMs: CALL_MS };
+    return { moments: this.#moments, ...times, batchMs: this.#batchMs };
+  }
+
+  get #batchMs(): number {
+    return Math.max(0, ...Object.values(this.#setup.batching ?? {}));
   }
 
   #store(alerts: readonly Alerting.AlertState[]): void {
@@ -310,7 +322,7 @@ export class World {
     const routed = this.#router.route(
       this.#state,
       { atMs: this.#atMs, news: this.#news.splice(0) },
-      applyHours(config, this.#atMs),
+      (this.#router.applyHours ?? applyHours)(config, this.#atMs),
     );
     [this.#state, this.#dueMs] = [routed.state, routed.nextAtMs ?? Infinity];
     const { fromMs = 0, untilMs = 0 } = this.#setup.day ?? {};
@@ -318,7 +330,10 @@ export class World {
     const targets = [...this.#targets.values()].map((one) => ({
       ...one,
       toWake: isDay || one.isQuiet || one.isDrained ? 0 : TO_WAKE[one.route],
-      isMuted: one.silenced === true || one.planned === true,
+      isMuted: this.#atMs < (one.silencedUntilMs ?? 0) || one.planned === true,
+      isWarning: !isOutage(one),
+      isFlapping: this.#episodes.isFlapping(one.id, this.#atMs),
+      hasPager: one.route === 'wakes',
     }));
     this.#moments.push({
       atMs: this.#atMs,
@@ -327,6 +342,7 @@ export class World {
       toClients: routed.sends.filter(({ channel }) => !CHANNELS.has(channel)),
       changes: this.#changes,
       onCall: findOnCall(this.#shift),
+      backAtMs: this.#backAtMs,
       isDay,
     });
     for (const { key, from } of routed.inheritedAcks)
@@ -339,55 +355,7 @@ export class World {
   }
 
   #configure(): RoutingConfig {
-    const [all, { day }] = [[...this.#targets.values()], this.#setup];
-    const having = (flag: keyof Watched) =>
-      all.filter((one) => one[flag] === true).map(({ id }) => id);
-    const routes = ROUTES.flatMap((route) => [
-      { match: { labels: { route, quiet: 'true' } }, ...RULES[route], ...QUIET },
-      { match: { labels: { route } }, ...RULES[route] },
-    ]);
-    const describe = (one: Watched): Alerting.Subject => ({
-      revision: '',
-      life: 'watched',
-      monitor: select(one),
-      dependsOn: one.needs,
-      settleMs: 65_000,
-      alerts: null,
-      rule: one.members.length === 0 ? null : { members: [...one.members], downWhen: 'all' },
-    });
-    return {
-      version: `${this.#edits} ${all.length}`,
-      tree: {
-        groupIntervalMs: 0,
-        routes: day ? [{ ...day.rule, ...RULES.chats }, ...routes] : routes,
-      },
-      channels: new Map([...CHANNELS, ...(this.#setup.clients ?? [])]),
-      callees: listCallees(this.#shift),
-      ackEndsMs: this.#ackEndsMs,
-      subjects: new Map(all.map((one) => [one.id, describe(one)])),
-      unknown: new Set(having('isUnobserved')),
-      burnCauses: new Map(
-        all.flatMap(({ down, symptomOf }) =>
-          down && symptomOf ? [[down.key, { explainers: [symptomOf], burners: null }]] : [],
-        ),
-      ),
-      composites: all
-        .filter((one) => one.members.length > 0 && !one.isUnobserved)
-        .map((one) => ({
-          monitor: select(one),
-          alerts: null,
-          members: new Set(one.members),
-          failingChannels: [],
-        })),
-      silences: having('silenced').map((id) => ({
-        id,
-        match: { monitors: [id] },
-        reason: '',
-        ...ALWAYS,
-      })),
-      mutesOf: ({ id }) =>
-        this.get(id).planned ? [{ kind: 'maintenance', by: id, why: '', ...ALWAYS }] : [],
-      regionsOut: new Map(having('isDrained').map((id) => [`near-${id}`, 'it is drained'])),
-    };
+    const now = { edits: this.#edits, shift: this.#shift, ackEndsMs: this.#ackEndsMs };
+    return configure(this.#targets, this.#setup, now);
   }
 }

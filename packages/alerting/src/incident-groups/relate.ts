@@ -26,6 +26,8 @@ export interface Outage {
   readonly passedAtMs?: number | undefined;
   /** How long its checks take to confirm a change. */
   readonly settleMs: number;
+  readonly isAcknowledged?: boolean;
+  readonly isFlapping?: boolean;
 }
 
 export interface Relation {
@@ -40,12 +42,16 @@ const MAX_LATENESS_MS = 1_800_000;
 /** A fault takes this long to reach all of its monitors. One that passes a check after that has another. */
 export const SPREADS_WITHIN_MS = 60_000;
 
-/** Why `outage` belongs with `earlier`; null if it does not. Being close in time is required, and is never enough. */
+/** Why `outage` belongs with `earlier`; null if it does not. Being close in time is never enough. */
 export function relate(outage: Outage, earlier: Outage): Relation | null {
   const limitMs = Math.max(CLOSE_IN_TIME_MS, Math.min(outage.settleMs, MAX_LATENESS_MS));
   if (outage.monitor.id === earlier.monitor.id) return null;
-  if (Math.abs(outage.openedAtMs - earlier.openedAtMs) > limitMs) return null;
-  if (isDependent(outage, earlier)) return { reason: 'dependency', place: earlier.monitor.id };
+  const isClose = Math.abs(outage.openedAtMs - earlier.openedAtMs) <= limitMs;
+  // An acknowledged outage pages nobody, so only its group can say that it has grown. A group keeps each outage until its end.
+  const isGrowth = earlier.isAcknowledged === true && outage.isFlapping !== true;
+  if ((isClose || isGrowth) && isDependent(outage, earlier))
+    return { reason: 'dependency', place: earlier.monitor.id };
+  if (!isClose) return null;
   // A dependency that still worked did not cause the earlier outage.
   if (isDependent(earlier, outage))
     return hasSurvived(outage, earlier) ? null : { reason: 'cause', place: null };

@@ -207,18 +207,11 @@ test('only the events of memory are replaced by a stored one', () => {
 describe('an outage that gets its incident', () => {
   test.each<Scenario>([
     [
-      'is announced only where that wakes nobody',
+      'is announced only to programs',
       notify('sms dm chat hook'),
       given(open('a')),
       store((bench) => [announceIncident(read(bench, 'a'), bench.config)]),
-      'chat updated a',
       'hook opened a',
-    ],
-    [
-      'is not announced where its group stood for it',
-      notify('chat'),
-      given(open('b a', SAME), silence('b')),
-      store((bench) => [announceIncident(read(bench, 'a'), bench.config)]),
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
 });

@@ -73,7 +73,7 @@ describe('an escalation', () => {
       'sms escalated a after 200 s',
     ],
     [
-      'keeps a silenced step through an edit',
+      'goes on after a silence, through an edit, with the step whose turn it was',
       TWICE,
       given(open('a')),
       silence('a'),
@@ -81,6 +81,7 @@ describe('an escalation', () => {
       TWICE,
       wait(),
       'sms escalated a after 3400 s',
+      'sms escalated a after 3500 s',
     ],
     [
       'times a new step from the first page',
@@ -110,7 +111,7 @@ describe('an escalation', () => {
       'pd escalated a after 100 s',
     ],
     [
-      'by hand keeps a step that a silence held',
+      'by hand in a silence goes on with that step',
       notify('sms', { escalate: [...later('sms', 10).escalate, ...later('boss', 100).escalate] }),
       given(open('a')),
       silence('a'),
@@ -118,7 +119,6 @@ describe('an escalation', () => {
       escalate('a'),
       silence('other'),
       'boss escalated a',
-      'sms escalated a',
     ],
     [
       'by hand still reaches a step that it passed in a silence',

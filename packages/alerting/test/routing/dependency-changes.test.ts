@@ -81,11 +81,20 @@ describe('a later step of a dependent', () => {
       wait(),
     ],
     [
-      'is covered if the dependency escalates to a person',
+      'is covered if the dependency takes the same step',
+      STEPS,
+      given(open('db', pagesThen('boss'))),
+      open('a', ON_DB),
+      wait(),
+      'boss escalated db after 100 s',
+    ],
+    [
+      'pages if the dependency escalates to another person',
       STEPS,
       given(open('db', pagesThen('dm'))),
       open('a', ON_DB),
       wait(),
+      'boss escalated a after 100 s',
       'dm escalated db after 100 s',
     ],
     [

@@ -167,12 +167,12 @@ test('reminders go on between the steps that name a person', () => {
   );
 });
 
-test('the steps that fall into a silence are one page', () => {
+test('the steps wait for the end of a silence', () => {
   const bench = benchOf({ notify: [BEN], repeat: { times: 3 } });
   const span = { fromMs: T0 + MINUTE, untilMs: T0 + 25 * MINUTE };
   bench.set({ silences: [{ id: 's', match: { monitors: ['x'] }, reason: '', ...span }] });
   bench.open('x');
-  expect(pagesOf(bench).join()).toBe('ben@0,ben@25,ben@30');
+  expect(pagesOf(bench).join()).toBe('ben@0,ben@25,ben@35,ben@45');
 });
 
 test('the steps follow an alert that a silence held from its start', () => {
@@ -185,7 +185,8 @@ test('the steps follow an alert that a silence held from its start', () => {
 
 test('an expired acknowledgement starts all steps and repeats again', () => {
   const bench = benchOf({ notify: [BEN], escalate: [step(5, CY)], repeat: { times: 1 } });
-  bench.emit(['opened', 'x'], ['acknowledged', 'x']);
+  bench.open('x');
+  bench.emit(['acknowledged', 'x']);
   bench.set({ ackEndsMs: new Map([['x', T0 + HOUR]]) });
   bench.wait(0);
   expect(pagesOf(bench).join()).toBe('ben@0,ben@60,cy@65,ben@75,cy@80');
@@ -272,7 +273,8 @@ describe('escalating by hand', () => {
 
   test('ends an acknowledgement, and goes on from where that stopped it', () => {
     const bench = benchOf(CHAIN);
-    bench.emit(['opened', 'x'], ['acknowledged', 'x']);
+    bench.open('x');
+    bench.emit(['acknowledged', 'x']);
     bench.wait(HOUR);
     bench.escalate('x');
     expect(pagesOf(bench).join()).toBe('ada@0,ben@60,cy@80');

@@ -1,14 +1,12 @@
 /** What each channel hears while a monitor flaps. */
 import { describe, expect, test } from 'vitest';
 import { flappingChanges } from '../../src/index.ts';
-import { HOUR, MINUTE, SECOND } from './bench.ts';
+import { HOUR, MINUTE } from './bench.ts';
 import {
   ack,
   ackGroup,
   configure,
-  escalate,
   given,
-  later,
   notify,
   ON_DB,
   open,
@@ -43,19 +41,6 @@ describe('flapping', () => {
       'sms opened a#3',
     ],
     ['does not count warnings', twice('a'), open('a#w', WARNING), 'sms opened a#w'],
-    [
-      'has no steps or reminders',
-      notify('sms', { ...later('boss', 10), remindEveryMs: 10 * SECOND }),
-      FLAPS,
-      wait(60),
-    ],
-    [
-      'goes at once to a route that has only a later step',
-      configure('a', to('sms', 600)),
-      twice('a'),
-      open('a#3'),
-      'sms opened flapping/a',
-    ],
     [
       'is corrected once in each channel, with the latest event',
       notify('pd sms'),
@@ -133,6 +118,7 @@ describe('flapping', () => {
       wait(1800),
       twice('a'),
       open('a#4'),
+      wait(1),
       notify('sms'),
     ],
     [
@@ -158,17 +144,6 @@ describe('flapping', () => {
       'sms updated a#2',
     ],
     [
-      'holds a step that does not know of it for 90 s only',
-      notify('sms', later('boss', 600)),
-      FLAPS,
-      escalate('a#3'),
-      wait(90),
-      'boss escalated a#3 after 90 s',
-      ack('a#3', 'cy'),
-      'boss acknowledged a#3',
-      'sms acknowledged flapping/a',
-    ],
-    [
       'is announced once, although the verdict changes',
       FLAPS,
       update('a#3', PARTIAL),
@@ -181,16 +156,6 @@ describe('flapping', () => {
       given(open('db#3', PARTIAL), resolve('db#3'), wait(90)),
       open('a', ON_DB, PARTIAL),
       'sms opened a',
-    ],
-    [
-      'holds that step no longer in the next outage',
-      notify('sms', later('boss', 600)),
-      FLAPS,
-      given(escalate('a#3'), wait(90), resolve('a#3')),
-      open('a#4'),
-      escalate('a#4'),
-      wait(90),
-      'boss escalated a#4 after 90 s',
     ],
     [
       'is the only message when a silence ends',
@@ -244,6 +209,7 @@ describe('flapping in a group', () => {
       FLAPS,
       resolve('a#3'),
       silence('other'),
+      open('a#4'),
       'sms opened flapping/a',
     ],
     [

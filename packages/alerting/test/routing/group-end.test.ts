@@ -182,11 +182,14 @@ describe('the last message', () => {
       'sms resolved a',
     ],
     [
-      'it does not stand for a page of the same moment, which may arrive later',
-      given(open('a'), wait(1), open('b'), merge('a b')),
+      'it does not stand for a message that still waits, and so arrives later',
+      notify('chat', { groupBy: ['monitor'], groupWaitMs: MINUTE }),
+      given(open('a'), wait(60), open('b'), merge('a b')),
       resolve('b a'),
-      'sms resolved a',
-      'sms resolved b',
+      wait(),
+      'chat opened b after 60 s',
+      'chat resolved a after 60 s',
+      'chat resolved b after 60 s',
     ],
     [
       'it is not repeated for a member that ended as it was sent',

@@ -268,7 +268,7 @@ describe('escalation', () => {
       'boss escalated b after 100 s',
     ],
     [
-      'a dependent escalates from its own page',
+      'a dependent escalates from the page of its dependency',
       notify('sms', later('boss', 100)),
       given(open('db')),
       open('a', ON_DB),
@@ -276,7 +276,7 @@ describe('escalation', () => {
       wait(),
       'sms opened a after 65 s',
       'sms resolved db after 65 s',
-      'boss escalated a after 165 s',
+      'boss escalated a after 100 s',
     ],
     [
       'members that notify nobody form a group too',

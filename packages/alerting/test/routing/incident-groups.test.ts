@@ -219,7 +219,7 @@ test('a fault that flaps tells each person once, and pages once if it lasts', ()
     'bo updated flapping/theirs',
   ]);
   expect(fail(4, 10 * MINUTE).filter((sent) => sent.includes('opened'))).toEqual([
-    'ada opened b4',
+    'ada opened a4',
     'bo opened theirs4',
   ]);
   bench.wait(HOUR);

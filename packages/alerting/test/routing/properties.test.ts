@@ -152,9 +152,12 @@ describe('in every sequence,', () => {
           const isIncident = !track[0]!.alert.startsWith('flapping/');
           if (!isIncident) continue;
           expect(track.map(isFirst).indexOf(true)).toBe(0);
-          expect(track.filter(isFirst)).toHaveLength(1);
+          // The end of a silence repeats the step whose turn it was.
+          const isSilenced = actions.some((action) => action.do === 'silence');
+          if (!isSilenced) expect(track.filter(isFirst)).toHaveLength(1);
+          expect(track.slice(1).filter(({ step }) => step === 'opened')).toEqual([]);
           expect(track.filter(({ step }) => step === 'resolved')).toEqual([track.at(-1)]);
-          const steps = track.filter(({ step }) => step !== 'reminder');
+          const steps = track.filter(({ step }) => step !== 'reminder' && step !== 'escalated');
           expect(new Set(steps.map(({ step, news }) => `${step} ${news}`)).size).toBe(steps.length);
         }
         expect(story.bench.state.alerts.size).toBe(0);

@@ -32,8 +32,8 @@ export interface Listening {
   readonly client: OutboundClient;
   /** Closes the connection. */
   readonly signal: AbortSignal;
-  /** Clicks arrive from now on. */
-  readonly onOpen: () => void;
+  /** The clicks that waited at the service have been taken, and others arrive from now on. `isShared`: another program gets some of them. */
+  readonly onOpen: (state: { readonly isShared: boolean }) => void;
   /** Never rejects. Null for a click that has had its reply. */
   readonly onClick: (click: Click) => Promise<ClickReply | null>;
   /** Something failed, but the connection goes on. */

@@ -46,8 +46,8 @@ class Poller {
     const me = await this.#call('getMe', {});
     if (!me.delivery.ok) return me.delivery;
     this.#bot = pickText(me.result, 'username');
-    // The first poll returns at once, and shows that no webhook is in the way.
-    for (let [offset, timeout] = [0, 0]; ; timeout = POLL_SECONDS) {
+    // The first polls return at once. They fetch what has waited, and show that no webhook is in the way.
+    for (let [offset, timeout] = [0, 0]; ;) {
       const [before, nextAt] = [offset, performance.now() + IDLE_POLL_MS];
       const { delivery, result } = await this.#call('getUpdates', {
         offset,
@@ -58,7 +58,6 @@ class Poller {
       });
       if (!delivery.ok) return delivery;
       if (!Array.isArray(result)) throw new Error('the response to getUpdates lists no updates');
-      if (timeout === 0) this.#listening.onOpen();
       for (const update of result) {
         await this.#takeClick(pick(update, 'callback_query'));
         await this.#takeStart(pick(update, 'message'));
@@ -66,6 +65,10 @@ class Poller {
         offset = Number(pick(update, 'update_id')) + 1;
       }
       const restMs = timeout === 0 || offset > before ? 0 : nextAt - performance.now();
+      if (timeout === 0 && !(result.length >= MAX_UPDATES && offset > before)) {
+        timeout = POLL_SECONDS;
+        this.#listening.onOpen({ isShared: false });
+      }
       if (restMs > 0) await sleep(restMs, undefined, { signal: this.#listening.signal });
     }
   }

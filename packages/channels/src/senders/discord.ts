@@ -22,11 +22,18 @@ const GREEN = 0x12b76a;
 export const deliverDiscord: Deliver<'discord'> = (channel, message, attempt) => {
   const [url, { story, picture }] = [withConfirmation(channel.url), message];
   const mentions = listMentions(channel, message);
-  if (picture === undefined) return post({ url, body: payloadOf(story, mentions) }, attempt);
-  const payload = payloadOf(story, mentions, { image: { url: `attachment://${PICTURE.name}` } });
+  const image = picture && { image: { url: `attachment://${PICTURE.name}` } };
+  const payload = { ...nameSender(attempt.fromName), ...payloadOf(story, mentions, image) };
+  if (picture === undefined) return post({ url, body: payload }, attempt);
   const form = formWithPicture({ payload_json: JSON.stringify(payload) }, 'files[0]', picture);
   return post({ url, ...form }, attempt);
 };
+
+/** Discord refuses a message with some names, and without one shows the webhook's own. */
+function nameSender(name = 'TrustMonitor'): { username?: string } {
+  const isRefused = /clyde|discord|[@#:]|```|^(everyone|here|.?)$/i.test(name.trim());
+  return isRefused ? {} : { username: cut(oneLine(name), 80) };
+}
 
 /** Otherwise Discord reports no error for a message that it does not save. */
 function withConfirmation(webhook: string): string {
@@ -55,7 +62,6 @@ function renderMentions(mentions: readonly string[]): object {
 
 function payloadOf(story: Story, mentions: readonly string[], more: object = {}): object {
   return {
-    username: 'TrustMonitor',
     ...renderMentions(mentions),
     embeds: [
       {

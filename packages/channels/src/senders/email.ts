@@ -70,7 +70,7 @@ function mailOf(
     cc: [...cc],
     subject: cut(title, MAX_SUBJECT),
     text: [title, '', ...linesOf(story), ''].join('\n'),
-    html: renderAlertHtml(story, picture && cid),
+    html: renderAlertHtml(story, picture && cid, name),
     ...(picture && { attachments: [{ filename: PICTURE.name, content: picture, cid }] }),
     date: createdAt,
     messageId: `<${id}@${domain}>`,

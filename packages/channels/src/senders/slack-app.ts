@@ -67,7 +67,7 @@ const writeButton = ({ label, value }: Button): object => ({
 });
 
 /** Slack reports most errors with status 200. */
-export async function callSlack(
+async function callSlack(
   { apiUrl = SLACK_API, botToken }: OpenedChannel<'slackapp'>,
   method: string,
   body: object,

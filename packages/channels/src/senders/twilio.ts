@@ -76,7 +76,7 @@ export const deliverTwilio: Deliver<'twilio'> = async (channel, message, attempt
       ? answers?.code
       : undefined;
   const content = isCall
-    ? { Twiml: spoken(story, answers), MachineDetection: 'Enable' }
+    ? { Twiml: spoken(story, answers, attempt.fromName), MachineDetection: 'Enable' }
     : { Body: written(story, code) };
   const receipts: Receipt[] = [];
   const send = ({ name: recipient }: { name: string }) => {
@@ -192,8 +192,8 @@ function written(story: Story, code: string | undefined): string {
   return url === '' || url.length > MAX.url ? title : `${title}\n${url}`;
 }
 
-function spoken(story: Story, answers: AnswerWays | undefined): string {
-  const words = `TrustMonitor. ${listTitles(story.title, story.waitingTitles).join('. ')}.`;
+function spoken(story: Story, answers: AnswerWays | undefined, sender = 'TrustMonitor'): string {
+  const words = `${sender}. ${listTitles(story.title, story.waitingTitles).join('. ')}.`;
   if (answers === undefined) return writeLastWords(words, 2);
   if (answers.url !== null) return writeKeyPrompt(words, answers.url);
   return writeLastWords(`${words} This server cannot take keys. Acknowledge in the console.`, 2);

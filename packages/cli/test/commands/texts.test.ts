@@ -122,7 +122,7 @@ describe('every output treats it as plain text', () => {
       received.push(...mails, ...others.map(({ text }) => text));
       return Promise.resolve(true);
     });
-  }, 120_000);
+  });
 
   test('channels and mails', () => {
     expect(received.length).toBeGreaterThan(15);

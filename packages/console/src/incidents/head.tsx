@@ -27,7 +27,7 @@ import { PostUpdate } from '../status-pages/post-update.tsx';
 import { channelNameOf } from '../model/channel-name.ts';
 import { groupOf, labelAcknowledge, nameGroup } from '../model/incident-group.ts';
 import { isFailing } from '../parts/notified.tsx';
-import { Lasted, Unobserved, toneOf } from './outage.tsx';
+import { Lasted, Planned, Unobserved, toneOf } from './outage.tsx';
 import { SendProof, SharedProof } from '../evidence/send-proof.tsx';
 import { CorrectionForm, MarkedAs } from './correction.tsx';
 
@@ -164,6 +164,7 @@ function Summary({ incident }: Pick<HeadProps, 'incident'>) {
         <>
           {planned === true ? ' · ' : ' · Outlasted its maintenance: '}
           <bdi>{maintenance.reason}</bdi>
+          <Planned incident={incident} />
         </>
       )}
       {acknowledged !== null && (

@@ -1,5 +1,5 @@
 /** How an incident is shown wherever it is named: its tone, and how long its outage has lasted. */
-import { outageLength, type IncidentResource } from '@trustmonitor/protocol';
+import { outageLength, plannedLength, type IncidentResource } from '@trustmonitor/protocol';
 import { useNow } from '../model/now.ts';
 import { duration, roughly } from '../model/words.ts';
 import type { Tone } from '../parts/mark.tsx';
@@ -16,6 +16,12 @@ export function Lasted({ incident }: { readonly incident: IncidentResource }) {
 
 function Lasting({ incident }: { readonly incident: IncidentResource }) {
   return <>{roughly(Math.max(0, outageLength(incident, useNow())))}</>;
+}
+
+/** The failing time in maintenance, which its length leaves out. */
+export function Planned({ incident }: { readonly incident: IncidentResource }) {
+  const plannedMs = plannedLength(incident);
+  return plannedMs === 0 ? null : <>{` (${duration(plannedMs)} more were planned)`}</>;
 }
 
 /** Follows its length. */

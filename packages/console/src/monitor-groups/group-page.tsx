@@ -1,5 +1,6 @@
 /** A group of monitors, such as a client's sites, with its channel, status page and report. */
 import { isSelected, type MonitorUptime, type Selector } from '@trustmonitor/protocol';
+import { useState } from 'react';
 import { setPaused } from '../api/actions.ts';
 import { useMonitorList, useOpenIncidents, useOpenSilences } from '../api/overview.ts';
 import { reloadAll, useAll } from '../api/resource.ts';
@@ -13,6 +14,7 @@ import { MonitorList } from '../overview/list.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Empty, ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { lazyPart } from '../parts/lazy.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -22,7 +24,21 @@ import { SetUpButton } from './set-up-button.tsx';
 
 const RANGE = '24h';
 
+const RemoveDialog = lazyPart(async () => (await import('./remove-dialog.tsx')).RemoveDialog);
+
+/** The dialog outlasts the group, to offer its last report. */
 export function MonitorGroupPage({ id: group }: { readonly id: string }) {
+  const [isRemoving, setRemoving] = useState(false);
+  return (
+    <>
+      <Group group={group} onRemove={() => setRemoving(true)} />
+      {isRemoving && <RemoveDialog group={group} onClose={() => setRemoving(false)} />}
+    </>
+  );
+}
+
+function Group({ group, onRemove }: { readonly group: string; readonly onRemove: () => void }) {
+  const mayRemove = useMay('monitors:write');
   const list = useMonitorList(RANGE);
   const all = list.data ?? [];
   const members = all.filter((one) => one.group === group);
@@ -39,6 +55,8 @@ export function MonitorGroupPage({ id: group }: { readonly id: string }) {
       </>
     );
   }
+  const { channels, pages, slas } = parts.data ?? {};
+  const isClient = [channels, pages, slas].some((part) => (part?.own.length ?? 0) > 0);
   const { tone, words } = list.error === null ? headlineOf(countStates(members)) : STALE;
   return (
     <>
@@ -54,6 +72,11 @@ export function MonitorGroupPage({ id: group }: { readonly id: string }) {
           <>
             <Actions group={group} members={members} />
             {parts.data !== null && <SetUpButton group={group} parts={parts.data} />}
+            {mayRemove && isClient && (
+              <button type="button" aria-haspopup="dialog" onClick={onRemove}>
+                Remove client
+              </button>
+            )}
           </>
         }
       />

@@ -3,10 +3,13 @@ import type { BulkInput, BulkResult, MonitorUptime } from '@trustmonitor/protoco
 import { useState, type ReactNode } from 'react';
 import { subjectOf } from '../api/actions.ts';
 import { write } from '../api/client.ts';
+import { currentPath } from '../base.ts';
 import { showToast } from '../model/toast.ts';
 import { plural } from '../model/words.ts';
+import { navigate } from '../navigation.tsx';
 import { Checkbox } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
+import { paths } from '../routes.ts';
 import { splitManaged } from './managed.ts';
 
 export interface EditProps {
@@ -28,6 +31,12 @@ interface FormProps extends EditProps {
 
 /** What the user must see before the change. */
 type Warned = Required<Pick<BulkResult, 'published' | 'carried'>>;
+
+/** The page of a group moves to its new name. */
+function followRename(from: string, to: string): void {
+  if (currentPath() === paths.monitorGroup(from))
+    navigate(paths.monitorGroup(to), { replace: true });
+}
 
 /** A change that publishes monitors, or edits a file's selectors, is submitted twice: the first time only says so. */
 export function EditForm({
@@ -65,6 +74,7 @@ export function EditForm({
     await write('POST', '/v1/bulk', body);
     onChange();
     onClose();
+    if (isRename) followRename(chosen[0]?.group ?? '', body.group ?? '');
     showToast(done(words));
   };
   return (

@@ -3,7 +3,7 @@ import { route } from '@trustmonitor/client';
 import type { PageSubscriber, StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { remove } from '../api/client.ts';
-import { useAll } from '../api/resource.ts';
+import { useLastSeen, useResource } from '../api/resource.ts';
 import { ActionButton } from '../parts/act.tsx';
 import { ErrorMessage, Section } from '../parts/basics.tsx';
 import { Field } from '../parts/field.tsx';
@@ -13,22 +13,22 @@ import { AddSubscribers } from './add-subscribers.tsx';
 const MAX_LISTED = 50;
 
 export function Subscribers({ page: { id, updates } }: { readonly page: StatusPage }) {
-  const { data, error, reload } = useAll(
-    route('/v1/status-pages/{id}/subscribers', { id }),
-    Infinity,
-  );
   const [search, setSearch] = useState('');
-  const found = data?.filter(({ address }) => address.includes(search.trim().toLowerCase())) ?? [];
+  const query = { id, limit: MAX_LISTED, total: true, search: search.trim() || undefined };
+  const list = useResource(route('/v1/status-pages/{id}/subscribers', query));
+  const { error, reload } = list;
+  const { data: found = [], total } = useLastSeen(list) ?? {};
+  const more = (total ?? 0) - found.length;
   const drop = (subscriber: string): Promise<void> =>
     remove(route('/v1/status-pages/{id}/subscribers/{subscriber}', { id, subscriber })).then(
       reload,
     );
   return (
-    <Section title="Subscribers" aside={data?.length}>
+    <Section title="Subscribers" aside={total}>
       <ErrorMessage error={error} retry={reload} />
       {updates?.channel !== undefined && <AddSubscribers page={id} onAdded={reload} />}
-      {data?.length === 0 && <p className="muted">No subscribers yet.</p>}
-      {((data?.length ?? 0) > MAX_LISTED || search !== '') && (
+      {total === 0 && search === '' && <p className="muted">No subscribers yet.</p>}
+      {(more > 0 || search !== '' || (list.data === null && total !== undefined)) && (
         <Field
           label="Find a subscriber"
           type="search"
@@ -39,11 +39,11 @@ export function Subscribers({ page: { id, updates } }: { readonly page: StatusPa
         />
       )}
       <ul className="rows">
-        {found.slice(0, MAX_LISTED).map((one) => (
+        {found.map((one) => (
           <SubscriberRow key={one.id} subscriber={one} onRemove={() => drop(one.id)} />
         ))}
       </ul>
-      {found.length > MAX_LISTED && <p className="muted">And {found.length - MAX_LISTED} more.</p>}
+      {more > 0 && <p className="muted">And {more} more.</p>}
     </Section>
   );
 }

@@ -101,6 +101,7 @@ export const telegram = strict({
       '^(?:[^<>@#&]|&(?:amp|lt|gt);|[@#]\\u2060|</?(?:b|code)>|<a href="https?://[^\\s<>"]+">|</a>)+$',
   }),
   parse_mode: Type.Literal('HTML'),
+  disable_notification: Type.Optional(Type.Boolean()),
   link_preview_options: strict({ is_disabled: Type.Literal(true) }),
 });
 

@@ -79,6 +79,8 @@ export interface Team {
 
 interface Notified {
   readonly atMs: number;
+  /** A silence or maintenance has ended since. */
+  readonly isOwed?: boolean;
 }
 
 /** One monitor's expected state, according to the documented table. */
@@ -95,6 +97,7 @@ export class Modelled {
   isDown = false;
   /** Incident openings and resolutions since watching began. A third would count as flapping. */
   turns = 0;
+  #wasMuted = false;
   readonly #notified = new Map<number, Notified>();
 
   #isMuted(atMs: number, teams: readonly Team[]): boolean {
@@ -132,14 +135,28 @@ export class Modelled {
     if (!this.isDown) {
       const all = [...this.#notified.keys()];
       this.#notified.clear();
+      this.#wasMuted = false;
       return all.map((receiver) => [receiver, 'incident.resolved']);
     }
-    if (this.#isMuted(atMs, teams) || this.#findHold(atMs, teams) !== null) return [];
+    const hold = this.#findHold(atMs, teams);
+    const isMuted =
+      this.#isMuted(atMs, teams) || (hold instanceof Modelled && hold.#isMuted(atMs, teams));
+    const routed = this.#listAlerts(teams).map(([receiver]) => receiver);
+    for (const [receiver, { atMs: lastMs, isOwed }] of this.#notified) {
+      const isResumed = isOwed === true || (this.#wasMuted && !isMuted);
+      this.#notified.set(receiver, {
+        atMs: lastMs,
+        isOwed: isResumed && routed.includes(receiver),
+      });
+    }
+    this.#wasMuted = isMuted;
+    if (isMuted || hold !== null) return [];
     return this.#listAlerts(teams).flatMap(([receiver, everyMinutes]): [number, string][] => {
       const known = this.#notified.get(receiver);
-      if (known !== undefined && atMs - known.atMs < everyMinutes * MINUTE) return [];
+      if (known?.isOwed === false && atMs - known.atMs < everyMinutes * MINUTE) return [];
       this.#notified.set(receiver, { atMs });
-      return [[receiver, known === undefined ? 'incident.opened' : 'incident.reminder']];
+      const repeat = known?.isOwed ? 'incident.escalated' : 'incident.reminder';
+      return [[receiver, known === undefined ? 'incident.opened' : repeat]];
     });
   }
 }

@@ -20,7 +20,9 @@ export function historyOf(predicate: UptimePredicate): HistoryEvent[] {
   const revisions = history?.revisions ?? [];
   const windows = maintenance.map(({ window, startsAt, endsAt, excludedFrom }): HistoryEvent => {
     const effect = excludedFrom === null ? 'counted' : `excluded from ${timeInWords(excludedFrom)}`;
-    const words = `maintenance ${window}, until ${timeInWords(endsAt)}; ${effect}`;
+    // The part of a shared window that names one client has no id of its own.
+    const name = window === 'maintenance' ? window : `maintenance ${window}`;
+    const words = `${name}, until ${timeInWords(endsAt)}; ${effect}`;
     return { at: startsAt, kind: 'maintenance window', words };
   });
   return [

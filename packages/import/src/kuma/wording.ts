@@ -49,6 +49,9 @@ const ASSIGNED: Readonly<Record<string, string>> = {
   state: choose('state', '"✅ Up"', '"🔴 Down"'),
   state_code: choose('state_code', '1', '0'),
   detail: choose('detail', '"OK"', 'reason'),
+  // Kuma's monitors of a URL have none, and templates tell them from others by that.
+  hostname:
+    '{% assign scheme = monitor.target | slice: 0, 2 %}{% if scheme == "ht" or scheme == "ws" %}{% assign hostname = nil %}{% else %}{% assign hostname = monitor.target %}{% endif %}',
   local_time: '{% assign local_time = at | date: "%Y-%m-%d %H:%M:%S" %}',
   utc_time: '{% assign utc_time = at | date: "%Y-%m-%d %H:%M:%S", 0 %}',
 };
@@ -60,7 +63,8 @@ function choose(name: string, up: string, down: string): string {
 const VARIABLES: ReadonlyMap<string, string> = new Map(
   Object.entries({
     'monitor.name': 'name NAME monitorJSON.name',
-    'monitor.target': 'hostnameOrURL HOSTNAME_OR_URL monitorJSON.url monitorJSON.hostname',
+    'monitor.target': 'hostnameOrURL HOSTNAME_OR_URL monitorJSON.url',
+    hostname: 'monitorJSON.hostname',
     title: 'msg',
     state: 'status STATUS',
     state_code: 'heartbeatJSON.status',

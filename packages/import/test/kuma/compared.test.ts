@@ -107,7 +107,7 @@ const NOTED: Readonly<Record<string, string>> = {
   'SNMP version 3': 'sends its user name',
 };
 
-test.each(['healthy', 'faulty'] as const)('%s targets', { timeout: 60_000 }, async (now) => {
+test.each(['healthy', 'faulty'] as const)('%s targets', async (now) => {
   state = now;
   const column = recording.states.indexOf(now);
   const compared = recording.monitors.filter(({ row }) => !NOT_REPEATED.has(row['type']));

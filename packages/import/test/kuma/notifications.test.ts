@@ -64,6 +64,13 @@ test.each([
     },
     { text: '{% if monitor %}{{ title }}{% endif %}' },
   ],
+  [
+    { ...SMTP, customSubject: '{% if monitorJSON.hostname %}host{% endif %}' },
+    {
+      title:
+        '{% assign scheme = monitor.target | slice: 0, 2 %}{% if scheme == "ht" or scheme == "ws" %}{% assign hostname = nil %}{% else %}{% assign hostname = monitor.target %}{% endif %}{% if hostname %}host{% endif %}',
+    },
+  ],
 ])('the templates of %j become %j', (config, wording) => {
   expect(read(config)).toMatchObject({ channels: [{ wording }], notes: [] });
 });

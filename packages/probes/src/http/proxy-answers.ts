@@ -18,6 +18,9 @@ const SQUID_NO_ROUTE = / (?:97|99|100|101)$/;
 /** Squid has nowhere to send the request: the name does not exist, or its own parent or name server is dead. */
 const SQUID_NO_DESTINATION = /^ERR_READ_ERROR 0$|^ERR_CANNOT_FORWARD\b/;
 
+/** tinyproxy's errors about the server that it asked (`reqs.c` in its source). */
+const TINYPROXY_TARGET = ['Unable to connect', 'Could not retrieve all the headers'];
+
 /** The agent abstains unless it learns more. */
 export class AmbiguousAnswer extends ProbeFailure {
   /** Whether the proxy had found the target's addresses. */
@@ -70,7 +73,7 @@ function isFromProxy({ status, headers }: ResponseHead): boolean {
 function blamesTarget({ status, reason, headers }: ResponseHead): boolean {
   const squid = headers.get('x-squid-error');
   if (squid !== undefined) return SQUID_TARGET.test(squid) && !isAmbiguous(squid);
-  if (isTinyproxy(headers)) return reason === 'Unable to connect';
+  if (isTinyproxy(headers)) return TINYPROXY_TARGET.includes(reason ?? '');
   return status >= 502 && status <= 504;
 }
 

@@ -152,6 +152,13 @@ export function outageLength(incident: Timed, nowMs: number): number {
   return Math.min(spanMs, outageMs ?? Infinity);
 }
 
+/** The failing time in maintenance that `outageLength` leaves out of an outage that is over, in ms. 0 below a second. */
+export function plannedLength(incident: Timed): number {
+  const { outageMs = 0 } = incident;
+  const plannedMs = outageEnd(incident) === null ? 0 : outageMs - outageLength(incident, 0);
+  return plannedMs < 1_000 ? 0 : plannedMs;
+}
+
 /** A diagnostic that may explain an incident. It never affects the verdict. */
 export const IncidentFinding = Strict({
   /** Null for the coordinator's findings: deployments, maintenance, other incidents. */

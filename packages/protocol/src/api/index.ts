@@ -9,6 +9,7 @@ export * from './captures.ts';
 export * from './changes.ts';
 export * from './channels.ts';
 export * from './checks.ts';
+export * from './client-removal.ts';
 export * from './deployments.ts';
 export * from './domains.ts';
 export * from './drain.ts';

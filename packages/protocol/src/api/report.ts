@@ -38,6 +38,9 @@ export type ReportSender = Static<typeof ReportSender>;
 export const ReportSummary = Strict({
   monitor: Slug,
   name: Type.String(),
+  /** In a group's report, the time that the monitor was in the group. Older servers omit both. */
+  from: Type.Optional(Timestamp),
+  to: Type.Optional(Timestamp),
   /** Null for a preview. A signed report never changes. */
   signedAt: Nullable(Timestamp),
   /** Null where nothing was measured. */
@@ -78,7 +81,7 @@ export const ReportLinkResource = Strict({
   url: Type.String(),
   /** Null for the report of one monitor. */
   group: Nullable(Type.String()),
-  /** Of a group, those that it had when the link was created. Otherwise the monitor, then its vendor. */
+  /** Of a group, those that it had in the period. Otherwise the monitor, then its vendor. */
   monitors: Type.Array(Slug),
   from: Timestamp,
   to: Timestamp,

@@ -22,7 +22,11 @@ export interface Claim {
 }
 
 /** A selector as it is evaluated. It is never stored or signed in this form. */
-export type ConfinedSelector = Selector & { readonly within?: Claim };
+export type ConfinedSelector = Selector & {
+  readonly within?: Claim;
+  /** The ids of monitors that it no longer covers. */
+  readonly except?: readonly string[];
+};
 
 export const confine = (selector: Selector, claim: Claim | null): ConfinedSelector =>
   claim === null || claim.teams.length === 0 ? selector : { ...selector, within: claim };
@@ -59,6 +63,7 @@ export function isSelected(monitor: Selectable, selector: ConfinedSelector): boo
     (!isNoticeName(id) ||
       selector.monitors?.some((one) => isNoticeName(one) && fits(id, one)) === true) &&
     isWithinClaim(monitor, selector.within) &&
+    selector.except?.includes(id) !== true &&
     (selector.monitors?.some((one) => fits(id, one) || (fits(name, one) && mayBeName(one))) ??
       true) &&
     (selector.groups?.some((one) => fits(group, one)) ?? true) &&

@@ -3,17 +3,19 @@
  *
  * A channel is one receiver, which lists a page for each
  * step that names it, repeats included. Its first page is the receiver's first notification, and
- * `nextPageAtMs` holds the next of the others. Pages that fall into one suppression are sent as one.
+ * `nextPageAtMs` holds the next of the others. Overdue pages are sent as one.
  *
  * The times count from the start of the escalation, which is the latest of these:
  *
  *     the alert's first notification, or its opening if no channel is notified at once
- *       (for an incident that joins a group with the same steps: the start of that escalation)
+ *       (for an incident that joins a group with the same steps, or an episode of flapping: the start of that escalation)
+ *       (for an alert whose first page a dependency stands for: the time of that page)
  *     when the channel was added, or the escalation started again (`namedAtMs`)
  *
  * Each event that moves the clock has a function here:
  *
  *     an acknowledgement ------ `stopClock`, and `restartClock` when it ends
+ *     the end of a pause ------ `resumeClock`
  *     escalating by hand ------ `skipToStep`
  *     a notification ---------- `planNextPage`
  *     new settings ------------ `carryClock` and `joinClock`
@@ -62,7 +64,12 @@ export function escalationStart(alert: AlertState, receiver: Receiver): number |
   const ownMs = receivers.some(({ afterMs }) => afterMs === 0)
     ? Math.min(...receivers.map((one) => firstNotifiedAt(one) ?? Infinity))
     : (alert.warnedAtMs ?? alert.openedAtMs);
-  const sinceMs = Math.min(ownMs, alert.member?.escalatesFromMs ?? Infinity);
+  const sinceMs = Math.min(
+    ownMs,
+    alert.member?.escalatesFromMs ?? Infinity,
+    alert.escalatesFromMs ?? Infinity,
+    alert.coveredFromMs ?? Infinity,
+  );
   return sinceMs === Infinity ? null : Math.max(sinceMs, receiver.namedAtMs ?? sinceMs);
 }
 
@@ -132,7 +139,7 @@ export function restartClock(alert: AlertState, atMs: number): AlertState {
   const delays = alert.receivers.flatMap((receiver) => listPages(receiver)[0]?.afterMs ?? []);
   const firstMs = delays.length === 0 ? 0 : Math.min(...delays);
   // Notified receivers have already waited for the first step, so they skip its delay. Pending ones wait in full.
-  return mapReceivers({ ...alert, escalated: undefined }, (one) =>
+  return mapReceivers({ ...alert, escalated: undefined, repeatedStepMs: undefined }, (one) =>
     startClock(one, isPending(one) ? atMs : atMs - firstMs),
   );
 }
@@ -142,6 +149,48 @@ export const repeatFirstPages = (alert: AlertState, atMs: number): AlertState =>
   mapReceivers(alert, (one) =>
     isFiring(one) ? withNextPage(one, listPageTimes(alert, one, atMs)[0]) : one,
   );
+
+/**
+ * Goes on where it stopped at `pausedAtMs`. With `repeatsStep`, the step whose turn it was is paged again. That step gets its
+ * whole time again only once, or frequent pauses would keep the next one from ever coming.
+ */
+export function resumeClock(
+  alert: AlertState,
+  { pausedAtMs, repeatsStep }: { readonly pausedAtMs: number; readonly repeatsStep: boolean },
+  atMs: number,
+): AlertState {
+  const { escalated: byHand, repeatedStepMs = -1 } = alert;
+  // A step that was due while the server was away has not had its turn.
+  const pages = alert.receivers.filter(isFiring).flatMap(listPages);
+  const turnsMs: number[] = [];
+  const resume = (startMs: number, atLeastMs = 0) => {
+    const passedMs = Math.max(atLeastMs, pausedAtMs - startMs);
+    const reachedMs = pages.map(({ stepMs }) => stepMs).filter((ms) => ms <= passedMs);
+    const turnMs = Math.max(atLeastMs, ...reachedMs);
+    turnsMs.push(turnMs);
+    return { turnMs, startMs: atMs - (repeatsStep && turnMs > repeatedStepMs ? turnMs : passedMs) };
+  };
+  const ofHand = byHand && resume(byHand.atMs - byHand.stepMs, byHand.stepMs);
+  const escalated = byHand && ofHand && { ...byHand, atMs: ofHand.startMs + byHand.stepMs };
+  const resumed = mapReceivers({ ...alert, escalated }, (receiver) => {
+    const beforeMs = escalationStart(alert, receiver);
+    if (beforeMs === null || isListener(receiver)) return receiver;
+    const isByHand = escalatedFor(alert, receiver) !== undefined;
+    const { startMs, turnMs } = isByHand && ofHand ? ofHand : resume(beforeMs);
+    const moved = isByHand ? receiver : startClock(receiver, startMs);
+    if (!repeatsStep || !isFiring(moved))
+      return withNextPage(
+        moved,
+        receiver.nextPageAtMs && receiver.nextPageAtMs + startMs - beforeMs,
+      );
+    const isTheirTurn = listPages(moved).some(({ afterMs }) => afterMs === turnMs);
+    const laterMs = listPageTimes({ ...alert, escalated }, moved, atMs).find((ms) => ms >= atMs);
+    return withNextPage(moved, isTheirTurn ? atMs : laterMs);
+  });
+  return repeatsStep && pages.length > 0
+    ? { ...resumed, repeatedStepMs: Math.max(repeatedStepMs, ...turnsMs) }
+    : resumed;
+}
 
 /** Moves the start back, so that the step is due at `escalated.atMs`. The later steps keep their distance from it. */
 export function skipToStep(

@@ -28,7 +28,7 @@ export function withItem(
     pending: [],
   };
   const earliest = (before.sentAtMs ?? -Infinity) + intervalMs;
-  const readyAtMs = before.readyAtMs ?? Math.max(atMs + waitMs, earliest);
+  const readyAtMs = Math.min(before.readyAtMs ?? Infinity, Math.max(atMs + waitMs, earliest));
   return { ...before, waitMs, intervalMs, readyAtMs, pending: [...before.pending, item] };
 }
 

@@ -4,6 +4,7 @@ import { findReceiver, listResponders, type AlertState } from '../model/alert.ts
 import type { RoutingConfig } from '../model/config.ts';
 import { findStandIn } from '../model/stand-in.ts';
 import type { InheritedAck, RoutingState } from '../model/state.ts';
+import { wasTold } from '../told/told.ts';
 import { areStrangers, isOpen, isPartOf } from './incident-groups.ts';
 import { isObserved } from './observed.ts';
 
@@ -30,7 +31,7 @@ export function listInheritedAcks(
   atMs: number,
 ): InheritedAck[] {
   const open = wave.filter(isOpen);
-  const waiting = open.filter(({ acknowledged }) => acknowledged === null);
+  const waiting = open.filter((one) => one.acknowledged === null && !isCoveredUntold(one));
   if (waiting.length === 0) return [];
   const answered = open.filter(({ acknowledged }) => acknowledged !== null);
   const distinct = [...new Map(answered.map((one) => [nameAnswer(one, config), one])).values()];
@@ -40,6 +41,15 @@ export function listInheritedAcks(
     );
     return peer === undefined ? [] : { key: alert.facts.key, from: peer.facts.key };
   });
+}
+
+/** Its dependency holds its pages, so it needs no acknowledgement, and gets none before somebody has heard of it. */
+function isCoveredUntold(alert: AlertState): boolean {
+  const responders = listResponders(alert);
+  return (
+    responders.length > 0 &&
+    responders.every((one) => one.hold?.alert !== undefined && !wasTold(one))
+  );
 }
 
 /** A spare's acknowledgement answers for its outage, not only for its warning, once the composite that names it has one. */

@@ -23,7 +23,7 @@ import { escalationStart, listPages } from '../escalation/clock.ts';
 import { isDone, listResponders, type AlertState, type Membership } from '../model/alert.ts';
 import type { RoutingConfig } from '../model/config.ts';
 import type { AlertChange, AlertFacts } from '../model/facts.ts';
-import { isOutage, isRegionalOutage, readRecordId } from '../model/kinds.ts';
+import { flappingKey, isOutage, isRegionalOutage, readRecordId } from '../model/kinds.ts';
 import { Index, OutageIndex } from './outage-index.ts';
 import { pageAgain } from './regroup.ts';
 
@@ -236,7 +236,8 @@ export class IncidentGroups {
   }
 
   *#relateTo(alert: AlertState, keys: Iterable<string>): Generator<Related> {
-    const outage = asOutage(alert);
+    const own = asOutage(alert);
+    const outage = own && { ...own, isFlapping: this.#alerts.has(flappingKey(own.monitor.id)) };
     for (const key of keys) {
       const other = this.#alerts.get(key);
       if (other === undefined || !this.#canBeJoined(other)) continue;
@@ -268,7 +269,7 @@ export class IncidentGroups {
     const steps = nameSteps(alert);
     const twin = this.findPeer(
       alert,
-      (peer) => isOpen(peer) && peer.acknowledged === null && nameSteps(peer) === steps,
+      (peer) => isOpen(peer) && !peer.acknowledged && !peer.pause && nameSteps(peer) === steps,
     );
     const [first] = listResponders(twin);
     if (twin === undefined || first === undefined) return;
@@ -316,7 +317,10 @@ const isPlaced = ({ member }: AlertState): boolean =>
 function asOutage(alert: AlertState): Outage | null {
   const { monitor, dependsOn, signs = [], settleMs, passedAtMs } = alert.facts;
   const { sinceMs: openedAtMs, failedAtMs } = findPlace(alert);
-  return monitor && { monitor, dependsOn, signs, settleMs, openedAtMs, failedAtMs, passedAtMs };
+  const times = { settleMs, openedAtMs, failedAtMs, passedAtMs };
+  return (
+    monitor && { monitor, dependsOn, signs, ...times, isAcknowledged: alert.acknowledged !== null }
+  );
 }
 
 function findFaultEnd(wave: readonly AlertState[]): number | null {

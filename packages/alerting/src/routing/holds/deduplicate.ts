@@ -86,9 +86,9 @@ function findPagedPeer(step: ItemStep, notifying: Notifying): AlertState | undef
   return findFiring(notifying, (peer, theirs) => {
     if (!isOpen(peer) || !isRecent(step, receiver, theirs, context.atMs)) return false;
     if (isFirst && isDeduplicated(theirs)) return false;
-    // A dependent that paged before its dependency failed has woken the channel for both.
+    // A dependent that has paged, before its dependency failed or in a later step, has woken the channel for both.
     const held = context.suppressAlert(peer, theirs);
-    const isHeld = held !== null && !(isFirst && held.kind === 'inhibition');
+    const isHeld = held !== null && !(held.kind === 'inhibition' && step !== 'updated');
     const page = { alert, channel: receiver.channel };
     return inhibits({ alert: peer, as: 'peer', isHeld }, page, context) !== null;
   });

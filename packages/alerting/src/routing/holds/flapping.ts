@@ -8,24 +8,32 @@
  *                 or the fourth change of one incident's verdict
  *     flapping -- no change for CALM_AFTER --------------------------> calm, and counts again
  *
+ * Outages that began in maintenance are not counted, nor those that people have marked as false alarms or as planned.
+ *
  * A calm monitor is reported at once. The change that makes it flap is notified at once, as a separate
- * flapping alert. After that, incidents are still recorded, but notified only once they have been open
- * for LASTS_AFTER. So flapping delays a lasting outage by that much at most, and never its reminders or
- * its recovery.
+ * flapping alert, which has the steps and reminders of the whole episode: see `turn/episode.ts`. Incidents are still
+ * recorded, but notified only once they have been open for LASTS_AFTER.
  *
  * The last message stays true: once a state has lasted STABLE_AFTER, each receiver that was last notified of
  * another one gets an update: of the incident if it was notified of that, or else of the flapping alert.
  */
 import { HOUR_MS, type Verdict } from '@trustmonitor/protocol';
-import type { MonitorMemory } from '../model/alert.ts';
+import {
+  listResponders,
+  type AlertState,
+  type IncidentChange,
+  type MonitorMemory,
+} from '../model/alert.ts';
 import type { AlertFacts } from '../model/facts.ts';
+import { flappingKey } from '../model/kinds.ts';
+import { isPending } from '../model/receiver.ts';
 
 const TURNS = 5;
 const VERDICT_CHANGES = 4;
 export const CALM_AFTER_MS = 1_800_000;
 export const LASTS_AFTER_MS = 300_000;
 /** A wrong last message must be corrected within two minutes, and grouping and delivery need the rest. */
-export const STABLE_AFTER_MS = 90_000;
+const STABLE_AFTER_MS = 90_000;
 /** Longer than any dependent needs to recover, and than any symptom looks back. */
 const RECOVERED_FOR_MS = 24 * HOUR_MS;
 
@@ -37,27 +45,45 @@ export const CALM: MonitorMemory = {
   recoveredAtMs: null,
 };
 
-export const flappingKey = (monitor: string): string => `flapping/${monitor}`;
-
 /** The flapping alert, routed like the incident that triggered it. */
 export function flappingFacts(incident: AlertFacts, monitor: string): AlertFacts {
   return { ...incident, key: flappingKey(monitor), kind: 'flapping' };
 }
 
+/** Whether these are the facts of a flapping alert whose monitor is up for now. */
+export const isBetweenOutages = (
+  { kind, monitor }: AlertFacts,
+  { incidents }: { readonly incidents: ReadonlyMap<string, AlertFacts> },
+): boolean => kind === 'flapping' && !incidents.has(monitor?.id ?? '');
+
+/** Whether an outage of a flapping monitor has the episode's steps and reminders, in place of the flapping alert. */
+export const leadsEpisode = (incident: AlertState, atMs: number): boolean =>
+  atMs >= incident.openedAtMs + LASTS_AFTER_MS || !listResponders(incident).every(isPending);
+
 /** Records that an incident opened, resolved or changed its verdict. */
 export function noteChange(
   memory: MonitorMemory,
-  { news, isTurn }: { readonly news: number; readonly isTurn: boolean },
+  { news, isTurn, incident }: Omit<IncidentChange, 'atMs'> & { readonly news: number },
   atMs: number,
 ): MonitorMemory {
   const recent = memory.changes.filter((change) => atMs - change.atMs < HOUR_MS);
-  const all = [...recent, { atMs, isTurn }];
+  const all = [...recent, { atMs, isTurn, incident }];
   const turns = all.filter((change) => change.isTurn).slice(-TURNS);
   const verdicts = isTurn ? [] : all.filter((change) => !change.isTurn).slice(-VERDICT_CHANGES);
   const changes = [...turns, ...verdicts];
   const isOften = turns.length === TURNS || verdicts.length === VERDICT_CHANGES;
   const flappingSinceMs = memory.flappingSinceMs ?? (isOften ? atMs : null);
   return { ...memory, changes, flappingSinceMs, lastTurn: news };
+}
+
+/** Forgets the changes of these incidents. That ends the flapping, which they helped to cause. Returns the same object if there are none. */
+export function withoutExcused(
+  memory: MonitorMemory,
+  excused?: ReadonlySet<string>,
+): MonitorMemory {
+  const changes = memory.changes.filter(({ incident = '' }) => excused?.has(incident) !== true);
+  if (changes.length === memory.changes.length) return memory;
+  return { ...memory, changes, flappingSinceMs: null, lastWords: [] };
 }
 
 /** Applies elapsed time. Null once the memory can be dropped. */

@@ -14,7 +14,6 @@ import type { AlertFacts } from '../model/facts.ts';
 import type { SharedEnd } from '../model/message.ts';
 import {
   addressOf,
-  firstNotifiedAt,
   isDeduplicated,
   isFiring,
   isListener,
@@ -26,6 +25,7 @@ import { findStandIn } from '../model/stand-in.ts';
 import { maySee } from '../receivers/callees.ts';
 import { hasLeft, nameFormerly } from '../receivers/listeners.ts';
 import { hadMessage, wasTold } from '../told/told.ts';
+import type { RoutingContext } from './context.ts';
 import { sendNothing, type Decision } from './decision.ts';
 
 interface Notifying {
@@ -33,7 +33,7 @@ interface Notifying {
   /** As it was before the decision. */
   readonly receiver: Receiver;
   readonly groups: IncidentGroups;
-  readonly context: { readonly atMs: number; readonly config: RoutingConfig };
+  readonly context: Pick<RoutingContext, 'atMs' | 'config' | 'batches'>;
 }
 
 /** Null if the decision stands. */
@@ -42,7 +42,7 @@ export function deduplicateRecovery(decision: Decision, notifying: Notifying): D
     alert,
     receiver,
     groups,
-    context: { atMs, config },
+    context: { atMs, config, batches },
   } = notifying;
   const [isUnsent, lastNotifiedAtMs] = [isDeduplicated(receiver), lastNotifiedAt(receiver)];
   const unsent = {
@@ -51,18 +51,22 @@ export function deduplicateRecovery(decision: Decision, notifying: Notifying): D
   };
   if (hasLeft(alert, receiver, config)) return wasTold(receiver) ? null : unsent;
   const lasts = !isUnsent && groups.findPeer(alert, isOpen) !== undefined;
+  const awaitsFirst = ({ facts }: AlertState, { group }: Receiver): boolean =>
+    batches.get(group)?.pending.some((one) => one.alert === facts.key && one.isFirst) === true;
   const willSend = (peer: AlertState): boolean => {
     const theirs = peer.receivers.find((one) => addressOf(one) === addressOf(receiver));
     if (theirs?.onResolve !== true || isDeduplicated(theirs)) return false;
     if (hasLeft(peer, theirs, config)) return false;
+    // That page may be taken back, and its recovery with it.
+    if (!isUnsent && awaitsFirst(peer, theirs)) return false;
     // Of several that paged, as before a merge, one stands for the others.
     if (!isFiring(theirs)) return lastNotifiedAt(theirs) === atMs;
     // After another message in this turn, the peer would take this end for sent.
     return isUnsent || (lasts && peer.over !== null && lastNotifiedAtMs !== atMs);
   };
-  // Its opening may be in another batch of this turn, and so arrive after the peer's end.
-  const isNew = !isUnsent && firstNotifiedAt(receiver) === atMs;
-  if (!isNew && groups.findPeer(alert, willSend) !== undefined) return unsent;
+  // Its opening may wait in another batch, and so arrive after the peer's end.
+  if (!awaitsFirst(alert, receiver) && groups.findPeer(alert, willSend) !== undefined)
+    return unsent;
 
   const heard = listHeard(groups.listWave(alert), receiver, config);
   const endedAtMs = alert.over?.atMs ?? atMs;

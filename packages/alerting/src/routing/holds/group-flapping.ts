@@ -3,9 +3,9 @@
  * this monitor's. It still gets the group's page for an outage that lasts: see `suppressWhileFlapping`.
  */
 import type { AlertState } from '../model/alert.ts';
+import { flappingKey } from '../model/kinds.ts';
 import type { Receiver, Suppression } from '../model/receiver.ts';
 import type { RoutingContext } from './context.ts';
-import { flappingKey } from './flapping.ts';
 import { inhibits } from './inhibition.ts';
 
 const WITH_GROUP: Suppression = {

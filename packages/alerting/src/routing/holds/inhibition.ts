@@ -6,7 +6,7 @@
  */
 import { hasSurvived } from '../../incident-groups/relate.ts';
 import { isWorse } from '../../severity.ts';
-import { firstDelayMs, listPages } from '../escalation/clock.ts';
+import { firstDelayMs, listPages, nextPageAt } from '../escalation/clock.ts';
 import { answersFor } from '../grouping/group-acks.ts';
 import { areStrangers, isPartOf } from '../grouping/incident-groups.ts';
 import { isObserved } from '../grouping/observed.ts';
@@ -109,15 +109,16 @@ function isAnswered({ alert, as }: Candidate, page: AlertState, config: RoutingC
 }
 
 function wakesInPlace({ alert, as }: Candidate, page: AlertState, now: Now): boolean {
-  const { config } = now;
+  const { config, escalatesTo } = now;
   if (onlyWarns(alert, config) && !onlyWarns(page, config)) return false;
   const theirs = listReached(alert, now);
   const theirsMs = findWakeDelay(theirs, config);
-  const takesStep = (one: Receiver): boolean =>
-    one.channel === now.escalatesTo ||
-    (wakes(one.channel, config) && listPages(one).some(({ stepMs }) => stepMs > 0));
-  if (now.escalatesTo !== undefined && (!theirs.some(takesStep) || isLaterFault(alert, page)))
-    return false;
+  if (escalatesTo !== undefined) {
+    const takesStep = (one: Receiver): boolean =>
+      one.channel === escalatesTo.channel &&
+      (isFiring(one) || firstDelayMs(one) <= firstDelayMs(escalatesTo));
+    if (!theirs.some(takesStep) || isLaterFault(alert, page)) return false;
+  }
   if (theirsMs === 0) return true;
   // A failing channel may work again, so one of the two alerts must try it.
   const failingChannels = (config.failingChannels ?? []).filter((id) => findReceiver(alert, id));
@@ -136,7 +137,7 @@ function wakesInPlace({ alert, as }: Candidate, page: AlertState, now: Now): boo
 }
 
 /** Whether it began too late to be the cause of the page's outage. Its escalation then must not postpone that of the page. */
-export const isLaterFault = ({ facts }: AlertState, page: AlertState): boolean =>
+const isLaterFault = ({ facts }: AlertState, page: AlertState): boolean =>
   hasSurvived(facts, { openedAtMs: page.worsenedAtMs ?? page.openedAtMs });
 
 const onlyWarns = ({ facts }: AlertState, config: RoutingConfig): boolean =>
@@ -167,7 +168,8 @@ function listReached(alert: AlertState, { config, atMs }: Now): Receiver[] {
     const { channel } = receiver;
     if (isUnrouted(receiver) || !reaches(channel, facts, config)) return false;
     if (config.failingChannels?.includes(channel) === true) return false;
-    if (!isPending(receiver)) return true;
+    // One whose next page is overdue is held, like one that has had none.
+    if (!isPending(receiver) && atMs < (nextPageAt(receiver) ?? Infinity)) return true;
     return receiver.hold?.kind !== 'region' && suppressInQuietHours(receiver, facts, atMs) === null;
   });
 }

@@ -4,7 +4,7 @@
  * That is decided again in each turn, and an alert's stored facts stay those of an outage. So a router that cannot see
  * the composite pages as usual: one in memory, or one of an earlier release.
  */
-import { indexByTraits, listWantedTraits } from '@trustmonitor/protocol';
+import { indexByTraits, listWantedTraits, type Selectable } from '@trustmonitor/protocol';
 import { CLOSE_IN_TIME_MS, isDependent } from '../../incident-groups/relate.ts';
 import { isPartOf, listMemberTraits, listOwnTraits } from '../grouping/incident-groups.ts';
 import type { AlertState } from '../model/alert.ts';
@@ -13,6 +13,7 @@ import type { AlertFacts, Moment } from '../model/facts.ts';
 import type { Item } from '../model/message.ts';
 import { findStandIn } from '../model/stand-in.ts';
 import type { RoutingState } from '../model/state.ts';
+import { onePerRoute } from '../receivers/match-routes.ts';
 import { mayBlind } from '../receivers/notices.ts';
 import { currentFacts, newAlert, wasSpare } from '../receivers/settings.ts';
 import type { Now } from './context.ts';
@@ -47,7 +48,25 @@ export function withSpares(
   // A person who escalates an outage wants somebody paged.
   for (const { facts, escalated } of open)
     if (escalated && facts.kind === 'incident') spares.delete(facts.monitor?.id ?? '');
-  return { ...config, spares };
+  const all = [...open, ...news].map(({ facts }) => facts);
+  return { ...config, spares, sparesByRoute: pickByRoute(all, spares, config) };
+}
+
+function pickByRoute(
+  failed: readonly AlertFacts[],
+  spares: ReadonlyMap<string, StandIn>,
+  config: RoutingConfig,
+): Map<string, Selectable[]> {
+  const byComposite = new Map<string, AlertFacts[]>();
+  for (const facts of spares.size === 0 ? [] : failed) {
+    const composite = spares.get(facts.monitor?.id ?? '')?.monitor.id;
+    if (composite === undefined || facts.kind !== 'incident') continue;
+    if (!byComposite.has(composite)) byComposite.set(composite, []);
+    byComposite.get(composite)?.push({ ...currentFacts(facts, config), severity: 'critical' });
+  }
+  const pick = (all: readonly AlertFacts[]): Selectable[] =>
+    onePerRoute(all, config.tree).flatMap(({ monitor }) => monitor ?? []);
+  return new Map([...byComposite].map(([composite, all]) => [composite, pick(all)]));
 }
 
 /** Also just afterwards, because the other members return one by one. */

@@ -1,6 +1,5 @@
 /** What can hold a notification, in order. The first stage that holds it gives the reason. The API calls that a hold. */
-import { escalationStart } from '../escalation/clock.ts';
-import { listResponders, type AlertState } from '../model/alert.ts';
+import type { AlertState } from '../model/alert.ts';
 import type { RoutingConfig } from '../model/config.ts';
 import type { Moment } from '../model/facts.ts';
 import {
@@ -18,7 +17,7 @@ import { deduplicate } from './deduplicate.ts';
 import { dependentsOf, inhibition } from './dependencies.ts';
 import { findExplanation } from './explained.ts';
 import { suppressSharedFlapping } from './group-flapping.ts';
-import { isLaterFault, isWokenLater } from './inhibition.ts';
+import { isWokenLater } from './inhibition.ts';
 import { withSpares } from './spares.ts';
 import {
   suppressIfAcknowledged,
@@ -44,7 +43,7 @@ interface Stage {
   readonly ofMonitor?: Holds<[Dependent, RoutingContext, AlertState]>;
   readonly ofAlert?: Holds<[AlertState, RoutingContext]>;
   /** Holds the kinds of notification in `holds`. */
-  readonly ofReceiver?: Holds<[AlertState, Receiver, RoutingContext]>;
+  readonly ofReceiver?: Holds<[AlertState, Receiver, RoutingContext, Due]>;
   readonly holds?: readonly Due[];
   /** Leaves out what is about to be sent. */
   readonly ofMessage?: typeof deduplicate;
@@ -74,8 +73,7 @@ export const STAGES: readonly Stage[] = [
   { name: 'explanation', ofReceiver: findExplanation, holds: FIRING },
   { name: 'escalation', ofReceiver: forResponders(suppressUntilStep), holds: ['first'] },
   { name: 'flapping group', ofReceiver: suppressSharedFlapping, holds: ['first'] },
-  // Not repeats, or a verdict that keeps changing would put off every reminder.
-  { name: 'flapping', ofReceiver: suppressWhileFlapping, holds: ['first', 'handover', 'update'] },
+  { name: 'flapping', ofReceiver: suppressWhileFlapping, holds: FIRING },
   { name: 'quiet hours', ofReceiver: suppressIfQuiet, holds: [...FIRING, 'recovery'] },
   { name: 'incident group', ofMessage: deduplicate },
 ];
@@ -98,11 +96,10 @@ export function runStages(
   return alert.receivers.map((receiver) => {
     const ofAlert = ofAll && isListener(receiver) ? suppressAlert(alert, context, receiver) : ofAll;
     const hold = (due: Due): Suppression | null => {
-      const passed =
-        ofAlert && due === 'first' ? passInhibition(alert, receiver, ofAlert, context) : null;
-      if (ofAlert !== null && passed === null) return ofAlert;
+      const isPage = due === 'first' || due === 'repeat';
+      if (ofAlert !== null && !(isPage && passesCover(alert, receiver, context))) return ofAlert;
       return findFirst(receiver, ({ ofReceiver, holds }) =>
-        holds?.includes(due) ? ofReceiver?.(passed ?? alert, receiver, context) : null,
+        holds?.includes(due) ? ofReceiver?.(alert, receiver, context, due) : null,
       );
     };
     const notifying = { alert, receiver, groups: context.groups, context };
@@ -113,26 +110,10 @@ export function runStages(
   });
 }
 
-/**
- * A dependency that does not escalate stands only for the first page. Returns the alert as if that page had started
- * its escalation, or null if the receiver stays held.
- */
-function passInhibition(
-  alert: AlertState,
-  receiver: Receiver,
-  held: Suppression,
-  context: RoutingContext,
-): AlertState | null {
-  if (!isWokenLater(alert, receiver, context)) return null;
-  if (suppressAlert(alert, { ...context, escalatesTo: receiver.channel }) !== null) return null;
-  const cause = context.alerts.get(held.alert ?? '');
-  if (cause && isLaterFault(cause, alert) && escalationStart(alert, receiver) !== null)
-    return alert;
-  const startsMs =
-    cause === undefined ? [] : listResponders(cause).map((one) => escalationStart(cause, one) ?? 0);
-  const atMs = Math.max(alert.openedAtMs, receiver.namedAtMs ?? 0, ...startsMs);
-  return { ...alert, escalated: alert.escalated ?? { atMs, stepMs: 0, news: 0 } };
-}
+/** A dependency stands for the first page, and for a later step only if it pages that channel too. */
+const passesCover = (alert: AlertState, receiver: Receiver, context: RoutingContext): boolean =>
+  isWokenLater(alert, receiver, context) &&
+  suppressAlert(alert, { ...context, escalatesTo: receiver }) === null;
 
 /** What holds the whole alert: for this receiver, or else for all who respond. */
 export function suppressAlert(

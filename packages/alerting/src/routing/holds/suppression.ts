@@ -1,9 +1,9 @@
 /** The stages that hold a notification without another alert, such as silences. Their order is in `stages.ts`. */
 import { isSelected, type Selectable } from '@trustmonitor/protocol';
 import { isWorse } from '../../severity.ts';
-import { escalationStart, listPageTimes } from '../escalation/clock.ts';
+import { escalationStart, firstDelayMs, listPageTimes } from '../escalation/clock.ts';
 import { awaitRecoveryBeforeStep } from '../escalation/recheck.ts';
-import { findReceiver, type AlertState } from '../model/alert.ts';
+import { findReceiver, listResponders, type AlertState } from '../model/alert.ts';
 import type { RoutingConfig } from '../model/config.ts';
 import type { AlertFacts } from '../model/facts.ts';
 import {
@@ -14,16 +14,11 @@ import {
   type Suppression,
 } from '../model/receiver.ts';
 import { asRouted } from '../receivers/find-receivers.ts';
-import { hadMessage } from '../told/told.ts';
+import { SUMMARY_AFTER_MS, hadMessage, wasTold } from '../told/told.ts';
 import type { Dependent } from './causes.ts';
 import type { Now, RoutingContext } from './context.ts';
-import {
-  CALM,
-  findNotifiedVerdict,
-  LASTS_AFTER_MS,
-  STABLE_AFTER_MS,
-  stableAt,
-} from './flapping.ts';
+import type { Due } from './decision.ts';
+import { CALM, findNotifiedVerdict, LASTS_AFTER_MS, leadsEpisode, stableAt } from './flapping.ts';
 import { quietUntil } from './quiet-hours.ts';
 
 type Muted = (Suppression & { readonly kind: 'maintenance' | 'silence' }) | null;
@@ -79,10 +74,18 @@ export function suppressIfRegionsAreOut(
   };
 }
 
+export const ACKNOWLEDGED: Suppression = {
+  kind: 'acknowledged',
+  why: 'it is acknowledged',
+  by: null,
+  untilMs: null,
+  ends: 'the acknowledgement ends',
+};
+
 export function suppressIfAcknowledged(
   alert: AlertState,
   receiver: Responder,
-  { memoryOf, groups }: RoutingContext,
+  { memoryOf, groups, atMs }: RoutingContext,
 ): Suppression | null {
   const { acknowledged, member, facts } = alert;
   if (acknowledged === null) return null;
@@ -100,8 +103,27 @@ export function suppressIfAcknowledged(
   // The group may have been acknowledged before anybody heard of this member.
   if (isForGroup === true && !isOfComposite && !hasHeard && member && receiver.afterMs === 0)
     return null;
-  const ends = 'the acknowledgement ends';
-  return { kind: 'acknowledged', why: 'it is acknowledged', by: null, untilMs: null, who, ends };
+  const untilMs = findGrowth(alert, receiver, groups) + SUMMARY_AFTER_MS;
+  if (untilMs <= atMs) return null;
+  return { ...ACKNOWLEDGED, who, ...(untilMs < Infinity && { untilMs, ends: undefined }) };
+}
+
+/** For the first step of those who became responsible after the acknowledgement: when an outage joined that is news to them. */
+function findGrowth(
+  alert: AlertState,
+  receiver: Responder,
+  groups: RoutingContext['groups'],
+): number {
+  if (
+    !receiver.isAfterAck ||
+    listResponders(alert).some((one) => one.isAfterAck && one.afterMs < receiver.afterMs)
+  )
+    return Infinity;
+  const joined = groups.findPeer(alert, (peer) => {
+    const theirs = findReceiver(peer, receiver.channel);
+    return peer.over === null && theirs !== undefined && !theirs.isAfterAck && !wasTold(theirs);
+  });
+  return joined?.openedAtMs ?? Infinity;
 }
 
 /** For a receiver in a later step of an escalation. */
@@ -122,22 +144,43 @@ export function suppressUntilStep(
     : { ...waiting, why, untilMs };
 }
 
+const FLAPPING = { kind: 'flapping', why: 'it is flapping', by: null } as const;
+
 /** While its monitor flaps, suppresses an incident until it has lasted, and an update until the state is stable. */
 export function suppressWhileFlapping(
-  { facts: { kind, monitor }, openedAtMs }: AlertState,
+  alert: AlertState,
   receiver: Receiver,
   context: RoutingContext,
+  due: Due,
 ): Suppression | null {
-  const memory = monitor === null || kind !== 'incident' ? undefined : context.memoryOf(monitor.id);
-  const stableAtMs = memory === undefined ? null : stableAt(memory);
-  if (memory === undefined || stableAtMs === null) return null;
-  // Receivers of the flapping alert get its updates meanwhile, so they can wait longer than the others.
-  const waitMs =
-    findNotifiedVerdict(memory, receiver.channel) === undefined ? STABLE_AFTER_MS : LASTS_AFTER_MS;
-  const untilMs = isPending(receiver) ? openedAtMs + waitMs : stableAtMs;
-  return context.atMs < untilMs
-    ? { kind: 'flapping', why: 'it is flapping', by: null, untilMs }
-    : null;
+  const { kind, monitor } = alert.facts;
+  if (kind === 'flapping') return suppressEpisode(alert, receiver, context);
+  const memory = (kind === 'incident' && context.memoryOf(monitor?.id ?? '')) || CALM;
+  const stableAtMs = stableAt(memory);
+  // Not repeats, or a verdict that keeps changing would put off every reminder.
+  if (stableAtMs === null || due === 'repeat') return null;
+  if (isPending(receiver) && leadsEpisode(alert, context.atMs)) return null;
+  const untilMs = isPending(receiver) ? alert.openedAtMs + LASTS_AFTER_MS : stableAtMs;
+  if (context.atMs >= untilMs) return null;
+  const isKnown = findNotifiedVerdict(memory, receiver.channel) !== undefined;
+  return { ...FLAPPING, untilMs, ...(isKnown && { why: 'it is flapping, and that was notified' }) };
+}
+
+/** A flapping alert pages only while its monitor is down, and that outage does not page itself. */
+function suppressEpisode(
+  alert: AlertState,
+  receiver: Receiver,
+  { alerts, incidents, atMs }: RoutingContext,
+): Suppression | null {
+  const incident = alerts.get(incidents.get(alert.facts.monitor?.id ?? '')?.key ?? '');
+  if (incident === undefined) return { ...FLAPPING, untilMs: null, ends: 'it fails again' };
+  // An outage whose verdict keeps changing has been notified, but not that it flaps.
+  const isAnnouncement =
+    alert.openedAtMs > incident.openedAtMs &&
+    firstDelayMs(receiver) === 0 &&
+    listResponders(alert).every(isPending);
+  if (isAnnouncement || isListener(receiver) || !leadsEpisode(incident, atMs)) return null;
+  return { ...FLAPPING, untilMs: null, ends: 'this outage ends' };
 }
 
 export const suppressIfQuiet = (

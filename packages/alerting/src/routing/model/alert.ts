@@ -20,6 +20,16 @@ export interface AlertState {
   readonly escalated?:
     | { readonly atMs: number; readonly stepMs: number; readonly news: number }
     | undefined;
+  /** Since when its escalation stands still, and whether for a silence or maintenance: see `holds/pause.ts`. */
+  readonly pause?: { readonly atMs: number; readonly isMuted: boolean } | undefined;
+  /** The last step that has begun again after a silence or maintenance. */
+  readonly repeatedStepMs?: number | undefined;
+  /** For an outage of a flapping monitor: the start of the episode's escalation. See `turn/episode.ts`. */
+  readonly escalatesFromMs?: number | undefined;
+  /** When the page of a dependency, which stood for its own first page, was sent. See `holds/cover-clock.ts`. */
+  readonly coveredFromMs?: number | undefined;
+  /** It opened during maintenance, so it does not count towards flapping. */
+  readonly isPlanned?: true;
   /** When it last became more severe or spread, for which its dependencies are asked again. */
   readonly worsenedAtMs?: number | undefined;
   /** The dependency that fails in all of its regions, or did until `endedAtMs`. */
@@ -67,7 +77,7 @@ export interface Acknowledged extends AckScope {
   readonly isOfSpare?: true | undefined;
   /** Its author acknowledged the outage of its composite, which names this member. */
   readonly isOfComposite?: true | undefined;
-  /** The key of the warning that it was made for, until the store has recorded it for this alert too. */
+  /** The key of the warning or earlier outage that it was made for, until the store has recorded it for this alert too. */
   readonly carriedFrom?: string | undefined;
 }
 
@@ -91,10 +101,18 @@ export interface Membership extends Relation {
 /** How an alert ends without a recovery. */
 export type Ending = 'paused' | 'deleted' | 'closed' | 'unobserved';
 
+export interface IncidentChange {
+  readonly atMs: number;
+  /** The incident began or ended. */
+  readonly isTurn: boolean;
+  /** Earlier releases did not store it. */
+  readonly incident?: string | undefined;
+}
+
 /** Per-monitor state that outlives incidents: see `holds/flapping.ts`. */
 export interface MonitorMemory {
-  /** Changes of its incidents within the last hour, oldest first; `isTurn`: one began or ended. */
-  readonly changes: readonly { readonly atMs: number; readonly isTurn: boolean }[];
+  /** Changes of its incidents within the last hour, oldest first. */
+  readonly changes: readonly IncidentChange[];
   readonly flappingSinceMs: number | null;
   /** The id of the last event that changed an incident, if known. */
   readonly lastTurn: number | null;

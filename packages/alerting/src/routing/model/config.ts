@@ -197,6 +197,8 @@ export interface RoutingConfig {
   readonly answers?: ReadonlyMap<string, DependencyAnswer> | undefined;
   /** By alert key: replaces `regionsDown`, since regions recover and report late without an event. */
   readonly regionsDown?: ReadonlyMap<string, readonly string[]>;
+  /** Incidents that people have marked as false alarms or as planned work. They do not count towards flapping. */
+  readonly excused?: ReadonlySet<string>;
   /** Monitors whose last round was down, confirmed or not. */
   readonly failing?: ReadonlySet<string>;
   /** Monitors whose verdict is `unknown`. Absent: as in the last turn. */
@@ -206,6 +208,8 @@ export interface RoutingConfig {
   readonly composites?: readonly WatchingComposite[];
   /** By monitor. Each turn derives it from `composites`: see `holds/spares.ts`. */
   readonly spares?: ReadonlyMap<string, StandIn>;
+  /** By composite: one of its spares for each way in which they are routed. Derived with `spares`. */
+  readonly sparesByRoute?: ReadonlyMap<string, readonly Selectable[]>;
   readonly silences: readonly Silence[];
   /** Regions that cannot judge now, and why. */
   readonly regionsOut: ReadonlyMap<string, string>;

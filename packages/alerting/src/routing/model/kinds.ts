@@ -8,6 +8,8 @@ export const isRegionalOutage = ({ kind, severity, regionsDown }: AlertFacts): b
 export const isOutage = (facts: AlertFacts): boolean =>
   facts.kind === 'incident' || isRegionalOutage(facts);
 
+export const flappingKey = (monitor: string): string => `flapping/${monitor}`;
+
 /** The id of the incident or the warning with this key. */
 export const readRecordId = (key: string): string => key.replace(/^warning\//, '');
 

@@ -24,6 +24,9 @@ export interface Item {
   /** Both as in its receiver. */
   readonly knownAs?: string;
   readonly onlyTo?: readonly string[];
+  /** Only while it waits: its channel has had no message of this alert before, and the alert was acknowledged already. */
+  readonly isFirst?: true;
+  readonly isAnswered?: true;
   /** Its only news is that others have joined. */
   readonly isSummary?: true;
   /** The event of the acknowledgement that is in force when it is sent. */

@@ -6,7 +6,7 @@
  *     firing   -- an update, a reminder or a further page ------> firing
  *     firing   -- the alert is resolved, and nothing holds it --> resolved
  *     resolved -- the alert fires again ------------------------> pending
- *     firing   -- it needs a first message after all -----------> pending    a new destination, or its peer is gone
+ *     firing   -- it needs a first message after all -----------> pending    a new destination, its peer is gone, or its page was withdrawn
  */
 import type { HOLD_KINDS, QuietHours } from '@trustmonitor/protocol';
 

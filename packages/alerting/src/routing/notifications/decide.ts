@@ -3,8 +3,9 @@ import { firstDelayMs, nextPageAt, planNextPage, reminderAt } from '../escalatio
 import { awaitsHandover, endHandover } from '../escalation/handover.ts';
 import type { RoutingContext } from '../holds/context.ts';
 import { sendNothing, type Decision, type Hold } from '../holds/decision.ts';
+import { CALM, findNotifiedVerdict } from '../holds/flapping.ts';
 import { runStages } from '../holds/stages.ts';
-import type { AlertState } from '../model/alert.ts';
+import { findReceiver, type AlertState } from '../model/alert.ts';
 import type { ItemStep } from '../model/message.ts';
 import {
   asFiring,
@@ -18,6 +19,8 @@ import {
   type Notified,
   type Receiver,
 } from '../model/receiver.ts';
+import { findPerGroup } from '../receivers/destinations.ts';
+import { hadMessage } from '../told/told.ts';
 
 /** One decision for each receiver of the alert. */
 export function decideAll(alert: AlertState, context: RoutingContext): Decision[] {
@@ -48,14 +51,20 @@ function decideFirst(
   const isHandover = alert.acknowledged !== null && awaitsHandover(alert, receiver);
   const suppression = hold(isHandover ? 'handover' : 'first');
   if (suppression !== null) return sendNothing(receiver, suppression);
+  // One message says what has happened and who has it.
+  const isBriefing =
+    isHandover ||
+    (alert.acknowledged !== null &&
+      receiver.isAfterAck === true &&
+      findPerGroup(receiver, context.config) !== undefined);
   const firing = asFiring({ ...receiver, hold: null }, alert.newest, atMs);
   return {
     receiver: afterNotifying(
       alert,
-      withNotified(firing, { ack: isHandover ? 'current' : 'none' }),
+      withNotified(firing, { ack: isBriefing ? 'current' : 'none' }),
       atMs,
     ),
-    steps: [isHandover ? 'reminder' : firstDelayMs(receiver) > 0 ? 'escalated' : 'opened'],
+    steps: [isBriefing ? 'reminder' : firstDelayMs(receiver) > 0 ? 'escalated' : 'opened'],
   };
 }
 
@@ -82,7 +91,7 @@ function decideFollowUp(
   const isPagedAgain = steps.length > 0 && alert.acknowledged === null && log.ack !== 'none';
   // Others who were notified may be about to respond, so nothing suppresses an acknowledgement.
   const isNewAck = isOwedAck(alert, receiver);
-  if (isNewAck && !isPhoneOfAcknowledger(alert, receiver, context)) steps.push('acknowledged');
+  if (isNewAck && !knowsOfAck(alert, receiver, context)) steps.push('acknowledged');
   if (steps.length === 0 && !isNewAck && (!isUpdated || suppression !== null))
     return sendNothing(receiver, suppression);
   return {
@@ -130,13 +139,19 @@ function listUpdates(
   return isAnswered && (isPaging || perGroup === 'page') ? [] : ['updated'];
 }
 
-function isPhoneOfAcknowledger(
-  { acknowledged }: AlertState,
+/** The phone of its author does. So does a reader of a flapping monitor's outage, and it is no news to one who takes that for up. */
+function knowsOfAck(
+  { acknowledged, facts }: AlertState,
   { channel }: Receiver,
-  { config }: RoutingContext,
+  { config, alerts, memoryOf }: RoutingContext,
 ): boolean {
-  const { isPhone = false, owner } = config.channels.get(channel) ?? {};
-  return isPhone && owner !== undefined && owner === acknowledged?.by;
+  const { isPhone = false, isPaging = false, owner } = config.channels.get(channel) ?? {};
+  if (isPhone && owner !== undefined && owner === acknowledged?.by) return true;
+  if (facts.kind !== 'flapping') return false;
+  if (findNotifiedVerdict(memoryOf(facts.monitor?.id ?? '') ?? CALM, channel) === 'up') return true;
+  const outage = alerts.get(acknowledged?.carriedFrom ?? '');
+  // A pager has an alert for each of the two.
+  return (isPhone || !isPaging) && hadMessage(outage && findReceiver(outage, channel));
 }
 
 /** Every message shows the alert's current state, so one stands for all pages and reminders that are due. */

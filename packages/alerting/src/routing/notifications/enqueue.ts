@@ -16,7 +16,10 @@ export function enqueue(
   alert: AlertState,
   receiver: Receiver,
   step: ItemStep,
-  { isPagedAgain, ...more }: Pick<Item, 'isSummary'> & { readonly isPagedAgain?: boolean } = {},
+  {
+    isPagedAgain,
+    ...more
+  }: Pick<Item, 'isSummary' | 'isFirst'> & { readonly isPagedAgain?: boolean } = {},
 ): void {
   const { atMs, config, batches } = turn;
   const { facts, newest, acknowledged, over } = alert;
@@ -33,6 +36,7 @@ export function enqueue(
     ...(over === null && nameDependency(alert, receiver.channel, turn)),
     ...nameFormerly(alert, receiver),
     ...(isPagedAgain && isPaging && !perGroup && { reopens: true as const }),
+    ...(acknowledged && { isAnswered: true as const }),
     ...more,
   };
   const batch = withItem(batches.get(receiver.group), receiver, item, atMs);

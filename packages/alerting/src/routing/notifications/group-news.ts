@@ -10,12 +10,10 @@ import { isFiring, isUnrouted, type Address, type Receiver } from '../model/rece
 import { maySee } from '../receivers/callees.ts';
 import { findPerGroup } from '../receivers/destinations.ts';
 import { hasLeft } from '../receivers/listeners.ts';
-import { hadMessage, hasRead, withMention } from '../told/told.ts';
+import { hadMessage, hasRead, SUMMARY_AFTER_MS, withMention } from '../told/told.ts';
 import { setAlert, wakeAt, type Turn } from '../turn-state.ts';
 import { enqueue } from './enqueue.ts';
 
-/** Monitors at the default interval have all been checked by then. */
-const SUMMARY_AFTER_MS = 60_000;
 const MAX_NAMED = 20;
 /** A phone hears that an outage has grown once it has at least doubled, and by this many. */
 const MUCH_MORE = 3;
@@ -77,7 +75,10 @@ function planSummary(
     .filter(({ alert }) => !alert.sight?.isLost && !hasRead(alert, channel, config))
     .map(({ alert }) => alert.openedAtMs)
     .toSorted((a, b) => a - b);
-  const grewAtMs = untoldMs[isChat ? 0 : Math.max(MUCH_MORE, open.length - untoldMs.length) - 1];
+  // Whoever has become responsible since the acknowledgement does not follow the outage elsewhere.
+  const isNew = open.some(({ alert, receiver }) => receiver.isAfterAck && alert.acknowledged);
+  const grewAtMs =
+    untoldMs[isChat || isNew ? 0 : Math.max(MUCH_MORE, open.length - untoldMs.length) - 1];
   if (grewAtMs === undefined) return null;
   // What outlasts its fault, or the member that paged, is paged itself. A quiet text must not take the place of that.
   const maySpeak = ({ alert, receiver }: Omit<Summary, 'atMs'>): boolean =>

@@ -1,8 +1,10 @@
 /** Asks for each receiver of an alert what it is owed (`decide.ts`), and queues that. */
 import { restartAfterHandover } from '../escalation/handover.ts';
+import { followCover } from '../holds/cover-clock.ts';
 import { withRegionalCause } from '../holds/dependencies.ts';
+import { followPause } from '../holds/pause.ts';
 import { listResponders, withReceivers } from '../model/alert.ts';
-import { firstNotifiedAt, type Receiver } from '../model/receiver.ts';
+import { firstNotifiedAt, isPending, type Receiver } from '../model/receiver.ts';
 import { setAlert, type Turn } from '../turn-state.ts';
 import { decideAll } from './decide.ts';
 import { enqueue } from './enqueue.ts';
@@ -10,11 +12,13 @@ import { enqueue } from './enqueue.ts';
 export function notify(turn: Turn, key: string): void {
   const known = turn.alerts.get(key);
   if (known === undefined) return;
-  const alert = restartAfterHandover(withRegionalCause(known, turn), turn);
+  const current = followPause(followCover(withRegionalCause(known, turn), turn), turn);
+  const alert = restartAfterHandover(current, turn);
   setAlert(turn, alert);
-  const receivers = decideAll(alert, turn).map((decision) => {
+  const receivers = decideAll(alert, turn).map((decision, i) => {
     const { receiver, steps, isPagedAgain = false } = decision;
-    for (const step of steps) enqueue(turn, alert, receiver, step, { isPagedAgain });
+    const first = isPending(alert.receivers[i] ?? receiver) && { isFirst: true as const };
+    for (const step of steps) enqueue(turn, alert, receiver, step, { isPagedAgain, ...first });
     return receiver;
   });
   const isSame = receivers.every((receiver, i) => receiver === alert.receivers[i]);

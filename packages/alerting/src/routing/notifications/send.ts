@@ -1,5 +1,5 @@
 /** The one place where a notification becomes a message: each waits in its batch (`enqueue.ts`) until `sendBatch` takes it. */
-import { dropPending, messagesOf } from '../grouping/batches.ts';
+import { messagesOf } from '../grouping/batches.ts';
 import type { RoutingContext } from '../holds/context.ts';
 import type { GroupState, Item } from '../model/message.ts';
 import { currentChannel } from '../receivers/destinations.ts';
@@ -15,32 +15,23 @@ export function sendBatch(turn: Turn, [key, batch]: [string, GroupState]): void 
   else if (readyAtMs === null) {
     if ((sentAtMs ?? 0) + intervalMs <= atMs) batches.delete(key);
   } else if (readyAtMs <= atMs) {
-    const pending = withAcks(batch.pending, channel, turn);
+    const items = batch.pending.map(({ isFirst: _first, isAnswered: _answered, ...item }) => item);
+    const pending = withAcks(items, channel, turn);
     turn.sends.push(...messagesOf({ ...batch, channel, pending }, config));
     batches.set(key, { ...batch, sentAtMs: atMs, readyAtMs: null, pending: [] });
   } else wakeAt(turn, readyAtMs);
 }
 
-/** Drops the waiting calls about an alert that has been acknowledged. They would ask for an answer that has been given. */
-export function dropCalls({ batches, config }: Turn, key: string): void {
-  const isMeant = ({ alert, step }: Item): boolean => alert === key && step !== 'acknowledged';
-  for (const [name, group] of batches)
-    if (config.channels.get(group.channel)?.isCall && !isLimited(group.channel, config))
-      batches.set(name, dropPending(group, isMeant));
-}
-
-/** Every message about an acknowledged alert says who has it. Flapping is acknowledged through its incident. */
+/** Every message about an acknowledged alert says who has it. */
 function withAcks(
   items: readonly Item[],
   channel: string,
-  { alerts, incidents, config }: RoutingContext,
+  { alerts, config }: RoutingContext,
 ): readonly Item[] {
   if (isLimited(channel, config)) return items;
   return items.map((item) => {
     if (item.step === 'resolved' || item.step === 'acknowledged') return item;
-    const own = alerts.get(item.alert);
-    const incident = incidents.get(own?.facts.monitor?.id ?? '');
-    const alert = own?.facts.kind === 'flapping' ? alerts.get(incident?.key ?? '') : own;
+    const alert = alerts.get(item.alert);
     return alert?.acknowledged ? { ...item, ack: alert.acknowledged.id } : item;
   });
 }

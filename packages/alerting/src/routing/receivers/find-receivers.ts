@@ -1,5 +1,5 @@
 /** Matches an alert against the routing tree to find its receivers. */
-import { isSelected, type Routing } from '@trustmonitor/protocol';
+import type { Routing } from '@trustmonitor/protocol';
 import type { OwnRoute, RoutingConfig } from '../model/config.ts';
 import type { AlertFacts } from '../model/facts.ts';
 import { isLowUrgency } from '../model/kinds.ts';
@@ -11,11 +11,12 @@ import {
   type Receiver,
   type Responder,
 } from '../model/receiver.ts';
-import { findStandIn } from '../model/stand-in.ts';
+import { findStandIn, listSpares } from '../model/stand-in.ts';
 import { callVolunteers, channelsFor, defaultChannels, reaches } from './callees.ts';
 import { withDestination } from './destinations.ts';
 import { isLimited, listLimited } from './listeners.ts';
-import { isBlind, keepMatchingRoutes, listMissedOutages } from './notices.ts';
+import { asRoot, findLeaves, leavesFor, onePerRoute, type Match } from './match-routes.ts';
+import { isBlind, listMissedOutages } from './notices.ts';
 
 /** Sends the first message at once, and groups the rest of a burst. */
 const DEFAULT_GROUP = { groupWaitMs: 0, groupIntervalMs: 10_000 };
@@ -42,7 +43,11 @@ export const asWarning = (facts: AlertFacts): AlertFacts => ({
 export function findReceivers(facts: AlertFacts, config: RoutingConfig): Receiver[] {
   const routed = onePerChannel(facts, config);
   return [
-    ...(facts.kind === 'flapping' || facts.isOneOff ? asImmediate(routed) : routed),
+    ...(facts.isOneOff
+      ? asImmediate(routed)
+      : facts.kind === 'flapping'
+        ? routed.map(asEpisode)
+        : routed),
     ...matchLimited(facts, config),
   ].map((one) => withDestination(one, config));
 }
@@ -59,6 +64,13 @@ function matchLimited(facts: AlertFacts, config: RoutingConfig): Listener[] {
     onResolve: true,
   }));
 }
+
+/** A page that waited for others would be taken back at each recovery, and so never be sent. */
+const asEpisode = (receiver: Responder): Responder => ({
+  ...receiver,
+  groupWaitMs: 0,
+  onResolve: true,
+});
 
 /** Notified immediately, without reminders or escalation. */
 function asImmediate(receivers: readonly Responder[]): Responder[] {
@@ -80,14 +92,19 @@ function asImmediate(receivers: readonly Responder[]): Responder[] {
 function onePerChannel(facts: AlertFacts, config: RoutingConfig): Responder[] {
   const all = facts.notice
     ? matchNotice(facts, facts.notice, config)
-    : eachMonitor(asRouted(facts, config), config).flatMap((one) => listCandidates(one, config));
+    : [
+        ...eachMonitor(asRouted(facts, config), config).flatMap((one) =>
+          listCandidates(one, config),
+        ),
+        ...listStepsOfSpares(facts, config),
+      ];
   const existing = all.filter(
     ({ receiver: { channel } }) => config.channels.has(channel) && !isLimited(channel, config),
   );
   const earliest = new Map<string, Responder>();
   const named = new Map<string, Responder>();
   for (const { receiver, isStandIn } of existing.toSorted(
-    (a, b) => a.receiver.afterMs - b.receiver.afterMs,
+    (a, b) => a.receiver.afterMs - b.receiver.afterMs || rateQuiet(a) - rateQuiet(b),
   )) {
     if (!earliest.has(receiver.channel)) earliest.set(receiver.channel, receiver);
     if (!isStandIn && !named.has(receiver.channel)) named.set(receiver.channel, receiver);
@@ -107,6 +124,16 @@ function onePerChannel(facts: AlertFacts, config: RoutingConfig): Responder[] {
       ...(isAsked && { sendExplained: true }),
     };
   });
+}
+
+/** The quiet hours of one route do not hold the same step of another. */
+const rateQuiet = ({ receiver }: Candidate): number => Number(receiver.quietHours !== null);
+
+/** A composite stands for the first page of its failed members, and takes their later steps beside its own. */
+function listStepsOfSpares(facts: AlertFacts, config: RoutingConfig): Candidate[] {
+  return listSpares(facts, config)
+    .flatMap((monitor) => listCandidates({ ...facts, monitor, alerts: null }, config))
+    .filter(({ pages }) => (pages[0]?.stepMs ?? 0) > 0);
 }
 
 /** A channel is paged once at a time, so of two pages at the same time only that of the later step stays. */
@@ -199,21 +226,6 @@ function matchNotice(
       groupIntervalMs: 0,
     },
   }));
-}
-
-/** Thousands of monitors go blind together, and most of them are routed alike. */
-function onePerRoute(all: readonly AlertFacts[], tree: Routing): AlertFacts[] {
-  const sign = (facts: AlertFacts): string =>
-    JSON.stringify([
-      facts.monitor?.teams,
-      facts.alerts ?? findLeaves(facts, tree).map(({ path }) => path),
-    ]);
-  return [...new Map(all.map((facts) => [sign(facts), facts])).values()];
-}
-
-function findLeaves(facts: AlertFacts, tree: Routing): Match[] {
-  if (facts.notice === undefined) return leavesFor(facts, asRoot(tree));
-  return leavesFor(facts, asRoot(keepMatchingRoutes(tree))).filter(({ route }) => route.match);
 }
 
 interface Candidate {
@@ -338,40 +350,6 @@ function callsOf(
 function isPagedBy(found: Match, name: string, afterMs: number, { pagesBy }: AlertFacts): boolean {
   if (pagesBy === 'warning-route') return found.forWarnings.includes(name);
   return pagesBy === undefined || found.route.notify !== undefined || afterMs > 0;
-}
-
-interface Match {
-  readonly route: Routing;
-  readonly path: string;
-  /** The channels named by the nodes that select by severity, and by those below them. */
-  readonly forWarnings: readonly string[];
-  /** The fields that those nodes set. */
-  readonly bySeverity: Pick<Routing, 'escalate' | 'repeat'>;
-}
-
-const asRoot = (route: Routing): Match => ({ route, path: '', forWarnings: [], bySeverity: {} });
-
-/** The deepest matching nodes, with inherited fields. */
-function leavesFor(facts: AlertFacts, parent: Match): Match[] {
-  const { route, path } = parent;
-  const found: Match[] = [];
-  for (const [i, child] of (route.routes ?? []).entries()) {
-    if (!fits(facts, child)) continue;
-    const node = { ...route, ...child, routes: child.routes ?? [] };
-    const named = [child, ...(child.escalate ?? [])].flatMap(({ notify = [] }) => notify);
-    const forWarnings = node.severity === undefined ? [] : [...parent.forWarnings, ...named];
-    const bySeverity = node.severity === undefined ? {} : { ...parent.bySeverity, ...child };
-    const below = { route: node, path: `${path}/routes/${i}`, forWarnings, bySeverity };
-    found.push(...leavesFor(facts, below));
-    if (child.continue !== true) break;
-  }
-  return found.length > 0 ? found : [parent];
-}
-
-function fits({ monitor, severity }: AlertFacts, route: Routing): boolean {
-  if (route.severity !== undefined && !route.severity.includes(severity)) return false;
-  if (route.match === undefined) return true;
-  return monitor !== null && isSelected(monitor, route.match);
 }
 
 function fieldOf({ monitor, severity }: AlertFacts, field: string): string {

@@ -4,7 +4,7 @@ import { findReceiver, withReceivers, type AlertState } from '../model/alert.ts'
 import type { RoutingConfig, Subject } from '../model/config.ts';
 import type { AlertFacts } from '../model/facts.ts';
 import { isPending, isResponder } from '../model/receiver.ts';
-import { findStandIn } from '../model/stand-in.ts';
+import { findStandIn, listSpares } from '../model/stand-in.ts';
 import { findReceivers } from './find-receivers.ts';
 import { follows } from './listeners.ts';
 import { withSent } from './notices.ts';
@@ -70,8 +70,13 @@ function endSparing({ spared = [], ...alert }: AlertState): AlertState {
 
 /** One of the two changes whenever the alert's receivers must be rebuilt. */
 function settingsOf(facts: AlertFacts, config: RoutingConfig) {
+  const spares = listSpares(facts, config).map(
+    ({ id }) => `+${id}@${config.subjects.get(id)?.revision}`,
+  );
+  // Earlier releases gave a flapping alert no steps, so theirs must be rebuilt.
+  const more = [...spares, facts.kind === 'flapping' ? '+steps' : ''].join('');
   return {
-    settings: `${config.version} ${subjectOf(facts, config)?.revision ?? ''}`,
+    settings: `${config.version} ${subjectOf(facts, config)?.revision ?? ''}${more}`,
     standIn: findStandIn(facts, config)?.monitor.id,
   };
 }

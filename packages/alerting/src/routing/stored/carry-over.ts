@@ -9,7 +9,6 @@ import type { RoutingConfig } from '../model/config.ts';
 import type { AlertChange } from '../model/facts.ts';
 import {
   addressOf,
-  isDeduplicated,
   isFiring,
   lastNotifiedAt,
   notifiedEvent,
@@ -65,11 +64,11 @@ export function carryInto({ id, facts }: AlertChange, carried: CarriedAlert): Al
   return carryOver(withReceivers(empty, []), carried);
 }
 
-/** An outage has got its incident. Programs hear it open, and it is an update for the other channels that wake nobody. */
+/** An outage has got its incident. Programs, which follow each incident by its id, hear it open. People have had their message. */
 export function announceIncident(alert: AlertState, { channels }: RoutingConfig): AlertState {
   const receivers = alert.receivers.map((receiver) => {
-    const { isPaging = false, isPersonal = false } = channels.get(receiver.channel) ?? {};
-    return isPaging || isPersonal || isDeduplicated(receiver)
+    const { isPaging = false, isPersonal = false, perGroup } = channels.get(receiver.channel) ?? {};
+    return isPaging || isPersonal || perGroup !== undefined
       ? receiver
       : withNotified(receiver, { eventId: null });
   });

@@ -7,6 +7,9 @@ import { findReceiver, mapReceivers, type AlertState } from '../model/alert.ts';
 import type { RoutingConfig } from '../model/config.ts';
 import { isDeduplicated, isPending, lastNotifiedAt, type Receiver } from '../model/receiver.ts';
 
+/** How long news of a growing outage waits for more. Monitors at the default interval have all been checked by then. */
+export const SUMMARY_AFTER_MS = 60_000;
+
 /** It has had a message of this alert itself. */
 export function hadMessage(receiver: Receiver | undefined): boolean {
   return receiver !== undefined && !isPending(receiver) && !isDeduplicated(receiver);

@@ -5,17 +5,19 @@ import type { Now } from '../holds/context.ts';
 import { noteWorsening } from '../holds/dependencies.ts';
 import { allowForFlapping } from '../holds/explained.ts';
 import { findEnding } from '../holds/group-end.ts';
+import { suppressInMaintenance } from '../holds/suppression.ts';
 import { withReceivers, type AlertState } from '../model/alert.ts';
 import type { AlertChange, AlertFacts } from '../model/facts.ts';
+import { flappingKey } from '../model/kinds.ts';
 import { asFiring, firstNotifiedAt } from '../model/receiver.ts';
 import { notify } from '../notifications/notify.ts';
-import { dropCalls } from '../notifications/send.ts';
 import { withSent } from '../receivers/notices.ts';
 import { rerouted } from '../receivers/reroute.ts';
 import { currentFacts, newAlert } from '../receivers/settings.ts';
 import { putAlert, type Turn } from '../turn-state.ts';
 import { followWarnings } from './continuation.ts';
-import { countChange, passOnAck } from './flapping-alerts.ts';
+import { joinEpisode, notifyOfEpisode } from './episode.ts';
+import { countChange } from './flapping-alerts.ts';
 import { noteRecovery } from './recoveries.ts';
 
 export function applyEvent(turn: Turn, { facts, ...happened }: AlertChange): void {
@@ -34,10 +36,9 @@ export function applyEvent(turn: Turn, { facts, ...happened }: AlertChange): voi
   turn.groups.note(alert, event);
   if (known !== undefined) noteRecovery(turn, known, alert);
   countChange(turn, alert, event, known);
+  if (alert.facts.kind === 'incident')
+    notifyOfEpisode(turn, flappingKey(alert.facts.monitor?.id ?? ''));
   notify(turn, alert.facts.key);
-  if (alert.acknowledged?.id !== event.id) return;
-  passOnAck(turn, alert);
-  dropCalls(turn, alert.facts.key);
 }
 
 /** Dependents that fail together belong together, however long their dependency has been down. */
@@ -52,12 +53,16 @@ function listSigns(
 }
 
 /** Null if the event opens no alert. */
-function beginAlert({ id, step, facts }: AlertChange, { atMs, config }: Now): AlertState | null {
+function beginAlert({ id, step, facts }: AlertChange, turn: Turn): AlertState | null {
   if (step === 'acknowledged') return null;
+  const { atMs, config } = turn;
+  const { kind, monitor } = facts;
   const routed = { ...newAlert(facts, config, atMs), newest: id };
   const receivers = withSent(routed.receivers, { id, facts }, atMs);
   const alert = withReceivers(routed, receivers);
-  if (step !== 'resolved') return alert;
+  const isPlanned = kind === 'incident' && monitor && suppressInMaintenance({ monitor }, turn);
+  if (step !== 'resolved')
+    return joinEpisode(turn, isPlanned ? { ...alert, isPlanned: true } : alert);
   // A recovery without a stored alert comes from an earlier release, which kept no state. It notified the first
   // step, so those receivers get the recovery.
   const notified = receivers

@@ -1,42 +1,27 @@
 /** The one alert that stands for a flapping monitor's incidents. `holds/flapping.ts` decides when a monitor flaps. */
+import { restartClock } from '../escalation/clock.ts';
 import {
   CALM,
   calmDown,
   findNotifiedVerdict,
   flappingFacts,
-  flappingKey,
   noteChange,
   stableAt,
+  withoutExcused,
 } from '../holds/flapping.ts';
-import { suppressInQuietHours } from '../holds/suppression.ts';
-import {
-  listResponders,
-  mapReceivers,
-  type AlertState,
-  type MonitorMemory,
-} from '../model/alert.ts';
+import { suppressInMaintenance, suppressInQuietHours } from '../holds/suppression.ts';
+import type { AlertState, MonitorMemory } from '../model/alert.ts';
 import type { AlertChange, AlertFacts } from '../model/facts.ts';
-import type { ItemStep } from '../model/message.ts';
-import {
-  isAckNotified,
-  isFiring,
-  isListener,
-  isUnrouted,
-  resetReceiver,
-  wasAckNotified,
-  withNotified,
-  type Receiver,
-} from '../model/receiver.ts';
+import { flappingKey } from '../model/kinds.ts';
+import { isFiring, isUnrouted, resetReceiver, withNotified } from '../model/receiver.ts';
 import { enqueue, readVerdict } from '../notifications/enqueue.ts';
-import { notify } from '../notifications/notify.ts';
-import { findReceivers } from '../receivers/find-receivers.ts';
 import { newAlert } from '../receivers/settings.ts';
-import { findIncident, isWatched, putAlert, type Turn } from '../turn-state.ts';
+import { isWatched, putAlert, type Turn } from '../turn-state.ts';
 
 /** Records a change of an incident for flap detection. */
 export function countChange(
   turn: Turn,
-  { facts }: AlertState,
+  { facts, isPlanned }: AlertState,
   event: AlertChange,
   known: AlertState | undefined,
 ): void {
@@ -45,7 +30,11 @@ export function countChange(
   const { id } = facts.monitor;
   if (!isChange(event, known) || !isWatched(id, config)) return;
   const before = monitors.get(id) ?? CALM;
-  const after = noteChange(before, { news: event.id, isTurn: opensOrResolves(event, known) }, atMs);
+  const change = { news: event.id, isTurn: opensOrResolves(event, known), incident: facts.key };
+  const isAnnounced = change.isTurn
+    ? isPlanned
+    : suppressInMaintenance({ monitor: facts.monitor }, turn);
+  const after = isAnnounced ? { ...before, lastTurn: event.id } : noteChange(before, change, atMs);
   monitors.set(id, after);
   if (before.flappingSinceMs === null && after.flappingSinceMs !== null)
     beginFlapping(turn, flappingFacts(facts, id), event.id);
@@ -54,15 +43,19 @@ export function countChange(
 function beginFlapping(turn: Turn, facts: AlertFacts, eventId: number): void {
   const { atMs, config, alerts } = turn;
   const known = alerts.get(facts.key);
+  const alert = { ...newAlert(facts, config, atMs), newest: eventId };
   // If its end was not notified yet, receivers still take it for flapping, and need no new message.
-  const receivers =
-    known === undefined
-      ? findReceivers(facts, config)
-      : known.receivers.map((one) =>
-          isFiring(one) ? withNotified(one, { eventId }) : resetReceiver(one),
-        );
-  putAlert(turn, { ...newAlert(facts, config, atMs), newest: eventId, receivers });
-  notify(turn, facts.key);
+  const receivers = known?.receivers.map((one) =>
+    isFiring(one) ? withNotified(one, { eventId }) : resetReceiver(one),
+  );
+  putAlert(turn, receivers ? restartClock({ ...alert, receivers }, atMs) : alert);
+}
+
+/** Takes back the changes of incidents that people have marked as false alarms or as planned. */
+export function forgetExcused(turn: Turn, [monitor, memory]: [string, MonitorMemory]): void {
+  const rest = withoutExcused(memory, turn.config.excused);
+  turn.monitors.set(monitor, rest);
+  if (rest.flappingSinceMs !== memory.flappingSinceMs) endFlapping(turn, monitor, memory);
 }
 
 /** Uses the message of the last incident: that of the first may have been pruned. */
@@ -92,52 +85,11 @@ export function restateFlapping(turn: Turn, [monitor, memory]: [string, MonitorM
     if (findNotifiedVerdict(memory, receiver.channel) === verdict) continue;
     // A receiver must not go on believing in an outage, so "up" passes a silence, as a recovery does.
     if (verdict !== 'up' && turn.suppressAlert(alert, receiver) !== null) continue;
+    // Once somebody has answered, nobody is called.
+    if (alert.acknowledged !== null && turn.config.channels.get(receiver.channel)?.isCall) continue;
     if (suppressInQuietHours(receiver, alert.facts, atMs) === null)
-      enqueueFlapping(turn, alert, receiver, 'updated');
+      enqueue(turn, alert, receiver, 'updated');
   }
-}
-
-/** Receivers that were notified only of the flapping get no message about the incident, so they get its acknowledgement here. */
-export function passOnAck(turn: Turn, incident: AlertState): void {
-  const { kind, monitor } = incident.facts;
-  if (kind !== 'incident' || monitor === null) return;
-  const flapping = turn.alerts.get(flappingKey(monitor.id));
-  if (flapping?.over !== null) return;
-  const memory = turn.monitors.get(monitor.id) ?? CALM;
-  for (const receiver of listResponders(flapping)) {
-    if (!isFiring(receiver) || isUnrouted(receiver)) continue;
-    if (findNotifiedVerdict(memory, receiver.channel) === 'up') continue;
-    if (incident.receivers.some((one) => one.channel === receiver.channel && isFiring(one)))
-      continue;
-    enqueueFlapping(
-      turn,
-      { ...flapping, acknowledged: incident.acknowledged },
-      receiver,
-      'acknowledged',
-    );
-  }
-}
-
-/** The receiver holds the flapping as acknowledged if its incident is, and must ring for the next one. */
-function enqueueFlapping(turn: Turn, alert: AlertState, receiver: Receiver, step: ItemStep): void {
-  const incident = findIncident(turn, alert.facts);
-  const [isTaken, wasTaken] = [Boolean(incident?.acknowledged), wasAckNotified(receiver)];
-  enqueue(turn, alert, receiver, step, {
-    isPagedAgain: wasTaken && incident?.acknowledged === null,
-  });
-  const stored = turn.alerts.get(alert.facts.key);
-  if (
-    stored === undefined ||
-    isTaken === wasTaken ||
-    isListener(receiver) ||
-    isAckNotified(receiver)
-  )
-    return;
-  const told = withNotified(receiver, { ack: isTaken ? 'earlier' : 'none' });
-  putAlert(
-    turn,
-    mapReceivers(stored, (one) => (one === receiver ? told : one)),
-  );
 }
 
 function opensOrResolves({ step }: AlertChange, known: AlertState | undefined): boolean {

@@ -9,12 +9,14 @@ import { isDone, type AlertState } from '../model/alert.ts';
 import { describeBatch, summariseGroups } from '../notifications/group-news.ts';
 import { notify } from '../notifications/notify.ts';
 import { sendBatch } from '../notifications/send.ts';
+import { withdrawPages } from '../notifications/withdraw.ts';
 import { hasNewTeam, upToDate } from '../receivers/settings.ts';
 import { recallMentions } from '../told/told.ts';
 import { putAlert, setAlert, wakeAt, type Turn } from '../turn-state.ts';
 import { followWarning, indexWarning } from './continuation.ts';
+import { notifyOfEpisode } from './episode.ts';
 import { applyEvent } from './events.ts';
-import { calmMonitor, restateFlapping } from './flapping-alerts.ts';
+import { calmMonitor, forgetExcused, restateFlapping } from './flapping-alerts.ts';
 import { recallMonitor } from './recoveries.ts';
 import { setAlertTimers, setMonitorTimers } from './timers.ts';
 
@@ -72,6 +74,8 @@ export const STEPS: readonly Step[] = [
   ),
   // A dependent that opens in this turn must know which monitors have just recovered.
   step('recall monitors', eachMonitor, recallMonitor),
+  // A false alarm must not make this turn's outage the third.
+  step('forget false alarms', eachMonitor, forgetExcused),
   // An event must find a warning and its incident joined, also if an earlier release left them apart.
   step('continue warnings', eachWarning, followWarning),
   // Each event is notified before the next, so that a short incident still sends both notifications.
@@ -96,12 +100,14 @@ export const STEPS: readonly Step[] = [
     setAll(turn, alerts);
     for (const ms of timersMs) wakeAt(turn, ms, wave[0]);
   }),
-  // How long an incident is held depends on who was notified of the flapping, so those alerts go first.
-  step('notify of flapping', eachFlapping, notify),
+  // An outage takes its clock from its monitor's flapping alert, so those go first.
+  step('notify of flapping', eachFlapping, notifyOfEpisode),
   // All state is final, so this finds what time and ended holds have made due.
   step('notify', eachOther, notify),
   // A correction is owed only where the incident's own notification has not just made it.
   step('restate flapping', eachMonitor, restateFlapping),
+  // Everything that is owed has been queued, and no group must be described by a page that is not sent.
+  step('withdraw pages', eachBatch, withdrawPages),
   // A waiting message names the group as it is now, and a summary is owed only for the members that it leaves out.
   step('describe groups', eachBatch, describeBatch),
   // Every page is queued by now, so a summary repeats none.
@@ -142,7 +148,7 @@ function eachEnded({ alerts, groups }: Turn): AlertState[] {
 function inheritAcks({ alerts, groups, config, atMs, inheritedAcks }: Turn): void {
   for (const wave of groups.listWaves())
     for (const one of listInheritedAcks(wave, config, atMs)) inheritedAcks.push(one);
-  for (const [key, { acknowledged, over }] of alerts)
-    if (over === null && acknowledged?.carriedFrom)
+  for (const [key, { acknowledged, over, facts }] of alerts)
+    if (over === null && facts.kind !== 'flapping' && acknowledged?.carriedFrom)
       inheritedAcks.push({ key, from: acknowledged.carriedFrom });
 }

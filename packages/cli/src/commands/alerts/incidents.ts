@@ -11,6 +11,7 @@ import {
   IncidentResource,
   outageEnd,
   outageLength,
+  plannedLength,
   outageStart,
   ProofLinkResource,
   CORRECTION_NAMES,
@@ -225,6 +226,17 @@ function printIncidents(incidents: readonly IncidentResource[], { terminal }: Co
 const formatLength = (incident: IncidentResource, nowMs: number): string =>
   formatSpan(Math.max(0, outageLength(incident, nowMs)));
 
+/** What its length leaves out, or cannot prove. */
+function lengthFacts(incident: IncidentDetail): Fact[] {
+  const { unobservedMs, unsigned } = incident;
+  const plannedMs = plannedLength(incident);
+  return Object.entries({
+    Planned: plannedMs > 0 && `${formatSpan(plannedMs)} more before that, in maintenance`,
+    'Not observed': unobservedMs !== undefined && `${formatSpan(unobservedMs)} of that time`,
+    Evidence: unsigned !== undefined && describeUnsigned(unsigned),
+  }).flatMap(([name, text]) => (text === false ? [] : { name, text }));
+}
+
 function printIncident(incident: IncidentDetail, context: Context): void {
   const { terminal, settings } = context;
   const { id, kind, regionsDown, maintenance, group, acknowledged: ack } = incident;
@@ -261,12 +273,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
       name: 'Ended',
       text: end === null ? `not yet, for ${span}` : `${instant(end)}, after an outage of ${span}`,
     },
-    ...(incident.unobservedMs === undefined
-      ? []
-      : [{ name: 'Not observed', text: `${formatSpan(incident.unobservedMs)} of that time` }]),
-    ...(incident.unsigned === undefined
-      ? []
-      : [{ name: 'Evidence', text: describeUnsigned(incident.unsigned) }]),
+    ...lengthFacts(incident),
   ];
   terminal.facts(facts);
   terminal.print('');

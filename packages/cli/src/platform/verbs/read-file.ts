@@ -20,7 +20,18 @@ export async function readResourceFile<T>(
     const message = cause instanceof Error ? cause.message : String(cause);
     throw new TrustMonitorError('config.invalid', message, { where: file, cause });
   };
-  const text = await readTextFile(file, refused);
+  const text = await readTextFile(file, (cause) => {
+    const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
+    throw new TrustMonitorError(
+      'config.invalid',
+      isMissing ? `there is no file ${file}` : `the file ${file} cannot be read`,
+      {
+        where: file,
+        hint: 'check the path and who may read it',
+        cause,
+      },
+    );
+  });
   try {
     return parse(
       withPageFiles(

@@ -226,7 +226,7 @@ async function withoutDatabase(work: () => Promise<void>): Promise<void> {
   await network.stored();
 }
 
-test('every kind of alert has the same life', { timeout: 600_000 }, async () => {
+test('every kind of alert has the same life', async () => {
   network.showLogsOnFailure();
   await setUpPaging();
   const causes = await prepareAlerts(network, 'web');

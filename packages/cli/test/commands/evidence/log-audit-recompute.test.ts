@@ -89,7 +89,7 @@ beforeAll(async () => {
   await network.fastForward(20_000);
   await network.api.pauseAll();
   await network.stored();
-}, 300_000);
+});
 
 async function download(monitor: string, toMs = times.to): Promise<string> {
   const query = `from=${formatTimestamp(times.from)}&to=${formatTimestamp(toMs)}`;

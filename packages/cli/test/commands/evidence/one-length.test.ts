@@ -119,7 +119,7 @@ describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
     const readSpentMs = async (id: string) =>
       (await network.api.get<SloResource>(`/v1/slos/monitor:${id}`)).indicators[0]?.budget.spentMs;
 
-    beforeAll(() => play.run(), 600_000);
+    beforeAll(() => play.run());
     afterAll(() => network.api.pauseAll());
 
     describe.each([...scripts])('%s %j', (id, script) => {

@@ -90,4 +90,4 @@ test('a published domain gets its certificate at once, and a failure is reported
   await expect
     .poll(() => said)
     .toContainEqual(expect.stringContaining('no certificate for a status page'));
-}, 90_000);
+});

@@ -72,8 +72,8 @@ export interface AlertQuery {
 }
 
 export interface AlertStore {
-  /** A key names its latest alert, and a group its open members. What is unknown is left out. */
-  find(by: 'id' | 'key' | 'group', names: readonly string[]): Promise<Alert[]>;
+  /** A key names its latest alert, a group its open members, and a monitor its open incident. What is unknown is left out. */
+  find(by: 'id' | 'key' | 'group' | 'monitor', names: readonly string[]): Promise<Alert[]>;
   /** At least those that the page needs, in any order. */
   list(query: AlertQuery): Promise<Alert[]>;
   /** Oldest first. */
@@ -108,6 +108,12 @@ export function readAck(message: AlertMessage | undefined): AlertAck | null {
 export async function withPeers(store: AlertStore, alerts: readonly Alert[]): Promise<Alert[]> {
   const groups = new Set(alerts.flatMap(({ state }) => state?.member?.group ?? []));
   return withoutRepeats([...alerts, ...(await store.find('group', [...groups]))]);
+}
+
+/** The open incidents of the monitors of these incidents. */
+export function findPresentOutages(store: AlertStore, alerts: readonly Alert[]): Promise<Alert[]> {
+  const ids = alerts.flatMap(({ facts }) => (facts.kind === 'incident' && facts.monitor?.id) || []);
+  return store.find('monitor', [...new Set(ids)]);
 }
 
 export const withoutRepeats = <One extends Alert>(alerts: readonly One[]): One[] => [

@@ -92,6 +92,8 @@ const BY = {
   group: `select key, ${ALERT.newestEvent} from alert
            where ended_at is null and ${ALERT.isFiring}
              and ${ALERT.group} = any($1::text[])`,
+  monitor: `select e.key, max(e.id) from incident i join alert_event e on e.key = i.id::text
+             where i.monitor = any($1::text[]) and i.resolved_at is null and ${IS_NEWS} group by e.key`,
   acknowledger: `select e.key, e.id from ${listOpen()} e where exists (
                    select from alert_event where key = e.key and message #>> '{acknowledged,by}' = any($1::text[]))`,
 };

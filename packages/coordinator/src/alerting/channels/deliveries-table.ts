@@ -1,7 +1,7 @@
 /** Delivery history, read from the outbox. */
 import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { NOT_MISSED } from './outbox-table.ts';
+import { IS_UNDELIVERED, NOT_MISSED } from './outbox-table.ts';
 
 export interface StoredDelivery {
   readonly id: string;
@@ -158,7 +158,7 @@ export async function selectFailingChannels(
   const { rows } = await db.query<{ channel: string }>(
     `select distinct o.channel
        from (select channel, number from outbox
-              where delivered_at is null and given_up_at is null and last_error is not null
+              where ${IS_UNDELIVERED} and last_error is not null
                 and (attempts > 2 or created_at < $now - interval '15 seconds')
               union all
              select channel, number from outbox

@@ -35,6 +35,18 @@ export async function insertFormer(
   );
 }
 
+/**
+ * Nothing more goes to where the deleted channel led, not even what waits in the outbox. The rows stay without their
+ * destinations, so that a later channel with this id is notified of open alerts from their beginning.
+ */
+export async function forgetDestinations(tx: Queryable, channel: string): Promise<void> {
+  await tx.query('update former_destination set stored = null where channel = $1', [channel]);
+  await tx.query(
+    `delete from outbox where split_part(channel, '~', 1) = $1 and delivered_at is null and given_up_at is null`,
+    [channel],
+  );
+}
+
 /** Oldest first. */
 export async function selectFormers(db: Queryable): Promise<StoredFormer[]> {
   const { rows } = await db.query<StoredFormer>(

@@ -17,11 +17,20 @@ export const SUPERSEDED = 'superseded: a newer message about the same alert was 
 /** The error of a call that nobody took, and that is no longer worth another. */
 export const NOT_REDIALLED = 'not answered, and not called again: the alert no longer waits for it';
 
-/** The error of a call that was still waiting when somebody answered. */
-export const NOT_CALLED = 'not called: the alert was acknowledged first';
+/** The error of a page that was still waiting when its alert ended or was answered, and of that page's recovery. */
+export const NOT_OWED = 'not sent: the alert was resolved or acknowledged before its page arrived';
+
+/** Earlier releases stored this for a call that is now `NOT_OWED`. */
+const NOT_CALLED = 'not called: the alert was acknowledged first';
 
 /** The errors of messages that were given up, although nobody misses them. */
-export const NOT_MISSED = [WITHHELD, SUPERSEDED, NOT_REDIALLED, NOT_CALLED];
+export const NOT_MISSED = [WITHHELD, SUPERSEDED, NOT_REDIALLED, NOT_OWED, NOT_CALLED];
+
+/** Shown like an error while a page waits for the end of a hold. */
+export const HELD = 'held: its monitor is silenced, in maintenance, or flapping and up for now';
+
+/** SQL: whether a message waits for its channel, and not for the end of a hold. */
+export const IS_UNDELIVERED = `delivered_at is null and given_up_at is null and last_error is distinct from '${HELD}'`;
 
 export interface NewMessage {
   readonly channels: readonly string[];
@@ -210,15 +219,16 @@ export async function releaseClaim(
   db: Queryable,
   { id, attempts }: Claim,
   afterSeconds = 0,
+  note: string | null = null,
 ): Promise<void> {
   await db.query(
     `with m as (
-       update outbox set attempts = attempts - 1, phase = null,
+       update outbox set attempts = attempts - 1, phase = null, last_error = coalesce($4, last_error),
               next_attempt_at = $now + make_interval(secs => $3)
         where id = $1 and attempts = $2 and delivered_at is null
         returning channel, keys, number, next_attempt_at)
      update outbox_turn t set yields_until = m.next_attempt_at from m where ${OWN_TURNS}`,
-    [id, attempts, afterSeconds],
+    [id, attempts, afterSeconds, note],
   );
 }
 
@@ -299,15 +309,23 @@ export async function selectKeysToldLater(db: Queryable, id: string): Promise<st
   return rows.map(({ key }) => key);
 }
 
-/** The later messages to its channel that share a key with this one. */
-export async function selectLaterMessages(db: Queryable, id: string): Promise<unknown[]> {
-  const { rows } = await db.query<{ payload: unknown }>(
-    `select later.payload from outbox o
-       join outbox later on later.channel = o.channel and later.number > o.number and later.keys && o.keys
-      where o.id = $1`,
-    [id],
+/** Those of its channel's last 1,000 messages before this one that have one of the keys. */
+export async function selectEarlierMessages(
+  db: Queryable,
+  id: string,
+  keys: readonly string[],
+): Promise<{ payload: unknown; mayHaveArrived: boolean }[]> {
+  const { rows } = await db.query<{ payload: unknown; mayHaveArrived: boolean }>(
+    `select e.payload,
+            e.delivered_at is not null or e.unconfirmed > 0 or e.recipients is not null or e.is_redial
+              or e.phase is not distinct from 'sending'
+              or e.given_up_at is not null and coalesce(e.last_error, '') <> all($3::text[]) as "mayHaveArrived"
+       from outbox o, lateral (select * from outbox where channel = o.channel and number < o.number
+                                order by number desc limit 1000) e
+      where o.id = $1 and e.keys && $2::text[]`,
+    [id, keys, [NOT_OWED, SUPERSEDED]],
   );
-  return rows.map(({ payload }) => payload);
+  return rows;
 }
 
 /** A later message that was tried first. */

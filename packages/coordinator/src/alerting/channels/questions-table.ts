@@ -31,6 +31,8 @@ export interface Asked extends Question {
 export interface OpenQuestion extends Asked {
   /** False once its alerts have ended, and after 12 hours. */
   readonly isOpen: boolean;
+  /** One of its incidents ended within the last hour, so its monitor may be down again when a reply comes. */
+  readonly hasJustEnded: boolean;
   /** Whether an alert that it names is firing, and not acknowledged. */
   readonly isUnacknowledged: boolean;
 }
@@ -55,6 +57,9 @@ export async function claimQuestions(db: Queryable, limit: number): Promise<Open
                q.created_at > $now - interval '12 hours'
                  and (exists (select from alert where key = any(o.keys) and ended_at is null)
                       or exists (select from incident where resolved_at is null and ${WAS_UNRECORDED})) as "isOpen",
+               q.created_at > $now - interval '12 hours'
+                 and exists (select from incident where id = any(coalesce(o.incidents, array[o.incident]))
+                                and resolved_at > $now - interval '1 hour') as "hasJustEnded",
                exists (select from alert where key = any(o.keys) and ${ALERT.kind} <> 'flapping'
                           and ended_at is null and ${ALERT.isFiring} and ${ALERT.isUnacknowledged}) as "isUnacknowledged"`,
     [limit],

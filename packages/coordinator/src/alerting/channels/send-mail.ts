@@ -59,17 +59,17 @@ export function nameSender(letter: Letter, operator: StoredOperator | null): Let
   return { sender, ...letter, fromName: name };
 }
 
-/** Alerts to a client's mailbox are from the operator too. No page to the operator waits for this. */
+/** Alerts to a client's channel are from the operator too. No page to the operator waits for this. */
 export async function findFromName(
   db: Queryable,
   channel: StoredChannel,
 ): Promise<string | undefined> {
-  if (!isClientMailbox(channel)) return undefined;
+  if (!isClientChannel(channel)) return undefined;
   return (await selectOperator(db).catch(() => null))?.name;
 }
 
-export const isClientMailbox = ({ definition }: StoredChannel): boolean =>
-  definition.type === 'email' && definition.only !== undefined;
+export const isClientChannel = ({ definition }: StoredChannel): boolean =>
+  definition.only !== undefined;
 
 /** An embedded logo travels as a file, since mail programs show no data URL. */
 export function attachLogo(logo: string | null = null): NonNullable<Letter['sender']>['logo'] {

@@ -2,13 +2,14 @@
 import { takesClicks, TEST_BUTTON } from '@trustmonitor/channels';
 import { makeUuid7, type ChannelInput, type ChannelTest } from '@trustmonitor/protocol';
 import { randomBytes, randomInt } from 'node:crypto';
-import { writeTest } from '../messages/kinds/channel-test.ts';
+import { writeClientTest, writeTest } from '../messages/kinds/channel-test.ts';
 import { selectRouting } from '../messages/routing-table.ts';
 import { inheritWording } from '../messages/wording/inherit.ts';
 import { receiverOf, sealChannel, unsealChannel } from './channels.ts';
 import { insertQuestions } from './questions-table.ts';
 import { insertReceipts } from './receipts-table.ts';
 import { deliver } from './registry.ts';
+import { selectOperator } from '../../platform/store/operator.ts';
 import { vapidKeysOf } from './vapid.ts';
 import { isByAdmin } from '../../platform/accounts/tokens-table.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
@@ -38,11 +39,13 @@ async function deliverTest(
   }: { name?: string | undefined; asksForReply?: boolean } = {},
 ) {
   const channel = unsealChannel(inheritWording(stored, await selectRouting(database)), secretBox);
+  const isForClient = stored.definition.only !== undefined;
+  const fromName = isForClient ? (await selectOperator(database))?.name : undefined;
   const atMs = clock();
   const message = {
     id: makeUuid7(atMs, randomBytes(10)),
     createdAt: new Date(atMs),
-    payload: writeTest(name, actor.name, atMs),
+    payload: isForClient ? writeClientTest(fromName, atMs) : writeTest(name, actor.name, atMs),
   };
   const isSms = channel.type === 'twilio' && channel.by !== 'call';
   // Shorter than the code of any alert, so the reply acknowledges none.
@@ -50,7 +53,7 @@ async function deliverTest(
   // Only a saved channel has a connection.
   const buttons = asksForReply && takesClicks(stored.definition) ? [TEST_BUTTON] : [];
   const signal = AbortSignal.timeout(TEST_TIMEOUT_MS);
-  const sending = { signal, vapid: vapidKeysOf(secretBox), nowMs: atMs, stored };
+  const sending = { signal, vapid: vapidKeysOf(secretBox), nowMs: atMs, stored, fromName };
   const delivery = await deliver(
     channel,
     { ...message, buttons, ...(asksForReply && isSms && { answers }) },

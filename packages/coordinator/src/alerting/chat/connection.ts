@@ -14,7 +14,8 @@ import type { Logger } from 'pino';
 
 const BACKOFF_MS = { first: 250, longest: 30_000 };
 const MAX_RETRY_AFTER_MS = 10 * MINUTE_MS;
-/** Slack replaces a connection every few hours. */
+const SHARED =
+  'another program is connected to the same Slack app, and gets some of the clicks; stop it, or give each server its own app';
 const UNSTABLE = { losses: 4, withinMs: 3 * MINUTE_MS };
 
 interface Deps extends Pick<Listening, 'client' | 'onClick'> {
@@ -29,6 +30,7 @@ export class ChatConnection {
   readonly #running: Promise<void>;
   #state: 'starting' | 'open' | 'lost' = 'starting';
   #error = '';
+  #isShared = false;
   /** When it was lost after it had been open. */
   #lossesAtMs: number[] = [];
 
@@ -45,7 +47,8 @@ export class ChatConnection {
   /** Why clicks may not arrive; null if they do. */
   get problem(): string | null {
     const isUnstable = this.#listRecentLosses().length >= UNSTABLE.losses;
-    return this.#state === 'lost' || isUnstable ? this.#error : null;
+    if (this.#state === 'lost' || isUnstable) return this.#error;
+    return this.#isShared ? SHARED : null;
   }
 
   close(): Promise<void> {
@@ -66,9 +69,9 @@ export class ChatConnection {
         client,
         signal,
         onClick,
-        onOpen: () => {
-          this.#state = 'open';
-          log.info({ channel }, 'chat connected');
+        onOpen: ({ isShared }) => {
+          if (this.#state !== 'open') log.info({ channel }, 'chat connected');
+          [this.#state, this.#isShared] = ['open', isShared];
         },
         onWarning: (why) => log.warn({ channel, error: why }, 'cannot reply to a click'),
       });

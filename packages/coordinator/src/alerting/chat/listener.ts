@@ -44,9 +44,23 @@ export class ChatListener extends BackgroundJob<Deps> {
   /** By channel: its connection, or why it can have none. Null until the channels are read. */
   #channels: Map<string, ChatConnection | string> | null = null;
   readonly #clicks = new Set<string>();
+  #isRunning = false;
 
   get isInUse(): boolean {
     return this.#connections.size > 0;
+  }
+
+  /** True until each connection has reported the clicks that waited for it, or has failed. */
+  get isStarting(): boolean {
+    const connections = [...this.#connections.values()];
+    return (
+      this.#isRunning && (this.#channels === null || connections.some((one) => one.isStarting))
+    );
+  }
+
+  override start(): void {
+    this.#isRunning = true;
+    super.start();
   }
 
   async run(): Promise<void> {
@@ -63,6 +77,7 @@ export class ChatListener extends BackgroundJob<Deps> {
   }
 
   override async stop(): Promise<void> {
+    this.#isRunning = false;
     await super.stop();
     this.#channels = null;
     await this.#closeExcept([]);

@@ -15,13 +15,17 @@ import { channelIdOf, type StoredChannel } from '../../platform/store/channels.t
 import { unsealChannel } from '../channels/channels.ts';
 import { deliver, type Message } from '../channels/registry.ts';
 import { backOffSeconds, repeatInSeconds } from '../channels/delivery-backoff.ts';
-import { isClientMailbox } from '../channels/send-mail.ts';
+import { isClientChannel } from '../channels/send-mail.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
 import { buildStory } from '../messages/story.ts';
+import type { Owed } from './owed-pages.ts';
 import { canHurry, dropSuperseded, OVERDUE_MS, YIELD_AFTER_MS, yieldSeconds } from './turns.ts';
 
 /** Slow attempts of one channel. Retries leave room for a new message. */
 const MAX_AT_ONCE = { all: 16, retries: 8 };
+
+/** How often a held page asks whether its hold has ended. */
+const HELD_POLL_MS = 5_000;
 
 export interface DirectSenderDeps {
   readonly secretBox: SecretBox;
@@ -34,6 +38,8 @@ interface Queued {
   readonly keys: readonly string[];
   /** Can be called again after a repeat. */
   readonly onSent: (questions: readonly Question[]) => void;
+  /** Asked before each attempt. */
+  readonly judge: () => Owed;
   readonly queuedAtMs: number;
   /** The keys of the later messages that have arrived first. */
   readonly superseded: Set<string>;
@@ -68,12 +74,18 @@ export class DirectSender {
     this.#maxAttempts = maxAttempts;
   }
 
-  enqueue(channel: string, message: Message, onSent: Queued['onSent']): void {
+  enqueue(
+    channel: string,
+    message: Message,
+    onSent: Queued['onSent'],
+    judge: Queued['judge'] = () => 'now',
+  ): void {
     const queue = this.#queues.get(channel) ?? new Set();
     const added: Queued = {
       message,
       keys: buildStory(message.payload).keys,
       onSent,
+      judge,
       queuedAtMs: this.#deps.clock(),
       superseded: new Set(),
       failures: 0,
@@ -125,14 +137,21 @@ export class DirectSender {
     const channel = this.channels.find((one) => channelIdOf(one) === id);
     const findNews = () => dropSuperseded(queued.message.payload, queued.superseded);
     const payload = findNews();
-    if (channel === undefined || payload === null) return void queue.delete(queued);
+    const owed = queued.judge();
+    if (channel === undefined || payload === null || owed === 'never')
+      return void queue.delete(queued);
+    if (owed === 'later') {
+      queued.dueAtMs = clock() + HELD_POLL_MS;
+      queued.yields = { fromMs: clock(), untilMs: queued.dueAtMs };
+      return;
+    }
     queued.startedAtMs = clock();
     queued.yields = null;
     const attempt = new AbortController();
     const questions: Question[] = [];
     const failure = await sendDirectly(channel, { ...queued.message, payload }, this.#deps, {
       signal: attempt.signal,
-      fromName: isClientMailbox(channel) ? this.operatorName : undefined,
+      fromName: isClientChannel(channel) ? this.operatorName : undefined,
       onAsked: (asked) => questions.push(...asked),
       onWait({ isSent }) {
         const fromMs = clock() + YIELD_AFTER_MS;

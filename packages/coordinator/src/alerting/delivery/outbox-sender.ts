@@ -2,7 +2,8 @@
  * Carries messages from the outbox to their receivers.
  *
  * Each channel has its own worker, so one that hangs delays no other. The worker sends one message
- * after another, and leaves a slow attempt running beside the next. `turns.ts` has the rules of order.
+ * after another, and leaves a slow attempt running beside the next. `turns.ts` has the rules of order, and
+ * `owed-pages.ts` says whether a page is still sent.
  *
  * A message is claimed by moving its next attempt ahead, sent, then marked; a process that dies in
  * between leaves a claim that runs out, and the message is sent again under the same id: at least once.
@@ -19,12 +20,11 @@ import { unsealChannel } from '../channels/channels.ts';
 import { findFromName } from '../channels/send-mail.ts';
 import { loadPicture } from '../../history/screenshots/index.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
-import { isCall, type StoredChannel } from '../../platform/store/channels.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { Database } from '../../platform/store/database.ts';
 import {
   hasWaitingMessages,
   SELF_CHECK_CHANNEL,
-  NOT_CALLED,
   NOT_MISSED,
   NOT_REDIALLED,
   selectKeysToldLater,
@@ -53,17 +53,16 @@ import { deliver, type Message } from '../channels/registry.ts';
 import { hasOlderPeer } from '../../core/signing/awaited-results.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
 import { insertQuestions } from '../channels/questions-table.ts';
-import { Reach } from '../../platform/teams/index.ts';
-import { findAddressee } from './addressee.ts';
+import { findAddressee, type Addressee } from './addressee.ts';
 import { AnswerChecker } from './answer-checker.ts';
 import { storedQuestions } from './stored-questions.ts';
 import { findAnswerWays } from './answer-ways.ts';
-import { isWaiting, type Alert, type AlertStore } from '../alerts/alert.ts';
-import { loadToldAlerts } from './told-alerts.ts';
+import type { AlertStore } from '../alerts/alert.ts';
+import type { OverduePages } from './overdue-pages.ts';
+import { findOwedNews, type Postponed } from './owed-pages.ts';
 import { limitedMessage } from './limited-message.ts';
 import { reachOfChannel, teamMessage } from './team-message.ts';
 import { nextTryOf } from './next-try.ts';
-import { findEndedCutOffs } from './ended-cut-off.ts';
 import { markOvertaken } from './late-message.ts';
 import { draftChatMessage, recordChatMessage, type ChatDraft } from './chat-thread.ts';
 import { namesOf } from './log-fields.ts';
@@ -77,6 +76,8 @@ import { UnrecordedDeliveries } from './unrecorded.ts';
 const MAX_AT_ONCE = { all: 16, others: 8 };
 /** How often a message checks whether the later one that went ahead of it has arrived. */
 const PASSED_POLL_SECONDS = 5;
+/** With so long a time between two polls, the coordinator stood still. */
+const STANDSTILL_MS = 20_000;
 /** The outbox is polled this often, even without a wake-up. */
 const POLL_EVERY_MS = 5_000;
 /** `timestamptz` is finer than a timer, so polling slightly late ensures that the message is due. */
@@ -101,6 +102,7 @@ interface OutboxSenderDeps {
   readonly isBehind?: () => boolean;
   /** Called when a chat has news that its earlier messages should show. */
   readonly onChatNews?: () => void;
+  readonly overdue?: OverduePages;
 }
 
 interface Prepared {
@@ -128,6 +130,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
   #givenUp = 0;
   /** After a wake-up, asking whether any message waits would only delay it. */
   #expectsWork = false;
+  #polledAtMs = -Infinity;
 
   constructor(deps: OutboxSenderDeps) {
     super(deps);
@@ -180,6 +183,9 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
 
   /** Starts a worker for each channel with due messages. Returns the delay until the next poll. */
   async run(): Promise<number> {
+    const nowMs = this.deps.clock();
+    if (nowMs - this.#polledAtMs > STANDSTILL_MS) this.deps.overdue?.noteResumed();
+    this.#polledAtMs = nowMs;
     if (this.deps.isBehind?.() === true) return POLL_EVERY_MS;
     await this.#retryRecords();
     if (!this.#expectsWork && !(await hasWaitingMessages(this.deps.database))) return POLL_EVERY_MS;
@@ -224,7 +230,8 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
   async #start(row: ClaimedRow): Promise<void> {
     if (row.channel === SELF_CHECK_CHANNEL) return markDelivered(this.deps.database, row.id);
     const prepared = await this.#prepare(row);
-    if (prepared === null) return releaseClaim(this.deps.database, row, PASSED_POLL_SECONDS);
+    if ('afterSeconds' in prepared)
+      return releaseClaim(this.deps.database, row, prepared.afterSeconds, prepared.note);
     if ('error' in prepared) return this.#recordFailure(row, prepared);
     const attempt = this.#attempt(row, prepared);
     if (await finishesWithin(SLOW_MS, attempt)) return;
@@ -237,29 +244,31 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     this.#running.set(row.id, { channel: row.channel, done });
   }
 
-  /** Null while a later message about the same is on its way. */
-  async #prepare(row: ClaimedRow): Promise<Prepared | FailedDelivery | null> {
-    const { database, clock } = this.deps;
+  async #prepare(row: ClaimedRow): Promise<Prepared | FailedDelivery | Postponed> {
+    const { database } = this.deps;
     const passers = row.passedBy.length === 0 ? [] : await selectPassers(database, row);
-    const superseded = passers.flatMap(({ keys, hasArrived }) => (hasArrived ? keys : []));
-    superseded.push(...(await findEndedCutOffs(database, row, clock())));
-    const news = row.isRedial
-      ? await this.#findStillWaiting(row)
-      : dropSuperseded(row.payload as Payload, new Set(superseded));
+    // A later message makes its own calls.
+    const superseded = row.isRedial
+      ? await selectKeysToldLater(database, row.id)
+      : passers.flatMap(({ keys, hasArrived }) => (hasArrived ? keys : []));
+    const news = dropSuperseded(row.payload as Payload, new Set(superseded));
     if (news === null) return failedDelivery('never', row.isRedial ? NOT_REDIALLED : SUPERSEDED);
-    if (passers.some(({ isSending }) => isSending)) return null;
+    if (passers.some(({ isSending }) => isSending)) return { afterSeconds: PASSED_POLL_SECONDS };
     const addressee = await findAddressee(database, row.channel);
     if (addressee === null) return failedDelivery('never', 'the channel is gone');
+    const owed = await findOwedNews(this.deps, row, addressee.stored.definition, news);
+    return 'news' in owed ? this.#write(row, addressee, owed.news) : owed;
+  }
+
+  async #write(
+    row: ClaimedRow,
+    addressee: Addressee,
+    news: Payload,
+  ): Promise<Prepared | FailedDelivery> {
+    const { database, clock } = this.deps;
     const { person } = addressee;
     const stored = inheritWording(addressee.stored, await selectRouting(database));
     const { only } = stored.definition;
-    if (
-      isCall(stored.definition) &&
-      !only &&
-      !row.isRedial &&
-      isAcknowledged(await this.#loadAlerts(row, news))
-    )
-      return failedDelivery('never', NOT_CALLED);
     const { id, createdAt, hasClosed } = row;
     const queued = {
       id,
@@ -292,20 +301,6 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     return only
       ? limitedMessage(database, payload, only, reach)
       : teamMessage(database, payload, reach, apiUrl);
-  }
-
-  /** What a second call is still good for; null if nothing. A later message makes its own calls. */
-  async #findStillWaiting(row: ClaimedRow): Promise<Payload | null> {
-    const later = new Set(await selectKeysToldLater(this.deps.database, row.id));
-    const payload = dropSuperseded(row.payload as Payload, later);
-    if (payload === null) return null;
-    const alerts = await this.#loadAlerts(row, payload);
-    return alerts.length === 0 || alerts.some(isWaiting) ? payload : null;
-  }
-
-  /** Those for which it asks for an answer. */
-  #loadAlerts({ channel }: ClaimedRow, payload: Payload): Promise<Alert[]> {
-    return loadToldAlerts(this.deps, { channel, payload }, Reach.ALL);
   }
 
   async #attempt(row: ClaimedRow, prepared: Prepared): Promise<void> {
@@ -401,6 +396,3 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
 }
 
 const withChat = (delivery: Delivery, { chat }: Prepared): Outcome => ({ ...delivery, chat });
-
-const isAcknowledged = (alerts: readonly Alert[]): boolean =>
-  !alerts.some(isWaiting) && alerts.some(({ ack }) => ack !== null);

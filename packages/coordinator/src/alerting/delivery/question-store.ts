@@ -10,7 +10,7 @@ export interface AskingMessage {
   readonly firstAtMs: number;
   /** It tests its channel, and has no alerts. */
   readonly isTest: boolean;
-  /** Whether one of its alerts has not ended. */
+  /** Whether a reply is still read: one of its alerts has not ended, or did so recently. */
   readonly isOpen: boolean;
   /** Whether one of its alerts is firing, and not acknowledged. */
   isWaiting(): Promise<boolean>;

@@ -43,12 +43,12 @@ async function findMessage(deps: ToldDeps, question: OpenQuestion): Promise<Aski
     return null;
   }
   const payload = row.payload as Message;
-  const { isOpen, isUnacknowledged } = question;
+  const { isOpen, hasJustEnded, isUnacknowledged } = question;
   return {
     addressee,
     firstAtMs: row.createdAt.getTime(),
     isTest: payload.type === 'channel.test',
-    isOpen,
+    isOpen: isOpen || hasJustEnded,
     async isWaiting() {
       // An alert that it only reported as acknowledged or over rings by a message of its own.
       if (isUnacknowledged && alertsIn(payload).every(isAcknowledgeable)) return isOpen;

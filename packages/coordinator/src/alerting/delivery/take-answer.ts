@@ -1,8 +1,15 @@
 /** Acknowledges or escalates the alerts of a message, for a recipient who answered through its channel. */
 import type { Act } from '@trustmonitor/channels';
 import type { Actor } from '../../platform/store/audit.ts';
+import { listSome } from '../../platform/runtime/text.ts';
 import { channelIdOf } from '../../platform/store/channels.ts';
-import { isOpen, isWaiting, type Alert, type AlertStore } from '../alerts/alert.ts';
+import {
+  findPresentOutages,
+  isOpen,
+  isWaiting,
+  type Alert,
+  type AlertStore,
+} from '../alerts/alert.ts';
 import { escalate } from '../alerts/verbs.ts';
 import { nameAcknowledger } from '../messages/story-facts.ts';
 import { acknowledgeMessage } from './ack-link.ts';
@@ -37,11 +44,11 @@ export async function takeAnswer(
   if (alerts.length === 0)
     return { words: 'Nothing was changed: you may no longer respond to this alert.' };
   const open = alerts.filter(isOpen);
-  if (open.length === 0) return { words: 'It is already resolved.' };
+  if (open.length === 0) return { words: await describeEnd(store, alerts) };
   const actor = { ...origin, name: nameResponder(answer) };
   const channel = channelIdOf(addressee.stored);
   const other = open.find(({ ack }) => ack !== null && ack.by !== actor.name)?.ack;
-  if (other && !open.some(isWaiting))
+  if (act === 'acknowledge' && other && !open.some(isWaiting))
     return { words: `It is already acknowledged by ${nameAcknowledger(other)}.` };
   if (act === 'acknowledge') {
     await acknowledgeMessage(store, open, { actor, atMs }, channel);
@@ -50,11 +57,25 @@ export async function takeAnswer(
       isAcknowledged: true,
     };
   }
+  // A message can also hold alerts that others have taken, and then the answer is not meant for those.
   const theirs = open.filter(({ ack }) => ack === null || ack.by === actor.name);
-  const { outcome } = await escalate(store, theirs, { actor, atMs, channel });
+  const { outcome } = await escalate(store, theirs.length > 0 ? theirs : open, {
+    actor,
+    atMs,
+    channel,
+  });
   if (outcome === 'escalated') return { words: 'Escalated.' };
   if (outcome === 'already_escalated') return { words: 'Escalated.', isRepeat: true };
   return { words: 'Not escalated: there is no further step.', isStillAsked: true };
+}
+
+/** "Resolved" alone would be an all-clear for a monitor that has failed again. */
+async function describeEnd(store: AlertStore, ended: readonly Alert[]): Promise<string> {
+  const present = await findPresentOutages(store, ended);
+  if (present.length === 0)
+    return 'It is already resolved. If it fails again, you may be paged again.';
+  const names = present.map(({ facts }) => facts.monitor?.name ?? facts.monitor?.id ?? '');
+  return `That outage is over, but ${listSome(names)} ${names.length === 1 ? 'is' : 'are'} down again. Nothing was changed: answer the newest message.`;
 }
 
 /** Everybody who reads the incident sees it, so a shared channel's number is cut to its end. */

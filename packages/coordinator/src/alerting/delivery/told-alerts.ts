@@ -3,6 +3,7 @@ import { receiversOf } from '@trustmonitor/alerting/routing';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import {
+  isOpen,
   isWaiting,
   withoutRepeats,
   withPeers,
@@ -13,6 +14,7 @@ import { findAlertId } from '../alerts/kinds.ts';
 import { selectAlertsAt } from '../alerts/lives-table.ts';
 import { keepWithin } from '../alerts/rights.ts';
 import type { OutboxRow } from '../channels/outbox-table.ts';
+import { selectRoutedAlerts } from '../messages/alerts-table.ts';
 import { selectContinuations } from '../messages/carried-table.ts';
 import { isAcknowledgeable } from '../messages/message.ts';
 import { buildStory, type Message } from '../messages/story.ts';
@@ -31,7 +33,7 @@ export async function loadToldAlerts(
   reach: Reach,
 ): Promise<Alert[]> {
   const { database, stored } = deps;
-  const named = await loadNamed(deps, payload as Message);
+  const named = await followFlapping(deps, await loadNamed(deps, payload as Message));
   const keys = named.map(({ facts }) => facts.key);
   const storm = keys.length < 2 ? [] : await selectStormKeys(database, channel, keys);
   const all = withoutRepeats([...named, ...(await stored.find('key', storm))]);
@@ -53,6 +55,25 @@ export function isAnswerOwed(told: readonly Alert[], keys: readonly string[]): b
     const ofGroup = named.filter(({ group }) => group === state?.member?.group);
     return ofGroup.length === 0 || ofGroup.some(({ wave }) => wave === state?.member?.wave);
   });
+}
+
+export const isStillFlapping = async (db: Queryable, monitor: string): Promise<boolean> =>
+  (await selectFlapping(db, [monitor])).length > 0;
+
+async function selectFlapping(db: Queryable, monitors: readonly string[]): Promise<string[]> {
+  const keys = monitors.map((id) => `flapping/${id}`);
+  const alerts = keys.length === 0 ? [] : (await selectRoutedAlerts(db, keys)).values();
+  return [...alerts].flatMap(({ facts, over }) => (over === null && facts.monitor?.id) || []);
+}
+
+/** While a monitor flaps, its outages are one episode, so the present one replaces an earlier one. */
+async function followFlapping({ database, stored }: ToldDeps, alerts: Alert[]): Promise<Alert[]> {
+  const findEnded = (one: Alert) =>
+    !isOpen(one) && one.facts.kind === 'incident' ? one.facts.monitor?.id : undefined;
+  const ended = alerts.flatMap((one) => findEnded(one) ?? []);
+  const present = await stored.find('monitor', await selectFlapping(database, ended));
+  const byMonitor = new Map(present.map((one) => [one.facts.monitor?.id ?? '', one]));
+  return alerts.map((one) => byMonitor.get(findEnded(one) ?? '') ?? one);
 }
 
 async function loadNamed({ database, stored }: ToldDeps, payload: Message): Promise<Alert[]> {

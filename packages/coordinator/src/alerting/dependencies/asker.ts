@@ -62,6 +62,10 @@ export class DependencyAsker extends BackgroundJob<Deps> {
   readonly #asked = new Map<string, Asked>();
   #subscription: { unsubscribe(): void } | null = null;
 
+  get isRunning(): boolean {
+    return this.#subscription !== null;
+  }
+
   /** Call once the loop runs. */
   override start(): void {
     const { bus, secretBox, log } = this.deps;

@@ -1,4 +1,4 @@
-/** Answers for those dependencies that this coordinator checks, and checks them out of turn. So too for an outage that is about to escalate. */
+/** Answers for those dependencies that this coordinator checks, and checks them out of turn. So too for an outage that is about to escalate, or whose page is overdue. */
 import {
   LONGEST_DEPENDENCY_WAIT_MS,
   type DependencyAnswer,
@@ -129,15 +129,19 @@ export class DependencyChecker {
     const last = scheduled.state.pastRounds[0];
     // An outage gets its confirming checks anyway.
     const isKnown = isRecheck
-      ? last !== undefined && uuid7Time(last) >= sinceMs
+      ? last !== undefined && uuid7Time(last) >= sinceMs && scheduled.state.unknown === null
       : failing[0]?.regions === null;
-    if (isKnown || !canBeChecked(scheduled, nowMs)) return { checkedAtMs: sinceMs, failing };
+    // A composite has a verdict again once its members have been checked.
+    const isAwaited = isRecheck && scheduled.state.config.isDerived === true;
+    if (isKnown || !(isAwaited || canBeChecked(scheduled, nowMs)))
+      return { checkedAtMs: sinceMs, failing };
     const isFree = scheduled.state.round === null && nowMs - known.requestedAtMs >= CHECK_GAP_MS;
     if (known.checkedAtMs < sinceMs && sinceMs <= nowMs && isFree) {
       known.requestedAtMs = nowMs;
       loop.checkEverywhere(id);
     }
-    return { checkedAtMs: known.checkedAtMs, failing };
+    // A recheck counts once the monitor's state has its result.
+    return { checkedAtMs: isRecheck ? 0 : known.checkedAtMs, failing };
   }
 }
 

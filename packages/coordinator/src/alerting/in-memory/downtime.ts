@@ -46,12 +46,17 @@ export class DowntimeTracker {
   }
 }
 
-export class DowntimeWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'log'>> {
+interface WriterDeps extends Pick<TaskDeps, 'database' | 'log'> {
+  /** Runs once the timeline has the downtime, in a transaction that holds none of its locks. False repeats both later. */
+  readonly onStored?: (tx: Queryable, downtime: Downtime) => Promise<boolean>;
+}
+
+export class DowntimeWriter extends BackgroundJob<WriterDeps> {
   protected readonly plan = { name: 'store-unrecorded-downtime', everyMs: 5_000 };
   readonly #waiting: Set<Downtime>;
 
   /** Wake it after adding to `waiting`. */
-  constructor(deps: Pick<TaskDeps, 'database' | 'log'>, waiting: Set<Downtime>) {
+  constructor(deps: WriterDeps, waiting: Set<Downtime>) {
     super(deps);
     this.#waiting = waiting;
   }
@@ -71,7 +76,10 @@ export class DowntimeWriter extends BackgroundJob<Pick<TaskDeps, 'database' | 'l
   async run(): Promise<number> {
     for (const downtime of this.#waiting) {
       if (this.isStopping) break;
-      const isDone = await this.deps.database.transaction((tx) => storeDowntime(tx, downtime));
+      const { database, onStored } = this.deps;
+      const isStored = await database.transaction((tx) => storeDowntime(tx, downtime));
+      const isDone =
+        isStored && (!onStored || (await database.transaction((tx) => onStored(tx, downtime))));
       if (isDone) this.#waiting.delete(downtime);
     }
     return this.#waiting.size === 0 ? HOUR_MS : this.plan.everyMs;

@@ -32,5 +32,9 @@ export function planDuties(me: Member, peers: readonly Member[], shardCount: num
   };
 }
 
+/** Coordinators that lose the database together would each be first for a moment, and send the same overdue page. */
+export const expectsEarlierPeer = (myId: string, peers: readonly Member[]): boolean =>
+  peers.some(({ id, isWritable, isInMemory }) => id < myId && !isWritable && !isInMemory);
+
 export const listShards = (count: number): number[] =>
   Array.from({ length: count }, (_, shard) => shard);

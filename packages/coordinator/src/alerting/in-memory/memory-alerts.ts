@@ -71,8 +71,12 @@ export class MemoryAlerts implements AlertsInMemory {
   find(...[by, names]: Parameters<AlertStore['find']>): Promise<Alert[]> {
     const wanted = new Set(names);
     if (by === 'key' || wanted.size === 0) return Promise.resolve(this.#read(wanted));
-    const matches = (one: Alert): boolean =>
-      by === 'id' ? wanted.has(one.id) : isOpen(one) && wanted.has(one.state?.member?.group ?? '');
+    const matches = (one: Alert): boolean => {
+      if (by === 'id') return wanted.has(one.id);
+      const { kind, monitor } = one.facts;
+      const name = by === 'group' ? one.state?.member?.group : kind === 'incident' && monitor?.id;
+      return isOpen(one) && wanted.has(name || '');
+    };
     return Promise.resolve(this.#follow(this.#readAll().filter(matches)));
   }
 

@@ -5,16 +5,24 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { RoutingConfig } from '@trustmonitor/alerting';
+import { lastNotifiedAt, receiversOf } from '@trustmonitor/alerting/routing';
+import type { Channel } from '@trustmonitor/protocol';
 import type { Alert } from '../alerts/alert.ts';
 import { writeAnswerWays } from '../delivery/answer-ways.ts';
 import { writeButtons } from '../delivery/chat-buttons.ts';
 import { DirectSender } from '../delivery/direct-sender.ts';
 import { withPlainTexts } from '../delivery/enqueue.ts';
+import {
+  judgeWaiting,
+  showsEveryRecovery,
+  wakesPeople,
+  type Owed,
+} from '../delivery/owed-pages.ts';
 import { writeAckUrl } from '../delivery/personal-message.ts';
 import { alertsIn } from '../delivery/team-message.ts';
 import { isIncident } from '../messages/kinds/incident.ts';
 import { isAcknowledgeable } from '../messages/message.ts';
-import { buildStory } from '../messages/story.ts';
+import { buildStories, buildStory, type AlertMessage } from '../messages/story.ts';
 import type { SentPages } from '../repair/sent-pages.ts';
 import type { Draft } from '../routing/store.ts';
 import type { DirectDeps } from '../self-monitoring/notices/database-away.ts';
@@ -26,11 +34,13 @@ import { writePages, type Line, type WrittenPage } from './write-pages.ts';
 
 /** About an hour. */
 const MAX_ATTEMPTS = 85;
+/** Longer than it takes from the last copy of the stored alerts to the first turn in memory. */
+const COPY_AGE_MS = 60_000;
 
 interface Deps extends DirectDeps {
   readonly snapshot: () => Snapshot;
-  readonly sent: Pick<SentPages, 'indexOpen' | 'isDelivered'>;
-  readonly store: Pick<MemoryStore, 'findAlert' | 'isUnrecorded'>;
+  readonly sent: Pick<SentPages, 'indexOpen' | 'isDelivered' | 'listDelivered'>;
+  readonly store: Pick<MemoryStore, 'findAlert' | 'isUnrecorded' | 'alertKeys' | 'configAt'>;
   /** Called before the first attempt, so that its link works on every coordinator, and again when it has arrived. */
   readonly onPage: (page: Page) => void;
 }
@@ -62,6 +72,8 @@ export class MemoryOutbox {
   readonly #begun = new Set<string>();
   readonly #delivered = new Set<string>();
   readonly #counts = new Map<string, number>();
+  /** The pages that were dropped, because they were no longer owed. */
+  readonly #dropped = new Set<Page>();
   #held: Held[] = [];
 
   constructor(deps: Deps) {
@@ -82,13 +94,30 @@ export class MemoryOutbox {
         this.#counts.set(name, count);
         const alert = store.findAlert(item.alert);
         const isUnrecorded = store.isUnrecorded(item.alert) && isIncident(message);
-        return alert === undefined
+        return alert === undefined || (count === 1 && this.#wasSentAfterCopy(channel, message))
           ? []
           : [{ mark: `${name} ${count}`, alert, message, isUnrecorded }];
       });
       lines.push(...this.#endUnknownIncidents(channel, lines));
       this.#held.push({ channel, lines, config, since: performance.now() });
     }
+  }
+
+  /** The last copy lacks a step or a reminder that left just before the database did, so the router decides it again. */
+  #wasSentAfterCopy(channel: string, message: AlertMessage): boolean {
+    const { snapshot, sent, clock } = this.#deps;
+    if (message.type !== 'incident.escalated' && message.type !== 'incident.reminder') return false;
+    const { type, incident } = message;
+    const copy = receiversOf(snapshot().state.alerts.get(incident)).find(
+      (one) => one.channel === channel,
+    );
+    if (copy === undefined) return false;
+    const knownMs = lastNotifiedAt(copy) ?? -Infinity;
+    return sent
+      .listDelivered(channel, clock() - COPY_AGE_MS)
+      .some(
+        (one) => one.type === type && one.incident === incident && Date.parse(one.at) > knownMs,
+      );
   }
 
   /** An incident that paged after the last copy goes on as an unrecorded outage, whose recovery must end both. */
@@ -255,8 +284,43 @@ export class MemoryOutbox {
         isAsking ? ['acknowledge', 'escalate'] : [],
       ),
     };
-    this.#sender.enqueue(channel, message, (questions) =>
-      onPage({ ...page, questions, deliveredAtMs: clock() }),
+    this.#sender.enqueue(
+      channel,
+      message,
+      (questions) => onPage({ ...page, questions, deliveredAtMs: clock() }),
+      () => this.#judge({ page, isAsking }, addressee.stored.definition),
+    );
+  }
+
+  /** The question of `owed-pages.ts`, for a whole message. An outage stands for its group. */
+  #judge({ page, isAsking }: WrittenPage, channel: Channel): Owed {
+    const { store, clock } = this.#deps;
+    if (!wakesPeople(channel)) return 'now';
+    if (page.isOver) return showsEveryRecovery(channel) && this.#isUnheard(page) ? 'never' : 'now';
+    const isOnlyPage =
+      isAsking && buildStories(page.payload).every(({ alert }) => alert === 'open');
+    const named = page.keys.flatMap((key) => store.findAlert(key) ?? []);
+    if (!isOnlyPage || named.length < page.keys.length) return 'now';
+    const groups = new Set(named.flatMap(({ member }) => member?.group ?? []));
+    const peers = (groups.size === 0 ? [] : [...store.alertKeys])
+      .flatMap((key) => store.findAlert(key) ?? [])
+      .filter(({ member }) => groups.has(member?.group ?? ''));
+    const waiting = [...named, ...peers].filter(
+      (one) => one.over === null && one.acknowledged === null,
+    );
+    const owed = judgeWaiting(waiting, store.configAt(clock()), clock());
+    if (owed === 'never') this.#dropped.add(page);
+    return owed;
+  }
+
+  /** Whether the recovery ends only unrecorded outages whose pages were dropped. */
+  #isUnheard({ channel, keys }: Page): boolean {
+    const isOwn = (page: Page, key: string) => page.channel === channel && page.keys.includes(key);
+    return keys.every(
+      (key) =>
+        this.#deps.store.isUnrecorded(key) &&
+        [...this.#dropped].some((page) => isOwn(page, key)) &&
+        ![...this.pages.values()].some((page) => isOwn(page, key) && page.deliveredAtMs !== null),
     );
   }
 

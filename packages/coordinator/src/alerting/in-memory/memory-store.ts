@@ -328,7 +328,8 @@ export class MemoryStore implements RoutingStore {
     const first =
       known.message !== undefined && isIncident(known.message) ? known.message : message;
     const { incident, since, links, verify, reason, failureClass } = first;
-    const same = { incident, since, links, verify, ...(isOver && { reason, failureClass }) };
+    const end = { reason, failureClass, endUnrecorded: true as const };
+    const same = { incident, since, links, verify, ...(isOver && end) };
     this.#add(isOver ? 'resolved' : 'updated', { ...facts, key }, { ...message, ...same });
   }
 
@@ -400,8 +401,8 @@ export class MemoryStore implements RoutingStore {
     );
     for (const { step, facts } of this.#events)
       if (step === 'updated') regionsDown.delete(facts.key);
-    const { burns, failing } = conditions;
-    return { ...config, ...burns, failing, subjects, ackEndsMs, regionsDown };
+    const { burns, failing, excused } = conditions;
+    return { ...config, ...burns, failing, excused, subjects, ackEndsMs, regionsDown };
   }
 }
 

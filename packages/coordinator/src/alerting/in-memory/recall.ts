@@ -152,7 +152,10 @@ function findEndedAck(copy: AlertState, stored: AlertState | undefined): number 
 function listAcks({ state, events, messages, conditions }: Snapshot) {
   const all = [
     ...[...state.alerts.values()].flatMap(({ facts, acknowledged }) =>
-      acknowledged === null ? [] : { id: acknowledged.id, facts, isRouted: true },
+      // A flapping alert only follows the acknowledgement of its monitor's outage.
+      acknowledged === null || facts.kind === 'flapping'
+        ? []
+        : { id: acknowledged.id, facts, isRouted: true },
     ),
     ...events.flatMap((one) => (one.step === 'acknowledged' ? { ...one, isRouted: false } : [])),
   ];

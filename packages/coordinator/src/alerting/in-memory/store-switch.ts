@@ -26,7 +26,8 @@ import type { SentMessage, SentPages } from '../repair/sent-pages.ts';
 import { MemoryAlerts } from './memory-alerts.ts';
 import { MemoryQuestions } from './memory-questions.ts';
 import { DowntimeWriter } from './downtime.ts';
-import { listShards, planDuties, type Duties } from './duties.ts';
+import { expectsEarlierPeer, listShards, planDuties, type Duties } from './duties.ts';
+import { noteEarlierStart, type EarlierStartDeps } from './earlier-start.ts';
 import { Episode, type EpisodeDeps, type Obstacle } from './episode.ts';
 import { MonitorCopies } from './monitor-copies.ts';
 import type { News } from './news.ts';
@@ -45,10 +46,11 @@ const SHORTEST_SILENCE_MS = 3_000;
 /** The broker may lose a message, so changes and acknowledgements are repeated this often. */
 const REPEAT_TICKS = 6;
 
-export interface StoreSwitchDeps extends Omit<
-  EpisodeDeps,
-  'snapshot' | 'copies' | 'publish' | 'loop'
-> {
+export interface StoreSwitchDeps
+  extends
+    Omit<EpisodeDeps, 'snapshot' | 'copies' | 'publish' | 'loop'>,
+    Omit<EarlierStartDeps, 'keyRings'> {
+  readonly keyRings: EpisodeDeps['keyRings'] & EarlierStartDeps['keyRings'];
   readonly loop: () => DecisionLoop;
   readonly sent: SentPages;
   readonly guard: { readonly hasRewound: boolean };
@@ -98,7 +100,10 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
       { ...background, listWanted: () => this.#listCopiedShards() },
       tickMs,
     );
-    this.#downtime = new DowntimeWriter(deps, deps.unstored.downtimes);
+    this.#downtime = new DowntimeWriter(
+      { ...deps, onStored: (tx, downtime) => noteEarlierStart(tx, downtime, deps) },
+      deps.unstored.downtimes,
+    );
     const storing = {
       name: 'store-alerts-from-memory',
       level: 'debug',
@@ -251,7 +256,9 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   }
 
   #send({ outbox, obstacle }: Episode): Promise<void> {
-    const isFirst = this.#duties?.isFirst ?? true;
+    const isFirst =
+      this.#duties?.isFirst !== false &&
+      !expectsEarlierPeer(this.deps.sender.coordinator, this.#peers.list());
     return outbox.sendDue({ isFirst, waitMs: this.#silenceMs }, obstacle.why);
   }
 

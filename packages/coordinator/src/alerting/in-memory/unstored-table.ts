@@ -1,6 +1,9 @@
 /** Writes what has already happened past the database. */
 import type { AlertFacts } from '@trustmonitor/alerting';
+import type { UnsignedPart, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
+import { FAILED_AT_MS } from '../../platform/store/incidents.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 import { prepareMessage } from '../delivery/enqueue.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import type { Page } from './news.ts';
@@ -63,4 +66,27 @@ export async function insertRoutedEvent(
     [facts.key, JSON.stringify(facts), JSON.stringify(message)],
   );
   return Number(rows[0]?.id);
+}
+
+interface NextIncident {
+  readonly id: Uuid7;
+  readonly isOpen: boolean;
+  readonly unsigned: UnsignedPart | null;
+  /** Its first failed round that is stored. */
+  readonly failedAtMs: number;
+}
+
+/** The monitor's first incident that opened after this time, locked until the transaction ends. */
+export async function lockNextIncident(
+  tx: Queryable,
+  monitor: string,
+  afterMs: number,
+): Promise<NextIncident | null> {
+  const { rows } = await tx.query<NextIncident>(
+    `select id, resolved_at is null as "isOpen", summary #>> '{unsigned,part}' as unsigned,
+            coalesce(${FAILED_AT_MS}, ${epochMs('opened_at')}) as "failedAtMs"
+       from incident i where monitor = $1 and opened_at > $2 order by opened_at limit 1 for update`,
+    [monitor, new Date(afterMs)],
+  );
+  return rows[0] ?? null;
 }

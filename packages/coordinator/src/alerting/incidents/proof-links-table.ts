@@ -1,6 +1,7 @@
 /** Incidents whose proof is open to anyone with its link. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
+import { epochMs } from '../../platform/store/sql-time.ts';
 
 export interface ProofLink {
   readonly by: string;
@@ -14,6 +15,13 @@ export async function selectProofLink(db: Queryable, incident: Uuid7): Promise<P
     [incident],
   );
   return rows[0] ?? null;
+}
+
+export async function selectSharedIncidents(db: Queryable) {
+  const { rows } = await db.query<{ id: Uuid7; monitor: string; openedAtMs: number }>(
+    `select i.id, i.monitor, ${epochMs('i.opened_at')} as "openedAtMs" from proof_link join incident i on i.id = incident`,
+  );
+  return rows;
 }
 
 /** False if it was shared already. */

@@ -7,7 +7,7 @@ import {
   type ProofLink,
 } from './proof-links-table.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
-import type { Database } from '../../platform/store/database.ts';
+import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectRecords } from '../../platform/store/records.ts';
 import { noEvidence } from './no-evidence.ts';
 
@@ -24,10 +24,10 @@ export async function shareProof(database: Database, id: Uuid7, actor: Actor): P
   return link;
 }
 
-export function withdrawProof(database: Database, id: Uuid7, actor: Actor): Promise<void> {
-  return database.transaction(async (tx) => {
-    if (await deleteProofLink(tx, id)) {
-      await insertAudit(tx, { actor, action: 'incident.proof_withdrawn', subject: id });
-    }
-  });
+export const withdrawProof = (database: Database, id: Uuid7, actor: Actor): Promise<void> =>
+  database.transaction((tx) => endProofLink(tx, id, actor));
+
+export async function endProofLink(tx: Queryable, id: Uuid7, actor: Actor): Promise<void> {
+  if (await deleteProofLink(tx, id))
+    await insertAudit(tx, { actor, action: 'incident.proof_withdrawn', subject: id });
 }

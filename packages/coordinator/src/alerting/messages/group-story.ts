@@ -1,6 +1,7 @@
 /** The story of several alerts in one message: a line for each, up to a readable number. */
 import { isWorse, type Severity } from '@trustmonitor/alerting';
 import { cut, isRecovery, markOf, type Fact, type Link, type Story } from '@trustmonitor/channels';
+import type { GroupFields } from './group-words.ts';
 import { MAX_TITLE } from './headline.ts';
 import type { Draft } from './kind.ts';
 import { isFlapping } from './kinds/flapping.ts';
@@ -83,9 +84,21 @@ function readState({ message, story }: Told): keyof typeof STATES {
   return isWorse('error', story.severity) ? 'warning' : 'open';
 }
 
+/** The message of an incident group stands for its other members too. The first's title counts its own. */
+function countMonitors({ message, story }: Told): number {
+  const { others, end } = message as GroupFields;
+  if (story.alert !== 'close') return 1 + (others?.down ?? 0);
+  if (!isRecovery(story)) return 1;
+  return (
+    end?.monitors.find(({ how }) => how === 'recovered')?.count ?? 1 + (others?.recovered ?? 0)
+  );
+}
+
 /** `+1 more, 2 others recovered`. Only those in the state of the first are "more". */
 function countByState(news: readonly Told[]): string {
-  const [first, ...others] = news.map(readState);
+  const [first, ...others] = news.flatMap((told, place) =>
+    Array.from({ length: place === 0 ? 1 : countMonitors(told) }, () => readState(told)),
+  );
   const counts = [...new Set(others)].map((state) => {
     const { length } = others.filter((one) => one === state);
     return state === first ? `+${length} more` : `${length} ${STATES[state][length === 1 ? 0 : 1]}`;

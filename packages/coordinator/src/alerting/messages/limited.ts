@@ -3,7 +3,7 @@
  * the monitor's own state, and nothing that operators write or that may name another monitor. They cannot sign in, so
  * there is no link. Pure.
  */
-import { failureWords } from '@trustmonitor/protocol';
+import { failureWords, formatTimestamp } from '@trustmonitor/protocol';
 import { fitOthers } from './withheld.ts';
 import { isFlapping, type FlappingMessage } from './kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from './kinds/incident.ts';
@@ -76,6 +76,24 @@ export function withPresentMonitor(
   };
 }
 
+/** The outage as a client knows it who got its monitor at that time. */
+export function beginAtArrival(message: IncidentMessage, arrivedMs: number): IncidentMessage {
+  const arrivedAt = formatTimestamp(arrivedMs);
+  const { beganUnseen: _unseen, ...rest } = message;
+  const { at, since, beganAt = since, endedAt, outageMs } = message;
+  if (beganAt >= arrivedAt || (endedAt !== undefined && endedAt < arrivedAt)) return message;
+  const clamp = (time: string): string => (time < arrivedAt ? arrivedAt : time);
+  return {
+    ...rest,
+    at: clamp(at),
+    since: clamp(since),
+    beganAt: arrivedAt,
+    ...(outageMs !== undefined && {
+      outageMs: Math.min(outageMs, Date.parse(endedAt ?? clamp(at)) - arrivedMs),
+    }),
+  };
+}
+
 /** The monitors about which `limitAlert` asks. */
 export function listNamedMonitors(message: AlertMessage): string[] {
   if ('topic' in message) return [...message.subjects];
@@ -116,6 +134,7 @@ function limitIncident(message: IncidentMessage, sees: Sees): IncidentMessage {
   return {
     ...pick(message, 'type', 'at', 'incident', 'verdict', 'verdictNow', 'failureClass', 'verify'),
     ...pick(message, 'since', 'beganAt', 'endedAt', 'outageMs', 'isSummary', 'secondOpinion'),
+    ...pick(message, 'beganUnseen', 'notifiedAt'),
     ...pick(message, 'regions', 'regionsDown', 'regionalOutage', 'unobservedFrom'),
     ...(isComposite(monitor)
       ? { dissent: [], changes: [] }

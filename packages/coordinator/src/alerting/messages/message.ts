@@ -56,12 +56,18 @@ function describeGroup({ group, others, end, isSummary }: Item, { atMs }: ItemCo
 
 const ESCALATED = 'Not acknowledged';
 
-/** Repeats the original message. */
+/** Longer than grouping takes by default. */
+const HELD_MS = 15_000;
+
+/** Repeats the original message, or dates one that was held. */
 function repeated(
   { step }: Item,
-  message: Pick<AlertMessage, 'summary' | 'since'>,
+  message: Pick<AlertMessage, 'summary' | 'since' | 'at'>,
   { atMs }: ItemContext,
-): Partial<Pick<AlertMessage, 'at' | 'summary'>> {
+): Partial<Pick<IncidentMessage, 'at' | 'summary' | 'notifiedAt'>> {
+  const isHeld =
+    (step === 'opened' || step === 'updated') && atMs - Date.parse(message.at) >= HELD_MS;
+  if (isHeld) return { notifiedAt: formatTimestamp(atMs) };
   if (step !== 'reminder' && step !== 'escalated') return {};
   const { summary, since } = message;
   const why = step === 'reminder' || 'acknowledged' in message ? describeOngoing(since) : ESCALATED;
@@ -71,8 +77,10 @@ function repeated(
 const describeOngoing = (since: string): string =>
   `Ongoing since ${since.slice(0, 16).replace('T', ' ')} UTC`;
 
+export type ToldOutage = Outage & { readonly beganUnseen?: boolean };
+
 /** Adds the times that people read. `since` stays the time of the confirmation. */
-export function withOutage(message: IncidentMessage, outage: Outage): IncidentMessage {
+export function withOutage(message: IncidentMessage, outage: ToldOutage): IncidentMessage {
   const { endedAtMs, outageMs, maintenance, isPlanned } = outage;
   const beganAt = formatTimestamp(outage.beganAtMs);
   const isOver = message.type === 'incident.resolved' && endedAtMs !== null;
@@ -80,6 +88,7 @@ export function withOutage(message: IncidentMessage, outage: Outage): IncidentMe
     ...message,
     summary: message.summary.replace(describeOngoing(message.since), describeOngoing(beganAt)),
     beganAt,
+    ...(outage.beganUnseen && !isOver && { beganUnseen: true }),
     ...(isOver && { endedAt: formatTimestamp(endedAtMs) }),
     ...(isOver && outageMs !== undefined && { outageMs }),
     ...(maintenance && !isPlanned && { maintenance: maintenance.reason }),

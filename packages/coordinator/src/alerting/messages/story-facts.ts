@@ -3,6 +3,7 @@ import { cut, type Fact, type Link, type Story } from '@trustmonitor/channels';
 import {
   formatSpan,
   outageLength,
+  plannedLength,
   type IncidentResource,
   type Timestamp,
 } from '@trustmonitor/protocol';
@@ -25,15 +26,25 @@ export function formatUtc(at: Timestamp): string {
 }
 
 export type Span = Pick<Story, 'since' | 'at'> &
-  Pick<IncidentResource, 'beganAt' | 'endedAt' | 'outageMs'>;
+  Pick<IncidentResource, 'beganAt' | 'endedAt' | 'outageMs'> & { readonly notifiedAt?: Timestamp };
 
 export const findStart = ({ beganAt, since }: Span): Timestamp => beganAt ?? since;
 
 /** `1 h 5 min` */
 export const formatLength = (span: Span): string =>
   formatSpan(
-    outageLength({ ...span, openedAt: span.since, resolvedAt: null }, Date.parse(span.at)),
+    outageLength(
+      { ...span, openedAt: span.since, resolvedAt: null },
+      Date.parse(span.notifiedAt ?? span.at),
+    ),
   );
+
+/** `4 min, of which 2 min 26 s were planned`, for an outage that has outlasted its maintenance. */
+export function formatWholeLength(span: Span): string {
+  const plannedMs = plannedLength({ ...span, openedAt: span.since, resolvedAt: null });
+  if (plannedMs === 0 || span.outageMs === undefined) return formatLength(span);
+  return `${formatSpan(span.outageMs)}, of which ${formatSpan(plannedMs)} were planned`;
+}
 
 /** `Since 03:12 CET.` or `Began at 03:12 CET, and lasted 5 min.` */
 export function describeSpan(span: Span, isOver: boolean, time: LocalTime): string {
@@ -57,7 +68,7 @@ export const uncheckedFacts = ({ unchecked = 0 }: { readonly unchecked?: number 
 export function timeFacts(span: Span, isOver: boolean): Fact[] {
   return [
     fact('Since', formatUtc(findStart(span))),
-    ...factIf('Lasted', isOver ? formatLength(span) : null),
+    ...factIf('Lasted', isOver ? formatWholeLength(span) : null),
   ];
 }
 

@@ -1,5 +1,5 @@
 /** Who is notified of problems of the monitoring itself, unless a route names them. */
-import { channelKindOf } from '@trustmonitor/protocol';
+import { channelKindOf, type Routing } from '@trustmonitor/protocol';
 import { selectAwaitingChannels } from '../channels/deliveries-table.ts';
 import { selectRouting } from '../messages/routing-table.ts';
 import { inheritWording } from '../messages/wording/inherit.ts';
@@ -55,6 +55,22 @@ async function chooseChannels(
     .flatMap((who) => findPerson(people, who) ?? []);
   return [...shared, ...storedChannelsOf([...new Set([...admins, ...onCall])]).filter(isFit)];
 }
+
+/** The names that the routing pages first. If its root names nobody: every channel that no later step names. */
+export async function readFirstStep(db: Queryable, atMs: number): Promise<string[]> {
+  const tree = (await selectRouting(db)) ?? {};
+  if (tree.notify?.length) return [...tree.notify];
+  const routes = listRoutes(tree);
+  const first = routes.flatMap(({ notify = [] }) => notify);
+  const later = routes.flatMap(({ escalate = [] }) => escalate.flatMap(({ notify }) => notify));
+  const all = (await chooseChannels(db, atMs, false)).map(channelIdOf);
+  return all.filter((id) => first.includes(id) || !later.includes(id));
+}
+
+const listRoutes = (route: Routing): Routing[] => [
+  route,
+  ...(route.routes ?? []).flatMap(listRoutes),
+];
 
 /** For a problem of the team's private region. If it has no channel: those outside all teams, or else the admins'. */
 export async function readTeamChannels(db: Queryable, team: string): Promise<string[]> {

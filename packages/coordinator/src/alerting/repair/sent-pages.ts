@@ -55,6 +55,15 @@ export class SentPages {
     return this.#messages.get(id)?.outcome === 'delivered';
   }
 
+  /** What has arrived at a channel since this time. */
+  listDelivered(channel: string, sinceMs: number): IncidentMessage[] {
+    return [...this.#messages.values()]
+      .filter(
+        (one) => one.channel === channel && one.outcome === 'delivered' && one.sentAtMs >= sinceMs,
+      )
+      .flatMap(listIncidents);
+  }
+
   /** By monitor, the last message to a channel, unless that was a recovery. */
   indexOpen(channel: string): Map<string, IncidentMessage> {
     const open = new Map<string, IncidentMessage>();

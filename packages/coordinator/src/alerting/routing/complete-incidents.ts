@@ -1,12 +1,13 @@
 /** Adds to the messages of incidents what has become known since they were written. */
 import { receiversOf, type RoutingState } from '@trustmonitor/alerting/routing';
 import type { Logger } from 'pino';
-import { addOutages, type Outage } from '../../history/timeline/outages.ts';
+import { addOutages } from '../../history/timeline/outages.ts';
+import { selectBegunUnseen } from '../../history/timeline/timeline-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectExplanations } from '../causes/around-table.ts';
 import { selectAlertMessages } from '../messages/alerts-table.ts';
 import type { IncidentMessage } from '../messages/kinds/incident.ts';
-import { withOutage } from '../messages/message.ts';
+import { withOutage, type ToldOutage } from '../messages/message.ts';
 import { quoteServer } from '../messages/server-says.ts';
 import { readBudgetUses } from '../slo/budget-use.ts';
 import { readVendorLines } from './vendor-lines.ts';
@@ -68,11 +69,12 @@ function readOutages(
   tx: Queryable,
   messages: readonly IncidentMessage[],
   turn: Turn,
-): Promise<Map<string, Outage>> {
+): Promise<Map<string, ToldOutage>> {
   const incidents = messages.map(({ incident }) => ({ id: incident }));
   return tryMeasure(tx, incidents, turn, async () => {
     const outages = await addOutages(tx, incidents, turn.atMs);
-    return new Map(outages.map((outage) => [outage.id, outage]));
+    const unseen = await selectBegunUnseen(tx, outages);
+    return new Map(outages.map((one) => [one.id, { ...one, beganUnseen: unseen.has(one.id) }]));
   });
 }
 

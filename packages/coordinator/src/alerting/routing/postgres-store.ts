@@ -5,6 +5,7 @@
 import type { AlertChange, AlertFacts, RoutingConfig } from '@trustmonitor/alerting';
 import type { RoutingState } from '@trustmonitor/alerting/routing';
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
+import { selectCorrectedIncidents } from '../../history/timeline/corrections-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -187,7 +188,7 @@ async function write(
 
 /** What changes about alerts without an event. */
 export interface Conditions extends Required<
-  Pick<RoutingConfig, 'failing' | 'ackEndsMs' | 'regionsDown'>
+  Pick<RoutingConfig, 'failing' | 'ackEndsMs' | 'regionsDown' | 'excused'>
 > {
   readonly burns: OpenBurns | undefined;
 }
@@ -206,6 +207,7 @@ export async function readConditions(
     burns: alerts.some(({ kind }) => kind === 'slo') ? await readOpenBurns(db) : undefined,
     regionsDown: await selectRegionsDown(db, listRegional(alerts)),
     ackEndsMs: await selectAckEnds(db, listAcknowledged(state, events)),
+    excused: await selectCorrectedIncidents(db, listCounted(state, events)),
   };
 }
 
@@ -237,11 +239,24 @@ function listRegional(alerts: readonly AlertFacts[]): string[] {
   return isNeeded ? failing.map(({ key }) => key) : [];
 }
 
+/** The acknowledgement of a flapping monitor may be that of an outage which has ended. */
 function listAcknowledged({ alerts }: RoutingState, events: readonly AlertChange[]): string[] {
   return [
-    ...[...alerts.values()].filter(({ acknowledged }) => acknowledged !== null),
-    ...events.filter((event) => event.step === 'acknowledged' && !isStaged(event)),
-  ].map(({ facts }) => facts.key);
+    ...[...alerts.values()].flatMap(({ acknowledged, facts }) =>
+      acknowledged === null ? [] : [facts.key, acknowledged.carriedFrom ?? []].flat(),
+    ),
+    ...events
+      .filter((event) => event.step === 'acknowledged' && !isStaged(event))
+      .map(({ facts }) => facts.key),
+  ];
+}
+
+/** The incidents that have made a monitor flap, or may with these events. */
+function listCounted({ monitors }: RoutingState, events: readonly AlertChange[]): string[] {
+  const changing = new Set(events.map(({ facts }) => facts.monitor?.id));
+  return [...monitors]
+    .filter(([id, { flappingSinceMs }]) => flappingSinceMs !== null || changing.has(id))
+    .flatMap(([, { changes }]) => changes.flatMap(({ incident }) => incident ?? []));
 }
 
 /** The keys of the settings that these alerts depend on. */

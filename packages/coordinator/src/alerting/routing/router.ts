@@ -2,6 +2,7 @@
  * Routes alerts: passes new events and elapsed time to the pure router, and gives its state and the messages to a
  * store (`store.ts`). Over PostgreSQL, it runs on one coordinator at a time.
  */
+import type { AlertFacts } from '@trustmonitor/alerting';
 import {
   finish,
   listDependencyQuestions,
@@ -9,11 +10,11 @@ import {
   Router,
   type Routed,
 } from '@trustmonitor/alerting/routing';
-import { finishesWithin } from '@trustmonitor/timeouts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import type { DependencyAsker } from '../dependencies/asker.ts';
+import { OVERDUE_POLL_MS, type OverduePages } from '../delivery/overdue-pages.ts';
 import { PostgresStore } from './postgres-store.ts';
-import type { Draft, Notification, RoutingInput, RoutingStore } from './store.ts';
+import type { Draft, Notification, RoutingInput, RoutingOutput, RoutingStore } from './store.ts';
 import { hasChanges } from '../messages/alerts-table.ts';
 import { writeFlapping } from '../messages/kinds/flapping.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
@@ -36,8 +37,8 @@ const POLL_EVERY_MS = 1_000;
 const SWEEP_EVERY_MS = BEAT_MS;
 /** A step that is this late was due while the coordinator stood still. */
 const LATE_MS = 3_000;
-/** How long a turn then waits for the answers that people gave meanwhile. */
-const ANSWERS_WITHIN_MS = 5_000;
+/** An outage that waits to be routed, and began so long ago, was confirmed before that. */
+const OLD_OUTAGE_MS = 60_000;
 
 export interface AlertRouterDeps extends TaskDeps, CalmDeps {
   readonly apiUrl: string;
@@ -46,14 +47,18 @@ export interface AlertRouterDeps extends TaskDeps, CalmDeps {
   readonly onQueued: () => void;
   /** True while this store lacks what was routed in memory. A turn would page people again. */
   readonly isBehind?: () => boolean;
-  /** Reads the replies that wait at the services. */
-  readonly takeAnswers?: () => Promise<void>;
+  readonly overdue?: OverduePages;
   readonly dependencies?: Pick<DependencyAsker, 'answers' | 'ask'>;
 }
 
 /** Rolls a turn back. */
 class FellBehind extends Error {
   override message = 'the database lacks what was routed in memory';
+}
+
+/** Rolls a turn back. */
+class MustWait extends Error {
+  override message = 'overdue pages wait for checks and answers';
 }
 
 export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
@@ -67,6 +72,8 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
   #last: Routed | null = null;
   #isWoken = false;
   #sweepAtMs = 0;
+  /** The alerts with overdue pages, while the next turn waits for them. */
+  #awaited: readonly AlertFacts[] = [];
   /** Those that the last turn had. */
   #answers: DependencyAsker['answers'] | undefined;
 
@@ -77,6 +84,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
 
   override start(): void {
     this.#forget();
+    this.#awaited = [];
     super.start();
   }
 
@@ -97,6 +105,7 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
       const isMore = await this.look();
       // A rest ends on the next beat.
       this.#sweepAtMs = Math.min(this.#sweepAtMs, this.#planSweep(untilBeat(SWEEP_EVERY_MS)));
+      if (this.#awaited.length > 0) return OVERDUE_POLL_MS;
       return isMore ? 0 : this.#waitMs();
     } catch (error) {
       this.#forget();
@@ -107,30 +116,41 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
 
   /** Runs one turn if there may be work, and returns whether more is waiting. */
   async look(): Promise<boolean> {
-    const { clock, onQueued } = this.deps;
-    if (!this.#isDue(clock()) && !(await this.#findWork())) return false;
-    await this.#takeMissedAnswers();
+    const { clock, onQueued, overdue } = this.deps;
+    if (this.#awaited.length > 0) {
+      if (overdue?.mustWait(this.#awaited)) return false;
+    } else if (this.#isLate()) overdue?.noteResumed();
+    else if (!this.#isDue(clock()) && !(await this.#findWork())) return false;
+    this.#awaited = [];
     this.#isWoken = false;
     this.#sweepAtMs = this.#planSweep();
-    const turn = await this.#store.turn(async (input) => {
-      // The turn may have waited for the database all the while that memory took over.
-      if (this.deps.isBehind?.() === true) throw new FellBehind();
-      const routed = await this.#route(input);
-      const drafts = joinNoticeDrafts(await writeMessages(routed, input, this.deps));
-      return { routed, drafts, isMore: input.isMore };
-    });
-    this.#last = turn.routed;
-    if (turn.drafts.length > 0) onQueued();
-    return turn.isMore;
+    try {
+      const turn = await this.#store.turn((input) => this.#decide(input));
+      this.#last = turn.routed;
+      if (turn.drafts.length > 0) onQueued();
+      return turn.isMore;
+    } catch (error) {
+      if (error instanceof MustWait) return false;
+      throw error;
+    }
   }
 
-  /** Otherwise the next person is woken just before a reply is read. */
-  async #takeMissedAnswers(): Promise<void> {
-    const { takeAnswers, clock, log } = this.deps;
-    const isLate = this.#last === null || clock() - (this.#last.nextAtMs ?? Infinity) > LATE_MS;
-    if (takeAnswers === undefined || !isLate) return;
-    const taking = takeAnswers().catch((err: unknown) => log.warn({ err }, 'cannot read answers'));
-    await finishesWithin(ANSWERS_WITHIN_MS, taking);
+  async #decide(input: RoutingInput): Promise<RoutingOutput> {
+    const { isBehind, overdue } = this.deps;
+    // The turn may have waited for the database all the while that memory took over.
+    if (isBehind?.() === true) throw new FellBehind();
+    const routed = await this.#route(input);
+    const alerts = overdue?.isRecent ? listOverdue(routed, input, overdue.resumedAtMs) : [];
+    if (overdue?.mustWait(alerts)) {
+      this.#awaited = alerts;
+      throw new MustWait();
+    }
+    const drafts = joinNoticeDrafts(await writeMessages(routed, input, this.deps));
+    return { routed, drafts, isMore: input.isMore };
+  }
+
+  #isLate(): boolean {
+    return this.#last === null || this.deps.clock() - (this.#last.nextAtMs ?? Infinity) > LATE_MS;
   }
 
   /** Nearly every sweep changes nothing, and a turn's lock alone would make the database flush its log. */
@@ -184,6 +204,23 @@ export class AlertRouter extends BackgroundJob<AlertRouterDeps> {
   }
 }
 
+/** The alerts from before an absence that this turn would report as firing. */
+function listOverdue(
+  { sends, state }: Routed,
+  { before }: RoutingInput,
+  resumedAtMs: number,
+): AlertFacts[] {
+  return sends
+    .flatMap(({ items }) => items)
+    .flatMap(({ alert: key, step }) => {
+      const alert = state.alerts.get(key);
+      if (alert?.over !== null || step === 'acknowledged') return [];
+      const { facts, openedAtMs } = alert;
+      const isKnown = before.alerts.has(key) && openedAtMs < resumedAtMs;
+      return isKnown || (facts.failedAtMs ?? Infinity) < resumedAtMs - OLD_OUTAGE_MS ? facts : [];
+    });
+}
+
 /** Items whose events were pruned are skipped, or they would block all others. */
 async function writeMessages(
   { sends, state }: Routed,
@@ -226,6 +263,7 @@ async function writeMessages(
     const alert = state.alerts.get(item.alert) ?? before.alerts.get(item.alert);
     const news = {
       isOver: item.step === 'resolved',
+      isRepeat: item.step === 'escalated' || item.step === 'reminder',
       verdict: item.verdict ?? message.verdict,
       life: config.subjects.get(message.monitor.id)?.life ?? 'watched',
       atMs,

@@ -6,6 +6,7 @@
  *     warning that opened or got worse in memory ------------> its stored events are no news
  *     outage without an incident -- the incident opens ------> the incident continues its escalation
  *                                -- a round is not down -----> dropped; its notice sends the recovery
+ *     member of a group ---------- the incident opens ------> its events wait for the incidents of its peers
  *     outage that ended in memory -- its incident opens late -> as a stored alert that recovered in memory
  */
 import {
@@ -35,6 +36,8 @@ import { markTaken, selectCarried, type Carried } from '../messages/carried-tabl
 /** More than confirm any outage. */
 const RECENT_ROUNDS = 50;
 const HOLD_MS = 10_000;
+/** The members of a group are checked together, and so confirmed within seconds of each other. */
+const PEER_WAIT_MS = 30_000;
 
 interface Turn {
   readonly events: readonly AlertChange[];
@@ -55,10 +58,11 @@ export async function takeUpCarried(
   const incidents = indexIncidents([...firing, ...openings]);
   const taken = new Map<string, string | null>();
   const routed = new Set(rows.flatMap(({ carried }) => catchUpWarning(alerts, events, carried)));
+  const early = await listEarly(tx, rows, indexIncidents(openings), incidents, atMs);
   for (const { id, carried } of rows) {
     const isOutage = carried.monitor !== null;
     const key = isOutage ? incidents.get(carried.monitor) : carried.state.facts.key;
-    if (key === undefined) continue;
+    if (key === undefined || early.has(key)) continue;
     if (await hasEndedBefore(tx, carried, key, atMs)) {
       taken.set(id, null);
       continue;
@@ -83,9 +87,49 @@ export async function takeUpCarried(
   await markRouted(tx, [...routed]);
   return {
     state: { ...state, alerts, monitors },
-    events: events.filter((event) => !routed.has(event)),
+    events: events.filter((event) => !routed.has(event) && !early.has(event.facts.key)),
     isAnyLeft: taken.size < rows.length,
   };
+}
+
+/**
+ * The new incidents whose groups still lack others. Alone, such a member would lose the page and the acknowledgement
+ * that it has from its peers, and wake somebody again.
+ */
+async function listEarly(
+  tx: Queryable,
+  rows: readonly { readonly carried: Carried }[],
+  opening: ReadonlyMap<string, string>,
+  incidents: ReadonlyMap<string, string>,
+  atMs: number,
+): Promise<Set<string>> {
+  const members = rows.flatMap(({ carried: { monitor, state } }) =>
+    monitor !== null && state.over === null && state.member
+      ? { monitor, group: state.member.group, sinceMs: state.openedAtMs }
+      : [],
+  );
+  if (!members.some(({ monitor }) => opening.has(monitor))) return new Set();
+  const missing = members.filter(({ monitor }) => !incidents.has(monitor));
+  const well = await listWell(tx, new Map(missing.map((one) => [one.monitor, one.sinceMs])));
+  const lacking = new Set(
+    missing.flatMap(({ monitor, group }) => (well.has(monitor) ? [] : group)),
+  );
+  return new Set(
+    members.flatMap(({ monitor, group }) => {
+      const key = lacking.has(group) ? opening.get(monitor) : undefined;
+      return key !== undefined && atMs - uuid7Time(key) < PEER_WAIT_MS ? key : [];
+    }),
+  );
+}
+
+/** Those of the monitors whose last round began after their time, and found them not down. */
+async function listWell(tx: Queryable, sinceMs: ReadonlyMap<string, number>): Promise<Set<string>> {
+  const rounds = sinceMs.size === 0 ? [] : await selectLastRounds(tx, [...sinceMs.keys()]);
+  const well = rounds.filter(
+    ({ monitor, verdict, openedAtMs }) =>
+      openedAtMs > (sinceMs.get(monitor) ?? 0) && verdict !== 'down' && verdict !== 'unknown',
+  );
+  return new Set(well.map(({ monitor }) => monitor));
 }
 
 /** Their pages stay open, although people were told of a recovery. `repair.ts` pages them again if they last. */
@@ -164,10 +208,7 @@ async function holdDependants(
     if ((monitors.get(monitor)?.recoveredAtMs ?? 0) <= atMs) sinceMs.set(monitor, state.openedAtMs);
   }
   if (sinceMs.size === 0) return monitors;
-  for (const { monitor, verdict, openedAtMs } of await selectLastRounds(tx, [...sinceMs.keys()])) {
-    const isLater = openedAtMs > (sinceMs.get(monitor) ?? 0);
-    if (isLater && verdict !== 'down' && verdict !== 'unknown') sinceMs.delete(monitor);
-  }
+  for (const monitor of await listWell(tx, sinceMs)) sinceMs.delete(monitor);
   const held = new Map(monitors);
   for (const id of sinceMs.keys())
     held.set(id, { ...(monitors.get(id) ?? CALM), recoveredAtMs: atMs + HOLD_MS });

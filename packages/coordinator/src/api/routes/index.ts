@@ -8,6 +8,7 @@ import { auditRoutes } from './audit.ts';
 import { banRoutes } from './api-bans.ts';
 import { baselineRoutes } from './anomalies.ts';
 import { borrowedRoutes } from './second-opinions.ts';
+import { clientRemovalRoutes } from './monitors/client-removals.ts';
 import { bulkRoutes } from './monitors/bulk.ts';
 import { captureRoutes } from './screenshots.ts';
 import { channelRoutes } from './alerts/channels.ts';
@@ -109,6 +110,7 @@ export const ROUTES: readonly Routes[] = [
   revisionRoutes,
   changeRoutes,
   bulkRoutes,
+  clientRemovalRoutes,
   planRoutes,
   roundRoutes,
   historyRoutes,

@@ -30,6 +30,7 @@ import { requireNewestRing } from '../../core/keys/keyrings.ts';
 import type { RingReference } from '../../core/signing/sign-record.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { lockLogTree } from '../../platform/store/log.ts';
+import { Tenures } from '../../platform/store/tenures/index.ts';
 import { updatePlannedUntil, type WrittenWindow } from './maintenance-table.ts';
 import { selectSelectable, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 import {
@@ -76,8 +77,12 @@ export async function announceDue(
     const covered = await monitorsOf(tx, window, claim);
     const monitors = covered.map(({ id }) => id).toSorted();
     const division = await divideMonitors(tx, covered);
+    // The id's time tells whose it is, and a move in this transaction is dated by the database's clock.
+    const announcedAtMs = (await Tenures.readMoved(tx, monitors))
+      .listPresent()
+      .reduce((latest, { fromMs }) => Math.max(latest, fromMs), nowMs);
     const planned = due.map((occurrence): StoredOccurrence => ({
-      id: makeUuid7(nowMs, randomBytes(10)),
+      id: makeUuid7(announcedAtMs, randomBytes(10)),
       window: window.id,
       definition: window,
       claim,

@@ -1,8 +1,22 @@
 /** Occurrences of maintenance, and the signed statements that announced them. */
 import type { Span } from '@trustmonitor/evidence';
-import type { Envelope, MaintenanceWindow, Uuid7, Claim } from '@trustmonitor/protocol';
+import {
+  confine,
+  type Claim,
+  type ConfinedSelector,
+  type Envelope,
+  type MaintenanceWindow,
+  type Uuid7,
+} from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
+import {
+  addDeparted,
+  findDepartures,
+  joinDepartures,
+  selectCovered,
+  type Departure,
+} from './departures.ts';
 
 export interface StoredOccurrence {
   readonly id: Uuid7;
@@ -23,6 +37,13 @@ export interface StoredOccurrence {
 export interface WholeOccurrence extends StoredOccurrence {
   /** The id of that extension. */
   readonly extension: Uuid7 | null;
+  readonly departed: readonly Departure[];
+}
+
+/** Whose alerts it holds. */
+export function findSelector({ definition, claim, departed }: WholeOccurrence): ConfinedSelector {
+  const except = departed.map(({ monitor }) => monitor);
+  return { ...confine(definition.selector, claim), ...(except.length > 0 && { except }) };
 }
 
 /** SQL: the rows of `WholeOccurrence`, at least those that end after that time. */
@@ -59,7 +80,11 @@ async function selectWhole(
   values: readonly unknown[] = [],
 ) {
   const sql = `select ${COLUMNS}, extension from ${wholeOccurrences('$1')} as whole where ends_at > $1 and ${clauses}`;
-  return (await db.query<WholeOccurrence>(sql, [new Date(afterMs), ...values])).rows;
+  const { rows } = await db.query<Omit<WholeOccurrence, 'departed'>>(sql, [
+    new Date(afterMs),
+    ...values,
+  ]);
+  return addDeparted(db, rows, afterMs);
 }
 
 export async function insertOccurrence(tx: Queryable, occurrence: StoredOccurrence): Promise<void> {
@@ -147,7 +172,7 @@ export async function selectPast(
   return selectWhole(db, fromMs, clauses, [new Date(toMs), monitors, limit]);
 }
 
-/** A monitor's announced occurrences in a period, in time order. */
+/** A monitor's announced occurrences in a period, in time order, without those that it had left by then. */
 export async function selectOccurrencesWithin(
   db: Queryable,
   monitor: string,
@@ -156,7 +181,11 @@ export async function selectOccurrencesWithin(
 ): Promise<StoredOccurrence[]> {
   const clauses = `ends_at > $2 and starts_at < $3 and ends_at > starts_at and $1 = any(monitors)
     order by starts_at, id limit $4`;
-  return selectWhere(db, clauses, [monitor, new Date(fromMs), new Date(toMs), limit]);
+  const all = await selectWhere(db, clauses, [monitor, new Date(fromMs), new Date(toMs), limit]);
+  const departures = all.length === 0 ? [] : await findDepartures(db, [monitor], fromMs);
+  const hasLeft = ({ id, startsAtMs }: StoredOccurrence): boolean =>
+    departures.some((one) => one.occurrence === id && one.atMs <= Math.max(startsAtMs, fromMs));
+  return all.filter((one) => !hasLeft(one));
 }
 
 /** An occurrence, from its announcement if that came after its start. */
@@ -171,26 +200,31 @@ export async function selectMaintenanceDuring(
   periods: readonly (Span & { readonly id: string; readonly monitor: string })[],
 ): Promise<(MaintenanceSpan & { readonly id: string })[]> {
   if (periods.length === 0) return [];
-  const { rows } = await db.query<MaintenanceSpan & { id: string }>(
-    `with period as (
+  const afterMs = periods.reduce((least, { fromMs }) => Math.min(least, fromMs), Infinity);
+  const rows = await selectCovered(db, afterMs, (departures) =>
+    db.query<MaintenanceSpan & { id: string; monitor: string }>(
+      `with period as (
        select id, monitor, to_timestamp(from_ms / 1000) as from_at, to_timestamp(to_ms / 1000) as to_at
          from unnest($1::text[], $2::text[], $3::float8[], $4::float8[]) as p (id, monitor, from_ms, to_ms))
-     select p.id, o.window_id as "window", o.definition ->> 'reason' as reason,
-            ${epochMs('greatest(o.starts_at, s.recorded_at)')} as "fromMs", ${epochMs('o.ends_at')} as "toMs"
+     select p.id, p.monitor, o.window_id as "window", o.definition ->> 'reason' as reason,
+            ${epochMs('greatest(o.starts_at, s.recorded_at)')} as "fromMs", ${epochMs('covered.ends_at')} as "toMs"
        from maintenance_occurrence o
        join maintenance_statement s on s.occurrence = o.id and s.step = 'plan'
        cross join unnest(o.monitors) as m (monitor)
-       join period p on p.monitor = m.monitor and o.ends_at > p.from_at and o.starts_at <= p.to_at
+       ${joinDepartures('$5')}
+       join period p on p.monitor = m.monitor and covered.ends_at > p.from_at and o.starts_at <= p.to_at
       where o.ends_at > (select min(from_at) from period) and o.ends_at > o.starts_at
       order by "fromMs", o.id`,
-    [
-      periods.map(({ id }) => id),
-      periods.map(({ monitor }) => monitor),
-      periods.map(({ fromMs }) => fromMs),
-      periods.map(({ toMs }) => toMs),
-    ],
+      [
+        periods.map(({ id }) => id),
+        periods.map(({ monitor }) => monitor),
+        periods.map(({ fromMs }) => fromMs),
+        periods.map(({ toMs }) => toMs),
+        departures,
+      ],
+    ),
   );
-  return rows;
+  return rows.map(({ monitor: _monitor, ...row }) => row);
 }
 
 export interface ExcludedTime extends Span {
@@ -206,15 +240,17 @@ export async function selectExcludedTimes(
   monitors: readonly string[],
   { fromMs, toMs }: Span,
 ): Promise<ExcludedTime[]> {
-  const { rows } = await db.query<ExcludedTime>(
-    `select monitor, ${epochMs('lower(span)')} as "fromMs", ${epochMs('upper(span)')} as "toMs"
+  return selectCovered(db, fromMs, (departures) =>
+    db.query<ExcludedTime>(
+      `select monitor, ${epochMs('lower(span)')} as "fromMs", ${epochMs('upper(span)')} as "toMs"
        from (select m.monitor,
                     unnest(range_agg(tstzrange(
-                      least(greatest(o.starts_at, s.recorded_at, outage.ends_at), o.ends_at),
-                      o.ends_at))) as span
+                      least(greatest(o.starts_at, s.recorded_at, outage.ends_at), covered.ends_at),
+                      covered.ends_at))) as span
                from maintenance_occurrence o
                join maintenance_statement s on s.occurrence = o.id and s.step = 'plan'
                cross join unnest(o.monitors) as m (monitor)
+               ${joinDepartures('$4')}
                -- Nothing is taken out of an outage whose first failing round came before the notice.
                left join lateral (
                  select ends_at
@@ -231,9 +267,9 @@ export async function selectExcludedTimes(
                 and o.definition ->> 'uptime' = 'excluded' and m.monitor = any($1::text[])
               group by m.monitor) as excluded
       order by monitor, span`,
-    [monitors, new Date(fromMs), new Date(toMs)],
+      [monitors, new Date(fromMs), new Date(toMs), departures],
+    ),
   );
-  return rows;
 }
 
 /** By first occurrence: the monitors that were down when it was extended, and so have downtime in the added time. */

@@ -1,14 +1,9 @@
 /** Which monitors are in maintenance now. */
 import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
-import {
-  formatTimestamp,
-  confine,
-  type MonitorResource,
-  type PlanResult,
-} from '@trustmonitor/protocol';
+import { formatTimestamp, type MonitorResource, type PlanResult } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectWindowsOwned } from './maintenance-table.ts';
-import { selectRunning, type StoredOccurrence } from './occurrences-table.ts';
+import { findSelector, selectRunning, type WholeOccurrence } from './occurrences-table.ts';
 import { selectSelectable, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 
@@ -17,20 +12,14 @@ export async function runningWindows(db: Queryable, nowMs: number): Promise<Plan
   return (await selectRunning(db, nowMs)).map(planned);
 }
 
-function planned({
-  window,
-  definition,
-  claim,
-  startsAtMs,
-  endsAtMs,
-}: StoredOccurrence): PlannedWindow {
-  const { selector, reason } = definition;
+function planned(occurrence: WholeOccurrence): PlannedWindow {
+  const { window, definition, startsAtMs, endsAtMs } = occurrence;
   return {
     id: window,
-    selector: confine(selector, claim),
+    selector: findSelector(occurrence),
     fromMs: startsAtMs,
     untilMs: endsAtMs,
-    reason,
+    reason: definition.reason,
   };
 }
 

@@ -64,6 +64,21 @@ export async function selectCorrections(
   return new Map(rows.map(({ id, corrections }) => [id, corrections]));
 }
 
+/** Those of these alert keys that are the ids of incidents which are marked now. */
+export async function selectCorrectedIncidents(
+  db: Queryable,
+  keys: readonly string[],
+): Promise<Set<string>> {
+  const ids = [...new Set(keys)];
+  if (ids.length === 0) return new Set();
+  const { rows } = await db.query<{ id: string; kind: string | null }>(
+    `select distinct on (incident) incident as id, kind from incident_correction
+      where incident::text = any($1::text[]) order by incident, at desc`,
+    [ids],
+  );
+  return new Set(rows.filter(({ kind }) => kind !== null).map(({ id }) => id));
+}
+
 /** The outages that touch the span, and are marked now. */
 export async function selectCorrectedTimes(
   db: Queryable,

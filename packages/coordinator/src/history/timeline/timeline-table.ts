@@ -131,3 +131,17 @@ export async function selectOutagePeriods(
   );
   return rows;
 }
+
+/** The ids of those incidents whose outages began right after a time without a verdict. */
+export async function selectBegunUnseen(
+  db: Queryable,
+  outages: readonly { readonly id: Uuid7; readonly beganAtMs: number }[],
+): Promise<Set<string>> {
+  const { rows } = await db.query<{ id: string }>(
+    `select i.id from unnest($1::uuid[], $2::bigint[]) as given (id, began_ms) join incident i using (id)
+      where (select state from timeline where monitor = i.monitor and at_ms < began_ms
+              order by at_ms desc limit 1) in ('unwatched', 'unknown')`,
+    [outages.map(({ id }) => id), outages.map(({ beganAtMs }) => Math.floor(beganAtMs))],
+  );
+  return new Set(rows.map(({ id }) => id));
+}

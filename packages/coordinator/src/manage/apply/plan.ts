@@ -60,6 +60,7 @@ import { SOURCES } from '../../alerting/sources/resource.ts';
 import { withNamesakeIds } from '../monitors/namesake-ids.ts';
 import type { Review } from '../references/review.ts';
 import { foreseeEmptyLimits, foreseeGaps, foreseePaging, type Planned } from './foresee.ts';
+import { foreseeLargeSlas } from './large-slas.ts';
 
 type By = Applying & Change & Writer & { readonly apiUrl: string };
 
@@ -178,6 +179,7 @@ export class Plan {
     return [
       ...(await foreseePaging(db, planned)),
       ...(await foreseeEmptyLimits(db, planned)),
+      ...(await foreseeLargeSlas(db, planned)),
       ...(await foreseeExtensions(db, windows, this.#run.nowMs)),
     ];
   }

@@ -123,7 +123,7 @@ export async function previewBulk(
   };
 }
 
-interface Caller extends Applying {
+export interface Caller extends Applying {
   /** Asked last before the commit: a long change may outlive its permission. */
   readonly confirm: (tx: Queryable) => Promise<void> | undefined;
 }
@@ -151,7 +151,7 @@ export async function changeMonitors(
   return outcome;
 }
 
-async function applyBulk(
+export async function applyBulk(
   tx: Queryable,
   ids: readonly string[],
   input: Edit,

@@ -30,6 +30,7 @@ import { insertAudit } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { lockMonitors, selectMonitors } from '../../platform/store/monitors.ts';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
+import { renameGroup } from '../../platform/store/tenures/index.ts';
 import { selectTeams, updateClaim } from '../../platform/teams/index.ts';
 import { settleTeams, upsertTeam } from '../../platform/teams/teams-table.ts';
 import { selectReferring } from '../references/references-table.ts';
@@ -115,6 +116,7 @@ export class GroupRename {
   async apply<T>(by: By, moveMonitors: () => Promise<T>): Promise<T> {
     for (const { scope } of [...this.#first, ...this.#last]) by.requireScope(scope);
     for (const { write } of this.#first) await write(by);
+    await renameGroup(this.#db, this.#from, this.#to);
     const moved = await moveMonitors();
     for (const { write } of this.#last) await write(by);
     return moved;

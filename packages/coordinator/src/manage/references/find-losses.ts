@@ -1,16 +1,21 @@
 /** Compares what refers to each monitor before and after a change. */
 import { isDependent } from '@trustmonitor/alerting';
 import {
+  CHANNEL_KIND,
+  MAINTENANCE_KIND,
+  NAMED_SLA_KIND,
   STATUS_PAGE_KIND,
   isMemberOf,
   isSelected,
   listSelectors,
+  type MaintenanceWindow,
   type StatusPage,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
+import { isHandover } from '../../platform/store/tenures/index.ts';
 import { confinePage } from '../../publishing/status-pages/tables/status-pages-table.ts';
 import { selectedFor } from '../../publishing/status-pages/view/rows.ts';
 import { toHolder, type Holder, type Loss } from './loss.ts';
@@ -70,6 +75,39 @@ function listSelected(referrer: Referrer, setup: Setup): Referred[] {
   return listWhere(setup, (one) => selectors.some((selector) => isSelected(one, selector)));
 }
 
+const CLIENT_KINDS: readonly unknown[] = [STATUS_PAGE_KIND, NAMED_SLA_KIND, CHANNEL_KIND];
+
+function isHandedOn(id: string, before: Setup, after: Setup): boolean {
+  const [was, is] = [before.changed.get(id), after.changed.get(id)];
+  if (was === undefined || is === undefined) return false;
+  if (was.group === is.group && isDeepStrictEqual(was.labels, is.labels)) return false;
+  const listClients = ({ all }: Setup, monitor: Referred): string[] =>
+    all
+      .filter(({ resource }) => CLIENT_KINDS.includes(resource.kind))
+      .filter((one) => listConfined(one).some((selector) => isSelected(monitor, selector)))
+      .map(nameReferrer);
+  return isHandover(listClients(before, was), listClients(after, is));
+}
+
+/** For a window that goes on selecting a monitor that is handed on. */
+function describeLeftWindow({
+  schedule,
+}: MaintenanceWindow): Pick<Found, 'topic' | 'say' | 'remedy'> {
+  return schedule.type === 'once'
+    ? {
+        topic: 'handover',
+        say: (monitors, holder) =>
+          `The ${holder} stays with the former client, and no longer covers ${monitors}`,
+        remedy: 'If the new client has maintenance then too, add a window after the move.',
+      }
+    : {
+        topic: 'handover',
+        say: (monitors, holder) =>
+          `The ${holder} recurs, and will cover ${monitors} for the new client too, except in the next 24 hours`,
+        remedy: 'If it was only for the former client, change its selector or delete it.',
+      };
+}
+
 /** The deletion of a resource says by itself what ends. */
 function compareReferrer(
   was: Referrer,
@@ -92,6 +130,18 @@ function compareReferrer(
     say: (monitors, holder) => `The ${holder} no longer ${references?.verb} ${monitors}`,
     isMeant: !isDeepStrictEqual(was.definition, is.definition),
   };
+  if (kind === NAMED_SLA_KIND && isAlike) {
+    const say: Found['say'] = (monitors, holder) =>
+      `The ${holder} covers ${monitors} only until now, which this month's report will say`;
+    return [{ ...left, say }];
+  }
+  if (kind === MAINTENANCE_KIND && !left.isMeant) {
+    const monitors = subtract(had, left.monitors).filter(({ id }) => isHandedOn(id, before, after));
+    return [
+      left,
+      { ...left, monitors, ...describeLeftWindow(was.definition as MaintenanceWindow) },
+    ];
+  }
   if (kind !== STATUS_PAGE_KIND) return [left];
   const [rows, kept] =
     had.length + has.length === 0 ? [[], []] : [listRows(was, before), listRows(is, after)];

@@ -42,7 +42,7 @@ export function findPageLosses(before: Referrers, after: Referrers): Loss[] {
     if (is === undefined) {
       return lose(
         `is deleted with its address and what it has published${had.length > 0 ? `, and loses ${countSubscribers(had)}` : ''}`,
-        'This cannot be undone. To rename a page, change its title and keep its id.',
+        'This cannot be undone. To rename a page, change its title and keep its id. Shared links to reports and evidence keep working: Remove client ends those too.',
       );
     }
     if (had.length > 0 && !after.audiences.some(({ page }) => page === was.id)) {

@@ -29,6 +29,7 @@ import {
 } from './references-table.ts';
 import { readReferrers, type Referrers } from './referrers.ts';
 import { findPageLosses } from './page-losses.ts';
+import { findSlaLosses } from './sla-losses.ts';
 
 /** What a request may change. */
 export interface Changes {
@@ -130,7 +131,10 @@ export async function reviewEdit(
     losses: [
       ...after.deleted.map(describeNamesake),
       ...(before.referrers && after.referrers
-        ? findPageLosses(before.referrers, after.referrers)
+        ? [
+            ...findPageLosses(before.referrers, after.referrers),
+            ...findSlaLosses(before.referrers, after.referrers),
+          ]
         : []),
       describeBroken(after.agreements),
       ...(await reviewReferences(db, before, after)),

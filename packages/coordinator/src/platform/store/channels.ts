@@ -5,7 +5,7 @@
 import { invalidInput } from '../runtime/input-errors.ts';
 import type { Channel, OwnerName, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
-import { followMoves } from './moves.ts';
+import { changeClient } from './tenures/index.ts';
 
 export interface StoredChannel {
   readonly definition: Channel;
@@ -212,10 +212,11 @@ export async function upsertChannel(
   receiver: string,
 ): Promise<void> {
   const values = [definition.id, definition, sealedSecrets, receiver];
-  if (definition.only !== undefined) {
-    await upsertLimited(tx, values);
-    return followMoves(tx, `channel/${definition.id}`, [definition.only]);
-  }
+  const upsert = definition.only === undefined ? upsertShared : upsertLimited;
+  await changeClient(tx, `channel/${definition.id}`, () => upsert(tx, values));
+}
+
+async function upsertShared(tx: Queryable, values: unknown[]): Promise<void> {
   await tx.query(
     `update account a set paged_for = 'unrouted' where paged_for is null and ${MAY_STAND_IN}`,
   );
@@ -240,9 +241,11 @@ async function upsertLimited(tx: Queryable, values: unknown[]): Promise<void> {
 }
 
 export async function deleteChannel(tx: Queryable, id: string): Promise<void> {
-  await tx.query(
-    'with limited as (delete from limited_channel where id = $1) delete from channel where id = $1',
-    [id],
+  await changeClient(tx, `channel/${id}`, () =>
+    tx.query(
+      'with limited as (delete from limited_channel where id = $1) delete from channel where id = $1',
+      [id],
+    ),
   );
 }
 

@@ -2,6 +2,7 @@
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { writeAckQuery } from './acknowledgement.ts';
 import type { Queryable } from './database.ts';
+import { recordAudiences } from './tenures/index.ts';
 import { ALERT } from './alert-state.ts';
 
 export interface IncidentNote {
@@ -44,6 +45,8 @@ export async function insertIncidentNotes(
       notes.map(({ until }) => until ?? null),
     ],
   );
+  const updates = rows.flatMap(({ id, isPublic }) => (isPublic ? id : []));
+  if (updates.length > 0) await recordAudiences(tx, updates);
   return rows;
 }
 

@@ -6,6 +6,8 @@ import { OPEN_ANOMALIES, type ShownAnomaly } from './anomalies.ts';
 import { ENGINE_STATE } from './monitor-states.ts';
 import type { Queryable } from './database.ts';
 import { readDefinition, type DefinitionRow } from './revisions.ts';
+import { epochMs } from './sql-time.ts';
+import { recordDeletions, type Deletion } from './tenures/index.ts';
 import { hasTrait, mayDependOn, mayInclude } from './traits.ts';
 import { SELECTABLE, TEAMS, type TeamMonitor } from './selectable-table.ts';
 import { COMPOSITE_CHECK, withRule, type CompositeColumn } from './composite-rules.ts';
@@ -323,9 +325,10 @@ export async function selectScheduledShards(
 
 /** Soft-deletes monitors and clears their owner. History and incidents are kept. */
 export async function markMonitorsDeleted(tx: Queryable, ids: readonly string[]): Promise<void> {
-  await tx.query(
+  const { rows } = await tx.query<Deletion>(
     `update monitor set deleted_at = $now, updated_at = $now, owner = null
-      where id = any($1::text[]) and deleted_at is null`,
+      where id = any($1::text[]) and deleted_at is null returning id, revision, ${epochMs('deleted_at')} as "atMs"`,
     [ids],
   );
+  await recordDeletions(tx, rows);
 }

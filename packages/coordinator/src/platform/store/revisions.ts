@@ -11,7 +11,7 @@ import {
 import { textArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
 import { selectShardCount } from './shards.ts';
-import { noteMoves } from './moves.ts';
+import { recordRevisions } from './tenures/index.ts';
 
 export interface NewRevision {
   readonly definition: Monitor;
@@ -74,10 +74,7 @@ export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]
       ),
     ],
   );
-  await noteMoves(
-    tx,
-    all.flatMap(({ definition, revision }) => (revision > 1 ? definition.id : [])),
-  );
+  await recordRevisions(tx, ids);
 }
 
 export interface StoredRevision {

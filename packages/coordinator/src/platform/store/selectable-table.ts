@@ -23,8 +23,11 @@ export async function selectSelectable(db: Queryable): Promise<TeamMonitor[]> {
 
 /** By their latest revision, also if they are deleted. */
 export async function selectWithChecks(db: Queryable, ids: readonly string[]) {
-  const { rows } = await db.query<TeamMonitor & { readonly check: CheckDefinition }>(
-    `select ${SELECTABLE}, r.definition -> 'check' as "check"
+  const { rows } = await db.query<
+    TeamMonitor & { readonly check: CheckDefinition; readonly hasMoved: boolean }
+  >(
+    `select ${SELECTABLE}, r.definition -> 'check' as "check",
+            exists (select from tenure where monitor = m.id and began_at is not null) as "hasMoved"
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.id = any($1::text[])`,

@@ -1,4 +1,5 @@
 /** Gauges of the stored state, identical on every coordinator. */
+import { IS_UNDELIVERED } from '../../alerting/channels/outbox-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
 export interface StoredGauges {
@@ -29,7 +30,7 @@ export async function selectGauges(db: Queryable): Promise<StoredGauges> {
             (select json_build_object('size', size, 'ageSeconds', extract(epoch from $now - created_at))
                from checkpoint where cosigned is not null order by size desc limit 1) as checkpoint
        from (select count(*), min(created_at) as oldest from outbox
-              where delivered_at is null and given_up_at is null) waiting`,
+              where ${IS_UNDELIVERED}) waiting`,
   );
   return rows[0] as StoredGauges;
 }

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { formatTimestamp, TrustMonitorError } from '@trustmonitor/protocol';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
+import type { Part } from '../../platform/store/tenures/index.ts';
 import {
   deleteReportLink,
   insertReportLink,
@@ -10,13 +11,14 @@ import {
   type ReportLink,
   type Shown,
 } from './links-table.ts';
-import { signAll, type Selection, type SelectionDeps } from './selection.ts';
+import { listParts, signAll, type Selection, type SelectionDeps } from './selection.ts';
 
-type Choice = Omit<Selection, 'monitors'> & { readonly monitors: readonly string[] };
+type Choice = Omit<Selection, 'monitors'> & { readonly parts: readonly Part[] };
 
-const shownBy = ({ group, monitors, period, presentation }: Choice): Shown => ({
+const shownBy = ({ group, parts, period, presentation }: Choice): Shown => ({
   group,
-  monitors: [...monitors],
+  monitors: [...new Set(parts.map(({ monitor }) => monitor))],
+  parts: parts.map((part) => ({ monitor: part.monitor, period: part.period })),
   from: formatTimestamp(period.fromMs),
   to: formatTimestamp(period.toMs),
   ...presentation,
@@ -43,7 +45,7 @@ export async function shareReports(
   await signAll(selection, actor, deps);
   const shown = shownBy({
     ...selection,
-    monitors: selection.monitors.map(({ monitor }) => monitor),
+    parts: listParts(selection),
   });
   const id = randomBytes(16).toString('base64url');
   return deps.database.transaction(async (tx) => {
@@ -55,11 +57,12 @@ export async function shareReports(
 }
 
 /** Idempotent. */
-export function withdrawReports(database: Database, id: string, actor: Actor): Promise<void> {
-  return database.transaction(async (tx) => {
-    const link = await deleteReportLink(tx, id);
-    if (link !== null) await audit(tx, 'report.withdrawn', link, actor);
-  });
+export const withdrawReports = (database: Database, id: string, actor: Actor): Promise<void> =>
+  database.transaction((tx) => endReportLink(tx, id, actor));
+
+export async function endReportLink(tx: Queryable, id: string, actor: Actor): Promise<void> {
+  const link = await deleteReportLink(tx, id);
+  if (link !== null) await audit(tx, 'report.withdrawn', link, actor);
 }
 
 const audit = (tx: Queryable, action: string, link: ReportLink, actor: Actor): Promise<void> =>

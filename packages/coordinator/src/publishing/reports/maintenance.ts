@@ -31,7 +31,7 @@ import {
 import { tooLarge } from '../../platform/runtime/errors.ts';
 import { selectParts } from '../../history/maintenance/parts.ts';
 import { isPageKey } from '../../platform/store/clients.ts';
-import { Tenures } from '../clients/tenures.ts';
+import { Tenures } from '../../platform/store/tenures/index.ts';
 
 /**
  * The monitor's announced maintenance in the period, in time order. Throws `evidence.pending` until

@@ -15,7 +15,12 @@ import { selectOccurrencesWithin } from '../../history/maintenance/occurrences-t
 import { isPageKey } from '../../platform/store/clients.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncident } from '../../platform/store/incidents.ts';
-import { Tenures, type Tenure } from '../clients/tenures.ts';
+import {
+  Tenures,
+  type Part,
+  type Reader,
+  type Tenure,
+} from '../../platform/store/tenures/index.ts';
 import { selectRevisionSpans, selectRevisionsWithin } from './history-table.ts';
 import { chooseAnnouncements } from './maintenance.ts';
 import { findMemberSpans } from './members.ts';
@@ -63,24 +68,40 @@ export async function findSharedSpans(
     .map(({ of, fromMs, toMs }) => ({ id: of, fromMs, toMs }));
 }
 
-/** Of the reports of these monitors, those that their client as of `asOfMs` must not get. */
-export async function findWithheld(
+export type ReportReader = Extract<Reader, { asOfMs: number }>;
+
+/** Of these reports, those that their readers must not get. */
+export async function findWithheld<T extends Part>(
   db: Queryable,
-  ids: readonly string[],
-  period: Span,
-  asOfMs: number,
-): Promise<Map<string, Reason>> {
-  const tenures = await Tenures.read(db, ids);
-  const guarded = ids.filter((id) =>
-    [tenures.at(id, asOfMs), ...tenures.listForeign({ asOfMs }, id, period)].some(
-      (one) => one !== undefined && isGuarded(one),
-    ),
+  parts: readonly T[],
+  findReader: (part: Part) => ReportReader,
+): Promise<Map<T, Reason>> {
+  const tenures = await Tenures.read(
+    db,
+    parts.map(({ monitor }) => monitor),
   );
-  const shared = await findSharedSpans(db, guarded, period);
-  const withheld = new Map<string, Reason>(shared.map(({ id }) => [id, 'member']));
-  for (const id of guarded.filter((one) => !withheld.has(one))) {
-    if (await hasForeignPast(db, tenures, id, period, asOfMs)) withheld.set(id, 'move');
-    else if (await hasSharedMaintenance(db, id, period)) withheld.set(id, 'maintenance');
+  const guarded = parts.filter((part) => {
+    const [{ monitor, period }, reader] = [part, findReader(part)];
+    return [
+      tenures.at(monitor, reader.asOfMs),
+      ...tenures.listForeign(reader, monitor, { fromMs: 0, toMs: period.toMs }),
+    ].some((one) => one !== undefined && isGuarded(one));
+  });
+  const shared = await findSharedSpans(
+    db,
+    guarded.map(({ monitor }) => monitor),
+    {
+      fromMs: Math.min(...guarded.map(({ period }) => period.fromMs)),
+      toMs: Math.max(...guarded.map(({ period }) => period.toMs)),
+    },
+  );
+  const withheld = new Map<T, Reason>();
+  for (const part of guarded) {
+    const { monitor, period } = part;
+    if (shared.some((span) => span.id === monitor && overlap(span, period) > 0))
+      withheld.set(part, 'member');
+    else if (await hasForeignPast(db, tenures, part, findReader(part))) withheld.set(part, 'move');
+    else if (await hasSharedMaintenance(db, monitor, period)) withheld.set(part, 'maintenance');
   }
   return withheld;
 }
@@ -89,17 +110,17 @@ export async function findWithheld(
 async function hasForeignPast(
   db: Queryable,
   tenures: Tenures,
-  id: string,
-  period: Span,
-  asOfMs: number,
+  { monitor: id, period }: Part,
+  reader: ReportReader,
 ): Promise<boolean> {
-  const foreign = tenures.listForeign({ asOfMs }, id, { fromMs: 0, toMs: period.toMs - 1 });
+  const foreign = tenures.listForeign(reader, id, { fromMs: 0, toMs: period.toMs - 1 });
   if (foreign.length === 0) return false;
   const occurrences = await selectOccurrencesWithin(db, id, period, MAX_MAINTENANCE);
-  if (occurrences.some((one) => !tenures.isFor({ asOfMs }, id, uuid7Time(one.id)))) return true;
+  if (occurrences.some((one) => !tenures.isFor(reader, id, uuid7Time(one.id)))) return true;
   const listed = new Set(
     (await selectIncidentsWithin(db, id, period, MAX_REPORTED)).map((one) => one.id),
   );
+  const { asOfMs } = reader;
   const instant = Math.min(asOfMs, Math.max(period.toMs, tenures.at(id, asOfMs)?.fromMs ?? 0) + 1);
   const [own] = await selectRevisionsWithin(db, id, { fromMs: instant, toMs: instant }, 1);
   for (const tenure of foreign) {

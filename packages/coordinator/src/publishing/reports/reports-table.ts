@@ -1,16 +1,8 @@
 /** Signed uptime reports, and their inputs. */
-import {
-  isSelected,
-  listWantedTraits,
-  type ConfinedSelector,
-  type Envelope,
-  type Uuid7,
-} from '@trustmonitor/protocol';
+import type { Envelope, Uuid7 } from '@trustmonitor/protocol';
 import type { Span } from '@trustmonitor/evidence';
 import type { Queryable } from '../../platform/store/database.ts';
-import { SELECTABLE, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
-import { hasTrait } from '../../platform/store/traits.ts';
 
 export interface StoredReport {
   /** SHA-256 of the report's payload, in hex. */
@@ -104,6 +96,8 @@ export interface ReportedMonitor {
   readonly monitor: string;
   readonly name: string;
   readonly createdAtMs: number;
+  /** In a group's report: the time that it was in the group. */
+  readonly period?: Span;
 }
 
 const MONITORS = `
@@ -117,42 +111,4 @@ export async function selectReportedMonitors(
 ): Promise<ReportedMonitor[]> {
   const sql = `${MONITORS} where m.id = any($1::text[]) order by m.id`;
   return (await db.query<ReportedMonitor>(sql, [ids])).rows;
-}
-
-/** By their latest revision, and without those that were deleted before the period. */
-export async function selectReportedGroup(
-  db: Queryable,
-  group: string,
-  { fromMs }: Span,
-  among: readonly string[] | null,
-  limit: number,
-): Promise<ReportedMonitor[]> {
-  const { rows } = await db.query<ReportedMonitor>(
-    `${MONITORS} where r.definition ->> 'group' = $1 and (m.deleted_at is null or m.deleted_at > $2)
-        and ($4::text[] is null or m.id = any($4))
-      order by m.id limit $3`,
-    [group, new Date(fromMs), limit, among],
-  );
-  return rows;
-}
-
-const SELECTABLES = `select ${SELECTABLE} from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision`;
-
-/** By its latest revision, also if it is deleted. */
-export async function selectLatest(db: Queryable, id: string): Promise<TeamMonitor | null> {
-  return (await db.query<TeamMonitor>(`${SELECTABLES} where m.id = $1`, [id])).rows[0] ?? null;
-}
-
-/** Those that existed in the period, and whose latest revision the selector matches. By id. */
-export async function selectCovered(
-  db: Queryable,
-  selector: ConfinedSelector,
-  { fromMs, toMs }: Span,
-): Promise<TeamMonitor[]> {
-  const { rows } = await db.query<TeamMonitor>(
-    `${SELECTABLES} where (m.deleted_at is null or m.deleted_at > $1) and m.created_at < $2 and ${hasTrait('$3')}
-      order by m.id`,
-    [new Date(fromMs), new Date(toMs), listWantedTraits([selector])],
-  );
-  return rows.filter((one) => isSelected(one, selector));
 }

@@ -24,15 +24,16 @@ import type { Actor } from '../../platform/store/audit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import { draftReport, incidentsOf, makeReport, type DraftingDeps } from './make-report.ts';
+import { beginAfterInherited } from './inherited.ts';
 import { requirePeriod } from './period.ts';
 import {
   selectRecentEnd,
   selectReport,
-  selectReportedGroup,
   selectReportedMonitors,
   type ReportedMonitor,
   type StoredReport,
 } from './reports-table.ts';
+import { selectGroupId, selectGroupParts, type Part } from '../../platform/store/tenures/index.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 import { compareWithVendor, findVendor } from './vendor.ts';
 import { stopHolding } from '../../platform/store/held-commit.ts';
@@ -47,6 +48,10 @@ export interface Selection {
   readonly period: Span;
   readonly presentation: ReportPresentation;
 }
+
+/** The subjects of its signed reports. */
+export const listParts = ({ monitors, period }: Pick<Selection, 'monitors' | 'period'>): Part[] =>
+  monitors.map((one) => ({ monitor: one.monitor, period: one.period ?? period }));
 
 /** Without the default zone, so that the same report has one link. */
 export const presentationOf = ({
@@ -71,10 +76,11 @@ export async function selectionOf(
       hint: 'Such as monitor=checkout, or group=Payments.',
     });
   }
+  const groupId = group === undefined ? null : await selectGroupId(db, group);
   const named =
-    group === undefined
-      ? await selectReportedMonitors(db, [monitor ?? ''])
-      : await selectReportedGroup(db, group, period, await reach.ids(db), MAX_GROUP_REPORTS + 1);
+    groupId === null
+      ? await selectReportedMonitors(db, monitor === undefined ? [] : [monitor])
+      : await beginAfterInherited(db, await selectGroupParts(db, groupId, period));
   const own = await reach.among(
     db,
     named.map((one) => one.monitor),
@@ -82,9 +88,13 @@ export async function selectionOf(
   const monitors = named.filter((one) => own.has(one.monitor));
   if (monitors.length === 0) {
     const what = group === undefined ? `monitor ${monitor}` : `group ${group}`;
-    throw new TrustMonitorError('not_found', `there is no ${what}`);
+    if (groupId === null || reach.isLimited)
+      throw new TrustMonitorError('not_found', `there is no ${what}`);
+    throw new TrustMonitorError('not_found', `the ${what} had no monitor in that period`, {
+      hint: 'It covers each monitor from the time that it joined. Choose a later period, or the report of one monitor.',
+    });
   }
-  if (named.length > MAX_GROUP_REPORTS) {
+  if (monitors.length > MAX_GROUP_REPORTS) {
     const message = `the group has more than ${MAX_GROUP_REPORTS} monitors`;
     throw tooLarge('/group', message, 'Report its monitors one by one.');
   }
@@ -95,9 +105,16 @@ const REUSE_MS = 5 * MINUTE_MS;
 
 /** The running month grows. If each retry signed another report, witnesses would never have cosigned the one that is asked for. */
 export async function reuseRecentPeriod(db: Queryable, selection: Selection): Promise<Selection> {
-  const { monitors, period } = selection;
-  const toMs = await selectRecentEnd(db, monitors[0]?.monitor ?? '', period, REUSE_MS);
-  return toMs === null ? selection : { ...selection, period: { ...period, toMs } };
+  const { period } = selection;
+  const growing = listParts(selection).find((part) => part.period.toMs === period.toMs);
+  const toMs = growing && (await selectRecentEnd(db, growing.monitor, growing.period, REUSE_MS));
+  if (toMs === undefined || toMs === null) return selection;
+  const monitors = selection.monitors.map((one) =>
+    one.period ? { ...one, period: { ...one.period, toMs: Math.min(one.period.toMs, toMs) } } : one,
+  );
+  // A monitor that has joined since then needs a new report.
+  if (monitors.some((one) => one.period && one.period.fromMs >= toMs)) return selection;
+  return { ...selection, monitors, period: { ...period, toMs } };
 }
 
 /** A document about one monitor also covers its vendor. */
@@ -133,12 +150,12 @@ export async function signAll(
   // Each report locks the log, and a second attempt finds it signed.
   await stopHolding();
   const reports: StoredReport[] = [];
-  for (const { monitor, createdAtMs } of monitors) {
-    let report = await selectReport(deps.database, monitor, period);
+  for (const { monitor, createdAtMs, period: own = period } of monitors) {
+    let report = await selectReport(deps.database, monitor, own);
     if (report === null) {
       requirePeriod(period, { ...deps.retention, nowMs: deps.clock(), createdAtMs });
       const signer = deps.reportKey.inForce();
-      report = await makeReport({ monitor, period, actor }, { ...deps, signer });
+      report = await makeReport({ monitor, period: own, actor }, { ...deps, signer });
     }
     reports.push(report);
   }
@@ -162,14 +179,11 @@ export async function summariesOf(
 }
 
 /** The signed statement, or else the one that would be signed now. */
-export async function readOrDraft(
-  { monitor, createdAtMs }: ReportedMonitor,
-  period: Span,
-  deps: PreviewDeps,
-) {
+export async function readOrDraft(reported: ReportedMonitor, whole: Span, deps: PreviewDeps) {
+  const { monitor, createdAtMs, period = whole } = reported;
   const stored = await selectReport(deps.database, monitor, period);
   if (stored === null)
-    requirePeriod(period, { ...deps.retention, nowMs: deps.clock(), createdAtMs });
+    requirePeriod(whole, { ...deps.retention, nowMs: deps.clock(), createdAtMs });
   const { subject, predicate } =
     stored === null
       ? await draftReport(monitor, period, deps)
@@ -197,6 +211,8 @@ async function summaryOf(
   return {
     monitor,
     name,
+    from: predicate.from,
+    to: predicate.to,
     signedAt: isSigned ? predicate.recordedAt : null,
     availabilityPpm: figure.availabilityPpm,
     coveragePpm: coverageOf({ ...predicate, figure }),

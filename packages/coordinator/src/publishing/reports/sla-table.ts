@@ -7,7 +7,7 @@ import type { Span } from '@trustmonitor/evidence';
 import type { Claim, NamedSla, OwnerName, Sla } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { restOfMonth, startOfMonth } from './period.ts';
-import { followMoves } from '../../platform/store/moves.ts';
+import { changeClient, type Part } from '../../platform/store/tenures/index.ts';
 
 /** Where the monthly reports of an SLA stand. */
 export interface SlaProgress {
@@ -89,14 +89,15 @@ export async function upsertNamedSla(
   { definition, owner, claim }: Pick<StoredNamedSla, 'definition' | 'owner' | 'claim'>,
   fromMs: number,
 ): Promise<void> {
-  await tx.query(
-    `insert into sla (monitor, id, spec, owner, claim, keeps_results, next_from, saved_until, definition)
+  await changeClient(tx, `sla/${definition.id}`, () =>
+    tx.query(
+      `insert into sla (monitor, id, spec, owner, claim, keeps_results, next_from, saved_until, definition)
      values ('slas/' || $1, $1, $2, $3, $4, $5, $6, $6, '{"credits": []}')
      on conflict (monitor) do update
        set spec = excluded.spec, owner = excluded.owner, claim = excluded.claim, keeps_results = excluded.keeps_results`,
-    [definition.id, definition, owner, claim, definition.keepResults ?? false, new Date(fromMs)],
+      [definition.id, definition, owner, claim, definition.keepResults ?? false, new Date(fromMs)],
+    ),
   );
-  await followMoves(tx, `sla/${definition.id}`, [definition.selector]);
 }
 
 export async function updateSlaOwners(
@@ -111,15 +112,43 @@ export async function deleteSla(tx: Queryable, key: string): Promise<void> {
   await tx.query('delete from sla where monitor = $1', [key]);
 }
 
+/** Its terms stay, for the reports of its time that are not signed yet. */
+export async function deleteNamedSla(
+  tx: Queryable,
+  { key, definition }: StoredNamedSla,
+): Promise<void> {
+  const ended = await changeClient(tx, `sla/${definition.id}`, () => deleteSla(tx, key));
+  if (ended === null) return;
+  const { email: _email, ...terms } = definition;
+  await tx.query(
+    `insert into ended_sla
+     select $1::text, $2::jsonb, greatest($now, max(ended_at)) from tenure where $1::text = any(clients)`,
+    [ended, terms],
+  );
+}
+
+/** The deleted SLAs among these clients that still existed at that time, the latest first. */
+export async function selectEndedSlas(
+  db: Queryable,
+  keys: readonly string[],
+  atMs: number,
+): Promise<NamedSla[]> {
+  const { rows } = await db.query<{ spec: NamedSla }>(
+    'select spec from ended_sla where key = any($1::text[]) and ended_at >= $2 order by ended_at desc',
+    [keys, new Date(atMs)],
+  );
+  return rows.map(({ spec }) => spec);
+}
+
 export async function updateSlaError(db: Queryable, key: string, error: string): Promise<void> {
   await db.query('update sla set error = $2 where monitor = $1', [key, error]);
 }
 
-/** Advances to the next month and queues this month's emails, unless it has no `monitors`. Idempotent. */
+/** Advances to the next month and queues this month's emails, unless it has no `parts`. Idempotent. */
 export async function closeMonth(
   db: Queryable,
   { key, next, nextFromMs }: SlaProgress,
-  monitors: readonly string[],
+  parts: readonly Part[],
   sendAtMs: number,
 ): Promise<void> {
   await db.query(
@@ -127,15 +156,16 @@ export async function closeMonth(
        update sla set next_from = $3, saved_until = greatest(saved_until, $3), error = null
         where monitor = $1 and next_from = $2 returning coalesce(spec, definition) as definition),
      dropped as (delete from sla_day where monitor = $1 and starts_at < $3)
-     insert into sla_delivery (monitor, starts_at, ends_at, recipient, due_at, monitors)
-     select $1, $5, $6, jsonb_array_elements_text(definition #> '{email,to}'), $4, $7 from moved
+     insert into sla_delivery (monitor, starts_at, ends_at, recipient, due_at, monitors, parts)
+     select $1, $5, $6, jsonb_array_elements_text(definition #> '{email,to}'), $4, $7, $8 from moved
       where cardinality($7::text[]) > 0`,
     [
       key,
       ...[nextFromMs, startOfMonth(nextFromMs, 1), sendAtMs, next.fromMs, next.toMs].map(
         (ms) => new Date(ms),
       ),
-      monitors,
+      [...new Set(parts.map(({ monitor }) => monitor))],
+      JSON.stringify(parts.map(({ monitor, period }) => ({ monitor, period }))),
     ],
   );
 }

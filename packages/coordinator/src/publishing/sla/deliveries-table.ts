@@ -2,6 +2,7 @@
 import type { ReportPresentation, SlaResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { backOffSeconds } from '../../alerting/channels/delivery-backoff.ts';
+import type { Part } from '../../platform/store/tenures/index.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface ReportDelivery {
@@ -10,6 +11,8 @@ export interface ReportDelivery {
   /** The SLA's name. Null for that of one monitor. */
   readonly name: string | null;
   readonly monitors: readonly string[];
+  /** Null if an earlier release queued it. */
+  readonly parts: readonly Part[] | null;
   /** When they were chosen. */
   readonly chosenAt: Date;
   readonly from: Date;
@@ -33,7 +36,7 @@ export async function claimDelivery(db: Queryable, nowMs: number): Promise<Repor
         set attempts = attempts + 1, due_at = $1 + interval '1 hour'
        from next n where (d.monitor, d.starts_at, d.recipient) = (n.monitor, n.starts_at, n.recipient)
      returning d.monitor as key, n.name, coalesce(d.monitors, array[d.monitor]) as monitors,
-               d.chosen_at as "chosenAt", d.starts_at as "from", d.ends_at as "to", d.recipient, n.channel,
+               d.parts, d.chosen_at as "chosenAt", d.starts_at as "from", d.ends_at as "to", d.recipient, n.channel,
                n.presentation, d.attempts`,
     [new Date(nowMs)],
   );
@@ -53,6 +56,15 @@ export async function updateDelivery(
       where monitor = $1 and starts_at = $2 and recipient = $3`,
     [key, from, recipient, error, error === null ? new Date(nowMs) : null, retryAt],
   );
+}
+
+/** The start of the oldest month whose email has not been sent. */
+export async function selectFirstUnsentMs(db: Queryable, key: string): Promise<number | null> {
+  const { rows } = await db.query<{ at: Date | null }>(
+    'select min(starts_at) as at from sla_delivery where monitor = $1 and sent_at is null',
+    [key],
+  );
+  return rows[0]?.at?.getTime() ?? null;
 }
 
 type Row = Pick<ReportDelivery, 'from' | 'to' | 'recipient'> & {

@@ -41,14 +41,25 @@ async function prepareLetter(
 
 /** Throws unless the server accepts the mail. The error message is safe to show. */
 export async function emailReport(
-  { key, name, monitors, chosenAt, from, to, recipient, channel, presentation }: ReportDelivery,
+  {
+    key,
+    name,
+    monitors,
+    parts,
+    chosenAt,
+    from,
+    to,
+    recipient,
+    channel,
+    presentation,
+  }: ReportDelivery,
   deps: EmailDeps,
   signal: AbortSignal,
 ): Promise<void> {
   const period = { fromMs: from.getTime(), toMs: to.getTime() };
   const reports: StoredReport[] = [];
-  for (const monitor of monitors) {
-    const report = await selectReport(deps.database, monitor, period);
+  for (const part of parts ?? monitors.map((monitor) => ({ monitor, period }))) {
+    const report = await selectReport(deps.database, part.monitor, part.period);
     if (report === null) throw new TrustMonitorError('internal', 'the report is not stored');
     reports.push(report);
   }
@@ -58,7 +69,7 @@ export async function emailReport(
       group: name,
       period,
       presentation: presentationOf(presentation),
-      chosenAtMs: chosenAt.getTime(),
+      ...(parts === null && { chosenAtMs: chosenAt.getTime() }),
     },
     reports,
   );

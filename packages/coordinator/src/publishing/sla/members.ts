@@ -1,16 +1,17 @@
 /** The monitors that an SLA's selector covers. */
-import { MAX_GROUP_REPORTS, confine, type TrustMonitorError } from '@trustmonitor/protocol';
+import { MAX_GROUP_REPORTS, type TrustMonitorError } from '@trustmonitor/protocol';
 import { tooLarge } from '../../platform/runtime/errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { TeamMonitor } from '../../platform/store/selectable-table.ts';
-import { selectCovered } from '../reports/reports-table.ts';
+import { selectClientParts, type Part } from '../../platform/store/tenures/index.ts';
+import { beginAfterInherited } from '../reports/inherited.ts';
 import type { StoredNamedSla } from '../reports/sla-table.ts';
 
-/** Those of its next report. */
-export const selectMembers = (
+/** What its next report covers. */
+export const selectMembers = async (
   db: Queryable,
-  { definition, claim, next }: StoredNamedSla,
-): Promise<TeamMonitor[]> => selectCovered(db, confine(definition.selector, claim), next);
+  { definition, next }: StoredNamedSla,
+): Promise<Part[]> =>
+  beginAfterInherited(db, await selectClientParts(db, `sla/${definition.id}`, next));
 
 /** Null if one document can hold that many monitors. */
 export function findExcess(count: number): TrustMonitorError | null {

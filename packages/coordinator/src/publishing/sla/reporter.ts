@@ -87,15 +87,15 @@ export class MonthlyReporter extends BackgroundJob<ReporterDeps> {
       throw new Error(
         `it waits for the key ring, which expired at ${expires}: run "trustmonitor keys renew"`,
       );
-    const monitors =
-      'monitor' in sla ? [sla.monitor] : (await selectMembers(database, sla)).map(({ id }) => id);
-    const excess = findExcess(monitors.length);
+    const parts =
+      'monitor' in sla ? [{ monitor: sla.monitor, period }] : await selectMembers(database, sla);
+    const excess = findExcess(parts.length);
     if (excess !== null) throw excess;
-    for (const monitor of monitors) {
+    for (const part of parts) {
       if (this.isStopping) return;
-      const request = { monitor, period, actor: SYSTEM };
+      const request = { ...part, actor: SYSTEM };
       await makeReport(request, { ...this.deps, signer: reportKey.inForce() });
     }
-    await closeMonth(database, sla, monitors, clock() + SEND_AFTER_MS);
+    await closeMonth(database, sla, parts, clock() + SEND_AFTER_MS);
   }
 }

@@ -16,7 +16,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { decideClaim, selectClaimed, type Reach } from '../../platform/teams/index.ts';
 import { startOfMonthIn } from '../reports/period.ts';
 import {
-  deleteSla,
+  deleteNamedSla,
   selectNamedSlas,
   updateSlaOwners,
   upsertNamedSla,
@@ -94,9 +94,10 @@ export const NAMED_SLAS: Resource<NamedSlaInput, NamedSla, StoredNamedSla> = {
     }
   },
   async remove(tx, pruned, run, by) {
-    for (const { key, definition } of pruned) {
+    for (const sla of pruned) {
+      const { definition } = sla;
       requireRights(definition, undefined, run, by);
-      await deleteSla(tx, key);
+      await deleteNamedSla(tx, sla);
       const detail = auditedFields(NAMED_SLA_KIND, { definition }, null);
       const entry = { actor: by.actor, action: 'sla.deleted', subject: definition.id };
       await insertAudit(tx, { ...entry, detail, before: digestOfState(definition) });

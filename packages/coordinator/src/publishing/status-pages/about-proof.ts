@@ -7,7 +7,7 @@ import { isPrivate } from './definitions/passwords.ts';
 import { selectPageRules, selectStatusPage } from './tables/status-pages-table.ts';
 import type { PageView } from './view/view.ts';
 import type { StoredIncident } from '../../platform/store/incidents.ts';
-import { Tenures } from '../clients/tenures.ts';
+import { Tenures } from '../../platform/store/tenures/index.ts';
 
 interface About {
   readonly owner?: string;

@@ -1,9 +1,12 @@
 /** Loads a page's data and builds its site. */
 import { readFile } from 'node:fs/promises';
+import { intersection } from '@trustmonitor/evidence';
 import { readProofPage, readVerifyPage } from '@trustmonitor/evidence/node';
 import {
   TrustMonitorError,
   DAY_MS,
+  pickQualifiers,
+  type Qualifiers,
   type EnrolledRegion,
   type PagePeriod,
   type StatusPage,
@@ -27,6 +30,7 @@ import {
   DAYS,
   listBars,
   measureDays,
+  measureWithin,
   withoutDegraded,
   type MeasuredDays,
 } from './view/day-view.ts';
@@ -36,7 +40,14 @@ import { selectedFor } from './view/rows.ts';
 import { formatDay } from './view/words.ts';
 import { projectWindows } from './view/project-windows.ts';
 import { awaitSlice, mapInSlices } from '../../platform/runtime/yield.ts';
-import { keepOwnMaintenance, readWindowMask, withholdShared } from './view/own-past.ts';
+import { Tenures } from '../../platform/store/tenures/index.ts';
+import {
+  endAtDeparture,
+  keepOwnMaintenance,
+  keepOwnWindows,
+  readWindowMask,
+  withholdShared,
+} from './view/own-past.ts';
 
 const MAX_PAST_WINDOWS = 500;
 const SCRIPT = new URL('../../../pages/status-live.js', import.meta.url);
@@ -79,9 +90,12 @@ export async function buildSite(
     root: keyRings.root,
     measure: (period) => {
       const monitored = listComponents(view).filter(({ isMonitored }) => isMonitored);
-      return loadDays(database, monitored, period, view.atMs);
+      return loadDays(database, page.id, monitored, period, view.atMs);
     },
-    medianUs: (monitor, period) => selectMedianUs(database, monitor, period, view.atMs),
+    medianUs: async (monitor, period) => {
+      const starts = await readStarts(database, page.id, [monitor]);
+      return selectMedianUs(database, monitor, period, view.atMs, starts.get(monitor));
+    },
     evidence: async (incident) => {
       const bundle = await bundleOf(database, incident, keyRings);
       if (bundle === null) throw new TrustMonitorError('not_found', 'the incident is gone');
@@ -108,19 +122,25 @@ export async function loadView(
   const { ids, ...shown } = await loadIncidents(database, page, from, nowMs);
   const own = selectedFor(page, shown.monitors).flat();
   const monitors = own.map(({ id, rule }) => ({ id, isComposite: Boolean(rule) }));
-  const days = await loadDays(database, monitors, page.days ?? DAYS, nowMs);
+  const days = await loadDays(database, page.id, monitors, page.days ?? DAYS, nowMs);
   const checks = await readChecks(database, ids, regions);
-  const announced = await loadWindows(database, await selectAnnounced(database, nowMs));
-  const windows = [...announced, ...(await projectWindows(database, own, announced, nowMs))];
+  const unfinished = await selectAnnounced(database, nowMs);
+  const announced = await loadWindows(database, unfinished);
+  const projected = await projectWindows(database, own, announced, nowMs);
+  const windows = await keepOwnWindows(database, page.id, own, [...announced, ...projected]);
   const span = { fromMs: from.getTime(), toMs: nowMs };
-  const ended = await selectPast(database, [...shown.pasts.keys()], span, MAX_PAST_WINDOWS);
-  const past = await loadWindows(database, await keepOwnMaintenance(database, page.id, ended));
+  const everShown = [...shown.pasts.keys()];
+  const ended = await selectPast(database, everShown, span, MAX_PAST_WINDOWS);
+  const left = unfinished.filter(({ departed }) => departed.length > 0).toReversed();
+  const ownPast = await keepOwnMaintenance(database, page.id, [...left, ...ended]);
+  const past = await loadWindows(database, endAtDeparture(ownPast, everShown, nowMs));
   const cancelled = await loadCancelled(database, page.id, ids, nowMs);
   const incidents = await withholdShared(database, page, shown, nowMs);
   const mask = await readWindowMask(database, own, [...windows, ...past]);
+  const starts = await readStarts(database, page.id, ids);
   const times =
     page.responseTimes === true
-      ? { responseTimes: await selectResponseTimes(database, ids, nowMs) }
+      ? { responseTimes: await selectResponseTimes(database, ids, nowMs, starts) }
       : {};
   await awaitSlice();
   const view = pageView(
@@ -131,6 +151,7 @@ export async function loadView(
       incidents,
       checks,
       days,
+      starts,
       windows: windows.map(mask),
       past: past.map(mask),
       cancelled,
@@ -142,28 +163,54 @@ export async function loadView(
   return { ...view, operator: await selectOperator(database) };
 }
 
-/** By monitor. Every figure of a page and of its badges comes from here. */
+/** When those of the monitors came to the page that were another client's before. */
+async function readStarts(database: Database, page: string, ids: readonly string[]) {
+  const tenures = await Tenures.readMoved(database, ids);
+  return new Map(
+    ids.flatMap((id) => {
+      const fromMs = tenures.listOwn({ page }, id).at(-1)?.fromMs ?? -Infinity;
+      return fromMs === -Infinity ? [] : [[id, fromMs] as const];
+    }),
+  );
+}
+
+/** By monitor, over the time that it was the page's. Every figure of a page and of its badges comes from here. */
 async function loadDays(
   database: Database,
+  page: string,
   monitors: readonly { readonly id: string; readonly isComposite: boolean }[],
   period: PagePeriod,
   nowMs: number,
 ): Promise<Map<string, MeasuredDays>> {
   const ids = monitors.map(({ id }) => id);
   const startsMs = listBars(period, nowMs).map(({ fromMs }) => fromMs);
-  const { measure, qualify } = await readTimelines(
-    database,
-    ids,
-    { fromMs: nowMs - period * DAY_MS, toMs: nowMs },
-    nowMs,
-    { ...QUICK, cutsMs: () => startsMs },
-  );
+  const whole = { fromMs: nowMs - period * DAY_MS, toMs: nowMs };
+  const tenures = await Tenures.readMoved(database, ids);
+  const listOwn = (id: string) => tenures.listOwn({ page }, id);
+  const { measure, qualify } = await readTimelines(database, ids, whole, nowMs, {
+    ...QUICK,
+    cutsMs: (id) => [...startsMs, ...listOwn(id).flatMap(({ fromMs, toMs }) => [fromMs, toMs])],
+  });
   const others = await selectImportedHistory(database, ids, formatDay(Math.min(...startsMs)));
   const imported = new Map(others.map(({ monitor, days }) => [monitor, days]));
   return new Map(
     await mapInSlices(monitors, ({ id, isComposite }) => {
-      const own = measureDays((part) => measure(id, part), imported.get(id) ?? [], nowMs, period);
-      return [id, { ...(isComposite ? withoutDegraded(own) : own), ...qualify([id]) }] as const;
+      const spans = listOwn(id);
+      const before = spans[0]?.fromMs === -Infinity ? (imported.get(id) ?? []) : [];
+      const own = measureDays(
+        measureWithin(spans, (part) => measure(id, part)),
+        before,
+        nowMs,
+        period,
+      );
+      const qualifiers = spans
+        .map((span) => intersection(span, whole))
+        .filter(({ fromMs, toMs }) => fromMs < toMs)
+        .map((part) => qualify([id], part));
+      const sum = (field: keyof Qualifiers) =>
+        qualifiers.reduce((ms, one) => ms + (one[field] ?? 0), 0);
+      const qualified = pickQualifiers(sum('unmeasuredMs'), sum('correctedMs'));
+      return [id, { ...(isComposite ? withoutDegraded(own) : own), ...qualified }] as const;
     }),
   );
 }

@@ -13,11 +13,14 @@ export interface ResponseTimes {
   readonly hoursUs: readonly (number | null)[];
 }
 
-/** By monitor, for those with an answer. */
+const roundUp = (atMs: number, stepMs: number): number => Math.ceil(atMs / stepMs) * stepMs;
+
+/** By monitor, for those with an answer. One that has a start counts from the next full hour. */
 export async function selectResponseTimes(
   db: Queryable,
   monitors: readonly string[],
   nowMs: number,
+  startsMs: ReadonlyMap<string, number> = new Map(),
 ): Promise<Map<string, ResponseTimes>> {
   const fromMs = (Math.floor(nowMs / HOUR_MS) - HOURS + 1) * HOUR_MS;
   const day = { level: 'hour' as const, fromMs, toMs: fromMs + HOURS * HOUR_MS };
@@ -27,7 +30,8 @@ export async function selectResponseTimes(
   );
   const hoursOf = new Map<string, Map<number, Histogram>>();
   for await (const { monitor, regions } of readStored(db, stretches, 'regions')) {
-    const answered = regions.filter((row) => countOf(row) > 0);
+    const firstMs = roundUp(startsMs.get(monitor) ?? 0, HOUR_MS);
+    const answered = regions.filter((row) => countOf(row) > 0 && row.atMs >= firstMs);
     for (const [hourMs, rows] of grouped(answered, ({ atMs }) => atMs - (atMs % HOUR_MS))) {
       const hours = hoursOf.get(monitor) ?? new Map<number, Histogram>();
       hoursOf.set(monitor, hours.set(hourMs, mergeHistograms(rows)));
@@ -45,14 +49,16 @@ export async function selectResponseTimes(
   );
 }
 
-/** Over the last days, beginning with the day in UTC in which they do. Null without an answer. */
+/** Over the last days, beginning with the day in UTC in which they do, or with the first after `startMs`. Null without an answer. */
 export async function selectMedianUs(
   db: Queryable,
   monitor: string,
   days: number,
   nowMs: number,
+  startMs = 0,
 ): Promise<number | null> {
-  const fromMs = (Math.floor(nowMs / DAY_MS) - days) * DAY_MS;
+  const fromMs = Math.max((Math.floor(nowMs / DAY_MS) - days) * DAY_MS, roundUp(startMs, DAY_MS));
+  if (fromMs >= nowMs) return null;
   const { regions } = await readRows(db, { monitor, level: 'day', fromMs, toMs: nowMs });
   // Heartbeats and composites probe nothing, so their results take no time.
   if (regions.every(({ totalUs }) => totalUs === 0)) return null;

@@ -12,6 +12,7 @@ import type { List } from '../../support/api-client.ts';
 import { describeGaps } from '../../support/gaps.ts';
 import { startInboxes } from '../../support/inboxes.ts';
 import { testNetwork } from '../../support/network.ts';
+import { startSmtp } from '../../support/smtp.ts';
 import { callOk } from '../../support/sources.ts';
 
 const network = await testNetwork();
@@ -184,4 +185,73 @@ test.each(['plan', 'apply'])('%s names a limited channel that matches nothing', 
   expect(pagingNotes).toEqual([
     'The channel typo gets no alerts, because its `only` matches no monitor.',
   ]);
+});
+
+test('a test names the operator, and says what the client will get', async () => {
+  await callOk(api, 'PUT', '/v1/operator', { name: 'Northwind Web' });
+  await callOk(api, 'POST', '/v1/channel-tests', bakery);
+  const sent = JSON.stringify(receiver.of('/bakery').at(-1));
+  expect(sent).toContain('Northwind Web will notify you here when one of your services is down');
+  expect(sent).not.toContain('asked for by');
+});
+
+test.for([
+  ['Northwind Web', 'Northwind Web'],
+  ['Clyde Web', undefined],
+])(
+  'an outage in Discord is from %s, unless Discord refuses that name',
+  async ([name, username]) => {
+    await callOk(api, 'PUT', '/v1/operator', { name });
+    const id = username ? 'named' : 'unnamed';
+    const channel = { id, type: 'discord', url: `${receiver.url}/${id}`, only: { monitors: [id] } };
+    await network.watch(id);
+    await callOk(api, 'PUT', `/v1/channels/${id}`, channel);
+    await network.trigger(id, 'down');
+    const { body } = await until('the message', () => receiver.of(`/hook/${id}?wait=true`)[0]);
+    expect(body['username']).toBe(username);
+  },
+);
+
+test('a client’s mail is headed by the operator', async () => {
+  const smtp = await startSmtp();
+  onTestFinished(() => smtp.close());
+  await callOk(api, 'PUT', '/v1/operator', { name: 'Northwind Web' });
+  await callOk(api, 'POST', '/v1/channel-tests', { ...smtp.channel, only });
+  expect(JSON.stringify(smtp.mails)).not.toContain('TrustMonitor');
+  expect(smtp.mails).toHaveLength(1);
+});
+
+test('a removed client’s channel gets nothing more, also if the next client has its id and its site', async () => {
+  const limit = { id: 'notary', only: { groups: ['Notary'] } };
+  await network.watch('deeds', { group: 'Notary' });
+  await callOk(api, 'PUT', '/v1/channels/notary', { ...webhook('old-notary'), ...limit });
+  await network.trigger('deeds', 'down');
+  await until('the outage', () => types('old-notary').length > 0);
+  await callOk(api, 'POST', '/v1/client-removals', { group: 'Notary' });
+  await callOk(api, 'PUT', '/v1/channels/notary', { ...webhook('new-notary'), ...limit });
+  await callOk(api, 'POST', '/v1/bulk', { action: 'move', ids: ['deeds'], group: 'Notary' });
+  await until('the outage, for the next client', () => types('new-notary').length > 0);
+  await network.trigger('deeds', 'up');
+  await until('its end', () => types('new-notary').includes('incident.resolved'));
+  expect(await sql.count('outbox', "channel like 'notary~%'")).toBe(0);
+  expect(types('old-notary')).toEqual(['incident.opened']);
+});
+
+test('the next client’s outage begins when the site is handed to it', async () => {
+  await network.watch('stand', { group: 'Baker' });
+  for (const id of ['baker', 'florist']) {
+    const groups = [id === 'baker' ? 'Baker' : 'Florist'];
+    await callOk(api, 'PUT', `/v1/channels/${id}`, { ...webhook(id), only: { groups } });
+  }
+  await network.trigger('stand', 'down');
+  await until('the outage', () => types('baker').length > 0);
+  const movedMs = Date.now();
+  await callOk(api, 'POST', '/v1/bulk', { action: 'move', ids: ['stand'], group: 'Florist' });
+  await until('the outage, for the next client', () => types('florist').length > 0);
+  await network.trigger('stand', 'up');
+  await until('its end', () => types('florist').includes('incident.resolved'));
+  const sent = receiver.of('/florist').map(({ body }) => body);
+  const times = JSON.stringify(sent).match(/\d{4}-[\d-]+T[\d:.]+Z/g);
+  expect(times?.filter((at) => Date.parse(at) < movedMs)).toEqual([]);
+  expect(sent.at(-1)?.['outageMs']).toBeLessThanOrEqual(Date.now() - movedMs);
 });

@@ -100,6 +100,24 @@ test('Slack’s socket outlasts frames of any shape, a refresh and a limit', asy
   await remove('odd');
 });
 
+test('Slack’s next socket opens before the last closes, and a second program is a notice', async () => {
+  const chat = await connect(await startSlackApp(), 'twice');
+  const renew = async (foreign: number): Promise<void> => {
+    const before = count(chat, 'apps.connections.open');
+    chat.foreignConnections = foreign;
+    chat.send({ type: 'disconnect', reason: 'warning' });
+    await until('a new socket', () => count(chat, 'apps.connections.open') > before);
+    expect(chat.openAtLastRequest).toBe(1);
+  };
+  await renew(1);
+  expect(await soon('the notice', async () => (await listNotices())[0])).toContain(
+    'another program is connected to the same Slack app',
+  );
+  await renew(0);
+  await soon('its end', async () => (await listNotices()).length === 0);
+  await remove('twice');
+});
+
 test('a click counts while the database is away, and is stored afterwards', async () => {
   const chat = await connect(await startSlackApp(), 'ops');
   network.voteAll('shop', 'down');

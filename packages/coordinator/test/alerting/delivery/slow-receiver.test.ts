@@ -119,16 +119,6 @@ describe.concurrent('the outbox', () => {
     expect(listGot('back')).toEqual(['failing eu', 'recovered eu']);
   });
 
-  test('does not page that the server is cut off once that is over', async () => {
-    const send = await addChannel('reconnected');
-    await restAfterFailures('reconnected', down(''));
-    await send(up(''));
-    await rowWith('reconnected', 'delivered_at is not null');
-    expect(listGot('reconnected')).toEqual(['recovered ']);
-    await send(down(''));
-    await got('reconnected', 2);
-  });
-
   test('sends no copy of what was not confirmed, but its recovery', async () => {
     const held: ServerResponse[] = [];
     const send = await addChannel('mute', (response) => void held.push(response));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planDuties } from '../../../src/alerting/in-memory/duties.ts';
+import { expectsEarlierPeer, planDuties } from '../../../src/alerting/in-memory/duties.ts';
 
 const away = (id: string, ...shards: number[]) => ({
   id,
@@ -23,4 +23,10 @@ test.each([
   ['the leader routes until it is replaced', away('a', 0), [writing('b', 1, 2)], [0], true],
 ])('%s', (_what, me, peers, shards, hasStoredAlerts) => {
   expect(planDuties(me, peers, 3)).toMatchObject({ shards: new Set(shards), hasStoredAlerts });
+});
+
+test('an earlier peer that has lost the database too is about to be first', () => {
+  const losing = { ...away('b'), isInMemory: false };
+  expect(['a', 'c'].map((me) => expectsEarlierPeer(me, [losing]))).toEqual([false, true]);
+  expect(expectsEarlierPeer('c', [writing('b')])).toBe(false);
 });

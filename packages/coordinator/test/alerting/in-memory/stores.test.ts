@@ -221,7 +221,7 @@ test('dependants wait for the incident of an outage however long it takes, unles
   await regainDatabase();
   expect([...(await after(5, 'orders opened')), ...(await after(300))]).toEqual([]);
   await storeRound('db', 'up');
-  expect(await after(300)).toEqual(['ops: orders opened']);
+  expect(await after(300)).toEqual(['boss: orders escalated', 'ops: orders opened']);
 });
 
 test('an incident that is committed after its outage has ended in memory pages nobody, and counts once', async () => {
@@ -254,8 +254,8 @@ test.for([
   if (groupWaitMs === 0) await happen('db', 'opened');
   expect(await after(0)).toEqual(first);
   [memory, router] = unaware;
-  const fromMemory = [await after(5, 'db opened'), await after(5, 'db resolved'), await after(5)];
-  expect(fromMemory.flat().at(-1)).toBe('ops: db resolved');
+  for (const events of [['db opened'], []]) await after(5, ...events);
+  expect([...(await after(5, 'db resolved')), ...(await after(5))].at(-1)).toBe('ops: db resolved');
   await regainDatabase();
   expect(await after(1)).toEqual([]);
   const doubt = [incidents.get('db')];

@@ -119,16 +119,16 @@ test.each([
   ['{{ title | shout }}', /undefined filter/],
   ['{% include "package.json" %}', /package.json/],
   ['{% for a in (1..900) %}{% for b in (1..50) %}{% endfor %}{% endfor %}', /1000 steps/],
-  ['{% for a in (1..9999999999) %}{% endfor %}', /memory/],
+  ['{% for a in (1..9999999999) %}{% endfor %}', /too much text/],
   [
     '{% assign a = title %}{% for i in (1..24) %}{% capture a %}{{ a }}{{ a }}{% endcapture %}{% endfor %}',
-    /memory/,
+    /too much text/,
   ],
   [
     '{% assign a = title %}{% for i in (1..40) %}{% assign a = a | append: a %}{% endfor %}',
-    /memory/,
+    /too much text/,
   ],
-  ['{{ at | date: "%99999999d" }}', /memory|width/],
+  ['{{ at | date: "%99999999d" }}', /too much text|width/],
 ])('%s is refused', (text, words) => {
   expect(() => checkWording({ title: 'Fine', text })).toThrow(
     expect.objectContaining({

@@ -1,5 +1,7 @@
 /** What phones get of notices, and what notices say of phones. */
 import { expect, test } from 'vitest';
+import { writeGap } from '../../../src/alerting/messages/kinds/gap.ts';
+import { upsertRouting } from '../../../src/alerting/messages/routing-table.ts';
 import { failingMessages } from '../../../src/alerting/messages/kinds/notice.ts';
 import { findSlowNotices } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
 import { testStore } from '../../support/database.ts';
@@ -39,3 +41,25 @@ test.for(['Twilio says no-answer', 'a mailbox took the call (Twilio says machine
     ]);
   },
 );
+
+test('a gap that is over goes to chats, and without any to the first step', async () => {
+  const add = (id: string, type: string) =>
+    database.query('insert into channel (id, definition) values ($1, $2)', [id, { id, type }]);
+  const listTold = async (): Promise<string[]> => {
+    await database.query('delete from outbox');
+    const end = { nowMs: NOW, gapMs: 60_000, inMemory: [], apiUrl: 'https://tm.example' };
+    await raiseNotice(database, writeGap(NOW - 180_000, null, end));
+    const { rows } = await database.query<{ channel: string }>(
+      "select channel from outbox where payload ->> 'type' = 'monitoring.gap'",
+    );
+    return rows.map(({ channel }) => channel);
+  };
+  await add('pager', 'pagerduty');
+  const escalate = [{ afterMs: 1_800_000, notify: ['pager'] }];
+  await upsertRouting(database, { notify: ['phone'], escalate }, []);
+  expect(await listTold()).toEqual(['phone']);
+  await upsertRouting(database, { escalate }, []);
+  expect(await listTold()).toEqual(['phone']);
+  await add('chat', 'slack');
+  expect(await listTold()).toEqual(['chat']);
+});

@@ -64,7 +64,7 @@ beforeAll(async () => {
   const asked = { body: { service: 'shop' } };
   decision = (await api.call<{ id: string }>('POST', '/v1/gate', asked)).body.id;
   silence = (await api.call<SilenceResource>('POST', '/v1/silences', { body: quiet })).body.id;
-  const job = { name: 'pinged', type: 'heartbeat', heartbeat: { period: '1h' } };
+  const job = { name: 'pinged', group: 'Leaving', type: 'heartbeat', heartbeat: { period: '1h' } };
   const { body } = await api.call<MonitorResource>('PUT', '/v1/monitors/pinged', { body: job });
   pingPath = new URL(body.pingUrl ?? '').pathname;
 });
@@ -93,6 +93,7 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'GET /v1/monitors': () => ({ path: '/v1/monitors?limit=5', status: 200 }),
   'GET /v1/monitors/{id}': () => ({ path: '/v1/monitors/shown', status: 200 }),
   'POST /v1/bulk': at('/v1/bulk', 200, { match: { monitors: ['shown'] }, action: 'resume' }),
+  'POST /v1/client-removals': at('/v1/client-removals', 200, { group: 'Leaving', dryRun: true }),
   'GET /v1/region-comparison': at('/v1/region-comparison'),
   'GET /v1/uptime': at('/v1/uptime'),
   'GET /v1/traffic': at('/v1/traffic'),

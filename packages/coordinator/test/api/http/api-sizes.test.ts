@@ -6,6 +6,7 @@ import { INPUT_LIMITS } from '@trustmonitor/protocol';
 import { once } from 'node:events';
 import { request, type IncomingMessage } from 'node:http';
 import { expect, test } from 'vitest';
+import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { DEFAULT_LIMITS, type LimitName } from '../../../src/api/http/rate-and-size-limits.ts';
 import {
   NOWHERE,
@@ -94,6 +95,13 @@ test.each(writes.filter(isPing))('$name takes a body of any size', async (route)
 });
 
 const listTexts = ({ fields }: Route) => fields.filter(({ schema }) => isText(schema));
+/** A plan has every field of monitors and channels. Of the other routes that have them, the gate fills every eighth. */
+function sampleTexts(route: Route) {
+  const texts = [...listTexts(route).entries()];
+  const isWhole = isLongRun || route.name === 'POST /v1/plan' || texts.length <= 40;
+  return texts.filter(([i]) => isWhole || (i + writes.indexOf(route)) % 8 === 0);
+}
+
 const withTexts = writes.filter((route) => listTexts(route).length > 0);
 
 /** A source's long text is cut, and a key ring is one text. */
@@ -103,7 +111,7 @@ test.each(withTexts.filter((route) => !takesLongTexts(route)))(
   '$name refuses each text that is too long, and names its place',
   async (route) => {
     const anyText = 'x'.repeat(apiLimits['body-characters'] + 1);
-    await each(listTexts(route), async (field) => {
+    await each(sampleTexts(route), async ([, field]) => {
       const { maxLength } = field.schema;
       const long = maxLength === undefined ? anyText : writeMarks(4 * maxLength + 2_000);
       const raw = writeBody(route, field, long);
@@ -126,7 +134,7 @@ test.each(withTexts.filter((route) => !takesLongTexts(route)))(
 
 test.each(withTexts)('$name answers for costly text in each field', async (route) => {
   const room = { bytes: apiLimits[findLimit(route)], values: 0 };
-  await each([...listTexts(route).entries()], async ([i, field]) => {
+  await each(sampleTexts(route), async ([i, field]) => {
     // Each text comes up, and the test stays short.
     const [what, write] = COSTLY_TEXTS[i % COSTLY_TEXTS.length]!;
     const raw = writeBody(route, field, fillText(field, room, write));

@@ -1,5 +1,5 @@
 /** SLAs with a selector, through the API and in a file. */
-import type { NamedSlaResource } from '@trustmonitor/protocol';
+import { REFUSE_LOSSES, type NamedSlaResource } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { ApiClient } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -95,4 +95,29 @@ test('an SLA takes the new name of its group only if it had the old one', async 
     'Cycles',
     'Premium',
   ]);
+});
+
+test('a plan says that a report will be too large, and a deletion what becomes of the last one', async () => {
+  const sla = { id: 'many', name: 'Many', selector: { groups: ['Many'] }, email };
+  await callOk(api, 'POST', '/v1/slas', sla);
+  const plan = async (length: number) => {
+    const monitors = Array.from({ length }, (_, i) => ({
+      name: `many-${i}`,
+      group: 'Many',
+      url: 'https://many.example',
+    }));
+    return (await api.call('POST', '/v1/plan', { body: { owner: 'many', monitors } })).text;
+  };
+  expect(await plan(200)).not.toContain('will fail');
+  expect(await plan(201)).toContain(
+    'The report of the SLA many will fail: it selects 201 monitors',
+  );
+
+  await api.create('one-of-many', { enabled: false, group: 'Many' });
+  const headers = { prefer: REFUSE_LOSSES };
+  const refuse = async (path: string) => (await api.call('DELETE', path, { headers })).text;
+  expect(await refuse('/v1/monitors/one-of-many')).toContain(
+    'The SLA many covers one-of-many only until now',
+  );
+  expect(await refuse('/v1/slas/many')).toContain('its last report is not emailed');
 });

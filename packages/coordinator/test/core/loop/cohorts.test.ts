@@ -376,4 +376,4 @@ test('drawn histories read the same as without cohorts', async () => {
     },
   );
   await fc.assert(property, { numRuns: isLongRun ? 100 : 3 });
-}, 600_000);
+});

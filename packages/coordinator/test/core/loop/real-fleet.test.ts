@@ -211,4 +211,4 @@ test('drawn histories are stored as by a commit that reads each timeline, and no
     },
   );
   await fc.assert(property, { numRuns: isLongRun ? 100 : 5, endOnFailure: true });
-}, 600_000);
+});

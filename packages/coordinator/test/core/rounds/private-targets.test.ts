@@ -49,9 +49,7 @@ test.each([
   ['wildcard-name', 'http://wiki.example.com/', 'down', TIMEOUT],
 ] as const)('a private %s is decided by the own agent alone', async (id, url, outcome, failure) => {
   await watch(id, url, outcome, failure);
-  await expect
-    .poll(() => shown(id), { timeout: 30_000 })
-    .toMatchObject({ verdict: 'up', unconfirmed: true });
+  await expect.poll(() => shown(id)).toMatchObject({ verdict: 'up', unconfirmed: true });
   expect(await incidents(id)).toEqual([]);
   // The others are silent now, which must not matter.
   network.vote(id, { local: 'down' });

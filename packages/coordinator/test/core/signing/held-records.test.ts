@@ -54,7 +54,7 @@ async function reportOf(monitor: string): Promise<Uint8Array> {
     const answer = await network.api.call('GET', path);
     return answer.status === 422 ? null : answer;
   };
-  const { status, text } = await until('the period to be settled', settled, 15_000, IN_VAIN_MS);
+  const { status, text } = await until('the period to be settled', settled, undefined, IN_VAIN_MS);
   expect(status, text).toBe(200);
   return new TextEncoder().encode(text);
 }

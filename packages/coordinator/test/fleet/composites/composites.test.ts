@@ -300,21 +300,17 @@ async function follow(
 /** Each transition counts from the opening of its round, which may be before the step: more so if steps are slow. */
 const SLACK_MS = 1_000;
 
-test(
-  'state and uptime are those of a plain count, over random histories of the members',
-  { timeout: 600_000 },
-  async () => {
-    const step = fc.tuple(fc.nat(2), fc.constantFrom<State>('down', 'down', 'down', 'paused'));
-    let runs = 0;
-    await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 10 }), (history) =>
-        follow(`run${runs++}`, history),
-      ),
-      { numRuns: isLongRun ? 10 : 1, endOnFailure: true },
-    );
-    expect(await sql.count('incident', "monitor like 'run%-of-%'")).toBeGreaterThan(0);
-  },
-);
+test('state and uptime are those of a plain count, over random histories of the members', async () => {
+  const step = fc.tuple(fc.nat(2), fc.constantFrom<State>('down', 'down', 'down', 'paused'));
+  let runs = 0;
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 10 }), (history) =>
+      follow(`run${runs++}`, history),
+    ),
+    { numRuns: isLongRun ? 10 : 1, endOnFailure: true },
+  );
+  expect(await sql.count('incident', "monitor like 'run%-of-%'")).toBeGreaterThan(0);
+});
 
 test('a spare does not page because verdicts expired while no coordinator ran, unless they stay expired', async () => {
   const hourly = { interval: '1h' };

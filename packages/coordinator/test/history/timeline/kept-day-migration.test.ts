@@ -5,19 +5,20 @@ import { expect, onTestFinished, test } from 'vitest';
 import { selectKeptDays } from '../../../src/history/timeline/legacy-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { applyMigrations, migrate, migrationFiles } from '../../../src/platform/store/migrate.ts';
-import { insertMonitor } from '../../support/rows.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 
 const { url } = await createTestDatabase();
 
 test('the saved days of an SLA can be reported after the upgrade', async () => {
   const database = await openDatabase({ url });
   onTestFinished(() => database.close());
-  // `insertMonitor` needs the later ones.
-  const earlier = (await migrationFiles()).filter(
-    (name) => name < '0077' || /^(0137|0184)/.test(name),
-  );
+  const earlier = (await migrationFiles()).filter((name) => name < '0077');
   await database.transaction((tx) => applyMigrations(tx, earlier));
-  await insertMonitor(database, 'shop');
+  await database.query("insert into monitor (id, revision, shard) values ('shop', 1, 0)");
+  await database.query(
+    "insert into monitor_revision (monitor, revision, definition, check_digest) values ('shop', 1, $1, $2)",
+    [monitorOf('shop'), Buffer.alloc(32)],
+  );
   const fromMs = Date.UTC(2025, 2, 30);
   const ends = [0, 1, 3_600_007, 43_200_000, DAY_MS - 1, DAY_MS];
   const spans = ['unknown', 'down', 'partial', 'degraded', 'up'].map((verdict, i) => ({

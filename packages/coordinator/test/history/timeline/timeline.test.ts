@@ -246,7 +246,7 @@ test('outages, pauses, windows, edits, restarts and late results are measured as
   });
   await fc.assert(property, { numRuns: isLongRun ? 400 : 20 });
   expect(met.size, [...met].join()).toBe(8);
-}, 600_000);
+});
 
 test('an outage says how long it went without a decided check', async () => {
   const life = await new Life().edit(30);

@@ -231,4 +231,4 @@ test('an edit loses nothing that its preview has not named, and names nothing el
     },
   );
   expect(THINGS.filter((thing) => !seen.has(thing))).toEqual(['incident']);
-}, 600_000);
+});

@@ -67,7 +67,7 @@ test('a restored backup has the functions: at once, or after the next start if i
   expect(await describeSchema(database)).not.toContain('current_state');
   await migrate(database);
   expect(await describeSchema(database)).toBe(schema);
-}, 120_000);
+});
 
 test('the description creates the schema that it describes, and omits no kind of object', async () => {
   await database.query(`drop schema public cascade; create schema public; ${schema}`);

@@ -71,8 +71,8 @@ const DELETE_BESIDE_NOW = [
   'alerting/on-call/rotations-table.ts endOverridesOf',
   'fleet/enrolment/join-tokens-table.ts deleteJoinToken',
   'manage/sign-in/sessions-table.ts takeSignInCode',
-  'platform/store/channels.ts upsertChannel',
   'platform/store/channels.ts upsertLimited',
+  'platform/store/channels.ts upsertShared',
   'publishing/status-pages/tables/subscribers-table.ts confirmSubscription',
 ];
 

@@ -114,26 +114,22 @@ async function emptyBlog(): Promise<void> {
   }
 }
 
-test(
-  "nothing that one team's editor does changes what another sees, may edit or is notified of",
-  { timeout: 600_000 },
-  async () => {
-    const statuses: number[] = [];
-    await fc.assert(
-      fc.asyncProperty(fc.array(drawEdit(), { maxLength: 14, size: 'max' }), async (edits) => {
-        for (const [method, path, body] of edits) {
-          const { status, text } = await blog.call(method, path, { body });
-          expect(status < 429 ? '' : text).toBe('');
-          statuses.push(status);
-        }
-        expect(await observeShop()).toEqual(untouched);
-      }),
-      { numRuns: isLongRun ? 300 : 15, plugins: [fc.afterEach(emptyBlog)] },
-    );
-    // Refusals alone would prove nothing.
-    expect(statuses.filter((status) => status < 300).length).toBeGreaterThan(statuses.length / 5);
-  },
-);
+test("nothing that one team's editor does changes what another sees, may edit or is notified of", async () => {
+  const statuses: number[] = [];
+  await fc.assert(
+    fc.asyncProperty(fc.array(drawEdit(), { maxLength: 14, size: 'max' }), async (edits) => {
+      for (const [method, path, body] of edits) {
+        const { status, text } = await blog.call(method, path, { body });
+        expect(status < 429 ? '' : text).toBe('');
+        statuses.push(status);
+      }
+      expect(await observeShop()).toEqual(untouched);
+    }),
+    { numRuns: isLongRun ? 300 : 15, plugins: [fc.afterEach(emptyBlog)] },
+  );
+  // Refusals alone would prove nothing.
+  expect(statuses.filter((status) => status < 300).length).toBeGreaterThan(statuses.length / 5);
+});
 
 test("an SLO's history is its team's alone", async () => {
   const count = async (by: ApiClient) =>

@@ -43,7 +43,7 @@ const reportOf = (id: string, fromMs: number, toMs: number) =>
       const answer = await api.call<ReportFile>('GET', path(id, fromMs, toMs));
       return answer.status === 422 ? null : answer;
     },
-    15_000,
+    undefined,
     IN_VAIN_MS,
   );
 

@@ -52,6 +52,42 @@ const listMails = (page: string) => smtp.mails.filter(({ to }) => to[0]?.startsW
 
 beforeAll(() => write('POST', '/v1/channels', smtp.channel));
 
+test('the cursors of a page without news move together, and its next news reach everybody', async () => {
+  await addPage('quiet', 3);
+  const updates = openUpdates();
+  await network.sql.rows(
+    `update status_page_subscriber set sent_until = now() - interval '1 hour' where page = 'quiet'`,
+  );
+  await updates.sendDue();
+  const isRecent = `page = 'quiet' and sent_until > now() - interval '30 minutes'`;
+  expect(await network.sql.count('status_page_subscriber', isRecent)).toBe(3);
+  await declare('quiet', 'Refunds are late');
+  await updates.sendDue();
+  expect(listMails('quiet')).toHaveLength(3);
+});
+
+test('the list of subscribers is searched and counted by the server, and has no malformed address', async () => {
+  await addPage('found', 12);
+  const path = '/v1/status-pages/found/subscribers';
+  const malformed = [
+    'a..b@example.com',
+    '.a@example.com',
+    'ann@example.com.',
+    'ann@-a.com',
+    'n/a@n/a',
+    'ann@localhost',
+  ];
+  const subscribers = [...malformed, "o'neil+x@bücher.example"].map((email) => ({ email }));
+  expect(await write('POST', path, { subscribers, confirmed: true })).toMatchObject({
+    added: 1,
+    skipped: malformed.map((email) => ({ email })),
+  });
+  expect(await network.api.get(`${path}?search=FOUND-1&total=true&limit=1`)).toMatchObject({
+    data: [{ address: expect.stringContaining('found-1') }],
+    total: 3,
+  });
+});
+
 test('after a restart, those who have no mail yet come before those who have one', async () => {
   await addPage('fair', 3);
   await declare('fair', 'Refunds are late');

@@ -1,5 +1,5 @@
 /**
- * Slack's Web API and Socket Mode, after the pages of `chat.postMessage`, `chat.update`, `chat.postEphemeral`,
+ * Slack's Web API and Socket Mode, after the pages of `chat.postMessage`, `chat.update`, `response_url`,
  * `apps.connections.open` and the `block_actions` payload at docs.slack.dev.
  */
 import { randomUUID } from 'node:crypto';
@@ -28,6 +28,10 @@ function readContent({ blocks }: Fields): Pick<Posted, 'text' | 'buttons'> {
 class SlackMock implements ChatMock {
   channel = {};
   isTerse = false;
+  /** Those of other programs that use the app. */
+  foreignConnections = 0;
+  /** How many connections were open when the app last asked for another. */
+  openAtLastRequest = 0;
   readonly posts: Posted[] = [];
   readonly calls: string[] = [];
   readonly whispers: ChatMock['whispers'] = [];
@@ -55,7 +59,12 @@ class SlackMock implements ChatMock {
         client.on('message', (data: Buffer) =>
           this.unacknowledged.delete((JSON.parse(String(data)) as Fields)['envelope_id'] as string),
         );
-        client.send(JSON.stringify({ type: 'hello', num_connections: this.countConnections() }));
+        client.send(
+          JSON.stringify({
+            type: 'hello',
+            num_connections: this.countConnections() + this.foreignConnections,
+          }),
+        );
       });
     });
     const keepingAlive = setInterval(() => this.#keepAlive(), 5);
@@ -84,6 +93,7 @@ class SlackMock implements ChatMock {
       team: { id: TEAM },
       channel: { id: CHANNEL },
       container: { type: 'message', message_ts: id, ...(parent && { thread_ts: parent }) },
+      response_url: `${this.#url}/actions/respond-${user}`,
       actions: [{ type: 'button', value, action_ts: `1700000000.${++this.#clicks}` }],
     };
     const report = (): void => {
@@ -114,7 +124,14 @@ class SlackMock implements ChatMock {
     this.calls.push(method);
     if (this.limited.delete(method))
       return { ...refuse('ratelimited'), status: 429, headers: { 'retry-after': '1' } };
+    if (method.startsWith('respond-')) {
+      if (fields['response_type'] !== 'ephemeral' || fields['replace_original'] !== false)
+        this.faults.push('a reply to a click is public, or replaces its message');
+      this.whispers.push({ user: method.replace('respond-', ''), text: String(fields['text']) });
+      return accept({});
+    }
     if (method === 'apps.connections.open') {
+      this.openAtLastRequest = this.countConnections();
       if (this.#isBlocked || authorization !== `Bearer ${TOKENS.appToken}`)
         return refuse('invalid_auth');
       const ticket = `/link/?ticket=${randomUUID()}`;
@@ -123,11 +140,6 @@ class SlackMock implements ChatMock {
     }
     if (authorization !== `Bearer ${TOKENS.botToken}`) return refuse('invalid_auth');
     if (fields['channel'] !== CHANNEL) return refuse('channel_not_found');
-    if (method === 'chat.postEphemeral') {
-      const user = String(fields['user']).replace('U000', '');
-      this.whispers.push({ user, text: String(fields['text']) });
-      return accept({});
-    }
     const [fault] = Errors(slackBlocks, fields['blocks']);
     if (fault !== undefined) {
       this.faults.push(JSON.stringify(fields['blocks']));

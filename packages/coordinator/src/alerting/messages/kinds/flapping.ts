@@ -36,6 +36,8 @@ export interface FlappingMessage {
   readonly serverSays?: string;
   readonly composite?: IncidentMessage['composite'];
   readonly acknowledged?: IncidentMessage['acknowledged'];
+  /** It is a later step or a reminder, because nobody has answered. */
+  readonly isUnanswered?: true;
   /** While the monitor is up: how long its last outage lasted. */
   readonly outageMs?: number;
   readonly unobservedFrom?: IncidentMessage['unobservedFrom'];
@@ -55,6 +57,8 @@ export const isFlapping = (message: { readonly type: string }): message is Flapp
 
 export interface FlappingNews {
   readonly isOver: boolean;
+  /** A later step or a reminder. */
+  readonly isRepeat?: boolean;
   readonly verdict: Verdict;
   readonly life: Life;
   readonly atMs: number;
@@ -74,7 +78,7 @@ export function writeFlapping(
     runbook,
     links,
   }: IncidentMessage,
-  { isOver, verdict, life, atMs, sinceMs }: FlappingNews,
+  { isOver, isRepeat, verdict, life, atMs, sinceMs }: FlappingNews,
   apiUrl: string,
 ): FlappingMessage {
   const isOpen = verdict !== 'up' && life === 'watched';
@@ -89,6 +93,7 @@ export function writeFlapping(
     ...(isOpen && { openIncident: incident }),
     ...(isOpen && serverSays !== undefined && { serverSays }),
     ...(isOpen && acknowledged !== undefined && { acknowledged }),
+    ...(isOpen && isRepeat && acknowledged === undefined && { isUnanswered: true }),
     ...(verdict === 'up' && outageMs !== undefined && { outageMs }),
     ...(composite && { composite }),
     ...(isUnobserved && { unobservedFrom }),
@@ -144,6 +149,7 @@ function writeTitle(
     verdictNow,
     summary,
     acknowledged,
+    isUnanswered,
     unobservedFrom,
     reason = '',
   }: FlappingMessage,
@@ -157,9 +163,6 @@ function writeTitle(
       ? { title: summary, facts: [] }
       : writeHeadline(name, 'is up again, after flapping');
   const state = `is ${describeVerdict(verdict)}, and ${isOver ? 'no longer ' : ''}flapping`;
-  return writeHeadline(
-    name,
-    acknowledged ? `${state}, ${describeAck(acknowledged)}` : state,
-    time.convert(reason),
-  );
+  const answer = acknowledged ? describeAck(acknowledged) : isUnanswered && 'not acknowledged';
+  return writeHeadline(name, answer ? `${state}, ${answer}` : state, time.convert(reason));
 }

@@ -55,7 +55,7 @@ export interface GapMessage {
   readonly since: Timestamp;
   readonly summary: string;
   readonly reason: string | null;
-  /** An alert has said so while it lasted, or it was too short for one. So this pages nobody. */
+  /** An alert has said so while it lasted, or it was too short for one. So this pages nobody, even if no other channel can carry it. */
   readonly wasAnnounced?: true;
   /** Present if agents went on checking. */
   readonly findings?: Findings;
@@ -178,8 +178,8 @@ function describeSpan({ fromMs, toMs }: Span): string {
 
 export const MONITORING_GAP: MessageKind<GapMessage> = {
   types: { [GAP]: 'not watched' },
-  describe: ({ at, links, wasAnnounced }) => ({
-    ...(wasAnnounced && { isQuiet: true }),
+  describe: ({ at, links }) => ({
+    isQuiet: true,
     lead: 'Monitoring works again.',
     links: linksTo({ Runbook: links.runbook }),
     severity: 'warning',

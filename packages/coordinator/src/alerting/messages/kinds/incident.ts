@@ -15,6 +15,7 @@ import {
   factIf,
   findStart,
   formatLength,
+  formatWholeLength,
   linksTo,
   listFact,
   monitorFacts,
@@ -72,6 +73,12 @@ export interface IncidentMessage extends GroupFields {
   /** When the outage began and, once it is resolved, ended, as the API says. */
   readonly beganAt?: Timestamp;
   readonly endedAt?: Timestamp;
+  /** No check saw the time before `beganAt`, so the outage may be older. */
+  readonly beganUnseen?: true;
+  /** It has recovered while the database is unavailable, so its records end later. */
+  readonly endUnrecorded?: true;
+  /** Present if a hold or a batch has delayed the message. `at` stays the time of its news. */
+  readonly notifiedAt?: Timestamp;
   /** The reason of the maintenance in which its checks began to fail. */
   readonly maintenance?: string;
   readonly regionsDown: readonly string[];
@@ -110,6 +117,8 @@ export function isIncident(message: object): message is IncidentMessage {
   return 'incident' in message;
 }
 
+const COUNTS_LONGER = 'reports and evidence count it as down until the database is back';
+
 export const INCIDENT: AlertKind<IncidentMessage> = {
   types: {
     'incident.opened': 'opened',
@@ -129,6 +138,7 @@ export const INCIDENT: AlertKind<IncidentMessage> = {
       facts: [
         ...facts,
         ...factIf('Users', isOver && message.verdict === 'up' ? message.users : null),
+        ...factIf('Not yet recorded', message.endUnrecorded && COUNTS_LONGER),
         ...listOthers(message, isOver),
         ...factIf(VENDOR, vendorSays && time.convert(vendorSays)),
         ...listFact('Impact', message.effects, '; '),
@@ -169,7 +179,7 @@ function describeOutage(message: IncidentMessage, time: LocalTime): Words {
   );
   return {
     title,
-    lead: `Since ${time.show(findStart(message))}${describeWitnesses(message)}.${describeQuote(serverSays)}`,
+    lead: `${message.beganUnseen ? 'At least since' : 'Since'} ${time.show(findStart(message))}${describeWitnesses(message)}.${describeQuote(serverSays)}`,
     facts: [
       ...facts,
       ...ackFacts(message, time),
@@ -202,7 +212,16 @@ function describeState(message: IncidentMessage): string {
   const by = isTaken ? `, ${describeAck(acknowledged)}` : '';
   if (type === 'incident.reminder')
     return `is still ${own} after ${formatLength(message)}${others}${by}`;
-  return `is ${state}${type === 'incident.escalated' && !isTaken ? ', not acknowledged' : by}`;
+  return `is ${state}${describeAge(message)}${type === 'incident.escalated' && !isTaken ? ', not acknowledged' : by}`;
+}
+
+/** A first message that was held for this long must not read like a new outage. */
+const OLD_MS = 300_000;
+
+function describeAge(message: IncidentMessage): string {
+  const { type, since, notifiedAt = since } = message;
+  const isOld = type === 'incident.opened' && Date.parse(notifiedAt) - Date.parse(since) >= OLD_MS;
+  return isOld ? `, for ${formatLength(message)} so far` : '';
 }
 
 /** Empty for a single region, and so for a heartbeat. */
@@ -236,7 +255,7 @@ function shortenCause({ cause, serverSays }: IncidentMessage): string | null {
 function describeEnd(message: IncidentMessage, time: LocalTime): Words {
   const { monitor, verdict, verdictNow, trace, summary } = message;
   const lead = `The outage began at ${time.show(findStart(message))}: ${time.convert(message.reason)}`;
-  const length = formatLength(message);
+  const length = formatWholeLength(message);
   if (verdictNow !== undefined) {
     const state = `is ${describeVerdict(verdictNow)} again; an earlier outage ended after ${length}`;
     return { ...writeHeadline(monitor.name, state), lead, isStillFailing: true };

@@ -193,12 +193,18 @@ function describeRecovery(
   const { topic } = message;
   if (topic === 'paging.gap')
     return `${RECOVERED[topic]}. It was: ${about.map(({ detail }) => detail).join('; ')}`;
+  if (topic === 'outage.unrecorded')
+    return `${RECOVERED[topic]}: ${listSome(about.map(nameOutage))}`;
   // A subject may end with the threshold that was passed: `key ring, 1 day`.
   const named = listNamed(message, true).map((one) => one.replace(/, \d+ days?$/, ''));
   const subjects = [...new Set(named)].map(nameCredential);
-  const where = topic === 'outage.unrecorded' ? listSome(subjects) : subjects.join(', ');
+  const where = subjects.join(', ');
   return RECOVERED[topic] + (where === '' ? '' : `: ${where}`);
 }
+
+/** As its page named the monitor. The notice keeps only that sentence and the id. */
+const nameOutage = ({ detail, subject }: NoticeNews): string =>
+  /^(.+?) is (?:partly )?down\b/.exec(detail)?.[1] ?? subject;
 
 /** Subjects are stored, so this one keeps a name that few readers know. */
 export const nameCredential = (subject: string): string =>

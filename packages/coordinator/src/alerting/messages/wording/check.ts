@@ -1,10 +1,10 @@
 /** Refuses a wrong wording when it is saved. */
-import { errorText, parseLiquid } from '@trustmonitor/channels';
+import { parseLiquid } from '@trustmonitor/channels';
 import { TrustMonitorError, type Wording } from '@trustmonitor/protocol';
 import { LocalTime } from '../local-time.ts';
 import { buildStory } from '../story.ts';
 import { writeExample } from './example.ts';
-import { LIMITS } from './reword.ts';
+import { LIMITS, explainFailure } from './reword.ts';
 import { listVariables, STATUSES, WORDING_KINDS, type Variables } from './variables.ts';
 
 /** Throws `input.invalid` with the pointer of the field, below `/wording`. */
@@ -13,7 +13,7 @@ export function checkWording(wording: Wording = {}): void {
     try {
       tryTemplate(source);
     } catch (cause) {
-      const [pointer, detail] = [`/wording/${field}`, errorText(cause)];
+      const [pointer, detail] = [`/wording/${field}`, explainFailure(cause)];
       throw new TrustMonitorError('input.invalid', `the wording cannot be used: ${detail}`, {
         where: pointer,
         cause,

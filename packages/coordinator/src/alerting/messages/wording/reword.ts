@@ -27,6 +27,13 @@ export const LIMITS = { steps: 1_000, memory: 100_000, timeMs: 1_000 };
 const MAX_TEXT = { chars: 1_000, lines: 30 };
 const FAILED = 'Custom wording failed';
 
+/** Liquid's own words for its limit on memory mean nothing to the author of a template. */
+export const explainFailure = (error: unknown): string =>
+  errorText(error).replace(
+    'memory alloc limit exceeded',
+    'the template builds too much text: shorten its loops and values',
+  );
+
 export interface Stories {
   readonly story: Story;
   readonly stories: readonly Story[];
@@ -43,7 +50,7 @@ export function tellInWording(message: Message, time: LocalTime, wording: Wordin
     return tell(prepareWording(wording, time));
   } catch (error) {
     const { story, stories } = tell();
-    const note = (one: Story): Story => noteFailure(one, errorText(error));
+    const note = (one: Story): Story => noteFailure(one, explainFailure(error));
     return { story: note(story), stories: stories.map(note) };
   }
 }

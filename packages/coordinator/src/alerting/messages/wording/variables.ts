@@ -38,7 +38,8 @@ const toLine = (text = ''): string | null => cleanText(text) || null;
 export function listVariables(story: Story, message: SingleMessage, time: LocalTime): Variables {
   const facts = story.facts.filter((fact) => !isKept(fact));
   const monitor = findMonitor(message);
-  const span = isIncident(message) ? message : story;
+  const { notifiedAt } = message as Pick<IncidentMessage, 'notifiedAt'>;
+  const span = isIncident(message) ? message : { ...story, ...(notifiedAt && { notifiedAt }) };
   const kind = readKind(message);
   const reason = kind !== 'notice' && 'reason' in message ? message.reason : undefined;
   return {

@@ -9,7 +9,7 @@ import { OVERDUE } from '../../../core/rounds/punctuality.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { LAST_ROUNDS } from '../../../platform/store/signs-of-life.ts';
 import { epochMs } from '../../../platform/store/sql-time.ts';
-import { NOT_MISSED } from '../../channels/outbox-table.ts';
+import { IS_UNDELIVERED, NOT_MISSED } from '../../channels/outbox-table.ts';
 
 export interface StoredNotice extends Pick<FiringNotice, 'subject' | 'detail' | 'blinds'> {
   readonly id: Uuid7;
@@ -169,7 +169,7 @@ export async function selectStuckChannels(
 ): Promise<{ channel: string; waiting: number }[]> {
   const { rows } = await db.query<{ channel: string; waiting: number }>(
     `select channel, count(*)::int as waiting from outbox
-      where delivered_at is null and given_up_at is null and created_at < $1 and channel not like '%~%'
+      where ${IS_UNDELIVERED} and created_at < $1 and channel not like '%~%'
       group by channel order by channel`,
     [before],
   );

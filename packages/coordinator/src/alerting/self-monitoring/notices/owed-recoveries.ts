@@ -21,7 +21,7 @@ export async function sendOwedRecoveries(
   return sent;
 }
 
-/** If an incident has continued an outage, its recovery is enough for a phone. Other channels may track the notice by its key. */
+/** If an incident has continued an outage, its recovery is enough for a phone or a chat. Programs and pagers track the notice by its key. */
 async function findOwedRecoveries(
   db: Queryable,
   channel: string,
@@ -30,7 +30,7 @@ async function findOwedRecoveries(
   const known = ended.filter(({ channels }) => channels?.includes(channel) === true);
   const addressee = await findAddressee(db, channel);
   if (addressee === null) return known;
-  if (channelKindOf(addressee.stored.definition.type).traits.perGroup !== 'page') return known;
+  if (channelKindOf(addressee.stored.definition.type).traits.perGroup === 'each') return known;
   const owed: FiringNotice[] = [];
   for (const notice of known) {
     const { topic, subject, sinceMs } = notice;

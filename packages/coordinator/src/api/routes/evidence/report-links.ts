@@ -17,8 +17,10 @@ import {
 } from '../../../publishing/reports/links-table.ts';
 import { shareReports, urlOfLink, withdrawReports } from '../../../publishing/reports/links.ts';
 import { reportFilesOf } from '../../../publishing/reports/signed-report.ts';
-import { presentationOf } from '../../../publishing/reports/selection.ts';
-import { selectReport } from '../../../publishing/reports/reports-table.ts';
+import { listParts, presentationOf } from '../../../publishing/reports/selection.ts';
+import { selectReport, type StoredReport } from '../../../publishing/reports/reports-table.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import type { Part } from '../../../platform/store/tenures/index.ts';
 import { isOwnLink } from '../../../publishing/reports/teams.ts';
 import { idIn, outOfReach, reachIn, type TeamGuard } from '../../http/access/teams.ts';
 import { documentParts, ReportChoice, reportingParts, selectionToSign } from './reports.ts';
@@ -35,10 +37,10 @@ const ofLink: TeamGuard = async (request, reach, db) => {
 export function reportLinkRoutes(app: Router, context: ApiContext): void {
   const { database, settings } = context;
   const api = endpoints(app, 'reports');
-  const show = (link: ReportLink): ReportLinkResource => ({
-    ...link,
-    url: urlOfLink(settings.publicUrl, link),
-  });
+  const show = (link: ReportLink): ReportLinkResource => {
+    const { parts: _parts, ...shown } = link;
+    return { ...shown, url: urlOfLink(settings.publicUrl, link) };
+  };
 
   api.post('/v1/report-links', {
     scope: 'incidents:write',
@@ -49,7 +51,7 @@ export function reportLinkRoutes(app: Router, context: ApiContext): void {
     response: { 200: ReportLinkResource },
     handler: async (request) => {
       const selection = await selectionToSign(context, request.body, reachIn(request));
-      await keepShareable(database, selection, selection.monitors);
+      await keepShareable(database, selection, listParts(selection));
       return show(await shareReports(selection, request.actor, reportingParts(context)));
     },
   });
@@ -88,8 +90,11 @@ const readChoice = (link: ReportLink): DocumentChoice => ({
   group: link.group,
   period: readPeriod(link),
   presentation: presentationOf(link),
-  chosenAtMs: Date.parse(link.at),
+  ...(link.parts === null && { chosenAtMs: Date.parse(link.at) }),
 });
+
+const readParts = (link: ReportLink): readonly Part[] =>
+  link.parts ?? link.monitors.map((monitor) => ({ monitor, period: readPeriod(link) }));
 
 /** Why a file is withheld is for the operator to know. */
 function asNotFound(error: unknown): [] {
@@ -97,21 +102,37 @@ function asNotFound(error: unknown): [] {
   throw error;
 }
 
+const OF_MONITOR = {
+  ...PUBLIC_PAGE,
+  schema: {
+    hide: true,
+    params: Strict({ id, monitor: Slug }),
+    /** Chooses a later time of a monitor that left the group and came back. */
+    querystring: Type.Object({ from: Type.Optional(Type.Integer()) }),
+  },
+};
+
+const WHAT = 'report at this address';
+
+async function readReports(db: Queryable, parts: readonly Part[]): Promise<StoredReport[]> {
+  const reports = [];
+  for (const { monitor, period } of parts)
+    reports.push(found(await selectReport(db, monitor, period), WHAT));
+  return reports;
+}
+
 /** The page's files are below its path, so it works behind any prefix. */
 function publicRoutes(app: Router, context: ApiContext): void {
   const { database, keyRings } = context;
   const options = { ...PUBLIC_PAGE, schema: { hide: true, params: Strict({ id }) } };
-  const what = 'report at this address';
-  const requireLink = async (key: string) => found(await selectReportLink(database, key), what);
-  const reportsOf = async (link: ReportLink) => {
-    const reports = [];
-    for (const one of link.monitors)
-      reports.push(found(await selectReport(database, one, readPeriod(link)), what));
-    return reports;
-  };
+  const requireLink = async (key: string) => found(await selectReportLink(database, key), WHAT);
   const cache = new ReportCache();
   const load = async (link: ReportLink) =>
-    loadReport({ ...documentParts(context), cache }, readChoice(link), await reportsOf(link));
+    loadReport(
+      { ...documentParts(context), cache },
+      readChoice(link),
+      await readReports(database, readParts(link)),
+    );
   const pageOf = async (link: ReportLink | null): Promise<[status: number, Page]> => {
     if (link === null) return [404, noticePage('gone')];
     try {
@@ -145,11 +166,12 @@ function publicRoutes(app: Router, context: ApiContext): void {
     await requireLink(params.id);
     return keyRings.root;
   });
-  const ofMonitor = { ...options, schema: { hide: true, params: Strict({ id, monitor: Slug }) } };
-  app.get('/report/:id/files/:monitor', ofMonitor, async ({ params }, reply) => {
+  app.get('/report/:id/files/:monitor', OF_MONITOR, async ({ params, query }, reply) => {
     const link = await requireLink(params.id);
-    const monitors = link.monitors.filter((monitor) => monitor === params.monitor);
-    const reports = await reportsOf({ ...link, monitors });
+    const parts = readParts(link).filter(
+      ({ monitor, period }) => monitor === params.monitor && period.fromMs >= (query.from ?? 0),
+    );
+    const reports = await readReports(database, parts.slice(0, 1));
     const [bytes = null] = await reportFilesOf(
       database,
       await keepShareable(database, readChoice(link), reports).catch(asNotFound),
@@ -159,7 +181,7 @@ function publicRoutes(app: Router, context: ApiContext): void {
     const name = `uptime-${params.monitor}-${firstDay}`;
     return sendBundle(
       reply.header('cache-control', 'no-store'),
-      found(bytes, what),
+      found(bytes, WHAT),
       name,
       keyRings.root,
     );

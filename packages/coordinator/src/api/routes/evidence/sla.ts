@@ -94,16 +94,16 @@ export function slaRoutes(app: Router, context: ApiContext): void {
 }
 
 async function showNamedSla(db: Queryable, stored: StoredNamedSla): Promise<NamedSlaResource> {
-  const { definition, owner, claim, next } = stored;
+  const { definition, owner, claim } = stored;
   const members = await selectMembers(db, stored);
-  const foreseen = findExcess(members.length) ?? (await foreseeConflict(db, members, next));
+  const foreseen = findExcess(members.length) ?? (await foreseeConflict(db, members));
   const error = foreseen === null ? stored.error : `${foreseen.message}. ${foreseen.hint}`;
   return {
     id: definition.id,
     owner,
     ...showTeams(claim),
     spec: definition,
-    monitors: members.map(({ id }) => id),
+    monitors: [...new Set(members.map(({ monitor }) => monitor))],
     ...(await showProgress(db, { ...stored, error })),
   };
 }

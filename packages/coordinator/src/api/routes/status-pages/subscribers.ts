@@ -7,10 +7,15 @@ import {
   PageSubscriber,
   Slug,
   Strict,
+  TotalQuery,
   Uuid7,
 } from '@trustmonitor/protocol';
+import Type from 'typebox';
 import { requireStatusPage } from '../../../publishing/status-pages/definitions/directory.ts';
-import { selectSubscriberList } from '../../../publishing/status-pages/tables/subscribers-table.ts';
+import {
+  countSubscribers,
+  selectSubscriberList,
+} from '../../../publishing/status-pages/tables/subscribers-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { paginate, BY_UUID } from '../../http/pagination.ts';
@@ -26,13 +31,27 @@ export function subscriberRoutes(app: Router, { database }: ApiContext): void {
     teams: ofPage,
     summary: 'List the subscribers of a status page',
     params: Strict({ id: Slug }),
-    querystring: PageQuery,
+    querystring: Strict({
+      ...PageQuery.properties,
+      ...TotalQuery,
+      search: Type.Optional(
+        Type.String({
+          maxLength: 254,
+          pattern: '^[^\\u0000]*$',
+          description: 'Only those whose address contains this text.',
+        }),
+      ),
+    }),
     response: { 200: PageOf(PageSubscriber) },
     handler: async ({ params, query }) => {
       await requireStatusPage(database, params.id);
-      return paginate(query, BY_UUID, (after, limit) =>
-        selectSubscriberList(database, params.id, after, limit),
+      const { search } = query;
+      const page = await paginate(query, BY_UUID, (after, limit) =>
+        selectSubscriberList(database, params.id, after, limit, search),
       );
+      return query.total === true
+        ? { ...page, total: await countSubscribers(database, params.id, search) }
+        : page;
     },
   });
 

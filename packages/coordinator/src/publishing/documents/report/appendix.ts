@@ -25,7 +25,7 @@ const TARGET_SOURCES = {
   slo: "by today's SLO, which is not in the signed file",
 };
 
-export type NameFile = (monitor: string) => string;
+export type NameFile = (signed: SignedReport) => string;
 
 export async function writeAppendix(
   services: readonly Service<SignedReport>[],
@@ -119,7 +119,7 @@ function listFacts({ signed, target }: Service<SignedReport>, nameFile: NameFile
         .map(({ at, words }) => `${moment(at)}: ${words}`)
         .join('\n'),
     ],
-    ['Signed file', `${nameFile(monitor)}.json, of the monitor ${monitor}\nSHA-256 ${digest}`],
+    ['Signed file', `${nameFile(signed)}.json, of the monitor ${monitor}\nSHA-256 ${digest}`],
   ];
   return rows.filter(([, text]) => text !== '');
 }

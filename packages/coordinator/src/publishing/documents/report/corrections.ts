@@ -27,7 +27,9 @@ export function listCorrectionNotes(
         outages.find((one) => one.incident === incident)?.fromMs ?? Date.parse(openedAt);
       return corrections.map((one) => {
         const unsigned = signedAt.includes(one.at) ? '' : ' (not in the signed file)';
-        return `On ${showDay(Date.parse(one.at))}, the operator said of the outage of ${name} on ${showTime(beganMs)}: “${formatCorrection(one)}”${unsigned}.`;
+        const said = formatCorrection(one);
+        const end = unsigned === '' && /[.!?。！？]$/.test(said) ? '' : `${unsigned}.`;
+        return `On ${showDay(Date.parse(one.at))}, the operator said of the outage of ${name} on ${showTime(beganMs)}: “${said}”${end}`;
       });
     }),
   );

@@ -1,5 +1,5 @@
 /** Turns signed reports into the one model that a download, a link and an email show. */
-import { corrected, type FileForm } from '@trustmonitor/evidence';
+import { corrected, periodIn, type FileForm } from '@trustmonitor/evidence';
 import {
   TrustMonitorError,
   isLoopbackUrl,
@@ -9,6 +9,7 @@ import {
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import { awaitSlice, mapInSlices } from '../../../platform/runtime/yield.ts';
 import type { Database } from '../../../platform/store/database.ts';
+import type { Part } from '../../../platform/store/tenures/index.ts';
 import { findLinkUrl } from '../../reports/links.ts';
 import type { StoredReport } from '../../reports/reports-table.ts';
 import { incidentsOf } from '../../reports/make-report.ts';
@@ -22,15 +23,20 @@ import type { Report, ReportedFile, Sheet } from './model.ts';
 import { joinOutages, listOutages } from './outages.ts';
 import { loadParties } from './sender.ts';
 import { loadService, type Service } from './service.ts';
-import { outlineIncident, readSignedReport, type SignedReport } from './signed.ts';
+import {
+  outlineIncident,
+  readSignedReport,
+  type SignedReport,
+  type StatedReport,
+} from './signed.ts';
 import { listFigures, listNotes, stateResult } from './summary.ts';
 import { describeVendor } from './vendor.ts';
 import { listCorrectionNotes } from './corrections.ts';
 import {
-  findAsOfMs,
+  findReader,
   keepPresent,
   keepShareable,
-  noteWithheld,
+  noteCoverage,
   readNames,
   type Readership,
 } from './readers.ts';
@@ -55,20 +61,41 @@ export async function loadReport(
 ): Promise<Report> {
   const kept = await keepShareable(deps.database, choice, reports);
   const files = await reportFilesOf(deps.database, kept, deps.keyRings, form);
-  return composeReport(
-    deps,
-    choice,
-    files,
-    reports.map(({ monitor }) => monitor),
-  );
+  return composeReport(deps, choice, files, reports);
 }
 
-/** `chosen`: the monitors that were asked for, if the files of some are withheld. */
+const readPart = ({ predicate }: StatedReport): Part => ({
+  monitor: predicate.monitor,
+  period: periodIn(predicate),
+});
+
+const isSame = (a: Part, b: Part): boolean =>
+  a.monitor === b.monitor && a.period.fromMs === b.period.fromMs;
+
+/** Whether the monitor left and came back, and this is not its first time. */
+const isReturn = (part: Part, all: readonly Part[]): boolean =>
+  all.some(({ monitor, period }) => monitor === part.monitor && period.fromMs < part.period.fromMs);
+
+/** Returns the name of each part's row. */
+async function readLabels(
+  db: Database,
+  choice: Readership,
+  parts: readonly Part[],
+  { showTime }: Calendar,
+) {
+  const findName = await readNames(db, choice, parts);
+  return (part: Part): string =>
+    isReturn(part, parts)
+      ? `${findName(part)} (from ${showTime(part.period.fromMs)})`
+      : findName(part);
+}
+
+/** `chosen`: what was asked for, if the files of some are withheld. */
 export async function composeReport(
   deps: Omit<DocumentDeps, 'keyRings'> & { readonly keyRings: Pick<KeyRings, 'root'> },
   choice: DocumentChoice,
   signedFiles: readonly Uint8Array[],
-  chosen?: readonly string[],
+  chosen?: readonly Part[],
 ): Promise<Report> {
   const { database, keyRings, cache = { read: readSignedReport } } = deps;
   const { group, period, presentation } = choice;
@@ -78,29 +105,36 @@ export async function composeReport(
   const read: { bytes: Uint8Array; signed: SignedReport }[] = [];
   for (const bytes of signedFiles)
     read.push({ bytes, signed: await cache.read(bytes, keyRings.root) });
-  const included = read.map(({ signed }) => signed.predicate.monitor);
-  const nameOf = await readNames(database, choice, included);
+  const included = read.map(({ signed }) => readPart(signed));
+  const parts = chosen ?? included;
+  const findLabel = await readLabels(database, choice, included, calendar);
   for (const { bytes, signed } of read) {
-    const { monitor } = signed.predicate;
-    const label = nameOf(monitor);
-    files.push({ name: nameFile(monitor), bytes, monitor, label, claim: signed.claim });
+    const part = readPart(signed);
+    const [{ monitor }, label] = [part, findLabel(part)];
+    const [name, path] = isReturn(part, parts)
+      ? [`${nameFile(monitor)}-${files.length + 1}`, `${monitor}?from=${part.period.fromMs}`]
+      : [nameFile(monitor), monitor];
+    files.push({ name, path, bytes, monitor, label, claim: signed.claim });
     if (group !== null || services.length === 0)
-      services.push(await loadService(database, label, signed, calendar.slots, findAsOfMs(choice)));
+      services.push(
+        await loadService(database, label, signed, calendar.slots, findReader(choice, part)),
+      );
   }
   const [own, vendor] = files;
   if (own === undefined) throw new TrustMonitorError('internal', 'a document has no report');
   services.sort(byName);
-  const monitors = chosen ?? included;
-  const withheld = monitors.filter((id) => !included.includes(id));
+  const withheld = parts.filter((part) => !included.some((one) => isSame(one, part)));
   const sheet = await composeSheet(database, choice, { services, withheld }, calendar);
-  const url = await findLinkUrl(deps, { ...choice, monitors });
+  const url = await findLinkUrl(deps, { ...choice, parts });
   const compared =
     group === null && vendor !== undefined
       ? [await describeVendor(database, own.monitor, vendor, period)]
       : [];
+  const findFileName = (signed: SignedReport): string =>
+    files[read.findIndex((one) => one.signed === signed)]?.name ?? '';
   const appendix = [
     ...compared,
-    ...(await writeAppendix(services, nameFile, keyRings.root, deps.publicUrl)),
+    ...(await writeAppendix(services, findFileName, keyRings.root, deps.publicUrl)),
   ];
   const auditable = await describeAuditable(
     deps,
@@ -136,23 +170,22 @@ export async function draftSheet(deps: PreviewDeps, selection: Selection): Promi
   const { monitors, period, presentation } = selection;
   const calendar = readCalendar(period, presentation.timezone ?? 'UTC');
   const services: Service[] = [];
-  const kept = await keepShareable(database, selection, monitors);
-  const nameOf = await readNames(
-    database,
-    selection,
-    kept.map(({ monitor }) => monitor),
-  );
+  const parts = monitors.map((one) => ({ ...one, period: one.period ?? period }));
+  const kept = await keepShareable(database, selection, parts);
+  const findLabel = await readLabels(database, selection, kept, calendar);
   for (const one of kept) {
     const { predicate: stated, uncountedMs } = await readOrDraft(one, period, deps);
     const listed = new Set(stated.incidents.map(({ incident }) => incident));
-    const all = (await incidentsOf(database, one.monitor, period)).map(({ steps }) => steps);
+    const all = (await incidentsOf(database, one.monitor, one.period)).map(({ steps }) => steps);
     const steps = all.filter(([first]) => listed.has(first.incident));
     const predicate = corrected(stated, uncountedMs);
     const incidents = await mapInSlices(steps, (own) => outlineIncident(own, predicate));
-    const [name, draft] = [nameOf(one.monitor), { predicate, incidents, fault: null }];
-    services.push(await loadService(database, name, draft, calendar.slots, findAsOfMs(selection)));
+    const [name, draft] = [findLabel(one), { predicate, incidents, fault: null }];
+    services.push(
+      await loadService(database, name, draft, calendar.slots, findReader(selection, one)),
+    );
   }
-  const withheld = monitors.filter((one) => !kept.includes(one)).map(({ monitor }) => monitor);
+  const withheld = parts.filter((one) => !kept.includes(one));
   return composeSheet(database, selection, { services: services.sort(byName), withheld }, calendar);
 }
 
@@ -162,12 +195,12 @@ const byName = (a: Service, b: Service): number =>
 async function composeSheet(
   database: Database,
   choice: DocumentChoice,
-  { services, withheld }: { services: readonly Service[]; withheld: readonly string[] },
+  { services, withheld }: { services: readonly Service[]; withheld: readonly Part[] },
   calendar: Calendar,
 ): Promise<Sheet> {
-  const monitors = services.map(({ signed }) => signed.predicate.monitor);
+  const covered = services.map(({ signed }) => readPart(signed));
   const { group, presentation } = choice;
-  const present = await keepPresent(database, choice, monitors);
+  const present = await keepPresent(database, choice, covered);
   const parties = await loadParties(database, present, presentation.statusPage);
   await awaitSlice();
   const outages = joinOutages(services);
@@ -178,13 +211,13 @@ async function composeSheet(
     subject,
     period: calendar.period,
     dates: calendar.dates,
-    result: stateResult(services, outages),
-    figures: listFigures(services, outages),
+    result: stateResult(services, outages, withheld.length === 0),
+    figures: listFigures(services, outages, withheld.length === 0),
     chart: drawUpChart(services, calendar),
     notes: [
       ...listNotes(services, calendar),
       ...listCorrectionNotes(services, calendar),
-      ...(await noteWithheld(database, choice, withheld)),
+      ...(await noteCoverage(database, choice, { covered, withheld }, calendar)),
     ],
     outages: listOutages(services, outages, calendar),
   };

@@ -86,6 +86,8 @@ export interface AppendixSection extends Section {
 export interface ReportedFile extends SignedFile {
   readonly monitor: string;
   readonly label: string;
+  /** Its address among the files of a link. */
+  readonly path: string;
   /** What the document takes from the file: see `claimOf`. */
   readonly claim: string;
 }

@@ -145,8 +145,8 @@ async function writeOutages({ outages, chart }: Sheet): Promise<Markup> {
 /** The script verifies the files that these links name. */
 function writeFiles({ files }: Report, id: string): Markup {
   const links = files.map(
-    ({ monitor, label, name, claim }) =>
-      markup`<div><dt>${said(label)}</dt><dd><a href="${id}/files/${monitor}" data-claim="${claim}" data-label="${label}">${name}.json</a></dd></div>`,
+    ({ path, label, name, claim }) =>
+      markup`<div><dt>${said(label)}</dt><dd><a href="${id}/files/${path}" data-claim="${claim}" data-label="${label}">${name}.json</a></dd></div>`,
   );
   return markup`<details><summary>Signed files</summary><dl>${links}<div><dt>Root file</dt><dd><a id="root" href="${id}/root.json" download>root.json</a></dd></div></dl></details>`;
 }

@@ -8,7 +8,8 @@ import { findSlaTargetPpm, ppmOf } from '../../reports/terms.ts';
 import { stripMarkdown } from '../../status-pages/render/markdown.ts';
 import { selectUpdates } from '../../status-pages/tables/updates-table.ts';
 import { selectDeclaredFor } from '../../status-pages/tables/declared-table.ts';
-import { listOwnPages } from '../../status-pages/view/audiences.ts';
+import type { ReportReader } from '../../reports/other-clients.ts';
+import { listOwnPages } from './readers.ts';
 import { readGroupUpdates } from '../../status-pages/view/group-updates.ts';
 import { measureReport, type Measures } from './measure.ts';
 import type { StatedReport } from './signed.ts';
@@ -46,7 +47,7 @@ export async function loadService<S extends StatedReport>(
   name: string,
   signed: S,
   slots: readonly Span[],
-  asOfMs: number,
+  reader: ReportReader,
 ): Promise<Service<S>> {
   const { predicate } = signed;
   const measures = await measureReport(database, signed, slots);
@@ -55,24 +56,28 @@ export async function loadService<S extends StatedReport>(
     ...measures,
     name,
     signed,
-    target: await findTarget(database, signed),
+    target: await findTarget(database, signed, reader),
     corrected: await loadCorrected(database, predicate),
     judgedPpm: (sla === undefined ? figure : slaFigureOf(sla, predicate)).availabilityPpm,
     causes: await findCauses(
       database,
       predicate.monitor,
       measures.outages.map(({ incident }) => incident),
-      asOfMs,
+      reader,
     ),
   };
 }
 
 /** An SLA's target is the uptime from which no credit is due. */
-async function findTarget(db: Queryable, { predicate }: StatedReport): Promise<Target | null> {
+async function findTarget(
+  db: Queryable,
+  { predicate }: StatedReport,
+  { asOfMs }: ReportReader,
+): Promise<Target | null> {
   const { sla, monitor } = predicate;
   if (sla !== undefined)
     return { ppm: Math.max(...sla.credits.map(({ belowPpm }) => belowPpm)), source: 'signed' };
-  const ppm = await findSlaTargetPpm(db, monitor);
+  const ppm = await findSlaTargetPpm(db, monitor, asOfMs);
   if (ppm !== null) return { ppm, source: 'sla' };
   const level = (await selectLevelledMonitors(db, [monitor]))[0]?.level ?? null;
   // Any other SLO is about another figure than the report's.
@@ -85,14 +90,14 @@ async function findCauses(
   db: Queryable,
   monitor: string,
   incidents: readonly Uuid7[],
-  asOfMs: number,
+  reader: ReportReader,
 ): Promise<Map<Uuid7, Cause>> {
   const causes = new Map<Uuid7, Cause>();
   if (incidents.length === 0) return causes;
-  const { groups, updates } = await readGroupUpdates(db, incidents, { asOfMs });
+  const { groups, updates } = await readGroupUpdates(db, incidents, reader);
   const declared = await selectDeclaredFor(db, incidents, {
     monitor,
-    ...(await listOwnPages(db, monitor, asOfMs)),
+    ...(await listOwnPages(db, monitor, reader)),
   });
   const stated = await selectUpdates(
     db,

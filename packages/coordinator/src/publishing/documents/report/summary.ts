@@ -1,5 +1,5 @@
 /** The top of a report: its result in one sentence, its main figures, and what qualifies them. */
-import { excludedIn, excludedMs, periodIn } from '@trustmonitor/evidence';
+import { excludedIn, excludedMs, intersection, periodIn } from '@trustmonitor/evidence';
 import { PPM, describeQualifiers, pickQualifiers } from '@trustmonitor/protocol';
 import type { Calendar } from './calendar.ts';
 import { creditPpmOf, showCredit, showUptimeOf, toneOf } from './chart.ts';
@@ -33,9 +33,11 @@ const findLowest = (services: readonly Service[]): Service | undefined =>
     .filter((one) => figureOf(one).availabilityPpm !== null)
     .sort((a, b) => (figureOf(a).availabilityPpm ?? 0) - (figureOf(b).availabilityPpm ?? 0))[0];
 
+/** `isComplete`: no service is left out. */
 export function stateResult(
   services: readonly Service[],
   outages: readonly JointOutage[],
+  isComplete: boolean,
 ): Report['result'] {
   const lowest = findLowest(services);
   if (services.some(({ signed }) => signed.fault !== null)) {
@@ -59,7 +61,7 @@ export function stateResult(
   const tone = isPerfect || met.length > 0 ? 'good' : 'plain';
   const time = isWhole ? 'the time' : 'the time measured';
   const link = met.length === 0 ? 'with' : 'despite';
-  const events = describeEvents(count, isPerfect, link);
+  const events = describeEvents(count, isPerfect && isComplete, link);
   const flawless = services.filter((one) => figureOf(one).availabilityPpm === PPM).length;
   if (met.length === 0 && !isPerfect && flawless > 0) {
     const share = `${capitalise(spell(flawless))} of ${spell(services.length)} services`;
@@ -113,9 +115,11 @@ function stateMissed(first: Service, missed: readonly Service[], all: readonly S
   return `${first.name} missed ${target}, with an uptime of ${uptime}${terms}${others}.`;
 }
 
+/** `isComplete`: no service is left out. */
 export function listFigures(
   services: readonly Service[],
   outages: readonly JointOutage[],
+  isComplete: boolean,
 ): Figure[] {
   const [first, ...others] = services;
   if (first === undefined) return [];
@@ -126,8 +130,13 @@ export function listFigures(
 
   const down = outages.filter(({ isPartial }) => !isPartial);
   const longest = showLength(down.reduce((most, one) => Math.max(most, longestOf(one)), 0));
-  const windows = services.flatMap(({ signed }) => excludedIn(signed.predicate));
-  const plannedMs = excludedMs(periodIn(first.signed.predicate), windows);
+  const windows = services.flatMap(({ signed: { predicate } }) =>
+    excludedIn(predicate).map((window) => intersection(window, periodIn(predicate))),
+  );
+  const plannedMs = excludedMs(
+    { fromMs: 0, toMs: Number.MAX_SAFE_INTEGER },
+    windows.filter(({ fromMs, toMs }) => fromMs < toMs),
+  );
   const { countedMs, downMs } = figureOf(lowest);
   const hasOnlyOtherDowntime = down.length === 0 && downMs > 0;
   const plain = (label: string, value: string, note: string): Figure => ({
@@ -159,7 +168,7 @@ export function listFigures(
       showLength(plannedMs),
       plannedMs === 0 ? '' : 'not counted as downtime',
     ),
-    ...stateCredit(services).map(([value, note]) => plain('Credit', value, note)),
+    ...stateCredit(services, isComplete).map(([value, note]) => plain('Credit', value, note)),
   ];
 }
 
@@ -170,11 +179,16 @@ function qualifyUptime(services: readonly Service[]): string[] {
   return corrected && others.length === 0 ? [...gap, `${corrected} as corrected`] : gap;
 }
 
-/** Nothing where no service has an SLA. */
-function stateCredit(services: readonly Service[]): [value: string, note: string][] {
-  if (!services.some(({ target }) => target !== null && target.source !== 'slo')) return [];
+/** Nothing where no service has an SLA. It speaks for the whole report, so it waits until the terms are applied to all. */
+function stateCredit(
+  services: readonly Service[],
+  isComplete: boolean,
+): [value: string, note: string][] {
+  const promised = services.filter(({ target }) => target !== null && target.source !== 'slo');
+  if (promised.length === 0) return [];
   const decided = services.flatMap((one) => creditPpmOf(one) ?? []);
-  if (decided.length === 0) return [['–', 'not decided by this report']];
+  const isOpen = promised.some(({ signed }) => signed.predicate.sla === undefined);
+  if (decided.length === 0 || isOpen || !isComplete) return [['–', 'not decided by this report']];
   const due = services.filter((one) => (creditPpmOf(one) ?? 0) > 0);
   if (due.length === 0) return [['None', 'by the agreed terms']];
   const most = Math.max(...decided);

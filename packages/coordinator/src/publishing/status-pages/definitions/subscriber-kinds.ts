@@ -6,7 +6,13 @@ import { selectChannel } from '../../../platform/store/channels.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { Destination, SubscriberKind } from '../tables/subscribers-table.ts';
 
-const EMAIL = /^[^\s\p{C}<>@,;:"()[\]\\]{1,64}@[^\s\p{C}<>@,;:"()[\]\\]{1,189}$/u;
+/** Dots only between other characters (RFC 5322 section 3.2.3), and a domain of at least two labels. */
+const ATOM = String.raw`[^\s\p{C}<>@,;:"()[\]\\.]+`;
+const LABEL = String.raw`(?!-)[\p{L}\p{M}\p{N}-]{1,63}(?<!-)`;
+const EMAIL = new RegExp(
+  String.raw`^(?=[^@]{1,64}@[^@]{1,189}$)${ATOM}(?:\.${ATOM})*@${LABEL}(?:\.${LABEL})+$`,
+  'u',
+);
 const SECRET_NAME = 'status page subscriber';
 
 export function kindsOf({ updates }: StatusPage): SubscriberKind[] {

@@ -185,7 +185,7 @@ h1{font-size:1.1rem}
 .components p{min-width:22%}
 .components>li>div:has(small){flex-wrap:wrap;row-gap:0}
 .components>li>div:has(small)>p{display:contents}
-.components>li>div:has(small)>p>b{flex:1 30%}
+.components>li>div:has(small)>p>b{flex:1 22%}
 .components small{order:1;flex:100%;margin:0}
 .uptime{font-size:0}.uptime b,.times{font-size:.82rem}
 .planned>li{flex-wrap:wrap;justify-content:space-between}

@@ -21,7 +21,9 @@ import { loadNews } from './load-news.ts';
 import { pickNews, type Topic } from './news.ts';
 import {
   markIdle,
+  markPageIdle,
   markSent,
+  selectOldestCursors,
   selectSubscribers,
   type Subscriber,
 } from '../tables/subscribers-table.ts';
@@ -70,7 +72,9 @@ interface UpdatesDeps extends DeliveryDeps {
 const findJob = ({ kind, page, secret }: Subscriber): string =>
   kind === 'email' ? `mail of ${page}` : secret;
 
-const findSince = ({ sentUntil }: Subscriber, untilMs: number): number =>
+type Cursor = Pick<Subscriber, 'sentUntil'>;
+
+const findSince = ({ sentUntil }: Cursor, untilMs: number): number =>
   Math.max(sentUntil.getTime(), untilMs - MAX_AGE_MS);
 
 function groupByJob(subscribers: readonly Subscriber[]): Map<string, Subscriber[]> {
@@ -108,7 +112,11 @@ export class PageUpdates extends BackgroundJob<UpdatesDeps> {
     const { database } = this.deps;
     // Taken before the cursors are read, which a running job may move at any time.
     const busy = new Set(this.#running.keys());
-    const due = await selectSubscribers(polled(database), INVITATIONS);
+    const due = await selectSubscribers(
+      polled(database),
+      INVITATIONS,
+      await this.#passQuietPages(),
+    );
     const all = due.filter((one) => !busy.has(findJob(one)));
     for (const id of new Set(all.map(({ page }) => page))) {
       const own = all.filter((one) => one.page === id);
@@ -116,8 +124,32 @@ export class PageUpdates extends BackgroundJob<UpdatesDeps> {
     }
   }
 
+  /** Returns the pages that have no news for anybody, so that their subscribers need not be read. */
+  async #passQuietPages(): Promise<string[]> {
+    const { database } = this.deps;
+    const quiet: string[] = [];
+    for (const oldest of await selectOldestCursors(polled(database))) {
+      const { page, sentUntil } = oldest;
+      const reading = await this.#read(page, [oldest]);
+      if (reading !== null) {
+        const { topics, untilMs, nowMs, isComplete } = reading;
+        const news = pickNews(topics, null, {
+          sinceMs: findSince(oldest, untilMs),
+          untilMs,
+          nowMs,
+        });
+        // Those who chose components may have news of an incident that the others have not.
+        if (news?.length !== 0 || topics.some((topic) => 'story' in topic)) continue;
+        if (isComplete && untilMs - sentUntil.getTime() > MAX_IDLE_MS)
+          await markPageIdle(database, page, sentUntil, new Date(untilMs));
+      }
+      quiet.push(page);
+    }
+    return quiet;
+  }
+
   /** Null if the page is gone or a draft. */
-  async #read(id: string, subscribers: readonly Subscriber[]): Promise<Reading | null> {
+  async #read(id: string, subscribers: readonly Cursor[]): Promise<Reading | null> {
     const { database, clock, settleMs = BLIP_MS } = this.deps;
     const page = (await selectStatusPage(database, id))?.page;
     if (page === undefined || page.draft === true) return null;

@@ -1,6 +1,6 @@
 /** The news for one subscriber as messages. Pure. */
 import type { Passage } from '@trustmonitor/channels';
-import { formatTimestamp, type StatusPage } from '@trustmonitor/protocol';
+import { MINUTE_MS, formatTimestamp, type StatusPage } from '@trustmonitor/protocol';
 import { writeNews, type News } from '../../../alerting/messages/kinds/subscription.ts';
 import { markup } from '../../../platform/runtime/markup.ts';
 import { addressOf } from '../definitions/address.ts';
@@ -69,6 +69,16 @@ export function newsMessages(
 
 const showTime = (atMs: number, words: Words): string => leftToRight(formatTime(atMs), words);
 
+/** The times have seconds where their minutes would contradict the rounded length. */
+function describeLength(story: Story, endedAtMs: number, words: Words): string {
+  const { beganAtMs } = story;
+  const span = formatMinutes(measureStory(story, endedAtMs), words);
+  const minutes = Math.floor(endedAtMs / MINUTE_MS) - Math.floor(beganAtMs / MINUTE_MS);
+  const isPlain = minutes === Math.max(1, Math.round((endedAtMs - beganAtMs) / MINUTE_MS));
+  const show = (atMs: number): string => leftToRight(formatTime(atMs, !isPlain), words);
+  return fill(words.mail.outage, { from: show(beganAtMs), until: show(endedAtMs), span });
+}
+
 /** An update keeps its text after the recovery, but not a phase that has passed. */
 function renderUpdate(item: TimelineItem, story: Story, words: Words): Passage {
   const time = showTime(Date.parse(item.at), words);
@@ -99,11 +109,9 @@ function describeStep(item: TimelineItem, story: Story, words: Words): string[] 
     return [fill(sentence, { name, time: showTime(atMs, words) }), ...maintenance];
   }
   if (isUnobserved(story)) return [words.component.unobserved];
-  const [from, until] = [showTime(beganAtMs, words), showTime(endedAtMs, words)];
-  const span = formatMinutes(measureStory(story, endedAtMs), words);
   return [
     fill(step === 'amend' ? mail.closed : mail.recovered, { name }),
-    fill(mail.outage, { from, until, span }),
+    describeLength(story, endedAtMs, words),
     ...maintenance,
   ];
 }
@@ -114,11 +122,10 @@ function describeOutages(story: Story, words: Words): string[] {
   const from = showTime(beganAtMs, words);
   if (endedAtMs === null) return [fill(words.incident.began, { from })];
   if (isUnobserved(story)) return [words.component.unobserved];
-  const span = formatMinutes(measureStory(story, endedAtMs), words);
   const isConfirmed = outages.every(({ steps }) => steps.at(-1)?.step === 'resolve');
   return [
     ...(isConfirmed ? [words.several.recovered] : []),
-    fill(words.mail.outage, { from, until: showTime(endedAtMs, words), span }),
+    describeLength(story, endedAtMs, words),
   ];
 }
 

@@ -25,7 +25,6 @@ import {
   withRule,
   type CompositeColumn,
 } from '../../../platform/store/composite-rules.ts';
-import { followMoves } from '../../../platform/store/moves.ts';
 
 export interface StoredPage {
   readonly page: StatusPage;
@@ -175,11 +174,6 @@ export async function upsertStatusPage(
      on conflict (id) do update set definition = excluded.definition,
        password_digest = excluded.password_digest, updated_at = $now`,
     [page.id, page, passwordDigest],
-  );
-  await followMoves(
-    tx,
-    `status_page/${page.id}`,
-    page.groups.map(({ select }) => select),
   );
 }
 

@@ -12,6 +12,8 @@ const IS_UNASKED = '(is_invitation_due and failures = 0)';
 /** SQL: what stands for an address among those that have unsubscribed. */
 const digestOf = (page: string, address: string): string =>
   `sha256(convert_to(${page} || ' ' || ${address}, 'UTF8'))`;
+/** SQL: the address, as operators see it, contains the text. */
+const hasText = (text: string): string => `strpos(split_part(address, ' ', 1), lower(${text})) > 0`;
 const NO_FAILURE = 'failures = 0, retry_at = null, last_error = null, failing_since = null';
 
 /** The secret for the confirmation to send; null if none is due. */
@@ -141,29 +143,43 @@ export interface Subscriber extends Destination {
   readonly isInvitationDue: boolean;
 }
 
+const IS_DUE = 'suspended_at is null and (retry_at is null or retry_at <= $now)';
+
+/** By page, the oldest cursor of the confirmed subscribers that may be sent to now. */
+export async function selectOldestCursors(db: Queryable) {
+  const { rows } = await db.query<Pick<Subscriber, 'page' | 'sentUntil'>>(
+    `select page, min(sent_until) as "sentUntil" from status_page_subscriber
+      where confirmed_at is not null and ${IS_DUE} group by page order by page`,
+  );
+  return rows;
+}
+
 /**
  * Subscribers that may be sent to now, by page. Whoever has waited longest is first, but addresses that fail hold nobody
- * up. After them come the next `invitations` of all pages together.
+ * up. After them come the next `invitations` of all pages together. Leaves out the confirmed ones of `quietPages`.
  */
-export async function selectSubscribers(db: Queryable, invitations: number): Promise<Subscriber[]> {
-  const isDue = 'suspended_at is null and (retry_at is null or retry_at <= $now)';
+export async function selectSubscribers(
+  db: Queryable,
+  invitations: number,
+  quietPages: readonly string[] = [],
+): Promise<Subscriber[]> {
   const { rows } = await db.query<Subscriber>(
     `select secret, page, kind, address, sealed_url as "sealedUrl", sent_until as "sentUntil", components,
             confirmed_at is not null as "isConfirmed", is_invitation_due as "isInvitationDue", failures
        from (select * from status_page_subscriber
-              where (confirmed_at is not null
+              where (confirmed_at is not null and page <> all($2::text[])
                      or kind = 'email' and failures > 0 and not is_invitation_due
                         and asked_at > $now - interval '${PENDING_FOR}')
-                and ${isDue}
+                and ${IS_DUE}
              union all
              (select * from status_page_subscriber
-               where is_invitation_due and confirmed_at is null and ${isDue}
+               where is_invitation_due and confirmed_at is null and ${IS_DUE}
                  and (${IS_UNASKED} or asked_at > $now - interval '${INVITED_FOR}')
                  and page in (select id from status_page where definition #>> '{updates,channel}' is not null
                                  and definition ->> 'draft' is distinct from 'true')
                order by failures, id limit $1)) as due
       order by page, is_invitation_due, failures, sent_until, id`,
-    [invitations],
+    [invitations, quietPages],
   );
   return rows;
 }
@@ -187,6 +203,20 @@ export async function markIdle(
   await db.query(
     'update status_page_subscriber set sent_until = $2 where secret = any($1) and sent_until < $2',
     [secrets, until],
+  );
+}
+
+/** Moves all cursors of a page between two times in which it had no news. */
+export async function markPageIdle(
+  db: Queryable,
+  page: string,
+  from: Date,
+  until: Date,
+): Promise<void> {
+  await db.query(
+    `update status_page_subscriber set sent_until = $3
+      where page = $1 and confirmed_at is not null and ${IS_DUE} and sent_until >= $2 and sent_until < $3`,
+    [page, from, until],
   );
 }
 
@@ -227,12 +257,21 @@ export async function markSuspended(
   return rows[0]?.id ?? null;
 }
 
+export async function countSubscribers(db: Queryable, page: string, search = ''): Promise<number> {
+  const { rows } = await db.query<{ count: number }>(
+    `select count(*)::int as count from status_page_subscriber where page = $1 and ${hasText('$2')}`,
+    [page, search],
+  );
+  return rows[0]?.count ?? 0;
+}
+
 /** For operators, in order of id. */
 export async function selectSubscriberList(
   db: Queryable,
   page: string,
   after: string | null,
   limit: number,
+  search = '',
 ): Promise<PageSubscriber[]> {
   type Row = Omit<PageSubscriber, 'confirmedAt' | 'suspendedAt' | 'addedBy' | 'confirmedBy'> &
     Record<'addedBy' | 'confirmedBy', string | null> &
@@ -241,8 +280,8 @@ export async function selectSubscriberList(
     `select id, kind, split_part(address, ' ', 1) as address, components, confirmed_at as "confirmedAt",
             suspended_at as "suspendedAt", last_error as "lastError", added_by as "addedBy", confirmed_by as "confirmedBy"
        from status_page_subscriber
-      where page = $1 and ($2::uuid is null or id > $2) order by id limit $3`,
-    [page, after, limit],
+      where page = $1 and ($2::uuid is null or id > $2) and ${hasText('$4')} order by id limit $3`,
+    [page, after, limit, search],
   );
   return rows.map(({ addedBy, confirmedBy, ...row }) => ({
     ...row,

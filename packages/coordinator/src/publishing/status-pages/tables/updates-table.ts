@@ -1,6 +1,7 @@
 /** Status updates: the public notes of measured and declared incidents. */
 import type { StatusUpdate, UpdatePhase, Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
+import { recordAudiences, type Audience } from '../../../platform/store/tenures/index.ts';
 
 export const TIMESTAMP = `'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"'`;
 
@@ -40,7 +41,22 @@ export async function insertUpdate(tx: Queryable, update: NewUpdate): Promise<St
      values ($1, $2, 'note', true, $3, $4, $5, coalesce($6::timestamptz, $now)) returning ${COLUMNS}`,
     [isDeclared ? null : incident, isDeclared ? incident : null, by, phase, text, at],
   );
-  return rows[0] as StatusUpdate;
+  const stored = rows[0] as StatusUpdate;
+  if (!isDeclared) await recordAudiences(tx, [stored.id]);
+  return stored;
+}
+
+/** By update. One that an earlier release has just written has none yet. */
+export async function selectAudiences(
+  db: Queryable,
+  ids: readonly Uuid7[],
+): Promise<Map<Uuid7, Audience>> {
+  if (ids.length === 0) return new Map();
+  const { rows } = await db.query<{ id: Uuid7; audience: Audience }>(
+    'select id, audience from incident_note where id = any($1::uuid[]) and audience is not null',
+    [ids],
+  );
+  return new Map(rows.map(({ id, audience }) => [id, audience]));
 }
 
 export async function selectUpdate(db: Queryable, id: Uuid7): Promise<StatusUpdate | null> {

@@ -1,6 +1,7 @@
 /** A component's bars over a period, and its uptime over them. Pure. */
-import type { Availability, Span } from '@trustmonitor/evidence';
+import { availabilityOf, intersection, type Availability, type Span } from '@trustmonitor/evidence';
 import { DAY_MS, type ImportedDay, type PagePeriod, type Qualifiers } from '@trustmonitor/protocol';
+import { VERDICTS } from '../../../history/timeline/tally.ts';
 
 /** How long incidents stay on a page, and its period unless `days` sets another. */
 export const DAYS = 90;
@@ -33,6 +34,21 @@ export function listBars(period: PagePeriod, nowMs: number): Span[] {
     toMs: endMs - (length - i - 1) * widthMs,
   }));
 }
+
+/** Returns a `measure` to which all time outside the spans is not measured. */
+export const measureWithin =
+  (spans: readonly Span[], measure: (part: Span) => Availability) =>
+  (part: Span): Availability => {
+    const timeMs = { up: 0, degraded: 0, partial: 0, down: 0, unknown: 0 };
+    let excludedMs = 0;
+    for (const within of spans.map((span) => intersection(span, part))) {
+      if (within.fromMs >= within.toMs) continue;
+      const own = measure(within);
+      for (const verdict of VERDICTS) timeMs[verdict] += own.timeMs[verdict];
+      excludedMs += own.excludedMs;
+    }
+    return availabilityOf(timeMs, part, excludedMs);
+  };
 
 export function measureDays(
   measure: (part: Span) => Availability,

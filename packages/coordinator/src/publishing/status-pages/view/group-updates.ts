@@ -1,11 +1,16 @@
-/** Which status updates explain an outage: those of any member of its group that speaks for it. */
+/** Which status updates explain an outage: its own, and those of its incident group that have it in their audience. */
 import type { StatusUpdate, Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectWithUpdated, type GroupPlace } from '../tables/groups-table.ts';
-import { selectUpdates } from '../tables/updates-table.ts';
-import { Tenures, type Reader } from '../../clients/tenures.ts';
-import { clampToOutage, speaksFor } from './audiences.ts';
+import { selectAudiences, selectUpdates } from '../tables/updates-table.ts';
+import {
+  Tenures,
+  clampToOutage,
+  decideAudience,
+  explains,
+  type Reader,
+} from '../../../platform/store/tenures/index.ts';
 
 interface GroupUpdates {
   /** By incident. */
@@ -32,17 +37,23 @@ export async function readGroupUpdates(
   const updated = new Set(written.map(({ incident }) => groups.get(incident)));
   const concerned = all.filter(({ group }) => updated.has(group));
   const tenures = await Tenures.read(db, [...new Set(concerned.map(({ monitor }) => monitor))]);
-  const explains = ({ incident, at }: StatusUpdate): boolean => {
-    const [member, atMs] = [places.get(incident), Date.parse(at)];
+  const audiences = await selectAudiences(
+    db,
+    written.map(({ id }) => id),
+  );
+  const isWanted = ({ id, incident, at }: StatusUpdate): boolean => {
+    const [member, atMs, audience] = [places.get(incident), Date.parse(at), audiences.get(id)];
     if (member === undefined) return false;
     const isRead = (outage: GroupPlace): boolean =>
       reader === null || tenures.isFor(reader, outage.monitor, clampToOutage(outage, atMs));
     if (asked.has(incident) && isRead(member)) return true;
-    return (own.get(member.group) ?? []).some(
-      (outage) => isRead(outage) && speaksFor(tenures, member, outage, atMs),
-    );
+    return (own.get(member.group) ?? []).some((outage) => {
+      const tenure = tenures.at(outage.monitor, clampToOutage(outage, atMs));
+      if (audience === undefined || tenure === undefined || !isRead(outage)) return false;
+      return explains(audience, tenure, outage.dependency === member.monitor);
+    });
   };
-  const updates = written.filter(explains);
+  const updates = written.filter(isWanted);
   return { groups, updates: grouped(updates, ({ incident }) => groups.get(incident) ?? incident) };
 }
 
@@ -56,11 +67,17 @@ export async function wouldExplain(
   const all = await selectWithUpdated(db, [incident, ...outages]);
   const member = all.find(({ id }) => id === incident);
   const tenures = await Tenures.read(db, [...new Set(all.map(({ monitor }) => monitor))]);
-  return all.some(
-    (one) =>
-      one.group === member?.group &&
-      outages.includes(one.id) &&
-      tenures.isFor({ page }, one.monitor, clampToOutage(one, Infinity)) &&
-      (one === member || speaksFor(tenures, member, one, Infinity)),
-  );
+  const findTenure = (one: GroupPlace) => tenures.at(one.monitor, clampToOutage(one, Infinity));
+  const own = member && findTenure(member);
+  return all.some((one) => {
+    if (one.group !== member?.group || !outages.includes(one.id)) return false;
+    if (!tenures.isFor({ page }, one.monitor, clampToOutage(one, Infinity))) return false;
+    const tenure = findTenure(one);
+    if (one === member || own === undefined || tenure === undefined) return one === member;
+    return explains(
+      decideAudience(tenures, own, [tenure]),
+      tenure,
+      one.dependency === member.monitor,
+    );
+  });
 }

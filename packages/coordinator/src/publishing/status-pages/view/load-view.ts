@@ -1,6 +1,7 @@
 /** Loads what pages and subscribers both show: monitors, and measured and declared incidents. */
-import { uuid7Time, confine, type StatusPage, type StatusUpdate } from '@trustmonitor/protocol';
+import { uuid7Time, type StatusPage, type StatusUpdate } from '@trustmonitor/protocol';
 import {
+  findSelector,
   selectCountedMonitors,
   type WholeOccurrence,
 } from '../../../history/maintenance/occurrences-table.ts';
@@ -48,14 +49,14 @@ export async function loadIncidents(
 /** Call it before anybody gets the view. */
 export async function notePublished(
   db: Queryable,
-  { page, incidents, past }: PageView,
+  { page, incidents, past, maintenance }: PageView,
   { pasts, published }: Pick<Awaited<ReturnType<typeof loadIncidents>>, 'pasts' | 'published'>,
 ): Promise<void> {
   if (page.draft === true) return;
   const shown = [
     ...incidents.map(({ component, openedAtMs }) => ({ monitor: component.id, atMs: openedAtMs })),
-    ...past.flatMap(({ components, fromMs }) =>
-      components.map(({ id }) => ({ monitor: id, atMs: fromMs })),
+    ...[...past, ...maintenance.filter(({ stage }) => stage === 'in_progress')].flatMap(
+      ({ components, fromMs }) => components.map(({ id }) => ({ monitor: id, atMs: fromMs })),
     ),
   ];
   await upsertPublished(db, page.id, listNewlyPublished(pasts, published, shown));
@@ -100,10 +101,11 @@ export async function loadWindows(
     db,
     occurrences.flatMap(({ id, extension }) => (extension === null ? [] : id)),
   );
-  return occurrences.map(
-    ({ id, window, definition, claim, startsAtMs, endsAtMs, monitors, extension }) => ({
+  return occurrences.map((occurrence) => {
+    const { id, window, definition, startsAtMs, endsAtMs, monitors, extension } = occurrence;
+    return {
       id: window,
-      selector: confine(definition.selector, claim),
+      selector: findSelector(occurrence),
       reason: definition.reason,
       monitors,
       fromMs: startsAtMs,
@@ -112,6 +114,6 @@ export async function loadWindows(
       ...(extension !== null && {
         extended: { atMs: uuid7Time(extension), countedFor: counted.get(id) ?? [] },
       }),
-    }),
-  );
+    };
+  });
 }

@@ -1,11 +1,18 @@
 /** Keeps from a page what happened while its monitors were other clients', and the evidence that would name those. */
 import { overlap, type Span } from '@trustmonitor/evidence';
-import { uuid7Time, type StatusPage, type Uuid7 } from '@trustmonitor/protocol';
+import {
+  formatTimestamp,
+  isSelected,
+  uuid7Time,
+  type StatusPage,
+  type Uuid7,
+} from '@trustmonitor/protocol';
+import type { WholeOccurrence } from '../../../history/maintenance/occurrences-table.ts';
 import type { Outage } from '../../../history/timeline/outages.ts';
 import { digestOfState } from '../../../platform/runtime/state-digest.ts';
 import { isPageKey, listClientsOf, selectClients } from '../../../platform/store/clients.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { Tenures } from '../../clients/tenures.ts';
+import { Tenures } from '../../../platform/store/tenures/index.ts';
 import { findSharedSpans } from '../../reports/other-clients.ts';
 import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table.ts';
 import type { PublicWindow } from './view.ts';
@@ -14,6 +21,19 @@ const toSpan = ({ openedAt, resolvedAt }: PublicIncident): Span => ({
   fromMs: openedAt.getTime(),
   toMs: resolvedAt?.getTime() ?? Infinity,
 });
+
+/** The outage as its second client knows it. */
+function beginAt<T extends PublicIncident & Outage>(incident: T, fromMs: number): T {
+  if (fromMs <= incident.openedAt.getTime()) return incident;
+  const at = formatTimestamp(fromMs);
+  const last = incident.steps.findLastIndex((step) => step.at <= at);
+  const steps = incident.steps
+    .slice(Math.max(last, 0))
+    .map((step, i) => (i === 0 ? { ...step, step: 'open', at, decidedAt: at } : step));
+  const endedAtMs = incident.endedAtMs === null ? null : Math.max(incident.endedAtMs, fromMs);
+  const times = { openedAt: new Date(fromMs), beganAtMs: fromMs, endedAtMs };
+  return { ...incident, ...times, steps, maintenance: undefined, unobservedMs: undefined };
+}
 
 /** An outage that lasted through a move is on both clients' pages, each with their own texts and without evidence. */
 export async function keepOwnIncidents<T extends PublicIncident & Outage>(
@@ -27,11 +47,14 @@ export async function keepOwnIncidents<T extends PublicIncident & Outage>(
   return incidents.flatMap((incident) => {
     const [{ monitor, notes, corrections = [] }, span] = [incident, toSpan(incident)];
     if (tenures.listForeign({ page }, monitor, span).length === 0) return incident;
-    if (!tenures.isEverFor({ page }, monitor, span)) return [];
+    const own = tenures
+      .listOwn({ page }, monitor)
+      .find(({ fromMs, toMs }) => fromMs <= span.toMs && toMs > span.fromMs);
+    if (own === undefined) return [];
     const isOwn = ({ at }: { readonly at: string }): boolean =>
       tenures.isFor({ page }, monitor, Math.min(Date.parse(at), span.toMs));
     return {
-      ...incident,
+      ...beginAt(incident, own.fromMs),
       notes: notes.filter(isOwn),
       ...(!corrections.every(isOwn) && { corrections: undefined }),
       isEvidenceWithheld: true,
@@ -70,6 +93,47 @@ export async function keepOwnMaintenance<
     ...one,
     monitors: one.monitors.filter((id) => tenures.isFor({ page }, id, uuid7Time(one.id))),
   }));
+}
+
+/** For a page all of whose monitors have left an occurrence, it ended with the last of them. Leaves out what has not ended. */
+export function endAtDeparture(
+  occurrences: readonly WholeOccurrence[],
+  shown: readonly string[],
+  nowMs: number,
+): WholeOccurrence[] {
+  return occurrences.flatMap((one) => {
+    if (one.departed.length === 0) return one;
+    const findLeftMs = (id: string): number =>
+      one.departed.find(({ monitor }) => monitor === id)?.atMs ?? Infinity;
+    const monitors = one.monitors.filter(
+      (id) => shown.includes(id) && findLeftMs(id) > one.startsAtMs,
+    );
+    const endsAtMs = Math.min(one.endsAtMs, Math.max(...monitors.map(findLeftMs)));
+    if (monitors.length === 0 || endsAtMs > nowMs) return [];
+    const isExtended = one.extension !== null && uuid7Time(one.extension) < endsAtMs;
+    return { ...one, monitors, endsAtMs, extension: isExtended ? one.extension : null };
+  });
+}
+
+/** Without running and scheduled maintenance that was announced for monitors of the page only while they were another client's. */
+export async function keepOwnWindows(
+  db: Queryable,
+  page: string,
+  monitors: readonly PublicMonitor[],
+  windows: readonly PublicWindow[],
+): Promise<PublicWindow[]> {
+  const tenures = await Tenures.readMoved(
+    db,
+    windows.length === 0 ? [] : monitors.map(({ id }) => id),
+  );
+  return windows.filter(({ selector, monitors: announced, announcedAtMs }) =>
+    monitors.some(
+      (one) =>
+        isSelected(one, selector) &&
+        (tenures.isFor({ page }, one.id, announcedAtMs) ||
+          !(announced.includes(one.id) || selector.monitors)),
+    ),
+  );
 }
 
 /**

@@ -138,6 +138,8 @@ export interface PageParts {
   readonly checks?: Checks | undefined;
   /** By monitor, over the page's own period. Absent where no figures are shown. */
   readonly days?: ReadonlyMap<string, MeasuredDays>;
+  /** By monitor: when it came from another client. */
+  readonly starts?: ReadonlyMap<string, number>;
   readonly incidents: readonly (PublicIncident & Outage)[];
   /** By incident group: the updates of its members, also of those that the page does not show. Oldest first. */
   readonly updates?: ReadonlyMap<string, readonly PublicNote[]>;
@@ -187,7 +189,7 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
     name,
     isMonitored: monitor !== null,
     isComposite: Boolean(monitor?.rule),
-    createdAtMs: monitor?.createdAt.getTime() ?? nowMs,
+    createdAtMs: parts.starts?.get(id) ?? monitor?.createdAt.getTime() ?? nowMs,
     responseTimes: parts.responseTimes?.get(id),
     ...viewRegions(page, monitor, nowMs),
     ...summaryOf([

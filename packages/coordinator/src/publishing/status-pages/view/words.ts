@@ -64,9 +64,9 @@ export const formatMilliseconds = (us: number, words: Words): string =>
   formatNumber(Math.max(1, Math.round(us / 1_000)), words, 'millisecond');
 
 /** `2026-01-31 12:00 UTC` */
-export function formatTime(atMs: number): string {
+export function formatTime(atMs: number, hasSeconds = false): string {
   const text = new Date(atMs).toISOString();
-  return `${text.slice(0, 10)} ${text.slice(11, 16)} UTC`;
+  return `${text.slice(0, 10)} ${text.slice(11, hasSeconds ? 19 : 16)} UTC`;
 }
 
 /** In UTC; the page's script converts it to local time. */

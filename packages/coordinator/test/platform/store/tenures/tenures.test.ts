@@ -9,61 +9,26 @@ import {
 } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { THREE, testNetwork } from '../../support/network.ts';
-import { readEvidence } from '../../support/read-published.ts';
-import { runOutage, visitorOf } from '../../support/visitor.ts';
+import { runAgency } from '../../../support/agency.ts';
+import { THREE, testNetwork } from '../../../support/network.ts';
+import { readEvidence } from '../../../support/read-published.ts';
 
 const network = await testNetwork(THREE, { movesClock: true, hasLog: true });
 await network.start();
 const { api, sql } = network;
-const { write } = visitorOf(network);
-const now = () => formatTimestamp(Date.now());
-
-let version = 0;
-/** Writing a page renders it again. */
-const writePage = (id: string, select: object) =>
-  write('PUT', `/v1/status-pages/${id}`, {
-    id,
-    title: id,
-    showBlips: true,
-    groups: [{ name: 'Sites', select }],
-    homepage: `https://example.org/${(version += 1)}`,
-  });
-
-async function readFeed(id: string): Promise<string> {
-  const { groups } = await api.get<{ groups: { select: object }[] }>(`/v1/status-pages/${id}`);
-  await writePage(id, groups[0]!.select);
-  return (await api.call('GET', `/status/${id}/api/v2/incidents.json`)).text;
-}
-
-async function addClient(name: string, selector: object = { groups: [name] }): Promise<void> {
-  await writePage(name, selector);
-  await write('POST', '/v1/slas', { id: name, name, selector });
-}
-
-const watch = (id: string, more: object) => network.watch(id, { alerts: [], ...more });
-const edit = async (id: string, changes: object) =>
-  write('PUT', `/v1/monitors/${id}`, { ...(await api.monitor(id)).spec, ...changes });
-const rename = (ids: string[], group: string) =>
-  write('POST', '/v1/bulk', { action: 'move', ids, group, renameGroup: true });
-
-async function explainOutage(monitor: string, text: string): Promise<string> {
-  const incident = await runOutage(network, monitor);
-  await write('POST', '/v1/status-updates', { incident, text });
-  return incident;
-}
-
-/** Waits for the period to settle, and for the witnesses. */
-const settled = (method: string, path: string, body?: object) =>
-  network.fastForwardUntil(path, async () => {
-    const answer = await api.call<{ id: string }>(method, path, { body });
-    return (answer.status === 200 || answer.text.includes('evidence.withheld')) && answer;
-  });
-
-async function share(choice: object) {
-  const { body } = await settled('POST', '/v1/report-links', choice);
-  return async (path = '') => (await settled('GET', `/report/${body.id}${path}`)).text;
-}
+const {
+  write,
+  now,
+  writePage,
+  readFeed,
+  addClient,
+  watch,
+  edit,
+  rename,
+  explainOutage,
+  settled,
+  share,
+} = runAgency(network);
 
 test('updates stay behind when a label moves a monitor, also once their page is gone', async () => {
   await watch('kiosk', { labels: { client: 'ash' } });
@@ -124,15 +89,89 @@ test('the reports of both clients after a move, and after it is undone', async (
 
   expect(await readFormer()).toContain('Sorry, hazel.');
   expect(await readFormer()).not.toMatch(/\bivy\b/);
-  const readNext = await share({ group: 'ivy', ...period });
+  await network.fastForward(1_000);
+  const readNext = await share({ group: 'ivy', from, to: now() });
   const next = await readNext();
-  expect(next).toContain('stall of ivy is left out');
-  expect(next).toContain('quiet of ivy');
-  expect(next + readEvidence(await readNext('/files/quiet'))).not.toContain('hazel');
+  expect(next).toMatch(/quiet of ivy and stall of ivy are covered from/);
+  expect(next + readEvidence(await readNext('/files/stall'))).not.toContain('hazel');
 
   await edit('stall', { group: 'hazel', name: 'stall of hazel' });
   await network.fastForward(1_000);
-  expect(await (await share({ group: 'hazel', from, to: now() }))()).toContain('Sorry, hazel.');
+  const readAgain = await share({ group: 'hazel', from, to: now() });
+  const again = await readAgain();
+  expect(again).toContain('Sorry, hazel.');
+  expect(again).toContain('stall of hazel are covered until');
+  const files = again.match(/(?<=href="[\w-]+)\/files\/stall[^"]*/g) ?? [];
+  expect(new Set(await Promise.all(files.map((path) => readAgain(path)))).size).toBe(2);
+});
+
+test('an outage that lasts through a move is in the report of the first client, and begins at the move for the next', async () => {
+  const from = now();
+  for (const group of ['pine', 'quince']) {
+    await watch(`${group}-site`, { group });
+    await addClient(group);
+  }
+  await watch('booth', { group: 'pine' });
+  await network.trigger('booth', 'down');
+  const { id: incident } = await api.incidentOf('booth', 'open');
+  await write('POST', '/v1/status-updates', { incident, text: 'Sorry, pine.' });
+  await network.fastForward(2_000);
+  const movedAt = now();
+  await edit('booth', { group: 'quince' });
+  await network.fastForward(1_000);
+  await network.trigger('booth', 'up');
+  const { incidents } = JSON.parse(await readFeed('quince')) as { incidents: object[] };
+  expect(incidents).toHaveLength(1);
+  expect(
+    JSON.stringify(incidents)
+      .match(/\d{4}-[\d-]+T[\d:.]+Z/g)
+      ?.filter((at) => at < movedAt),
+  ).toEqual([]);
+  await network.fastForward(1_000);
+  await explainOutage('booth', 'Sorry, quince.');
+  await network.fastForward(1_000);
+  const period = { from, to: now() };
+  expect(await (await share({ group: 'pine', ...period }))()).toContain('Sorry, pine.');
+  const readNext = await share({ group: 'quince', ...period });
+  const next = await readNext();
+  expect(next).toContain('Sorry, quince.');
+  expect(next).toMatch(/booth is covered from [^.]+\. The time from [^.]+ is left out/);
+  const evidence = readEvidence(await readNext('/files/booth'));
+  expect(next + evidence).not.toContain('pine');
+  expect(evidence).not.toContain(incident);
+});
+
+test('a file renames a group, and a company that regroups its monitors keeps the history of its page', async () => {
+  const from = now();
+  const apply = (groups: readonly string[]) =>
+    write('POST', '/v1/apply', {
+      owner: 'rowan',
+      monitors: groups.map((group, i) => ({
+        id: `rowan-${i}`,
+        name: `rowan-${i}`,
+        group,
+        url: 'https://rowan.example',
+        interval: '1h',
+        alerts: [],
+      })),
+      statusPages: [
+        {
+          id: 'rowan',
+          title: 'Rowan',
+          showBlips: true,
+          groups: [{ name: 'All', select: { groups: [...new Set(groups)] } }],
+        },
+      ],
+    });
+  for (const id of ['rowan-0', 'rowan-1']) network.voteAll(id, 'up');
+  await apply(['web', 'web']);
+  await explainOutage('rowan-0', 'From the early days.');
+  await apply(['sites', 'sites']);
+  expect(await (await share({ group: 'sites', from, to: now() }))()).toContain(
+    'From the early days.',
+  );
+  await apply(['front', 'back']);
+  expect(await readFeed('rowan')).toContain('From the early days.');
 });
 
 test("a shared window is in a client's report as a part, which verifies", async () => {

@@ -1,0 +1,133 @@
+/**
+ * A page leaves its batch only if its alert is still down, unanswered and not silenced. Otherwise it is taken back, as if
+ * it had never been due. That applies to phones and pagers. Other channels, and a client's, keep their messages as a record.
+ */
+import { cancelNextPage } from '../escalation/clock.ts';
+import { dropPending } from '../grouping/batches.ts';
+import type { RoutingContext } from '../holds/context.ts';
+import { isBetweenOutages } from '../holds/flapping.ts';
+import { ACKNOWLEDGED } from '../holds/suppression.ts';
+import { findReceiver, mapReceivers, type AlertState } from '../model/alert.ts';
+import type { GroupState, Item } from '../model/message.ts';
+import {
+  isDeduplicated,
+  isFiring,
+  isUnrouted,
+  NOT_NOTIFIED,
+  withNotified,
+  type Receiver,
+} from '../model/receiver.ts';
+import { hadMessage } from '../told/told.ts';
+import { setAlert, type Turn } from '../turn-state.ts';
+import { enqueue } from './enqueue.ts';
+
+interface Addressed {
+  readonly alert: AlertState;
+  readonly receiver: Receiver;
+}
+
+export function withdrawPages(turn: Turn, [key, batch]: [string, GroupState]): void {
+  const { channel, former, pending, readyAtMs } = batch;
+  const { isPaging = false, only } = turn.config.channels.get(channel) ?? {};
+  if (former !== undefined || !isPaging || only !== undefined) return;
+  const dropped = new Set<Item>();
+  const byAlert = new Map<string, Item[]>();
+  for (const item of pending) byAlert.set(item.alert, [...(byAlert.get(item.alert) ?? []), item]);
+  for (const [alertKey, items] of byAlert) {
+    const own = findAddressed(turn.alerts.get(alertKey), channel);
+    for (const item of own ? withdraw(turn, own, items) : []) dropped.add(item);
+  }
+  if (dropped.size === 0) return;
+  // A page that was passed on has waited as long as the one that it replaces.
+  const current = { ...(turn.batches.get(key) ?? batch), readyAtMs };
+  turn.batches.set(
+    key,
+    dropPending(current, (item) => dropped.has(item)),
+  );
+}
+
+function findAddressed(alert: AlertState | undefined, channel: string): Addressed | undefined {
+  const receiver = alert && findReceiver(alert, channel);
+  return alert && receiver && { alert, receiver };
+}
+
+/** Returns the items to drop, of those that wait for one receiver. */
+function withdraw(turn: Turn, own: Addressed, items: readonly Item[]): readonly Item[] {
+  const reason = findReason(own, turn);
+  // A message that was written after the acknowledgement is news, and no page.
+  const pages = items.filter((one) => isPage(one) && !(reason === 'answered' && one.isAnswered));
+  const [page] = pages;
+  if (reason === null || page === undefined) return [];
+  const heir = findHeir(turn, own);
+  if (heir !== undefined) passOn(turn, heir, page);
+  if (page.isFirst) {
+    forget(turn, own);
+    if (heir === undefined) forgetPeers(turn, own);
+    return items;
+  }
+  // The pager still holds the alert as acknowledged.
+  if (pages.some(({ reopens }) => reopens))
+    change(turn, own, withNotified(own.receiver, { ack: 'earlier' }));
+  return pages;
+}
+
+const isPage = ({ step, verdict }: Item): boolean =>
+  step !== 'acknowledged' && step !== 'resolved' && verdict !== 'up';
+
+/** Why no page is owed. Null if one is. */
+function findReason(
+  { alert, receiver }: Addressed,
+  context: RoutingContext,
+): 'over' | 'unrouted' | 'muted' | 'answered' | null {
+  const { over, recoveredAtMs, facts } = alert;
+  if (over !== null || recoveredAtMs !== undefined || isBetweenOutages(facts, context))
+    return 'over';
+  // A warning's page stands for the incident that has taken its place.
+  if (isUnrouted(receiver) && alert.continuedAs === undefined) return 'unrouted';
+  if (alert.pause?.isMuted) return 'muted';
+  return isAnswered(alert) ? 'answered' : null;
+}
+
+/** The author of an inherited acknowledgement had not heard of this alert. */
+const isAnswered = ({ acknowledged }: AlertState): boolean =>
+  acknowledged !== null && !acknowledged.isInherited;
+
+/** A member of its group for which the page stood too, and which is still owed one. */
+function findHeir(turn: Turn, { alert, receiver: own }: Addressed): Addressed | undefined {
+  const isHeir = (peer: AlertState): boolean => {
+    const receiver = findReceiver(peer, own.channel);
+    if (receiver === undefined || !isFiring(receiver) || !isDeduplicated(receiver)) return false;
+    return findReason({ alert: peer, receiver }, turn) === null;
+  };
+  return findAddressed(turn.groups.findPeer(alert, isHeir), own.channel);
+}
+
+function passOn(turn: Turn, heir: Addressed, { step, isFirst }: Item): void {
+  enqueue(turn, heir.alert, heir.receiver, step, isFirst && { isFirst });
+  change(turn, heir, withNotified(heir.receiver, { isDeduplicated: false }));
+}
+
+/** It is owed its first message again, unless it has left the route. */
+function forget(turn: Turn, { alert, receiver }: Addressed): void {
+  const answer = isAnswered(alert) ? ACKNOWLEDGED : null;
+  const hold = turn.suppressAlert(alert, receiver) ?? answer;
+  const unheard = { ...cancelNextPage(receiver), ...NOT_NOTIFIED, hold };
+  const receivers = alert.receivers.flatMap((one) =>
+    one !== receiver ? one : isUnrouted(one) ? [] : unheard,
+  );
+  setAlert(turn, { ...alert, receivers });
+}
+
+/** The channel has heard of no member for which the page stood, unless another one has paged it. */
+function forgetPeers(turn: Turn, { alert, receiver: { channel } }: Addressed): void {
+  const peers = turn.groups.listWave(alert).flatMap((peer) => findAddressed(peer, channel) ?? []);
+  if (peers.some(({ receiver }) => hadMessage(receiver))) return;
+  for (const peer of peers) forget(turn, peer);
+}
+
+function change(turn: Turn, { alert, receiver }: Addressed, next: Receiver): void {
+  setAlert(
+    turn,
+    mapReceivers(alert, (one) => (one === receiver ? next : one)),
+  );
+}
