@@ -7,7 +7,7 @@ import { installJudges } from './judges.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
 import { runMain } from './steps.mjs';
 import { Progress } from './test-progress.mjs';
-import { shareCores, sortLongestFirst } from './test-scheduling.mjs';
+import { sortLongestFirst } from './test-scheduling.mjs';
 import { AFTER_MAIN, EVERYTHING, selectFiles } from './test-selection.mjs';
 
 const AFTER_NPM_TEST = '--after-npm-test';
@@ -21,11 +21,10 @@ await runMain(async () => {
   // The soak's settings, left over in a shell, would change the cases.
   for (const name of ['TM_LONG', 'TM_SEED', 'TM_JITTER']) delete process.env[name];
   await Promise.all([bootstrap(), installJudges()]);
-  const { defaults, observers } = shareCores();
   const tests = await runVitest([...options, ...files], {
     isOrdered: true,
-    defaults: { reporter: 'minimal', ...defaults },
-    observers: [...observers, new Progress()],
+    defaults: { reporter: 'minimal' },
+    observers: [new Progress()],
   });
   return conclude(tests, { remark: `It took ${(process.uptime() / 60).toFixed(1)} minutes.` });
 });
