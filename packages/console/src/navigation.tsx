@@ -22,23 +22,29 @@ export function useQuery(): URLSearchParams {
   return new URLSearchParams(useSyncExternalStore(subscribe, () => window.location.search));
 }
 
-export function navigate(to: string, { replace = false } = {}): void {
+export function navigate(to: string, { replace = false, keepsScroll = false } = {}): void {
   const isSame = to === currentPath() + window.location.search;
   if (replace || isSame) window.history.replaceState(null, '', served(to));
   else window.history.pushState(null, '', served(to));
   window.dispatchEvent(new Event(CHANGED));
-  if (!replace) window.scrollTo(0, 0);
+  if (!replace && !keepsScroll) window.scrollTo(0, 0);
 }
 
-/** Changes query parameters in place; null removes one. */
-export function setQuery(changes: Readonly<Record<string, string | null>>): void {
+/** Changes query parameters in place; null removes one. The back button undoes a change that `isStep`. */
+export function setQuery(
+  changes: Readonly<Record<string, string | null>>,
+  { isStep = false } = {},
+): void {
   const query = new URLSearchParams(window.location.search);
   for (const [name, value] of Object.entries(changes)) {
     if (value === null || value === '') query.delete(name);
     else query.set(name, value);
   }
   const text = query.toString();
-  navigate(currentPath() + (text === '' ? '' : `?${text}`), { replace: true });
+  navigate(currentPath() + (text === '' ? '' : `?${text}`), {
+    replace: !isStep,
+    keepsScroll: true,
+  });
 }
 
 type LinkProps = Omit<AnchorHTMLAttributes<HTMLAnchorElement>, 'onClick'> & { readonly to: string };

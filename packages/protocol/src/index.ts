@@ -296,3 +296,4 @@ export { describeHttpAnswer, describeHttpError, describeHttpStatus } from './api
 export { SharingResource } from './api/sharing.ts';
 export { parseValueSource, type ValueSource } from './assertions/value-source.ts';
 export { MAX_VALUES, type MonitorValue } from './monitors/value-fields.ts';
+export { CSV_MEDIA_TYPE, formatCsv, formatCsvTable, type CsvColumns } from './values/csv.ts';

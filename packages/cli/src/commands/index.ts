@@ -54,6 +54,11 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
     ],
     ['watch', 'follow checks and incidents live', () => import('./monitors/watch/watch.ts')],
     ['rounds', 'show how the regions voted', () => import('./monitors/rounds.ts')],
+    [
+      'uptime',
+      'show the uptime of each monitor in a period',
+      () => import('./monitors/uptime-table.ts'),
+    ],
     ['slos', 'manage SLOs, and show their error budgets', () => import('./alerts/slos.ts')],
     [
       'maintenance',

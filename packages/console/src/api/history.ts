@@ -14,6 +14,7 @@ import {
   type RangeName,
 } from '../model/bars.ts';
 import type { Span } from '../model/incident-picture.ts';
+import { isPreset, type Period } from '../model/period.ts';
 import { useLive } from './live.ts';
 import { changesVerdict, useRecentRounds } from './recent-rounds.ts';
 import { useLastSeen, useResource } from './resource.ts';
@@ -68,8 +69,8 @@ export function historyPath(
 }
 
 /** Stable until the last cell has elapsed. */
-export function useGrid(range: RangeName): Grid {
-  const nowMs = useNow(RANGES[range].stepMs);
+export function useGrid(range: Period): Grid {
+  const nowMs = useNow(RANGES[isPreset(range) ? range : '90d'].stepMs);
   return useMemo(() => gridOf(range, nowMs), [range, nowMs]);
 }
 

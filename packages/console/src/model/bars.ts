@@ -10,6 +10,7 @@ import type {
   Verdict,
   Vote,
 } from '@trustmonitor/protocol';
+import { fixPeriod, isPreset, type Period, type Preset } from './period.ts';
 import { duration, plural } from './words.ts';
 import { serverNow } from './server-time.ts';
 
@@ -24,9 +25,10 @@ interface Range {
 export const RANGES = {
   '1h': { step: '1m', stepMs: 60_000, cells: 60 },
   '24h': { step: '1h', stepMs: 3_600_000, cells: 24 },
+  '7d': { step: '6h', stepMs: 21_600_000, cells: 28 },
   '30d': { step: '1d', stepMs: 86_400_000, cells: 30 },
   '90d': { step: '1d', stepMs: 86_400_000, cells: 90 },
-} as const satisfies Record<RangeName, Range>;
+} as const satisfies Record<Preset, Range>;
 
 export const STEP_MS: Readonly<Record<History['step'], number>> = {
   '1m': 60_000,
@@ -44,7 +46,20 @@ export interface Grid extends Range {
   readonly toMs: number;
 }
 
-export function gridOf(range: RangeName, nowMs: number): Grid {
+/** The oldest part of a longer period gets no cells: the API gives no more buckets. */
+const MAX_DAYS = 1_500;
+const MAX_COARSE_CELLS = 90;
+
+export function gridOf(range: Period, nowMs: number): Grid {
+  if (!isPreset(range)) {
+    const steps = Object.keys(STEP_MS) as History['step'][];
+    const lengthMs = range.toMs - range.fromMs;
+    const step = steps.find((one) => lengthMs / STEP_MS[one] <= MAX_COARSE_CELLS) ?? '1d';
+    const stepMs = STEP_MS[step];
+    const toMs = Math.ceil(range.toMs / stepMs) * stepMs;
+    const cells = Math.min(MAX_DAYS, Math.ceil((toMs - range.fromMs) / stepMs));
+    return { step, stepMs, cells, fromMs: toMs - cells * stepMs, toMs };
+  }
   const { stepMs, cells } = RANGES[range];
   const toMs = (Math.floor(nowMs / stepMs) + 1) * stepMs;
   return { ...RANGES[range], fromMs: toMs - cells * stepMs, toMs };
@@ -65,8 +80,8 @@ export function fittedGrid(range: RangeName, bornMs: number, nowMs: number): Gri
 }
 
 /** The start of a range that ends now, as RFC 3339. */
-export const startOf = (range: RangeName): string =>
-  new Date(serverNow() - RANGES[range].stepMs * RANGES[range].cells).toISOString();
+export const startOf = (range: Period): string =>
+  new Date(fixPeriod(range, serverNow()).fromMs).toISOString();
 
 export interface Cell {
   readonly atMs: number;

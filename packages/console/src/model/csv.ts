@@ -1,23 +1,13 @@
 /** The data of charts as CSV (RFC 4180): times in UTC, and an empty field where nothing was measured. */
-import { cleanText } from '@trustmonitor/protocol';
+import { formatCsv } from '@trustmonitor/protocol';
 import type { Bars } from './bars.ts';
 import type { Lane } from './incident-picture.ts';
 import type { Series } from './latency.ts';
 
-type Value = string | number | null | undefined;
-
-const csvOf = (rows: readonly (readonly Value[])[]): string =>
-  rows.map((row) => `${row.map(fieldOf).join(',')}\r\n`).join('');
-
-function fieldOf(value: Value): string {
-  const text = cleanText(String(value ?? ''));
-  return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
-
 const timeOf = (atMs: number): string => new Date(atMs).toISOString();
 
 export const seriesCsv = ({ times, lines }: Series, unit: string): string =>
-  csvOf([
+  formatCsv([
     ['time', ...lines.map(({ name }) => (unit === '' ? name : `${name} (${unit})`))],
     ...times.map((seconds, i) => [
       timeOf(seconds * 1_000),
@@ -26,7 +16,7 @@ export const seriesCsv = ({ times, lines }: Series, unit: string): string =>
   ]);
 
 export const barsCsv = ({ quorum, regions }: Bars): string =>
-  csvOf([
+  formatCsv([
     ['time', 'verdict', ...regions.map(({ region }) => region)],
     ...quorum.map(({ atMs, state }, i) => [
       timeOf(atMs),
@@ -36,7 +26,7 @@ export const barsCsv = ({ quorum, regions }: Bars): string =>
   ]);
 
 export const lanesCsv = (lanes: readonly Lane[]): string =>
-  csvOf([
+  formatCsv([
     ['time', 'region', 'state', 'median (ms)'],
     ...lanes.flatMap(({ region, cells, line }) =>
       cells.map(({ fromMs, toMs, state }) => {

@@ -38,7 +38,7 @@ export function readFilters(query: URLSearchParams, usual: RangeName = '1h'): Fi
     text: query.get('q') ?? '',
     states: SHOWN_STATES.filter((state) => states.includes(state)),
     group: query.get('group'),
-    range: Object.hasOwn(RANGES, range) ? (range as RangeName) : usual,
+    range: Object.hasOwn(RANGES, range) && range !== '7d' ? (range as RangeName) : usual,
   };
 }
 

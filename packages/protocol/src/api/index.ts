@@ -63,3 +63,4 @@ export { GAP_KINDS, GapResource } from './gaps.ts';
 export { ChannelSample, ChannelSampleInput } from './channel-sample.ts';
 export { EscalationResource, RoutingPreview, RoutingPreviewInput } from './routing-preview.ts';
 export { explainMember, listGroupChanges, listResponses, spanOfGroup } from './group-story.ts';
+export * from './csv-tables.ts';

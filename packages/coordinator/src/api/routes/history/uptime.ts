@@ -4,6 +4,7 @@ import {
   DAY_MS,
   Strict,
   TrustMonitorError,
+  UPTIME_CSV,
   UptimeOverview,
   formatTimestamp,
   RequestTime,
@@ -15,6 +16,7 @@ import { readMaintenanceState } from '../../../history/uptime/maintenance-state.
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import { selectMonitorRows, type MonitorRow } from '../../../platform/store/monitor-lists.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
+import { FormatQuery, jsonOrCsv, sendCsv } from '../../http/csv.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { MonitorSelection, filterOf } from '../../http/monitor-selection.ts';
 import { instantOf } from '../../http/pagination.ts';
@@ -23,6 +25,7 @@ import { showTeams } from '../../../platform/teams/index.ts';
 
 const Query = Strict({
   ...MonitorSelection,
+  ...FormatQuery,
   from: Type.Optional(RequestTime('Start of the period. Default: a day before its end.')),
   to: Type.Optional(RequestTime('End of the period, exclusive. Default: now.')),
 });
@@ -35,8 +38,8 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
     operationId: 'getUptimeOverview',
     summary: 'Show uptime, state and last latency of all monitors, over any period',
     querystring: Query,
-    response: { 200: UptimeOverview },
-    handler: async (request): Promise<UptimeOverview> => {
+    response: { 200: jsonOrCsv(UptimeOverview) },
+    handler: async (request, reply) => {
       const { query } = request;
       const nowMs = clock();
       const toMs = Math.min(instantOf(query.to)?.getTime() ?? nowMs, nowMs);
@@ -55,7 +58,7 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
         cutsMs: (id) => born.get(id) ?? [],
       });
       const maintenance = await readMaintenanceState(database, nowMs);
-      return {
+      const overview: UptimeOverview = {
         from: formatTimestamp(span.fromMs),
         to: formatTimestamp(span.toMs),
         total: rows.length,
@@ -64,6 +67,9 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
           ...maintenance(row),
         })),
       };
+      return query.format === 'csv'
+        ? sendCsv(reply, 'uptime', UPTIME_CSV, overview.data)
+        : overview;
     },
   });
 }
