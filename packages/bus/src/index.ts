@@ -33,6 +33,7 @@ export {
   onBatch,
   onBeat,
   onCapture,
+  offerJob,
   onDirectJob,
   onJob,
   onReceipt,

@@ -51,6 +51,7 @@ import {
   type StandingJobs,
 } from '@trustmonitor/protocol';
 import { compress, decompress, isCompressed } from './compression.ts';
+import { publishJobs } from './publish-jobs.ts';
 import type { Bus, Delivery } from './reconnecting-connection.ts';
 
 const encoder = new TextEncoder();
@@ -69,8 +70,18 @@ export function sendJob(bus: Bus, job: Job, agent: string | null = null): boolea
   );
 }
 
+/** Like `sendJob`, but another agent of the region gets the job if this one is not connected. */
+export function offerJob(bus: Bus, job: Job, preferred: string): void {
+  publishJobs(bus, job.region, encode(job), preferred);
+}
+
 /** Sends jobs as compressed JSON lines, at most once. A job with secrets is sent separately. */
-export function sendShortJobs(bus: Bus, region: string, jobs: readonly ShortJob[]): void {
+export function sendShortJobs(
+  bus: Bus,
+  region: string,
+  jobs: readonly ShortJob[],
+  preferred: string | null = null,
+): void {
   const lines: string[] = [];
   const withSecrets: ShortJob[] = [];
   for (const job of jobs) {
@@ -79,10 +90,10 @@ export function sendShortJobs(bus: Bus, region: string, jobs: readonly ShortJob[
   }
   while (lines.length > 0) {
     const text = lines.splice(0, MAX_SHORT_JOBS).join('\n');
-    bus.publish(jobSubject(region), compress(Buffer.from(text)));
+    publishJobs(bus, region, compress(Buffer.from(text)), preferred);
   }
   for (const job of withSecrets) {
-    bus.publish(jobSubject(region), compress(encode(job), { hasSecrets: true }));
+    publishJobs(bus, region, compress(encode(job), { hasSecrets: true }), preferred);
   }
 }
 
@@ -94,21 +105,8 @@ export function onJob(
   onMalformed: OnMalformed,
   handleShort?: (jobs: readonly ShortJob[]) => void,
 ): Subscription {
-  return bus.subscribe(
-    jobSubject(region),
-    ({ subject, data }) => {
-      if (handleShort !== undefined && isCompressed(data)) {
-        const lines = linesOf(decompress(data), MAX_SHORT_JOBS);
-        handleShort(
-          lines.flatMap((line) => decode(subject, line, shortJobParser, onMalformed) ?? []),
-        );
-        return;
-      }
-      const job = decode(subject, data, jobParser, onMalformed);
-      if (job !== null) handle(job);
-    },
-    { queue: jobQueue(region) },
-  );
+  const read = readJobs(handle, onMalformed, handleShort);
+  return bus.subscribe(jobSubject(region), read, { queue: jobQueue(region) });
 }
 
 /** Subscribes to jobs addressed to this agent. */
@@ -117,8 +115,27 @@ export function onDirectJob(
   agent: string,
   handle: (job: Job) => void,
   onMalformed: OnMalformed,
+  handleShort?: (jobs: readonly ShortJob[]) => void,
 ): Subscription {
-  return listen(bus, directJobSubject(agent), jobParser, onMalformed, (job) => handle(job));
+  return bus.subscribe(directJobSubject(agent), readJobs(handle, onMalformed, handleShort));
+}
+
+function readJobs(
+  handle: (job: Job) => void,
+  onMalformed: OnMalformed,
+  handleShort?: (jobs: readonly ShortJob[]) => void,
+): (delivery: Delivery) => void {
+  return ({ subject, data }) => {
+    if (handleShort !== undefined && isCompressed(data)) {
+      const lines = linesOf(decompress(data), MAX_SHORT_JOBS);
+      handleShort(
+        lines.flatMap((line) => decode(subject, line, shortJobParser, onMalformed) ?? []),
+      );
+      return;
+    }
+    const job = decode(subject, data, jobParser, onMalformed);
+    if (job !== null) handle(job);
+  };
 }
 
 export function sendStandingJobs(bus: Bus, agent: string, jobs: StandingJobs): boolean {

@@ -3,6 +3,8 @@ import {
   connectBus,
   onBatch,
   onBeat,
+  offerJob,
+  onDirectJob,
   onJob,
   onReceipt,
   requestBeat,
@@ -259,6 +261,25 @@ describe('compressed messages', () => {
     await expect.poll(() => [lists.length, sent.length]).toEqual([3, 3]);
     expect(lists).toEqual([jobs.slice(0, 50), jobs.slice(50, 60), jobs.slice(60)]);
     expect(sent.map((data) => data.includes(secret))).toEqual([false, false, true]);
+  });
+
+  test('reach the preferred agent, and another of its region once it has stopped listening', async () => {
+    const got: string[] = [];
+    const take = (agent: string) => (jobs: Job | readonly ShortJob[]) => {
+      got.push(`${agent} ${Array.isArray(jobs) ? 'short' : 'full'}`);
+    };
+    const direct = onDirectJob(eu1Bus, 'eu-1', take('eu-1'), note, take('eu-1'));
+    stops.push(direct, onJob(eu2Bus, 'eu', take('eu-2'), note, take('eu-2')));
+    const send = async (): Promise<void> => {
+      await Promise.all([eu1Bus.flush(), eu2Bus.flush()]);
+      sendShortJobs(coordinatorBus, 'eu', [{ ...job(1), check: job(1).check.digest }], 'eu-1');
+      offerJob(coordinatorBus, job(2), 'eu-1');
+    };
+    await send();
+    await expect.poll(() => got).toEqual(['eu-1 short', 'eu-1 full']);
+    direct.unsubscribe();
+    await send();
+    await expect.poll(() => got.slice(2)).toEqual(['eu-2 short', 'eu-2 full']);
   });
 
   test('give a batch back byte for byte; a damaged or oversized one stays unreadable', async () => {

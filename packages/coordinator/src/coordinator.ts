@@ -146,7 +146,7 @@ async function start(
     unstoredWarnings: lasting.unstored.warnings,
     thread,
     leaseTimes,
-    listeners: await openListeners(common, config, closing, alerting, newest),
+    listeners: await openListeners(common, config, closing, alerting, newest, () => loop),
   });
   closing.add(
     answerKeepalives({
@@ -177,9 +177,12 @@ async function openListeners(
   closing: Closing,
   { router, dependencies, own, trust }: Alerting,
   newest: NewestResults,
+  loop: () => WiredLoop['loop'],
 ): Promise<LoopListeners> {
   const tracer = await openTracer(config, log, closing);
-  const causes = await launch(new CauseAnalyser({ database, calm, clock, log }), closing);
+  const journalIndex = () => loop().monitors.journalIndex;
+  const analyser = new CauseAnalyser({ database, journalIndex, calm, clock, log });
+  const causes = await launch(analyser, closing);
   return {
     onAlert: () => router.wake(),
     onCommitted: (written) => {

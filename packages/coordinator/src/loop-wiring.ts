@@ -199,6 +199,7 @@ function createFeatures(
     secondOpinions: new SecondOpinions({
       database: pool.inLane('deciding'),
       places: borrowed,
+      journalIndex: scheduler.journalIndex,
       onOpinion: (monitor, round, opinion) => {
         scheduler.offerOpinion(monitor, { type: 'opinion', at: clock(), round, ...opinion });
         loop().wake();
@@ -240,9 +241,10 @@ function createLoop(
   }: Common,
   config: CoordinatorConfig,
   { push: heartbeats, roster, listeners }: LoopDeps,
-  { scheduler, ownership, leases, stats }: Share,
+  share: Share,
   features: Features & { readonly recoveries: Recoveries },
 ): DecisionLoop {
+  const { scheduler, ownership, leases, stats } = share;
   const database = pool.inLane('deciding');
   const { onObserved } = listeners;
   const { quarantine, brake, secondOpinions } = features;
@@ -252,6 +254,7 @@ function createLoop(
     owner: me.id,
     network,
     announcer: new IncidentAnnouncer(clock, linksOf(config)),
+    journalIndex: scheduler.journalIndex,
     cohorts: new Cohorts(() => scheduler.size),
     isLogged,
     isOnTrial,
@@ -270,7 +273,7 @@ function createLoop(
     keyRings,
     database,
     writer: new TurnWriter({ commit, reportKey, ownership, stats, log }),
-    jobs: new JobSender({ bus, sender, roster, scheduler, ownership, keyRings, brake, clock, log }),
+    jobs: new JobSender({ ...share, bus, sender, roster, keyRings, brake, clock, log }),
     receipts: new ReceiptSender({ bus, heartbeats, stats, onObserved, log }),
     heartbeats,
     exclusions: quarantine,

@@ -77,7 +77,7 @@ export function takeJobs(intake: JobIntake): { run(job: OwnJob): void; stop(): v
     job.endsHold === true ? intake.attest.endHold(job.round) : handle(job, known);
   const open = () => [
     onJob(bus, region, handleFull, refuse, handleShort),
-    onDirectJob(bus, intake.agent, handleFull, refuse),
+    onDirectJob(bus, intake.agent, handleFull, refuse, handleShort),
     onStandingJobs(bus, intake.agent, (jobs) => intake.repeats.take(jobs), refuse),
   ];
   let isStopped = false;

@@ -25,7 +25,11 @@ beforeAll(async () => {
   network = await startNetwork();
   target = await startTarget();
   const seed = createNkeySeed();
-  await network.broker.admit({ nkey: publicNkey(seed), publish: ['tm.v1.job.*'], subscribe: [] });
+  await network.broker.admit({
+    nkey: publicNkey(seed),
+    publish: ['tm.v1.job.*', '_INBOX.*.job'],
+    subscribe: ['_INBOX.raw.>'],
+  });
   raw = await connectBus({ url: network.broker.url, client: 'raw', seed });
   const agent = await network.enrolAgent('eu-1', { TM_ALLOW_TARGETS: '127.0.0.1/32' });
   await agent.start(lines);
@@ -95,6 +99,14 @@ describe('a short job', () => {
     const job = network.job(httpCheck(target.url));
     sendShortJobs(raw, 'eu', [short(job)]);
     expect(await arrived(job.round)).toMatchObject([{ check: job.check.digest, outcome: 'up' }]);
+  });
+
+  test('is also taken from the agent’s own inbox', async () => {
+    const [{ agent } = { agent: '' }] = await arrived(send(httpCheck(target.url)).round);
+    const job = network.job(httpCheck(target.url));
+    // No agent listens for this region, so the job can only arrive directly.
+    sendShortJobs(raw, 'nowhere', [short(job)], agent);
+    expect(await arrived(job.round)).toMatchObject([{ outcome: 'up' }]);
   });
 
   test('with a changed definition is requested in full, not run with the old one', async () => {

@@ -26,6 +26,9 @@ export const HOLD_ABILITY = 'hold-unchanged';
 /** It takes `Job.overdueAfterMs`. */
 export const OVERDUE_ABILITY = 'overdue';
 
+/** It takes short jobs in its own inbox too. */
+export const DIRECT_SHORT_JOBS_ABILITY = 'direct-short-jobs';
+
 /** As a witness, it keeps the log's tail and can cross a gap; see `witness-tail.ts`. */
 export const TAIL_ABILITY = 'log-tail';
 
@@ -75,6 +78,7 @@ export const AGENT_ABILITIES: readonly string[] = [
   RING_DIFFERENCES_ABILITY,
   MOVE_ABILITY,
   REPEAT_ABILITY,
+  DIRECT_SHORT_JOBS_ABILITY,
 ];
 
 /** The abilities without which an agent would drop the check, or run it wrongly. */

@@ -16,7 +16,11 @@ import {
   type Uuid7,
 } from '@trustmonitor/protocol';
 import type { Decisions } from '../../core/rounds/decisions.ts';
-import { selectLastGood, selectResults } from '../../platform/store/rounds/index.ts';
+import {
+  selectLastGood,
+  selectResults,
+  type JournalIndex,
+} from '../../platform/store/rounds/index.ts';
 import { selectIncident, updateExplanation } from '../../platform/store/incidents.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { selectNeighbours, type GroupNeighbour } from './around-table.ts';
@@ -37,6 +41,10 @@ const MAX_INCIDENTS = 500;
 /** After each explanation, as a multiple of its duration. In a wide outage, the incidents that have yet to open come first. */
 const REST = { factor: 9, longestMs: 1_000 };
 
+interface Deps extends TaskDeps, CalmDeps {
+  readonly journalIndex?: () => JournalIndex;
+}
+
 interface Due {
   readonly incident: Uuid7;
   /** In ascending order. */
@@ -50,7 +58,7 @@ interface Due {
 const hasFindings = (result: Result): boolean =>
   result.v !== 1 && (result.findings ?? []).some((finding) => !isAboutAgent(finding));
 
-export class CauseAnalyser extends BackgroundJob<TaskDeps & CalmDeps> {
+export class CauseAnalyser extends BackgroundJob<Deps> {
   protected readonly plan = {
     name: 'explain-incidents',
     failure: 'cannot update the likely cause of an incident',
@@ -121,7 +129,8 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps & CalmDeps> {
     if (incident === null || monitor === null) return false;
     const { definition } = monitor;
     const { regions, explanation } = incident.summary;
-    const good = await selectLastGood(database, [{ monitor: definition.id, round: id }]);
+    const before = { monitor: definition.id, round: id };
+    const good = await selectLastGood(database, [before], this.deps.journalIndex?.());
     const votes = (await selectResults(database, [id])).filter(({ counted }) => counted);
     const opened = {
       id,
@@ -132,7 +141,8 @@ export class CauseAnalyser extends BackgroundJob<TaskDeps & CalmDeps> {
       neighbours,
       later: await selectLaterRounds(database, definition.id, id),
     };
-    const around = await lookAround(database, explanation?.failedAtMs ?? incident.openedAtMs);
+    const near = [definition.id, ...neighbours.map((one) => one.monitor)];
+    const around = await lookAround(database, explanation?.failedAtMs ?? incident.openedAtMs, near);
     const newer = (await explain(database, [opened], around)).get(id);
     if (newer !== undefined && !isDeepStrictEqual(newer, explanation))
       await updateExplanation(database, id, newer);

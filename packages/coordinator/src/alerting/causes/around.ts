@@ -14,11 +14,15 @@ export interface Around {
 /** Stands for a monitor that some who read the explanation may not see. */
 export const UNNAMED = 'a monitor of another team';
 
-/** Read once for all monitors that fail at that time. */
-export async function lookAround(db: Queryable, atMs: number): Promise<Around> {
+/** Read once for all monitors that fail at that time. `monitors` are those and their neighbours. */
+export async function lookAround(
+  db: Queryable,
+  atMs: number,
+  monitors: readonly string[],
+): Promise<Around> {
   return {
     windows: await runningWindows(db, atMs),
-    memberships: await selectMemberships(db),
+    memberships: await selectMemberships(db, monitors),
   };
 }
 

@@ -49,7 +49,10 @@ export async function selectFailedRounds(
     const from = new Date(Math.max(0, ...good.map(({ round }) => uuid7Time(round) + 1)));
     return [monitor, { from, to: null, before: last }] as const;
   });
-  const pages = await selectRoundPages(db, new Map(filters), ROUNDS_BACK - 1);
+  // The round that ends a run of failures is never steady, so steady ones cannot change the run.
+  const pages = await selectRoundPages(db, new Map(filters), ROUNDS_BACK - 1, {
+    skipsJournal: true,
+  });
   return new Map(failures.map(({ monitor, last }) => [monitor, listRun(last, pages.get(monitor))]));
 }
 

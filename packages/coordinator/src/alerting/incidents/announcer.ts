@@ -6,7 +6,11 @@ import { incidentFacts } from '../messages/facts.ts';
 import type { LinkSettings } from '../messages/links.ts';
 import { lookAround } from '../causes/around.ts';
 import { explain, type Opened } from '../causes/explain.ts';
-import { selectLastGood, type Before } from '../../platform/store/rounds/index.ts';
+import {
+  selectLastGood,
+  type Before,
+  type JournalIndex,
+} from '../../platform/store/rounds/index.ts';
 import type { Announcer, ProvenStep, SummarisedStep } from '../../core/signing/record-incident.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -30,8 +34,12 @@ export class IncidentAnnouncer implements Announcer {
   }
 
   /** An opening also gets its likely cause. */
-  async summarise(tx: Queryable, steps: readonly ProvenStep[]): Promise<SummarisedStep[]> {
-    const lastGood = await selectLastGood(tx, steps.flatMap(beforeOpening));
+  async summarise(
+    tx: Queryable,
+    steps: readonly ProvenStep[],
+    journalIndex?: JournalIndex,
+  ): Promise<SummarisedStep[]> {
+    const lastGood = await selectLastGood(tx, steps.flatMap(beforeOpening), journalIndex);
     const opened: Opened[] = [];
     const summarised = steps.map(({ step, results }) => {
       if (step.effect.step !== 'open') return { ...step, summary: summarise(step, results) };
@@ -43,7 +51,8 @@ export class IncidentAnnouncer implements Announcer {
       return { ...step, summary };
     });
     if (opened.length === 0) return summarised;
-    const explanations = await explain(tx, opened, await lookAround(tx, this.#clock()));
+    const ids = opened.map(({ monitor }) => monitor.id);
+    const explanations = await explain(tx, opened, await lookAround(tx, this.#clock(), ids));
     return summarised.map((step) => {
       const explanation = explanations.get(step.effect.incident.id);
       return { ...step, summary: { ...step.summary, ...(explanation && { explanation }) } };

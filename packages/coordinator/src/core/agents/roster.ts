@@ -6,6 +6,7 @@ import {
   CHECK_KINDS,
   checkKindOf,
   CONTAINER_SOCKET_PLUGIN,
+  DIRECT_SHORT_JOBS_ABILITY,
   fnv1a,
   isEphemeral,
   matchRegions,
@@ -294,6 +295,23 @@ export class AgentRoster {
       regions.set(region, reports && regions.get(region) !== false);
     }
     return [...regions.keys()].filter((region) => regions.get(region));
+  }
+
+  /** The region's agents that were just heard, by name. Empty if one of them cannot be sent short jobs directly. */
+  listAddressable(region: string): string[] {
+    const nowMs = this.#deps.clock();
+    const agents = [...this.#statuses.values()]
+      .filter((one) => one.region === region && nowMs - one.lastSeenAtMs <= RECENT_MS)
+      .map(({ agent }) => agent)
+      .filter((agent) => !this.hasConfirmedDrain(agent));
+    const { ring } = this.#deps.keyRings;
+    // Jobs carry secrets, so the key ring must confirm the region that a keepalive claims.
+    const voters = new Set(
+      ring.voters().flatMap((one) => (one.region === region ? one.agent : [])),
+    );
+    const isAddressable = (agent: string): boolean =>
+      voters.has(agent) && this.announces(agent, DIRECT_SHORT_JOBS_ABILITY) === true;
+    return agents.every(isAddressable) ? agents.toSorted() : [];
   }
 
   readDiagnostics(agent: string): AgentDiagnostics | undefined {

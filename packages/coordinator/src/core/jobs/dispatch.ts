@@ -1,5 +1,5 @@
 /** Turns the engine's requests into one job per region on the bus. */
-import { sendJob, sendShortJobs, type Bus } from '@trustmonitor/bus';
+import { offerJob, sendJob, sendShortJobs, type Bus } from '@trustmonitor/bus';
 import {
   HOLD_STEP_MS,
   RESULT_FORMAT,
@@ -37,6 +37,8 @@ export interface DispatchContext extends Sender {
   readonly owned?: readonly number[];
   /** Whether the region's agents should have the definition. Absent if jobs cannot be resent. */
   readonly knowsCheck?: (region: string, scheduled: ScheduledMonitor) => boolean;
+  /** The region's agent for this turn's jobs whose results may wait (`preferred-agent.ts`). */
+  readonly preferAgent?: (region: string) => string | null;
   /** The monitors' states after this turn. Absent for jobs that never become evidence. */
   readonly states?: ReadonlyMap<string, { readonly state: MonitorState }>;
   /** This turn's results. Absent for jobs whose failures are not investigated. */
@@ -160,7 +162,7 @@ function isUnreached({ result }: Pick<ResultRow, 'result'>, { round }: Ask): boo
 
 /** Sends jobs at most once. A lost job is an abstention, and the engine asks again. */
 export function dispatch(asks: readonly MonitorEffect<Ask>[], context: DispatchContext): void {
-  const { bus, roster, log, knowsCheck } = context;
+  const { bus, roster, log, knowsCheck, preferAgent } = context;
   const short = new Map<string, ShortJob[]>();
   for (const ask of asks) {
     for (const job of buildJobs(ask, context)) {
@@ -170,12 +172,15 @@ export function dispatch(asks: readonly MonitorEffect<Ask>[], context: DispatchC
         const jobs = short.get(region) ?? [];
         jobs.push({ ...job, check: job.check.digest });
         short.set(region, jobs);
-      } else sendFull(job, agent, context);
+      } else {
+        const mayWait = agent === null && (ask.effect.hold !== undefined || mayBeShort(ask));
+        sendFull(job, agent, context, mayWait ? preferAgent?.(region) : null);
+      }
     }
   }
   for (const [region, jobs] of short) {
     try {
-      sendShortJobs(bus, region, jobs);
+      sendShortJobs(bus, region, jobs, preferAgent?.(region));
     } catch (error) {
       log.error({ err: error, region }, 'cannot send jobs');
     }
@@ -208,9 +213,15 @@ export function dispatchAgain(
     sendFull({ ...job, routine: true }, agent, context);
 }
 
-export function sendFull(job: Job, agent: string | null, { bus, log }: DispatchContext): void {
+export function sendFull(
+  job: Job,
+  agent: string | null,
+  { bus, log }: DispatchContext,
+  preferred: string | null = null,
+): void {
   try {
-    sendJob(bus, job, agent);
+    if (preferred === null) sendJob(bus, job, agent);
+    else offerJob(bus, job, preferred);
   } catch (error) {
     // For example, over the broker's size limit. Only this monitor becomes unknown.
     const { monitor, region, round } = job;

@@ -1,8 +1,10 @@
 /** Sends short jobs to agents that should have the definition, and full jobs on request. */
 import { HOLD_ABILITY } from '@trustmonitor/protocol';
+import { choosePreferredAgent } from '../agents/preferred-agent.ts';
 import type { AgentRoster } from '../agents/roster.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
+import type { Part } from '../../platform/leases/plan.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Decisions } from '../rounds/decisions.ts';
 import type { MonitorEffect, Ask, HoldEnded } from '../rounds/effects.ts';
@@ -20,10 +22,12 @@ export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log' | 'is
   readonly sender: Sender;
   readonly roster: Pick<
     AgentRoster,
-    'chooseAgent' | 'takesWarn' | 'keepsChecksSince' | 'announces'
+    'chooseAgent' | 'takesWarn' | 'keepsChecksSince' | 'announces' | 'listAddressable'
   >;
   readonly scheduler: Pick<Scheduler, 'get' | 'pacer'>;
   readonly ownership: { readonly owned: Epochs };
+  /** Without them, the broker chooses the agent of every job. */
+  readonly leases?: { readonly part: Part };
   readonly keyRings: Pick<KeyRings, 'members' | 'ring'>;
   readonly brake: { readonly sinceMs: number | null };
   readonly clock: Clock;
@@ -33,6 +37,7 @@ export class JobSender {
   readonly #deps: JobSenderDeps;
   /** Of the latest turn, which the scheduler lacks until its commit. */
   #decided: Decisions['states'] = new Map();
+  #turns = 0;
 
   constructor(deps: JobSenderDeps) {
     this.#deps = deps;
@@ -54,6 +59,7 @@ export class JobSender {
       ...this.#context(brakeSinceMs),
       states,
       results,
+      preferAgent: this.#preferAgents(),
       mayFailWidely: (monitor) => scheduler.pacer.mayFailWidely(monitor),
       // A newly started agent gets full jobs until each region has had its turn.
       knowsCheck: (region, { definition }) =>
@@ -75,6 +81,19 @@ export class JobSender {
       if (state.revision === scheduled.revision)
         dispatchAgain({ ...scheduled, state }, voter, context);
     }
+  }
+
+  /** One agent of each region for the whole turn, so that its short jobs share a message. */
+  #preferAgents(): (region: string) => string | null {
+    const { roster, leases } = this.#deps;
+    const turn = (this.#turns += 1);
+    const chosen = new Map<string, string | null>();
+    return (region) => {
+      if (leases === undefined) return null;
+      if (!chosen.has(region))
+        chosen.set(region, choosePreferredAgent(roster.listAddressable(region), leases.part, turn));
+      return chosen.get(region) ?? null;
+    };
   }
 
   /** Only the broker knows which agent of a region has the job, so all are told. */

@@ -75,6 +75,7 @@ export async function commitTurn(commit: Commit, deps: CommitDeps): Promise<void
   const rows = listRows(commit.decisions, deps);
   const stored = await withQueuedCalls(deps.database, (tx) => writeTurn(tx, commit, rows, deps));
   if (stored !== 'before') rows.plan.adopt(stored.joined);
+  deps.journalIndex?.add(rows.journal);
   deps.onStored?.(commit.turn);
 }
 

@@ -34,7 +34,10 @@ const MAX_BYTES_PER_TURN = 4 * 1024 * 1024;
  * turns slow down, rounds then open late instead of timing out and escalating to all regions.
  */
 const MAX_DUE_PER_TURN = 500;
-/** Due rounds wait 1 ms per 1,000 monitors, so that many share a turn and a message. */
+/**
+ * Due rounds wait 1 ms per 1,000 monitors, so that many share a turn and a message. With a third of the network's monitors,
+ * they wait three times as long as with all: otherwise each coordinator would take as many turns as a lone one.
+ */
 const LONGEST_GRACE_MS = 50;
 /** In a small network, a batch waits this long for those of other regions: a commit costs more than its results. */
 const GATHER = { waitMs: 15, upToMonitors: 2_000 };
@@ -65,7 +68,7 @@ export interface DecisionLoopDeps extends TurnDeps {
 export class DecisionLoop {
   readonly stats: LoopStats;
   /** The monitors of the owned shards. */
-  readonly monitors: Pick<Scheduler, 'all' | 'get' | 'size' | 'pacer'>;
+  readonly monitors: Pick<Scheduler, 'all' | 'get' | 'size' | 'pacer' | 'journalIndex'>;
   readonly quarantine: Exclusions;
   readonly brake: Brake;
   readonly #deps: DecisionLoopDeps & FailedCommitDeps;
@@ -240,13 +243,14 @@ export class DecisionLoop {
   }
 
   #waitMs(): number {
-    const { ownership, scheduler, clock } = this.#deps;
+    const { ownership, leases, scheduler, clock } = this.#deps;
     if (ownership.hasChanges) return 0;
     if (this.#isPaused()) return LONGEST_WAIT_MS;
     if (this.#backlog.size + this.#overdue.length > 0) return 0;
     const dueAt = scheduler.nextDueAt;
     if (dueAt === null) return LONGEST_WAIT_MS;
-    const graceMs = Math.min(LONGEST_GRACE_MS, Math.floor(scheduler.size / 1_000));
+    const parts = Math.max(1, leases.shardCount / Math.max(1, ownership.owned.size));
+    const graceMs = Math.min(LONGEST_GRACE_MS, Math.floor((scheduler.size * parts ** 2) / 1_000));
     return Math.min(dueAt + graceMs - clock(), LONGEST_WAIT_MS);
   }
 

@@ -28,6 +28,7 @@ import { haveSameHost } from './private-targets.ts';
 import { nextTick } from './schedule.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
+import { JournalIndex } from '../../platform/store/rounds/index.ts';
 import { SharedValues } from './shared-values.ts';
 import { TimerHeap } from './timer-heap.ts';
 
@@ -62,6 +63,8 @@ export type MonitorProgress = Pick<ScheduledMonitor, 'state' | 'nextTickAt' | 'a
 export class Scheduler {
   /** Decides when a round that is due may open. */
   readonly pacer: Pacer;
+  /** Where the monitors' steady rounds are stored. */
+  readonly journalIndex = new JournalIndex();
   readonly #secretBox: SecretBox;
   readonly #monitors = new Map<string, ScheduledMonitor>();
   readonly #shared = new SharedValues();
@@ -127,7 +130,9 @@ export class Scheduler {
     const definition = this.#shared.ofMonitor(stored.definition);
     const before = this.#monitors.get(definition.id);
     if (before !== undefined && before.revision >= revision) return;
-    this.forget(definition.id);
+    // An edit leaves its rounds where they are.
+    if (definition.enabled) this.#remove(definition.id);
+    else this.forget(definition.id);
     if (!definition.enabled) return;
     const secrets = this.#secretBox.openAll(definition.id, stored.sealedSecrets);
     const config = buildEngineConfig(definition);
@@ -156,6 +161,11 @@ export class Scheduler {
   }
 
   forget(id: string): void {
+    this.journalIndex.forget(id);
+    this.#remove(id);
+  }
+
+  #remove(id: string): void {
     this.#edits += 1;
     const scheduled = this.#monitors.get(id);
     if (scheduled === undefined) return;

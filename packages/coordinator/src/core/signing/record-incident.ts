@@ -13,7 +13,7 @@ import {
 } from '../../platform/store/incidents.ts';
 import type { Loggable } from '../../platform/store/log.ts';
 import { selectBatches } from '../../platform/store/batches.ts';
-import { selectResults } from '../../platform/store/rounds/index.ts';
+import { selectResults, type JournalIndex } from '../../platform/store/rounds/index.ts';
 import type { MonitorEffect, IncidentEffect } from '../rounds/effects.ts';
 import type { LateNews } from '../rounds/late-news.ts';
 import { signAwaited } from './awaited-results.ts';
@@ -32,7 +32,11 @@ export interface SummarisedStep extends IncidentStep {
 
 /** Puts incidents into words. It works in the commit's transaction, so that no alert can be lost. */
 export interface Announcer {
-  summarise(tx: Queryable, steps: readonly ProvenStep[]): Promise<SummarisedStep[]>;
+  summarise(
+    tx: Queryable,
+    steps: readonly ProvenStep[],
+    journalIndex?: JournalIndex,
+  ): Promise<SummarisedStep[]>;
   queueAlerts(tx: Queryable, steps: readonly SummarisedStep[]): Promise<void>;
   completeIncidents(tx: Queryable, news: readonly LateNews[]): Promise<void>;
 }
@@ -46,6 +50,8 @@ export interface RecordingDeps {
   readonly isDateDoubtful: boolean;
   readonly network: string;
   readonly announcer: Announcer;
+  /** Finds the checks before an outage. Without it, as for a past outage, the journal is searched. */
+  readonly journalIndex?: JournalIndex;
   readonly clock: Clock;
   /** Whether agents that were cut off have seen the monitor fail, and have yet to deliver that. */
   readonly awaitsResults?: (monitor: string) => boolean;
@@ -60,7 +66,7 @@ export async function recordIncidents(
   const records: Loggable[] = [];
   for (const wave of splitIntoWaves(steps)) {
     const proven = await loadSignedVotes(tx, wave);
-    const summarised = await deps.announcer.summarise(tx, proven);
+    const summarised = await deps.announcer.summarise(tx, proven, deps.journalIndex);
     await storeIncidents(tx, summarised);
     records.push(...(await signSteps(tx, proven, deps)));
     await deps.announcer.queueAlerts(tx, summarised);

@@ -7,7 +7,11 @@ import type { Borrowed, Opinion } from '@trustmonitor/quorum';
 import { withTimeLimit } from '@trustmonitor/timeouts';
 import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { MonitorEffect, Borrow } from '../../core/rounds/effects.ts';
-import { selectLastGood, selectResults } from '../../platform/store/rounds/index.ts';
+import {
+  selectLastGood,
+  selectResults,
+  type JournalIndex,
+} from '../../platform/store/rounds/index.ts';
 import { exposureOf, suspectIn, type Exposure } from './exposure.ts';
 import { isLinkCut } from './own-link.ts';
 import { reasonOf, type Answer, type BorrowedPlace, type Question } from './place.ts';
@@ -25,6 +29,7 @@ const ANSWERS_COUNT_MS = 600_000;
 
 interface Deps extends TaskDeps {
   readonly places: BorrowedPlaces;
+  readonly journalIndex?: JournalIndex;
   readonly onOpinion: (monitor: string, round: Uuid7, opinion: Opinion) => void;
 }
 
@@ -102,12 +107,12 @@ export class SecondOpinions {
   }
 
   async #ownSide({ scheduled: { definition }, effect }: MonitorEffect<Borrow>) {
-    const { database, places } = this.#deps;
+    const { database, places, journalIndex } = this.#deps;
     const { round } = effect;
     const stored = await selectResults(database, [round]);
     const results = stored.flatMap(({ result, counted }) => (counted ? [result] : []));
     const seen = results.find(({ outcome }) => (outcome === 'down') === (effect.own === 'down'));
-    const good = await selectLastGood(database, [{ monitor: definition.id, round }]);
+    const good = await selectLastGood(database, [{ monitor: definition.id, round }], journalIndex);
     const known = [...results, ...(good.get(definition.id) ?? [])];
     return {
       own: ownViewOf(seen ?? { failure: null, response: null }),

@@ -43,7 +43,7 @@ import type { Database } from '../store/database.ts';
 import { releaseShards, takeShards, type Epochs } from './lease-table.ts';
 import { notify } from '../store/notifications.ts';
 import type { BrokerLink } from './broker-link.ts';
-import { planLeases, untilExpiry } from './plan.ts';
+import { findPart, planLeases, untilExpiry, type Part } from './plan.ts';
 import { renew } from './renewal-table.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 import type { CalmDeps } from '../runtime/calm.ts';
@@ -95,6 +95,7 @@ export class LeaseManager {
   /** When a renewal or a turn last reached the disk. */
   #flushedAt = -Infinity;
   #shardCount = SHARD_COUNT;
+  #part: Part = { from: 0, to: 1 };
 
   constructor(deps: LeaseManagerDeps) {
     this.#deps = deps;
@@ -114,6 +115,11 @@ export class LeaseManager {
   /** The total in the network. */
   get shardCount(): number {
     return this.#shardCount;
+  }
+
+  /** Its place among the coordinators, as of the last renewal. */
+  get part(): Part {
+    return this.#part;
   }
 
   /** Takes its share of the free shards, and resolves once they are loaded. */
@@ -167,6 +173,7 @@ export class LeaseManager {
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
     this.#shardCount = leases.length;
     const view = { leases, live, me: me.id, nowMs };
+    this.#part = findPart(view);
     const { take, release } = planLeases(view);
     for (const [shard, epoch] of await takeShards(database, me.id, take, ttlSeconds)) {
       owned.set(shard, epoch);

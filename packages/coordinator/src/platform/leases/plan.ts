@@ -11,8 +11,8 @@
  * An owned shard is never taken. Taking or splitting raises the epoch, which fences an owner that was
  * paused.
  *
- * Shares are fair if they differ by at most one. The coordinators that hold the most keep the
- * larger shares, so a fair distribution never moves. A free shard goes to the coordinator with the
+ * Shares are fair if they differ by at most one, and the leader has a smaller one, because it also has the duties. Of
+ * the others, those that hold the most keep the larger shares, so a fair distribution never moves. A free shard goes to the coordinator with the
  * fewest. All compute the same plan; if two saw different states, the database picks the winner.
  * Surplus shards are released one at a time, and only while none is free. The highest goes first,
  * because shard 0 carries the duties and should move least.
@@ -30,6 +30,7 @@
  * broker outage moves nothing, and a reconnected coordinator regains its share from the others'
  * surplus.
  */
+import { DUTY_SHARD } from '@trustmonitor/protocol';
 import type { BrokerState } from './broker-link.ts';
 
 /** A row of the table `shard`. A free one has no owner, or has expired. */
@@ -97,6 +98,19 @@ export function untilExpiry({ leases, me, nowMs }: LeaseView): number {
   return Math.min(...left.filter((ms) => ms > 0));
 }
 
+/** A stretch between 0 and 1. */
+export interface Part {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** This coordinator's place if all shards are lined up by their owners. The parts of coordinators do not overlap. */
+export function findPart({ leases, me }: LeaseView): Part {
+  const count = (test: (owner: string) => boolean): number =>
+    leases.filter(({ owner }) => test(owner ?? '')).length / leases.length;
+  return { from: count((owner) => owner < me), to: count((owner) => owner <= me) };
+}
+
 interface Share {
   readonly owned: number;
   readonly fair: number;
@@ -115,9 +129,13 @@ function sharesOf(
   }
   const smaller = Math.floor(leases.length / owned.size);
   const larger = leases.length % owned.size;
+  const leader = leases.find((lease) => lease.shard === DUTY_SHARD && !isFree(lease))?.owner;
+  const leads = (id: string): number => Number(id === leader && smaller > 0);
   return new Map(
     [...owned]
-      .toSorted(([a, holdsA], [b, holdsB]) => holdsB - holdsA || compare(a, b))
+      .toSorted(
+        ([a, holdsA], [b, holdsB]) => leads(a) - leads(b) || holdsB - holdsA || compare(a, b),
+      )
       .map(([owner, count], i) => [owner, { owned: count, fair: smaller + (i < larger ? 1 : 0) }]),
   );
 }

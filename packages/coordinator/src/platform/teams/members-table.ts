@@ -26,9 +26,14 @@ export async function selectUnclaimedMonitors(
 /** By monitor; those of no team are left out. */
 export type Memberships = ReadonlyMap<string, readonly string[]>;
 
-export async function selectMemberships(db: Queryable): Promise<Memberships> {
+export async function selectMemberships(
+  db: Queryable,
+  among: readonly string[] | null = null,
+): Promise<Memberships> {
   const { rows } = await db.query<Pick<TeamMonitor, 'id' | 'teams'>>(
-    `select id, teams from monitor where teams <> '{}' and exists (select from team)`,
+    `select id, teams from monitor where teams <> '{}' and exists (select from team)
+        and ($1::text[] is null or id = any($1))`,
+    [among],
   );
   return new Map(rows.map(({ id, teams }) => [id, teams]));
 }

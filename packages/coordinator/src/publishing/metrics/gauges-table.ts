@@ -1,6 +1,7 @@
 /** Gauges of the stored state, identical on every coordinator. */
 import { IS_UNDELIVERED } from '../../alerting/channels/outbox-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
+import { polled } from '../../platform/store/has-rows.ts';
 
 export interface StoredGauges {
   readonly openIncidents: number;
@@ -33,4 +34,17 @@ export async function selectGauges(db: Queryable): Promise<StoredGauges> {
               where ${IS_UNDELIVERED}) waiting`,
   );
   return rows[0] as StoredGauges;
+}
+
+/** The id that follows the first `limit` watched monitors; none if there are no more. */
+export async function selectFirstOmitted(db: Queryable, limit: number): Promise<string[]> {
+  const { rows } = await polled(db).query<{ id: string }>(
+    `select m.id from (select id, revision from monitor where deleted_at is null order by id collate "C" offset 0) as m
+      where (select (definition ->> 'enabled')::boolean from monitor_revision
+              where monitor = m.id and revision = m.revision) is not false
+      order by m.id collate "C" offset $1 limit 1`,
+    [limit],
+    { isCacheable: true },
+  );
+  return rows.map(({ id }) => id);
 }

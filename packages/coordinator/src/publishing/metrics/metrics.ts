@@ -5,7 +5,7 @@ import { coalesce } from '../../platform/runtime/coalesce.ts';
 import type { LoopStats } from '../../core/loop/loop-stats.ts';
 import type { Ending } from '../../alerting/self-monitoring/expiry/expiries.ts';
 import type { GateStats } from '../deploy-gate/stats.ts';
-import { selectGauges, type StoredGauges } from './gauges-table.ts';
+import { selectFirstOmitted, selectGauges, type StoredGauges } from './gauges-table.ts';
 import { listMembers, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';
 import { anomalyFamilies, type Followed } from './anomaly-metrics.ts';
 import { agentFamilies, type FleetDeps } from './agent-metrics.ts';
@@ -20,7 +20,7 @@ import { regionFamilies, regionGauges } from './region-metrics.ts';
 import { sloFamilies, sloGauges } from './slo-metrics.ts';
 import { storedFamilies } from './stored-metrics.ts';
 import { trafficFamilies, trafficGauges } from './traffic-metrics.ts';
-import type { GaugesDeps } from './cached-gauges.ts';
+import { CachedGauges, type GaugesDeps } from './cached-gauges.ts';
 import { Reach, listOwn } from '../../platform/teams/index.ts';
 import { listFailingJobs, listJobs } from '../../platform/runtime/background-job.ts';
 
@@ -54,10 +54,15 @@ export class Metrics {
   readonly #dora: ReturnType<typeof doraGauges>;
   readonly #traffic: ReturnType<typeof trafficGauges>;
   readonly #regions: ReturnType<typeof regionGauges>;
+  /** The first monitor of the whole network that gets no series, if there is one. */
+  readonly #omitted: CachedGauges<string>;
   readonly #exposeAll = coalesce(() => this.#expose());
 
   constructor(deps: MetricsDeps) {
     this.#deps = deps;
+    this.#omitted = new CachedGauges(deps, 'monitors', () =>
+      selectFirstOmitted(deps.database, deps.limit),
+    );
     this.#slos = sloGauges(deps);
     this.#dora = doraGauges(deps);
     this.#traffic = trafficGauges(deps);
@@ -73,7 +78,7 @@ export class Metrics {
     const { database, anomalies } = this.#deps;
     await within(
       DATABASE_LIMIT_MS,
-      Promise.all([this.#slos.refresh(), this.#regions.refresh()]),
+      Promise.all([this.#omitted.refresh(), this.#slos.refresh(), this.#regions.refresh()]),
       () => undefined,
     );
     const own = new Set(await reach.ids(database));
@@ -101,6 +106,7 @@ export class Metrics {
     const stored = await this.#stored();
     // A slower refresh serves the next scrape.
     const refreshed = Promise.all([
+      this.#omitted.refresh(),
       this.#slos.refresh(),
       this.#dora.refresh(),
       this.#traffic.refresh(),
@@ -184,13 +190,17 @@ export class Metrics {
 
   /** Only the `probe_*` series, which do not overlap between coordinators. */
   probes(): Iterable<Family> {
+    void this.#omitted.refresh();
     return probeFamilies(this.#monitors().shown.flatMap((scheduled) => this.probesOf(scheduled)));
   }
 
   #monitors(): { readonly all: ScheduledMonitor[]; readonly shown: ScheduledMonitor[] } {
     const { monitors, newest, limit } = this.#deps;
     const all = [...monitors.all()].toSorted(byId);
-    const shown = all.slice(0, limit);
+    const [omitted] = this.#omitted.known;
+    const shown = all
+      .slice(0, limit)
+      .filter(({ definition: { id } }) => omitted === undefined || id < omitted);
     newest.retain(new Set(shown.map(({ definition }) => definition.id)));
     return { all, shown };
   }

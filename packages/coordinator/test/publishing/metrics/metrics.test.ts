@@ -174,6 +174,27 @@ test('the monitor limit is enforced, and omitted monitors are counted', async ()
   await network.restart();
 });
 
+test('the monitor limit holds for all coordinators together', async () => {
+  const limited = { metrics: { isPublic: true, monitors: 2 } };
+  const ids = Array.from({ length: 12 }, (_, i) => `aa-${10 + i}`);
+  for (const id of ids) await network.api.create(id, { interval: '1d' });
+  await network.stop();
+  const both = [await network.start(limited), await network.start(limited)];
+  const listShown = async (): Promise<string[] | null> => {
+    const texts = await Promise.all(
+      both.map(async ({ url }) => (await fetch(`${url}/metrics`)).text()),
+    );
+    if (!texts.every((text) => text.includes('\ntrustmonitor_shards_held 8\n'))) return null;
+    return [...texts.join('').matchAll(/verdict_info\{monitor="([^"]+)/g)]
+      .map(([, id]) => id!)
+      .toSorted();
+  };
+  await expect.poll(listShown).toEqual(ids.slice(0, 2));
+  for (const id of ids) await network.api.call('DELETE', `/v1/monitors/${id}`);
+  for (const one of both) await network.stop(one);
+  await network.start();
+});
+
 test('Uptime Kuma’s windows have the uptime and mean latency of a day, a month and a year', async () => {
   network.voteAll('aged', 'abstain');
   await network.api.create('aged', { name: 'Aged', labels: { bare: '' } });

@@ -6,6 +6,7 @@
  *     retention    -> rows in `kept_round` and `kept_result` for what evidence needs; the rest is dropped
  */
 export { hourOf } from './blocks-table.ts';
+export { JournalIndex } from './journal-index.ts';
 export { appendToJournal, encodeJournal, insertJournalRows } from './journal-table.ts';
 export { LONGEST_STEADY_MS, phaseMs, readJournalRows, type JournalRows } from './journal-table.ts';
 export { deleteDueHours, keepRounds, KEPT_BATCHES, ROUND_PARTITIONS } from './kept-table.ts';

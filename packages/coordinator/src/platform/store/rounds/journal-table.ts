@@ -6,6 +6,7 @@
  */
 import { fnv1a, HOUR_MS, MINUTE_MS, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../runtime/grouped.ts';
+import { partsOf } from '../../runtime/parts.ts';
 import { startSlices } from '../../runtime/yield.ts';
 import { bytesArray, plainArray, textArray, timeArray } from '../arrays.ts';
 import { markOf, type TimeRange } from './blocks-table.ts';
@@ -36,11 +37,14 @@ export const phaseMs = (monitor: string): number => fnv1a(monitor) % PERIOD_MS;
 /** Sorts by phase. Two monitors may share a key. */
 const keyOf = (monitor: string): number => phaseMs(monitor) * 0x10000 + (fnv1a(monitor) >>> 16);
 
-const minuteOf = (round: Uuid7): number => Math.floor(uuid7Time(round) / MINUTE_MS) * MINUTE_MS;
+export const minuteOf = (round: Uuid7): number =>
+  Math.floor(uuid7Time(round) / MINUTE_MS) * MINUTE_MS;
 
 /** Rounds in their stored form. */
 export interface JournalRows {
   readonly ids: readonly Uuid7[];
+  /** For each row, the monitors of its rounds. */
+  readonly monitors: readonly (readonly string[])[];
   readonly values: Arguments;
 }
 
@@ -59,6 +63,7 @@ export function encodeJournal(all: readonly WholeRound[]): JournalRows {
   const rows = splitIntoRows(all);
   const ids = rows.map(({ id }) => id);
   const rounds = rows.flatMap((row) => row.rounds);
+  const monitors = rows.map((row) => row.rounds.map(({ round }) => round.monitor));
   let end = 0;
   const values = {
     journal_ids: plainArray(ids),
@@ -66,11 +71,11 @@ export function encodeJournal(all: readonly WholeRound[]): JournalRows {
     journal_minutes: timeArray(rows.map(({ minuteMs }) => minuteMs)),
     journal_entries: bytesArray(rows.map((row) => encodeEntries(row.rounds))),
     journal_ends: plainArray(rows.map((row) => (end += row.rounds.length))),
-    round_monitors: textArray(rounds.map(({ round }) => round.monitor)),
+    round_monitors: textArray(monitors.flat()),
     round_keys: plainArray(rounds.map(({ key }) => key)),
     round_marks: plainArray(rounds.map(({ round }) => markOf(round.id))),
   };
-  return { ids, values };
+  return { ids, monitors, values };
 }
 
 interface NewRow {
@@ -182,6 +187,50 @@ export async function* readJournalRows(
       yield { id, rounds: decodeEntries(entries, Array<boolean>(size).fill(true)) };
     }
   }
+}
+
+/** Like `readJournal`, but reads only the rows that `listRows` names for the monitors. */
+export async function* readListedRows(
+  db: Queryable,
+  monitors: ReadonlySet<string>,
+  listRows: (monitor: string) => readonly Uuid7[],
+): AsyncGenerator<Pick<JournalPart, 'rounds'>> {
+  const places = [...monitors].flatMap((monitor) =>
+    listRows(monitor).map((id) => ({ id, monitor })),
+  );
+  const byRow = grouped(places, ({ id }) => id);
+  const listWanted = (id: Uuid7): string[] =>
+    (byRow.get(id) ?? []).flatMap(({ monitor }) => (monitors.has(monitor) ? monitor : []));
+  for (const some of partsOf([...byRow.keys()].toSorted().toReversed(), ROWS_AT_ONCE)) {
+    const ids = some.filter((id) => listWanted(id).length > 0);
+    if (ids.length === 0) continue;
+    const { rows } = await db.query<Omit<Row, 'marks'>>(
+      'select id, to_json(keys) as keys, entries from journal where id = any($1::uuid[]) order by id desc',
+      [plainArray(ids)],
+    );
+    for (const { id, keys, entries } of rows) {
+      const wanted = new Set(listWanted(id).map(keyOf));
+      const rounds = decodeEntries(
+        entries,
+        keys.map((key) => wanted.has(key)),
+      );
+      yield { rounds: rounds.filter(({ round }) => monitors.has(round.monitor)).toReversed() };
+    }
+  }
+}
+
+/** When the journal begins, and when its newest `count` rows do. Null if it has no more than those. */
+export async function selectJournalStarts(
+  db: Queryable,
+  count: number,
+): Promise<{ readonly allMs: number; readonly newestMs: number } | null> {
+  const { rows } = await db.query<{ first: Uuid7; last: Uuid7 }>(
+    `select (select id from journal order by id limit 1) as first, id as last
+       from journal order by id desc offset $1 limit 1`,
+    [count],
+  );
+  const [row] = rows;
+  return row ? { allMs: minuteOf(row.first), newestMs: uuid7Time(row.last) + 1 } : null;
 }
 
 /** All of `readJournal`. */

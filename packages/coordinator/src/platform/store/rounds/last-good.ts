@@ -8,11 +8,20 @@ import {
 } from '@trustmonitor/protocol';
 import { findPackedSince, packedHours, unpackBlock } from './blocks-table.ts';
 import type { Queryable } from '../database.ts';
-import { readJournal } from './journal-table.ts';
+import { ROUNDS_BACK, type JournalIndex } from './journal-index.ts';
+import {
+  minuteOf,
+  readJournal,
+  readListedRows,
+  selectJournalStarts,
+  type JournalPart,
+} from './journal-table.ts';
 import type { WholeRound } from './stored-round.ts';
 
-/** A steady round uses one region, so this many rounds cover all regions of most monitors. */
-const ROUNDS_BACK = 32;
+/** All of a small network's journal, and about a minute of it with 200,000 monitors. */
+export const MAX_UNLISTED_ROWS = 5_000;
+
+type Index = Pick<JournalIndex, 'listRows'>;
 
 const GOOD = new Set<Verdict>(['up', 'degraded']);
 const TWO_DAYS_MS = 2 * 86_400_000;
@@ -34,17 +43,21 @@ interface Search extends Before {
  * Each monitor's newest counted `up` result per region, from its last good rounds before `round`
  * and at most two days old. A total outage runs this for every monitor at once, so a search ends
  * as soon as it has all regions.
+ *
+ * With an `index`, the cost does not grow with the network. What that lacks, as after a takeover, is looked for
+ * only in the journal's newest rows.
  */
 export async function selectLastGood(
   db: Queryable,
   before: readonly Before[],
+  index?: Index,
 ): Promise<Map<string, readonly Result[]>> {
   if (before.length === 0) return new Map();
   const searches = new Map<string, Search>(
     before.map((one) => [one.monitor, { ...one, newest: new Map(), passed: new Set() }]),
   );
   await searchRows(db, searches);
-  const unfinished = await searchJournal(db, searches);
+  const unfinished = await searchJournal(db, searches, index);
   const sinceMs = [...searches.values()]
     .filter(({ monitor, passed }) => unfinished.has(monitor) && passed.size < ROUNDS_BACK)
     .map(({ monitor, round }) => [monitor, uuid7Time(round) - TWO_DAYS_MS] as const);
@@ -87,20 +100,38 @@ async function searchRows(db: Queryable, searches: ReadonlyMap<string, Search>):
   }
 }
 
-/** Returns the monitors whose search goes on. */
+/** Returns the monitors whose search goes on in the blocks. */
 async function searchJournal(
   db: Queryable,
   searches: ReadonlyMap<string, Search>,
+  index: Index | undefined,
 ): Promise<Set<string>> {
-  const times = [...searches.values()].map(({ round }) => uuid7Time(round));
-  const range = { fromMs: Math.min(...times) - TWO_DAYS_MS, beforeMs: Math.max(...times) + 1 };
   const unfinished = new Set(searches.keys());
-  for await (const { rounds } of readJournal(db, unfinished, range)) {
-    for (const whole of rounds) {
-      const search = searches.get(whole.round.monitor);
-      if (search !== undefined && offerRound(search, whole)) unfinished.delete(search.monitor);
+  const offerAll = async (parts: AsyncIterable<Pick<JournalPart, 'rounds'>>): Promise<void> => {
+    for await (const { rounds } of parts) {
+      for (const whole of rounds) {
+        const search = searches.get(whole.round.monitor);
+        if (search !== undefined && offerRound(search, whole)) unfinished.delete(search.monitor);
+      }
+      if (unfinished.size === 0) return;
     }
-    if (unfinished.size === 0) break;
+  };
+  if (index) await offerAll(readListedRows(db, unfinished, (monitor) => index.listRows(monitor)));
+  if (unfinished.size === 0) return unfinished;
+
+  const starts = index ? await selectJournalStarts(db, MAX_UNLISTED_ROWS) : null;
+  const times = [...searches.values()].map(({ round }) => uuid7Time(round));
+  const fromMs = Math.max(Math.min(...times) - TWO_DAYS_MS, starts?.newestMs ?? 0);
+  await offerAll(readJournal(db, unfinished, { fromMs, beforeMs: Math.max(...times) + 1 }));
+  if (starts === null) return unfinished;
+
+  for (const { monitor, newest } of searches.values()) {
+    const [first] = index?.listRows(monitor) ?? [];
+    const readSinceMs = Math.min(fromMs, first === undefined ? Infinity : minuteOf(first));
+    if (readSinceMs <= starts.allMs || !unfinished.delete(monitor)) continue;
+    // An unread row may have a later result, so an earlier one must not pass for the last.
+    for (const [region, { round }] of newest)
+      if (uuid7Time(round) < readSinceMs) newest.delete(region);
   }
   return unfinished;
 }

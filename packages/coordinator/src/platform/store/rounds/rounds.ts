@@ -61,11 +61,15 @@ export async function selectRoundPage(
   return (await selectRoundPages(db, new Map([[monitor, filter]]), limit)).get(monitor) ?? [];
 }
 
-/** A page for each monitor. Ids begin with the time that the round was opened: all three bounds are ranges of one index. */
+/**
+ * A page for each monitor. Ids begin with the time that the round was opened: all three bounds are ranges of one index.
+ * `skipsJournal` leaves out recent steady rounds, which are the costly ones to find.
+ */
 export async function selectRoundPages(
   db: Queryable,
   filters: ReadonlyMap<string, RoundFilter>,
   limit: number,
+  { skipsJournal = false } = {},
 ): Promise<Map<string, StoredRound[]>> {
   const bounds = (['from', 'to', 'before'] as const).map((name) =>
     [...filters.values()].map((filter) => filter[name]),
@@ -84,7 +88,7 @@ export async function selectRoundPages(
     [...filters].map(([monitor, filter]) => [monitor, new Page(filter, limit)]),
   );
   addToPages(pages, rows);
-  await addJournalled(db, pages);
+  if (!skipsJournal) await addJournalled(db, pages);
   await addPacked(db, pages);
   return new Map([...pages].map(([monitor, { rounds }]) => [monitor, rounds]));
 }
