@@ -99,7 +99,9 @@ describe('the console', async () => {
       'GET /v1/uptime',
       () => {
         const ids = Array.from({ length: MONITORS }, (_, i) => `m${10 + i}`);
-        return { total: MONITORS, data: ids.map((id) => listedOf(id, arePending)) };
+        const states = { [arePending ? 'pending' : 'up']: MONITORS };
+        const totals = { all: { total: MONITORS, states, flapping: 0, silenced: 0 }, states };
+        return { total: MONITORS, totals, data: ids.map((id) => listedOf(id, arePending)) };
       },
     ],
   ]);
@@ -145,6 +147,7 @@ describe('the console', async () => {
   test('waits for the first results, and finishes a slow request despite a burst of events', async () => {
     await heading('Waiting for the first results');
     const list = 'GET /v1/uptime';
+    const before = asked(list);
     const release = server.hold(list);
     for (let i = 0; i < 3; i++) {
       // Both lists reload together, but only one is slow.
@@ -152,8 +155,8 @@ describe('the console', async () => {
       server.tell(RELEASED);
       await other;
     }
-    await until('the list is read', () => Promise.resolve(asked(list) > 1 || null));
-    expect([asked(list), server.givenUp.includes(list)]).toEqual([2, false]);
+    await until('the list is read', () => Promise.resolve(asked(list) > before || null));
+    expect([asked(list), server.givenUp.includes(list)]).toEqual([before + 1, false]);
     arePending = false;
     const again = askedAgain(list);
     release();

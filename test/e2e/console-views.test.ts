@@ -202,4 +202,41 @@ describe('every day in the console', async () => {
     await shows('Monitor updated');
     await review(page, 'views-audit');
   });
+
+  test('the overview loads the rows that it shows, and sorts, selects and exports all', async () => {
+    const monitors = Array.from({ length: 450 }, (_, i) => ({
+      name: `Spare ${i}`,
+      group: `Rack ${i % 3}`,
+      url: target.url,
+      enabled: false,
+    }));
+    await send('POST', '/v1/apply', { monitors });
+    const limits: (string | null)[] = [];
+    page.on('request', (request) => {
+      const { pathname, searchParams } = new URL(request.url());
+      if (pathname === '/v1/uptime') limits.push(searchParams.get('limit'));
+    });
+    await page.goto('/?q=spare');
+    await row('spare-0').waitFor();
+    await page.evaluate('scrollTo(0, document.body.scrollHeight)');
+    await row('spare-449').waitFor();
+    await page.getByLabel('Search monitors').fill('');
+    await button('Uptime').click();
+    await page.locator('[aria-sort=ascending]').waitFor();
+    await page.evaluate('scrollTo(0, 0)');
+    await expect.poll(() => page.locator('.monitor-row .uptime').first().innerText()).toMatch(/%/);
+    expect(await page.locator('.group-row').count()).toBe(0);
+    await review(page, 'overview');
+    expect(limits.filter((limit) => limit === null || Number(limit) > 200)).toEqual([]);
+
+    await page.goto('/?q=spare');
+    await page.getByLabel('Select all in Rack 0').click();
+    await shows('150 selected');
+    await page.getByLabel('Select all 450 monitors').click();
+    await shows('450 selected');
+    const download = page.waitForEvent('download');
+    await button('Export CSV').click();
+    const lines = (await readFile(await (await download).path(), 'utf8')).trim().split('\n');
+    expect(lines).toHaveLength(451);
+  });
 });

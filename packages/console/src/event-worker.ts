@@ -22,7 +22,7 @@ const emit = (message: FromWorker): void => {
 
 function connect(): EventSource {
   // Relative to this script, which may be under a sub-path.
-  const opened = new EventSource('v1/events');
+  const opened = new EventSource('v1/events?sample=true');
   opened.addEventListener('open', () => emit({ is: 'open' }));
   opened.addEventListener('error', () => {
     const isClosed = opened.readyState === EventSource.CLOSED;

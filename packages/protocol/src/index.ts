@@ -19,6 +19,7 @@ export * from './monitors/dependencies.ts';
 export * from './values/duration.ts';
 export * from './votes/failure.ts';
 export * from './monitors/filed-monitor.ts';
+export * from './monitors/listing.ts';
 export * from './evidence-schemas/log-names.ts';
 export { MAX_ON_CALL_WINDOWS, OnCallWindow } from './resources/hours.ts';
 export * from './resources/maintenance.ts';

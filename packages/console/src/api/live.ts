@@ -1,5 +1,5 @@
 /** The console's single event stream, and hooks to subscribe to it. */
-import type { Path } from '@trustmonitor/client';
+import { route } from '@trustmonitor/client';
 import { useEffect, useEffectEvent, useSyncExternalStore } from 'react';
 import { SIGNED_OUT, get, hasStatus } from './client.ts';
 import { LiveFeed, type LiveState, type Source, type FeedEvent } from './feed.ts';
@@ -16,7 +16,7 @@ function connect(): Source {
 }
 
 function ownSource(): Source {
-  const source = new EventSource(served('/v1/events' satisfies Path));
+  const source = new EventSource(served(route('/v1/events', { sample: true })));
   return {
     addEventListener: (type, listener) => {
       source.addEventListener(type, (event) => listener(event as MessageEvent<string>));

@@ -11,18 +11,17 @@ import {
 } from '@trustmonitor/protocol';
 import { startOf, type RangeName } from '../model/bars.ts';
 import { get } from './client.ts';
-import type { FeedEvent } from './feed.ts';
 import { useAll, useLastSeen, useRead, type Refresh, type Resource } from './resource.ts';
 
 /** Votes do not change the list; the verdicts that follow do. */
-const changesList = ({ type }: FeedEvent): boolean => type !== 'vote.cast';
+export const LIST_REFRESH: Refresh = { everyMs: 15_000, on: ({ type }) => type !== 'vote.cast' };
 
 /** Every monitor with its state, uptime and last latency over `range`. */
 export function useMonitorList(range: RangeName): Resource<readonly MonitorUptime[]> {
   const read = useRead<UptimeOverview>(
     `uptime ${range}`,
     (signal) => get(route('/v1/uptime', { from: startOf(range) }), signal),
-    { everyMs: 15_000, on: changesList },
+    LIST_REFRESH,
   );
   const last = useLastSeen(read);
   return { ...read, data: last?.data ?? null };

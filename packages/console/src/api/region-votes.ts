@@ -1,14 +1,14 @@
 /** The latest votes of all regions, collected while the user is signed in. */
 import { useSyncExternalStore } from 'react';
-import { withVote, type Seen, type Votes } from '../model/region-votes.ts';
+import { withVotes, type Cast, type Seen, type Votes } from '../model/region-votes.ts';
 import { Store } from '../model/store.ts';
 import { liveFeed } from './live.ts';
 
 /** Batches bursts of votes into one render. */
 const SETTLE_MS = 200;
 
-let votes: Votes = new Map();
-const shown = new Store(votes);
+const shown = new Store<Votes>(new Map());
+const waiting: Cast[] = [];
 let timer: number | null = null;
 
 liveFeed.listen((event) => {
@@ -18,16 +18,16 @@ liveFeed.listen((event) => {
 });
 
 export function recordVote(region: string, monitor: string, seen: Seen): void {
-  votes = withVote(votes, region, monitor, seen);
+  waiting.push([region, monitor, seen]);
   timer ??= window.setTimeout(() => {
     timer = null;
-    shown.set(votes);
+    shown.set(withVotes(shown.get(), waiting.splice(0)));
   }, SETTLE_MS);
 }
 
 export function clearVotes(): void {
-  votes = new Map();
-  shown.set(votes);
+  waiting.length = 0;
+  shown.set(new Map());
 }
 
 export const useRegionVotes = (): Votes => useSyncExternalStore(shown.subscribe, shown.get);

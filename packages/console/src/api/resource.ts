@@ -20,6 +20,8 @@ export interface Refresh {
   readonly everyMs?: number;
   /** Reloads on matching events, and always on a stream reset. */
   readonly on?: (event: FeedEvent) => boolean;
+  /** For how long events are gathered into one reload, if that is longer than usual. */
+  readonly settleMs?: number;
   /**
    * False for data about to be edited: no cached value is shown, and it is not reloaded during the
    * edit.
@@ -104,15 +106,18 @@ export function useLastSeen<T>({ data }: Pick<Resource<T>, 'data'>): T | null {
   return data ?? last;
 }
 
-function useRefresh({ everyMs, on, isCached }: Refresh, reload: () => void): void {
+function useRefresh({ everyMs, on, settleMs = 0, isCached }: Refresh, reload: () => void): void {
   const timer = useRef<number | null>(null);
   useLive((event) => {
     if (isCached === false) return;
     if (event.type !== 'reset' && on?.(event) !== true) return;
-    timer.current ??= window.setTimeout(() => {
-      timer.current = null;
-      reload();
-    }, SETTLE_MS);
+    timer.current ??= window.setTimeout(
+      () => {
+        timer.current = null;
+        reload();
+      },
+      Math.max(SETTLE_MS, settleMs),
+    );
   });
   useEffect(() => {
     return () => {

@@ -10,12 +10,17 @@ export interface Seen {
 /** By region, then by monitor. */
 export type Votes = ReadonlyMap<string, ReadonlyMap<string, Seen>>;
 
-/** Returns the same object if nothing changes; older votes are ignored. */
-export function withVote(votes: Votes, region: string, monitor: string, seen: Seen): Votes {
-  const own = votes.get(region);
-  const known = own?.get(monitor);
-  if (known !== undefined && known.atMs >= seen.atMs) return votes;
-  return new Map(votes).set(region, new Map(own).set(monitor, seen));
+export type Cast = readonly [region: string, monitor: string, seen: Seen];
+
+/** Returns the same object if nothing changes; older votes are ignored. Each region's thousands are copied once. */
+export function withVotes(votes: Votes, cast: readonly Cast[]): Votes {
+  const changed = new Map<string, Map<string, Seen>>();
+  for (const [region, monitor, seen] of cast) {
+    const known = (changed.get(region) ?? votes.get(region))?.get(monitor);
+    if (known !== undefined && known.atMs >= seen.atMs) continue;
+    changed.set(region, (changed.get(region) ?? new Map(votes.get(region))).set(monitor, seen));
+  }
+  return changed.size === 0 ? votes : new Map([...votes, ...changed]);
 }
 
 export interface RegionState {
@@ -28,18 +33,19 @@ export interface RegionState {
   readonly lastMs: number | null;
 }
 
-/** `monitors`: the ids to include. */
+/** `monitors`: the ids to include; null for all. */
 export function stateOfRegion(
   votes: Votes,
   region: string,
-  monitors: ReadonlySet<string>,
+  monitors: ReadonlySet<string> | null,
 ): RegionState {
   const seen = [...(votes.get(region) ?? [])].flatMap(([id, one]) =>
-    monitors.has(id) ? [one] : [],
+    (monitors?.has(id) ?? true) ? [one] : [],
   );
   const count = (...states: Verdict[]) => seen.filter(({ state }) => states.includes(state)).length;
   const up = count('up', 'degraded');
-  const lastMs = seen.length === 0 ? null : Math.max(...seen.map(({ atMs }) => atMs));
+  const lastMs =
+    seen.length === 0 ? null : seen.reduce((last, { atMs }) => Math.max(last, atMs), 0);
   return { tone: toneOf(seen.length, count), up, voted: seen.length, lastMs };
 }
 

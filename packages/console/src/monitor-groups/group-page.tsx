@@ -2,7 +2,7 @@
 import { isSelected, type MonitorUptime, type Selector } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { setPaused } from '../api/actions.ts';
-import { useMonitorList, useOpenIncidents, useOpenSilences } from '../api/overview.ts';
+import { useMonitorList, useOpenSilences } from '../api/overview.ts';
 import { reloadAll, useAll } from '../api/resource.ts';
 import { SilenceRow, WindowRow } from '../maintenance/maintenance.tsx';
 import { QuietButton } from '../maintenance/quiet-button.tsx';
@@ -10,7 +10,7 @@ import { countStates } from '../model/monitor-filter-and-sort.ts';
 import { plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { STALE, headlineOf } from '../overview/headline.ts';
-import { MonitorList } from '../overview/list.tsx';
+import { GroupList } from '../overview/group-list.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { Empty, ErrorMessage, LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -43,8 +43,6 @@ function Group({ group, onRemove }: { readonly group: string; readonly onRemove:
   const all = list.data ?? [];
   const members = all.filter((one) => one.group === group);
   const parts = useClientParts(group, all);
-  const incidents = useOpenIncidents().data ?? [];
-  const silences = useOpenSilences().data ?? [];
   if (list.data === null) return <LoadState of={list} />;
   const over = <Link to={paths.overview}>Monitors</Link>;
   if (members.length === 0) {
@@ -84,16 +82,7 @@ function Group({ group, onRemove }: { readonly group: string; readonly onRemove:
       <QuietTimes members={members} all={all} />
       <LoadState of={parts} />
       {parts.data !== null && <ClientCards group={group} parts={parts.data} />}
-      <MonitorList
-        key={group}
-        isFlat
-        monitors={members}
-        all={all}
-        range={RANGE}
-        incidents={new Map(incidents.map((one) => [one.monitor, one]))}
-        silences={silences}
-        onChange={reloadAll}
-      />
+      <GroupList key={group} group={group} period={RANGE} />
     </>
   );
 }

@@ -1,10 +1,10 @@
 /** Changes the group, the channels, the schedule or the labels of the selected monitors, all or none. */
 import { route } from '@trustmonitor/client';
-import { pickBy, ESCALATION_LABEL } from '@trustmonitor/protocol';
+import { pickBy, ESCALATION_LABEL, type ListTotals } from '@trustmonitor/protocol';
 import { useId, useState } from 'react';
 import { useRegions } from '../api/regions.ts';
 import { useAll, useResource } from '../api/resource.ts';
-import { groupsOf } from '../model/monitor-filter-and-sort.ts';
+import { sumCounts } from '../model/list-query.ts';
 import type { Fields } from '../model/fields.ts';
 import { Pairs } from '../parts/entries.tsx';
 import { isUnprobed } from '../model/draft.ts';
@@ -31,10 +31,10 @@ export function BulkEdit({ name, ...props }: EditProps & { readonly name: EditNa
 }
 
 /** The group of which all monitors are chosen, and no others. */
-function findWholeGroup({ chosen, all }: EditProps): string | null {
+function findWholeGroup({ chosen }: EditProps, groups: ListTotals['groups']): string | null {
   const name = chosen[0]?.group ?? null;
-  const count = (some: EditProps['all']) => some.filter(({ group }) => group === name).length;
-  return count(chosen) === chosen.length && count(all) === chosen.length ? name : null;
+  const size = sumCounts(groups?.find((one) => one.name === name)?.states ?? {});
+  return size === chosen.length && chosen.every(({ group }) => group === name) ? name : null;
 }
 
 function MoveEdit(props: EditProps) {
@@ -42,10 +42,17 @@ function MoveEdit(props: EditProps) {
   const list = useId();
   const group = text.trim() === '' ? null : text.trim();
   const [wantsRename, setWantsRename] = useState(true);
-  const whole = hasScope(useSession().scopes, 'monitors:write') ? findWholeGroup(props) : null;
+  const path = route('/v1/uptime', { sort: 'group', limit: 1, totals: true });
+  const known = useResource(path, { isCached: false });
+  const groups = known.data?.totals?.groups;
+  const whole = hasScope(useSession().scopes, 'monitors:write')
+    ? findWholeGroup(props, groups)
+    : null;
   const mayRename =
-    whole !== null && group !== null && props.all.every((one) => one.group !== group);
+    whole !== null && group !== null && groups?.some(({ name }) => name === group) === false;
   const renameGroup = mayRename && wantsRename;
+  // Without the groups, a rename would pass for a move.
+  if (groups === undefined) return <LoadState of={known} />;
   return (
     <EditForm
       {...props}
@@ -64,7 +71,7 @@ function MoveEdit(props: EditProps) {
         onValue={setText}
       />
       <datalist id={list}>
-        {groupsOf(props.all).map(({ name }) => name !== null && <option key={name} value={name} />)}
+        {groups.map(({ name }) => name !== null && <option key={name} value={name} />)}
       </datalist>
       {mayRename && (
         <Checkbox
@@ -169,6 +176,8 @@ function Example({ chosen: [first], fields, labels }: ExampleProps) {
 }
 
 function LabelEdit(props: EditProps) {
+  // Enough monitors to suggest the usual labels.
+  const some = useResource(route('/v1/uptime', { limit: 500 })).data?.data ?? [];
   const [labels, setLabels] = useState<Readonly<Record<string, unknown>> | undefined>({ '': '' });
   return (
     <EditForm
@@ -181,7 +190,7 @@ function LabelEdit(props: EditProps) {
         label="Labels"
         value={labels}
         onValue={setLabels}
-        known={props.all.flatMap((one) => Object.entries(one.labels))}
+        known={[...props.chosen, ...some].flatMap((one) => Object.entries(one.labels))}
       />
       <Example chosen={props.chosen} labels={labels} />
     </EditForm>

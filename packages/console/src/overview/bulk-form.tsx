@@ -14,7 +14,6 @@ import { splitManaged } from './managed.ts';
 
 export interface EditProps {
   readonly chosen: readonly MonitorUptime[];
-  readonly all: readonly MonitorUptime[];
   readonly onChange: () => void;
   readonly onClose: () => void;
 }

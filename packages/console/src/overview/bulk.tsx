@@ -29,12 +29,11 @@ function linkToComposite(chosen: readonly MonitorUptime[]): string {
 
 interface BulkProps {
   readonly chosen: readonly MonitorUptime[];
-  readonly all: readonly MonitorUptime[];
   readonly onChange: () => void;
   readonly onClear: () => void;
 }
 
-export function BulkActions({ chosen, all, onChange, onClear }: BulkProps) {
+export function BulkActions({ chosen, onChange, onClear }: BulkProps) {
   const [edit, setEdit] = useState<EditName | null>(null);
   const subject = subjectOf(chosen);
   return (
@@ -78,7 +77,6 @@ export function BulkActions({ chosen, all, onChange, onClear }: BulkProps) {
           key={edit}
           name={edit}
           chosen={chosen}
-          all={all}
           onChange={onChange}
           onClose={() => setEdit(null)}
         />

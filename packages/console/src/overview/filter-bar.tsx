@@ -1,23 +1,19 @@
-/** The overview's search, filters and time range, all kept in the URL. */
+/** The overview's search, filters and period, all kept in the URL. */
+import { HOLDS, SHOWN_STATES, type ListTotals, type ShownState } from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
 import type { RangeName } from '../model/bars.ts';
-import {
-  HOLDS,
-  SHOWN_STATES,
-  type Filters,
-  type Hold,
-  type ShownState,
-} from '../model/monitor-filter-and-sort.ts';
+import { MAX_SEARCH_CHARS, type ListQuery } from '../model/list-query.ts';
+import type { Period } from '../model/period.ts';
 import { setQuery } from '../navigation.tsx';
 import { Choice } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
+import { PeriodControl } from '../period/period-control.tsx';
 
 interface FilterBarProps {
-  readonly filters: Filters;
-  readonly counts: ReadonlyMap<ShownState, number>;
-  readonly hold: Hold | null;
-  readonly held: Readonly<Record<Hold, readonly unknown[]>>;
+  readonly query: ListQuery;
+  readonly all: ListTotals['all'];
+  readonly period: Period;
   /** Other views of the same monitors. */
   readonly children: ReactNode;
 }
@@ -29,13 +25,19 @@ const RANGE_CHOICES: readonly (readonly [RangeName, string])[] = [
   ['90d', '90 d'],
 ];
 
-export function RangeChoice({ label, range }: Pick<Filters, 'range'> & { readonly label: string }) {
+export function RangeChoice({
+  label,
+  range,
+}: {
+  readonly label: string;
+  readonly range: RangeName;
+}) {
   const choose = (chosen: RangeName): void => setQuery({ range: chosen });
   return <Choice label={label} value={range} options={RANGE_CHOICES} onValue={choose} />;
 }
 
-export function FilterBar({ filters, counts, hold, held, children }: FilterBarProps) {
-  const { text, states, group, range } = filters;
+export function FilterBar({ query, all, period, children }: FilterBarProps) {
+  const { text, states, group, hold } = query;
   const toggle = (state: ShownState): void => {
     const chosen = states.includes(state) ? states.filter((s) => s !== state) : [...states, state];
     setQuery({ state: chosen.join(',') });
@@ -49,12 +51,13 @@ export function FilterBar({ filters, counts, hold, held, children }: FilterBarPr
           type="search"
           placeholder="Search"
           title="Name, group or label=value"
+          maxLength={MAX_SEARCH_CHARS}
           value={text}
           onChange={(event) => setQuery({ q: event.target.value })}
         />
       </label>
       <div className="chips" role="group" aria-label="States">
-        {SHOWN_STATES.filter((state) => counts.has(state) || states.includes(state)).map(
+        {SHOWN_STATES.filter((state) => state in all.states || states.includes(state)).map(
           (state) => (
             <button
               key={state}
@@ -63,11 +66,11 @@ export function FilterBar({ filters, counts, hold, held, children }: FilterBarPr
               aria-pressed={states.includes(state)}
               onClick={() => toggle(state)}
             >
-              <Mark tone={state} label="" size={13} /> {state} <b>{counts.get(state) ?? 0}</b>
+              <Mark tone={state} label="" size={13} /> {state} <b>{all.states[state] ?? 0}</b>
             </button>
           ),
         )}
-        {HOLDS.filter((one) => held[one].length > 0 || one === hold).map((one) => (
+        {HOLDS.filter((one) => all[one] > 0 || one === hold).map((one) => (
           <button
             key={one}
             type="button"
@@ -75,8 +78,7 @@ export function FilterBar({ filters, counts, hold, held, children }: FilterBarPr
             aria-pressed={one === hold}
             onClick={() => setQuery({ is: one === hold ? null : one })}
           >
-            <Icon name={one === 'flapping' ? 'flapping' : 'bellOff'} /> {one}{' '}
-            <b>{held[one].length}</b>
+            <Icon name={one === 'flapping' ? 'flapping' : 'bellOff'} /> {one} <b>{all[one]}</b>
           </button>
         ))}
       </div>
@@ -86,7 +88,7 @@ export function FilterBar({ filters, counts, hold, held, children }: FilterBarPr
         </button>
       )}
       <div className="views">{children}</div>
-      <RangeChoice label="Time that the bars show" range={range} />
+      <PeriodControl period={period} />
     </div>
   );
 }

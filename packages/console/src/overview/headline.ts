@@ -2,7 +2,7 @@
  * The one-line summary of all monitors. It shows the worst state, and never counts unchecked monitors
  * as up.
  */
-import type { ShownState } from '../model/monitor-filter-and-sort.ts';
+import type { ShownState } from '@trustmonitor/protocol';
 import { cappedCount, plural } from '../model/words.ts';
 
 interface Headline {

@@ -1,47 +1,64 @@
-/** Flattens the overview's list into group headers and the monitors of expanded groups. */
-import type { MonitorUptime } from '@trustmonitor/protocol';
-import { countStates, type Group, type ShownState } from '../model/monitor-filter-and-sort.ts';
+/** Lays out the overview's list, with group headers and the monitors of expanded groups, from the totals alone. */
+import type { ListTotals, ShownState } from '@trustmonitor/protocol';
+import { sumCounts, toCountMap, type Slice } from '../model/list-query.ts';
 
-export type ListItem =
-  | {
-      readonly is: 'group';
-      readonly key: string;
-      readonly name: string;
-      /** False for the heading of the monitors without a group. */
-      readonly hasPage: boolean;
-      readonly isFolded: boolean;
-      /** Also while it is folded. */
-      readonly monitors: readonly MonitorUptime[];
-      readonly counts: ReadonlyMap<ShownState, number>;
-    }
-  | { readonly is: 'monitor'; readonly key: string; readonly monitor: MonitorUptime };
+export interface GroupItem extends Slice {
+  readonly is: 'group';
+  /** Null for the monitors without a group. */
+  readonly group: string | null;
+  readonly name: string;
+  readonly isFolded: boolean;
+  readonly counts: ReadonlyMap<ShownState, number>;
+}
+
+export type ListItem = GroupItem | { readonly is: 'monitor'; readonly offset: number };
+
+export interface Layout {
+  /** How many lines the list has. */
+  readonly count: number;
+  readonly isHeader: (line: number) => boolean;
+  readonly itemAt: (line: number) => ListItem;
+  /** Whether the monitors of this group have no lines. */
+  readonly hides: (group: string | null) => boolean;
+}
 
 /** The heading for ungrouped monitors, if there are groups. */
 const OTHERS = 'Other monitors';
 
-export function itemsOf(
-  groups: readonly Group<MonitorUptime>[],
+export function layOut(
+  total: number,
+  groups: ListTotals['groups'] = [],
   folded: ReadonlySet<string>,
-): ListItem[] {
-  const hasHeads = groups.some(({ name }) => name !== null);
-  return groups.flatMap(({ name, monitors }): ListItem[] => {
-    const rows = monitors.map((monitor): ListItem => ({
-      is: 'monitor',
-      key: `m ${monitor.monitor}`,
-      monitor,
-    }));
-    if (!hasHeads) return rows;
-    const title = name ?? OTHERS;
-    const isFolded = folded.has(title);
-    const head = {
-      is: 'group' as const,
-      key: `g ${title}`,
-      name: title,
-      hasPage: name !== null,
+): Layout {
+  const hasHeaders = groups.some(({ name }) => name !== null);
+  const hides = (group: string | null): boolean => hasHeaders && folded.has(group ?? OTHERS);
+  const headers = new Map<number, GroupItem>();
+  let [line, offset] = [0, 0];
+  for (const { name: group, states } of hasHeaders ? groups : []) {
+    const [limit, isFolded, counts] = [sumCounts(states), hides(group), toCountMap(states)];
+    headers.set(line, {
+      is: 'group',
+      group,
+      name: group ?? OTHERS,
       isFolded,
-    };
-    return [{ ...head, monitors, counts: countStates(monitors) }, ...(isFolded ? [] : rows)];
-  });
+      counts,
+      offset,
+      limit,
+    });
+    line += 1 + (isFolded ? 0 : limit);
+    offset += limit;
+  }
+  const inOrder = [...headers];
+  return {
+    count: hasHeaders ? line : total,
+    isHeader: (at) => headers.has(at),
+    hides,
+    itemAt(at) {
+      const [headerAt, header] = inOrder.findLast(([one]) => one <= at) ?? [-1];
+      if (headerAt === at && header !== undefined) return header;
+      return { is: 'monitor', offset: (header?.offset ?? 0) + at - headerAt - 1 };
+    },
+  };
 }
 
 const KEY = 'folded';

@@ -16,8 +16,8 @@ const MARK_PX = 18;
 
 export interface MapProps {
   readonly regions: readonly RegionResource[];
-  /** Ids of the monitors that are listed. */
-  readonly monitors: ReadonlySet<string>;
+  /** Ids of the monitors that are listed; null for all. */
+  readonly monitors: ReadonlySet<string> | null;
 }
 
 interface Shown extends Omit<RegionState, 'tone'> {

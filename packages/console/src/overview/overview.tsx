@@ -1,17 +1,14 @@
 /** The live overview of outages and all monitors. */
-import type { MonitorUptime, RegionResource, SilenceResource } from '@trustmonitor/protocol';
-import { useContext, useMemo, useState } from 'react';
-import { silenceOf, useMonitorList, useOpenIncidents, useOpenSilences } from '../api/overview.ts';
+import { route } from '@trustmonitor/client';
+import { HOLDS, UPTIME_CSV, type ListTotals, type RegionResource } from '@trustmonitor/protocol';
+import { useContext, useEffect, useMemo, useRef, useState, type ReactNode } from 'react';
+import { readRows, useListing, type Listed, type Listing } from '../api/listing.ts';
+import { useOpenIncidents, useOpenSilences } from '../api/overview.ts';
 import { useRegions } from '../api/regions.ts';
-import {
-  HOLDS,
-  countStates,
-  matcherOf,
-  readFilters,
-  readHold,
-  type Hold,
-  type ShownState,
-} from '../model/monitor-filter-and-sort.ts';
+import { useResource } from '../api/resource.ts';
+import { readListQuery, toCountMap, type ListQuery } from '../model/list-query.ts';
+import { CsvButton } from '../period/csv-button.tsx';
+import { usePeriod } from '../period/use-period.ts';
 import { headlineOf, STALE } from './headline.ts';
 import { regionShare, plural } from '../model/words.ts';
 import { Link, useQuery } from '../navigation.tsx';
@@ -41,13 +38,15 @@ const OverviewMap = lazyPart(
 const NONE: readonly never[] = [];
 
 export function OverviewPage() {
-  const filters = readFilters(useQuery());
-  const monitors = useMonitorList(filters.range);
+  const query = readListQuery(useQuery());
+  const listing = useListing(query, usePeriod('1h'));
+  const { data, error, reload } = listing;
+  const demo = useDemoMonitors(data?.totals.all.total);
   const regions = useRegions();
   const welcome = useWelcome();
-  const { data, error, reload } = monitors;
-  if (data === null) return <LoadState of={monitors} />;
-  if (data.length === 0 || welcome !== null) {
+  if (data === null || demo === null) return <LoadState of={{ ...listing, data: null }} />;
+  const { total } = data.totals.all;
+  if (total === 0 || welcome !== null) {
     return (
       <>
         <OpenNow />
@@ -60,9 +59,9 @@ export function OverviewPage() {
   return (
     <>
       <ErrorMessage error={error} retry={reload} />
-      {data.some(({ monitor }) => monitor === DEMO_SHOP) ? <TourStart /> : <TourLeave />}
-      {data.every(({ monitor }) => DEMO.has(monitor)) && <FirstRun regions={regions} />}
-      <Shown monitors={data} regions={regions} reload={reload} isStale={error !== null} />
+      {demo.includes(DEMO_SHOP) ? <TourStart /> : <TourLeave />}
+      {demo.length === total && <FirstRun regions={regions} />}
+      <Shown query={query} listing={listing} listed={data} regions={regions} />
     </>
   );
 }
@@ -70,72 +69,85 @@ export function OverviewPage() {
 /** Created by `npm start`, not by the user. */
 const DEMO: ReadonlySet<string> = new Set([DEMO_SHOP, 'demo-order']);
 
-interface ShownProps {
-  readonly monitors: readonly MonitorUptime[];
-  readonly regions: readonly RegionResource[];
-  readonly reload: () => void;
-  readonly isStale: boolean;
+/** Those of `DEMO` that exist, whatever the filters. Read again when the number of monitors changes. */
+function useDemoMonitors(total: number | undefined): readonly string[] | null {
+  const { data, error, reload } = useResource(route('/v1/uptime', { search: 'demo-', limit: 20 }));
+  const counted = useRef(total);
+  useEffect(() => {
+    if (counted.current !== undefined && counted.current !== total) reload();
+    counted.current = total;
+  }, [total, reload]);
+  const ids = data?.data.flatMap(({ monitor }) => (DEMO.has(monitor) ? monitor : []));
+  return ids ?? (error === null ? null : NONE);
 }
 
-function Shown({ monitors, regions, reload, isStale }: ShownProps) {
-  const query = useQuery().toString();
-  const filters = useMemo(() => readFilters(new URLSearchParams(query)), [query]);
-  const hold = readHold(new URLSearchParams(query));
+interface ShownProps {
+  readonly query: ListQuery;
+  readonly listing: Listing;
+  readonly listed: Listed;
+  readonly regions: readonly RegionResource[];
+}
+
+function Shown({ query, listing, listed, regions }: ShownProps) {
+  const { period } = listing;
+  const { all } = listed.totals;
+  const address = useQuery().toString();
   const quiet = useOpenSilences();
-  const silences = quiet.data ?? NONE;
-  const held = useHeld(monitors, silences);
   const map = useMap();
-  const shown = useMemo(
-    () => (hold === null ? monitors : held[hold]).filter(matcherOf(filters)),
-    [monitors, held, hold, filters],
-  );
-  const ids = useMemo(() => new Set(shown.map(({ monitor }) => monitor)), [shown]);
-  const counts = useMemo(() => countStates(monitors), [monitors]);
   const incidents = useOpenIncidents();
   const byMonitor = useMemo(
     () => new Map((incidents.data ?? []).map((one) => [one.monitor, one])),
     [incidents.data],
   );
   const onChange = (): void => {
-    reload();
+    listing.reload();
     incidents.reload();
     quiet.reload();
   };
   return (
     <>
-      <Head counts={counts} held={held} regions={regions} isStale={isStale} />
+      <Head all={all} regions={regions} isStale={listing.error !== null}>
+        <span className="wide-only">
+          <CsvButton name="uptime" columns={UPTIME_CSV} read={() => readRows(query, period)} />
+        </span>
+      </Head>
       <OpenNow />
       <Advice regions={regions} />
-      <FilterBar filters={filters} counts={counts} hold={hold} held={held}>
+      <FilterBar query={query} all={all} period={period}>
         <button type="button" className="quiet" aria-expanded={map.isOpen} onClick={map.toggle}>
           <Icon name="map" /> Map
         </button>
-        <Link to={`${paths.wall}?${query}`} className="button quiet wide-only">
+        <Link to={`${paths.wall}?${address}`} className="button quiet wide-only">
           <Icon name="screen" /> Wall view
         </Link>
       </FilterBar>
       {map.isOpen && (
         <Boundary>
-          <OverviewMap regions={regions} monitors={ids} />
+          <OverviewMap
+            regions={regions}
+            monitors={listed.total === all.total ? null : listIds(listed)}
+          />
         </Boundary>
       )}
-      {shown.length === 0 ? (
+      {listed.total === 0 ? (
         <Empty>
           No monitors match. <Link to={paths.overview}>Clear filters</Link>
         </Empty>
       ) : (
         <MonitorList
-          monitors={shown}
-          all={monitors}
-          range={filters.range}
+          listing={listing}
+          listed={listed}
           incidents={byMonitor}
-          silences={silences}
+          silences={quiet.data ?? NONE}
           onChange={onChange}
         />
       )}
     </>
   );
 }
+
+const listIds = ({ rows }: Listed): Set<string> =>
+  new Set([...rows.values()].map(({ monitor }) => monitor));
 
 function useMap() {
   const [isOpen, setOpen] = useState(() => window.localStorage.getItem('map') === 'open');
@@ -146,30 +158,18 @@ function useMap() {
   return { isOpen, toggle };
 }
 
-type Held = Readonly<Record<Hold, readonly MonitorUptime[]>>;
-
-function useHeld(monitors: readonly MonitorUptime[], silences: readonly SilenceResource[]): Held {
-  return useMemo(
-    () => ({
-      flapping: monitors.filter(({ flapping }) => flapping !== null),
-      silenced: monitors.filter((monitor) => silenceOf(monitor, silences) !== null),
-    }),
-    [monitors, silences],
-  );
-}
-
 interface HeadProps {
-  readonly held: Held;
-  readonly counts: ReadonlyMap<ShownState, number>;
+  readonly all: ListTotals['all'];
   readonly regions: readonly RegionResource[];
   readonly isStale: boolean;
+  /** Further actions. */
+  readonly children: ReactNode;
 }
 
-function Head({ counts, held, regions, isStale }: HeadProps) {
+function Head({ all, regions, isStale, children }: HeadProps) {
   const mayWrite = useMay('monitors:write');
   const firing = countFiring(useContext(OpenAlerts).alerts);
-  const { tone, words } = isStale ? STALE : headlineOf(counts, firing);
-  const total = [...counts.values()].reduce((all, count) => all + count, 0);
+  const { tone, words } = isStale ? STALE : headlineOf(toCountMap(all.states), firing);
   const online = regions.filter((region) => region.alive > 0).length;
   return (
     <PageHead
@@ -181,12 +181,12 @@ function Head({ counts, held, regions, isStale }: HeadProps) {
       }
       lead={
         <p>
-          {plural(total, 'monitor')}
-          {HOLDS.filter((hold) => held[hold].length > 0).map((hold) => (
+          {plural(all.total, 'monitor')}
+          {HOLDS.filter((hold) => all[hold] > 0).map((hold) => (
             <span key={hold}>
               {' · '}
               <Link to={`${paths.overview}?is=${hold}`}>
-                {held[hold].length}&nbsp;{hold}
+                {all[hold]}&nbsp;{hold}
               </Link>
             </span>
           ))}
@@ -203,6 +203,7 @@ function Head({ counts, held, regions, isStale }: HeadProps) {
       actions={
         <>
           <DeclareButton />
+          {children}
           {mayWrite && (
             <>
               <Link to={paths.import} className="button wide-only">

@@ -1,6 +1,8 @@
 /** One row of the overview's list. */
 import {
   outageStart,
+  SHOWN_STATES,
+  shownState,
   type IncidentResource,
   type MonitorUptime,
   type SilenceResource,
@@ -10,8 +12,7 @@ import { silenceOf } from '../api/overview.ts';
 import { useLatencyUs, useRowHistory } from './row-history.ts';
 import type { Grid } from '../model/bars.ts';
 import { describeCoverage } from '../model/coverage.ts';
-import { SHOWN_STATES, shownState } from '../model/monitor-filter-and-sort.ts';
-import type { ListItem } from './list-items.ts';
+import type { GroupItem } from './list-items.ts';
 import { shortReason } from '../model/reason.ts';
 import { clockOf, latency, percent } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
@@ -33,7 +34,7 @@ interface RowPosition {
 const styleOf = ({ top }: RowPosition) => ({ transform: `translateY(${top}px)` });
 
 interface GroupProps {
-  readonly item: Extract<ListItem, { is: 'group' }>;
+  readonly item: GroupItem;
   readonly at: RowPosition;
   readonly onFold: () => void;
   /** The checkbox that selects its monitors. */
@@ -41,7 +42,7 @@ interface GroupProps {
 }
 
 export function GroupRow({ item, at, onFold, children }: GroupProps) {
-  const { name, hasPage, isFolded, counts } = item;
+  const { name, group, isFolded, counts } = item;
   return (
     <div role="row" aria-rowindex={at.index} className="group-row" style={styleOf(at)}>
       <div role="cell">
@@ -54,11 +55,22 @@ export function GroupRow({ item, at, onFold, children }: GroupProps) {
             <Mark tone={state} size={11} /> {counts.get(state)}
           </span>
         ))}
-        {hasPage && (
+        {group !== null && (
           <Link to={paths.monitorGroup(name)} aria-label={`Open group ${name}`}>
             Open group
           </Link>
         )}
+      </div>
+    </div>
+  );
+}
+
+/** Stands for a monitor until its page of the list has loaded. */
+export function LoadingRow({ at }: { readonly at: RowPosition }) {
+  return (
+    <div role="row" aria-rowindex={at.index} aria-busy className="monitor-row" style={styleOf(at)}>
+      <div role="cell" className="who muted">
+        Loading…
       </div>
     </div>
   );

@@ -1,26 +1,24 @@
 /** A checkbox for many monitors at once. */
-import type { MonitorUptime } from '@trustmonitor/protocol';
 
 interface SelectAllProps {
   readonly label: string;
-  readonly monitors: readonly MonitorUptime[];
-  readonly picked: ReadonlySet<string>;
-  readonly onPick: (ids: readonly string[], isOn: boolean) => void;
+  readonly total: number;
+  /** How many of them are selected. */
+  readonly count: number;
+  readonly onPick: (isOn: boolean) => void;
 }
 
-export function SelectAll({ label, monitors, picked, onPick }: SelectAllProps) {
-  const ids = monitors.map(({ monitor }) => monitor);
-  const count = ids.filter((id) => picked.has(id)).length;
+export function SelectAll({ label, total, count, onPick }: SelectAllProps) {
   return (
     <input
       type="checkbox"
       aria-label={label}
       title={label}
-      checked={count === ids.length}
+      checked={count >= total}
       ref={(input) => {
-        if (input !== null) input.indeterminate = count > 0 && count < ids.length;
+        if (input !== null) input.indeterminate = count > 0 && count < total;
       }}
-      onChange={({ target }) => onPick(ids, target.checked)}
+      onChange={({ target }) => onPick(target.checked)}
     />
   );
 }

@@ -1,16 +1,18 @@
 /** The wall display: worst monitors first, and never green with stale data. */
-import { DAY_MS, outageStart, type MonitorUptime } from '@trustmonitor/protocol';
+import {
+  DAY_MS,
+  outageStart,
+  shownState,
+  type MonitorUptime,
+  type ShownState,
+} from '@trustmonitor/protocol';
 import { useContext, useEffect } from 'react';
 import { useLiveState } from '../api/live.ts';
-import { useMonitorList, useOpenIncidents } from '../api/overview.ts';
+import { useListing } from '../api/listing.ts';
+import { useOpenIncidents } from '../api/overview.ts';
 import { describeCoverage } from '../model/coverage.ts';
-import {
-  countStates,
-  inOrder,
-  matcherOf,
-  readFilters,
-  shownState,
-} from '../model/monitor-filter-and-sort.ts';
+import { readListQuery, toCountMap } from '../model/list-query.ts';
+import { countStates } from '../model/monitor-filter-and-sort.ts';
 import { headlineOf, STALE } from './headline.ts';
 import { shortReason } from '../model/reason.ts';
 import { capitalised, clockOf, latency, percent } from '../model/words.ts';
@@ -22,19 +24,20 @@ import { OpenAlerts } from '../api/alerts.ts';
 import { countFiring } from '../model/alert.ts';
 import { useNow } from '../model/now.ts';
 
-const MAX_TILES = 48;
+const TILES = [{ offset: 0, limit: 48 }];
 
 export function WallPage() {
   const query = useQuery();
-  const { data, error } = useMonitorList('24h');
+  const { data, error } = useListing({ ...readListQuery(query), sort: 'state' }, '24h', TILES);
   const incidents = new Map(useOpenIncidents().data?.map((one) => [one.monitor, one]));
   const { alerts, hasFailed } = useContext(OpenAlerts);
   const isStale = useLiveState() === 'lost' || error !== null || hasFailed;
   const nowMs = useNow(60_000);
   useEffect(keepScreenOn, []);
-  const monitors = inOrder((data ?? []).filter(matcherOf(readFilters(query))));
+  const monitors = [...(data?.rows.values() ?? [])];
+  const counts = toCountMap(data?.totals.states ?? {});
   // A filtered wall is about its monitors alone.
-  const firing = monitors.length === data?.length ? countFiring(alerts) : 0;
+  const firing = data !== null && data.total === data.totals.all.total ? countFiring(alerts) : 0;
   const none = {
     tone: 'pending',
     words: data === null ? 'Loading…' : 'No monitors match',
@@ -43,10 +46,8 @@ export function WallPage() {
     ? STALE
     : monitors.length + firing === 0
       ? none
-      : headlineOf(countStates(monitors), firing);
-  const rest = [...countStates(monitors.slice(MAX_TILES))].map(
-    ([state, count]) => `${count} more ${state}`,
-  );
+      : headlineOf(counts, firing);
+  const rest = describeRest(counts, monitors);
   return (
     <main className="wall">
       <header className={`tone-${tone}`}>
@@ -56,7 +57,7 @@ export function WallPage() {
         <time>{clockOf(new Date(nowMs), nowMs)}</time>
       </header>
       <ul>
-        {monitors.slice(0, MAX_TILES).map((listed) => {
+        {monitors.map((listed) => {
           const { monitor, name } = listed;
           const state = shownState(listed);
           const incident = state === 'maintenance' ? undefined : incidents.get(monitor);
@@ -92,6 +93,18 @@ export function WallPage() {
       </footer>
     </main>
   );
+}
+
+/** The monitors that have no tile. */
+function describeRest(
+  counts: ReadonlyMap<ShownState, number>,
+  shown: readonly MonitorUptime[],
+): string[] {
+  const tiled = countStates(shown);
+  return [...counts].flatMap(([state, count]) => {
+    const more = count - (tiled.get(state) ?? 0);
+    return more > 0 ? `${more} more ${state}` : [];
+  });
 }
 
 function figuresOf(listed: MonitorUptime): string {

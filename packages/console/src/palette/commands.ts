@@ -1,6 +1,7 @@
 /** What the palette offers: pages, monitors, and the actions that the user may take. */
 import {
   HOUR_MS,
+  shownState,
   type IncidentResource,
   type MonitorUptime,
   type Scope,
@@ -19,7 +20,7 @@ import {
 import { silenceOf } from '../api/overview.ts';
 import { reloadAll } from '../api/resource.ts';
 import { KINDS } from '../model/draft.ts';
-import { groupsOf, inOrder, shownState } from '../model/monitor-filter-and-sort.ts';
+import { groupsOf, inOrder } from '../model/monitor-filter-and-sort.ts';
 import { namesOf } from '../model/selector.ts';
 import type { IconName } from '../parts/icon.tsx';
 import type { Tone } from '../parts/mark.tsx';

@@ -1,5 +1,5 @@
 /** Renames and reorders a status page's groups, and moves monitors within and between them. */
-import type { StatusPage } from '@trustmonitor/protocol';
+import { shownState, type StatusPage } from '@trustmonitor/protocol';
 import { useState, type DragEvent } from 'react';
 import {
   moveGroup,
@@ -12,7 +12,6 @@ import {
   type ShownGroup,
 } from './page-draft.ts';
 import { AddComponent, ComponentRows } from './components.tsx';
-import { shownState } from '../model/monitor-filter-and-sort.ts';
 import { isSelectableGroup } from '../model/selector.ts';
 import { Checkbox } from '../parts/field.tsx';
 import { Mark } from '../parts/mark.tsx';

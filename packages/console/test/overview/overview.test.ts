@@ -1,17 +1,13 @@
 /** The models of the overview and monitor pages: filters, routes and formatting. */
-import type { CheckEvent, MonitorUptime } from '@trustmonitor/protocol';
+import type { CheckEvent, MonitorUptime, ShownState } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { CONSOLE_PATHS } from '../../../coordinator/src/api/routes/console/routes.ts';
 import { NOT_STARTED, advance } from '../../src/model/check-run.ts';
-import {
-  groupsOf,
-  matcherOf,
-  readFilters,
-  type ShownState,
-} from '../../src/model/monitor-filter-and-sort.ts';
+import { coverRows, readListQuery, toParameters } from '../../src/model/list-query.ts';
+import { groupsOf } from '../../src/model/monitor-filter-and-sort.ts';
 import { headlineOf } from '../../src/overview/headline.ts';
-import { itemsOf } from '../../src/overview/list-items.ts';
-import { withVote, spread, stateOfRegion, type Votes } from '../../src/model/region-votes.ts';
+import { layOut } from '../../src/overview/list-items.ts';
+import { withVotes, spread, stateOfRegion, type Votes } from '../../src/model/region-votes.ts';
 import { newestRing, stateOfKey } from '../../src/diagnostics/key-ring.ts';
 import {
   measuredIn,
@@ -33,22 +29,26 @@ describe('the list', () => {
       state: 'up',
       ...more,
     }) as MonitorUptime;
-  const filters = (query: string) => readFilters(new URLSearchParams(query));
+  const ask = (query: string) => toParameters(readListQuery(new URLSearchParams(query)));
 
   test.each([
-    ['', true],
-    ['q=shop+pay', true],
-    ['q=shop+sea', false],
-    ['q=team=pay', true],
-    ['state=down', false],
-    ['state=down,up', true],
-    ['state=nonsense&range=never', true],
-    ['range=constructor', true],
-    ['group=Web', true],
-    ['group=Mail', false],
+    ['', {}],
+    ['q=+shop+pay', { search: 'shop pay' }],
+    ['state=up,down', { shown: ['down', 'up'] }],
+    ['state=nonsense&is=constructor&sort=never', {}],
+    ['group=Web&is=silenced', { group: 'Web', is: 'silenced' }],
+    ['group=', { ungrouped: true }],
+    ['sort=-latency', { sort: '-latency' }],
   ])('%j', (query, expected) => {
-    expect(matcherOf(filters(query))(monitor())).toBe(expected);
-    expect(filters(query).range).toBe('1h');
+    expect(ask(query)).toEqual({ sort: 'group', ...expected });
+  });
+
+  test('loads the whole pages of the rows on the screen', () => {
+    expect(coverRows([])).toEqual([{ offset: 0, limit: 100 }]);
+    expect(coverRows([98, 99, 100, 5_020])).toEqual([
+      { offset: 0, limit: 200 },
+      { offset: 5_000, limit: 100 },
+    ]);
   });
 
   const all = [
@@ -73,10 +73,20 @@ describe('the list', () => {
   });
 
   test('collapses groups, and omits headers without groups', () => {
-    const keys = itemsOf(groupsOf(all), new Set(['Web'])).map(({ key }) => key);
-    expect(keys).toEqual(['g Data', 'm c', 'g Web', 'g Other monitors', 'm o']);
-    const bare = itemsOf(groupsOf([monitor({ group: null })]), new Set());
-    expect(bare.map(({ key }) => key)).toEqual(['m shop']);
+    const listLines = (...args: Parameters<typeof layOut>) => {
+      const { count, itemAt } = layOut(...args);
+      const items = Array.from({ length: count }, (_, line) => itemAt(line));
+      return items.map((item) => (item.is === 'group' ? item.name : item.offset));
+    };
+    const groups = [
+      { name: 'Data', states: { up: 1 } },
+      { name: 'Web', states: { down: 1, up: 3 } },
+      { name: null, states: { up: 2 } },
+    ];
+    const folded = new Set(['Web']);
+    expect(listLines(7, groups, folded)).toEqual(['Data', 0, 'Web', 'Other monitors', 5, 6]);
+    expect(listLines(2, groups.slice(2), folded)).toEqual([0, 1]);
+    expect(listLines(2, undefined, folded)).toEqual([0, 1]);
   });
 });
 
@@ -148,7 +158,7 @@ test("a one-off check shows each region's result or silence", () => {
 
 describe('the map', () => {
   const vote = (votes: Votes, monitor: string, state: 'up' | 'down' | 'unknown', atMs: number) =>
-    withVote(votes, 'eu', monitor, { state, atMs });
+    withVotes(votes, [['eu', monitor, { state, atMs }]]);
   const all = new Set(['shop', 'mail']);
   const toneOf = (votes: Votes) => stateOfRegion(votes, 'eu', all).tone;
 

@@ -93,7 +93,7 @@ const STORAGE = {
   TM_DATABASE_REPLICA_URL: { what: 'A [read replica](storage.md#read-replica).' },
   TM_SHARDS: {
     fallback: `${SHARD_COUNT}`,
-    what: '16, 32, 64, 128 or 256: [how many coordinators](own-servers.md#more-than-16-coordinators) can share the work.',
+    what: '16, 32, 64, 128 or 256: at least [four for each coordinator](own-servers.md#more-shards).',
   },
   TM_SERVER_RATE: {
     fallback: '8',

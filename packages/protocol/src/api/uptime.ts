@@ -3,6 +3,7 @@ import Type, { type Static } from 'typebox';
 import { Count, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { InMaintenanceResource, Planned } from './maintenance.ts';
 import { OwnerName } from './owner.ts';
+import type { ShownState } from '../monitors/listing.ts';
 import { OwningTeams } from '../selectors/selector.ts';
 import { QUALIFIERS } from './qualifiers.ts';
 
@@ -39,11 +40,36 @@ export const MonitorUptime = Strict({
 });
 export type MonitorUptime = Static<typeof MonitorUptime>;
 
+const StateCounts = Strict({
+  down: Type.Optional(Count),
+  partial: Type.Optional(Count),
+  degraded: Type.Optional(Count),
+  unknown: Type.Optional(Count),
+  maintenance: Type.Optional(Count),
+  up: Type.Optional(Count),
+  pending: Type.Optional(Count),
+  paused: Type.Optional(Count),
+} satisfies Record<ShownState, unknown>);
+export type StateCounts = Static<typeof StateCounts>;
+
+/** States without a monitor are left out. */
+const ListTotals = Strict({
+  /** Of all monitors that the caller may see, whatever the filters. */
+  all: Strict({ total: Count, states: StateCounts, flapping: Count, silenced: Count }),
+  /** Of the matching monitors. */
+  states: StateCounts,
+  /** With `sort=group`: the groups of the matching monitors, in the order of the list. */
+  groups: Type.Optional(Type.Array(Strict({ name: Nullable(Type.String()), states: StateCounts }))),
+});
+export type ListTotals = Static<typeof ListTotals>;
+
 export const UptimeOverview = Strict({
   from: Timestamp,
   to: Timestamp,
+  /** How many monitors match, on all pages. */
   total: Count,
-  /** Sorted by id. */
+  totals: Type.Optional(ListTotals),
+  /** Sorted by id, unless `sort` is given. */
   data: Type.Array(MonitorUptime),
 });
 export type UptimeOverview = Static<typeof UptimeOverview>;

@@ -15,6 +15,12 @@ export function listTraits({ id, name, group, labels }: Selectable): string[] {
 export const listWantedTraits = (wanted: readonly (string | Selector)[]): string[] =>
   wanted.flatMap((one) => (typeof one === 'string' ? one : narrow(one)));
 
+/** Returns a quick test that passes at least the monitors that one of these selectors matches. */
+export function mayBeSelected(selectors: readonly Selector[]): (monitor: Selectable) => boolean {
+  const wanted = new Set(listWantedTraits(selectors));
+  return (monitor) => wanted.size > 0 && listTraits(monitor).some((trait) => wanted.has(trait));
+}
+
 const isExact = (pattern: string): boolean => !pattern.includes('*');
 
 function narrow({ monitors, groups, labels = {} }: Selector): string[] {

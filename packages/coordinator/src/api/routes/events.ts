@@ -8,6 +8,7 @@ import { asReleased } from '../http/released/clients.ts';
 import { OutStream, sseEvent } from '../http/stream.ts';
 import { EventFeed, type EventSource, type NumberedEvent } from '../../publishing/events/feed.ts';
 import { reachIn } from '../http/access/teams.ts';
+import { VoteSample } from '../../publishing/events/journalled-votes.ts';
 import { limitedFeed } from '../../publishing/events/limited-feed.ts';
 
 const HEARTBEAT_MS = 15_000;
@@ -17,6 +18,13 @@ const RECONNECT_MS = 2_000;
 const Query = Strict({
   type: Type.Optional(Type.Array(Type.Enum([...LIVE_EVENT_TYPES]), { maxItems: 16 })),
   monitor: Type.Optional(Slug),
+  sample: Type.Optional(
+    Type.Boolean({
+      description:
+        'Of the votes that only confirm that a monitor is up, send about 200 a second at most. ' +
+        'After a reconnection, reload your data.',
+    }),
+  ),
 });
 
 const Headers = Type.Object({
@@ -30,10 +38,12 @@ const Headers = Type.Object({
 
 export function eventRoutes(app: Router, { database, log, settings }: ApiContext): void {
   const limits = settings.apiLimits;
-  const feed = new EventFeed(database, log);
+  const whole = new EventFeed(database, log);
+  const sampled = new EventFeed(database, log, new VoteSample());
   const streams = new Set<OutStream>();
   app.addHook('preClose', (done) => {
-    feed.close();
+    whole.close();
+    sampled.close();
     for (const stream of streams) stream.end();
     done();
   });
@@ -60,6 +70,7 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
       if (streams.size >= limits['event-streams']) {
         throw limitExceeded('event-streams', limits, 'rate.limited');
       }
+      const feed = query.sample === true ? sampled : whole;
       const stream = new OutStream();
       streams.add(stream);
       // Register this first, so that the slot is freed even if the code below fails.

@@ -7,11 +7,12 @@ import {
   type OwnerName,
   type Verdict,
 } from '@trustmonitor/protocol';
+import { textArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
 import type { Regional } from '@trustmonitor/quorum';
 import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
 import { readStored } from './rollups/index.ts';
-import { SELECTABLE } from './selectable-table.ts';
+import { SELECTABLE, type TeamMonitor } from './selectable-table.ts';
 import { IS_COMPOSITE } from './composite-rules.ts';
 
 /** The state shown in lists. Paused and pending monitors have no current verdict. */
@@ -126,6 +127,53 @@ export async function countMonitors(db: Queryable, filter: MonitorFilter): Promi
   return rows[0]?.n ?? 0;
 }
 
+export async function selectMatchingIds(db: Queryable, filter: MonitorFilter): Promise<string[]> {
+  const { rows } = await db.query<{ id: string }>(`select m.id ${FROM}`, valuesOf(filter));
+  return rows.map(({ id }) => id);
+}
+
+/** SQL on `monitor m`. Its teams can change without a revision. */
+const STAMP = 'concat(m.revision, m.teams)';
+
+/** For each monitor, a text that differs after each change. It reads no definition. */
+export async function selectStamps(db: Queryable): Promise<Map<string, string>> {
+  const { rows } = await db.query<{ id: string; stamp: string }>(
+    `select m.id, ${STAMP} as stamp from monitor m where m.deleted_at is null`,
+  );
+  return new Map(rows.map(({ id, stamp }) => [id, stamp]));
+}
+
+/** What these monitors are searched and sorted by. */
+export async function selectListed(db: Queryable, ids: readonly string[]) {
+  type Row = TeamMonitor & Pick<MonitorRow, 'type' | 'address' | 'port'>;
+  const { rows } = await db.query<Row & { stamp: string; isPaused: boolean }>(
+    `select ${SELECTABLE}, ${TYPE} as type, ${ADDRESS} as address, ${PORT} as port, ${STAMP} as stamp,
+            (r.definition ->> 'enabled')::boolean is false as "isPaused"
+       from monitor m,
+            lateral (select definition from monitor_revision where monitor = m.id and revision = m.revision offset 0) as r
+      where m.id = any($1::text[]) and m.deleted_at is null`,
+    [textArray(ids)],
+  );
+  return rows;
+}
+
+/** It reads no definition, so a paused monitor has its last state. */
+export async function selectStatesNotUp(db: Queryable): Promise<Map<string, ListedState>> {
+  const { rows } = await db.query<{ id: string; state: ListedState }>(
+    `select m.id, coalesce(${SHOWN_VERDICT}, 'pending') as state
+       from monitor m left join monitor_state s on s.monitor = m.id
+      where m.deleted_at is null and ${SHOWN_VERDICT} is distinct from 'up'`,
+  );
+  return new Map(rows.map(({ id, state }) => [id, state]));
+}
+
+export async function selectFlapping(db: Queryable): Promise<Set<string>> {
+  const { rows } = await db.query<{ monitor: string }>(
+    'select monitor from alert_monitor where flapping_since is not null',
+  );
+  return new Set(rows.map(({ monitor }) => monitor));
+}
+
 export interface MonitorRow {
   readonly id: string;
   readonly name: string;
@@ -164,6 +212,27 @@ export async function selectMonitorRows(
        ${FROM} order by m.id`,
     valuesOf(filter),
   );
+  const latencies = await readLatencies(db, rows);
+  return rows.map((row) => ({ ...row, latencyUs: latencies.get(row.id) ?? null }));
+}
+
+/** The `latencyUs` of these monitors alone. */
+export async function selectLatencies(
+  db: Queryable,
+  ids: readonly string[],
+): Promise<Map<string, number | null>> {
+  const { rows } = await db.query<Pick<MonitorRow, 'id' | 'lastRoundAt'>>(
+    `select id, (select last_round_at from current_state(id) as latest) as "lastRoundAt"
+       from unnest($1::text[]) as id`,
+    [textArray(ids)],
+  );
+  return readLatencies(db, rows);
+}
+
+async function readLatencies(
+  db: Queryable,
+  rows: readonly Pick<MonitorRow, 'id' | 'lastRoundAt'>[],
+): Promise<Map<string, number | null>> {
   const latencies = new Map<string, number | null>();
   // Most monitors have an answer in their last minutes.
   for (const reachMs of [3 * MINUTE_MS, 10 * MINUTE_MS]) {
@@ -182,5 +251,5 @@ export async function selectMonitorRows(
       if (answers > 0) latencies.set(monitor, totalUs === 0 ? null : totalUs / answers);
     }
   }
-  return rows.map((row) => ({ ...row, latencyUs: latencies.get(row.id) ?? null }));
+  return latencies;
 }

@@ -6,7 +6,7 @@ import type { LiveEvent } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Database } from '../../platform/store/database.ts';
 import { selectEvents, selectNewestEvent } from '../../platform/store/events.ts';
-import { withJournalledVotes, type EventRow } from './journalled-votes.ts';
+import { withJournalledVotes, type EventRow, type VoteSample } from './journalled-votes.ts';
 
 const POLL_EVERY_MS = 200;
 const ROWS_PER_POLL = 200;
@@ -24,12 +24,15 @@ export type EventSource = Pick<EventFeed, 'listen' | 'position' | 'readFrom' | '
 export class EventFeed {
   readonly #database: Database;
   readonly #log: Logger;
+  readonly #sample: VoteSample | undefined;
   /** Each listener, with the next row to send it. */
   readonly #listeners = new Map<Listener, number>();
   #timer: NodeJS.Timeout | null = null;
   #closed = false;
 
-  constructor(database: Database, log: Logger) {
+  /** With a `sample`, it leaves out the votes of steady rounds that exceed it. */
+  constructor(database: Database, log: Logger, sample?: VoteSample) {
+    this.#sample = sample;
     this.#database = database;
     this.#log = log;
   }
@@ -54,7 +57,9 @@ export class EventFeed {
     const rows = await selectEvents(this.#database, from, ROWS_PER_POLL);
     const missed = rows.filter(({ seq }) => seq < to);
     const isAll = missed.length < rows.length || rows.length < ROWS_PER_POLL;
-    const events = (await withJournalledVotes(this.#database, missed)).flatMap(number);
+    const events = (await withJournalledVotes(this.#database, missed, this.#sample)).flatMap(
+      number,
+    );
     return { events, next: isAll ? to : (missed.at(-1)?.seq ?? to) + 1 };
   }
 
@@ -84,7 +89,7 @@ export class EventFeed {
     try {
       const from = Math.min(...this.#listeners.values());
       const stored = await selectEvents(this.#database, from, ROWS_PER_POLL);
-      const rows = await withJournalledVotes(this.#database, stored);
+      const rows = await withJournalledVotes(this.#database, stored, this.#sample);
       isMore = rows.length === ROWS_PER_POLL;
       const after = (rows.at(-1)?.seq ?? 0) + 1;
       for (const [emit, next] of this.#listeners) {

@@ -14,6 +14,7 @@ import {
 } from '../../../src/platform/store/rounds/journal-table.ts';
 import { withSnapshot, type Snapshot } from '../../../src/platform/backups/dump.ts';
 import { loadDatabase } from '../../../src/platform/backups/load.ts';
+import type { StoredEvents } from '../../../src/platform/store/events.ts';
 import { upsertStates } from '../../../src/platform/store/monitor-states.ts';
 import { selectMonitor } from '../../../src/platform/store/monitors.ts';
 import {
@@ -21,6 +22,10 @@ import {
   insertChanges,
   selectOpenSpans,
 } from '../../../src/platform/store/timeline.ts';
+import {
+  VoteSample,
+  withJournalledVotes,
+} from '../../../src/publishing/events/journalled-votes.ts';
 import { testStore } from '../../support/database.ts';
 import { insertMonitor, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { MEMBERS } from '../../support/scheduled.ts';
@@ -139,4 +144,22 @@ test('a remembered span is confirmed only if nothing about it differs', async ()
   }
   await insertChanges(database, [{ monitor: 'shop', atMs: T0 + 4, state: 'paused' }]);
   expect(await confirms({ atMs: T0 + 5 }), 'after a pause').toBe(false);
+});
+
+test('a sampled stream leaves out steady votes, and no other event', async () => {
+  const { rows } = await database.query<{ id: string }>('select id from journal');
+  const stored = rows.map(({ id }, seq) => ({
+    seq,
+    journalRows: [id],
+    events: [{ type: 'other' }],
+  }));
+  const count = async (sample?: VoteSample): Promise<number[]> => {
+    const read = await withJournalledVotes(database, stored as unknown as StoredEvents[], sample);
+    const votes = read.flatMap(({ events }) => events.filter(({ type }) => type === 'vote.cast'));
+    return [votes.length, read.flatMap(({ events }) => events).length - votes.length];
+  };
+  const all = turns.flat().length;
+  expect(await count()).toEqual([all, rows.length]);
+  const [votes, others] = await count(new VoteSample());
+  expect([votes! >= 2_000, votes! < all, others]).toEqual([true, true, rows.length]);
 });

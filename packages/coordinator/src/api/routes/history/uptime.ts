@@ -1,4 +1,4 @@
-/** `GET /v1/uptime`: uptime, state and last latency of all monitors in one response. */
+/** `GET /v1/uptime`: uptime, state and last latency of all monitors, or of one page of them. */
 import type { Span } from '@trustmonitor/evidence';
 import {
   DAY_MS,
@@ -14,23 +14,30 @@ import Type from 'typebox';
 import { QUICK, readTimelines, type Timelines } from '../../../history/timeline/timelines.ts';
 import { readMaintenanceState } from '../../../history/uptime/maintenance-state.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
-import { selectMonitorRows, type MonitorRow } from '../../../platform/store/monitor-lists.ts';
+import type { MonitorRow } from '../../../platform/store/monitor-lists.ts';
+import { Listing } from '../../../publishing/overview/listing.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { FormatQuery, jsonOrCsv, sendCsv } from '../../http/csv.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { MonitorSelection, filterOf } from '../../http/monitor-selection.ts';
+import { MonitorSelection } from '../../http/monitor-selection.ts';
 import { instantOf } from '../../http/pagination.ts';
-import { reachIn } from '../../http/access/teams.ts';
 import { showTeams } from '../../../platform/teams/index.ts';
+import { ListParameters, selectPage } from './uptime-list.ts';
 
 const Query = Strict({
   ...MonitorSelection,
   ...FormatQuery,
   from: Type.Optional(RequestTime('Start of the period. Default: a day before its end.')),
   to: Type.Optional(RequestTime('End of the period, exclusive. Default: now.')),
+  ...ListParameters,
 });
 
 export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContext): void {
+  const listing = new Listing(database, reader);
+  app.addHook('onClose', (_app, done) => {
+    listing.close();
+    done();
+  });
   endpoints(app, 'history').get('/v1/uptime', {
     config: { isLong: true },
     scope: 'monitors:read',
@@ -47,12 +54,9 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
       if (fromMs >= toMs) {
         throw new TrustMonitorError('input.invalid', '/from must be before to', { where: '/from' });
       }
-      const rows = await selectMonitorRows(
-        database,
-        filterOf(query, await reachIn(request).ids(database)),
-      );
-      const born = new Map(rows.map(({ id, createdAt }) => [id, [createdAt.getTime()]]));
       const span = { fromMs, toMs };
+      const { rows, ...counts } = await selectPage(request, { database, listing }, span, nowMs);
+      const born = new Map(rows.map(({ id, createdAt }) => [id, [createdAt.getTime()]]));
       const timelines = await readTimelines(reader, [...born.keys()], span, nowMs, {
         ...QUICK,
         cutsMs: (id) => born.get(id) ?? [],
@@ -61,7 +65,7 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
       const overview: UptimeOverview = {
         from: formatTimestamp(span.fromMs),
         to: formatTimestamp(span.toMs),
-        total: rows.length,
+        ...counts,
         data: await mapInSlices(rows, (row) => ({
           ...show(row, timelines, span),
           ...maintenance(row),
