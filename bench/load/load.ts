@@ -16,6 +16,7 @@ import { DOWN, UP } from '../../test/faults/support/truth.ts';
 import { startWorld } from '../../test/faults/support/world.ts';
 import { FLAP_MS, FLEETS, healthOf, makeBody, makeIssuer, SLOW_MS } from '../fleets.mjs';
 import { NO_REFERENCE, measureReference } from '../reference/prometheus.mjs';
+import { measureOverview } from './overview.ts';
 import { Past } from './past.ts';
 import { bytesRead, cpuSeconds, peakMb } from './usage.ts';
 
@@ -109,6 +110,10 @@ test('load', async () => {
   print(
     `through the broker: ${Math.round((used.published - usedBefore.published) / rounds)} bytes a round`,
   );
+  const perSecond = (name: 'leaves' | 'walBytes'): number => (used[name] - usedBefore[name]) / ranS;
+  print(`leaves of the log: ${perSecond('leaves').toFixed(1)}/s`);
+  print(`WAL: ${Math.round((perSecond('walBytes') * ranS) / rounds)} bytes a round`);
+  print(`shards, the leader's first: ${await listShares()}`);
   print('| process | CPU for a round | of a core | memory at most |\n| --- | ---: | ---: | ---: |');
   for (const [name, pid] of processes()) {
     const cpuS = (used.cpu.get(name) ?? 0) - (usedBefore.cpu.get(name) ?? 0);
@@ -120,6 +125,7 @@ test('load', async () => {
     (await packed) ??
       `database, before packing: ${Math.round((used.stored - usedBefore.stored) / rounds)} bytes a round`,
   );
+  for (const line of await measureOverview(network.api)) print(line);
   expect(unrolled, 'notes of minutes whose rollup is overdue').toBe(0);
   // One that is unknown is asked again at its next tick.
   await expectInvariants(world, 'load', before, 2 * INTERVAL_MS + 60_000);
@@ -270,7 +276,20 @@ function processes(): Map<string, number> {
 async function usage() {
   const cpu = new Map<string, number>();
   for (const [name, pid] of processes()) cpu.set(name, await cpuSeconds(pid));
-  return { cpu, published: await bytesRead(brokerPid), stored: await bytes() };
+  const [written = { leaves: 0, walBytes: 0 }] = await sql.rows<{
+    leaves: number;
+    walBytes: number;
+  }>(
+    `select size::float8 as leaves, (pg_current_wal_lsn() - '0/0')::float8 as "walBytes" from log_state`,
+  );
+  return { cpu, published: await bytesRead(brokerPid), stored: await bytes(), ...written };
+}
+
+async function listShares(): Promise<string> {
+  const shares = await sql.rows<{ n: number }>(
+    'select count(*)::int as n from shard group by owner order by min(id)',
+  );
+  return shares.map(({ n }) => n).join(', ');
 }
 
 async function bytes(): Promise<number> {

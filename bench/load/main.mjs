@@ -34,6 +34,10 @@ if (!Object.hasOwn(FLEETS, options.fleet)) {
   console.error(`--fleet takes one of ${Object.keys(FLEETS).join()}, not "${options.fleet}"`);
   process.exit(2);
 }
+if (!/^([1-9]|1[0-6])$/.test(options.coordinators)) {
+  console.error(`--coordinators takes a number from 1 to 16, not "${options.coordinators}"`);
+  process.exit(2);
+}
 const root = join(import.meta.dirname, '../..');
 const args = ['run', '--config', 'bench/load/vitest.config.ts'];
 const child = spawn(process.execPath, [join(root, 'node_modules/vitest/vitest.mjs'), ...args], {
