@@ -243,6 +243,14 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
     ['m.yaml:5:14 monitors[0].regions: must be a list, not "eu-west"'],
   ],
   [
+    'two days that are written in full',
+    `${SHOP}routing: { quietHours: { from: '20:00', to: '08:00', timezone: UTC, days: [Saturday, Sunday] } }\n`,
+    [
+      'm.yaml:5:76 routing.quietHours.days[0]: must be one of mon, tue, wed, thu, fri, sat, sun, not "Saturday"',
+      'm.yaml:5:86 routing.quietHours.days[1]: must be one of mon, tue, wed, thu, fri, sat, sun, not "Sunday"',
+    ],
+  ],
+  [
     'an invalid region name',
     `${SHOP}    regions: [eu-west, EU West]\n`,
     [

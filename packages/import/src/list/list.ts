@@ -190,9 +190,12 @@ function draftRow(row: Fields, { headings }: Table, where: string, note: AddNote
   return [{ where, input, assertions, extras }];
 }
 
-/** `200-299` and `200 or 301`, as assertions write them. */
+/** `200-299`, `200 or 301`, and the `200.0` of a data frame, as assertions write them. */
 const statusesOf = (text: string): string =>
-  text.replace(/ ?[-–] ?/g, '..').replace(/(?<=[\dx])(?: ?[;/|] ?| or | )(?=\d)/gi, ', ');
+  text
+    .replace(/(?<=\d{3})[.,]0+\b/g, '')
+    .replace(/ ?[-–] ?/g, '..')
+    .replace(/(?<=[\dx])(?: ?[;/|] ?| or | )(?=\d)/gi, ', ');
 
 /** Spreadsheets save TRUE and FALSE in their own language. */
 const YES = /^(?:x|✓|✔|ja|wahr|waar|oui|vrai|s[iíì]|sim|vero|verdadero|verdadeiro)$/i;

@@ -53,7 +53,7 @@ export function findViolations(
 function violationOf({ pointer, detail, kind }: FieldError, value: unknown, schema: SchemaNode) {
   const path = parsePointer(pointer);
   const violation = { path, what: detail, isMissing: kind === 'required' || kind === 'missing' };
-  if (kind !== 'value') return violation;
+  if (kind !== 'value' || detail.includes('duplicate items')) return violation;
   if (detail.startsWith('must not have more than'))
     return { ...violation, what: `${detail}, but has ${measure(at(value, path))}` };
   const separator = detail.includes(';') ? '; found' : ', not';
@@ -107,8 +107,11 @@ const exampleFor = (url: unknown, name: string): string | undefined =>
     ? checkKindOf({ url }).target?.example?.replace(/\w+@/, '')
     : undefined;
 
+/** Each differs from the others of its list, which may refuse duplicates. */
 function placeholderFor(path: Path): unknown {
-  return path[0] === 'alerts' ? { notify: 'placeholder' } : 'latency < 1s';
+  return path[0] === 'alerts'
+    ? { notify: 'placeholder' }
+    : `latency < ${Number(path.at(-1)) + 1}ms`;
 }
 
 const measure = (value: unknown): number =>

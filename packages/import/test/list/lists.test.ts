@@ -179,7 +179,7 @@ test('counts a second column of URLs as missing monitors', () => {
 });
 
 test('reads statuses and switches as people write them', () => {
-  const text = 'url;status code;active\na.example;200-299;WAHR\nb.example;200 or 301/302;nein';
+  const text = 'url;status code;active\na.example;200-299;WAHR\nb.example;200.0 or 301/302;nein';
   const { monitors, notes } = read(text);
   expect(monitors.map(({ assertions, enabled }) => [assertions, enabled])).toEqual([
     [['status in 200..299'], undefined],

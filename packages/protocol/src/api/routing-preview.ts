@@ -5,6 +5,7 @@ import { AlertsInput } from '../monitors/monitor-alerts.ts';
 import { PlacesQuery } from './../resources/status-page.ts';
 import { SloInput } from '../resources/slo.ts';
 import { Source } from './sources.ts';
+import { RequestTime } from './request-time.ts';
 import { Millis, Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 
 export const RoutingPreviewInput = Strict({
@@ -25,9 +26,7 @@ export const RoutingPreviewInput = Strict({
     }),
   ),
   at: Type.Optional(
-    Type.With(Timestamp, {
-      description: 'When the alert begins. Open outages count only without it. Default: now.',
-    }),
+    RequestTime('When the alert begins. Open outages count only without it. Default: now.'),
   ),
   /** Rules to try instead of the stored ones. They are not saved. */
   routing: Type.Optional(RoutingInput),

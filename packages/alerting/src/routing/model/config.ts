@@ -35,6 +35,8 @@ export interface Subject {
   readonly covers?: readonly string[];
   /** What tells a monitor from others of the same name: its group, or else its id. */
   readonly qualifier?: string | null;
+  /** Of a monitor's check, for the words of its messages. */
+  readonly type?: string;
   /** Only for a composite. */
   readonly rule?: CompositeRule | null;
 }
@@ -179,6 +181,8 @@ export interface RoutingConfig {
   readonly channels: ReadonlyMap<string, ChannelFacts>;
   /** Oldest first. */
   readonly formers?: readonly FormerDestination[];
+  /** While some routes are outside their hours: the tree in which those match too. */
+  readonly treeOfAllHours?: Routing;
   /** By their names in `tree` and in the subjects' own routes. */
   readonly callees?: ReadonlyMap<string, Callee>;
   /** For an alert that reaches nobody else. */

@@ -156,7 +156,7 @@ function eachMonitor(facts: AlertFacts, { subjects }: RoutingConfig): AlertFacts
 
 /**
  * A warning that reaches nobody without paging also takes the next wider routes: the tree after the
- * monitor's own, and then every channel that does not page. For `info`, every personal channel counts as
+ * monitor's own, then its routes of other hours, and then every channel that does not page. For `info`, every personal channel counts as
  * one that pages.
  */
 function listCandidates(facts: AlertFacts, config: RoutingConfig): Candidate[] {
@@ -166,14 +166,20 @@ function listCandidates(facts: AlertFacts, config: RoutingConfig): Candidate[] {
     return mayPage || !(isPaging || (isPersonal && facts.severity === 'info'));
   };
   const allowed = routed.filter(isAllowed);
-  const isReached = allowed.some(({ receiver }) => reaches(receiver.channel, facts, config));
-  if (isReached || allowed.length === routed.length) return withVolunteers(allowed, facts, config);
+  const isReaching = ({ receiver }: Candidate): boolean => reaches(receiver.channel, facts, config);
+  if (allowed.some(isReaching) || allowed.length === routed.length)
+    return withVolunteers(allowed, facts, config);
   if (facts.alerts !== null) {
     return [...allowed, ...listCandidates({ ...facts, alerts: null }, config)];
   }
+  const match = (tree: Routing) => matchTree(facts, { ...config, tree }).filter(isAllowed);
+  // Outside its hours, a route pages nobody, even one that asks for warnings.
+  const ofOtherHours = (config.treeOfAllHours ? match(config.treeOfAllHours) : []).filter((one) =>
+    isAllowed({ ...one, mayPage: false }),
+  );
   return [
     ...allowed,
-    ...matchTree(facts, { ...config, tree: readGrouping(config) }).filter(isAllowed),
+    ...(ofOtherHours.some(isReaching) ? ofOtherHours : match(readGrouping(config))),
   ];
 }
 

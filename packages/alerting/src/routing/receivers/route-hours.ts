@@ -54,7 +54,13 @@ export function applyHours<T extends Pick<RoutingConfig, 'tree' | 'version'>>(
     return { ...route, severity: [] };
   };
   const tree = visit(config.tree, '');
-  return { ...config, tree, version: `${config.version}-${paths.join()};` };
+  const version = `${config.version}-${paths.join()};`;
+  return { ...config, tree, version, treeOfAllHours: openAllHours(config.tree) };
+}
+
+function openAllHours(route: Routing): Routing {
+  const routes = route.routes?.map(openAllHours);
+  return { ...route, ...(route.hours && { continue: true }), ...(routes && { routes }) };
 }
 
 const readClosedPaths = (version = ''): string | undefined => /-(\/[\d/,]+);/.exec(version)?.[1];

@@ -54,7 +54,7 @@ test.each([
   ['2030-03-29T06:59:59.000Z', ''],
   ['2030-03-29T07:00:00.000Z', '/routes/0'],
   ['2030-03-29T17:00:00.000Z', ''],
-  ['2030-03-30T12:00:00.000Z', ''],
+  ['2030-03-30T12:00:00Z', ''],
   // Summer time has begun.
   ['2030-04-01T06:00:00.000Z', '/routes/0'],
   ['2030-04-01T16:00:00.000Z', ''],
@@ -64,6 +64,25 @@ test.each([
     at,
   });
   expect(recipients.map((one) => one.rule)).toEqual([rule]);
+});
+
+test('at night, a warning that may not page goes to the chat of the day, and to no other', async () => {
+  const pager = {
+    id: 'pager',
+    type: 'pagerduty',
+    routingKey: 'a'.repeat(32),
+    apiUrl: 'http://127.0.0.1:9',
+  };
+  const others = [pager, webhook('other')];
+  for (const one of others) await callOk(api, 'PUT', `/v1/channels/${one.id}`, one);
+  const { recipients } = await callOk<RoutingPreview>(api, 'POST', '/v1/routing/preview', {
+    monitor: 'shop',
+    alert: 'warning',
+    at: '2030-03-30T02:00:00Z',
+    routing: { ...OFFICE, notify: ['pager'] },
+  });
+  expect(recipients.map((one) => one.rule)).toEqual(['/routes/0']);
+  for (const { id } of others) await api.call('DELETE', `/v1/channels/${id}`);
 });
 
 const timeIn = (ms: number): string => new Date(Date.now() + ms).toISOString().slice(11, 16);
