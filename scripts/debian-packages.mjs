@@ -40,6 +40,7 @@ export const JUDGES = {
   'mosquitto-clients': 'mosquitto_sub',
   'mtr-tiny': 'mtr',
   'netcat-openbsd': 'nc.openbsd',
+  newsboat: 'newsboat',
   nftables: 'nft',
   nginx: 'nginx',
   nsd: 'nsd',

@@ -1658,6 +1658,29 @@ CREATE TABLE log_timestamp (
   CONSTRAINT log_timestamp_pkey PRIMARY KEY (authority, size)
 );
 
+CREATE TABLE mail_login (
+  login text NOT NULL,
+  next_at timestamp with time zone NOT NULL,
+  CONSTRAINT mail_login_pkey PRIMARY KEY (login)
+);
+
+CREATE TABLE mail_pause (
+  channel text NOT NULL,
+  settings text NOT NULL,
+  since timestamp with time zone NOT NULL,
+  retry_at timestamp with time zone NOT NULL,
+  failures integer NOT NULL,
+  error text NOT NULL,
+  CONSTRAINT mail_pause_pkey PRIMARY KEY (channel)
+);
+
+CREATE TABLE mail_usage (
+  login text NOT NULL,
+  hour timestamp with time zone NOT NULL,
+  recipients integer NOT NULL,
+  CONSTRAINT mail_usage_pkey PRIMARY KEY (login, hour)
+);
+
 CREATE TABLE maintenance_occurrence (
   id uuid NOT NULL,
   window_id text NOT NULL,
@@ -2567,6 +2590,14 @@ CREATE TRIGGER count_truncation AFTER TRUNCATE ON status_page FOR EACH STATEMENT
 CREATE TRIGGER page_reselected BEFORE UPDATE OF definition ON status_page FOR EACH ROW WHEN ((old.definition -> 'groups'::text) <> (new.definition -> 'groups'::text)) EXECUTE FUNCTION forget_claim();
 CREATE UNIQUE INDEX status_page_by_domain ON status_page USING btree ((definition ->> 'domain'::text));
 
+CREATE TABLE status_page_mailing (
+  page text NOT NULL,
+  quiet_from timestamp with time zone,
+  quiet_until timestamp with time zone,
+  waiting integer NOT NULL DEFAULT 0,
+  CONSTRAINT status_page_mailing_pkey PRIMARY KEY (page)
+);
+
 CREATE TABLE status_page_opt_out (
   page text NOT NULL,
   digest bytea NOT NULL,
@@ -2598,6 +2629,8 @@ CREATE TABLE status_page_subscriber (
   CONSTRAINT status_page_subscriber_kind_check CHECK (kind = ANY (ARRAY['email'::text, 'slack'::text, 'webhook'::text])),
   CONSTRAINT status_page_subscriber_page_email_key UNIQUE (page, address)
 );
+CREATE INDEX status_page_subscriber_in_line ON status_page_subscriber USING btree (page, kind, sent_until, id) WHERE confirmed_at IS NOT NULL AND suspended_at IS NULL;
+CREATE INDEX status_page_subscriber_to_ask ON status_page_subscriber USING btree (page, is_invitation_due, failures, id) WHERE confirmed_at IS NULL AND (is_invitation_due OR retry_at IS NOT NULL);
 CREATE INDEX status_page_subscriber_to_invite ON status_page_subscriber USING btree (failures, id) WHERE is_invitation_due;
 
 CREATE TABLE subscription_request (
@@ -2955,6 +2988,7 @@ ALTER TABLE session ADD CONSTRAINT session_token_id_fkey FOREIGN KEY (token_id) 
 ALTER TABLE sign_in_code ADD CONSTRAINT sign_in_code_token_id_fkey FOREIGN KEY (token_id) REFERENCES token(id) ON DELETE CASCADE;
 ALTER TABLE sla_day ADD CONSTRAINT sla_day_monitor_fkey FOREIGN KEY (monitor) REFERENCES sla(monitor) ON DELETE CASCADE;
 ALTER TABLE sla_delivery ADD CONSTRAINT sla_delivery_monitor_fkey FOREIGN KEY (monitor) REFERENCES sla(monitor) ON DELETE CASCADE;
+ALTER TABLE status_page_mailing ADD CONSTRAINT status_page_mailing_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
 ALTER TABLE status_page_opt_out ADD CONSTRAINT status_page_opt_out_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
 ALTER TABLE status_page_subscriber ADD CONSTRAINT status_page_subscriber_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;
 ALTER TABLE subscription_request ADD CONSTRAINT subscription_request_page_fkey FOREIGN KEY (page) REFERENCES status_page(id) ON DELETE CASCADE;

@@ -9,7 +9,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { openSecretBox } from '../../packages/coordinator/src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
-import { PageUpdates } from '../../packages/coordinator/src/publishing/status-pages/subscribers/page-updates.ts';
+import { openPageUpdates } from '../../packages/coordinator/test/support/page-updates.ts';
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { startReceiver } from '../../packages/coordinator/test/support/receiver.ts';
 import { startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
@@ -35,7 +35,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
     const page = await browser.newPage({ baseURL: api.url });
     const token = await network.token();
     // Without the two minutes that messages wait for corrections.
-    const updates = new PageUpdates({
+    const updates = openPageUpdates({
       database,
       secretBox: await openSecretBox(network.config.secretKeyFile),
       clock: Date.now,

@@ -147,7 +147,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
             fullPage: true,
           });
         }
-        await page.getByRole('link', { name: 'Verify this incident' }).first().click();
+        await page.getByRole('link', { name: 'Checkout is down' }).first().click();
         expect(await page.locator('#verify').isVisible()).toBe(true);
         await page.close();
       }

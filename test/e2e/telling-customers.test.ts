@@ -209,7 +209,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
 
       await unfold(page, 'Add subscribers');
       const buffer = Buffer.from(
-        'Email;Components\nada@example.com;Search\nben@;\ncy@example.com;Blog',
+        'Email;Components;News\nada@example.com;Search;yes\nben@;;yes\ncy@example.com;Blog;yes\ndee@example.com;;no',
       );
       await page
         .getByLabel('Table of subscribers')
@@ -217,6 +217,8 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await button('Review subscribers').click();
       await shows('a.csv:3: "ben@" is not an email address');
       await page.getByLabel('They have already agreed').check();
+      expect(await button('Add 3 subscribers').isDisabled()).toBe(true);
+      await page.getByLabel('A yes under “News” means').selectOption('consent');
       await review(page, 'customers-subscribers');
       await button('Add 2 subscribers').click();
       await shows('Added 1 subscriber.');

@@ -30,7 +30,8 @@ export {
   deliver,
   whyUnreachable,
 } from './registry.ts';
-export { blameRecipient, submitMail } from './smtp.ts';
+export { blameRecipient, classifyRefusal, type MailFault } from './smtp-refusals.ts';
+export { submitMail } from './smtp.ts';
 export { parse as parseLiquid, type Template } from './liquid.ts';
 export {
   isRecovery,

@@ -32,12 +32,6 @@ export class SmtpStages {
     this.#release = abortWith(signal, this.#deadline);
   }
 
-  /** For nodemailer's option `logger`, with `transactionLog`. */
-  get logger() {
-    const log = ({ tnx }: { tnx?: string }, line: unknown): void => this.#follow(tnx, String(line));
-    return { level() {}, trace: log, debug: log, info: log, warn: log, error: log, fatal: log };
-  }
-
   get timeout(): string {
     return describeTimeout(this.#wait, performance.now() - this.#sinceMs);
   }
@@ -53,6 +47,7 @@ export class SmtpStages {
   }
 
   noteConnected(isTls: boolean): void {
+    this.#unanswered.length = 0;
     if (isTls) this.#enter('tls', 'the TLS handshake');
     else this.#enter('greeting', 'the greeting');
   }
@@ -68,7 +63,8 @@ export class SmtpStages {
     clearTimeout(this.#timer);
   }
 
-  #follow(source: string | undefined, line: string): void {
+  /** Takes a line of nodemailer's log, with `transactionLog`. */
+  follow(source: string | undefined, line: string): void {
     if (source === 'network' && line.includes('established')) {
       this.#enter('greeting', 'the greeting');
     } else if (source === 'client') {

@@ -4,12 +4,14 @@ import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } fro
 import { domainToASCII } from 'node:url';
 import { trustedAuthorities } from '@trustmonitor/outbound';
 import type { OpenedChannel } from '@trustmonitor/protocol';
-import type { NodemailerError, SendMailOptions, SMTPTransportOptions } from 'nodemailer';
+import type { NodemailerError, SendMailOptions } from 'nodemailer';
 import type { Attempt } from './channel.ts';
 import { describeUnconfirmed, SMTP_WAIT_MS } from './deadlines.ts';
 import { forgetAccessToken, getAccessToken } from './oauth.ts';
 import { withoutSecrets } from './redact.ts';
 import { withConnection, type Lane } from './smtp-connections.ts';
+import type { Refusal } from './smtp-refusals.ts';
+import { sendInSession, type SessionSettings } from './smtp-sessions.ts';
 import { SmtpStages } from './smtp-stages.ts';
 import { oneLine } from './text.ts';
 
@@ -22,15 +24,6 @@ const UNREACHED_MS = 3_600_000;
 const HANGS_FOR_MS = 60_000;
 /** By server and login: its last timeout. */
 const hanging = new Map<string, { readonly message: string; readonly untilMs: number }>();
-
-/** A failure, in words that are safe to show. */
-export interface Refusal {
-  readonly message: string;
-  /** The SMTP reply code; null if the server gave none. */
-  readonly status: number | null;
-  /** Set if this is the answer to one `RCPT TO`. */
-  readonly recipient: string | null;
-}
 
 export interface MailOutcome {
   /** Why nobody is known to have got the mail; null if somebody did. */
@@ -53,12 +46,13 @@ export async function submitMail(
   const { signal } = stages;
   const { client } = attempt;
   let token: string | undefined;
-  const refusal = ({ message, responseCode, recipient }: NodemailerError): Refusal => ({
+  const refusal = ({ message, responseCode, recipient, command }: NodemailerError): Refusal => ({
     message: oneLine(
       withoutSecrets(token ? message.replaceAll(token, '[secret]') : message, channel),
     ),
     status: responseCode ?? null,
     recipient: recipient ?? null,
+    command,
   });
   try {
     stages.waitFor(`other mail to ${host}:${port}`, SMTP_WAIT_MS.greeting);
@@ -69,13 +63,13 @@ export async function submitMail(
         stages.waitFor('an access token');
         token = await getAccessToken(channel, { client, signal });
       }
-      stages.waitFor(`a connection to ${host}:${port}`);
-      return converse(transportOptions(channel, client, stages, token), mail, stages).finally(
-        () => {
-          if (!signal.aborted || attempt.signal.aborted) hanging.delete(login);
-          else hanging.set(login, rememberTimeout(stages));
-        },
-      );
+      stages.waitFor(`a connection to ${host}:${port}`, SMTP_WAIT_MS.greeting);
+      const options = transportOptions(channel, token);
+      const key = JSON.stringify([login, options.name, options.auth, channel.ca]);
+      return sendInSession({ key, options, client }, mail, stages, survives(lane)).finally(() => {
+        if (!signal.aborted || attempt.signal.aborted) hanging.delete(login);
+        else hanging.set(login, rememberTimeout(stages));
+      });
     });
     return { failure: null, refused: rejectedErrors.map(refusal), isUnconfirmed: false };
   } catch (cause) {
@@ -98,15 +92,11 @@ const rememberTimeout = ({ timeout }: SmtpStages) => ({
   untilMs: performance.now() + HANGS_FOR_MS,
 });
 
-async function converse(options: SMTPTransportOptions, mail: SendMailOptions, stages: SmtpStages) {
-  const { createTransport } = await import('nodemailer');
-  const transport = createTransport(options);
-  transport.use('stream', ({ message }, done) => {
-    message.processFunc((content) => content.once('end', () => stages.noteSent()));
-    done();
-  });
-  return transport.sendMail({ ...mail, signal: stages.signal });
-}
+/** A refused mail leaves the connection usable, unless the server objects to that. An alert's retry takes no such risk. */
+const survives = (lane: Lane) => (error: NodemailerError) =>
+  lane === 'bulk' &&
+  (error.code === 'EENVELOPE' || error.code === 'EMESSAGE') &&
+  !/session|connection/i.test(error.message);
 
 function advise({ code, message }: NodemailerError, stages: SmtpStages, channel: Channel): string {
   if (/altnames|cert's CN/.test(message)) {
@@ -140,12 +130,7 @@ export function greetingName({ clientName, from }: Channel, machine = hostname()
   return clientName ?? (isPublic ? machine : domainToASCII(from.slice(from.indexOf('@') + 1)));
 }
 
-function transportOptions(
-  channel: Channel,
-  client: Attempt['client'],
-  stages: SmtpStages,
-  accessToken?: string,
-): SMTPTransportOptions {
+function transportOptions(channel: Channel, accessToken?: string): SessionSettings['options'] {
   const { host, port, security } = serverOf(channel);
   const { username: user, password: pass } = channel;
   return {
@@ -159,17 +144,6 @@ function transportOptions(
     ...(user !== undefined && {
       auth: accessToken === undefined ? { user, pass } : { type: 'OAuth2', user, accessToken },
     }),
-    getSocket(_options, done) {
-      client.connect(host, port).then(
-        (connection) => {
-          stages.noteConnected(security === 'tls');
-          done(null, { connection });
-        },
-        (error: unknown) => done(error as Error),
-      );
-    },
-    logger: stages.logger,
-    transactionLog: true,
     connectionTimeout: UNREACHED_MS,
     greetingTimeout: UNREACHED_MS,
     socketTimeout: UNREACHED_MS,
@@ -197,23 +171,4 @@ function tlsOptions({ ca: own }: Channel): ConnectionOptions {
         ? undefined
         : checkServerIdentity(host, certificate),
   };
-}
-
-/** Bad mailbox, domain or syntax, moved, null MX, disabled (RFC 3463, RFC 7505). */
-const GONE_STATUS = /^5\.(1\.(1|2|3|6|10)|2\.1)$/;
-const GONE_WORDS =
-  /no such (user|mailbox|recipient)|unknown (user|mailbox|recipient)|user unknown|unroute?able address|mailbox (unavailable|not found)|does not exist/i;
-
-/**
- * What a refusal says about its recipient: `gone` permanently, `busy` for now, or nothing (null). A
- * 5xx to `RCPT TO` is not enough: servers also report a refused sender or login and a quota there.
- */
-export function blameRecipient({ recipient, status, message }: Refusal): 'gone' | 'busy' | null {
-  if (recipient === null || status === null) return null;
-  const words = message.replaceAll(recipient, '');
-  if (/\bsender\b|\bauthenticat|\brelay(ing| access| not)/i.test(words)) return null;
-  if (status < 500) return 'busy';
-  const enhanced = /\b5\d\d[ -]#?(5\.\d+\.\d+)\b/.exec(words)?.[1];
-  if (enhanced === undefined ? GONE_WORDS.test(words) : GONE_STATUS.test(enhanced)) return 'gone';
-  return status === 552 || enhanced === '5.2.2' ? 'busy' : null;
 }

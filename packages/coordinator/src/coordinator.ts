@@ -34,6 +34,7 @@ import { Unstored } from './alerting/in-memory/unstored.ts';
 import { takeTraffic } from './alerting/traffic/intake.ts';
 import { conversionTasks } from './conversions.ts';
 import { openCommon, type Common } from './common.ts';
+import { MailQueue } from './alerting/channels/mail/queue.ts';
 import { historyTasks, notifyingTasks } from './leader-task-lists.ts';
 import { serve } from './serve.ts';
 import { CatchUp } from './alerting/catch-up/catch-up.ts';
@@ -122,8 +123,10 @@ async function start(
 
   // Leader tasks run on one coordinator at a time.
   const remoteWrite = openRemoteWrite(config, { database, clock, log });
+  const mail = new MailQueue(common);
   const tasks = [
-    ...historyTasks(common, config, { roster, lagMs, checksItself: selfCheckTimes !== null }),
+    mail,
+    ...historyTasks(common, config, { roster, lagMs, mail, checksItself: selfCheckTimes !== null }),
     ...remoteWrite.leaderTasks,
     ...(push === null ? [] : [push]),
     router,
@@ -132,7 +135,7 @@ async function start(
     new AgentUpgrader({ database, bus, keyRings, roster, clock, log }),
     ...conversionTasks(common, lagMs),
     new CatchUp({ ...common, repeaters, lagMs }),
-    ...notifyingTasks(common, config, { direct, onQueued, clocks, own, chats }),
+    ...notifyingTasks(common, config, { direct, onQueued, clocks, own, chats }, mail),
   ];
 
   // Schedule, dispatch, intake, decide, record: the loop over this coordinator's shards.

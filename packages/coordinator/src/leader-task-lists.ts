@@ -2,6 +2,7 @@
 import type { AgentRoster } from './core/agents/roster.ts';
 import type { CoordinatorConfig } from './config.ts';
 import type { LeaderTask } from './platform/leases/leader-tasks.ts';
+import type { MailQueue } from './alerting/channels/mail/queue.ts';
 import { DigestSender } from './publishing/digest/sender.ts';
 import { PageUpdates } from './publishing/status-pages/subscribers/page-updates.ts';
 import { ChannelsFile } from './alerting/self-monitoring/notices/channels-file.ts';
@@ -33,14 +34,15 @@ interface HistoryDeps {
   readonly roster: AgentRoster;
   readonly lagMs: () => number;
   readonly checksItself: boolean;
+  readonly mail: MailQueue;
 }
 
 export function historyTasks(
   common: Common,
   config: CoordinatorConfig,
-  { roster, lagMs, checksItself }: HistoryDeps,
+  { roster, lagMs, checksItself, mail }: HistoryDeps,
 ): LeaderTask[] {
-  const { database, keyRings, reportKey, secretBox, network, apiUrl } = common;
+  const { database, keyRings, reportKey, network, apiUrl } = common;
   const { retention, isLogged, time, calm, clock, settled, log } = common;
   return [
     new PartitionManager({ database, retention, clock, settled, log }),
@@ -54,7 +56,7 @@ export function historyTasks(
       database,
       keyRings,
       reportKey,
-      secretBox,
+      mail,
       network,
       apiUrl,
       retention,
@@ -112,6 +114,7 @@ export function notifyingTasks(
     own,
     chats,
   }: Required<Pick<NoticeWatchDeps, 'direct' | 'onQueued' | 'clocks' | 'own' | 'chats'>>,
+  mail: MailQueue,
 ): LeaderTask[] {
   return [
     new NoticeWatch({
@@ -143,7 +146,15 @@ export function notifyingTasks(
     new WarningReview({ database, apiUrl, clock, log }),
     new UnknownWarnings({ database, apiUrl, clock, log }),
     new DomainWatch({ database, rdapBootstrapUrl, apiUrl, clock, log }),
-    new PageUpdates({ database, secretBox, subscriberNetworks, publicUrl: apiUrl, clock, log }),
-    new DigestSender({ database, secretBox, publicUrl: apiUrl, clock, log }),
+    new PageUpdates({
+      database,
+      secretBox,
+      mail,
+      subscriberNetworks,
+      publicUrl: apiUrl,
+      clock,
+      log,
+    }),
+    new DigestSender({ database, mail, publicUrl: apiUrl, clock, log }),
   ];
 }

@@ -26,5 +26,6 @@ export { placeHistories } from './place-histories.ts';
 export type { SqliteFile } from './sqlite/file.ts';
 export { isSqlite } from './sqlite/pages.ts';
 export { openSqlite } from './sqlite/tables.ts';
+export { summariseColumns, type ColumnChoice, type ColumnChoices } from './subscribers/consent.ts';
 export { readSubscribers, type SubscriberTable } from './subscribers/table.ts';
 export { submitSubscribers, type Submitted } from './subscribers/submit.ts';

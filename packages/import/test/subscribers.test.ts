@@ -1,6 +1,11 @@
 /** Tables of subscribers, as people and other tools save them. */
 import { expect, test } from 'vitest';
-import { readSubscribers, submitSubscribers } from '../src/index.ts';
+import {
+  readSubscribers,
+  submitSubscribers,
+  summariseColumns,
+  type ColumnChoices,
+} from '../src/index.ts';
 
 const NAMES = ['Shop', 'API', 'Search, Europe'];
 const read = (text: string, names: string[] | null = NAMES) =>
@@ -138,4 +143,48 @@ test('a long table is sent in parts, and a refusal names its row', async () => {
     added: 5_000,
     leftOut: [2, 5_002].map((n) => ({ where: `a.csv:${n}`, what: `n${n}@example.com has left` })),
   });
+});
+
+const choose = (text: string, choices: ColumnChoices) =>
+  readSubscribers({ file: 'a.csv', bytes: new TextEncoder().encode(text) }, NAMES, choices);
+const listUnclear = (text: string) =>
+  read(text).columns.flatMap(({ name, isUnclear }) => (isUnclear ? name : []));
+
+test.each([
+  ['Wants updates', 'yes', 'no', 'consent'],
+  ['Einwilligung', 'ja', 'nein', 'consent'],
+  ['subscribed_to_emails', 'true', 'false', 'consent'],
+  ['News', 'x', '', 'consent'],
+  ['Status', '1', '0', 'consent'],
+  ['gone', 'f', 't', 'opt-out'],
+] as const)('the unknown column %s is unclear until it is named', (heading, yes, no, choice) => {
+  const text = `id,Email,${heading}\n1,ada@example.com,${yes}\n2,ben@example.org,${no}`;
+  expect(listUnclear(text)).toEqual([heading]);
+  const { subscribers, columns } = choose(text, [[heading.toUpperCase(), choice]]);
+  expect(subscribers).toMatchObject([{ email: 'ada@example.com' }]);
+  expect(summariseColumns(columns)).toBe(
+    `Columns used: "Email" (address), "${heading}" (${choice}). Ignored: "id".`,
+  );
+  expect(choose(text, [[heading, 'ignore']]).columns.some(({ isUnclear }) => isUnclear)).toBe(
+    false,
+  );
+});
+
+test.each([
+  ['is_subscribed', 't', 'f'],
+  ['isUnsubscribed', 'f', 't'],
+])('t and f are truth values under %s', (heading, yes, no) => {
+  const text = `email,${heading}\nada@example.com,${yes}\nben@example.org,${no}`;
+  expect([read(text).subscribers.length, read(text).subscribers[0]?.email]).toEqual([
+    1,
+    'ada@example.com',
+  ]);
+  expect(listUnclear(text)).toEqual([]);
+});
+
+test('a column without a heading has a number, an unknown word is no consent, and a wrong name is refused', () => {
+  const text = 'ada@example.com,yes\nben@example.org,no\ncy@example.com,ei';
+  expect(listUnclear(text)).toEqual(['column 2']);
+  expect(choose(text, [['column 2', 'consent']]).subscribers).toHaveLength(1);
+  expect(() => choose(text, [['Consent', 'consent']])).toThrow('has no column "Consent"');
 });

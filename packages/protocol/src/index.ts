@@ -74,6 +74,7 @@ export {
   secretPartsOf,
 } from './check-definitions/looks-secret.ts';
 export * from './resources/group-page.ts';
+export * from './resources/page-subscribers.ts';
 export * from './resources/status-page.ts';
 export * from './resources/status-update.ts';
 export * from './api/weekly-digest.ts';

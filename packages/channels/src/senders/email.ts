@@ -10,7 +10,8 @@ import {
   type Outgoing,
 } from '../channel.ts';
 import { PICTURE } from '../picture.ts';
-import { submitMail, type Refusal } from '../smtp.ts';
+import type { Refusal } from '../smtp-refusals.ts';
+import { submitMail } from '../smtp.ts';
 import { cut, linesOf, oneLine } from '../text.ts';
 
 const MAX_SUBJECT = 200;

@@ -7,7 +7,7 @@ import { parse } from 'yaml';
 import { seriesCsv } from '../../../console/src/model/csv.ts';
 import { DigestSender } from '../../../coordinator/src/publishing/digest/sender.ts';
 import { openSecretBox } from '../../../coordinator/src/platform/runtime/secret-box.ts';
-import { PageUpdates } from '../../../coordinator/src/publishing/status-pages/subscribers/page-updates.ts';
+import { openPageUpdates } from '../../../coordinator/test/support/page-updates.ts';
 import { openDatabase } from '../../../coordinator/src/platform/store/database.ts';
 import { readMail } from '../../../coordinator/test/support/read-mail.ts';
 import { Browser } from '../../../coordinator/test/support/services/push-service.ts';
@@ -26,6 +26,7 @@ import {
   page,
 } from '../support/awkward-texts.ts';
 import { tm } from '../support/harness.ts';
+import { runWithMail } from '../../../coordinator/test/support/mail-queue.ts';
 
 // They outlive the coordinator, which would otherwise write to ports that others may have by then.
 const [receiver, smtp] = await Promise.all([startReceiver(), startSmtp()]);
@@ -210,8 +211,8 @@ describe('every output treats it as plain text', () => {
 
     await put('/v1/digest', { channel: 'mail', to: [READER] });
     // The incident is still open in a later week.
-    const sender = new DigestSender({ ...parts, clock: () => Date.now() + 15 * 86_400_000 });
-    const digest = await mailWith('xfdp', () => sender.run());
+    const later = { ...parts, clock: () => Date.now() + 15 * 86_400_000 };
+    const digest = await mailWith('xfdp', () => runWithMail(DigestSender, later));
     expect(withoutIsolates(digest.plain)).toContain(`\n${KEPT}: `);
     expect(digest.plain).toContain('\u2068עגלה سلة');
     expect(digest.html).toContain(`<bdi>${escaped(KEPT)}</bdi>`);
@@ -230,7 +231,7 @@ describe('every output treats it as plain text', () => {
     await fetch(api.url + /\/status\/mailed\/confirm\/\S+/.exec(confirmation.plain)![0], form);
     const note = `Update|${ALL}`;
     await api.call('POST', `/v1/incidents/${incident}/notes`, { body: { note, public: true } });
-    const updates = new PageUpdates({
+    const updates = openPageUpdates({
       ...parts,
       clock: Date.now,
       subscriberNetworks: [],

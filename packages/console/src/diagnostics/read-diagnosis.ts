@@ -33,6 +33,7 @@ export async function readDiagnosis(may: (scope: Scope) => boolean, signal: Abor
       ask('agents:read', () => getAll('/v1/agents/join-tokens', MAX_ROWS, signal)),
       ask('read', () => get('/v1/sharing', signal)),
     ]);
+  const mail = await ask('read', () => get('/v1/mail-shortfalls', signal));
   const findings = [
     ...diagnose({
       system,
@@ -47,6 +48,7 @@ export async function readDiagnosis(may: (scope: Scope) => boolean, signal: Abor
       witnesses,
       joinTokens,
       sharing,
+      mail,
     }),
     ...[...errors].map((why) =>
       warn('incomplete', `some checks did not run: ${why}`, 'reload this page'),

@@ -36,7 +36,12 @@ export function Badges({ page }: { readonly page: StatusPage }) {
           options={monitors.map((one) => [one.id, one.name] as const)}
           onValue={choose}
         />
-        <Select label="Badge period" value={days} options={PERIODS} onValue={setDays} />
+        <Select
+          label="Badge period"
+          value={days}
+          options={[['1', '24 hours'], ['7', '7 days'], ...PERIODS]}
+          onValue={setDays}
+        />
       </div>
       {badges.map(({ what, file }) => (
         <div key={what} className="page-badge">

@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import type { StatusPage } from '@trustmonitor/protocol';
 import { useState } from 'react';
-import { getVersioned, putVersioned } from '../api/client.ts';
+import { getVersioned, putVersioned, write } from '../api/client.ts';
 import { useMonitorList } from '../api/overview.ts';
 import { useAll, useRead } from '../api/resource.ts';
 import { ChangeList } from '../changes/history.tsx';
@@ -26,7 +26,7 @@ import { LogoField } from './logo.tsx';
 import { PageGroups } from './groups.tsx';
 import { PageOptions } from './options.tsx';
 import { served } from '../base.ts';
-import { showToast } from '../model/toast.ts';
+import { showError, showToast } from '../model/toast.ts';
 import { Badges } from './badges.tsx';
 import { Subscribers } from './subscribers.tsx';
 import { FormerMonitors } from './former-monitors.tsx';
@@ -104,6 +104,14 @@ function useUnsavedPage(initial: Read) {
   );
 }
 
+/** What `apply` would say of the page's own CSS and of its mail. */
+async function findFaults(page: StatusPage): Promise<readonly string[]> {
+  if (page.css === undefined && page.updates?.channel === undefined) return [];
+  const file = { keepOwners: true, monitors: [], statusPages: [page] };
+  const plan = await write('POST', '/v1/plan', file).catch(() => null);
+  return plan?.pagingNotes ?? [];
+}
+
 function Editor({ initial: given }: { readonly initial: Read }) {
   const [initial] = useState(given);
   const form = useUnsavedPage(initial);
@@ -122,7 +130,11 @@ function Editor({ initial: given }: { readonly initial: Read }) {
     form.requireCurrent();
     await putVersioned(route('/v1/status-pages/{id}', { id }), { ...saved, id }, initial.etag);
     form.reset();
-    showToast(saved.draft === true ? `Saved ${saved.title} as a draft.` : `Saved ${saved.title}.`);
+    const done =
+      saved.draft === true ? `Saved ${saved.title} as a draft.` : `Saved ${saved.title}.`;
+    const faults = await findFaults({ ...saved, id });
+    if (faults.length === 0) showToast(done);
+    else showError(new Error([done, ...faults].join(' ')));
     navigate(paths.statusPages);
   };
   const accent = page.accent ?? '#1a5fb4';

@@ -19,6 +19,7 @@ import { Section } from '../parts/basics.tsx';
 import { Moment } from '../parts/time.tsx';
 import { Checkbox, Field, Select, TextArea } from '../parts/field.tsx';
 import { served } from '../base.ts';
+import { ZoneSelect } from '../parts/zone-select.tsx';
 import { Folded } from '../parts/fold.tsx';
 
 interface OptionsProps {
@@ -40,6 +41,13 @@ const LANGUAGES: Readonly<Record<NonNullable<StatusPage['language']>, string>> =
   ja: 'Japanese (machine-translated)',
   zh: 'Chinese (machine-translated)',
   ar: 'Arabic (machine-translated)',
+};
+
+const SCHEMES: Readonly<Record<NonNullable<StatusPage['scheme']> | '', string>> = {
+  '': 'The visitor’s, if the custom CSS allows',
+  auto: 'Always the visitor’s',
+  light: 'Light',
+  dark: 'Dark',
 };
 
 export function PageOptions(props: OptionsProps) {
@@ -87,6 +95,16 @@ function Appearance({ page, accent, change }: OptionsProps) {
           value={String(page.days ?? 90)}
           options={PERIODS}
           onValue={(days) => change({ days: readPeriod(days) })}
+        />
+        <Select
+          label="Colour scheme"
+          value={page.scheme ?? ''}
+          options={optionsOf(SCHEMES)}
+          onValue={(scheme) => change({ scheme: scheme === '' ? undefined : scheme })}
+        />
+        <ZoneSelect
+          value={page.timezone ?? ''}
+          onValue={(zone) => change({ timezone: zone === 'UTC' ? undefined : zone })}
         />
       </div>
       {page.logo !== undefined && (

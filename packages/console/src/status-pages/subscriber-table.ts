@@ -1,2 +1,2 @@
 /** The reader of tables is loaded on demand, and without the other importers. */
-export { readSubscribers, submitSubscribers } from '@trustmonitor/import';
+export { readSubscribers, submitSubscribers, summariseColumns } from '@trustmonitor/import';

@@ -15,7 +15,7 @@ import { afterAll, expect, test } from 'vitest';
 import { isLongRun } from '../../../../test/support/long-run.ts';
 import { openSecretBox } from '../../src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../src/platform/store/database.ts';
-import { PageUpdates } from '../../src/publishing/status-pages/subscribers/page-updates.ts';
+import { openPageUpdates } from '../support/page-updates.ts';
 import type { List } from '../support/api-client.ts';
 import {
   EVERYTHING,
@@ -42,7 +42,7 @@ const { write } = visitorOf(network);
 const token = await network.token();
 const database = await openDatabase({ url: network.config.databaseUrl });
 afterAll(() => database.close());
-const news = new PageUpdates({
+const news = openPageUpdates({
   database,
   secretBox: await openSecretBox(network.config.secretKeyFile),
   clock: () => Date.now() + 1,

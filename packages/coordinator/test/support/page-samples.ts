@@ -37,6 +37,7 @@ export async function pageSamples({ api, sql }: Awaited<ReturnType<typeof testNe
   const monitor = { id: 'shown', name: 'Shown', group: null, labels: {} };
   return {
     'POST /v1/declared-incidents': at('/v1/declared-incidents', 201, body),
+    'GET /v1/mail-shortfalls': at('/v1/mail-shortfalls'),
     'GET /v1/declared-incidents': at('/v1/declared-incidents'),
     'POST /v1/status-updates': at('/v1/status-updates', 201, { incident, text: 'We know why.' }),
     'PATCH /v1/status-updates/{id}': at(`/v1/status-updates/${update}`, 200, { text: 'Sorry.' }),

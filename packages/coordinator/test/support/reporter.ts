@@ -6,6 +6,7 @@ import { openSecretBox } from '../../src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../src/platform/store/database.ts';
 import { MonthlyReporter } from '../../src/publishing/sla/reporter.ts';
 import type { testNetwork } from './network.ts';
+import { runWithMail } from './mail-queue.ts';
 
 export async function runReporterAt(
   network: Awaited<ReturnType<typeof testNetwork>>,
@@ -16,7 +17,7 @@ export async function runReporterAt(
   // In its first minute, a process waits for agents to reconnect.
   const uptime = vi.spyOn(process, 'uptime').mockReturnValue(3_600);
   try {
-    await new MonthlyReporter({
+    await runWithMail(MonthlyReporter, {
       database,
       keyRings: await loadKeyRings(database, config, config.network),
       secretBox: await openSecretBox(config.secretKeyFile),
@@ -29,7 +30,7 @@ export async function runReporterAt(
       clock: () => nowMs,
       settled: () => nowMs,
       log: network.log(),
-    }).run();
+    });
   } finally {
     uptime.mockRestore();
     await database.close();

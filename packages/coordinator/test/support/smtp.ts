@@ -66,8 +66,12 @@ export async function startSmtp(options: SMTPServerOptions = {}) {
     password: PASSWORD,
     from: 'tm@example.com',
     to: ['a@example.com', 'b@example.com'],
+    maxPerMinute: 60_000,
   };
-  return { channel, mails, close };
+  const disconnect = (): void => {
+    for (const connection of server.connections as Set<{ close(): void }>) connection.close();
+  };
+  return { channel, mails, close, disconnect };
 }
 
 export const accept: NonNullable<SMTPServerOptions['onRcptTo']> = (_address, _session, done) =>

@@ -2,7 +2,7 @@
 import { normalizeText } from '@trustmonitor/protocol';
 import { refused } from '../json-source.ts';
 import type { Row, Sheet } from '../list/sheet.ts';
-import { isFalse } from '../values.ts';
+import { isUnset, isYes } from './truth.ts';
 
 /** How tools and people say that somebody wants no mail. */
 const REFUSAL = String.raw`unsub(?:scribed?|scription|bed)?|opt(?:ed)? ?outs?|(?:do not|don['’]?t) (?:e ?mail|mail|contact|send|notify)|abgemeldet|abbestellt|désabonnée?|désinscrite?|dado de baja|descadastrado`;
@@ -29,11 +29,15 @@ const HEADINGS = {
   otherEmail: /(?:e ?mail| mail|courriel|correo)(?: ?(?:address|adresse))?(?: ?\d)?$/,
 } as const;
 
-type Meaning = keyof typeof HEADINGS;
+type Heading = keyof typeof HEADINGS;
+/** The user says which column is `consent`, and which is `ignored`. */
+export type Meaning = Heading | 'consent' | 'ignored';
 
 export interface Columns {
   /** Null if the table has none. */
   readonly header: readonly string[] | null;
+  /** The header, or else a row above the addresses that has no known heading. */
+  readonly labels: readonly string[];
   /** The line of the header, or of the first address. Titles stand above it. */
   readonly firstLine: number;
   readonly meanings: readonly (Meaning | undefined)[];
@@ -41,7 +45,7 @@ export interface Columns {
   readonly components?: number | undefined;
 }
 
-const MAX_HEADING_CHARS = 100;
+export const MAX_HEADING_CHARS = 100;
 const MAX_TITLE_ROWS = 30;
 const MAX_NAMED_COLUMNS = 5;
 
@@ -55,7 +59,7 @@ const toWords = (cell: string): string =>
 
 function readMeaning(heading: string): Meaning | undefined {
   const words = toWords(heading);
-  return (Object.keys(HEADINGS) as Meaning[]).find((key) => HEADINGS[key].test(words));
+  return (Object.keys(HEADINGS) as Heading[]).find((key) => HEADINGS[key].test(words));
 }
 
 const isEmail = (meaning: Meaning | undefined): boolean =>
@@ -88,7 +92,8 @@ export function findColumns({ name, rows }: Sheet, isAddress: (cell: string) => 
     if (hasSeveral || (unknown !== undefined && filled.length > 1))
       throw refuseAmbiguous(name, unknown, filled);
     // Statuspage's template for imports has the kind of subscriber first.
-    return { header: null, firstLine: rows[first]?.line ?? Infinity, meanings: ['mode'] };
+    const firstLine = rows[first]?.line ?? Infinity;
+    return { header: null, labels: unknown?.cells ?? [], firstLine, meanings: ['mode'] };
   }
   const meanings = header.cells.map(readMeaning);
   const named = filled.filter((i) => isEmail(meanings[i]));
@@ -99,7 +104,14 @@ export function findColumns({ name, rows }: Sheet, isAddress: (cell: string) => 
       : meanings[email] !== undefined || !meanings.some(isEmail);
   if (!isClear) throw refuseAmbiguous(name, header, filled);
   const components = meanings.includes('components') ? meanings.indexOf('components') : undefined;
-  return { header: header.cells, firstLine: header.line, meanings, email, components };
+  return {
+    header: header.cells,
+    labels: header.cells,
+    firstLine: header.line,
+    meanings,
+    email,
+    components,
+  };
 }
 
 function refuseAmbiguous(sheet: string, header: Row | undefined, columns: readonly number[]) {
@@ -121,10 +133,6 @@ const STOPPED =
   /^(?:quarantined|(?:hard )?bounced|cleaned|suspended|suppressed|blocked|bl[ao]cklisted|complained|deleted|inactive|disabled|cancell?ed|declined|denied|revoked|withdrawn)$/;
 const UNCONFIRMED =
   /^(?:unconfirmed|unverified|pending|(?:not|non|never) ?(?:confirmed|verified|subscribed))$/;
-/** Spreadsheets save FALSE in their own language. */
-const NOTHING = /^(?:|-|null|nil|none|n\/a|#n\/a|nan|nein|falsch|non|faux|falso|onwaar)$/i;
-
-const isUnset = (cell: string): boolean => NOTHING.test(cell) || isFalse(cell);
 
 export interface Objection {
   /** It follows the address. */
@@ -136,11 +144,11 @@ export interface Objection {
 /** Null if nothing speaks against the row. The address of a webhook's row is only where its failures are reported. */
 export function findObjection(
   cells: readonly string[],
-  { header, meanings }: Columns,
+  { labels, meanings }: Columns,
 ): Objection | null {
   const objections = Array.from(
     { length: Math.max(cells.length, meanings.length) },
-    (_, i) => judgeCell(cells[i] ?? '', meanings[i], header?.[i] ?? '') ?? [],
+    (_, i) => judgeCell(cells[i] ?? '', meanings[i], labels[i] ?? '') ?? [],
   ).flat();
   return objections.find(({ isRefusal }) => isRefusal) ?? objections[0] ?? null;
 }
@@ -155,13 +163,16 @@ function judgeCell(cell: string, meaning: Meaning | undefined, heading: string):
   if (meaning === 'components') return null;
   const text = heading === '' ? `has "${cell}"` : `has "${cell}" under "${heading}"`;
   const words = toWords(cell);
-  const isState = meaning === 'state' || meaning === 'agreed';
+  const isState = meaning === 'state' || meaning === 'agreed' || meaning === 'consent';
   if (
     REFUSED.test(words) ||
     (meaning === 'stopped' ? !isUnset(cell) : isState && STOPPED.test(words))
   )
     return { text, isRefusal: true };
   if ((meaning === 'agreed' && isUnset(cell)) || (isState && UNCONFIRMED.test(words)))
+    return { text, isRefusal: false };
+  // A word that is not known may be a no. A date says when they agreed.
+  if (meaning === 'consent' && !isYes(cell) && !/[1-9]\d*[-./]\d/.test(cell))
     return { text, isRefusal: false };
   return null;
 }

@@ -10,23 +10,34 @@ export interface Submitted {
   readonly added: number;
   /** In the order of the table. */
   readonly leftOut: readonly Note[];
+  /** The page has more subscribers than its mail login can serve. */
+  readonly warning?: string;
 }
 
-/** After a failure, the same table can be sent again: nobody is added twice. */
+/** After a failure, the same table can be sent again: nobody is added twice. `earlier` counts those of the parts before. */
 export async function submitSubscribers(
   table: SubscriberTable,
-  send: (subscribers: NewSubscribers['subscribers']) => Promise<AddedSubscribers>,
+  send: (subscribers: NewSubscribers['subscribers'], earlier: number) => Promise<AddedSubscribers>,
 ): Promise<Submitted> {
   const leftOut = [...table.leftOut];
   let added = 0;
+  let warning: string | undefined;
   for (const part of splitParts(table.subscribers)) {
-    const answer = await send(part.map(({ where: _where, ...subscriber }) => subscriber));
+    const answer = await send(
+      part.map(({ where: _where, ...subscriber }) => subscriber),
+      added,
+    );
+    warning = answer.warning;
     added += answer.added;
     for (const { index, email, detail } of answer.skipped)
       leftOut.push({ where: part[index]?.where ?? '', what: `${email} ${detail}` });
   }
   const { compare } = new Intl.Collator('en', { numeric: true });
-  return { added, leftOut: leftOut.sort((a, b) => compare(a.where, b.where)) };
+  return {
+    added,
+    leftOut: leftOut.sort((a, b) => compare(a.where, b.where)),
+    ...(warning !== undefined && { warning }),
+  };
 }
 
 function splitParts(subscribers: readonly ListedSubscriber[]): ListedSubscriber[][] {

@@ -6,6 +6,13 @@ import { csvRows, textSheet, tidy, type Row, type Sheet, type Subject } from '..
 import { isZip, workbookSheets } from '../list/workbook.ts';
 import type { Note } from '../notes.ts';
 import { findColumns, findObjection, type Columns } from './columns.ts';
+import {
+  applyChoices,
+  describeColumns,
+  requireChosenColumns,
+  type ColumnChoices,
+  type ColumnUse,
+} from './consent.ts';
 
 export type ListedSubscriber = NewSubscribers['subscribers'][number] & { readonly where: string };
 
@@ -13,6 +20,7 @@ export interface SubscriberTable {
   readonly subscribers: readonly ListedSubscriber[];
   /** One for each row that is left out. */
   readonly leftOut: readonly Note[];
+  readonly columns: readonly ColumnUse[];
 }
 
 const ADDRESS =
@@ -47,6 +55,7 @@ const ADDRESSES: Subject = { isOne: isAddress, readLines: (text) => csvRows(text
 export function readSubscribers(
   { file, bytes }: SourceFile,
   names: readonly string[] | null,
+  choices: ColumnChoices = [],
 ): SubscriberTable {
   // Addresses are the same in every code page.
   const sheets = isZip(bytes)
@@ -57,7 +66,12 @@ export function readSubscribers(
   const known = names && new Set(names.map((name) => name.toLowerCase()));
   const subscribers = new Map<string, ListedSubscriber>();
   const leftOut: Note[] = [];
-  const entries = sheets.flatMap((sheet) => readSheet(sheet, known));
+  const read = sheets.map((sheet) => readSheet(sheet, known, choices));
+  const entries = read.flatMap((sheet) => sheet.entries);
+  // Sheets often have the same columns.
+  const uses = read.flatMap((sheet) => sheet.uses);
+  const columns = [...new Map(uses.map((one) => [JSON.stringify(one), one])).values()];
+  requireChosenColumns(file, columns, choices);
   // An export may have an address twice, and one row says that it wants no mail.
   const refusals = new Map(
     entries.flatMap((one) => ('what' in one && one.refuser ? [[one.refuser, one.where]] : [])),
@@ -77,7 +91,7 @@ export function readSubscribers(
       leftOut.push({ where, what: `${one.email} repeats ${first.where}, and is added once` });
     }
   }
-  return { subscribers: [...subscribers.values()], leftOut };
+  return { subscribers: [...subscribers.values()], leftOut, columns };
 }
 
 function mergeChoices(
@@ -90,17 +104,28 @@ function mergeChoices(
 
 type Entry = ListedSubscriber | (Note & { readonly refuser?: string });
 
-function readSheet({ name, rows }: Sheet, known: ReadonlySet<string> | null): Entry[] {
+function readSheet(
+  { name, rows }: Sheet,
+  known: ReadonlySet<string> | null,
+  choices: ColumnChoices,
+) {
   const filled = rows.filter(
     ({ cells, comment = '' }) =>
       comment.includes('@') || cells.some((cell) => !/^[-:\s]*$/.test(cell)),
   );
-  const columns = findColumns({ name, rows: filled }, isAddress);
+  const columns = applyChoices(findColumns({ name, rows: filled }, isAddress), filled, choices);
   // A header may be repeated on each printed page.
   const header = columns.header?.join();
-  return filled
+  const read = filled
     .filter(({ cells }) => cells.join() !== header)
-    .flatMap((row) => readRow(row, `${name}:${row.line}`, columns, known));
+    .map((row) => ({ row, entries: readRow(row, `${name}:${row.line}`, columns, known) }));
+  const added = read.flatMap(({ row, entries }) =>
+    entries.some((one) => 'email' in one) ? row : [],
+  );
+  return {
+    entries: read.flatMap(({ entries }) => entries),
+    uses: describeColumns(columns, added, known !== null),
+  };
 }
 
 function readRow(

@@ -75,6 +75,22 @@ export const EMAIL = channelKind('email', {
         description: 'The name in the greeting (EHLO).',
       }),
     ),
+    maxPerMinute: Type.Optional(
+      Type.Integer({
+        minimum: 2,
+        maximum: 1_000_000,
+        description:
+          'How many mails a minute the server takes from this login. Alerts never wait for it.',
+      }),
+    ),
+    maxPerDay: Type.Optional(
+      Type.Integer({
+        minimum: 10,
+        maximum: 100_000_000,
+        description:
+          'How many recipients a day the server takes from this login. A tenth is kept for alerts.',
+      }),
+    ),
     oauth: Type.Optional(
       Type.Enum(['microsoft', 'google'], { description: 'Signs in with OAuth 2, not a password.' }),
     ),
@@ -106,6 +122,11 @@ export const EMAIL = channelKind('email', {
       label: 'Sign in with',
       choices: { '': 'Password', microsoft: 'Microsoft (OAuth)', google: 'Google (OAuth)' },
     },
+    maxPerMinute: {
+      label: 'Mails a minute',
+      hint: 'Your provider’s limit. Usually 30 by default.',
+    },
+    maxPerDay: { label: 'Mails a day', hint: 'Your provider’s limit. A tenth is kept for alerts.' },
     tenantId: { when: ['oauth', 'microsoft'] },
     clientId: WITH_OAUTH,
     clientSecret: WITH_OAUTH,

@@ -5,11 +5,12 @@ import type { WitnessesResource } from '../api/log.ts';
 import type { MonitorResource } from '../api/monitors.ts';
 import type { NoticeResource } from '../api/notices.ts';
 import type { BorrowedPlacesResource } from '../api/second-opinion.ts';
+import type { MailShortfall } from '../resources/page-subscribers.ts';
 import { backupFindings } from './backup.ts';
 import { borrowedFindings } from './borrowed.ts';
 import { browserFindings } from './browser.ts';
 import { evidenceFindings } from './evidence.ts';
-import type { Finding } from './finding.ts';
+import { warn, type Finding } from './finding.ts';
 import { gapFindings } from './gaps.ts';
 import { jobFindings } from './jobs.ts';
 import { linkFindings } from './links.ts';
@@ -28,6 +29,7 @@ interface Answers extends NetworkSnapshot {
   readonly witnesses: WitnessesResource | null;
   readonly joinTokens: readonly JoinTokenSummary[] | null;
   readonly sharing: { readonly publicUrl?: string } | null;
+  readonly mail?: { readonly shortfalls: readonly MailShortfall[] } | null;
 }
 
 export function diagnose(answers: Answers): Finding[] {
@@ -41,6 +43,9 @@ export function diagnose(answers: Answers): Finding[] {
     ...witnessFindings(system.broker.connected ? witnesses : null),
     ...joinTokenFindings(answers.joinTokens ?? []),
     ...linkFindings(sharing?.publicUrl),
+    ...(answers.mail?.shortfalls ?? []).map(({ detail, advice }) =>
+      warn('subscribers', detail, advice),
+    ),
     ...jobFindings(system),
     ...browserFindings(agents ?? []),
     ...borrowedFindings(borrowed),

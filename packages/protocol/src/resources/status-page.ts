@@ -2,8 +2,9 @@
 import Type, { type Static } from 'typebox';
 import { Selector } from '../selectors/selector.ts';
 import { INPUT_LIMITS } from '../limits.ts';
-import { Count, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
+import { Nullable, Slug, Strict, Timestamp } from '../schema.ts';
 import { writtenText } from '../parsing/text.ts';
+import { Timezone } from '../values/time.ts';
 
 const Line = writtenText(
   Type.String({
@@ -73,6 +74,10 @@ const Group = Strict({
 export const PAGE_PERIODS = [30, 90, 365] as const;
 export type PagePeriod = (typeof PAGE_PERIODS)[number];
 
+/** The periods that a badge can cover, in days. */
+export const BADGE_PERIODS = [1, 7, ...PAGE_PERIODS] as const;
+export type BadgePeriod = (typeof BADGE_PERIODS)[number];
+
 export const StatusPage = Strict({
   id: Slug,
   title: Line,
@@ -100,6 +105,12 @@ export const StatusPage = Strict({
   accent: Type.Optional(Colour),
   /** Overrides the theme. Each pair needs a contrast of at least 4.5 to 1. */
   colours: Type.Optional(Strict({ light: Type.Optional(Colours), dark: Type.Optional(Colours) })),
+  scheme: Type.Optional(
+    Type.Enum(['auto', 'light', 'dark'], {
+      description:
+        "`auto` follows the visitor's device. It is the default, unless `css` is readable in only one scheme.",
+    }),
+  ),
   css: Type.Optional(
     writtenText(
       Type.String({
@@ -142,6 +153,12 @@ export const StatusPage = Strict({
     Type.Enum(['en', 'de', 'fr', 'es', 'pt', 'ja', 'zh', 'ar'], {
       description:
         'Of the page, its mails and its feeds; `en` by default. The others are machine-translated.',
+    }),
+  ),
+  timezone: Type.Optional(
+    Type.With(Timezone, {
+      description:
+        'An IANA time zone, for the times in its mails and the days of its bars; UTC by default.',
     }),
   ),
   responseTimes: Type.Optional(
@@ -235,69 +252,6 @@ export const StatusPageFiles = Strict({
   ),
 });
 export type StatusPageFiles = Static<typeof StatusPageFiles>;
-
-export const PageSubscriber = Strict({
-  id: Uuid7,
-  kind: Type.Enum(['email', 'slack', 'webhook']),
-  address: Type.String({ description: 'An email address, or the host of a webhook.' }),
-  /** The ids of the components that it chose; null for all. */
-  components: Type.Optional(Nullable(Type.Array(Slug))),
-  confirmedAt: Nullable(Timestamp),
-  /** Who added it; absent if it subscribed on the page. */
-  addedBy: Type.Optional(Type.String()),
-  /** Who said that it had agreed elsewhere; absent if it confirms by its link. */
-  confirmedBy: Type.Optional(Type.String()),
-  /** When the receiver refused it permanently. It gets nothing until it subscribes again. */
-  suspendedAt: Nullable(Timestamp),
-  /** Why the last message failed; null if it arrived. */
-  lastError: Nullable(Type.String()),
-});
-export type PageSubscriber = Static<typeof PageSubscriber>;
-
-export const NewSubscribers = Strict({
-  subscribers: Type.Array(
-    Strict({
-      email: Type.String({ maxLength: 1_000, examples: ['ada@example.com'] }),
-      components: Type.Optional(
-        Type.Array(Type.String({ maxLength: 1_000 }), {
-          maxItems: 5_000,
-          description: 'Ids or names of components, or names of groups. Without any, all of them.',
-        }),
-      ),
-    }),
-    { minItems: 1, maxItems: 10_000 },
-  ),
-  confirmed: Type.Optional(
-    Type.Boolean({
-      description:
-        'They have agreed elsewhere, and get no mail to confirm. This is recorded with your name.',
-    }),
-  ),
-});
-export type NewSubscribers = Static<typeof NewSubscribers>;
-
-export const AddedSubscribers = Strict({
-  added: Count,
-  skipped: Type.Array(
-    Strict({
-      /** Its place in `subscribers`, from 0. */
-      index: Count,
-      email: Type.String(),
-      reason: Type.Enum([
-        'invalid',
-        'repeated',
-        'unknown_component',
-        'unsubscribed',
-        'subscribed',
-        'pending',
-        'suspended',
-      ]),
-      /** The reason in words that follow the address. */
-      detail: Type.String(),
-    }),
-  ),
-});
-export type AddedSubscribers = Static<typeof AddedSubscribers>;
 
 /** A row of a status page. */
 export const PageComponent = Strict({

@@ -1,7 +1,13 @@
 /** Adds the subscribers in a table to a status page, and names each row that it leaves out. */
 import { route } from '@trustmonitor/client';
-import { readSubscribers, submitSubscribers } from '@trustmonitor/import';
-import { AddedSubscribers, PageComponentList } from '@trustmonitor/protocol';
+import {
+  readSubscribers,
+  submitSubscribers,
+  summariseColumns,
+  type ColumnChoices,
+  type SubscriberTable,
+} from '@trustmonitor/import';
+import { AddedSubscribers, PageComponentList, TrustMonitorError } from '@trustmonitor/protocol';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import type { ApiDataOptions } from '../../platform/input/options.ts';
@@ -12,6 +18,10 @@ import { readSourceFile } from '../monitors/import/read-texts.ts';
 export interface SubscriberOptions extends ApiDataOptions {
   readonly confirmed?: boolean;
   readonly allComponents?: boolean;
+  readonly dryRun?: boolean;
+  readonly consentColumn?: readonly string[];
+  readonly optOutColumn?: readonly string[];
+  readonly ignoreColumn?: readonly string[];
 }
 
 export async function addSubscribers(
@@ -20,7 +30,7 @@ export async function addSubscribers(
   options: SubscriberOptions,
   { terminal, settings }: Context,
 ): Promise<void> {
-  const { confirmed = false, allComponents = false } = options;
+  const { confirmed = false, allComponents = false, dryRun = false } = options;
   const source = await readSourceFile(file);
   const api = await connectApi(options, settings);
   const { components } = await api.get(
@@ -28,22 +38,49 @@ export async function addSubscribers(
     PageComponentList,
   );
   const names = components.flatMap(({ name, group }) => [name, group]);
-  const { added, leftOut } = await submitSubscribers(
-    readSubscribers(source, allComponents ? null : names),
-    (subscribers) =>
-      api.post(route('/v1/status-pages/{id}/subscribers', { id }), AddedSubscribers, {
-        subscribers,
-        confirmed,
-      }),
+  const table = readSubscribers(source, allComponents ? null : names, listChoices(options));
+  if (confirmed) requireClearColumns(file, table);
+  const { added, leftOut, warning } = await submitSubscribers(table, (subscribers, earlier) =>
+    api.post(route('/v1/status-pages/{id}/subscribers', { id }), AddedSubscribers, {
+      subscribers,
+      confirmed,
+      ...(dryRun && { dryRun, earlier }),
+    }),
   );
   if (options.json === true) {
-    terminal.json({ added, leftOut });
+    terminal.json({ added, leftOut, columns: table.columns, dryRun, warning });
     return;
   }
+  terminal.say(printable(summariseColumns(table.columns)));
   for (const { where, what } of leftOut) terminal.say(printable(`Left out ${where}: ${what}`));
-  const next = confirmed
-    ? ' They are confirmed in your name.'
-    : ' They get a mail to confirm, at most 30 a minute.';
-  const rest = leftOut.length === 0 ? '' : `, and left out ${plural(leftOut.length, 'row')}`;
-  terminal.print(`Added ${plural(added, 'subscriber')} to ${id}${rest}.${added === 0 ? '' : next}`);
+  if (warning !== undefined) terminal.say(printable(`Warning: ${warning}`));
+  const [who, rows] = [plural(added, 'subscriber'), plural(leftOut.length, 'row')];
+  if (dryRun) {
+    const rest = leftOut.length === 0 ? '' : `, and leave out ${rows}`;
+    terminal.print(`Would add ${who} to ${id}${rest}. Nothing was changed.`);
+    return;
+  }
+  const next = confirmed ? ' They are confirmed in your name.' : ' They get a mail to confirm.';
+  const rest = leftOut.length === 0 ? '' : `, and left out ${rows}`;
+  terminal.print(`Added ${who} to ${id}${rest}.${added === 0 ? '' : next}`);
+}
+
+const listChoices = (options: SubscriberOptions): ColumnChoices => [
+  ...(options.ignoreColumn ?? []).map((name) => [name, 'ignore'] as const),
+  ...(options.consentColumn ?? []).map((name) => [name, 'consent'] as const),
+  ...(options.optOutColumn ?? []).map((name) => [name, 'opt-out'] as const),
+];
+
+/** Throws `input.invalid`: such a column may say who has declined. */
+function requireClearColumns(file: string, { columns }: SubscriberTable): void {
+  const names = columns.flatMap(({ name, isUnclear }) => (isUnclear ? `"${printable(name)}"` : []));
+  const [first] = names;
+  if (first === undefined) return;
+  throw new TrustMonitorError(
+    'input.invalid',
+    `${file} has yes and no under ${names.join(' and ')}, which may say who has declined; nobody was added`,
+    {
+      hint: `Add --consent-column ${first} if yes means that they agreed, --opt-out-column if it means that they declined, or --ignore-column.`,
+    },
+  );
 }

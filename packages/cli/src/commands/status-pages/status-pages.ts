@@ -12,7 +12,7 @@ import {
 import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
-import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Column } from '../../platform/output/table.ts';
 import type { SubscriberOptions } from './add-subscribers.ts';
 import { writeFiles } from './write-files.ts';
@@ -106,6 +106,10 @@ function addSubscribersCommand(context: Context): Command {
     )
     .option('--confirmed', 'they have agreed elsewhere: send no mail to confirm')
     .option('--all-components', 'notify them of everything, whatever components the table names')
+    .option('--consent-column <heading>', 'add only rows with a yes in this column', collect)
+    .option('--opt-out-column <heading>', 'leave out rows with a yes in this column', collect)
+    .option('--ignore-column <heading>', 'this column says nothing about consent', collect)
+    .option('--dry-run', 'say what it would do, and change nothing')
     .action(async (id: string, file: string, options: SubscriberOptions) =>
       (await import('./add-subscribers.ts')).addSubscribers(id, file, options, context),
     );
@@ -133,11 +137,15 @@ function writeCommand(context: Context): Command {
         inputParserOf(StatusPage).parse(value, file),
       );
       const api = await connectApi(options, context.settings);
+      const { foreseeEdit } = await import('../../platform/verbs/effects.ts');
+      const notes =
+        page.css === undefined ? [] : await foreseeEdit(api, STATUS_PAGE_KIND, page.id, page);
       const written = await api.put(
         route('/v1/status-pages/{id}', { id: page.id }),
         StatusPage,
         page,
       );
+      for (const note of notes) context.terminal.say(note);
       printAddress(written, { ...context, api, options, id: page.id });
     });
 }

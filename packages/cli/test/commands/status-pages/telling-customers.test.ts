@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { openSecretBox } from '../../../../coordinator/src/platform/runtime/secret-box.ts';
-import { PageUpdates } from '../../../../coordinator/src/publishing/status-pages/subscribers/page-updates.ts';
+import { openPageUpdates } from '../../../../coordinator/test/support/page-updates.ts';
 import { openDatabase } from '../../../../coordinator/src/platform/store/database.ts';
 import { testNetwork } from '../../../../coordinator/test/support/network.ts';
 import { readMail } from '../../../../coordinator/test/support/read-mail.ts';
@@ -232,7 +232,7 @@ test('subscribers get their components and maintenance, in the language of the p
     reason: 'Platten',
   };
   expect((await api.call('POST', '/v1/maintenance', { body: window })).status).toBe(201);
-  const updates = new PageUpdates({
+  const updates = openPageUpdates({
     database,
     secretBox: await openSecretBox(network.config.secretKeyFile),
     clock: () => Date.now() + 1,
@@ -341,6 +341,7 @@ test('subscribers are added from a table, and each row that is left out is named
   expect(await add()).toMatchObject({
     stdout: 'Added 1 subscriber to moved, and left out 2 rows. They are confirmed in your name.\n',
     stderr:
+      'Columns used: "Email" (address), "Components" (components).\n' +
       `Left out ${file}:3: "ben@" is not an email address\n` +
       `Left out ${file}:4: cy@example.com chose "k3x9", which the page does not show\n`,
   });
@@ -348,4 +349,10 @@ test('subscribers are added from a table, and each row that is left out is named
     added: 1,
     leftOut: [{ what: 'ada@example.com is subscribed already' }, { where: `${file}:3` }],
   });
+
+  await writeFile(file, 'Email,Wants updates\ndee@example.com,yes\neve@example.com,no\n');
+  expect((await add()).stderr).toContain('--consent-column "Wants updates"');
+  const named = ['--consent-column', 'Wants updates'];
+  expect((await add(...named, '--dry-run')).stdout).toContain('Would add 1 subscriber');
+  expect((await add(...named)).stdout).toContain('Added 1 subscriber to moved, and left out 1 row');
 });

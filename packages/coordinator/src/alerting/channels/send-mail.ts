@@ -1,30 +1,42 @@
 /** Mail that is not an alert, sent through the server of an email channel. */
-import { blameRecipient, renderMail, submitMail, type Letter } from '@trustmonitor/channels';
+import {
+  classifyRefusal,
+  renderMail,
+  submitMail,
+  type Letter,
+  type MailFault,
+} from '@trustmonitor/channels';
 import type { Logger } from 'pino';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
-import { selectChannel, type StoredChannel } from '../../platform/store/channels.ts';
+import { errorText } from '../../platform/runtime/errors.ts';
+import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectOperator, type StoredOperator } from '../../platform/store/operator.ts';
 import { unsealChannel } from './channels.ts';
 import { outside } from '../../platform/runtime/outside.ts';
 
-interface Mail {
+export interface Mail {
   readonly to: string;
   readonly letter: Letter;
   /** The same in a retry, so that mail programs show it once. */
   readonly id?: string;
-  /** Without one, a slow server can take many minutes. */
-  readonly signal?: AbortSignal | undefined;
 }
 
-/** The receiver refused a message when it learnt the recipient. */
-export class RecipientRefused extends Error {
-  /** What that says about the recipient: `gone` permanently, `busy` for now, or nothing. */
-  readonly blame: 'gone' | 'busy' | null;
+/** The receiver did not take a message. The text is safe to show. */
+export class NotSent extends Error {
+  readonly fault: MailFault;
+  /** The server said it when it learnt the recipient. */
+  readonly namesRecipient: boolean;
 
-  constructor(message: string, blame: RecipientRefused['blame']) {
+  constructor(message: string, fault: MailFault, namesRecipient = false) {
     super(message);
-    this.blame = blame;
+    this.fault = fault;
+    this.namesRecipient = namesRecipient;
+  }
+
+  /** Any other mail would have failed too. */
+  get isOfServer(): boolean {
+    return this.fault === 'later' || this.fault === 'unusable';
   }
 }
 
@@ -38,18 +50,6 @@ export const acceptUnconfirmed =
     if (!(error instanceof NotConfirmed)) throw error;
     log.warn({ error: error.message }, 'a message counts as sent without a confirmation');
   };
-
-/** Throws if the channel is gone or its server refuses the mail. The message is safe to show. */
-export async function sendMail(
-  { database, secretBox }: { readonly database: Queryable; readonly secretBox: SecretBox },
-  channelId: string,
-  mail: Mail,
-): Promise<void> {
-  const stored = await selectChannel(database, channelId);
-  if (stored === null) throw new Error(`there is no email channel ${channelId}`);
-  const letter = nameSender(mail.letter, await selectOperator(database));
-  return sendMailThrough(stored, secretBox, { ...mail, letter });
-}
 
 /** Mail is from the operator. A status page's keeps the page's look. */
 export function nameSender(letter: Letter, operator: StoredOperator | null): Letter {
@@ -78,14 +78,14 @@ export function attachLogo(logo: string | null = null): NonNullable<Letter['send
   return { filename: `logo.${type.replace('jpeg', 'jpg')}`, content: Buffer.from(text, 'base64') };
 }
 
-/** Like `sendMail`, with settings that the caller has read. */
+/** Only for `sendInTurn`, which keeps the login's limits. Throws `NotSent` or `NotConfirmed`. */
 export async function sendMailThrough(
   stored: StoredChannel,
   secretBox: SecretBox,
-  { to, letter, id, signal = new AbortController().signal }: Mail,
+  { to, letter, id }: Mail,
+  signal: AbortSignal = new AbortController().signal,
 ): Promise<void> {
-  const channel = unsealChannel(stored, secretBox);
-  if (channel.type !== 'email') throw new Error(`there is no email channel ${channel.id}`);
+  const channel = openMailChannel(stored, secretBox);
   const { from, host } = channel;
   const mail = {
     ...renderMail(letter, from),
@@ -98,7 +98,17 @@ export async function sendMailThrough(
   });
   if (failure === null) return;
   if (isUnconfirmed) throw new NotConfirmed(failure.message);
-  const [refusal] = refused;
-  const message = `${host} did not accept the mail: ${(refusal ?? failure).message}`;
-  throw refusal ? new RecipientRefused(message, blameRecipient(refusal)) : new Error(message);
+  const [refusal = failure] = refused;
+  const message = `${host} did not accept the mail: ${refusal.message}`;
+  throw new NotSent(message, classifyRefusal(refusal), refusal.recipient !== null);
+}
+
+function openMailChannel(stored: StoredChannel, secretBox: SecretBox) {
+  try {
+    const channel = unsealChannel(stored, secretBox);
+    if (channel.type === 'email') return channel;
+    throw new Error(`there is no email channel ${channel.id}`);
+  } catch (error) {
+    throw new NotSent(errorText(error), 'unusable');
+  }
 }

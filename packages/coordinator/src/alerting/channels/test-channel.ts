@@ -8,6 +8,7 @@ import { inheritWording } from '../messages/wording/inherit.ts';
 import { receiverOf, sealChannel, unsealChannel } from './channels.ts';
 import { insertQuestions } from './questions-table.ts';
 import { insertReceipts } from './receipts-table.ts';
+import { noteAlertMail } from './mail/turn.ts';
 import { deliver } from './registry.ts';
 import { selectOperator } from '../../platform/store/operator.ts';
 import { vapidKeysOf } from './vapid.ts';
@@ -59,6 +60,8 @@ async function deliverTest(
     { ...message, buttons, ...(asksForReply && isSms && { answers }) },
     sending,
   );
+  // A failed test is not retried, so other mail need not make room for it.
+  if (delivery.ok) await noteAlertMail(database, stored, delivery);
   const limit = signal.aborted ? '. Alerts wait longer than a test does' : '';
   const error = delivery.ok ? null : delivery.error + limit;
   return { message, delivery, error };

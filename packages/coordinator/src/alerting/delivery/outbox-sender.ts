@@ -17,6 +17,7 @@ import { selectRouting } from '../messages/routing-table.ts';
 import { inheritWording } from '../messages/wording/inherit.ts';
 import { personalMessage, writeAckUrl } from './personal-message.ts';
 import { unsealChannel } from '../channels/channels.ts';
+import { noteAlertMail } from '../channels/mail/turn.ts';
 import { findFromName } from '../channels/send-mail.ts';
 import { loadPicture } from '../../history/screenshots/index.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
@@ -312,6 +313,10 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     const mayHave = hasArrived || delivery.refusedFor !== undefined || claim.signal.aborted;
     const outcome = delivery.ok ? 'delivered' : mayHave ? 'uncertain' : 'failed';
     this.deps.onAttempt?.({ ...attempt, outcome });
+    if (!claim.signal.aborted)
+      noteAlertMail(this.deps.database, prepared.stored, delivery).catch((err: unknown) =>
+        this.deps.log.warn({ err, ...namesOf(row) }, 'cannot count a mail against its login'),
+      );
     await claim.end();
     const isCutShort = claim.signal.aborted && !claim.hasGivenWay;
     if (isCutShort && !delivery.ok && !delivery.hasClosed) {

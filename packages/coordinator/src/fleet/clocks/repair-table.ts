@@ -25,6 +25,7 @@ const PAST: Readonly<Record<string, readonly string[]>> = {
   self_alert: ['at'],
   session: ['last_used_at'],
   slo_alert: ['since'],
+  status_page_mailing: ['quiet_from', 'quiet_until'],
   status_page_subscriber: ['sent_until'],
   unknown_monitor: ['seen_at', 'read_at'],
 };
@@ -34,6 +35,8 @@ const DUE: Readonly<Record<string, readonly string[]>> = {
   ...PACKING_CURSORS,
   chat_post: ['retry_at'],
   digest_recipient: ['retry_at'],
+  mail_login: ['next_at'],
+  mail_pause: ['since', 'retry_at'],
   outbox: ['created_at', 'next_attempt_at', 'given_up_at'],
   outbox_question: ['created_at', 'check_at'],
   outbox_turn: ['yields_until'],

@@ -61,6 +61,7 @@ import { withNamesakeIds } from '../monitors/namesake-ids.ts';
 import type { Review } from '../references/review.ts';
 import { foreseeEmptyLimits, foreseeGaps, foreseePaging, type Planned } from './foresee.ts';
 import { foreseeLargeSlas } from './large-slas.ts';
+import { foreseePageFaults } from './page-notes.ts';
 
 type By = Applying & Change & Writer & { readonly apiUrl: string };
 
@@ -180,6 +181,7 @@ export class Plan {
       ...(await foreseePaging(db, planned)),
       ...(await foreseeEmptyLimits(db, planned)),
       ...(await foreseeLargeSlas(db, planned)),
+      ...(await foreseePageFaults(db, planned)),
       ...(await foreseeExtensions(db, windows, this.#run.nowMs)),
     ];
   }

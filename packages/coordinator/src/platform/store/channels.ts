@@ -103,6 +103,14 @@ export async function selectChannel(db: Queryable, id: string): Promise<StoredCh
   return stored ?? null;
 }
 
+/** Limited ones too. */
+export async function selectMailChannels(db: Queryable): Promise<StoredChannel[]> {
+  const { rows } = await db.query<Row>(
+    `select definition, sealed_secrets from ${ANY_CHANNEL} where definition ->> 'type' = 'email'`,
+  );
+  return rows.map(toStored);
+}
+
 export interface EmailChannel extends StoredChannel {
   /** The token of the admin who wrote or approved these settings. */
   readonly approvedBy: Uuid7 | null;

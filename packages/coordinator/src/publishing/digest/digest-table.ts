@@ -1,7 +1,7 @@
 /** Recipients of the weekly digest, and the rows that it is made of. */
 import type { Uuid7, WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { hasRows } from '../../platform/store/has-rows.ts';
+import type { Outcome } from '../../alerting/channels/mail/queue.ts';
 
 interface Recipient {
   readonly address: string;
@@ -40,45 +40,52 @@ export async function replaceRecipients(
   );
 }
 
-interface Claimed extends Recipient {
-  readonly failures: number;
-}
+const IS_DUE = '(sent_until is null or sent_until < $1) and (retry_at is null or retry_at <= $2)';
 
-/** Claims, for an hour, one recipient who has not received the week ending at `until`. */
-export async function claimRecipient(
-  db: Queryable,
-  until: Date,
-  now: Date,
-): Promise<Claimed | null> {
-  const { rows } = await db.query<Claimed>(
-    `update digest_recipient set retry_at = $2::timestamptz + interval '1 hour'
-      where address = (select address from digest_recipient
-                        where (sent_until is null or sent_until < $1) and (retry_at is null or retry_at <= $2)
-                        order by address limit 1 for update skip locked)
-     returning address, channel, failures`,
+/** One who has not received the week ending at `until`. */
+export async function selectNextRecipient(db: Queryable, until: Date, now: Date) {
+  const { rows } = await db.query<Recipient & { failures: number }>(
+    `select address, channel, failures from digest_recipient where ${IS_DUE} order by address limit 1`,
     [until, now],
   );
   return rows[0] ?? null;
 }
 
-export async function markSent(db: Queryable, address: string, until: Date): Promise<void> {
-  await db.query(
-    `update digest_recipient set sent_until = $2, sent_at = $now, retry_at = null, last_error = null,
-            failures = 0
-      where address = $1`,
-    [address, until],
-  );
-}
-
-export async function markFailed(
+/** Claims the recipient for an hour. False if the digest is not due any more. */
+export async function claimRecipient(
   db: Queryable,
   address: string,
-  error: string,
-  retryAt: Date,
+  until: Date,
+  now: Date,
+): Promise<boolean> {
+  const { rowCount } = await db.query(
+    `update digest_recipient set retry_at = $2::timestamptz + interval '1 hour' where ${IS_DUE} and address = $3`,
+    [until, now, address],
+  );
+  return rowCount === 1;
+}
+
+export async function recordDigest(
+  db: Queryable,
+  address: string,
+  until: Date,
+  outcome: Outcome,
+  nowMs: number,
 ): Promise<void> {
+  if (outcome.state === 'sent') {
+    await db.query(
+      `update digest_recipient set sent_until = $2, sent_at = $now, retry_at = null, last_error = null, failures = 0
+        where address = $1`,
+      [address, until],
+    );
+    return;
+  }
+  const retryAt =
+    outcome.state === 'held' ? null : new Date(nowMs + 1_000 * outcome.retryInSeconds);
   await db.query(
-    'update digest_recipient set last_error = $2, failures = failures + 1, retry_at = $3 where address = $1',
-    [address, error, retryAt],
+    `update digest_recipient set last_error = $2, retry_at = $3, failures = failures + ($3::timestamptz is not null)::int
+      where address = $1`,
+    [address, outcome.error, retryAt],
   );
 }
 
@@ -108,6 +115,3 @@ export async function selectDigestMonitors(
   );
   return rows;
 }
-
-export const hasUnsentDigests = (db: Queryable, until: Date): Promise<boolean> =>
-  hasRows(db, 'select from digest_recipient where sent_until is null or sent_until < $1', [until]);

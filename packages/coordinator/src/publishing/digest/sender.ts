@@ -1,21 +1,14 @@
-/**
- * Sends each recipient the digest of the last week, once; a mail that fails is retried with backoff.
- *
- * Digests and monthly reports share the outbox's retry rule, but not its table. During an upgrade, the previous
- * release would send such a row of the outbox to the channel's own recipients.
- */
-import { acceptUnconfirmed, sendMail } from '../../alerting/channels/send-mail.ts';
-import type { SecretBox } from '../../platform/runtime/secret-box.ts';
-import { hasUnsentDigests, claimRecipient, markFailed, markSent } from './digest-table.ts';
+/** Offers the mail queue the digest of the last week, once for each recipient. */
+import type { MailQueue, WaitingMail } from '../../alerting/channels/mail/queue.ts';
 import { writeDigest, type Week } from '../../alerting/messages/kinds/digest.ts';
-import { dueWeekEndMs, readWeek } from './week.ts';
-import { errorText } from '../../platform/runtime/errors.ts';
-import { backOffSeconds } from '../../alerting/channels/delivery-backoff.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
+import { claimRecipient, recordDigest, selectNextRecipient } from './digest-table.ts';
+import { polled } from '../../platform/store/has-rows.ts';
+import { dueWeekEndMs, readWeek } from './week.ts';
 
 interface DigestDeps extends TaskDeps {
-  readonly secretBox: SecretBox;
+  readonly mail: MailQueue;
   readonly publicUrl: string;
 }
 
@@ -23,24 +16,27 @@ export class DigestSender extends BackgroundJob<DigestDeps> {
   protected readonly plan = { name: 'send-weekly-digest', everyMs: 60_000, firstInMs: 60_000 };
 
   async run(): Promise<void> {
-    const { database, clock, log, publicUrl } = this.deps;
+    const { database, clock, mail, publicUrl } = this.deps;
     const until = new Date(dueWeekEndMs(clock()));
-    if (!(await hasUnsentDigests(database, until))) return;
+    const first = await selectNextRecipient(polled(database), until, new Date(clock()));
+    if (first === null) return;
     let week: Week | null = null;
-    while (!this.isStopping) {
-      const recipient = await claimRecipient(database, until, new Date(clock()));
-      if (recipient === null) return;
-      const { address, channel, failures } = recipient;
-      const delayMs = 1_000 * backOffSeconds(failures + 1, 'slowly');
-      week ??= await readWeek(database, until.getTime());
-      const mail = { to: address, letter: writeDigest(week, publicUrl), signal: this.stopSignal };
-      await sendMail(this.deps, channel, mail)
-        .catch(acceptUnconfirmed(log))
-        .then(
-          () => markSent(database, address, until),
-          (error: unknown) =>
-            markFailed(database, address, errorText(error), new Date(clock() + delayMs)),
-        );
-    }
+    const next = async (): Promise<WaitingMail | null> => {
+      const recipient = await selectNextRecipient(database, until, new Date(clock()));
+      if (recipient?.channel !== first.channel) return null;
+      const { address, failures } = recipient;
+      return {
+        id: address,
+        sinceMs: until.getTime(),
+        failures,
+        write: async () => {
+          if (!(await claimRecipient(database, address, until, new Date(clock())))) return null;
+          week ??= await readWeek(database, until.getTime());
+          return { to: address, letter: writeDigest(week, publicUrl) };
+        },
+        record: (outcome) => recordDigest(database, address, until, outcome, clock()),
+      };
+    };
+    await mail.offer({ name: 'digest', channel: first.channel, priority: 'news', next });
   }
 }

@@ -1,9 +1,8 @@
 /** The emails of monthly reports: one for each recipient, retried until a server takes it. */
 import type { ReportPresentation, SlaResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { backOffSeconds } from '../../alerting/channels/delivery-backoff.ts';
+import type { Outcome } from '../../alerting/channels/mail/queue.ts';
 import type { Part } from '../../platform/store/tenures/index.ts';
-import { hasRows } from '../../platform/store/has-rows.ts';
 
 export interface ReportDelivery {
   /** Of its SLA. */
@@ -18,43 +17,72 @@ export interface ReportDelivery {
   readonly from: Date;
   readonly to: Date;
   readonly recipient: string;
-  readonly channel: string;
+  readonly dueAt: Date;
   readonly presentation: ReportPresentation;
   readonly attempts: number;
 }
 
-/** Claims the next due email to a current recipient, for longer than sending takes. */
-export async function claimDelivery(db: Queryable, nowMs: number): Promise<ReportDelivery | null> {
-  const { rows } = await db.query<ReportDelivery>(
-    `with next as materialized (
-       select monitor, starts_at, recipient, coalesce(spec, definition) #>> '{email,channel}' as channel,
-              coalesce(spec, presentation) as presentation, spec ->> 'name' as name
-         from sla_delivery d join sla using (monitor)
-        where sent_at is null and due_at <= $1 and coalesce(spec, definition) #> '{email,to}' ? recipient
-        order by due_at, recipient limit 1 for update of d skip locked)
-     update sla_delivery d
-        set attempts = attempts + 1, due_at = $1 + interval '1 hour'
-       from next n where (d.monitor, d.starts_at, d.recipient) = (n.monitor, n.starts_at, n.recipient)
-     returning d.monitor as key, n.name, coalesce(d.monitors, array[d.monitor]) as monitors,
-               d.parts, d.chosen_at as "chosenAt", d.starts_at as "from", d.ends_at as "to", d.recipient, n.channel,
-               n.presentation, d.attempts`,
+const CHANNEL = `coalesce(spec, definition) #>> '{email,channel}'`;
+const IS_DUE = `sent_at is null and due_at <= $1 and coalesce(spec, definition) #> '{email,to}' ? recipient`;
+
+/** The channels through which emails are due. */
+export async function selectDueChannels(db: Queryable, nowMs: number): Promise<string[]> {
+  const { rows } = await db.query<{ channel: string }>(
+    `select distinct ${CHANNEL} as channel from sla_delivery join sla using (monitor) where ${IS_DUE}`,
     [new Date(nowMs)],
+  );
+  return rows.map(({ channel }) => channel);
+}
+
+/** The email to a current recipient that has been due longest. */
+export async function selectNextDelivery(
+  db: Queryable,
+  channel: string,
+  nowMs: number,
+): Promise<ReportDelivery | null> {
+  const { rows } = await db.query<ReportDelivery>(
+    `select monitor as key, spec ->> 'name' as name, coalesce(d.monitors, array[monitor]) as monitors,
+            d.parts, d.chosen_at as "chosenAt", d.starts_at as "from", d.ends_at as "to", recipient,
+            coalesce(spec, presentation) as presentation, d.attempts, due_at as "dueAt"
+       from sla_delivery d join sla using (monitor)
+      where ${IS_DUE} and ${CHANNEL} = $2 order by due_at, recipient limit 1`,
+    [new Date(nowMs), channel],
   );
   return rows[0] ?? null;
 }
 
-/** A null error means success. */
-export async function updateDelivery(
+/** Claims it for longer than sending takes. False if it is not due any more. */
+export async function claimDelivery(
   db: Queryable,
-  { key, from, recipient, attempts }: ReportDelivery,
-  error: string | null,
+  { key, from, recipient }: ReportDelivery,
+  nowMs: number,
+): Promise<boolean> {
+  const { rowCount } = await db.query(
+    `update sla_delivery d set due_at = $1::timestamptz + interval '1 hour' from sla
+      where sla.monitor = d.monitor and ${IS_DUE} and (d.monitor, d.starts_at, recipient) = ($2, $3, $4)`,
+    [new Date(nowMs), key, from, recipient],
+  );
+  return rowCount === 1;
+}
+
+export async function recordDelivery(
+  db: Queryable,
+  { key, from, recipient, dueAt }: ReportDelivery,
+  outcome: Outcome,
   nowMs: number,
 ): Promise<void> {
-  const retryAt = new Date(nowMs + 1_000 * backOffSeconds(attempts, 'slowly'));
   await db.query(
-    `update sla_delivery set error = $4, sent_at = $5, due_at = $6
+    `update sla_delivery set error = $4, sent_at = $5, due_at = $6, attempts = attempts + $7
       where monitor = $1 and starts_at = $2 and recipient = $3`,
-    [key, from, recipient, error, error === null ? new Date(nowMs) : null, retryAt],
+    [
+      key,
+      from,
+      recipient,
+      outcome.state === 'sent' ? null : outcome.error,
+      outcome.state === 'sent' ? new Date(nowMs) : null,
+      'retryInSeconds' in outcome ? new Date(nowMs + 1_000 * outcome.retryInSeconds) : dueAt,
+      outcome.state === 'held' ? 0 : 1,
+    ],
   );
 }
 
@@ -90,6 +118,3 @@ export async function selectReportDeliveries(
     error,
   }));
 }
-
-export const hasUnsentDeliveries = (db: Queryable): Promise<boolean> =>
-  hasRows(db, 'select from sla_delivery where sent_at is null');

@@ -5,7 +5,6 @@ import {
   type ReportEmail,
   type ReportEmailOutcome,
 } from '@trustmonitor/protocol';
-import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { renderPdf } from '../documents/pdf/render.ts';
 import { writeLetter } from '../documents/report/letter.ts';
@@ -21,17 +20,14 @@ import {
   type SelectionDeps,
 } from '../reports/selection.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
-import { sendMail } from '../../alerting/channels/send-mail.ts';
+import { sendInTurn, type MailDeps } from '../../alerting/channels/mail/turn.ts';
+import type { Mail } from '../../alerting/channels/send-mail.ts';
 
 /** For all the mails of one request, whose user is waiting. */
 const REQUEST_MS = 120_000;
 
-interface EmailDeps extends DocumentDeps {
-  readonly secretBox: SecretBox;
-}
-
 async function prepareLetter(
-  deps: EmailDeps,
+  deps: DocumentDeps,
   choice: DocumentChoice,
   reports: readonly StoredReport[],
 ) {
@@ -39,23 +35,10 @@ async function prepareLetter(
   return writeLetter(report, await renderPdf(report), deps.keyRings.root);
 }
 
-/** Throws unless the server accepts the mail. The error message is safe to show. */
-export async function emailReport(
-  {
-    key,
-    name,
-    monitors,
-    parts,
-    chosenAt,
-    from,
-    to,
-    recipient,
-    channel,
-    presentation,
-  }: ReportDelivery,
-  deps: EmailDeps,
-  signal: AbortSignal,
-): Promise<void> {
+export async function writeReportMail(
+  { key, name, monitors, parts, chosenAt, from, to, recipient, presentation }: ReportDelivery,
+  deps: DocumentDeps,
+): Promise<Mail> {
   const period = { fromMs: from.getTime(), toMs: to.getTime() };
   const reports: StoredReport[] = [];
   for (const part of parts ?? monitors.map((monitor) => ({ monitor, period }))) {
@@ -75,7 +58,7 @@ export async function emailReport(
   );
   const digests = reports.map(({ digest }) => digest);
   const id = name === null ? digests.join() : digestOfState({ key, digests });
-  await sendMail(deps, channel, { to: recipient, letter, id, signal });
+  return { to: recipient, letter, id };
 }
 
 /** Nothing is retried, because the caller sees each outcome. */
@@ -83,21 +66,18 @@ export async function emailReportsNow(
   selection: Selection,
   { channel, to }: ReportEmail,
   actor: Actor,
-  deps: EmailDeps & SelectionDeps,
+  deps: DocumentDeps & MailDeps & SelectionDeps,
 ): Promise<ReportEmailOutcome[]> {
   const { group, monitors, period } = selection;
   await requireEmailChannel(deps.database, channel, '/email/channel');
   const letter = await prepareLetter(deps, selection, await signAll(selection, actor, deps));
   const signal = AbortSignal.timeout(REQUEST_MS);
-  const outcomes = await Promise.all(
-    to.map(async (recipient) => ({
-      recipient,
-      error: await sendMail(deps, channel, { to: recipient, letter, signal }).then(
-        () => null,
-        errorText,
-      ),
-    })),
-  );
+  const outcomes: ReportEmailOutcome[] = [];
+  for (const recipient of to) {
+    const write = () => ({ to: recipient, letter });
+    const sent = sendInTurn(deps, channel, { priority: 'requested', signal }, write);
+    outcomes.push({ recipient, error: await sent.then(() => null, errorText) });
+  }
   const recipients = outcomes.flatMap(({ recipient, error }) => (error === null ? recipient : []));
   if (recipients.length === 0) return outcomes;
   await insertAudit(deps.database, {

@@ -2,20 +2,24 @@
  * Signs a report for each month of each SLA, and emails it.
  *
  *     a month is over -> the report of each of its monitors is signed and logged, and one email is queued for each recipient
- *     an email is due -> sent, or retried with backoff
+ *     an email is due -> offered to the mail queue
  *
  * Each step is stored before the next, and is idempotent across coordinators.
  */
 import type { Logger } from 'pino';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import { makeReport, type ReportingDeps } from '../reports/make-report.ts';
-import { hasUnsentDeliveries, claimDelivery, updateDelivery } from './deliveries-table.ts';
-import { acceptUnconfirmed } from '../../alerting/channels/send-mail.ts';
-import { emailReport } from './email.ts';
+import {
+  claimDelivery,
+  recordDelivery,
+  selectDueChannels,
+  selectNextDelivery,
+} from './deliveries-table.ts';
+import type { MailQueue, WaitingMail } from '../../alerting/channels/mail/queue.ts';
+import { writeReportMail } from './email.ts';
 import { findExcess, selectMembers } from './members.ts';
 import {
   closeMonth,
@@ -38,7 +42,7 @@ const SEND_AFTER_MS = 120_000;
 interface ReporterDeps extends Omit<ReportingDeps, 'signer'> {
   readonly keyRings: KeyRings;
   readonly reportKey: Pick<ReportKey, 'inForce'>;
-  readonly secretBox: SecretBox;
+  readonly mail: MailQueue;
   readonly apiUrl: string;
   readonly log: Logger;
   readonly settled: Clock;
@@ -49,15 +53,14 @@ export class MonthlyReporter extends BackgroundJob<ReporterDeps> {
 
   /** A failing monitor or recipient does not block the others. */
   async run(): Promise<void> {
-    const { database, clock, log } = this.deps;
-    const sending = { ...this.deps, publicUrl: this.deps.apiUrl };
-    const [own, named, hasUnsent] = await Promise.all([
+    const { database, clock, mail, log } = this.deps;
+    const [own, named, due] = await Promise.all([
       selectRunningSlas(polled(database)),
       selectNamedSlas(polled(database)),
-      hasUnsentDeliveries(database),
+      selectDueChannels(polled(database), clock()),
     ]);
     const slas = [...own, ...named];
-    if (slas.length === 0 && !hasUnsent) return;
+    if (slas.length === 0 && due.length === 0) return;
     for (const sla of slas) {
       if (this.isStopping) return;
       await this.#advance(sla).catch((error: unknown) => {
@@ -66,15 +69,27 @@ export class MonthlyReporter extends BackgroundJob<ReporterDeps> {
         return updateSlaError(database, sla.key, errorText(error));
       });
     }
-    while (!this.isStopping) {
-      const delivery = await claimDelivery(database, clock());
-      if (delivery === null) return;
-      const error = await emailReport(delivery, sending, this.stopSignal)
-        .catch(acceptUnconfirmed(log))
-        .then(() => null, errorText);
-      if (error !== null) log.warn({ sla: delivery.key, error }, 'cannot email a report');
-      await updateDelivery(database, delivery, error, clock());
+    for (const channel of await selectDueChannels(polled(database), clock())) {
+      const next = () => this.#findNext(channel);
+      await mail.offer({ name: `reports through ${channel}`, channel, priority: 'news', next });
     }
+  }
+
+  async #findNext(channel: string): Promise<WaitingMail | null> {
+    const { database, clock, apiUrl } = this.deps;
+    const delivery = await selectNextDelivery(database, channel, clock());
+    if (delivery === null) return null;
+    const { key, recipient, dueAt, attempts } = delivery;
+    return {
+      id: `${key} ${recipient}`,
+      sinceMs: dueAt.getTime(),
+      failures: attempts,
+      write: async () =>
+        (await claimDelivery(database, delivery, clock()))
+          ? writeReportMail(delivery, { ...this.deps, publicUrl: apiUrl })
+          : null,
+      record: (outcome) => recordDelivery(database, delivery, outcome, clock()),
+    };
   }
 
   async #advance(sla: StoredSla | StoredNamedSla): Promise<void> {

@@ -8,7 +8,7 @@ import {
   pickQualifiers,
   type Qualifiers,
   type EnrolledRegion,
-  type PagePeriod,
+  type BadgePeriod,
   type StatusPage,
 } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
@@ -38,6 +38,7 @@ import { selectOccurrencesAround } from './subscribers/maintenance-table.ts';
 import { AHEAD_MS, listComponents, pageView, type PageView } from './view/view.ts';
 import { selectedFor } from './view/rows.ts';
 import { formatDay } from './view/words.ts';
+import { findDay, findDayStartMs } from './view/zone.ts';
 import { projectWindows } from './view/project-windows.ts';
 import { awaitSlice, mapInSlices } from '../../platform/runtime/yield.ts';
 import { Tenures } from '../../platform/store/tenures/index.ts';
@@ -90,7 +91,7 @@ export async function buildSite(
     root: keyRings.root,
     measure: (period) => {
       const monitored = listComponents(view).filter(({ isMonitored }) => isMonitored);
-      return loadDays(database, page.id, monitored, period, view.atMs);
+      return loadDays(database, page, monitored, period, view.atMs);
     },
     medianUs: async (monitor, period) => {
       const starts = await readStarts(database, page.id, [monitor]);
@@ -118,11 +119,11 @@ export async function loadView(
   nowMs: number,
   regions: readonly EnrolledRegion[] = [],
 ): Promise<PageView> {
-  const from = new Date((Math.floor(nowMs / DAY_MS) - DAYS + 1) * DAY_MS);
+  const from = new Date(findDayStartMs(findDay(nowMs, page.timezone) - DAYS + 1, page.timezone));
   const { ids, ...shown } = await loadIncidents(database, page, from, nowMs);
   const own = selectedFor(page, shown.monitors).flat();
   const monitors = own.map(({ id, rule }) => ({ id, isComposite: Boolean(rule) }));
-  const days = await loadDays(database, page.id, monitors, page.days ?? DAYS, nowMs);
+  const days = await loadDays(database, page, monitors, page.days ?? DAYS, nowMs);
   const checks = await readChecks(database, ids, regions);
   const unfinished = await selectAnnounced(database, nowMs);
   const announced = await loadWindows(database, unfinished);
@@ -177,13 +178,13 @@ async function readStarts(database: Database, page: string, ids: readonly string
 /** By monitor, over the time that it was the page's. Every figure of a page and of its badges comes from here. */
 async function loadDays(
   database: Database,
-  page: string,
+  { id: page, timezone }: StatusPage,
   monitors: readonly { readonly id: string; readonly isComposite: boolean }[],
-  period: PagePeriod,
+  period: BadgePeriod,
   nowMs: number,
 ): Promise<Map<string, MeasuredDays>> {
   const ids = monitors.map(({ id }) => id);
-  const startsMs = listBars(period, nowMs).map(({ fromMs }) => fromMs);
+  const startsMs = listBars(period, nowMs, timezone).map(({ fromMs }) => fromMs);
   const whole = { fromMs: nowMs - period * DAY_MS, toMs: nowMs };
   const tenures = await Tenures.readMoved(database, ids);
   const listOwn = (id: string) => tenures.listOwn({ page }, id);
@@ -191,7 +192,11 @@ async function loadDays(
     ...QUICK,
     cutsMs: (id) => [...startsMs, ...listOwn(id).flatMap(({ fromMs, toMs }) => [fromMs, toMs])],
   });
-  const others = await selectImportedHistory(database, ids, formatDay(Math.min(...startsMs)));
+  const others = await selectImportedHistory(
+    database,
+    ids,
+    formatDay(Math.min(...startsMs), timezone),
+  );
   const imported = new Map(others.map(({ monitor, days }) => [monitor, days]));
   return new Map(
     await mapInSlices(monitors, ({ id, isComposite }) => {
@@ -202,6 +207,7 @@ async function loadDays(
         before,
         nowMs,
         period,
+        timezone,
       );
       const qualifiers = spans
         .map((span) => intersection(span, whole))

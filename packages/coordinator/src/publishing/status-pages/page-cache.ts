@@ -3,7 +3,7 @@
  * once every few seconds.
  */
 import { createHash } from 'node:crypto';
-import type { PagePeriod } from '@trustmonitor/protocol';
+import type { BadgePeriod } from '@trustmonitor/protocol';
 import { PromiseCache } from '../../platform/runtime/promise-cache.ts';
 import { addressOf } from './definitions/address.ts';
 import type { LastKnownViews } from './last-known.ts';
@@ -55,7 +55,7 @@ export class PageCache {
     stored: StoredPage,
     path: string,
     generation: number,
-    period?: PagePeriod,
+    period?: BadgePeriod,
   ): Promise<RenderedFile | null> {
     const { page, version } = stored;
     const { clock, settings, loop } = this.#deps;

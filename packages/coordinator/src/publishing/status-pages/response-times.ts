@@ -6,6 +6,8 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { readRows, readStored, replaceDue } from '../../platform/store/rollups/index.ts';
 
 export const HOURS = 24;
+/** Whole days would add too much to a shorter period. */
+const MAX_HOURLY_DAYS = 7;
 
 export interface ResponseTimes {
   readonly medianUs: number;
@@ -49,7 +51,10 @@ export async function selectResponseTimes(
   );
 }
 
-/** Over the last days, beginning with the day in UTC in which they do, or with the first after `startMs`. Null without an answer. */
+/**
+ * Over the last days, beginning with the hour or the day in UTC in which they do, or with the first after `startMs`. Null
+ * without an answer.
+ */
 export async function selectMedianUs(
   db: Queryable,
   monitor: string,
@@ -57,9 +62,14 @@ export async function selectMedianUs(
   nowMs: number,
   startMs = 0,
 ): Promise<number | null> {
-  const fromMs = Math.max((Math.floor(nowMs / DAY_MS) - days) * DAY_MS, roundUp(startMs, DAY_MS));
+  const [level, stepMs] =
+    days <= MAX_HOURLY_DAYS ? (['hour', HOUR_MS] as const) : (['day', DAY_MS] as const);
+  const fromMs = Math.max(
+    Math.floor(nowMs / stepMs) * stepMs - days * DAY_MS,
+    roundUp(startMs, stepMs),
+  );
   if (fromMs >= nowMs) return null;
-  const { regions } = await readRows(db, { monitor, level: 'day', fromMs, toMs: nowMs });
+  const { regions } = await readRows(db, { monitor, level, fromMs, toMs: nowMs });
   // Heartbeats and composites probe nothing, so their results take no time.
   if (regions.every(({ totalUs }) => totalUs === 0)) return null;
   return quantile(mergeHistograms(regions), 0.5);

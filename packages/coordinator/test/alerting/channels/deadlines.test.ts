@@ -79,7 +79,8 @@ test.each(STAGES)('a server may stall at %s: %s has %i s', async (stall, stage, 
   held[0]!();
   expect(await patient.delivery).toEqual({ ok: true });
 
-  const { delivery } = await startSending(channel, stage);
+  // Another name in the greeting needs another connection.
+  const { delivery } = await startSending({ ...channel, clientName: 'other.test' }, stage);
   vi.advanceTimersByTime(seconds * 1_000);
   const error = expect.stringContaining(`waited ${seconds} s for ${stage}`) as string;
   expect(await delivery).toMatchObject({ retry, error });

@@ -2,7 +2,8 @@
 import { channelParser, type OpenedChannel } from '@trustmonitor/protocol';
 import type { SMTPServerOptions } from 'smtp-server';
 import { expect, onTestFinished, test } from 'vitest';
-import { blameRecipient, greetingName, serverOf } from '../../../../channels/src/smtp.ts';
+import { blameRecipient, classifyRefusal } from '../../../../channels/src/smtp-refusals.ts';
+import { greetingName, serverOf } from '../../../../channels/src/smtp.ts';
 import { deliver } from '../../support/deliver.ts';
 import { messageOf, TEST } from '../../support/messages.ts';
 import { startService } from '../../support/services/service.ts';
@@ -64,6 +65,7 @@ test.each([
     expect([await send(channel), await send(channel)]).toEqual([{ ok: true }, { ok: true }]);
     expect(asked).toEqual([{ path, ...FORM, ...grant }]);
     valid = 'token-2';
+    server.disconnect();
     expect(await send(channel)).toHaveProperty('error', expect.stringContaining('bad [secret]'));
     expect(await send(channel)).toEqual({ ok: true });
     expect(await send({ ...channel, clientSecret: 'expired' })).toHaveProperty(
@@ -152,4 +154,49 @@ test.each([
 ])('%s: the mailbox is gone: %s', (message, isGone) => {
   const status = Number.parseInt(message);
   expect(blameRecipient({ message, status, recipient: 'sender@b.de' }) === 'gone').toBe(isGone);
+});
+
+test.each([
+  ['MAIL FROM', '450 Rate limit, try later', 'later'],
+  ['RCPT TO', '450 4.7.1 Error: too much mail from 192.0.2.1', 'later'],
+  ['RCPT TO', '451 4.3.0 Temporary lookup failure', 'later'],
+  ['DATA', '432 4.3.2 Concurrent connections limit exceeded', 'later'],
+  ['DATA', '550 5.4.5 Daily user sending limit exceeded', 'unusable'],
+  ['DATA', '554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException', 'unusable'],
+  ['AUTH PLAIN', '454 4.7.0 Too many login attempts, please try again later', 'unusable'],
+  ['RCPT TO', '554 5.7.1 Relay access denied', 'unusable'],
+  ['RCPT TO', '450 4.2.0 Greylisted, try again later', 'refused'],
+  ['RCPT TO', '450 4.1.2 Domain not found', 'refused'],
+  ['RCPT TO', '552 5.2.2 Mailbox over quota', 'refused'],
+  ['DATA', '552 5.3.4 Message size exceeds fixed limit', 'refused'],
+  ['RCPT TO', '550 5.1.1 User unknown', 'gone'],
+])('%s answered with %s is %s', (command, message, fault) => {
+  const recipient = command === 'RCPT TO' ? 'limit@b.de' : null;
+  expect(classifyRefusal({ command, message, status: Number.parseInt(message), recipient })).toBe(
+    fault,
+  );
+});
+
+test('mails share a login, and survive a server that has closed the connection', async () => {
+  let logins = 0;
+  const { channel, mails, disconnect } = await startServer({
+    onAuth: (_auth, _session, done) => done(null, { user: (logins += 1) }),
+  });
+  for (let i = 0; i < 3; i += 1) await send(channel);
+  expect(logins).toBe(1);
+  disconnect();
+  expect(await send(channel)).toEqual({ ok: true });
+  await send({ ...channel, password: 'Another Secret' });
+  expect([mails.length, logins]).toEqual([5, 3]);
+});
+
+test('a connection that breaks after the whole mail brings no second copy', async () => {
+  let copies = 0;
+  const server = await startServer({
+    onData: (stream, _session, done) =>
+      void stream.resume().on('end', () => ((copies += 1) === 1 ? done() : server.disconnect())),
+  });
+  await send(server.channel);
+  expect(await send(server.channel)).toMatchObject({ ok: false, retry: 'unconfirmed' });
+  expect(copies).toBe(2);
 });

@@ -3,7 +3,7 @@ import type { DeliveryResource, PageSubscriber } from '@trustmonitor/protocol';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { findFailingPages } from '../../../src/alerting/self-monitoring/notices/subscribers-table.ts';
-import { PageUpdates } from '../../../src/publishing/status-pages/subscribers/page-updates.ts';
+import { openPageUpdates } from '../../support/page-updates.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -39,7 +39,7 @@ async function startPage() {
   network.voteAll('shop', 'down');
   await api.create('shop');
   const incident = (await api.incidentOf('shop', 'open')).id;
-  const updates = new PageUpdates({
+  const updates = openPageUpdates({
     database,
     secretBox: await openSecretBox(network.config.secretKeyFile),
     clock: () => Date.now() + 1,
@@ -49,7 +49,7 @@ async function startPage() {
     settleMs: 0,
   });
   const retry = async () => {
-    await sql.rows('update status_page_subscriber set retry_at = null');
+    await sql.rows('update mail_pause set retry_at = now()');
     await updates.sendDue();
   };
   const textsFor = (address: string) =>
@@ -89,11 +89,10 @@ test('only a permanent refusal of the recipient suspends a subscriber', async ()
 
   refuses.sender = true;
   await publish('First');
-  await sql.rows(
-    `update status_page_subscriber set failures = 500, failing_since = now() - interval '1 day'`,
-  );
+  await sql.rows(`update mail_pause set failures = 500, since = now() - interval '1 day'`);
   await retry();
-  expect(await subscribers()).toMatchObject([ours, ours]);
+  expect(await subscribers()).toContainEqual(expect.objectContaining(ours));
+  expect(await sql.count('status_page_subscriber', 'failures > 0')).toBe(0);
   expect((await findFailingPages(database)).map(({ detail }) => detail)).toEqual([
     expect.stringMatching(/^The status page shop cannot email .*5\.7\.57/),
   ]);

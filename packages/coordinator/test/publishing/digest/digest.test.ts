@@ -10,6 +10,7 @@ import { upsertChannel } from '../../../src/platform/store/channels.ts';
 import { testStore } from '../../support/database.ts';
 import { accept, refuse, startSmtp } from '../../support/smtp.ts';
 import { insertSpans } from '../../support/timeline.ts';
+import { runWithMail } from '../../support/mail-queue.ts';
 
 const { database } = await testStore();
 
@@ -52,13 +53,13 @@ test('each recipient gets each week once, with its figures; a refused one is ret
   );
   const sentAt = async (time: string) => {
     const log = pino({ level: 'silent' });
-    await new DigestSender({
+    await runWithMail(DigestSender, {
       database,
       secretBox,
       log,
       clock: () => Date.parse(time),
       publicUrl: 'https://monitor.example',
-    }).run();
+    });
     return smtp.mails.splice(0);
   };
 

@@ -22,6 +22,7 @@ import { MonthlyReporter } from '../../../src/publishing/sla/reporter.ts';
 import { testStore } from '../../support/database.ts';
 import { insertMonitor } from '../../support/rows.ts';
 import { startSmtp } from '../../support/smtp.ts';
+import { runWithMail } from '../../support/mail-queue.ts';
 
 const { database } = await testStore();
 const [FEBRUARY, MARCH, APRIL] = [Date.UTC(2026, 1), Date.UTC(2026, 2), Date.UTC(2026, 3)];
@@ -73,7 +74,7 @@ async function runReporter(nowMs: number): Promise<void> {
     settled: () => nowMs,
     log: pino({ level: 'silent' }),
   };
-  await Promise.all([new MonthlyReporter(parts).run(), new MonthlyReporter(parts).run()]);
+  await Promise.all([runWithMail(MonthlyReporter, parts), runWithMail(MonthlyReporter, parts)]);
 }
 
 /** Signs the month that ended at `endMs`, and later sends it. */

@@ -21,6 +21,7 @@ import { insertTimedRounds } from '../../support/timeline.ts';
 import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
 import { accept, refuse, startSmtp } from '../../support/smtp.ts';
+import { runWithMail } from '../../support/mail-queue.ts';
 
 const { database } = await testStore();
 const retention = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
@@ -80,7 +81,7 @@ test('the report covers days whose rounds have expired, and each recipient gets 
       settled: () => nowMs,
       log: pino({ level: 'silent' }),
     };
-    return Promise.all([new MonthlyReporter(parts).run(), new MonthlyReporter(parts).run()]);
+    return Promise.all([runWithMail(MonthlyReporter, parts), runWithMail(MonthlyReporter, parts)]);
   };
   await rollUp(database, { rawDays: 99, minuteDays: 99 }, MARCH);
   await applyRetention(database, retention, MARCH);

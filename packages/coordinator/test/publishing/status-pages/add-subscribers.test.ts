@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findFailingPages } from '../../../src/alerting/self-monitoring/notices/subscribers-table.ts';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
-import { PageUpdates } from '../../../src/publishing/status-pages/subscribers/page-updates.ts';
+import { openPageUpdates } from '../../support/page-updates.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startSmtp } from '../../support/smtp.ts';
@@ -18,7 +18,7 @@ const { api, sql } = network;
 const { write } = visitorOf(network);
 const database = await openDatabase({ url: network.config.databaseUrl });
 afterAll(() => database.close());
-const updates = new PageUpdates({
+const updates = openPageUpdates({
   database,
   secretBox: await openSecretBox(network.config.secretKeyFile),
   clock: () => Date.now() + 1,
@@ -157,22 +157,20 @@ test('the time to confirm begins with the mail, however long the page was a draf
   expect(await list('late')).toMatchObject([{ address: 'patient@example.com' }, {}]);
 });
 
-test('ten thousand wait for a draft, are asked a few at a time, and keep no visitor out', async () => {
+test('ten thousand wait for a draft, are asked within the daily limit, and keep no visitor out', async () => {
   await putPage('crowd', { draft: true });
   const many = Array.from({ length: 10_000 }, (_, i) => ({ email: `many-${i}@example.com` }));
-  expect(await add('crowd', many)).toEqual({ added: 10_000, skipped: [] });
+  await write('PUT', '/v1/channels/mail', { ...smtp.channel, maxPerDay: 20 });
+  const warning = expect.stringContaining('has 10000 subscribers') as string;
+  expect(await add('crowd', many)).toEqual({ added: 10_000, skipped: [], warning });
   await updates.sendDue();
   expect(mailsTo('many')).toEqual([]);
 
   await putPage('crowd');
-  const startMs = Date.now();
+  await sql.rows('delete from mail_usage');
   await updates.sendDue();
-  // The coordinator's own job has a round every 15 seconds too.
-  const rounds = 2 + Math.ceil((Date.now() - startMs) / 15_000);
-  expect(
-    new Set(smtp.mails.flatMap(({ to }) => to.filter((one) => one.startsWith('many')))).size,
-  ).toBeGreaterThanOrEqual(6);
-  expect(mailsTo('many').length).toBeLessThanOrEqual(6 * rounds);
+  // Invitations leave half of the day's limit to news and alerts.
+  await expect.poll(() => mailsTo('many').length).toBe(10);
 
   // A visitor's request deletes what has waited too long.
   await sql.rows(

@@ -1,8 +1,9 @@
 /** Mail to so many subscribers that the news change, or the coordinator restarts, before all have it. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { MailQueue } from '../../../src/alerting/channels/mail/queue.ts';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
-import { PageUpdates } from '../../../src/publishing/status-pages/subscribers/page-updates.ts';
+import { openPageUpdates } from '../../support/page-updates.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startSmtp } from '../../support/smtp.ts';
 import { visitorOf } from '../../support/visitor.ts';
@@ -21,18 +22,21 @@ const database = await openDatabase({ url: network.config.databaseUrl });
 afterAll(() => database.close());
 const secretBox = await openSecretBox(network.config.secretKeyFile);
 
-const openUpdates = (clock = () => Date.now() + 1) =>
-  new PageUpdates({
-    database,
-    secretBox,
-    clock,
-    log: network.log(),
-    publicUrl: network.api.url,
-    subscriberNetworks: [],
-    settleMs: 0,
-  });
+const openUpdates = (clock = () => Date.now() + 1, mail?: MailQueue) =>
+  openPageUpdates(
+    {
+      database,
+      secretBox,
+      clock,
+      log: network.log(),
+      publicUrl: network.api.url,
+      subscriberNetworks: [],
+      settleMs: 0,
+    },
+    mail,
+  );
 
-async function addPage(id: string, count: number, confirmed = true): Promise<void> {
+async function addPage(id: string, count: number): Promise<void> {
   const groups = [{ name: 'Shop', components: [{ id: 'cart', name: 'Cart' }] }];
   await write('PUT', `/v1/status-pages/${id}`, {
     id,
@@ -43,7 +47,7 @@ async function addPage(id: string, count: number, confirmed = true): Promise<voi
   const subscribers = Array.from({ length: count }, (_, i) => ({
     email: `${id}-${i}@example.com`,
   }));
-  await write('POST', `/v1/status-pages/${id}/subscribers`, { subscribers, confirmed });
+  await write('POST', `/v1/status-pages/${id}/subscribers`, { subscribers, confirmed: true });
 }
 
 const declare = (page: string, title: string) =>
@@ -52,15 +56,18 @@ const listMails = (page: string) => smtp.mails.filter(({ to }) => to[0]?.startsW
 
 beforeAll(() => write('POST', '/v1/channels', smtp.channel));
 
-test('the cursors of a page without news move together, and its next news reach everybody', async () => {
+test('a page without news writes no cursor, and its next news reach everybody', async () => {
   await addPage('quiet', 3);
   const updates = openUpdates();
   await network.sql.rows(
     `update status_page_subscriber set sent_until = now() - interval '1 hour' where page = 'quiet'`,
   );
   await updates.sendDue();
-  const isRecent = `page = 'quiet' and sent_until > now() - interval '30 minutes'`;
-  expect(await network.sql.count('status_page_subscriber', isRecent)).toBe(3);
+  // No subscriber's row is written.
+  const isRecent = (column: string) =>
+    `page = 'quiet' and ${column} > now() - interval '30 minutes'`;
+  expect(await network.sql.count('status_page_subscriber', isRecent('sent_until'))).toBe(0);
+  expect(await network.sql.count('status_page_mailing', isRecent('quiet_until'))).toBe(1);
   await declare('quiet', 'Refunds are late');
   await updates.sendDue();
   expect(listMails('quiet')).toHaveLength(3);
@@ -91,10 +98,11 @@ test('the list of subscribers is searched and counted by the server, and has no 
 test('after a restart, those who have no mail yet come before those who have one', async () => {
   await addPage('fair', 3);
   await declare('fair', 'Refunds are late');
-  const before = openUpdates();
+  const mail = new MailQueue({ database, secretBox, log: network.log() });
+  const before = openUpdates(undefined, mail);
   steps.push(
     () => undefined,
-    () => void before.stop(),
+    () => void mail.stop(),
   );
   await before.sendDue();
   const [told] = listMails('fair');
@@ -120,11 +128,15 @@ test('a mail has the news of the time when it leaves, and the next round does no
   expect(mails[2]?.to).toEqual(mails[0]?.to);
 });
 
-test('the five rounds that can touch a minute ask 30 to confirm', async () => {
-  await addPage('asked', 100, false);
-  await network.stop();
-  const before = await network.sql.count('status_page_subscriber', 'is_invitation_due');
-  const updates = openUpdates();
-  for (let round = 0; round < 5; round += 1) await updates.sendDue();
-  expect(await network.sql.count('status_page_subscriber', 'is_invitation_due')).toBe(before - 30);
+test('somebody who is removed during a mailing gets no mail', async () => {
+  await addPage('left', 3);
+  await declare('left', 'Refunds are late');
+  steps.push(() =>
+    network.sql.rows(
+      `delete from status_page_subscriber
+        where id = (select id from status_page_subscriber where page = 'left' order by id desc limit 1)`,
+    ),
+  );
+  await openUpdates().sendDue();
+  expect(listMails('left')).toHaveLength(2);
 });

@@ -58,6 +58,15 @@ test.each([
   expect([headers.get('content-type'), text.includes(figure)]).toEqual(['image/svg+xml', true]);
 });
 
+test.each([
+  [1, '24 hours'],
+  [7, '7 days'],
+])('a badge covers %d days, and no cache keeps it for long', async (days, name) => {
+  const { body, headers } = await visit(`badges/shop/uptime.json?days=${days}`);
+  expect(body).toMatchObject({ label: `uptime (${name})`, message: '100 %' });
+  expect(headers.get('cache-control')).toBe('public, max-age=15, stale-if-error=60');
+});
+
 test('that is the figure of the API, and `days` sets the default', async () => {
   const { quorum } = await api.get<Uptime>('/v1/monitors/shop/uptime?window=30d');
   expect(quorum?.uptime).toBeCloseTo(0.998_61, 5);
@@ -89,7 +98,7 @@ test('a badge neither rounds up nor claims more time than was measured', async (
 test('badges exist only for what the page shows', async () => {
   for (const path of ['hidden/uptime.svg', 'help/uptime.svg', 'shop/response-time.svg'])
     expect([path, (await visit(`badges/${path}`)).status]).toEqual([path, 404]);
-  expect(await readBadge('shop/uptime.json?days=7')).toMatchObject({
+  expect(await readBadge('shop/uptime.json?days=8')).toMatchObject({
     code: 'input.invalid',
     detail: expect.stringContaining('30, 90, 365') as string,
   });
@@ -109,6 +118,7 @@ test('a badge of the response time has the median of its period', async () => {
     ['', '?days=30', '?days=365'].map((query) => readBadge(`near/response-time.json${query}`)),
   );
   // A bucket is 4 % wider than the one before.
+  expect(await readBadge('near/response-time.json?days=7')).toMatchObject({ message: '160 ms' });
   expect(badges).toMatchObject([
     { label: 'median response (24 hours)', message: '160 ms' },
     { label: 'median response (30 days)', message: expect.stringMatching(/^35\d ms$/) as string },

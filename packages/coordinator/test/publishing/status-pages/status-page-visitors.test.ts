@@ -5,7 +5,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { postToSubscriber } from '../../../src/platform/runtime/outside.ts';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
-import { PageUpdates } from '../../../src/publishing/status-pages/subscribers/page-updates.ts';
+import { openPageUpdates } from '../../support/page-updates.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -192,7 +192,7 @@ test('a custom domain serves its page and nothing else', async () => {
 
 test('webhooks and Slack get updates after they confirmed, until they are removed', async () => {
   await put('hooks', { updates: { webhooks: true } });
-  const updates = new PageUpdates({
+  const updates = openPageUpdates({
     database,
     secretBox: await openSecretBox(network.config.secretKeyFile),
     clock: () => Date.now() + 1,

@@ -276,12 +276,13 @@ describe('the files', () => {
     for (const path of ['verify.html', 'proof.html', 'proof.json', 'root.json']) {
       expect(site.has(path)).toBe(false);
     }
-    expect(await site.get('index.html')!()).toContain(`${incident}#verify">Verify this incident`);
+    expect(await site.get('index.html')!()).not.toContain('Verify');
     const open = siteOf({ ...view, page: { ...PAGE, evidence: true } }, SITE);
     expect(await open.get(incident)!()).toContain(`../evidence/${INCIDENT.id}.json`);
     expect(await open.get('index.html')!()).toContain(
       `"proof.html?incident=${INCIDENT.id}">Verify this incident`,
     );
+    expect(await open.get('index.html')!()).toContain('about.html#verify');
     expect([...open.keys()]).toEqual(
       expect.arrayContaining(['verify.html', `evidence/${INCIDENT.id}.json`]),
     );

@@ -4,7 +4,7 @@ import { pino } from 'pino';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
-import { PageUpdates } from '../../../src/publishing/status-pages/subscribers/page-updates.ts';
+import { openPageUpdates } from '../../support/page-updates.ts';
 import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startSmtp } from '../../support/smtp.ts';
@@ -72,7 +72,7 @@ describe('a page', () => {
     };
     const database = await openDatabase({ url: network.config.databaseUrl });
     onTestFinished(() => database.close());
-    const updates = new PageUpdates({
+    const updates = openPageUpdates({
       database,
       subscriberNetworks: [],
       secretBox: await openSecretBox(network.config.secretKeyFile),

@@ -3,6 +3,7 @@ import {
   BorrowedPlacesResource,
   GapResource,
   JoinTokenSummary,
+  MailShortfalls,
   MonitorResource,
   NoticeResource,
   WitnessesResource,
@@ -91,6 +92,7 @@ async function askNetwork(options: ApiOptions, settings: Settings): Promise<Find
     witnesses: await api.get('/v1/log/witnesses', WitnessesResource).catch(nullIfWithheld),
     joinTokens: await api.list('/v1/agents/join-tokens', JoinTokenSummary).catch(nullIfWithheld),
     sharing: await api.get('/v1/sharing', SharingResource).catch(() => null),
+    mail: await api.get('/v1/mail-shortfalls', MailShortfalls).catch(() => null),
   });
   return [...connection, ...network];
 }

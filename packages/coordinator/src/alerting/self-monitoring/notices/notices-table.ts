@@ -6,6 +6,7 @@ import type { NoticeTopic, Uuid7 } from '@trustmonitor/protocol';
 import { UNKNOWN_MONITORS, isSame, type FiringNotice } from './notices.ts';
 import { unknownNotices } from './unknown-monitors.ts';
 import { OVERDUE } from '../../../core/rounds/punctuality.ts';
+import { FAILING_CHANNELS } from '../../channels/mail/login-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { LAST_ROUNDS } from '../../../platform/store/signs-of-life.ts';
 import { epochMs } from '../../../platform/store/sql-time.ts';
@@ -213,7 +214,9 @@ export async function selectFailingSlas(db: Queryable, attempts: number): Promis
     `select monitor from sla where error is not null
      union
      select monitor from sla_delivery d join sla using (monitor)
-      where sent_at is null and attempts >= $1 and d.error is not null
+      where sent_at is null
+        and (attempts >= $1 and d.error is not null
+             or coalesce(spec, definition) #>> '{email,channel}' in (select channel from ${FAILING_CHANNELS} f))
         and coalesce(spec, definition) #> '{email,to}' ? recipient
      order by monitor`,
     [attempts],

@@ -12,7 +12,7 @@ import {
   selectFailingSlas,
 } from './notices-table.ts';
 import type { FiringNotice, Notice } from './notices.ts';
-import { findFailingPages } from './subscribers-table.ts';
+import { findBacklogs, findFailingPages } from './subscribers-table.ts';
 import { together } from '../../../platform/store/ask-together.ts';
 import { polled } from '../../../platform/store/has-rows.ts';
 import { selectEvidenceCheck } from '../../../history/evidence/check-table.ts';
@@ -39,6 +39,7 @@ export async function findSlowNotices(
     selectStuckChannels(poll, new Date(nowMs - STUCK_AFTER_MS)),
     findEvidenceNotices(poll, timestampUrls),
     findFailingPages(poll),
+    findBacklogs(poll, known),
     findDiscardNotices(poll, known, nowMs),
     findBackupNotices(together(database), nowMs),
     findCheckNotices(together(database)),

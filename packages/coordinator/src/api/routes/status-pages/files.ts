@@ -1,5 +1,5 @@
 /** Serves status pages to visitors at `/status/PAGE/`. */
-import { PAGE_PERIODS, type PagePeriod } from '@trustmonitor/protocol';
+import { BADGE_PERIODS, type BadgePeriod } from '@trustmonitor/protocol';
 import { PageCache } from '../../../publishing/status-pages/page-cache.ts';
 import { NOT_FOUND } from '../../../publishing/status-pages/render/forms.ts';
 import { listPage } from '../../../publishing/status-pages/render/list.ts';
@@ -17,11 +17,18 @@ import { runWhileOpen } from '../../http/run-while-open.ts';
 /** The most pages that `/status` lists. */
 const MAX_LISTED = 200;
 
+const BADGE = /^badge(?:\.|s\/)/;
 const FIGURE_BADGE = /^badges\/[^/]+\//;
 
 const PUBLIC = {
   'cache-control': 'public, max-age=15, stale-if-error=86400',
   'access-control-allow-origin': '*',
+};
+/** A badge has no room to say that it is old. nginx serves a stale copy by its own settings, so it keeps none. */
+const PUBLIC_BADGE = {
+  ...PUBLIC,
+  'cache-control': 'public, max-age=15, stale-if-error=60',
+  'x-accel-expires': '0',
 };
 const PRIVATE = { 'cache-control': 'private, no-store', 'x-robots-tag': 'noindex' };
 
@@ -75,7 +82,8 @@ export function fileRoutes(app: Router, context: ApiContext): void {
       }
       const { type, content, etag, policy } = file;
       secured(reply, policy).header('etag', etag);
-      reply.headers(isPrivate(stored.page) || isDraft ? PRIVATE : PUBLIC);
+      if (isPrivate(stored.page) || isDraft) reply.headers(PRIVATE);
+      else reply.headers(BADGE.test(path) ? PUBLIC_BADGE : PUBLIC);
       if (isNotModified(request.headers, etag)) return reply.status(304).send();
       return reply.type(type).send(content);
     },
@@ -83,10 +91,10 @@ export function fileRoutes(app: Router, context: ApiContext): void {
 }
 
 /** Throws `input.invalid`: another period's figure would be taken for the one that was asked for. */
-function readPeriod(days: unknown): PagePeriod | undefined {
-  const period = PAGE_PERIODS.find((one) => String(one) === days);
+function readPeriod(days: unknown): BadgePeriod | undefined {
+  const period = BADGE_PERIODS.find((one) => String(one) === days);
   if (days === undefined || period !== undefined) return period;
-  throw invalidInput('days', `days must be one of ${PAGE_PERIODS.join(', ')}`, 'Write ?days=30.');
+  throw invalidInput('days', `days must be one of ${BADGE_PERIODS.join(', ')}`, 'Write ?days=30.');
 }
 
 const noPage = (hint: string) => notFound('such status page', hint);

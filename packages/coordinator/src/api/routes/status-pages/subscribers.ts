@@ -1,6 +1,7 @@
 /** The subscribers of a page, for its operators. */
 import {
   AddedSubscribers,
+  MailShortfalls,
   NewSubscribers,
   PageOf,
   PageQuery,
@@ -21,6 +22,8 @@ import { endpoints } from '../../http/endpoints.ts';
 import { paginate, BY_UUID } from '../../http/pagination.ts';
 import { addSubscribers } from '../../../publishing/status-pages/subscribers/add.ts';
 import { removeSubscriber } from '../../../publishing/status-pages/subscribers/remove.ts';
+import { findShortfalls } from '../../../publishing/status-pages/subscribers/shortfall.ts';
+import { selectClaimedPages } from '../../../publishing/status-pages/tables/status-pages-table.ts';
 import { ofPage } from './teams.ts';
 
 export function subscriberRoutes(app: Router, { database }: ApiContext): void {
@@ -63,6 +66,16 @@ export function subscriberRoutes(app: Router, { database }: ApiContext): void {
     body: NewSubscribers,
     response: { 200: AddedSubscribers },
     handler: ({ params, body, actor }) => addSubscribers(database, params.id, body, actor),
+  });
+
+  api.get('/v1/mail-shortfalls', {
+    scope: 'read',
+    summary: 'List the status pages that have more subscribers than their mail login can serve',
+    response: { 200: MailShortfalls },
+    handler: async () => {
+      const pages = (await selectClaimedPages(database)).map(({ definition }) => definition);
+      return { shortfalls: await findShortfalls(database, pages) };
+    },
   });
 
   api.delete('/v1/status-pages/:id/subscribers/:subscriber', {

@@ -1,8 +1,7 @@
 /** Creates and mails the one-time links with which a person chooses how to sign in. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
-import { selectOperator } from '../../../platform/store/operator.ts';
-import { nameSender, sendMailThrough } from '../../../alerting/channels/send-mail.ts';
+import { sendInTurn } from '../../../alerting/channels/mail/turn.ts';
 import { writeSignInLink } from '../../../alerting/messages/kinds/sign-in-link.ts';
 import { findAccount, type Account } from '../../../platform/accounts/index.ts';
 import { hashToken, newSecret } from '../../../platform/runtime/token.ts';
@@ -67,9 +66,9 @@ async function send(deps: AccountDeps, stored: StoredChannel, link: NewLink): Pr
   if (to === null) return NOT_MAILED;
   const [, lifetime] = LIFETIMES[link.purpose];
   const letter = writeSignInLink(link, lifetime, deps.settings.network);
-  const mail = { to, letter: nameSender(letter, await selectOperator(deps.database)) };
   try {
-    await within(MAIL_WAIT_MS, sendMailThrough(stored, deps.secretBox, mail), () => {
+    const sent = sendInTurn(deps, stored, { priority: 'account' }, () => ({ to, letter }));
+    await within(MAIL_WAIT_MS, sent, () => {
       throw new Error(`the mail server of ${channel} has not answered yet`);
     });
     return { isMailed: true, mailError: null };

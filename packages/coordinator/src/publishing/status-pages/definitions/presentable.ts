@@ -1,11 +1,17 @@
 /** Checks of a page's content and appearance that a schema cannot express. */
-import { TrustMonitorError, type FieldError, type StatusPage } from '@trustmonitor/protocol';
+import {
+  TrustMonitorError,
+  requireTimezone,
+  type FieldError,
+  type StatusPage,
+} from '@trustmonitor/protocol';
 import { READABLE, contrastOf } from './colours.ts';
 import { LOGO_FIELDS, faultOfLogo } from './logo.ts';
 import { faultOfCss } from './own-css.ts';
 
-/** Throws `input.invalid` for an invalid logo or style sheet, a component listed twice, or for text with too little contrast. */
+/** Throws `input.invalid` for an invalid logo, style sheet or time zone, a component listed twice, or for text with too little contrast. */
 export function requirePresentable(page: StatusPage): void {
+  requireTimezone(page.timezone, '/timezone');
   const fields = [
     ...faultsOfColours(page),
     ...LOGO_FIELDS.flatMap((field) => faultsOf(`/${field}`, faultOfLogo(page, field))),

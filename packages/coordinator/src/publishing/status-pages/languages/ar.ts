@@ -54,6 +54,7 @@ export const AR: Translation = {
     draft: 'مسودة: لا يرى هذه الصفحة إلا فريقك.',
     allDown: 'جميع الأنظمة متوقفة',
     partialOutage: 'بعض الأنظمة متوقفة جزئيًا',
+    update: 'تحديث',
     getUpdates: 'تلقي التحديثات',
     lastKnown: 'يتعذّر تحديث هذه الصفحة حاليًا. وهي تعرض آخر حالة معروفة بتاريخ {time}.',
     asOf: 'آخر تحديث: {time}',

@@ -54,6 +54,7 @@ export const DE: Translation = {
     draft: 'Entwurf: Nur Ihr Team sieht diese Seite.',
     allDown: 'Alle Systeme sind ausgefallen',
     partialOutage: 'Einige Systeme sind teilweise ausgefallen',
+    update: 'Update',
     getUpdates: 'Updates erhalten',
     lastKnown:
       'Diese Seite kann gerade nicht aktualisiert werden. Sie zeigt den letzten bekannten Stand: {time}.',

@@ -52,6 +52,7 @@ export const EN = {
     draft: 'Draft: only your team can see this page.',
     allDown: 'All systems are down',
     partialOutage: 'Some systems are partly down',
+    update: 'Update',
     getUpdates: 'Get updates',
     lastKnown:
       'This page cannot be updated at the moment. It shows the last known status, as of {time}.',

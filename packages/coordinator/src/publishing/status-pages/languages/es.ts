@@ -54,6 +54,7 @@ export const ES: Translation = {
     draft: 'Borrador: solo su equipo puede ver esta página.',
     allDown: 'Todos los sistemas están caídos',
     partialOutage: 'Algunos sistemas están parcialmente caídos',
+    update: 'Actualización',
     getUpdates: 'Recibir novedades',
     lastKnown:
       'Esta página no se puede actualizar en este momento. Muestra el último estado conocido: {time}.',

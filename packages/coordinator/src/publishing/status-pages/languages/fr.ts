@@ -54,6 +54,7 @@ export const FR: Translation = {
     draft: 'Brouillon : seule votre équipe voit cette page.',
     allDown: 'Tous les systèmes sont en panne',
     partialOutage: 'Certains systèmes sont partiellement en panne',
+    update: 'Mise à jour',
     getUpdates: 'S’abonner',
     lastKnown:
       'Cette page ne peut pas être mise à jour pour le moment. Elle affiche le dernier état connu ({time}).',

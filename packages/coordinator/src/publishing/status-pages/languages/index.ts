@@ -13,6 +13,8 @@ export interface Words extends Translation {
   /** BCP 47. */
   readonly tag: string;
   readonly dir: 'ltr' | 'rtl';
+  /** Of the page's days, and of the times in its mails. UTC by default. */
+  readonly timezone?: string;
 }
 
 export const LANGUAGES: Readonly<Record<NonNullable<StatusPage['language']>, Words>> = {
@@ -26,5 +28,8 @@ export const LANGUAGES: Readonly<Record<NonNullable<StatusPage['language']>, Wor
   ar: { ...AR, tag: 'ar', dir: 'rtl' },
 };
 
-export const wordsOf = ({ language = 'en' }: Pick<StatusPage, 'language'>): Words =>
-  LANGUAGES[language];
+export const wordsOf = ({
+  language = 'en',
+  timezone,
+}: Pick<StatusPage, 'language' | 'timezone'>): Words =>
+  timezone === undefined ? LANGUAGES[language] : { ...LANGUAGES[language], timezone };

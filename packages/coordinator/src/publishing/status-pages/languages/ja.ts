@@ -54,6 +54,7 @@ export const JA: Translation = {
     draft: '下書き：このページはチームにのみ表示されます。',
     allDown: 'すべてのシステムが停止しています',
     partialOutage: '一部のシステムが部分的に停止しています',
+    update: '更新',
     getUpdates: '更新を受け取る',
     lastKnown:
       '現在このページを更新できません。{time} 時点で最後に確認された状態を表示しています。',

@@ -54,6 +54,7 @@ export const PT: Translation = {
     draft: 'Rascunho: somente a sua equipe vê esta página.',
     allDown: 'Todos os sistemas estão indisponíveis',
     partialOutage: 'Alguns sistemas estão parcialmente indisponíveis',
+    update: 'Atualização',
     getUpdates: 'Receber atualizações',
     lastKnown:
       'Não é possível atualizar esta página no momento. Ela mostra o último estado conhecido: {time}.',

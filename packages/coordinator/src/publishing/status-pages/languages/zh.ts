@@ -54,6 +54,7 @@ export const ZH: Translation = {
     draft: '草稿：只有您的团队能看到此页面。',
     allDown: '所有系统已中断',
     partialOutage: '某些系统部分中断',
+    update: '更新',
     getUpdates: '订阅更新',
     lastKnown: '此页面暂时无法更新。当前显示的是截至 {time} 的最后已知状态。',
     asOf: '截至 {time}',

@@ -1,5 +1,5 @@
 /** Badges of states and figures, as SVG and in the endpoint schema of shields.io (version 1). */
-import type { PagePeriod } from '@trustmonitor/protocol';
+import type { BadgePeriod } from '@trustmonitor/protocol';
 import { markup } from '../../../platform/runtime/markup.ts';
 import type { Words } from '../languages/index.ts';
 import { isShort, type MeasuredDays } from '../view/day-view.ts';
@@ -21,9 +21,7 @@ const COLOURS: Readonly<Record<State, string>> = {
   unknown: '#616161',
 };
 
-const CHARACTER = 7;
 const PADDING = 10;
-const LONGEST_LABEL = 60;
 
 export const stateBadge = (label: string, state: State, words: Words): Badge => ({
   label,
@@ -34,7 +32,7 @@ export const stateBadge = (label: string, state: State, words: Words): Badge => 
 /** What a figure covers, so that a young monitor does not claim a year. */
 export const nameBasis = (
   measured: MeasuredDays | undefined,
-  period: PagePeriod,
+  period: BadgePeriod,
   words: Words,
 ): string =>
   measured !== undefined && measured.measuredMs > 0 && isShort(measured, period)
@@ -43,7 +41,7 @@ export const nameBasis = (
 
 export function uptimeBadge(
   measured: MeasuredDays | undefined,
-  period: PagePeriod,
+  period: BadgePeriod,
   words: Words,
 ): Badge {
   const label = fill(words.figures.uptime, { basis: nameBasis(measured, period, words) });
@@ -60,18 +58,32 @@ export function responseTimeBadge(medianUs: number | null, basis: string, words:
   return { label, message: formatMilliseconds(medianUs, words), color: COLOURS.maintenance };
 }
 
+/** The viewer's font is unknown, so each text is fitted to the room that is estimated for it. */
 export function drawBadge({ label, message, color }: Badge): string {
-  const left = Array.from(label).slice(0, LONGEST_LABEL).join('');
-  const [a, b] = [widthOf(left), widthOf(message)];
-  return markup`<svg xmlns="http://www.w3.org/2000/svg" width="${a + b}" height="20" role="img" aria-label="${left}: ${message}"><title>${left}: ${message}</title><clipPath id="c"><rect width="${a + b}" height="20" rx="3"/></clipPath><g clip-path="url(#c)"><rect width="${a}" height="20" fill="#444"/><rect x="${a}" width="${b}" height="20" fill="${color}"/></g><g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11" text-anchor="middle"><text x="${a / 2}" y="14">${left}</text><text x="${a + b / 2}" y="14">${message}</text></g></svg>
+  const [a, b] = [measureText(label) + PADDING, measureText(message) + PADDING];
+  const drawText = (text: string, x: number, width: number) =>
+    markup`<text x="${x + width / 2}" y="14" textLength="${width - PADDING}" lengthAdjust="spacingAndGlyphs">${text}</text>`;
+  return markup`<svg xmlns="http://www.w3.org/2000/svg" width="${a + b}" height="20" role="img" aria-label="${label}: ${message}"><title>${label}: ${message}</title><clipPath id="c"><rect width="${a + b}" height="20" rx="3"/></clipPath><g clip-path="url(#c)"><rect width="${a}" height="20" fill="#444"/><rect x="${a}" width="${b}" height="20" fill="${color}"/></g><g fill="#fff" font-family="Verdana,DejaVu Sans,sans-serif" font-size="11" text-anchor="middle">${drawText(label, 0, a)}${drawText(message, a, b)}</g></svg>
 `.text;
 }
 
-/** Chinese and Japanese characters take the room of two, and narrow ones half. */
-function widthOf(text: string): number {
-  const { length } = Array.from(text.replaceAll(/[\u3000-\u9FFF%]/g, 'xx'));
-  const narrow = text.match(/[ .,()fijlrt\u2066-\u2069]/g)?.length ?? 0;
-  return Math.round((length - narrow * 0.4) * CHARACTER) + PADDING;
+/** In pixels, for Verdana at 11. The first that fits a character counts. */
+const WIDTHS: readonly (readonly [RegExp, number])[] = [
+  [/^[\p{Cf}\p{M}]+$/u, 0],
+  [/\p{Emoji_Presentation}|\uFE0F/u, 14],
+  [/[\u1100-\u11FF\u2E80-\uD7AF\uF900-\uFAFF\uFF00-\uFF60\u{20000}-\u{3FFFF}MWmw%@—ЖШЩЮжшщю]/u, 11],
+  [/[ .,:;!|'()fijlrtI-]/, 4],
+  [/\p{Script=Arabic}/u, 5.5],
+  [/\p{Lu}/u, 7.7],
+];
+const USUAL_WIDTH = 6.7;
+
+function measureText(text: string): number {
+  const widths = Array.from(
+    new Intl.Segmenter().segment(text),
+    ({ segment }) => WIDTHS.find(([pattern]) => pattern.test(segment))?.[1] ?? USUAL_WIDTH,
+  );
+  return Math.ceil(widths.reduce((sum, width) => sum + width, 0));
 }
 
 export const toShield = (badge: Badge): object => ({ schemaVersion: 1, ...badge });

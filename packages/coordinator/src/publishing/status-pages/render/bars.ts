@@ -69,7 +69,7 @@ function describeRun({ worst, downMs, isImported }: Run, words: Words): string {
 }
 
 function nameDays({ fromMs, toMs }: BarView, words: Words): string {
-  const [first, last] = [formatDay(fromMs), formatDay(toMs - DAY_MS)];
+  const [first, last] = [formatDay(fromMs, words.timezone), formatDay(toMs - 1, words.timezone)];
   // The end leaves out what it shares with the start: `2026-03-02 – 08`.
   const shared = ['yyyy-mm-', 'yyyy-'].find(({ length }) =>
     last.startsWith(first.slice(0, length)),
@@ -87,7 +87,7 @@ function summarise(bars: readonly BarView[], words: Words): string {
     );
   const counted = (sentence: string, test: (bar: BarView) => boolean): string[] => {
     const ms = bars.filter(test).reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
-    return ms === 0 ? [] : [fill(sentence, { count: ms / DAY_MS })];
+    return ms === 0 ? [] : [fill(sentence, { count: Math.round(ms / DAY_MS) })];
   };
   return [
     bad.length === 0 ? neverDown : fill(downOn, { days: bad.join(', ') }),

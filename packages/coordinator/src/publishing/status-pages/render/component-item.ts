@@ -67,7 +67,7 @@ function describeBasis(component: ComponentView, view: PageView): Markup[] {
   const { words, period, atMs } = view;
   if (findFigure(component) === null || !isShort(measured, period)) return [];
   return createdAtMs > atMs - period * DAY_MS
-    ? [fillMarkup(words.incident.since, { time: dateOf(createdAtMs) })]
+    ? [fillMarkup(words.incident.since, { time: dateOf(createdAtMs, words) })]
     : [fillMarkup(words.component.ofData, { span: formatMinutes(measured.measuredMs, words) })];
 }
 

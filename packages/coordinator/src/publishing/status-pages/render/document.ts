@@ -2,9 +2,10 @@
 import type { StatusPage } from '@trustmonitor/protocol';
 import type { Words } from '../languages/index.ts';
 import { LOGO_FIELDS, findOperatorLogo, ownLogoOf, type Logos } from '../definitions/logo.ts';
+import { findScheme, nameSchemes, type Scheme } from '../definitions/scheme.ts';
 import { OWN_CSS_PATH } from '../definitions/own-css.ts';
 import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
-import type { PageView } from '../view/view.ts';
+import { offersEvidence, type PageView } from '../view/view.ts';
 import { fill, fillMarkup, formatSeconds, timeOf } from '../view/words.ts';
 
 /** The size limit of each HTML document. */
@@ -36,13 +37,17 @@ export const servedPolicyOf = (page: Look, ancestors: readonly string[] = []): s
   `${policyOf(page)}; frame-ancestors ${ancestors.join(' ') || "'none'"}`;
 
 /** The start of every document, up to the shared part of its `<head>`. */
-export const preamble = (policy: string, { tag, dir }: Words): Markup => markup`<!doctype html>
+export const preamble = (
+  policy: string,
+  { tag, dir }: Words,
+  scheme: Scheme = 'auto',
+): Markup => markup`<!doctype html>
 <html lang="${tag}" dir="${dir}">
 <head>
 <meta charset="utf-8">
 <meta http-equiv="content-security-policy" content="${policy}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">`;
+<meta name="color-scheme" content="${nameSchemes(scheme)}">`;
 
 /** `up` leads to the page's folder. */
 export const linkStyles = ({ css }: Look, up: string): Markup =>
@@ -53,15 +58,16 @@ export function renderBrand(
   page: Logos & Pick<StatusPage, 'title'>,
   home: string,
   up: string,
+  scheme: Scheme = 'auto',
 ): Markup {
   const [light, dark] = LOGO_FIELDS.map((field) => {
     const own = ownLogoOf(page, field);
     return own === null ? page[field] : `${up}${own.path}`;
   });
   const source =
-    dark === undefined
+    dark === undefined || scheme === 'light'
       ? null
-      : markup`<source srcset="${dark}" media="(prefers-color-scheme:dark)">`;
+      : markup`<source srcset="${dark}" media="${scheme === 'dark' ? 'all' : '(prefers-color-scheme:dark)'}">`;
   const initial = /[\p{L}\p{N}]\p{M}*/u.exec(page.title)?.[0] ?? '';
   const mark =
     light === undefined
@@ -92,7 +98,10 @@ export function describeMethod({ checks, words, isLastKnown }: PageView): string
 /** Part of `<main>`, which the script refreshes. */
 function renderColophon(view: PageView, up: string): Markup {
   const { page: words } = view.words;
-  const method = markup`<p class="method s-operational"><span>${describeMethod(view)} <a href="${up}about.html#verify">${words.verify}</a></span></p>`;
+  const verify = view.incidents.some((one) => offersEvidence(view.page, one))
+    ? markup` <a href="${up}about.html#verify">${words.verify}</a>`
+    : null;
+  const method = markup`<p class="method s-operational"><span>${describeMethod(view)}${verify}</span></p>`;
   const asOf = fillMarkup(words.asOf, { time: timeOf(view.atMs) });
   return markup`<div class="colophon">${method}<p>${asOf} · <a href="${up}about.html#feeds">${words.feedsAndBadges}</a></p>${renderOperator(view, up)}</div>`;
 }
@@ -121,7 +130,7 @@ export function document(
     isLastKnown === true
       ? markup`<p class="outdated">${fillMarkup(words.page.lastKnown, { time: timeOf(atMs) })}</p>`
       : null;
-  return markup`${preamble(policyOf(page), words)}
+  return markup`${preamble(policyOf(page), words, findScheme(page))}
 <title>${title}</title>
 ${linkStyles(page, up)}
 <link rel="alternate" type="application/atom+xml" title="${page.title}" href="${up}feed.atom">
@@ -129,7 +138,7 @@ ${linkStyles(page, up)}
 <script src="${up}live.js" defer></script>
 </head>
 <body>
-<header>${renderBrand(page, page.homepage ?? `${up}index.html`, up)}<nav><a href="${up}history.html">${words.page.history}</a>${updates}</nav></header>
+<header>${renderBrand(page, page.homepage ?? `${up}index.html`, up, findScheme(page))}<nav><a href="${up}history.html">${words.page.history}</a>${updates}</nav></header>
 <main>
 ${page.draft === true ? markup`<p class="draft">${words.page.draft}</p>` : null}${outdated}${body}
 ${renderColophon(view, up)}

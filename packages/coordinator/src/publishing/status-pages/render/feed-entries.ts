@@ -1,8 +1,8 @@
 /**
- * The entries of a page's feeds. Most readers show an id only once, so a resolution and each stage of
- * maintenance have their own.
+ * The entries of a page's feeds. Most readers show an id only once, so each update, a resolution and each
+ * stage of maintenance have their own.
  */
-import { markup } from '../../../platform/runtime/markup.ts';
+import { markup, type Markup } from '../../../platform/runtime/markup.ts';
 import type { Words } from '../languages/index.ts';
 import {
   describeMaintenance,
@@ -12,6 +12,7 @@ import {
   describeCorrections,
 } from '../view/sentences.ts';
 import { changedAt, isBackfilled, isDeclared, storiesOf, type Story } from '../view/stories.ts';
+import type { TimelineItem } from '../view/timeline.ts';
 import { AHEAD_MS, type PageView } from '../view/view.ts';
 import { fill, isolated, timeOf } from '../view/words.ts';
 import {
@@ -27,6 +28,9 @@ import {
 const MAX_INCIDENTS = 50;
 /** Counted apart, so that a nightly window crowds out no incident. */
 const MAX_MAINTENANCE = 20;
+const MAX_UPDATES = 100;
+/** A declaration and its first update are written within this time. */
+const DECLARING_MS = 5_000;
 
 interface FeedEntry {
   /** An IRI. */
@@ -47,6 +51,7 @@ export function listEntries(view: PageView, base: string): FeedEntry[] {
     .slice(0, MAX_INCIDENTS);
   return [
     ...stories.flatMap((story) => listIncidentEntries(story, view.words, base)),
+    ...listUpdateEntries(stories, view.words, base),
     ...listMaintenanceEntries(view, base).toSorted(byNewest).slice(0, MAX_MAINTENANCE),
   ].toSorted(byNewest);
 }
@@ -72,6 +77,41 @@ function listIncidentEntries(story: Story, words: Words, base: string): FeedEntr
     updatedMs: Math.max(opening.updatedMs, story.resolvedAtMs),
   };
   return isBackfilled(source) ? [resolution] : [resolution, opening];
+}
+
+/** An update's id does not name its incident, so it stays the same when outages are merged. */
+function listUpdateEntries(stories: readonly Story[], words: Words, base: string): FeedEntry[] {
+  const updates = stories.flatMap((story) =>
+    story.timeline
+      .filter((item) => item.kind === 'note' && !hasEntry(item, story))
+      .map((item) => [item.id, { item, story, atMs: Date.parse(item.at) }] as const),
+  );
+  return [...new Map(updates).values()]
+    .toSorted((a, b) => b.atMs - a.atMs)
+    .slice(0, MAX_UPDATES)
+    .map(({ item, story, atMs }) => {
+      // Only a recovery resolves a measured outage.
+      const phase = item.phase === 'resolved' && !isResolved(story) ? null : item.phase;
+      return {
+        id: `urn:uuid:${item.id}`,
+        title: `${phase === null ? words.page.update : words.phases[phase]}: ${story.title}`,
+        url: `${base}incidents/${story.id}.html`,
+        publishedMs: atMs,
+        updatedMs: Math.max(atMs, ...item.edits.map(({ at }) => Date.parse(at))),
+        html: markup`<div dir="${words.dir}">${renderItem(item, words)}</div>`.text,
+      };
+    });
+}
+
+/** The updates that declare and resolve an incident are its opening and its resolution. */
+function hasEntry({ id, at, phase }: TimelineItem, story: Story): boolean {
+  const { source } = story;
+  if (!isDeclared(source)) return false;
+  const atMs = Date.parse(at);
+  if (phase === 'resolved' && isResolved(story) && atMs === story.resolvedAtMs) return true;
+  const place = source.notes.findIndex((one) => one.id === id);
+  const declaredMs = source.backdatedAtMs ?? source.openedAtMs;
+  return place !== -1 && atMs <= declaredMs + (place === 0 ? DECLARING_MS : 0);
 }
 
 function listMaintenanceEntries(view: PageView, base: string): FeedEntry[] {
@@ -120,14 +160,16 @@ function listMaintenanceEntries(view: PageView, base: string): FeedEntry[] {
 /** Newest step first; both formats want its HTML escaped again. */
 function renderTimeline(story: Story, words: Words): string {
   const { timeline, source } = story;
-  const entries = timeline.toReversed().map((item) => {
-    const time = timeOf(Date.parse(item.at));
-    if (item.kind === 'record') return markup`<p>${time}: ${item.text}</p>`;
-    const edit = item.edits.at(-1);
-    return markup`<p>${time}${edit ? markup` (${editedAt(edit, words)})` : null}</p>${noteOf(item, words)}`;
-  });
+  const entries = timeline.toReversed().map((item) => renderItem(item, words));
   const mark = isDeclared(source)
     ? markup`<p>${declaredMark(words)}${titleEdit(source, words)}</p>`
     : markup`<p>${joined([describeTimes(story, words), affected(story, words)])}</p>${[...relateToMaintenance(story, words), ...describeCorrections(story, words)].map((text) => markup`<p>${text}</p>`)}`;
   return markup`<div dir="${words.dir}">${entries}${mark}</div>`.text;
+}
+
+function renderItem(item: TimelineItem, words: Words): Markup {
+  const time = timeOf(Date.parse(item.at));
+  if (item.kind === 'record') return markup`<p>${time}: ${item.text}</p>`;
+  const edit = item.edits.at(-1);
+  return markup`<p>${time}${edit ? markup` (${editedAt(edit, words)})` : null}</p>${noteOf(item, words)}`;
 }

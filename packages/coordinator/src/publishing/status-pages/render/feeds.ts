@@ -42,7 +42,7 @@ export function rssFeed(view: PageView, base: string): string {
 <description>${page.description ?? fill(words.page.incidentsOf, { page: page.title })}</description>
 <language>${words.tag}</language>
 <atom:link href="${base}feed.rss" rel="self" type="application/rss+xml"/>
-${listEntries(view, base).map(
+${separateDates(listEntries(view, base)).map(
   ({ id, title, url, publishedMs, html }) => markup`<item>
 <title>${title}</title>
 <link>${url}</link>
@@ -53,6 +53,16 @@ ${listEntries(view, base).map(
 `,
 )}</channel></rss>
 `.text;
+}
+
+/** RSS has whole seconds, and some readers take entries of one date for the same. `entries` are newest first. */
+function separateDates<T extends { readonly publishedMs: number }>(entries: readonly T[]): T[] {
+  let second = -Infinity;
+  const separated = entries.toReversed().map((entry) => {
+    second = Math.max(second + 1, Math.floor(entry.publishedMs / 1_000));
+    return { ...entry, publishedMs: second * 1_000 };
+  });
+  return separated.toReversed();
 }
 
 /** Scheduled and past maintenance. */

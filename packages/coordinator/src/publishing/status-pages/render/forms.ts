@@ -12,6 +12,7 @@ import {
 import { wordsOf, type Words } from '../languages/index.ts';
 import { isPrivate } from '../definitions/passwords.ts';
 import { kindsOf } from '../definitions/subscriber-kinds.ts';
+import { findScheme } from '../definitions/scheme.ts';
 import { fillMarkup } from '../view/words.ts';
 import type { SubscriberKind } from '../tables/subscribers-table.ts';
 
@@ -38,13 +39,13 @@ export function formDocument(page: StatusPage, home: string, form: Form) {
   const look: Pick<StatusPage, 'title' | 'logo' | 'darkLogo' | 'css'> = isOpen
     ? page
     : { title: page.title };
-  const { text } = markup`${preamble(withForms(policyOf(look)), words)}
+  const { text } = markup`${preamble(withForms(policyOf(look)), words, findScheme(page))}
 <meta name="robots" content="noindex">
 <title>${heading} - ${page.title}</title>
 ${linkStyles(look, home)}
 </head>
 <body class="narrow">
-<header>${renderBrand(look, home, home)}</header>
+<header>${renderBrand(look, home, home, findScheme(page))}</header>
 <main>
 <div class="card prose"><h2 class="title">${heading}</h2>
 ${body}</div>

@@ -50,7 +50,7 @@ function renderBody(story: Story, steps: number, view: PageView): Markup {
   const basis = isDeclared(story.source)
     ? declaredMark(words)
     : linkEvidence(story, view, words.proof.verify);
-  return markup`${renderLatestSteps(story, steps, words)}<p class="basis">${basis}</p>`;
+  return markup`${renderLatestSteps(story, steps, words)}${basis && markup`<p class="basis">${basis}</p>`}`;
 }
 
 const describeStory = (story: Story, view: PageView): Markup | null =>

@@ -11,7 +11,7 @@ import { fill } from '../view/words.ts';
 const MAX_ENTRY_BYTES = MAX_BYTES - 10_000;
 /** Reserved for a heading, which may precede any entry. */
 const HEADING_BYTES = 90;
-const MONTH = { month: 'long', year: 'numeric', timeZone: 'UTC', numberingSystem: 'latn' } as const;
+const MONTH = { month: 'long', year: 'numeric', numberingSystem: 'latn' } as const;
 
 interface Entry {
   readonly atMs: number;
@@ -71,9 +71,12 @@ function pagination(i: number, of: number, { page }: Words): Markup {
   return markup`<nav class="pages" aria-label="${page.history}"><p>${newer}${fill(page.pageOf, { number: i + 1, count: of })}${older}</p></nav>`;
 }
 
-function byMonth(entries: readonly Entry[], { tag }: Words): [month: string, items: Markup[]][] {
+function byMonth(
+  entries: readonly Entry[],
+  { tag, timezone = 'UTC' }: Words,
+): [month: string, items: Markup[]][] {
   const months = new Map<string, Markup[]>();
-  const format = new Intl.DateTimeFormat(tag, MONTH);
+  const format = new Intl.DateTimeFormat(tag, { ...MONTH, timeZone: timezone });
   for (const { atMs, item } of entries) {
     const month = format.format(atMs);
     months.set(month, [...(months.get(month) ?? []), item]);

@@ -42,10 +42,8 @@ export function incidentItem(story: Story, view: PageView, up = ''): Markup {
   const postmortem = timeline.some(({ phase }) => phase === 'postmortem')
     ? markup`<a href="${up}incidents/${id}.html">${words.phases.postmortem}</a> `
     : null;
-  const evidence =
-    isDeclared(source) || outages.length > 1 || !offersEvidence(view.page, source)
-      ? null
-      : markup`${linkEvidence(story, view, words.proof.proof, up)} `;
+  const link = outages.length > 1 ? null : linkEvidence(story, view, words.proof.proof, up);
+  const evidence = link && markup`${link} `;
   const { beganAtMs, lengthMs } = timeStory(story, view.atMs);
   const span = formatMinutes(lengthMs, words);
   const length =
@@ -59,11 +57,11 @@ export function incidentItem(story: Story, view: PageView, up = ''): Markup {
 export const linkTitle = (story: Story, words: Words, up = ''): Markup =>
   markup`<a href="${up}incidents/${story.id}.html">${titleOf(story, words)}</a>${titleEdit(story.source, words)}`;
 
-/** Straight to the evidence, where one file proves all of the entry. */
-export function linkEvidence(story: Story, view: PageView, label: string, up = ''): Markup {
+/** Straight to the evidence, where one file proves all of the entry. Null if the page offers none of it. */
+export function linkEvidence(story: Story, view: PageView, label: string, up = ''): Markup | null {
   const { id, source, outages } = story;
-  const isHere = !isDeclared(source) && outages.length === 1 && offersEvidence(view.page, source);
-  return markup`<a href="${up}${isHere ? proofPath(id) : `incidents/${id}.html#verify`}">${label}</a>`;
+  if (isDeclared(source) || !outages.some((one) => offersEvidence(view.page, one))) return null;
+  return markup`<a href="${up}${outages.length === 1 ? proofPath(id) : `incidents/${id}.html#verify`}">${label}</a>`;
 }
 
 /** Marks a corrected title. The incident's own page has the earlier ones. */

@@ -2,7 +2,12 @@
  * A page as a folder of files, which are served individually or exported together. Links between
  * them are relative, so that both work the same.
  */
-import { PAGE_PERIODS, type PagePeriod, type RootFile } from '@trustmonitor/protocol';
+import {
+  BADGE_PERIODS,
+  PAGE_PERIODS,
+  type BadgePeriod,
+  type RootFile,
+} from '@trustmonitor/protocol';
 import { aboutOnPage } from '../about-proof.ts';
 import { PromiseCache } from '../../../platform/runtime/promise-cache.ts';
 import { aboutPage } from './about.ts';
@@ -40,7 +45,7 @@ import { formatHours } from '../view/words.ts';
 export type Site = ReadonlyMap<string, Render>;
 
 /** Only the badges of figures heed `period`. */
-type Render = (period?: PagePeriod) => Content | Promise<Content>;
+type Render = (period?: BadgePeriod) => Content | Promise<Content>;
 
 export type Content = string | Uint8Array;
 
@@ -55,8 +60,8 @@ export interface SiteParts {
   readonly proofPage: () => Promise<string>;
   readonly root: RootFile;
   /** The figures of the page's monitors over another period, at the time of the view. */
-  readonly measure: (period: PagePeriod) => Promise<ReadonlyMap<string, MeasuredDays>>;
-  readonly medianUs: (monitor: string, period: PagePeriod) => Promise<number | null>;
+  readonly measure: (period: BadgePeriod) => Promise<ReadonlyMap<string, MeasuredDays>>;
+  readonly medianUs: (monitor: string, period: BadgePeriod) => Promise<number | null>;
   /** The bundle of an incident. Throws `evidence.pending` while the witnesses have not cosigned it. */
   readonly evidence: (incident: string) => Promise<string>;
   /** Whether the incident's latest record in the view is cosigned. */
@@ -95,7 +100,9 @@ export function siteOf(view: PageView, parts: SiteParts): Site {
   }
   files.set('style.css', () => styleSheet(page));
   if (page.css !== undefined) files.set(OWN_CSS_PATH, () => `${page.css ?? ''}\n`);
-  files.set('live.js', script);
+  files.set('live.js', async () =>
+    (await script()).replace("'{lastKnown}'", () => JSON.stringify(view.words.page.lastKnown)),
+  );
   for (const logo of LOGO_FIELDS.flatMap((field) => ownLogoOf(page, field) ?? [])) {
     files.set(logo.path, () => logo.bytes);
   }
@@ -121,14 +128,14 @@ type Measure = SiteParts['measure'];
 
 /** The view has the page's own period. Each other one is read when it is first asked for. */
 function measureOnce(view: PageView, { measure }: SiteParts): Measure {
-  const periods = new PromiseCache<Awaited<ReturnType<Measure>>>(PAGE_PERIODS.length);
+  const periods = new PromiseCache<Awaited<ReturnType<Measure>>>(BADGE_PERIODS.length);
   const own = () =>
     Promise.resolve(new Map(listComponents(view).map(({ id, measured }) => [id, measured])));
   return (period) =>
     periods.get(String(period), 0, period === view.period ? own : () => measure(period));
 }
 
-type MakeBadge = (period?: PagePeriod) => Badge | Promise<Badge>;
+type MakeBadge = (period?: BadgePeriod) => Badge | Promise<Badge>;
 
 /** By path without its extension. A badge has no room to say that it is old, so the last known view has no values. */
 function listBadges(view: PageView, measure: Measure, parts: SiteParts): Map<string, MakeBadge> {
@@ -140,13 +147,13 @@ function listBadges(view: PageView, measure: Measure, parts: SiteParts): Map<str
   for (const { id, name, state, isMonitored, responseTimes } of listComponents(view)) {
     badges.set(`badges/${id}`, ofState(name, state));
     if (!isMonitored) continue;
-    const read = async (period: PagePeriod) =>
+    const read = async (period: BadgePeriod) =>
       isLastKnown ? undefined : (await measure(period)).get(id);
     badges.set(`badges/${id}/uptime`, async (period = view.period) =>
       uptimeBadge(await read(period), period, words),
     );
     if (page.responseTimes !== true) continue;
-    const readUs = (period?: PagePeriod) =>
+    const readUs = (period?: BadgePeriod) =>
       period === undefined
         ? (responseTimes?.medianUs ?? null)
         : medians.get(`${id} ${period}`, 0, () => parts.medianUs(id, period));

@@ -92,7 +92,7 @@ export function pageOf({ page, atMs, isLastKnown }: PageView, base: string): obj
     id,
     name,
     url: base,
-    time_zone: 'Etc/UTC',
+    time_zone: page.timezone ?? 'Etc/UTC',
     updated_at: formatTimestamp(atMs),
     ...(isLastKnown && { stale: true }),
   };

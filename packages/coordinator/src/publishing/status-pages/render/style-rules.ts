@@ -11,10 +11,15 @@ const TONES = {
   unknown: [null, '25 44,75 44,75 56,25 56'],
 } as const;
 
+/** Below the note that the page is old, green would say that all is well now. */
+const OUTDATED_GREEN =
+  ',.outdated~section.now.s-operational,.outdated~:is(section,.colophon) :is(.state,.method).s-operational';
+
 const TONE_RULES = Object.entries(TONES).map(([tone, [colour, outline]]) => {
   const points = outline.replaceAll(/\d+/g, '$&%');
   const [shape, text] = colour === null ? ['dim', 'dim'] : [colour, `on-${colour}`];
-  return `.s-${tone}{--tone:var(--${shape});--on-tone:var(--${text});--sign:polygon(evenodd,0 0,100% 0,100% 100%,0 100%,0 0,${points},${points.split(',')[0] ?? ''})}`;
+  const also = tone === 'unknown' ? OUTDATED_GREEN : '';
+  return `.s-${tone}${also}{--tone:var(--${shape});--on-tone:var(--${text});--sign:polygon(evenodd,0 0,100% 0,100% 100%,0 100%,0 0,${points},${points.split(',')[0] ?? ''})}`;
 });
 
 const FRAME = `*{box-sizing:border-box}

@@ -1,89 +1,22 @@
-/** A page's style sheet: the variables of its light and dark schemes, and the rules that use them. */
-import type { StatusPage } from '@trustmonitor/protocol';
-import { READABLE, VISIBLE, contrastOf, mixed } from '../definitions/colours.ts';
+/** A page's style sheet: the variables of its schemes, and the rules that use them. */
+import { READABLE, contrastOf } from '../definitions/colours.ts';
+import { DEFAULT_ACCENT, listVariables } from '../definitions/palette.ts';
+import { findScheme, type Colouring } from '../definitions/scheme.ts';
 import { RULES } from './style-rules.ts';
 
-const DEFAULT_ACCENT = '#1a5fb4';
-
-/** A state has one colour for bars and signs, and one for text. */
-const LIGHT = {
-  base: {
-    bg: '#f6f7f9',
-    fg: '#171b22',
-    surface: '#ffffff',
-    dim: '#5a6472',
-    line: '#e1e4ea',
-    none: '#e4e7ec',
-  },
-  states: {
-    ok: ['#22a565', '#13773f'],
-    degraded: ['#c98500', '#8a5a00'],
-    partial: ['#e2620e', '#a84400'],
-    down: ['#dc2f35', '#b01c24'],
-    maintenance: ['#3d6fe8', '#2653c4'],
-  },
-};
-
-const DARK: typeof LIGHT = {
-  base: {
-    bg: '#0d1015',
-    fg: '#e8ecf2',
-    surface: '#161a22',
-    dim: '#9aa4b2',
-    line: '#272d38',
-    none: '#2a303b',
-  },
-  states: {
-    ok: ['#2aa86b', '#5bd095'],
-    degraded: ['#e0a82e', '#ecc05c'],
-    partial: ['#f0823a', '#f8a36b'],
-    down: ['#f2555a', '#ff8e8e'],
-    maintenance: ['#5f8ef5', '#93b4ff'],
-  },
-};
-
-export function styleSheet(page: Pick<StatusPage, 'accent' | 'colours'>): string {
-  const { accent = DEFAULT_ACCENT, colours = {} } = page;
-  const light = variables(LIGHT, colours.light, accent);
-  const dark = variables(DARK, colours.dark, accent);
-  const letter = contrastOf(accent, '#ffffff') >= READABLE ? '#fff' : '#000';
+export function styleSheet(page: Colouring): string {
+  const declare = (name: 'light' | 'dark'): string => {
+    const all = Object.entries(listVariables(page, name));
+    return `:root{${all.map(([variable, colour]) => `--${variable}:${colour}`).join(';')}}`;
+  };
+  const scheme = findScheme(page);
+  const variables =
+    scheme === 'auto'
+      ? `${declare('light')}\n@media (prefers-color-scheme:dark){${declare('dark')}}`
+      : declare(scheme);
+  const letter = contrastOf(page.accent ?? DEFAULT_ACCENT, '#ffffff') >= READABLE ? '#fff' : '#000';
   const stripe = page.accent === undefined ? '' : 'body{border-top:4px solid var(--accent)}\n';
-  return `:root{${light}}
-@media (prefers-color-scheme:dark){:root{${dark}}}
+  return `${variables}
 :root{--font:system-ui,sans-serif;--radius:12px;--letter:${letter}}
 ${stripe}${RULES}`;
-}
-
-/** With custom colours, any colour that is unreadable on the background falls back to the text colour. */
-function variables(
-  scheme: typeof LIGHT,
-  own: NonNullable<StatusPage['colours']>['light'],
-  accent: string,
-): string {
-  const base = own === undefined ? scheme.base : baseColours(own.background, own.text);
-  const { bg, surface, fg } = base;
-  const orText = (colour: string, least: number): string =>
-    contrastOf(colour, surface) >= least ? colour : fg;
-  const states = Object.entries(scheme.states).flatMap(([name, [shape = fg, text = fg]]) => [
-    [name, orText(shape, VISIBLE)],
-    [`on-${name}`, orText(text, READABLE)],
-  ]);
-  // One accent serves both schemes, so links take a shade of it that can be read.
-  const link = [0, 0.25, 0.5]
-    .map((share) => mixed(accent, fg, share))
-    .find((shade) => [bg, surface].every((ground) => contrastOf(shade, ground) >= READABLE));
-  const all = [['accent', accent], ['link', link ?? fg], ...Object.entries(base)];
-  return [...all, ...states].map(([name, colour]) => `--${name}:${colour}`).join(';');
-}
-
-function baseColours(bg: string, fg: string): typeof LIGHT.base {
-  const dim = mixed(fg, bg, 0.25);
-  return {
-    bg,
-    fg,
-    surface: bg,
-    line: mixed(bg, fg, 0.2),
-    none: mixed(bg, fg, 0.12),
-    dim: contrastOf(dim, bg) >= READABLE ? dim : fg,
-  };
 }

@@ -1,4 +1,4 @@
-/** An operator adds subscribers. No mail is sent here: `page-updates.ts` asks them to confirm, a few at a time. */
+/** An operator adds subscribers. No mail is sent here: the mail queue asks them to confirm. */
 import type { AddedSubscribers, NewSubscribers, PageComponent } from '@trustmonitor/protocol';
 import { grouped } from '../../../platform/runtime/grouped.ts';
 import { invalidInput } from '../../../platform/runtime/input-errors.ts';
@@ -11,6 +11,7 @@ import { asOffered, kindsOf, readEmail } from '../definitions/subscriber-kinds.t
 import { lockStatusPage } from '../tables/status-pages-table.ts';
 import { insertSubscribers, type NewSubscriber } from '../tables/subscribers-table.ts';
 import { readComponents } from '../view/components.ts';
+import { findShortfalls } from './shortfall.ts';
 
 type Skip = Pick<AddedSubscribers['skipped'][number], 'reason' | 'detail'>;
 
@@ -29,7 +30,7 @@ const skip = (reason: keyof typeof DETAILS): Skip => ({ reason, detail: DETAILS[
 export async function addSubscribers(
   database: Database,
   id: string,
-  { subscribers, confirmed = false }: NewSubscribers,
+  { subscribers, confirmed = false, dryRun = false, earlier = 0 }: NewSubscribers,
   actor: Actor,
 ): Promise<AddedSubscribers> {
   const { page } = await requireStatusPage(database, id);
@@ -38,10 +39,10 @@ export async function addSubscribers(
     throw invalidInput('/subscribers', `the status page ${id} sends no mail`, hint);
   }
   const entries = await mapInSlices(subscribers, entryReader(await readComponents(database, page)));
-  return database.transaction(async (tx) => {
+  const result = await database.transaction(async (tx) => {
     await lockStatusPage(tx, id);
     const valid = entries.filter((one) => 'address' in one);
-    const by = { author: actor.name, isConfirmed: confirmed };
+    const by = { author: actor.name, isConfirmed: confirmed, isDryRun: dryRun };
     const obstacles = await insertSubscribers(tx, id, valid, by);
     const skipped = entries.flatMap((one, index) => {
       const obstacle = 'address' in one ? obstacles.get(one.address) : undefined;
@@ -50,9 +51,13 @@ export async function addSubscribers(
     });
     const added = entries.length - skipped.length;
     const entry = { actor, action: 'status_page.subscribers_added', subject: id };
-    if (added > 0) await insertAudit(tx, { ...entry, detail: { count: added, confirmed } });
+    if (added > 0 && !dryRun)
+      await insertAudit(tx, { ...entry, detail: { count: added, confirmed } });
     return { added, skipped };
   });
+  const added = dryRun ? earlier + result.added : 0;
+  const [shortfall] = await findShortfalls(database, [page], { added });
+  return { ...result, ...(shortfall && { warning: `${shortfall.detail}. ${shortfall.advice}.` }) };
 }
 
 const fold = (name: string): string => name.trim().toLowerCase();

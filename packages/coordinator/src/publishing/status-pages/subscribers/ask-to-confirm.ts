@@ -1,10 +1,12 @@
 /** Notes a visitor's wish to subscribe, and sends the link that confirms it. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { newSecret } from '../../../platform/runtime/token.ts';
-import { deliver } from './deliver.ts';
-import { recordFailure } from './failure.ts';
-import { requestSubscription, type Destination } from '../tables/subscribers-table.ts';
-import { acceptUnconfirmed } from '../../../alerting/channels/send-mail.ts';
+import { toRefusal } from '../../../alerting/channels/mail/queue.ts';
+import { sendInTurn, showError } from '../../../alerting/channels/mail/turn.ts';
+import { postMessage } from './deliver.ts';
+import { recordOutcome } from './outcome.ts';
+import { markHeld, requestSubscription, type Destination } from '../tables/subscribers-table.ts';
+import { acceptUnconfirmed, NotSent } from '../../../alerting/channels/send-mail.ts';
 import { confirmationMessage } from './confirmation.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
@@ -42,11 +44,19 @@ export async function askToConfirm(
   });
   if (secret === null) return limit;
   const message = confirmationMessage(page, publicUrl, secret);
-  deliver(message, destination, page, { database, secretBox, subscriberNetworks })
+  const deps = { database, secretBox, subscriberNetworks };
+  const write = () => ({ to: destination.address, letter: message.letter });
+  const sent: Promise<unknown> =
+    destination.kind === 'email'
+      ? sendInTurn(deps, page.updates?.channel ?? '', { priority: 'requested' }, write)
+      : postMessage(message, destination, page, deps);
+  sent
     .catch(acceptUnconfirmed(log))
     .catch((err: unknown) => {
       log.warn({ err, page: page.id }, 'cannot send the confirmation of a subscription');
-      return recordFailure(database, { page: page.id, secret }, err);
+      return err instanceof NotSent && err.isOfServer
+        ? markHeld(database, secret, showError(err))
+        : recordOutcome(database, { page: page.id, secret }, toRefusal(err, 0), new Date(0));
     })
     .catch((err: unknown) => log.error({ err, page: page.id }, 'cannot record a failed message'));
   return null;

@@ -1,8 +1,8 @@
-/** Sends one message to one subscriber, by email, Slack or webhook. */
+/** Sends one message to one subscriber in Slack or at a webhook. */
 import { escapeTags, exchange, NoAnswer, renderText, type Letter } from '@trustmonitor/channels';
 import type { StatusPage } from '@trustmonitor/protocol';
 import { postToSubscriber } from '../../../platform/runtime/outside.ts';
-import { NotConfirmed, RecipientRefused, sendMail } from '../../../alerting/channels/send-mail.ts';
+import { NotConfirmed, NotSent } from '../../../alerting/channels/send-mail.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import { openUrl } from '../definitions/subscriber-kinds.ts';
@@ -24,17 +24,15 @@ export interface DeliveryDeps {
   readonly subscriberNetworks: readonly string[];
 }
 
-/** Throws if the message was not accepted: `RecipientRefused` if the receiver said so, or `NotConfirmed`. */
-export async function deliver(
+/** Throws if the message was not accepted: `NotSent` if the receiver said so, or `NotConfirmed`. */
+export async function postMessage(
   { letter, event }: Message,
-  { kind, address, sealedUrl }: Destination,
+  { kind, sealedUrl }: Destination,
   page: StatusPage,
   deps: DeliveryDeps,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<void> {
-  if (sealedUrl === null)
-    return sendMail(deps, page.updates?.channel ?? '', { to: address, letter, signal });
-  const url = openUrl(sealedUrl, page, deps.secretBox);
+  const url = openUrl(sealedUrl ?? '', page, deps.secretBox);
   const body = kind === 'slack' ? renderSlack(letter) : event;
   const status = await exchange(url, { signal }, (watch) =>
     postToSubscriber(new URL(url), body, deps.subscriberNetworks, watch),
@@ -44,7 +42,7 @@ export async function deliver(
   });
   if (status < 300) return;
   const isGone = (kind === 'slack' ? GONE.slack : GONE.other).includes(status);
-  throw new RecipientRefused(`HTTP ${status}`, isGone ? 'gone' : 'busy');
+  throw new NotSent(`HTTP ${status}`, isGone ? 'gone' : 'refused');
 }
 
 /** Escaped, so that no update can mention anyone. */

@@ -35,6 +35,8 @@ interface StoryTopic {
   readonly entries: readonly Due<TimelineItem>[];
   /** A group, as the subscribers of some components get it. */
   readonly narrow?: (chosen: readonly string[]) => StoryTopic[];
+  /** Every time at which such a narrowed group can have an entry. */
+  readonly momentsMs?: readonly number[];
 }
 
 export type Topic = StoryTopic | MaintenanceTopic;
@@ -91,6 +93,10 @@ function groupTopic(
   };
   return {
     ...schedule(whole),
+    momentsMs: [
+      ...[...dueSteps.values()].flat(),
+      ...whole.outages.flatMap((one) => timelineOf(one, words).map(atItsTime)),
+    ].map(({ dueMs }) => dueMs),
     narrow: (chosen) => {
       const own = whole.outages.filter(({ component }) => chosen.includes(component.id));
       return hasOutages(own) ? [schedule({ ...measuredStory(own, words), id: whole.id })] : [];
@@ -201,6 +207,18 @@ export function newsFor(
       .map(({ dueMs, what: stage }) => ({ dueMs, what: { occurrence: topic.occurrence, stage } }));
   });
   return news.sort((a, b) => a.dueMs - b.dueMs).map(({ what }) => what);
+}
+
+/** The last time after `sinceMs` and up to `untilMs` at which news can be due for any subscriber; 0 if there is none. */
+export function findLastDueMs(topics: readonly Topic[], sinceMs: number, untilMs: number): number {
+  return topics
+    .flatMap((topic) =>
+      'story' in topic
+        ? [...topic.entries.map(({ dueMs }) => dueMs), ...(topic.momentsMs ?? [])]
+        : topic.stages.map(({ dueMs }) => dueMs),
+    )
+    .filter((ms) => ms > sinceMs && ms <= untilMs)
+    .reduce((last, ms) => Math.max(last, Math.ceil(ms)), 0);
 }
 
 /** The entry that says that it is over, if it is. */

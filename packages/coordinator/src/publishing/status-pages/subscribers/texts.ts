@@ -48,7 +48,12 @@ export function newsMessages(
   const [url, words] = [addressOf(page, publicUrl), wordsOf(page)];
   const parts = news.map((one) =>
     'story' in one
-      ? incidentPart(one.story, one.entries, url, words)
+      ? incidentPart(
+          one.story,
+          kind === 'email' ? dropOutdated(one.entries) : one.entries,
+          url,
+          words,
+        )
       : maintenancePart(one.occurrence, one.stage, url, words),
   );
   const batches = kind === 'webhook' ? parts.map((part) => [part]) : [parts];
@@ -67,7 +72,14 @@ export function newsMessages(
   });
 }
 
-const showTime = (atMs: number, words: Words): string => leftToRight(formatTime(atMs), words);
+/** A mail gives the present state, so it leaves out the updates before the last one that has a text. */
+function dropOutdated(entries: readonly TimelineItem[]): TimelineItem[] {
+  const last = entries.findLastIndex(({ kind, text }) => kind === 'note' && text !== '');
+  return entries.filter(({ kind }, i) => kind === 'record' || i >= last);
+}
+
+const showTime = (atMs: number, words: Words): string =>
+  leftToRight(formatTime(atMs, words.timezone), words);
 
 /** The times have seconds where their minutes would contradict the rounded length. */
 function describeLength(story: Story, endedAtMs: number, words: Words): string {
@@ -75,7 +87,8 @@ function describeLength(story: Story, endedAtMs: number, words: Words): string {
   const span = formatMinutes(measureStory(story, endedAtMs), words);
   const minutes = Math.floor(endedAtMs / MINUTE_MS) - Math.floor(beganAtMs / MINUTE_MS);
   const isPlain = minutes === Math.max(1, Math.round((endedAtMs - beganAtMs) / MINUTE_MS));
-  const show = (atMs: number): string => leftToRight(formatTime(atMs, !isPlain), words);
+  const show = (atMs: number): string =>
+    leftToRight(formatTime(atMs, words.timezone, !isPlain), words);
   return fill(words.mail.outage, { from: show(beganAtMs), until: show(endedAtMs), span });
 }
 

@@ -6,9 +6,9 @@ import { PENDING_FOR, releaseRequest } from '../../../platform/store/subscriptio
 /** Anyone can enter any address, so confirmations are limited per address. */
 const ASK_AGAIN = '1 hour';
 /** How long those whom an operator has added may take to confirm, from the mail that asks them. */
-const INVITED_FOR = '30 days';
+export const INVITED_FOR = '30 days';
 /** SQL: no mail has been tried yet, such as while the page is a draft. */
-const IS_UNASKED = '(is_invitation_due and failures = 0)';
+export const IS_UNASKED = '(is_invitation_due and failures = 0)';
 /** SQL: what stands for an address among those that have unsubscribed. */
 const digestOf = (page: string, address: string): string =>
   `sha256(convert_to(${page} || ' ' || ${address}, 'UTF8'))`;
@@ -99,7 +99,11 @@ export async function insertSubscribers(
   tx: Queryable,
   page: string,
   subscribers: readonly NewSubscriber[],
-  { author, isConfirmed }: { readonly author: string; readonly isConfirmed: boolean },
+  {
+    author,
+    isConfirmed,
+    isDryRun = false,
+  }: { author: string; isConfirmed: boolean; isDryRun?: boolean },
 ): Promise<Map<string, Obstacle>> {
   const { rows } = await tx.query<{ address: string; obstacle: Obstacle }>(
     `with given as materialized (
@@ -117,14 +121,14 @@ export async function insertSubscribers(
                                                 confirmed_at, asked_at, sent_until, is_invitation_due)
        select secret, $1, address, components, $3, case when $4 then $3 end,
               case when $4 then $now end, $now, $now, not $4
-         from given where obstacle is null
+         from given where obstacle is null and not $5
        on conflict (page, address) do update
          set components = excluded.components, added_by = $3, confirmed_by = excluded.confirmed_by,
              confirmed_at = excluded.confirmed_at, asked_at = $now, sent_until = $now,
              is_invitation_due = not $4, ${NO_FAILURE}
          where s.confirmed_at is null)
      select address, obstacle from given where obstacle is not null`,
-    [page, JSON.stringify(subscribers), author, isConfirmed],
+    [page, JSON.stringify(subscribers), author, isConfirmed, isDryRun],
   );
   return new Map(rows.map(({ address, obstacle }) => [address, obstacle]));
 }
@@ -134,54 +138,10 @@ export interface Subscriber extends Destination {
   readonly failures: number;
   readonly secret: string;
   readonly page: string;
+  /** It has had all news up to then. */
   readonly sentUntil: Date;
   /** Null for all. */
   readonly components: readonly string[] | null;
-  /** If not, its confirmation could not be mailed yet. */
-  readonly isConfirmed: boolean;
-  /** An operator added it, and it has not been asked to confirm yet. */
-  readonly isInvitationDue: boolean;
-}
-
-const IS_DUE = 'suspended_at is null and (retry_at is null or retry_at <= $now)';
-
-/** By page, the oldest cursor of the confirmed subscribers that may be sent to now. */
-export async function selectOldestCursors(db: Queryable) {
-  const { rows } = await db.query<Pick<Subscriber, 'page' | 'sentUntil'>>(
-    `select page, min(sent_until) as "sentUntil" from status_page_subscriber
-      where confirmed_at is not null and ${IS_DUE} group by page order by page`,
-  );
-  return rows;
-}
-
-/**
- * Subscribers that may be sent to now, by page. Whoever has waited longest is first, but addresses that fail hold nobody
- * up. After them come the next `invitations` of all pages together. Leaves out the confirmed ones of `quietPages`.
- */
-export async function selectSubscribers(
-  db: Queryable,
-  invitations: number,
-  quietPages: readonly string[] = [],
-): Promise<Subscriber[]> {
-  const { rows } = await db.query<Subscriber>(
-    `select secret, page, kind, address, sealed_url as "sealedUrl", sent_until as "sentUntil", components,
-            confirmed_at is not null as "isConfirmed", is_invitation_due as "isInvitationDue", failures
-       from (select * from status_page_subscriber
-              where (confirmed_at is not null and page <> all($2::text[])
-                     or kind = 'email' and failures > 0 and not is_invitation_due
-                        and asked_at > $now - interval '${PENDING_FOR}')
-                and ${IS_DUE}
-             union all
-             (select * from status_page_subscriber
-               where is_invitation_due and confirmed_at is null and ${IS_DUE}
-                 and (${IS_UNASKED} or asked_at > $now - interval '${INVITED_FOR}')
-                 and page in (select id from status_page where definition #>> '{updates,channel}' is not null
-                                 and definition ->> 'draft' is distinct from 'true')
-               order by failures, id limit $1)) as due
-      order by page, is_invitation_due, failures, sent_until, id`,
-    [invitations, quietPages],
-  );
-  return rows;
 }
 
 export async function markSent(db: Queryable, secret: string, until: Date): Promise<void> {
@@ -206,40 +166,30 @@ export async function markIdle(
   );
 }
 
-/** Moves all cursors of a page between two times in which it had no news. */
-export async function markPageIdle(
-  db: Queryable,
-  page: string,
-  from: Date,
-  until: Date,
-): Promise<void> {
-  await db.query(
-    `update status_page_subscriber set sent_until = $3
-      where page = $1 and confirmed_at is not null and ${IS_DUE} and sent_until >= $2 and sent_until < $3`,
-    [page, from, until],
-  );
-}
-
 export async function skipUnsent(tx: Queryable, page: string): Promise<void> {
   await tx.query('update status_page_subscriber set sent_until = $now where page = $1', [page]);
 }
 
-/** Postpones the next attempt, by up to an hour. */
+/** Postpones the next attempt. */
 export async function markFailed(
   db: Queryable,
   secret: string,
-  {
-    error,
-    isOurs,
-    retryInSeconds,
-  }: { readonly error: string; readonly isOurs: boolean; readonly retryInSeconds: number },
+  { error, retryInSeconds }: { readonly error: string; readonly retryInSeconds: number },
 ): Promise<void> {
   await db.query(
     `update status_page_subscriber
-        set failures = failures + 1, retry_at = $now + make_interval(secs => $4),
-            last_error = $2, failing_since = case when $3 then coalesce(failing_since, $now) end
+        set failures = failures + 1, retry_at = $now + make_interval(secs => $3), last_error = $2
       where secret = $1`,
-    [secret, error, isOurs, retryInSeconds],
+    [secret, error, retryInSeconds],
+  );
+}
+
+/** Our own server has put the mail off, so it stays due. A visitor's confirmation is then left to the mail queue. */
+export async function markHeld(db: Queryable, secret: string, error: string): Promise<void> {
+  await db.query(
+    `update status_page_subscriber set last_error = $2, retry_at = case when confirmed_at is null then $now end
+      where secret = $1`,
+    [secret, error],
   );
 }
 

@@ -1,14 +1,20 @@
 /** A component's bars over a period, and its uptime over them. Pure. */
 import { availabilityOf, intersection, type Availability, type Span } from '@trustmonitor/evidence';
-import { DAY_MS, type ImportedDay, type PagePeriod, type Qualifiers } from '@trustmonitor/protocol';
+import {
+  DAY_MS,
+  type ImportedDay,
+  type BadgePeriod,
+  type Qualifiers,
+} from '@trustmonitor/protocol';
 import { VERDICTS } from '../../../history/timeline/tally.ts';
+import { findDay, findDayStartMs } from './zone.ts';
 
 /** How long incidents stay on a page, and its period unless `days` sets another. */
 export const DAYS = 90;
 
 const WEEKS = 52;
 
-/** A day, or a week of a year. Both ends are at 00:00 UTC. */
+/** A day, or a week of a year. Both ends are at midnight in the page's zone. */
 export interface BarView extends Span {
   /** Its worst state; null without data. */
   readonly worst: 'operational' | 'degraded' | 'partial' | 'down' | null;
@@ -26,12 +32,12 @@ export interface MeasuredDays extends Qualifiers {
 }
 
 /** Oldest first. A year has weeks, since a day would be thinner than a pixel; the first of them has eight days. */
-export function listBars(period: PagePeriod, nowMs: number): Span[] {
-  const endMs = (Math.floor(nowMs / DAY_MS) + 1) * DAY_MS;
-  const [length, widthMs] = period === 365 ? [WEEKS, 7 * DAY_MS] : [period, DAY_MS];
+export function listBars(period: BadgePeriod, nowMs: number, zone?: string): Span[] {
+  const end = findDay(nowMs, zone) + 1;
+  const [length, days] = period === 365 ? [WEEKS, 7] : [period, 1];
   return Array.from({ length }, (_, i) => ({
-    fromMs: endMs - (i === 0 ? period * DAY_MS : (length - i) * widthMs),
-    toMs: endMs - (length - i - 1) * widthMs,
+    fromMs: findDayStartMs(end - (i === 0 ? period : (length - i) * days), zone),
+    toMs: findDayStartMs(end - (length - i - 1) * days, zone),
   }));
 }
 
@@ -54,13 +60,19 @@ export function measureDays(
   measure: (part: Span) => Availability,
   imported: readonly ImportedDay[],
   nowMs: number,
-  period: PagePeriod = DAYS,
+  period: BadgePeriod = DAYS,
+  zone?: string,
 ): MeasuredDays {
   const others = imported.flatMap(({ day, up, down }) =>
-    up + down === 0 ? [] : { atMs: Date.parse(day), downMs: (down / (up + down)) * DAY_MS },
+    up + down === 0
+      ? []
+      : {
+          atMs: findDayStartMs(Date.parse(day) / DAY_MS, zone),
+          downMs: (down / (up + down)) * DAY_MS,
+        },
   );
   const { uptime, measuredMs } = measure({ fromMs: nowMs - period * DAY_MS, toMs: nowMs });
-  const bars = listBars(period, nowMs).map(({ fromMs, toMs }): BarView => {
+  const bars = listBars(period, nowMs, zone).map(({ fromMs, toMs }): BarView => {
     const own = measure({ fromMs, toMs });
     const theirs = others.filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
     const downMs = Math.ceil(theirs.reduce((sum, day) => sum + day.downMs, 0));
@@ -89,5 +101,5 @@ export const withoutDegraded = (measured: MeasuredDays): MeasuredDays => ({
 });
 
 /** So much of the period is missing that its name would overstate the figure. */
-export const isShort = ({ measuredMs }: MeasuredDays, period: PagePeriod): boolean =>
+export const isShort = ({ measuredMs }: MeasuredDays, period: BadgePeriod): boolean =>
   measuredMs < 0.9 * period * DAY_MS;

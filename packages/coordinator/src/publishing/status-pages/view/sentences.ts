@@ -29,7 +29,7 @@ export function describeCorrections({ outages }: Story, words: Words): string[] 
     corrections.map(({ at, kind, reason, signed }) => {
       const whose = outages.length > 1 ? `${isolated(component.name)}: ` : '';
       const when = fill(words.incident.corrected, {
-        time: leftToRight(formatTime(Date.parse(at)), words),
+        time: leftToRight(formatTime(Date.parse(at), words.timezone), words),
       });
       const what = fill(words.incident[kind ?? 'undone'], { name: isolated(reason) });
       return `${whose}${when} ${what}${signed ? '' : ` (${words.incident.unsigned})`}`;
@@ -43,8 +43,8 @@ export function describeMaintenance(
   words: Words,
 ): string[] {
   const [from, until] = [
-    leftToRight(formatTime(fromMs), words),
-    leftToRight(formatTime(untilMs), words),
+    leftToRight(formatTime(fromMs, words.timezone), words),
+    leftToRight(formatTime(untilMs, words.timezone), words),
   ];
   // A cancelled occurrence keeps only its start.
   const when = stage === 'cancelled' ? from : fill(words.maintenance.fromTo, { from, until });

@@ -183,7 +183,13 @@ export function pageView(page: StatusPage, parts: PageParts, nowMs: number): Pag
   );
   const current = { ...parts, windows: parts.windows.filter(({ fromMs }) => fromMs <= nowMs) };
   const period = page.days ?? DAYS;
-  const unmeasured = measureDays((part) => measureTimeline([], [], part), [], nowMs, period);
+  const unmeasured = measureDays(
+    (part) => measureTimeline([], [], part),
+    [],
+    nowMs,
+    period,
+    page.timezone,
+  );
   const componentView = ({ id, name, monitor }: Component): ComponentView => ({
     id,
     name,

@@ -1,8 +1,9 @@
 /** Fills in a language's sentences, and formats numbers and times for it. */
-import { formatSpan, percentOf, type PagePeriod } from '@trustmonitor/protocol';
+import { formatSpan, percentOf, type BadgePeriod, type PagePeriod } from '@trustmonitor/protocol';
 import { markup, type Markup } from '../../../platform/runtime/markup.ts';
 import type { Words } from '../languages/index.ts';
 import type { PageView } from './view.ts';
+import { nameOffset, toWallMs } from './zone.ts';
 
 export function fill(sentence: string, values: Readonly<Record<string, string | number>>): string {
   return sentence.replaceAll(/\{(\w+)\}/g, (_, name: string) => String(values[name] ?? ''));
@@ -63,20 +64,22 @@ export const percent = (share: number, words: Words): string =>
 export const formatMilliseconds = (us: number, words: Words): string =>
   formatNumber(Math.max(1, Math.round(us / 1_000)), words, 'millisecond');
 
-/** `2026-01-31 12:00 UTC` */
-export function formatTime(atMs: number, hasSeconds = false): string {
-  const text = new Date(atMs).toISOString();
-  return `${text.slice(0, 10)} ${text.slice(11, hasSeconds ? 19 : 16)} UTC`;
+/** `2026-01-31 12:00 UTC`, or `2026-01-31 13:00 UTC+1` in a page's zone. */
+export function formatTime(atMs: number, zone?: string, hasSeconds = false): string {
+  const text = new Date(toWallMs(atMs, zone)).toISOString();
+  return `${text.slice(0, 10)} ${text.slice(11, hasSeconds ? 19 : 16)} ${nameOffset(atMs, zone)}`;
 }
 
 /** In UTC; the page's script converts it to local time. */
 export const timeOf = (atMs: number): Markup =>
   markup`<time datetime="${new Date(atMs).toISOString()}">${formatTime(atMs)}</time>`;
 
-export const formatDay = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
+export const formatDay = (atMs: number, zone?: string): string =>
+  new Date(toWallMs(atMs, zone)).toISOString().slice(0, 10);
 
-/** A day in UTC, which the page's script only spells out. */
-export const dateOf = (atMs: number): Markup => markup`<time>${formatDay(atMs)}</time>`;
+/** A day of the page's zone, which the page's script only spells out. */
+export const dateOf = (atMs: number, { timezone }: Words): Markup =>
+  markup`<time>${formatDay(atMs, timezone)}</time>`;
 
 const UNITS: Readonly<Record<string, string>> = { d: 'day', h: 'hour', min: 'minute', s: 'second' };
 
@@ -93,11 +96,12 @@ export function formatSeconds(ms: number, words: Words): string {
 export const formatMinutes = (ms: number, words: Words): string =>
   formatSeconds(Math.max(1, Math.round(ms / 60_000)) * 60_000, words);
 
-const splitPeriod = (period: PagePeriod) =>
+const splitPeriod = (period: BadgePeriod) =>
   period === 365 ? ([1, 'year'] as const) : ([period, 'day'] as const);
 
-/** `30 days`, `1 year` */
-export function namePeriod(period: PagePeriod, words: Words): string {
+/** `24 hours`, `30 days`, `1 year` */
+export function namePeriod(period: BadgePeriod, words: Words): string {
+  if (period === 1) return formatHours(24, words);
   const [count, unit] = splitPeriod(period);
   return formatNumber(count, words, unit, 'long');
 }

@@ -1,0 +1,54 @@
+/** Finds the pages that have more subscribers than their mail login can serve. */
+import { HOUR_MS, type Channel, type MailShortfall, type StatusPage } from '@trustmonitor/protocol';
+import {
+  describeEstimate,
+  estimateMs,
+  findBudget,
+  findLogin,
+  isEmail,
+} from '../../../alerting/channels/mail/login.ts';
+import { selectMailChannels } from '../../../platform/store/channels.ts';
+import type { Queryable } from '../../../platform/store/database.ts';
+import { countRecipients } from '../tables/mailing-table.ts';
+
+/** Most outages are over by then. */
+const MAX_MAILING_MS = HOUR_MS;
+
+interface Planned {
+  /** By default the stored ones. */
+  readonly channels?: readonly Channel[];
+  /** Subscribers that each page is about to get. */
+  readonly added?: number;
+}
+
+export async function findShortfalls(
+  db: Queryable,
+  pages: readonly StatusPage[],
+  { channels: planned, added = 0 }: Planned = {},
+): Promise<MailShortfall[]> {
+  const mailing = pages.filter(({ updates }) => updates?.channel !== undefined);
+  if (mailing.length === 0) return [];
+  const channels = planned ?? (await selectMailChannels(db)).map(({ definition }) => definition);
+  const counts = await countRecipients(
+    db,
+    mailing.map(({ id }) => id),
+  );
+  return mailing.flatMap(({ id: page, updates }) => {
+    const channel = channels.filter(isEmail).find(({ id }) => id === updates?.channel);
+    if (channel === undefined) return [];
+    const login = findLogin(channel, channels);
+    const count = (counts.get(page) ?? 0) + added;
+    const ms = estimateMs(login, count);
+    if (ms <= MAX_MAILING_MS) return [];
+    const budget = findBudget(login, 'news');
+    const [limit, field] =
+      count > budget
+        ? [`${budget} mails a day besides alerts`, 'maxPerDay']
+        : [`${login.maxPerMinute} mails a minute`, 'maxPerMinute'];
+    return {
+      page,
+      detail: `The status page ${page} has ${count} subscribers, and the channel ${channel.id} sends at most ${limit}, so one update takes ${describeEstimate(ms)}`,
+      advice: `Use a service for bulk mail, or raise the channel's ${field} if its provider allows more`,
+    };
+  });
+}
