@@ -13,11 +13,11 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { startDnsServer } from '../../packages/probes/test/support/dns-server.ts';
 import { startNames, whyNoOwnNames } from '../faults/support/names.ts';
-import { violationsIn } from '../support/axe.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { isLongRun } from '../support/long-run.ts';
 import { startNetwork, tellSoon } from '../support/network.ts';
 import { startReceiver, type Notification } from '../support/receiver.ts';
+import { review } from '../support/review-page.ts';
 import { untilReported } from '../support/values.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
@@ -93,9 +93,15 @@ test.concurrent('a rolling deployment that serves two versions is one message', 
     requests += 1;
     const isReplaced = (Date.now() - startMs) / ROLLING_MS > (((requests * 3) % 7) + 1) / 7;
     const queue = { depth: 40 + (requests % 5) };
-    response.end(JSON.stringify({ build: isReplaced ? '2.0' : '1.9', queue }));
+    response.end(
+      JSON.stringify({ build: isReplaced ? '2.0' : '1.9', queue, disk: '4.182185984e+10' }),
+    );
   });
-  const values = { build: watched('json($.build)'), depth: 'json($.queue.depth)' };
+  const values = {
+    build: watched('json($.build)'),
+    depth: 'json($.queue.depth)',
+    disk: { from: 'json($.disk)', unit: 'bytes' },
+  };
   await watch('shop', { url, values, labels: { service: 'shop' } });
   await untilSteady('shop', '1.9');
   await api.call('POST', '/v1/deployments', { service: 'shop', version: 'release-2' });
@@ -108,6 +114,36 @@ test.concurrent('a rolling deployment that serves two versions is one message', 
   const metric = /^trustmonitor_value\{monitor="shop".*region="eu-west".*name="depth".*\} 4[0-4]$/m;
   const scrape = async () => (await fetch(`${api.url}/metrics`, { headers })).text();
   await until('the metric', async () => metric.test(await scrape()));
+});
+
+test.concurrent('a notice that appears is a change, a limit warns, and so does a misspelt path', async () => {
+  let banner = '';
+  const url = await serve((_request, response) => {
+    response.setHeader('content-type', 'text/html; charset=utf-8');
+    response.end(`<h1>Router</h1> <b>1.015 €</b> ${banner}`);
+  });
+  const values = {
+    notice: { ...watched('css(.banner)'), optional: true },
+    price: { from: 'css(b)', decimal: ',', unit: '€', below: 999.5 },
+    typo: 'css(h2)',
+  };
+  const warnings = {
+    intermittent: 'off',
+    region: 'off',
+    unconfirmed: 'off',
+    slow: 'off',
+    warn: '1s',
+  };
+  await watch('vendor', { url, values, warnings });
+  await untilNotified('vendor', 2);
+  await untilReported(api, 'vendor', ({ length }) => length >= 12);
+  banner = '<p class="banner">API v1 ends</p>';
+  await untilNotified('vendor', 3);
+  expect(listMessages('vendor').toSorted()).toEqual([
+    'notice of vendor changed: nothing → "API v1 ends"',
+    'price of vendor is beyond its limit: expected price below 999.5 €, but it was 1015 €',
+    'typo of vendor is not read: css(h2) finds nothing in "Router 1.015 €"',
+  ]);
 });
 
 test.concurrent('round-robin DNS is no change, but another address is', async () => {
@@ -190,7 +226,9 @@ test.skipIf(because('there is no chromium here', chromium === null))(
     await page.getByRole('button', { name: 'json($.jobs) 3' }).click();
     await page.getByRole('button', { name: 'json($.commit) ab12' }).click();
     await page.getByRole('button', { name: 'json($.ok) true' }).click();
-    expect(await violationsIn(page)).toEqual([]);
+    await page.getByText('Values to chart or watch').click();
+    await page.getByRole('group', { name: 'Value jobs' }).getByLabel('Must stay below').fill('2.5');
+    await review(page, 'forms-values');
     await page.getByRole('button', { name: 'Save changes' }).click();
     await page.waitForURL('**/monitors/worker');
     expect((await api.monitor('worker')).values).toEqual([
@@ -198,6 +236,7 @@ test.skipIf(because('there is no chromium here', chromium === null))(
       { name: 'jobs', from: 'json($.jobs)' },
     ]);
 
+    expect((await api.monitor('worker')).valueRules).toEqual([{ name: 'jobs', below: 2.5 }]);
     expect((await api.monitor('worker')).spec.assertions).toContain('json($.ok) == true');
 
     // Last, because the chart waits for the rollup of the first minute.
@@ -205,6 +244,8 @@ test.skipIf(because('there is no chromium here', chromium === null))(
     await page.getByRole('row', { name: /build of shop changed.*"1\.9" → "2\.0"/ }).waitFor();
     await page.getByRole('row', { name: /Deployed.*release-2/ }).waitFor();
     await page.getByLabel(/^depth by region over time/).waitFor({ timeout: 180_000 });
-    expect(await violationsIn(page)).toEqual([]);
+    await page.getByRole('heading', { name: 'disk' }).waitFor();
+    await page.getByText(/^disk: 41.8 GB from/).waitFor();
+    await review(page, 'monitor-values');
   },
 );

@@ -34,6 +34,8 @@ export interface Content {
 export interface Story extends Content {
   /** The lead with its line breaks, if an operator's wording wrote it. It is short enough for every receiver. */
   readonly ownText?: string;
+  /** Those of its facts that an operator's title has left out. Its line in a group keeps them. */
+  readonly restated?: readonly Fact[];
   /** Further facts for receivers that programs read by label. People find them behind the link. */
   readonly fields?: readonly Fact[];
   /** For a group: the titles after the first, for receivers that have no room for facts. */

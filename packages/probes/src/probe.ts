@@ -7,7 +7,7 @@ import type {
   Finding,
   Judged,
   Measurement,
-  MonitorValue,
+  ProbedValue,
   Observation,
   Phases,
   Secrets,
@@ -57,7 +57,7 @@ export interface ProbeContext extends Judged {
   /** The monitor's `warn` lines. Each that fails is a warning of an attempt that is up. */
   readonly warn?: readonly Assertion[];
   /** What to read from the response. It never changes the outcome. */
-  readonly values?: readonly MonitorValue[] | undefined;
+  readonly values?: readonly ProbedValue[] | undefined;
   /** Whether to list what else could be read. */
   readonly listsFields?: boolean | undefined;
   /** Set for the steps of a journey, whose waiting would count as its latency. */

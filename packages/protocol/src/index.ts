@@ -12,7 +12,15 @@ export {
   replaceAddressSecrets,
 } from './channel-definitions/addresses.ts';
 export { isSlackCompatible } from './channel-definitions/chat-webhooks.ts';
-export { MAX_WORDING_CHARS, type Wording } from './channel-definitions/wording.ts';
+export {
+  listTemplates,
+  MAX_WORDING_CHARS,
+  WORDED_MESSAGES,
+  WORDING_FIELDS,
+  type WordedMessage,
+  type Wording,
+  type WordingField,
+} from './channel-definitions/wording.ts';
 export { CHANNEL_KINDS } from './channel-definitions/index.ts';
 export * from './check-definitions/check.ts';
 export * from './monitors/dependencies.ts';
@@ -297,5 +305,20 @@ export { AwaitedJoinsInput, AwaitedJoinsResource, type AwaitedJoin } from './api
 export { describeHttpAnswer, describeHttpError, describeHttpStatus } from './api/http-status.ts';
 export { SharingResource } from './api/sharing.ts';
 export { parseValueSource, type ValueSource } from './assertions/value-source.ts';
-export { MAX_VALUES, type MonitorValue } from './monitors/value-fields.ts';
 export { CSV_MEDIA_TYPE, formatCsv, formatCsvTable, type CsvColumns } from './values/csv.ts';
+export {
+  listValues,
+  MAX_VALUES,
+  readJobValues,
+  writeJobValues,
+  type MonitorValue,
+  type ProbedValue,
+  type RuledValue,
+} from './monitors/value-fields.ts';
+export {
+  describeBreach,
+  describeValueFlaw,
+  listLimits,
+  listValueProblems,
+} from './monitors/value-problems.ts';
+export { readNumeral } from './values/numerals.ts';

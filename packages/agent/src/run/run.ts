@@ -12,6 +12,7 @@ import {
 } from '@trustmonitor/probes';
 import {
   isOneOff,
+  readJobValues,
   traceIdOf,
   type Capture,
   type CheckDefinition,
@@ -67,7 +68,7 @@ export function createRunner(options: RunnerOptions) {
       secrets: job.secrets,
       investigate: job.investigate === true,
       warn: job.warn ?? [],
-      values: job.values,
+      values: readJobValues(job),
       listsFields: job.listsFields,
       lenient: job.lenient,
       forbidRetry: () => void (isRepeatable = false),

@@ -1,9 +1,9 @@
-/** The own title and text of alerts, with a preview on the latest outage. */
-import type { WordingPreview } from '@trustmonitor/protocol';
+/** The own titles and texts of an outage, its recovery and a warning, each above its preview. */
+import { WORDED_MESSAGES, WORDING_FIELDS, type WordingField } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { ApiProblem, Unchecked, write } from '../api/client.ts';
 import { useLastSeen, useRead } from '../api/resource.ts';
-import { asFields, fieldText, withFields, type Fields } from '../model/fields.ts';
+import { asFields, fieldText, valueAt, withFields, type Fields } from '../model/fields.ts';
 import { Field, TextArea } from '../parts/field.tsx';
 import { useSettled } from '../parts/settled.ts';
 import { faultsOf } from '../parts/written-fields.tsx';
@@ -36,61 +36,84 @@ function usePreview(question: Fields | null) {
   return { answer: read.error === null ? last : null, error: read.error, isOutdated };
 }
 
+const MESSAGES = {
+  down: { name: 'Outage', preview: 'outage' },
+  up: { name: 'Recovery', preview: 'recovery' },
+  warning: { name: 'Warning', preview: 'warning' },
+} as const;
+
+const unlessEmpty = (fields: Fields) => (Object.keys(fields).length === 0 ? undefined : fields);
+
 export function WordingFields({ value, onValue, errorAt, channel }: Props) {
   const wording = asFields(value);
   const { timezone = '', hasText = true } = channel ?? {};
   const inherit = channel !== undefined && !channel.isLimited;
   // Most people never come here, and their form asks for no preview.
   const [isVisited, setVisited] = useState(Object.keys(wording).length > 0);
-  const question = { wording, inherit, ...(timezone && { timezone }) };
+  const question = { wording, inherit, titleOnly: !hasText, ...(timezone && { timezone }) };
   const { answer, error, isOutdated } = usePreview(isVisited ? question : null);
-  const inputOf = (name: 'title' | 'text') => ({
-    value: fieldText(wording[name]),
-    fault: faultsOf(error)(`/wording/${name}`) ?? errorAt(`/wording/${name}`),
-    onValue(text: string) {
-      const next = withFields(wording, { [name]: text === '' ? undefined : text });
-      onValue(Object.keys(next).length === 0 ? undefined : next);
-    },
-  });
+  const input = (label: string, field: WordingField, message?: string, hint?: string) => {
+    const below = message === undefined ? `/${field}` : `/${message}/${field}`;
+    const props = {
+      label,
+      hint,
+      value: fieldText(valueAt(wording, below)),
+      fault: faultsOf(error)(`/wording${below}`) ?? errorAt(`/wording${below}`),
+      onValue(text: string) {
+        const own = { [field]: text === '' ? undefined : text };
+        const changes = message
+          ? { [message]: unlessEmpty(withFields(asFields(wording[message]), own)) }
+          : own;
+        onValue(unlessEmpty(withFields(wording, changes)));
+      },
+    };
+    if (field === 'text') return hasText && <TextArea key={below} {...props} />;
+    const placeholder = inherit ? 'as for all channels' : 'standard';
+    return <Field key={below} {...props} placeholder={placeholder} spellCheck={false} />;
+  };
   const isRefused = error instanceof ApiProblem && error.fields.length > 0;
+  const sources = {
+    down: answer?.incident ? 'Your latest outage' : 'An example outage',
+    up: 'Its recovery',
+    warning: 'An example warning',
+  };
   return (
     <div className="wording" onFocus={() => setVisited(true)}>
-      <Field
-        {...inputOf('title')}
-        label="Alert title"
-        placeholder={inherit ? 'as for all channels' : 'standard'}
-        spellCheck={false}
-        hint={
-          'In Liquid: {% if status == "resolved" %}Fixed{% else %}Outage{% endif %}: {{ monitor.name }}'
+      <div className="wording-messages">
+        {WORDED_MESSAGES.map((message) => (
+          <div key={message}>
+            {WORDING_FIELDS.map((field) =>
+              input(`${MESSAGES[message].name} ${field}`, field, message),
+            )}
+          </div>
+        ))}
+      </div>
+      <p className="muted">
+        {
+          'In Liquid, such as Outage: {{ monitor.name }}. Other variables: reason, duration, since, monitor.target, monitor.group, monitor.type, monitor.labels.NAME, and the standard title and text.'
         }
-      />
-      {hasText && (
-        <TextArea
-          {...inputOf('text')}
-          label="Alert text"
-          hint="Other variables: reason, duration, since, monitor.target, monitor.group, and the standard title and text."
-        />
-      )}
+      </p>
       <div role="group" aria-label="Preview" aria-live="polite" aria-busy={isOutdated}>
         {error !== null && !isRefused && <p className="muted">No preview: {error.message}</p>}
-        {answer !== null && <Preview answer={answer} hasText={hasText} />}
+        {answer !== null && (
+          <div className="wording-messages wording-preview">
+            {WORDED_MESSAGES.map((message) => (
+              <div key={message} className="paged">
+                <p className="muted">{sources[message]}</p>
+                <strong>{answer[MESSAGES[message].preview].title}</strong>
+                {hasText && <p>{answer[MESSAGES[message].preview].text}</p>}
+              </div>
+            ))}
+          </div>
+        )}
       </div>
-    </div>
-  );
-}
-
-function Preview(props: { readonly answer: WordingPreview; readonly hasText: boolean }) {
-  const { incident, outage, recovery } = props.answer;
-  const which = incident === null ? 'An example outage' : 'Your latest outage';
-  return (
-    <div className="wording-preview">
-      {Object.entries({ [which]: outage, 'Its recovery': recovery }).map(([name, message]) => (
-        <div key={name} className="paged">
-          <p className="muted">{name}</p>
-          <strong>{message.title}</strong>
-          {props.hasText && <p>{message.text}</p>}
-        </div>
-      ))}
+      {WORDING_FIELDS.map((field) => {
+        const scope = wording[field] === undefined ? undefined : answer?.scopes[field];
+        const hint = scope
+          ? `This is for ${scope}. A ${field} above takes its place.`
+          : `For all messages, if it has the standard ${field}: [Staging] {{ ${field} }}`;
+        return input(`Shared ${field}`, field, undefined, hint);
+      })}
     </div>
   );
 }

@@ -1,28 +1,57 @@
 /** A monitor's `values` as rows of the form. */
-import type { ResponseField } from '@trustmonitor/protocol';
-import { asFields, fieldText, type Fields } from './fields.ts';
+import { readNumeral, type ResponseField } from '@trustmonitor/protocol';
+import { asFields, fieldText, omitUndefined, type Fields } from './fields.ts';
 
 export interface ValueRow {
   readonly name: string;
   readonly from: string;
   readonly isWatched: boolean;
+  readonly isOptional?: boolean;
+  /** As typed. */
+  readonly above?: string;
+  readonly below?: string;
+  readonly unit?: string;
+  readonly decimal?: string;
 }
+
+const TYPED = ['above', 'below', 'unit', 'decimal'] as const;
 
 export function readValueRows(values: unknown): ValueRow[] {
   return Object.entries(asFields(values)).map(([name, value]) => ({
     name,
     from: fieldText(typeof value === 'string' ? value : asFields(value)['from']),
     isWatched: asFields(value)['changes'] === 'warn',
+    ...(asFields(value)['optional'] === true && { isOptional: true }),
+    ...Object.fromEntries(
+      TYPED.filter((key) => key in asFields(value)).map((key) => [
+        key,
+        fieldText(asFields(value)[key]),
+      ]),
+    ),
   }));
+}
+
+/** What is no number goes as it is, so that the server refuses it at its field. */
+function writeLimit(text = ''): number | string | undefined {
+  if (text.trim() === '') return undefined;
+  return Number.isFinite(Number(text)) ? Number(text) : text;
 }
 
 /** Rows that are still empty are left out. Undefined if none is left. */
 export function writeValueRows(rows: readonly ValueRow[]): Fields | undefined {
   const written: Record<string, unknown> = {};
-  for (const { name, from, isWatched } of rows) {
+  for (const { name, from, isWatched, isOptional, above, below, unit, decimal } of rows) {
     if (name === '' && from === '') continue;
     const own = unusedName(name === '' ? suggestName(from) : name, Object.keys(written));
-    written[own] = isWatched ? { from, changes: 'warn' } : from;
+    const settings = omitUndefined({
+      changes: isWatched ? 'warn' : undefined,
+      above: writeLimit(above),
+      below: writeLimit(below),
+      unit: unit || undefined,
+      decimal: decimal || undefined,
+      optional: isOptional || undefined,
+    });
+    written[own] = Object.keys(settings).length === 0 ? from : { from, ...settings };
   }
   return Object.keys(written).length === 0 ? undefined : written;
 }
@@ -49,6 +78,8 @@ export function toggleField(
   const taken = rows.map(({ name }) => name);
   const name = unusedName(suggestName(from), taken);
   const isQuantity =
-    /^-?\d+(?:\.\d+)?$/.test(sample) && !/version|build|release|revision/i.test(name);
+    /\d/.test(sample) &&
+    readNumeral(sample) !== 'not_number' &&
+    !/version|build|release|revision/i.test(name);
   return [...rows, { name, from, isWatched: !isQuantity }];
 }

@@ -5,7 +5,7 @@ import type { CheckRun } from '../model/check-run.ts';
 import { isSame, withFields, type Fields } from '../model/fields.ts';
 import { toggled } from '../model/sets.ts';
 import { readValueRows, toggleField, writeValueRows, type ValueRow } from '../model/values.ts';
-import { Checkbox, Field } from '../parts/field.tsx';
+import { Checkbox, Field, Select } from '../parts/field.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Fold, type WrittenProps } from '../parts/written-fields.tsx';
 
@@ -24,13 +24,13 @@ export function ValueFields({ of }: { readonly of: WrittenProps }) {
         <Row
           key={i}
           row={row}
-          fault={of.errorAt(`/values/${row.name}`)}
+          faultAt={(below) => of.errorAt(`/values/${row.name}${below}`)}
           onRow={(next) => write(next === null ? rows.toSpliced(i, 1) : rows.with(i, next))}
         />
       ))}
       <p className="muted">
-        A number is charted. A change is notified once the regions agree on it. Run a test to pick
-        from the response.
+        A number is charted, and warns beyond its limits. A change is notified once the regions
+        agree on it. Run a test to pick from the response.
       </p>
       <div className="actions">
         <button
@@ -45,14 +45,26 @@ export function ValueFields({ of }: { readonly of: WrittenProps }) {
   );
 }
 
+const FORMATS = [
+  ['', 'Automatic'],
+  ['.', '1,234.5'],
+  [',', '1.234,5'],
+] as const;
+
 interface RowProps {
   readonly row: ValueRow;
-  readonly fault: ReturnType<WrittenProps['errorAt']>;
+  readonly faultAt: WrittenProps['errorAt'];
   /** Null removes it. */
   readonly onRow: (row: ValueRow | null) => void;
 }
 
-function Row({ row, fault, onRow }: RowProps) {
+function Row({ row, faultAt, onRow }: RowProps) {
+  const inputOf = (key: 'above' | 'below' | 'unit' | 'decimal') => ({
+    value: row[key] ?? '',
+    fault: faultAt(`/${key}`),
+    onValue: (text: string) => onRow({ ...row, [key]: text }),
+  });
+  const isFaultElsewhere = (['above', 'below', 'unit'] as const).some((key) => inputOf(key).fault);
   return (
     <div className="value-row" role="group" aria-label={`Value ${row.name}`}>
       <div className="pair">
@@ -61,15 +73,26 @@ function Row({ row, fault, onRow }: RowProps) {
           label="Read from"
           placeholder="json($.queue.depth)"
           value={row.from}
-          fault={fault}
+          fault={isFaultElsewhere ? null : faultAt('')}
           onValue={(from) => onRow({ ...row, from })}
         />
+      </div>
+      <div className="pair value-rules">
+        <Field {...inputOf('above')} label="Must stay above" inputMode="decimal" />
+        <Field {...inputOf('below')} label="Must stay below" inputMode="decimal" />
+        <Field {...inputOf('unit')} label="Unit" placeholder="bytes, seconds, €" />
+        <Select {...inputOf('decimal')} label="Number format" options={FORMATS} />
       </div>
       <div className="actions">
         <Checkbox
           label="Warn when it changes"
           checked={row.isWatched}
           onCheck={(isWatched) => onRow({ ...row, isWatched })}
+        />
+        <Checkbox
+          label="May be absent"
+          checked={row.isOptional === true}
+          onCheck={(isOptional) => onRow({ ...row, isOptional })}
         />
         <button type="button" onClick={() => onRow(null)}>
           Remove value

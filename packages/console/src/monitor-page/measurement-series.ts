@@ -43,13 +43,44 @@ export function newestFigures(
   return regions.flatMap((region) => {
     const last = buckets.findLast((bucket) => bucket.regions[region]?.measurements?.[name]);
     const mean = last?.regions[region]?.measurements?.[name]?.mean;
-    return mean === undefined ? [] : [{ region, words: figure(mean, unit) }];
+    return mean === undefined
+      ? []
+      : [{ region, words: `${figure(mean, unit)}${isUnitInFigures(unit) ? '' : ` ${unit}`}` }];
   });
 }
 
+/** By how authors and probes write them. */
+const SECONDS: Readonly<Record<string, number>> = {
+  s: 1,
+  seconds: 1,
+  ms: 0.001,
+  milliseconds: 0.001,
+};
+const LARGE = [
+  [1e12, 'tn'],
+  [1e9, 'bn'],
+  [1e6, 'M'],
+] as const;
+
+const isBytes = (unit: string): boolean => unit === 'B' || unit === 'bytes';
+
+/** Whether figures show it. An axis has no room for other units, so the chart's heading names those. */
+export const isUnitInFigures = (unit: string): boolean =>
+  Object.hasOwn(SECONDS, unit) || isBytes(unit) || ['', 'c', '%'].includes(unit);
+
 function figure(value: number, unit: string): string {
-  if (unit === 's') return value > 0 ? latency(value * 1_000_000) : duration(value * 1_000);
-  if (unit === 'B') return bytes(Math.round(value));
-  const short = Number(value.toPrecision(4)).toLocaleString('en-GB');
-  return unit === '' || unit === 'c' ? short : `${short} ${unit}`;
+  if (Object.hasOwn(SECONDS, unit)) {
+    const seconds = value * (SECONDS[unit] ?? 1);
+    return seconds > 0 ? latency(seconds * 1_000_000) : duration(seconds * 1_000);
+  }
+  if (isBytes(unit)) return bytes(Math.round(value));
+  return unit === '%' ? `${shorten(value)} %` : shorten(value);
+}
+
+/** Four digits, in the room that an axis has. */
+function shorten(value: number): string {
+  const size = Math.abs(value);
+  if (size >= 1e15 || (size > 0 && size < 0.001)) return value.toExponential(1);
+  const [scale, name] = LARGE.find(([least]) => size >= least) ?? [1, ''];
+  return `${(value / scale).toLocaleString('en-GB', { maximumSignificantDigits: 4 })} ${name}`.trim();
 }

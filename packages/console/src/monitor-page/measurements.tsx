@@ -1,27 +1,58 @@
-/** Charts one measurement at a time, by region. */
-import type { History } from '@trustmonitor/protocol';
+/** Charts by region: one for each of a monitor's values, and one for the measurements of its check. */
+import {
+  checkKindOf,
+  listValues,
+  type History,
+  type MonitorResource,
+} from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
-import { measuredIn, measurementSeries, newestFigures } from './measurement-series.ts';
+import {
+  isUnitInFigures,
+  measuredIn,
+  measurementSeries,
+  newestFigures,
+  type Measured,
+} from './measurement-series.ts';
 import { Empty, Loading, Section } from '../parts/basics.tsx';
 import { Chart } from '../parts/chart.tsx';
 
 interface Props {
-  readonly title: string;
+  readonly monitor: MonitorResource;
   readonly history: History | null;
 }
 
-export function MonitorMeasurements({ title, history }: Props) {
+/** Renders nothing for a monitor without numbers. */
+export function MonitorMeasurements({ monitor, history }: Props) {
+  const all = history === null ? [] : measuredIn(history);
+  const values = listValues(monitor);
+  const charted = values.flatMap(({ name, unit }) => {
+    const measured = all.find((one) => one.name === name);
+    // What the probe has measured itself, such as a latency, is in the probe's unit.
+    return measured === undefined ? [] : { name, unit: measured.unit || (unit ?? '') };
+  });
+  const ofCheck = all.filter(({ name }) => !values.some((one) => one.name === name));
+  return (
+    <>
+      {history !== null &&
+        charted.map(({ name, unit }) => (
+          <Section key={name} title={isUnitInFigures(unit) ? name : `${name} (${unit})`}>
+            <Figures history={history} name={name} unit={unit} />
+          </Section>
+        ))}
+      {checkKindOf(monitor.check).hasMeasurements === true && (
+        <OfCheck history={history} all={ofCheck} />
+      )}
+    </>
+  );
+}
+
+function OfCheck({ history, all }: Pick<Props, 'history'> & { readonly all: readonly Measured[] }) {
   // That of a ping matters more than its jitter.
   const [chosen, choose] = useState('loss');
-  const all = useMemo(() => (history === null ? [] : measuredIn(history)), [history]);
   const shown = all.find(({ name }) => name === chosen) ?? all[0];
-  const series = useMemo(
-    () => (history === null || shown === undefined ? null : measurementSeries(history, shown)),
-    [history, shown],
-  );
   return (
     <Section
-      title={title}
+      title="Measurements"
       aside={
         all.length > 1 && (
           <select
@@ -38,25 +69,32 @@ export function MonitorMeasurements({ title, history }: Props) {
     >
       {history === null ? (
         <Loading />
-      ) : series === null || shown === undefined ? (
+      ) : shown === undefined ? (
         <Empty>No measurements in this period.</Empty>
       ) : (
-        <>
-          <Chart
-            series={series}
-            title={`${history.monitor} ${shown.name}`}
-            unit={shown.unit}
-            label={`${shown.name} by region over time; the list has the newest`}
-          />
-          <p>
-            <bdi>{shown.name}</bdi>:{' '}
-            {newestFigures(history, shown)
-              .map(({ region, words }) => `${words} from ${region}`)
-              .join(', ')}{' '}
-            <span className="muted">(the latest average)</span>
-          </p>
-        </>
+        <Figures history={history} {...shown} />
       )}
     </Section>
+  );
+}
+
+function Figures({ history, name, unit }: Measured & { readonly history: History }) {
+  const series = useMemo(() => measurementSeries(history, { name, unit }), [history, name, unit]);
+  return (
+    <>
+      <Chart
+        series={series}
+        title={`${history.monitor} ${name}`}
+        unit={unit}
+        label={`${name} by region over time; the list has the newest`}
+      />
+      <p>
+        <bdi>{name}</bdi>:{' '}
+        {newestFigures(history, { name, unit })
+          .map(({ region, words }) => `${words} from ${region}`)
+          .join(', ')}{' '}
+        <span className="muted">(the latest average)</span>
+      </p>
+    </>
   );
 }

@@ -29,7 +29,6 @@ import { Judgements } from './judgements.tsx';
 import { MonitorLanes } from './lanes.tsx';
 import { MissingMonitor } from './deleted.tsx';
 import { MonitorLatency } from './latency.tsx';
-import { measuredIn } from './measurement-series.ts';
 import { MonitorMeasurements } from './measurements.tsx';
 import { MonitorNow } from './now.tsx';
 import { MonitorSlos } from '../slo/monitor-slo.tsx';
@@ -99,8 +98,6 @@ function Shown({ monitor, round, recent, isLoading, reload }: ShownProps) {
   const isPushed = kind.isPushed === true;
   // Before the first ping there is nothing to chart, and the address is what is needed.
   const hasPast = !isPushed || monitor.shown.state !== null;
-  const hasNumbers =
-    monitor.values !== undefined && past.history !== null && measuredIn(past.history).length > 0;
   return (
     <>
       <MonitorHead key={id} monitor={monitor} />
@@ -143,12 +140,7 @@ function Shown({ monitor, round, recent, isLoading, reload }: ShownProps) {
       )}
       {kind.stepsOf !== undefined && <MonitorSteps recent={recent} isLoading={isLoading} />}
       <MonitorValues monitor={monitor} round={round} />
-      {(kind.hasMeasurements === true || hasNumbers) && (
-        <MonitorMeasurements
-          title={kind.hasMeasurements === true ? 'Measurements' : 'Chart of the values'}
-          history={past.history}
-        />
-      )}
+      <MonitorMeasurements monitor={monitor} history={past.history} />
       {service !== undefined && <MonitorTraffic service={service} range={range} />}
       {service !== undefined && <TrafficBans service={service} />}
       <ImportedHistory id={id} />

@@ -3,10 +3,13 @@ import { route } from '@trustmonitor/client';
 import {
   SERVICE_LABEL,
   isValuesResult,
+  listLimits,
+  listValueProblems,
+  listValues,
   showValues,
   type MonitorResource,
-  type MonitorValue,
   type RoundDetail,
+  type RuledValue,
 } from '@trustmonitor/protocol';
 import { useFirstPage, useLastSeen } from '../api/resource.ts';
 import { Link } from '../navigation.tsx';
@@ -24,7 +27,7 @@ interface Props {
 }
 
 export function MonitorValues({ monitor, round }: Props) {
-  const { values = [] } = monitor;
+  const values = listValues(monitor);
   const mayRead = useMay('incidents:read');
   if (values.length === 0) return null;
   return (
@@ -36,6 +39,11 @@ export function MonitorValues({ monitor, round }: Props) {
               <th scope="row">{value.name}</th>
               <td>
                 <code>{value.from}</code>
+                {listLimits(value).map(({ words }) => (
+                  <div key={words} className="muted">
+                    must stay {words}
+                  </div>
+                ))}
               </td>
               <td className="value-text">{round && <Latest value={value} round={round} />}</td>
             </tr>
@@ -47,19 +55,31 @@ export function MonitorValues({ monitor, round }: Props) {
   );
 }
 
-function Latest({ value, round }: { readonly value: MonitorValue; readonly round: RoundDetail }) {
+function Latest({ value, round }: { readonly value: RuledValue; readonly round: RoundDetail }) {
   const regionsByText = new Map<string | null, string[]>();
-  for (const { result } of round.results.filter((one) => isValuesResult(one.result))) {
+  const reports = round.results.map(({ result }) => result).filter(isValuesResult);
+  for (const result of reports) {
     const text = showValues(result, [value.name])[0]?.text ?? null;
     regionsByText.set(text, [...(regionsByText.get(text) ?? []), result.region]);
   }
   if (regionsByText.size === 0) return <span className="muted">not read</span>;
-  return [...regionsByText].map(([text, regions]) => (
+  const [problem] = reports.flatMap((result) => listValueProblems(result, value));
+  const readings = [...regionsByText].map(([text, regions]) => (
     <div key={regions.join()}>
       <bdi>{text === null ? 'missing' : shorten(text)}</bdi>{' '}
       <span className="muted">from {regions.toSorted().join(', ')}</span>
     </div>
   ));
+  return (
+    <>
+      {readings}
+      {problem !== undefined && (
+        <div className="muted">
+          <bdi>{problem}</bdi>
+        </div>
+      )}
+    </>
+  );
 }
 
 const shorten = (text: string): string =>

@@ -128,6 +128,7 @@ export const CHANNEL_KEYS: Readonly<Record<string, string>> = {
   'ntfy topic': 'ntfytopic',
   'ntfy token': 'ntfyaccesstoken',
   'smtp password': 'smtpPassword',
+  'webhook url': 'webhookURL',
 };
 
 /** Keys by the type that uses them. Kuma keeps them when a notification's type changes. */

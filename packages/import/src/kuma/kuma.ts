@@ -32,7 +32,7 @@ const DEFAULTS = { retries: 0 };
 export function importKuma(source: KumaSource, nowMs: number): Imported {
   const tree = new MonitorTree(source.monitors);
   const notes: Note[] = [];
-  const channels = readNotifications(source.notifications, notes);
+  const channels = readNotifications(source, notes);
   const drafts = source.monitors.flatMap((row) => {
     const note = notesAt(notes, placeOf(row));
     if (row['type'] === 'group') {

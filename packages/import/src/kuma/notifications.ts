@@ -6,6 +6,8 @@ import { readFields } from '../read-fields.ts';
 import { fieldsOf, given, isTrue, jsonOf, numberOf, textOf, type Fields } from '../values.ts';
 import { notificationGuide } from './fields.ts';
 import { discordMentions, slackMentions } from './mentions.ts';
+import { epochMs } from './wall-clock.ts';
+import { readWebhook, translateWebhookBody } from './webhook.ts';
 import { readWording } from './wording.ts';
 
 const secret = (name: string) => ({ secretRef: name });
@@ -132,7 +134,14 @@ export interface KumaChannels {
   readonly secretAddresses: ReadonlyMap<string, Fields>;
 }
 
-export function readNotifications(rows: readonly Fields[], notes: Note[]): KumaChannels {
+export function readNotifications(
+  {
+    notifications: rows,
+    timezone: named,
+  }: { readonly notifications: readonly Fields[]; readonly timezone: string | null },
+  notes: Note[],
+): KumaChannels {
+  const timezone = named !== null && epochMs('2026-01-01 00:00', named) !== null ? named : null;
   const idOf = new Map<number, string>();
   const secretAddresses = new Map<string, Fields>();
   const taken = new UniqueNames();
@@ -141,7 +150,7 @@ export function readNotifications(rows: readonly Fields[], notes: Note[]): KumaC
     const where = `notification "${name}"`;
     const config = fieldsOf(jsonOf(textOf(row['config'])));
     const type = textOf(config['type']) ?? '';
-    const make = CHANNELS[type];
+    const make = type === 'webhook' && translateWebhookBody(config) ? readWebhook : CHANNELS[type];
     const note = notesAt(notes, where);
     if (make === undefined) {
       const instead = 'write a channel of type template or apprise';
@@ -155,7 +164,8 @@ export function readNotifications(rows: readonly Fields[], notes: Note[]): KumaC
     idOf.set(numberOf(row['id']) ?? 0, id);
     const input = readFields(config, notificationGuide(type), note, (one): Fields => ({
       ...make(one, note),
-      ...readWording(type, one, note),
+      ...(timezone !== null && timezone !== 'UTC' && { timezone }),
+      ...readWording(type, one, timezone, note),
     }));
     const fields = listAddressSecrets(input as ChannelInput).map(({ field }) => field);
     secretAddresses.set(id, Object.fromEntries(fields.map((field) => [field, input[field]])));

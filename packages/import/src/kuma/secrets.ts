@@ -19,7 +19,7 @@ export function kumaSecrets(
   const monitors = new Map(
     [...idAt].map(([place, id]) => [id, rows.get(place.split(' ')[1] ?? '')]),
   );
-  const { idOf, secretAddresses } = readNotifications(source.notifications, []);
+  const { idOf, secretAddresses } = readNotifications(source, []);
   return (of, id, name) => {
     if (of === 'monitor') return textOf(secretOf(monitors.get(id) ?? {}, name));
     const row = source.notifications.find((one) => idOf.get(numberOf(one['id']) ?? 0) === id);

@@ -1,7 +1,9 @@
 /** The Liquid templates of Uptime Kuma's notifications (`renderTemplate` in notification-provider.js) -> a wording. */
-import { MAX_WORDING_CHARS } from '@trustmonitor/protocol';
+import { MAX_WORDING_CHARS, WORDING_FIELDS } from '@trustmonitor/protocol';
 import type { AddNote } from '../notes.ts';
 import { isTrue, textOf, type Fields } from '../values.ts';
+import { findDifference, showsState, STATE_WORDS, type State } from './renderings.ts';
+import { TAG, translate } from './translate.ts';
 
 interface Source {
   readonly title?: string;
@@ -9,8 +11,8 @@ interface Source {
   /** The setting that turns the templates on. */
   readonly switch?: string;
   readonly isOn: (config: Fields) => boolean;
-  /** Whether the text is written in HTML or Markdown, with escapes that would show. */
-  readonly isMarkup?: (config: Fields) => boolean;
+  /** The language of the text, unless it is plain. */
+  readonly markupOf?: (config: Fields) => string | null;
 }
 
 const bySwitch = (prefix: string): Source => ({
@@ -26,7 +28,7 @@ const SOURCES: Readonly<Record<string, Source>> = {
   matrix: bySwitch('matrix'),
   telegram: {
     ...bySwitch('telegram'),
-    isMarkup: (config) => (textOf(config['telegramTemplateParseMode']) ?? 'plain') !== 'plain',
+    markupOf: (config) => textOf(config['telegramTemplateParseMode']),
   },
   discord: {
     text: 'discordMessageTemplate',
@@ -40,56 +42,42 @@ const SOURCES: Readonly<Record<string, Source>> = {
     title: 'customSubject',
     text: 'customBody',
     isOn: () => true,
-    isMarkup: (config) => isTrue(config['htmlBody']),
+    markupOf: (config) => (isTrue(config['htmlBody']) ? 'HTML' : null),
   },
 };
 
-/** What Kuma has as a variable and we do not, assigned before the template. */
-const ASSIGNED: Readonly<Record<string, string>> = {
-  state: choose('state', '"✅ Up"', '"🔴 Down"'),
-  state_code: choose('state_code', '1', '0'),
-  detail: choose('detail', '"OK"', 'reason'),
-  // Kuma's monitors of a URL have none, and templates tell them from others by that.
-  hostname:
-    '{% assign scheme = monitor.target | slice: 0, 2 %}{% if scheme == "ht" or scheme == "ws" %}{% assign hostname = nil %}{% else %}{% assign hostname = monitor.target %}{% endif %}',
-  local_time: '{% assign local_time = at | date: "%Y-%m-%d %H:%M:%S" %}',
-  utc_time: '{% assign utc_time = at | date: "%Y-%m-%d %H:%M:%S", 0 %}',
-};
-
-function choose(name: string, up: string, down: string): string {
-  return `{% if status == "resolved" %}{% assign ${name} = ${up} %}{% else %}{% assign ${name} = ${down} %}{% endif %}`;
+/** What Kuma has as a variable and we do not. */
+function listAssignments(state: State, timezone: string): Readonly<Record<string, string>> {
+  const assign = (name: string, value: string) => `{% assign ${name} = ${value} %}`;
+  const detail = state === 'up' ? '"OK"' : 'reason';
+  return {
+    state: assign('state', `"${STATE_WORDS[state]}"`),
+    state_code: assign('state_code', state === 'up' ? '1' : '0'),
+    detail: assign('detail', detail),
+    msg: assign(
+      'msg',
+      `"[" | append: monitor.name | append: "] [${STATE_WORDS[state]}] " | append: ${detail}`,
+    ),
+    // Kuma's monitors of a URL have none, and templates tell them from others by that.
+    hostname:
+      '{% assign scheme = monitor.target | slice: 0, 2 %}{% if scheme == "ht" or scheme == "ws" %}{% assign hostname = nil %}{% else %}{% assign hostname = monitor.target %}{% endif %}',
+    local_time: assign('local_time', 'at | date: "%Y-%m-%d %H:%M:%S"'),
+    utc_time: assign('utc_time', 'at | date: "%Y-%m-%d %H:%M:%S", 0'),
+    zone: assign('zone', JSON.stringify(timezone)),
+    zone_offset: assign('zone_offset', 'at | date: "%:z"'),
+  };
 }
 
-const VARIABLES: ReadonlyMap<string, string> = new Map(
-  Object.entries({
-    'monitor.name': 'name NAME monitorJSON.name',
-    'monitor.target': 'hostnameOrURL HOSTNAME_OR_URL monitorJSON.url',
-    hostname: 'monitorJSON.hostname',
-    title: 'msg',
-    state: 'status STATUS',
-    state_code: 'heartbeatJSON.status',
-    detail: 'heartbeatJSON.msg',
-    local_time: 'heartbeatJSON.localDateTime',
-    utc_time: 'heartbeatJSON.time',
-  }).flatMap(([ours, theirs]) => theirs.split(' ').map((one) => [one, ours] as const)),
-);
-
-/** Templates ask for these to tell an alert from a test. */
-const OBJECTS = ['monitorJSON', 'heartbeatJSON'];
-const KEYWORDS = 'and or contains true false nil null empty blank'.split(' ');
-const BLOCKS = ['if', 'unless', 'case'];
-const BRANCHES = ['elsif', 'else', 'when'];
-/** Kuma ignores a filter that does not exist, and the server refuses it. */
-const FILTERS =
-  `append capitalize date default downcase escape first json last lstrip prepend remove remove_first
-  replace replace_first rstrip size slice split strip strip_html strip_newlines truncate truncatewords upcase
-  url_encode`.split(/\s+/);
-
-const TAG = /\{\{(.*?)\}\}|\{%(-?\s*)(\w*)(.*?)%\}/gs;
-const WORD = /"[^"]*"|'[^']*'|\|\s*(\w+)|([A-Za-z_]\w*(?:\.\w+|\[(?:"\w+"|'\w+')\])*)/g;
+const OF_ZONE = ['local_time', 'zone', 'zone_offset'];
 const CHAT_MARKUP = /<[@!#a-z/]|\*\S[^*\n]*\*|`|\]\(|@(?:everyone|here)/;
 
-export function readWording(type: string, config: Fields, note: AddNote): Fields {
+/** `timezone`: Kuma's, which the channel gets; null if it is unknown. */
+export function readWording(
+  type: string,
+  config: Fields,
+  timezone: string | null,
+  note: AddNote,
+): Fields {
   const source = SOURCES[type];
   const format = type === 'discord' ? textOf(config['discordMessageFormat']) : null;
   if (format !== null && format !== 'normal' && format !== 'custom')
@@ -97,55 +85,55 @@ export function readWording(type: string, config: Fields, note: AddNote): Fields
   if (source?.isOn(config) !== true) return {};
   if (source.switch && [source.title, source.text].every((key) => !textOf(config[key ?? ''])))
     note(`${source.switch} asks for a template that is empty, so the text is standard`, 'remark');
-  const entries = (['title', 'text'] as const).flatMap((field) => {
+  const wording: Partial<Record<State, Fields>> = {};
+  for (const field of WORDING_FIELDS) {
     const key = source[field];
-    const template = key === undefined ? '' : (textOf(config[key]) ?? '').trim();
-    if (template === '') return [];
-    const { text, faults } = translate(template);
-    if (field === 'text' && source.isMarkup?.(config)) faults.add('HTML or Markdown');
-    if (faults.size > 0) {
-      note(`${key} was left out, because it uses ${[...faults].join(', ')}: write \`wording\``);
-      return [];
+    const written = key === undefined ? '' : (textOf(config[key]) ?? '').trim();
+    if (written === '') continue;
+    const template = asPlainText(written, field === 'text' ? source.markupOf?.(config) : null);
+    const found = template === null ? 'it uses HTML or Markdown' : reword(template, timezone);
+    if (typeof found === 'string') {
+      note(`${key} was left out, because ${found}: write \`wording\``);
+      continue;
     }
-    if (CHAT_MARKUP.test(template.replace(TAG, 'x')))
+    if (CHAT_MARKUP.test(written.replace(TAG, 'x')))
       note(`${key} is plain text here: remove its markup, and put its mentions into \`mention\``);
-    return [[field, text] as const];
-  });
-  return entries.length === 0 ? {} : { wording: Object.fromEntries(entries) };
+    if (found.length === 1)
+      note(
+        `${key} reads the same for an outage and a recovery, so it words only outages`,
+        'remark',
+      );
+    for (const [state, text] of found) wording[state] = { ...wording[state], [field]: text };
+  }
+  return Object.keys(wording).length === 0 ? {} : { wording };
 }
 
-/** `faults`: what has no counterpart. */
-function translate(template: string): { text: string; faults: Set<string> } {
-  const tooLong = `more than ${MAX_WORDING_CHARS} characters`;
-  if (template.length > MAX_WORDING_CHARS) return { text: '', faults: new Set([tooLong]) };
-  const [faults, used, open] = [new Set<string>(), new Set<string>(), [] as string[]];
-  const rename = (code: string, isCondition: boolean): string =>
-    code.replace(WORD, (word, filter?: string, path?: string) => {
-      if (filter !== undefined && !FILTERS.includes(filter)) faults.add(`the filter ${filter}`);
-      if (path === undefined || KEYWORDS.includes(path)) return word;
-      const name = path.replace(/\[.(\w+).\]/g, '.$1');
-      const ours = isCondition && OBJECTS.includes(name) ? 'monitor' : VARIABLES.get(name);
-      if (ours === undefined) faults.add(name);
-      else used.add(ours);
-      return ours ?? word;
-    });
-  const body = template.replace(TAG, (_, output?: string, lead = '', tag = '', code = '') => {
-    if (output !== undefined) return `{{${rename(output, false)}}}`;
-    const name = String(tag);
-    if (BLOCKS.includes(name)) open.push(name);
-    else if (name === `end${open.at(-1)}`) open.pop();
-    else if (!BRANCHES.includes(name) || open.length === 0) {
-      faults.add(`the tag ${name.replace(/^end/, '')}`);
-      return '';
-    }
-    return `{%${String(lead)}${name}${rename(String(code), true)}%}`;
+/** Null if it has markup, which would show. */
+function asPlainText(template: string, markup: string | null = null): string | null {
+  const words = template.replace(TAG, 'x');
+  if (markup === null || markup === 'plain') return template;
+  if (markup === 'HTML') return /<[a-z/!]|&#?\w+;/i.test(template) ? null : template;
+  if (/[*_~`[|]|^>/m.test(words.replaceAll(/\\./g, ''))) return null;
+  return template.replaceAll(/(\{\{.*?\}\}|\{%.*?%\})|\\([^\w\s])/gs, '$1$2');
+}
+
+/** The template for each message, or why there is none. */
+function reword(template: string, timezone: string | null): [State, string][] | string {
+  const tooLong = `it uses more than ${MAX_WORDING_CHARS} characters`;
+  if (template.length > MAX_WORDING_CHARS) return tooLong;
+  const { body, used, faults } = translate(template);
+  if (faults.size > 0) return `it uses ${[...faults].join(', ')}`;
+  if (timezone === null && OF_ZONE.some((name) => used.has(name)))
+    return "it uses Kuma's time zone, which this file does not have";
+  const zone = timezone ?? 'UTC';
+  const texts = (['down', 'up'] as const).map((state): [State, string] => {
+    const assignments = listAssignments(state, zone);
+    const needed = [...used].filter((name) => body.includes(name));
+    return [state, needed.map((name) => assignments[name] ?? '').join('') + body];
   });
-  if (open.length > 0 || /\{[{%]/.test(template.replace(TAG, ''))) faults.add('an unclosed tag');
-  const assigned = [...used].map((name) => ASSIGNED[name] ?? '').join('');
-  // Kuma knows only up and down, and would call a warning down.
-  const text = assigned.includes('status')
-    ? `{% if kind == "outage" and status != "ended" %}${assigned}${body}{% endif %}`
-    : assigned + body;
-  if (text.length > MAX_WORDING_CHARS) faults.add(tooLong);
-  return { text, faults };
+  if (texts.some(([, text]) => text.length > MAX_WORDING_CHARS)) return tooLong;
+  const [difference] = texts.flatMap(
+    ([state, text]) => findDifference(template, text, state, zone) ?? [],
+  );
+  return difference ?? texts.slice(0, showsState(template) ? 2 : 1);
 }

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { importKuma, kumaSecrets, type KumaSource } from '../../src/index.ts';
 
-function read(config: object) {
+function read(config: object, timezone: string | null = null) {
   const source: KumaSource = {
     monitors: [],
     notifications: [{ id: 1, name: 'ops', config: JSON.stringify(config) }],
@@ -10,7 +10,7 @@ function read(config: object) {
     pages: [],
     groups: [],
     members: [],
-    timezone: null,
+    timezone,
   };
   const imported = importKuma(source, Date.parse('2027-01-01T00:00:00Z'));
   return { ...imported, secretOf: kumaSecrets(source, imported) };
@@ -46,23 +46,20 @@ test('an address with a password is not copied, and the console can look it up',
 
 const SMTP = { type: 'smtp', smtpHost: 'mx.example', smtpSecure: true, smtpFrom: 'a@x.example' };
 
+const slack = (slackTemplate: string) => ({ type: 'slack', slackUseTemplate: true, slackTemplate });
+const telegram = (telegramTemplateParseMode: string, telegramTemplate: string) => ({
+  type: 'telegram',
+  telegramChatID: '1',
+  telegramUseTemplate: true,
+  telegramTemplateParseMode,
+  telegramTemplate,
+});
+
 test.each([
   [{ ...SMTP, customSubject: 'Alarm: {{NAME}}' }, { title: 'Alarm: {{monitor.name}}' }],
   [
-    {
-      type: 'slack',
-      slackUseTemplate: true,
-      slackTemplate: "{{ monitorJSON['url'] | append: 'name' }}",
-    },
+    slack("{{ monitorJSON['url'] | append: 'name' }}"),
     { text: "{{ monitor.target | append: 'name' }}" },
-  ],
-  [
-    {
-      type: 'discord',
-      discordMessageFormat: 'custom',
-      discordMessageTemplate: '{% if heartbeatJSON %}{{ msg }}{% endif %}',
-    },
-    { text: '{% if monitor %}{{ title }}{% endif %}' },
   ],
   [
     { ...SMTP, customSubject: '{% if monitorJSON.hostname %}host{% endif %}' },
@@ -71,8 +68,40 @@ test.each([
         '{% assign scheme = monitor.target | slice: 0, 2 %}{% if scheme == "ht" or scheme == "ws" %}{% assign hostname = nil %}{% else %}{% assign hostname = monitor.target %}{% endif %}{% if hostname %}host{% endif %}',
     },
   ],
-])('the templates of %j become %j', (config, wording) => {
-  expect(read(config)).toMatchObject({ channels: [{ wording }], notes: [] });
+  [telegram('MarkdownV2', 'Look at {{ name }}\\!'), { text: 'Look at {{ monitor.name }}!' }],
+])('the template of %j, which is the same for a recovery, words only outages', (config, down) => {
+  const { channels, notes } = read(config);
+  expect(channels.map(({ wording }) => wording)).toEqual([{ down }]);
+  expect(notes).toMatchObject([{ what: expect.stringContaining('words only outages') as string }]);
+});
+
+test.each([
+  {
+    type: 'discord',
+    discordMessageFormat: 'custom',
+    discordMessageTemplate: '{% if heartbeatJSON %}{{ msg }}{% endif %}',
+  },
+  slack('{% if msg contains "🔴" %}ALARM{% else %}All good{% endif %}'),
+  slack('{{ msg | split: "] " | last }} {{ msg | replace: "Down", "kaputt" }}'),
+  slack(
+    '{% comment %} ours {{ secret }} {% endcomment %}{% assign who = name | upcase %}{{ who }} {{ status }}',
+  ),
+  slack('{{ status }} {{ heartbeatJSON.timezone }} {{ heartbeatJSON.timezoneOffset }}'),
+  slack('{{ status }} {{ heartbeatJSON.time | date: "%H:%M" }} {{ "now" | date: "%d %H:%M" }}'),
+  telegram('HTML', '{{ name }} is {{ status }}'),
+])('%j is kept for both messages, with the time zone', (config) => {
+  const text = { text: expect.any(String) as string };
+  expect(read(config, 'Europe/Berlin')).toMatchObject({
+    channels: [{ timezone: 'Europe/Berlin', wording: { down: text, up: text } }],
+    notes: [],
+  });
+});
+
+test('a template that would say something else is left out, with both renderings', () => {
+  const config = slack('{% assign t = heartbeatJSON.localDateTime %}{{ t | date: "%H:%M" }}');
+  const { channels, notes } = read(config, 'Europe/Berlin');
+  expect(channels[0]).not.toHaveProperty('wording');
+  expect(notes[0]?.what).toMatch(/it would say "\d\d:\d\d" where Kuma says "\d\d:\d\d"/);
 });
 
 test.each([
@@ -82,6 +111,16 @@ test.each([
   [{ ...SMTP, customSubject: '{% if name %}' }, /an unclosed tag/],
   [{ ...SMTP, customSubject: '{{ name | shout }}' }, /the filter shout/],
   [{ type: 'slack', slackUseTemplate: false, slackTemplate: 'x' }, /slackTemplate was left out/],
+  [slack('{{ heartbeatJSON.localDateTime }}'), /time zone, which this file does not have/],
+  [telegram('MarkdownV2', '*{{ name }}*'), /HTML or Markdown/],
+  [
+    {
+      type: 'webhook',
+      webhookContentType: 'custom',
+      webhookCustomBody: '{% if heartbeatJSON.status == 0 %}down{% else %}up{% endif %}',
+    },
+    /webhookCustomBody was left out/,
+  ],
   [{ type: 'webhook', webhookCustomBody: '{{ msg }}' }, /webhookCustomBody was left out/],
 ])('the template of %j is named and left out', (config, words) => {
   const { channels, notes } = read(config);

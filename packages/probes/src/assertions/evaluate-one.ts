@@ -13,6 +13,7 @@ import {
   type JsonLiteral,
   type Phases,
   readHeaderNumber,
+  readNumeral,
   type TextOperator,
   TLS_VERSIONS,
   type Warning,
@@ -216,7 +217,26 @@ function inspectJson(assertion: AssertionOn<'json'>, { answer, document }: Run):
   if (!('value' in assertion)) return inspectPresence(assertion.op, values[0], where);
   if (values.length === 0) return { where, actual: 'missing' };
   const wrong = values.find((value) => !jsonHolds(assertion, value, answer.hasNumbersAsText));
-  return wrong === undefined ? null : { where, actual: show(wrong) };
+  if (wrong === undefined) return null;
+  return { where, actual: show(wrong) + blameQuotes(assertion, wrong) };
+}
+
+/** Empty unless the comparison would hold between the numbers. */
+function blameQuotes({ op, value }: { op: string; value: JsonLiteral }, actual: JSONValue): string {
+  if (!/^(?:[<>]=?|==)$/.test(op)) return '';
+  const asNumber = (one: unknown): number => {
+    const numeral = typeof one === 'string' ? readNumeral(one) : null;
+    if (numeral === null) return typeof one === 'number' ? one : NaN;
+    return typeof numeral === 'string' || !/\d/.test(String(one)) ? NaN : Number(numeral.digits);
+  };
+  const literal = typeof value === 'object' && value !== null ? Number(value.decimal) : value;
+  // Two texts such as "1.10" and "1.1" are meant to differ.
+  if (op === '==' && typeof actual === typeof literal) return '';
+  const [found, limit] = [asNumber(actual), asNumber(literal)];
+  if (Number.isNaN(found + limit) || !compare(op as Comparison, found, limit)) return '';
+  if (typeof actual === 'number') return ' (a number: remove the quotes from the assertion)';
+  const remedy = op === '==' ? 'quote the expected one too' : 'use `values` with above or below';
+  return ` (its quotes make it a text: ${remedy})`;
 }
 
 function jsonHolds(

@@ -13,7 +13,7 @@ import type {
   HttpCheck,
   JourneyCheck,
   JourneyStep,
-  MonitorValue,
+  ProbedValue,
   Observation,
   Step,
 } from '@trustmonitor/protocol';
@@ -73,7 +73,7 @@ class Journey {
   }
 
   /** The journey itself has only a latency and warnings. Other values are read from its last step that decides. */
-  private listValues(isOfWhole: boolean): MonitorValue[] | undefined {
+  private listValues(isOfWhole: boolean): ProbedValue[] | undefined {
     const { subjects } = checkKindOf(this.check);
     return this.context.values?.filter(
       (value) => hasSource(value, ({ subject }) => subjects.includes(subject)) === isOfWhole,

@@ -35,7 +35,7 @@ export function readSource(source: ValueSource, run: Run, markup: Markup | null)
 }
 
 /** The start of an HTTP body would differ from the whole. */
-const isCutOff = ({ answer, finalUrl }: Run): boolean =>
+export const isCutOff = ({ answer, finalUrl }: Run): boolean =>
   finalUrl !== null && answer.contentBytes === null;
 
 const measured = (number: number | null | undefined, unit = ''): Read | null =>

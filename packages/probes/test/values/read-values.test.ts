@@ -1,9 +1,13 @@
 /** What a probe reads as values from real responses, and what a monitor may ask for. */
 import {
   completeMonitor,
+  listValueProblems,
+  listValues,
   readFields,
+  readJobValues,
   readTextValues,
   testRunOf,
+  writeJobValues,
   writtenMonitor,
   type Result,
 } from '@trustmonitor/protocol';
@@ -22,12 +26,14 @@ async function serve(body: string, headers: Record<string, string> = {}, status 
 }
 
 async function read(monitored: Monitored) {
-  const { values } = completeMonitor({ name: 'test', ...monitored });
+  const monitor = completeMonitor({ name: 'test', ...monitored });
+  const values = readJobValues(writeJobValues(monitor));
   const attempt = await probeAt(monitored, { values, listsFields: values === undefined });
   const result = { v: 2, ...attempt.values } as Result;
   const found = readTextValues(result);
   return {
     attempt,
+    problems: listValues(monitor).flatMap((one) => listValueProblems(result, one)),
     fields: readFields(result),
     digests: found.map(({ digest }) => digest),
     texts: Object.fromEntries(found.map(({ name, text }) => [name, text])),
@@ -88,10 +94,10 @@ test('a page gives elements, attributes, words and matches; an empty element is 
 
 test('a long text is cut, and a change beyond the cut is still noticed', async () => {
   const readEnding = async (end: string) =>
-    read({ url: await serve('😀'.repeat(3_000) + end), values: { all: watched('body') } });
+    read({ url: await serve('😀'.repeat(5_000) + end), values: { all: watched('body') } });
   const [one, other] = [await readEnding('a'), await readEnding('b')];
   expect(one.texts).toEqual(other.texts);
-  expect(one.texts['all']).toHaveLength(2_000);
+  expect(one.texts['all']).toHaveLength(8_000);
   expect(one.digests).not.toEqual(other.digests);
 });
 
@@ -117,6 +123,52 @@ test('a failed check gives only numbers, and a challenge or a cut body gives not
   const url = await serve('x'.repeat(200_000));
   const cut = await read({ url, http: { maxBodyBytes: 1_024 }, values: { all: watched('body') } });
   expect([cut.attempt.outcome, cut.texts]).toEqual(['up', {}]);
+  expect(cut.problems).toEqual([expect.stringContaining('Raise http.maxBodyBytes')]);
+});
+
+test('the numbers of a page are read as their author says, and an ambiguous one is refused', async () => {
+  const page =
+    '<b class="us">$1,600.00</b> <b class="de" data-rate="1.015">1.015 €</b> <i>87 %</i>';
+  const { numbers, problems } = await read({
+    url: await serve(page, { 'content-type': 'text/html' }),
+    values: {
+      de: { ...watched('css(.de)'), decimal: ',', below: 1_000 },
+      guessed: 'css(.de) matches "([0-9.,]+)"',
+      rate: 'css(.de) attribute data-rate',
+      typo: watched('css(.usde)'),
+      us: 'css(.us)',
+      used: 'css(i)',
+      waited: { ...watched('css(.banner)'), optional: true },
+      words: 'text',
+    },
+  });
+  expect(numbers?.toSorted()).toEqual(['de 1015', 'rate 1.015', 'us 1600.00', 'used 87%']);
+  expect(problems).toEqual([
+    'expected de below 1000, but it was 1015',
+    expect.stringMatching(/^"1.015" is one number .* Write decimal: "." or decimal: ","/),
+    expect.stringContaining('css(.usde) finds nothing in "$1,600.00 1.015 € 87 %"'),
+    expect.stringMatching(/^"\$1,600.00 1.015 € 87 %" is not a number/),
+  ]);
+});
+
+test('a misspelt path is shown the names of the JSON but no values, and nothing of a private body', async () => {
+  const url = await serve('{"queue": {"depth": "private"}, "token": "x"}');
+  const values = { depth: 'json($.queue.dept)' };
+  expect((await read({ url, values })).problems[0]).toContain('finds nothing in "$.queue.depth".');
+  const hidden = await read({ url, values, evidence: { captureBody: 'none' } });
+  expect(hidden.problems[0]).toContain('finds nothing. ');
+});
+
+test.each([
+  ['json($.heap) < 85', '"14" (its quotes make it a text: use `values` with above or below)'],
+  ['json($.heap) < "100"', '"14" (its quotes make it a text: use `values` with above or below)'],
+  ['json($.heap) == 14', '"14" (its quotes make it a text: quote the expected one too)'],
+  ['json($.cpu) < "100"', '5 (a number: remove the quotes from the assertion)'],
+  ['json($.heap) > 85', '"14"'],
+])('%s still fails, and says that it was %s', async (assertion, actual) => {
+  const url = await serve('{"heap": "14", "cpu": 5}');
+  const { attempt } = await read({ url, assertions: [assertion] });
+  expect(attempt.response?.failedAssertions).toMatchObject([{ actual }]);
 });
 
 test('a journey reads its last step that decides', async () => {
@@ -145,10 +197,21 @@ test('the fields of a response are listed without those that are named like secr
 const SHOP = { name: 'Shop', url: 'https://shop.example/' };
 
 test('values are written back and tested as they were given, and leave the check as it is', () => {
-  const values = { build: watched('json($.build)'), depth: 'json($.queue.depth)' };
+  const price = {
+    from: 'css(b)',
+    above: 0.5,
+    below: 9,
+    unit: '€',
+    decimal: ',' as const,
+    optional: true,
+  };
+  const values = { build: watched('json($.build)'), depth: 'json($.queue.depth)', price };
   const monitor = completeMonitor({ ...SHOP, values });
   expect(writtenMonitor(monitor).values).toEqual(values);
   expect(testRunOf({ ...SHOP, values }).values).toEqual(values);
+  // Agents of 0.10.0 refuse other fields in `values`.
+  expect(writeJobValues(monitor).values).toEqual(monitor.values?.slice(0, 2));
+  expect(monitor.values?.[2]).toEqual({ name: 'price', from: 'css(b)' });
   expect(monitor.check).toEqual(completeMonitor(SHOP).check);
   expect(completeMonitor({ ...SHOP, values: {} })).toEqual(completeMonitor(SHOP));
 });
@@ -161,6 +224,7 @@ test.each([
   [{ a: 'body matches "("' }, 'is not a regular expression'],
   [{ a: 'header(set-cookie)' }, 'a header that holds no credentials'],
   [{ a: 'dns.answers' }, 'a monitor of type http has no dns.answers'],
+  [{ a: { from: 'body', above: 90, below: 10 } }, 'write above: 10 and below: 90'],
   [{ '1 a': 'body' }, 'needs a name such as queue_depth'],
 ])('%j is refused', (values, words) => {
   expect(() => validateMonitor({ ...SHOP, values }, {})).toThrow(words);

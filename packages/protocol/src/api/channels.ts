@@ -49,6 +49,7 @@ export const WordingPreviewInput = Strict({
   inherit: Type.Optional(
     Type.Boolean({ description: 'Take what it leaves out from the routing. Default: true.' }),
   ),
+  titleOnly: Type.Optional(Type.Boolean({ description: 'As in an SMS or a call.' })),
 });
 export type WordingPreviewInput = Static<typeof WordingPreviewInput>;
 
@@ -60,5 +61,9 @@ export const WordingPreview = Strict({
   outage: WordedMessage,
   /** If the outage has not recovered: as if it did now. */
   recovery: WordedMessage,
+  /** An example for the same monitor. */
+  warning: WordedMessage,
+  /** Which messages the `title` and the `text` at the top are for, such as `outages only`. */
+  scopes: Strict({ title: Type.Optional(Type.String()), text: Type.Optional(Type.String()) }),
 });
 export type WordingPreview = Static<typeof WordingPreview>;

@@ -5,6 +5,7 @@
  * their place (`Channel`); delivered to with their values (`OpenedChannel`).
  */
 import Type, { type Static, type TSchema } from 'typebox';
+import { listTemplates } from './wording.ts';
 import { CHANNEL_KINDS } from './index.ts';
 import type { SecretRef, Secrets } from '../check-definitions/common.ts';
 import { parserOf, type Parser } from '../parsing/parse.ts';
@@ -60,8 +61,9 @@ function requireConsistent(input: ChannelInput): void {
   requireAddresses(input);
   requireTimezone(input.timezone, '/timezone');
   requireLimitable(input);
-  if (input.wording?.text !== undefined && channelKindOf(input.type).traits.isPhone)
-    throw badField('/wording/text', 'is not used: an SMS or a call has only a title');
+  const text = listTemplates(input.wording).find(({ field }) => field === 'text');
+  if (text !== undefined && channelKindOf(input.type).traits.isPhone)
+    throw badField(`/wording${text.pointer}`, 'is not used: an SMS or a call has only a title');
   const check = channelKindOf(input.type).check as (input: ChannelInput) => void;
   check(input);
 }

@@ -14,7 +14,7 @@ import {
   Uuid7,
 } from '../schema.ts';
 import { Lenient } from '../monitors/judgements.ts';
-import { MonitorValues } from '../monitors/value-fields.ts';
+import { MonitorValues, NumberValues } from '../monitors/value-fields.ts';
 
 /** Coordinators end all but the shortest holds on such steps, so that results leave together. */
 export const HOLD_STEP_MS = 500;
@@ -58,6 +58,8 @@ export const Job = Strict({
   warn: Type.Optional(Type.Array(Assertion, { maxItems: 16 })),
   /** The monitor's values. An older agent ignores this, and only votes. */
   values: Type.Optional(MonitorValues),
+  /** Further values, which an agent of 0.10.0 would misread. It ignores this. */
+  numberValues: Type.Optional(NumberValues),
   /** For a one-off check: also report what could be read as values. */
   listsFields: Type.Optional(Type.Boolean()),
   /** The monitor's judgements that are off. An older agent ignores this, and judges as its release does. */

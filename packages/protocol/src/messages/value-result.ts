@@ -8,14 +8,17 @@ import type { Finding, Result } from './result.ts';
 /** No retry gets this far, and 16 is the report of an investigation. */
 export const VALUES_ATTEMPT = 15;
 export const VALUE_FINDING = 'value';
+/** Why a value was not read, or is neither charted nor watched. Agents of 0.10.0 do not say. */
+const FLAW_FINDING = 'value_flaw';
 /** What a one-off check could read as values. */
 export const FIELDS_FINDING = 'fields';
 
 /** Of a longer text only the start is kept, but its digest covers all of it. */
-export const MAX_VALUE_CHARS = 2_000;
-/** A finding's lists have up to 32 texts of 300 characters, and a code point may count as two. */
+export const MAX_VALUE_CHARS = 8_000;
+/** A finding's lists have up to 32 texts of 300 characters. */
 export const MAX_FIELDS = 32;
-const PIECE = /.{1,150}/gsu;
+/** Up to 300 code units, which do not end within a surrogate pair. */
+const PIECE = /.{1,299}[\uDC00-\uDFFF]?/gs;
 
 export interface TextValue {
   readonly name: string;
@@ -23,6 +26,13 @@ export interface TextValue {
   readonly source: string;
   readonly digest: string;
   readonly text: string;
+}
+
+export interface ValueFlaw extends Pick<TextValue, 'name' | 'source'> {
+  /** Only `missing` says something about the target: the response was read whole, and lacks the value. */
+  readonly why: 'missing' | 'not_number' | 'ambiguous' | 'cut_off' | 'failed';
+  /** The start of the text that is no number, or of what was searched; may be empty. */
+  readonly seen: string;
 }
 
 export interface ResponseField {
@@ -42,6 +52,12 @@ export const writeValueFinding = ({ name, source, digest, text }: TextValue): Fi
   values: { source: [source], digest: [digest], text: text.match(PIECE) ?? [] },
 });
 
+export const writeFlawFinding = ({ name, source, why, seen }: ValueFlaw): Finding => ({
+  code: FLAW_FINDING,
+  detail: name,
+  values: { source: [source], why: [why], seen: [seen] },
+});
+
 export const writeFieldsFinding = (fields: readonly ResponseField[]): Finding => ({
   code: FIELDS_FINDING,
   detail: 'what can be read as a value',
@@ -59,6 +75,18 @@ export const readTextValues = (result: Result): TextValue[] =>
     text: values['text']?.join('') ?? '',
   }));
 
+export const readValueFlaws = (result: Result): ValueFlaw[] =>
+  listFindings(result, FLAW_FINDING).map(({ detail, values }) => ({
+    name: detail,
+    source: values['source']?.[0] ?? '',
+    why: (values['why']?.[0] ?? 'failed') as ValueFlaw['why'],
+    seen: values['seen']?.[0] ?? '',
+  }));
+
+/** The signed digits of a value that is a number. In a one-off check, values follow the check's own measurements. */
+export const readValueNumber = (result: Result, name: string): string | undefined =>
+  result.v === 1 ? undefined : result.measurements?.findLast((one) => one.name === name)?.value;
+
 export const readFields = (result: Result): ResponseField[] =>
   listFindings(result, FIELDS_FINDING).flatMap(({ values: { from = [], sample = [] } }) =>
     from.map((one, i) => ({ from: one, sample: sample[i] ?? '' })),
@@ -70,12 +98,8 @@ export function showValues(
   names: readonly string[],
 ): { name: string; text: string | null }[] {
   const texts = readTextValues(result);
-  const numbers = result.v === 1 ? [] : (result.measurements ?? []);
   return names.map((name) => ({
     name,
-    text:
-      texts.find((one) => one.name === name)?.text ??
-      numbers.findLast((one) => one.name === name)?.value ??
-      null,
+    text: texts.find((one) => one.name === name)?.text ?? readValueNumber(result, name) ?? null,
   }));
 }

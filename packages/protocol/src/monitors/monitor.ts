@@ -12,7 +12,7 @@ import { Dependency } from '../selectors/selector.ts';
 import { ServiceLevel } from '../resources/service-level.ts';
 import { TrafficAssertion } from '../assertions/traffic-assertion.ts';
 import { WarningSettings } from './warning-thresholds.ts';
-import { MonitorValues } from './value-fields.ts';
+import { MonitorValueRules, MonitorValues } from './value-fields.ts';
 import { Lenient } from './judgements.ts';
 
 /** One revision of a monitor, with all defaults filled in. */
@@ -73,6 +73,8 @@ export const Monitor = Strict({
   warn: Type.Optional(Type.Array(Assertion, { minItems: 1, maxItems: 16 })),
   /** What is read from each response, by name; absent: nothing. */
   values: Type.Optional(MonitorValues),
+  /** The limits, units and spellings of those values that have any. */
+  valueRules: Type.Optional(MonitorValueRules),
   /** Assertions on user traffic. */
   traffic: Type.Optional(Type.Array(TrafficAssertion, { minItems: 1, maxItems: 16 })),
 });

@@ -1,16 +1,18 @@
 /** `trustmonitor monitors` */
 import {
-  isProbed,
   formatDuration,
-  targetOf,
-  type MonitorResource,
   isComposite,
   isForbiddenReason,
+  isProbed,
+  listLimits,
+  listValues,
   looksPrivate,
-  type RoundResource,
   MONITOR_KIND,
   MonitorInput,
+  targetOf,
   writtenInFull,
+  type MonitorResource,
+  type RoundResource,
 } from '@trustmonitor/protocol';
 import type { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
@@ -167,9 +169,15 @@ function listSettings(monitor: MonitorResource): Fact[] {
     Timeout: timeout,
     Retries: retries,
     Assertions: assertions,
-    Values: monitor.values?.map(
-      ({ name, from, changes }) => `${name}: ${from}${changes ? ', warns of changes' : ''}`,
-    ),
+    Values:
+      monitor.values &&
+      listValues(monitor).map((value) =>
+        [
+          `${value.name}: ${value.from}`,
+          ...listLimits(value).map(({ words }) => `expected ${words}`),
+          ...(value.changes ? ['warns of changes'] : []),
+        ].join(', '),
+      ),
     Owner: monitor.owner,
   };
   return Object.entries(settings).flatMap(([name, value]) =>

@@ -1,6 +1,6 @@
 /** Delivers the coordinator's messages through `@trustmonitor/channels`. */
 import * as channels from '@trustmonitor/channels';
-import type { OpenedChannel } from '@trustmonitor/protocol';
+import { channelKindOf, type OpenedChannel } from '@trustmonitor/protocol';
 import { type Message as Payload, tellEach } from '../messages/story.ts';
 import { tellInWording, type Stories } from '../messages/wording/reword.ts';
 import { rankNews } from '../messages/group-story.ts';
@@ -38,7 +38,13 @@ export async function deliver(
 ): Promise<channels.Delivery> {
   const time = new LocalTime(nowMs, channel.timezone);
   let told: Stories | undefined;
-  const tell = () => (told ??= tellInWording(message.payload, time, channel.wording));
+  const tell = () =>
+    (told ??= tellInWording(
+      message.payload,
+      time,
+      channel.wording,
+      channelKindOf(channel.type).traits,
+    ));
   const outgoing = {
     ...message,
     // Lazy: webhooks pass on any payload, including those of other releases.

@@ -8,12 +8,18 @@ import { receiversOf, type AlertState } from '@trustmonitor/alerting/routing';
 import { isSelected, type Selectable, type Selector } from '@trustmonitor/protocol';
 import { listSome } from '../../platform/runtime/text.ts';
 import { reachOf } from '../../platform/teams/index.ts';
-import { describeVerdict, isIncident } from '../messages/kinds/incident.ts';
+import {
+  describeOwnState,
+  isAllClear,
+  describeVerdict,
+  isIncident,
+} from '../messages/kinds/incident.ts';
 import {
   acknowledgedMessage,
   failingMessages,
   recoveredMessages,
   type NoticeMessage,
+  type UnrecordedOutage,
 } from '../messages/kinds/notice.ts';
 import type { Acknowledgement, NamedMonitor } from '../messages/kind.ts';
 import { nameAcknowledger } from '../messages/story-facts.ts';
@@ -189,7 +195,21 @@ function toNotice({ alert, message }: Line): FiringNotice[] {
   ];
 }
 
-function describeOutages(run: Run, { why, atMs, apiUrl }: PageContext): NoticeMessage[] {
+function describeOutages(run: Run, context: PageContext): NoticeMessage[] {
+  const incidents = run.flatMap(({ message }) => (isIncident(message) ? message : []));
+  const areAllClear = incidents.every((one) => one.type === 'incident.resolved' && isAllClear(one));
+  const outages = incidents.slice(0, MAX_DESCRIBED).map((one): UnrecordedOutage => ({
+    monitor: one.monitor,
+    state: describeOwnState(one),
+    reason: one.reason,
+    others: (areAllClear ? one.others?.recovered : one.others?.down) ?? 0,
+    isReminder: one.type in REPEATS,
+    isAllClear: areAllClear,
+  }));
+  return writeNotices(run, context).map((message) => ({ ...message, outages }));
+}
+
+function writeNotices(run: Run, { why, atMs, apiUrl }: PageContext): NoticeMessage[] {
   const notices = run.flatMap(toNotice);
   const { type } = run[0].message;
   if (type === 'incident.resolved') return recoveredMessages(notices, atMs, apiUrl);

@@ -150,9 +150,14 @@ const RANKS = { open: 0, warning: 0, acknowledged: 1, ended: 1, recovered: 2 };
 const rankState = (told: Told): number => RANKS[readState(told)];
 
 function writeLine(story: Story, withPlace: boolean, withLead: boolean): Fact {
-  const { title, lead, facts, links } = story;
+  const { title, lead, facts, links, restated = [] } = story;
   const kept = facts
-    .filter((one) => isKeyFact(one) || (withPlace && (isPlaceFact(one) || one.label === 'Users')))
+    .filter(
+      (one) =>
+        restated.includes(one) ||
+        isKeyFact(one) ||
+        (withPlace && (isPlaceFact(one) || one.label === 'Users')),
+    )
     .map((one) => `${one.label}: ${one.value}`);
   const value = [title, ...kept, ...(withLead && lead !== '' ? [lead] : [])].join('. ');
   const line = { label: markOf(story), value };

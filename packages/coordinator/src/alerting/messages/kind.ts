@@ -27,6 +27,10 @@ export interface NamedMonitor {
   readonly name: string;
   readonly target: string;
   readonly group?: string;
+  /** Absent if it has none. */
+  readonly labels?: Readonly<Record<string, string>>;
+  /** Of its check, such as `http`. */
+  readonly type?: string;
   /** If another monitor has the same name: its group, or else its id. */
   readonly qualifier?: string;
   /** What it was called when the alert began, if it was renamed since. */

@@ -113,6 +113,9 @@ function pick<T extends object, K extends keyof T>(from: T, ...keys: K[]): Pick<
 
 const isComposite = ({ target }: NamedMonitor): boolean => target.startsWith('composite of ');
 
+/** Operators write labels for colleagues. */
+const withoutLabels = ({ labels: _labels, ...monitor }: NamedMonitor): NamedMonitor => monitor;
+
 /** A composite's target and reason name its members, and a resolution's reason is written for colleagues. */
 function limitWords({
   monitor,
@@ -120,10 +123,10 @@ function limitWords({
   reason = '',
 }: IncidentMessage | FlappingMessage | WarningMessage) {
   const plain = summary.replace(/( was resolved manually): .*/s, '$1');
-  if (!isComposite(monitor)) return { monitor, summary: plain, reason };
+  if (!isComposite(monitor)) return { monitor: withoutLabels(monitor), summary: plain, reason };
   const why = failureWords('members_down');
   return {
-    monitor: { ...monitor, target: '' },
+    monitor: { ...withoutLabels(monitor), target: '' },
     summary: reason === '' ? plain : plain.replace(reason, why),
     reason: why,
   };
@@ -171,8 +174,13 @@ const limitRegional = (message: WarningMessage, sees: Sees): WarningMessage => (
 /** Without the database, an outage has the form of a notice: see `write-pages.ts`. */
 function limitUnrecorded(message: NoticeMessage, sees: Sees): NoticeMessage | null {
   if (message.topic !== 'outage.unrecorded' || !message.subjects.every(sees)) return null;
+  const { targets, outages } = message;
   return {
-    ...pick(message, 'type', 'at', 'since', 'topic', 'summary', 'summaries', 'subjects', 'targets'),
+    ...pick(message, 'type', 'at', 'since', 'topic', 'summary', 'summaries', 'subjects'),
+    ...(targets && { targets: targets.map(withoutLabels) }),
+    ...(outages && {
+      outages: outages.map((one) => ({ ...one, monitor: withoutLabels(one.monitor) })),
+    }),
     links: { notices: '', runbook: '' },
   };
 }

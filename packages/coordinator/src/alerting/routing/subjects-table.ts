@@ -15,6 +15,7 @@ import { selectNoticeSubjects } from '../messages/notice-alerts-table.ts';
 interface MonitorRow extends Required<Selectable>, CompositeColumn {
   readonly revision: number;
   readonly qualifier: string | null;
+  readonly type: string;
   readonly is_deleted: boolean;
   readonly enabled: boolean;
   readonly depends_on: readonly Dependency[] | null;
@@ -65,6 +66,7 @@ export async function selectMonitorSubjects(
 ): Promise<Map<string, Subject>> {
   const { rows } = await db.query<MonitorRow>(
     `select ${SELECTABLE}, m.revision, m.deleted_at is not null as is_deleted, ${QUALIFIER},
+            r.definition -> 'check' ->> 'type' as type,
             (r.definition ->> 'enabled')::boolean as enabled,
             r.definition -> 'dependsOn' as depends_on, nullif(r.definition -> 'alerts', 'null') as alerts,
             (r.definition ->> 'intervalMs')::float8 as interval_ms,
@@ -140,6 +142,7 @@ function subjectOfMonitor(row: MonitorRow): Subject {
     settleMs: settleMsOf({ intervalMs: row.interval_ms, policy }),
     alerts: ownRoutes(row.alerts),
     qualifier: row.qualifier,
+    type: row.type,
     rule: withRule(row).rule,
   };
 }

@@ -14,7 +14,7 @@ import type { Judgement, WarningDetails, SeenRound, WarningKind } from './kind.t
 /** A stored suspicion is dropped if checks resume this long after it could have opened. */
 const STALE_MS = 600_000;
 
-interface Suspect {
+export interface Suspect {
   readonly problem: WarningDetails;
   readonly sinceMs: number;
   readonly shownRounds: number;

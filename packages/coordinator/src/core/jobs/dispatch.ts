@@ -1,11 +1,12 @@
 /** Turns the engine's requests into one job per region on the bus. */
 import { offerJob, sendJob, sendShortJobs, type Bus } from '@trustmonitor/bus';
 import {
-  HOLD_STEP_MS,
-  RESULT_FORMAT,
   formatTimestamp,
+  HOLD_STEP_MS,
   pickForAgents,
+  RESULT_FORMAT,
   traceIdOf,
+  writeJobValues,
   type Job,
   type ShortJob,
 } from '@trustmonitor/protocol';
@@ -92,7 +93,7 @@ export function buildJobs(
     scheduled.state.round !== null &&
     (effect.early === 'hedge' || results.some((row) => isUnreached(row, effect)));
   const issuedAt = formatTimestamp(effect.at);
-  const { warn, values } = scheduled.definition;
+  const { warn } = scheduled.definition;
   return effect.regions.map((region) => ({
     v: 1,
     network,
@@ -109,7 +110,7 @@ export function buildJobs(
     check: { digest: scheduled.checkDigest, definition: scheduled.definition.check },
     secrets: scheduled.secrets,
     ...(warn !== undefined && context.roster?.takesWarn(region) === true ? { warn } : {}),
-    ...(values && context.isUnrecorded !== true && { values }),
+    ...(context.isUnrecorded !== true && writeJobValues(scheduled.definition)),
     ...pickForAgents(scheduled.definition),
     resultFormat: RESULT_FORMAT,
     ...(isFirst ? { investigate: true } : {}),

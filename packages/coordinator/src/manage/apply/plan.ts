@@ -62,6 +62,7 @@ import type { Review } from '../references/review.ts';
 import { foreseeEmptyLimits, foreseeGaps, foreseePaging, type Planned } from './foresee.ts';
 import { foreseeLargeSlas } from './large-slas.ts';
 import { foreseePageFaults } from './page-notes.ts';
+import { noteWordings } from './wording-notes.ts';
 
 type By = Applying & Change & Writer & { readonly apiUrl: string };
 
@@ -182,6 +183,7 @@ export class Plan {
       ...(await foreseeEmptyLimits(db, planned)),
       ...(await foreseeLargeSlas(db, planned)),
       ...(await foreseePageFaults(db, planned)),
+      ...noteWordings(planned),
       ...(await foreseeExtensions(db, windows, this.#run.nowMs)),
     ];
   }

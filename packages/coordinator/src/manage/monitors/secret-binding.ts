@@ -6,7 +6,7 @@ import { escapePointer, type Monitor, type MonitorValue } from '@trustmonitor/pr
 const HARMLESS_FIELDS: readonly (keyof Monitor)[] = [
   ...(['id', 'name', 'group', 'labels', 'enabled', 'intervalMs', 'mode', 'regions'] as const),
   ...(['policy', 'alerts', 'pingMethod', 'publicFields', 'dependsOn', 'runbook'] as const),
-  ...(['slo', 'warnings', 'anomalies', 'traffic', 'vendor'] as const),
+  ...(['slo', 'warnings', 'anomalies', 'traffic', 'vendor', 'valueRules'] as const),
   // No judgement sends a stored secret anywhere else.
   'lenient',
 ];

@@ -6,15 +6,16 @@
 import { onBatch, sendJob, type Bus } from '@trustmonitor/bus';
 import { checkDigest, isFresh, type OpenedBatch, type OpenedLeaf } from '@trustmonitor/evidence';
 import {
-  ONE_OFF,
-  RESULT_FORMAT,
-  SHARD_COUNT,
-  TrustMonitorError,
   fnv1a,
   formatTimestamp,
+  ONE_OFF,
   parseTimestamp,
   requiredVotes,
+  RESULT_FORMAT,
+  SHARD_COUNT,
   targetOf,
+  TrustMonitorError,
+  writeJobValues,
   type CheckEvent,
   type Job,
   type Member,
@@ -131,7 +132,7 @@ export class CheckRun {
 
   #jobs(): Job[] {
     const { id, definition, asked, secrets, listsFields } = this.#check;
-    const { warn, values, lenient } = definition;
+    const { warn, lenient } = definition;
     return asked.map(({ region }) => ({
       v: 1,
       network: this.#deps.keyRings.ring.network,
@@ -145,7 +146,7 @@ export class CheckRun {
       check: { digest: this.#digest, definition: definition.check },
       secrets,
       ...(warn !== undefined && this.#deps.roster.takesWarn(region) ? { warn } : {}),
-      ...(values && { values }),
+      ...writeJobValues(definition),
       ...(listsFields && { listsFields }),
       ...(lenient && { lenient }),
       resultFormat: RESULT_FORMAT,

@@ -1,10 +1,12 @@
 /** A wording on the wire of every channel type that has one. */
+import { checkTemplate } from '@trustmonitor/channels';
+import { importKuma } from '@trustmonitor/import';
 import { CHANNEL_KINDS, type ChannelType, type OpenedChannel } from '@trustmonitor/protocol';
 import { Errors } from 'typebox/value';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Message } from '../../../src/alerting/channels/registry.ts';
 import { deliver } from '../../support/deliver.ts';
-import { GROUP, INCIDENT, incidentMessage, messageOf } from '../../support/messages.ts';
+import { GROUP, INCIDENT, incidentMessage, messageOf, TEST } from '../../support/messages.ts';
 import { PROVIDERS } from '../../support/providers.ts';
 import { Browser } from '../../support/services/push-service.ts';
 import { startService } from '../../support/services/service.ts';
@@ -150,7 +152,7 @@ test('an SMS keeps its code and its link, and a call its keys', async () => {
   const answers = { code: '123', url: 'https://tm.example/keys' };
   expect(await send(incidentMessage(), { wording }, { answers })).toMatchObject([
     {
-      Body: `Alarm <Checkout>\nReply 1234 to acknowledge, 1238 to escalate\nhttps://tm.example/incidents/${INCIDENT}#acknowledge`,
+      Body: `Alarm <Checkout>. the connection was refused (203.0.113.9:443)\nReply 1234 to acknowledge, 1238 to escalate\nhttps://tm.example/incidents/${INCIDENT}#acknowledge`,
     },
   ]);
   const bodies: string[] = [];
@@ -160,5 +162,34 @@ test('an SMS keeps its code and its link, and a call its keys', async () => {
   });
   const call = { ...PROVIDERS.twilio.channel(url), by: 'call', wording } as const;
   await deliver(call, { ...messageOf(incidentMessage()), answers }, inTime());
-  expect(bodies[0]).toContain('Alarm &lt;Checkout&gt;. Press 4 to acknowledge');
+  expect(bodies[0]).toContain('. Press 4 to acknowledge');
+  expect(bodies[0]).toContain('Alarm &lt;Checkout&gt;. the connection was refused');
+});
+
+test('the body of a webhook from Uptime Kuma says what it said there, and stays JSON', async () => {
+  const webhookCustomBody = '{"text": "{{ msg }}", "state": "{{ status }}"}';
+  const webhookAdditionalHeaders = '{"Content-Type": "application/json"}';
+  const config = JSON.stringify({
+    type: 'webhook',
+    webhookContentType: 'custom',
+    webhookCustomBody,
+    webhookAdditionalHeaders,
+  });
+  const lists = { monitors: [], maintenance: [], pages: [], groups: [], members: [] };
+  const source = { ...lists, notifications: [{ id: 1, name: 'ops', config }], timezone: null };
+  const bodies: unknown[] = [];
+  const url = await startService(({ json }) => {
+    bodies.push(json);
+    return { status: 200 };
+  });
+  const channel = { ...importKuma(source, 0).channels[0], url } as OpenedChannel<'template'>;
+  checkTemplate(channel);
+  const recovery = incidentMessage({ type: 'incident.resolved', verdict: 'up' });
+  for (const payload of [incidentMessage({ reason: 'it said "no"' }), recovery, TEST])
+    await deliver(channel, messageOf(payload), inTime());
+  expect(bodies).toEqual([
+    { text: "[Checkout] [🔴 Down] it said 'no'", state: '🔴 Down' },
+    { text: '[Checkout] [✅ Up] OK', state: '✅ Up' },
+    { text: TEST.summary, state: '⚠️ Notice' },
+  ]);
 });

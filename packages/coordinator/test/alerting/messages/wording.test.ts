@@ -3,10 +3,13 @@ import { readFileSync } from 'node:fs';
 import { importKuma } from '@trustmonitor/import';
 import type { Wording } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
+import { limitAlert } from '../../../src/alerting/messages/limited.ts';
 import { LocalTime } from '../../../src/alerting/messages/local-time.ts';
 import { buildStory, type Message } from '../../../src/alerting/messages/story.ts';
 import { withhold } from '../../../src/alerting/messages/withheld.ts';
 import { checkWording } from '../../../src/alerting/messages/wording/check.ts';
+import { mergeWordings } from '../../../src/alerting/messages/wording/inherit.ts';
+import { describeScopes } from '../../../src/alerting/messages/wording/scope.ts';
 import { tellInWording } from '../../../src/alerting/messages/wording/reword.ts';
 import { GROUP, incidentMessage, PAYLOADS } from '../../support/messages.ts';
 
@@ -33,6 +36,10 @@ const FIRING = ['escalated', 'opened', 'reminder', 'updated'].map((step) => `inc
 test.each<[Wording, string[]]>([
   [{ title: 'Störung: {{ monitor.name }}', text: 'Nicht erreichbar' }, FIRING],
   [{ title: BOTH }, [...FIRING, 'incident.resolved']],
+  [{ down: { title: 'Störung' } }, FIRING],
+  [{ up: { text: 'Behoben' } }, ['incident.resolved']],
+  [{ title: '[{{ severity }}] {{ monitor.name }} is down' }, FIRING],
+  [{ title: '{% if title contains "down" %}Bad{% else %}Good{% endif %}' }, FIRING],
   [
     { title: '{% if reminder and kind == "warning" %}Noch immer{% endif %}' },
     ['warning.escalated', 'warning.reminder'],
@@ -58,7 +65,7 @@ test.each([
 
 test('a prefix applies to every message, and every variable exists in each', () => {
   const text =
-    '{{ monitor.name }}{{ monitor.id }}{{ monitor.group }}{{ monitor.target }}{{ reason }}{{ duration }}.';
+    '{{ text }}{{ monitor.type }}{{ monitor.labels.team }}{{ monitor.name }}{{ monitor.id }}{{ monitor.group }}{{ monitor.target }}{{ reason }}{{ duration }}.';
   for (const one of PAYLOADS) {
     const { title, facts } = tell(one, { title: '[Staging] {{ title }}', text });
     expect([one.type, title]).toEqual([one.type, expect.stringMatching(/^\[Staging\] ./)]);
@@ -85,8 +92,48 @@ test('who has acknowledged and what else is down stay, however long the wording 
     { title: 'x'.repeat(200), text: 'y' },
   );
   expect(title).toBe(`${'x'.repeat(65)}… (+2 more), acknowledged by Ada`);
-  expect(facts.map(({ value }) => value)).toEqual(['on it', 'API and 1 more']);
+  expect(facts.map(({ value }) => value)).toEqual([
+    'Checkout',
+    'HTTP 503',
+    'on it',
+    'API and 1 more',
+  ]);
   expect(links).toEqual(buildStory(OUTAGE).links);
+});
+
+test('labels and the type are variables, and a label that the monitor lacks is empty', () => {
+  const monitor = { ...OUTAGE.monitor, type: 'http', labels: { team: 'pay' } };
+  const title = '{{ monitor.labels.team }}/{{ monitor.labels["no-such"] }}/{{ monitor.type }}';
+  checkWording({ down: { title } });
+  expect(tell({ ...OUTAGE, monitor }, { down: { title } }).title).toBe('pay//http');
+  expect(JSON.stringify(limitAlert({ ...OUTAGE, monitor }, () => true))).not.toContain('pay');
+});
+
+test('a channel overrides each field, and one at its top overrides that of every message', () => {
+  const all = { text: 'a', down: { title: 'b', text: 'c' }, up: { title: 'd' } };
+  expect(mergeWordings(all, { down: { text: 'e' } })).toEqual({
+    ...all,
+    down: { title: 'b', text: 'e' },
+  });
+  expect(mergeWordings(all, { title: 'f' })).toEqual({
+    title: 'f',
+    text: 'a',
+    down: { text: 'c' },
+  });
+});
+
+test.each([
+  ['Störung: {{ monitor.name }}', 'outages only'],
+  [BOTH, 'outages, and their recoveries'],
+  ['[Prod] {{ title }}', 'all messages'],
+  ['{{ kind }} {{ status }}', 'all messages'],
+  [
+    '{% if status == "resolved" %}OK{% else %}Restart it{% endif %} {{ title }}',
+    'outages, and their recoveries',
+  ],
+  ['{% if kind == "warning" %}Note{% else %}Outage{% endif %}', 'outages and warnings only'],
+])('the title %s is for %s', (title, scope) => {
+  expect(describeScopes({ title, down: { text: 'x' } })).toEqual({ title: scope });
 });
 
 test('a group words each of its alerts', () => {
@@ -155,7 +202,11 @@ test('a template from Uptime Kuma says what it said there', () => {
     '{{ name }} is {{ status }}: {{ heartbeatJSON.msg }} at {{ heartbeatJSON.localDateTime }} ({{ heartbeatJSON.time }}){% if heartbeatJSON.status == 0 %}!{% endif %}';
   const config = JSON.stringify({ type: 'slack', slackUseTemplate: true, slackTemplate });
   const lists = { monitors: [], maintenance: [], pages: [], groups: [], members: [] };
-  const source = { ...lists, notifications: [{ id: 1, name: 'ops', config }], timezone: null };
+  const source = {
+    ...lists,
+    notifications: [{ id: 1, name: 'ops', config }],
+    timezone: 'Europe/Berlin',
+  };
   const [{ wording }] = importKuma(source, 0).channels as unknown as [{ wording: Wording }];
   checkWording(wording);
   const at = 'at 2026-01-31 13:00:00 (2026-01-31 12:00:00)';
@@ -164,4 +215,21 @@ test('a template from Uptime Kuma says what it said there', () => {
     `Checkout is ✅ Up: OK ${at}`,
   ]);
   expect(listWorded(wording).filter((type) => !type.startsWith('incident.'))).toEqual([]);
+});
+
+test('a template from Uptime Kuma that branches on msg, or formats its time, does so as there', () => {
+  const customSubject =
+    '{% if msg contains "Down" %}{{ name }} FAILS{% else %}{{ name }} works again{% endif %} at {{ heartbeatJSON.localDateTime | date: "%H:%M" }}';
+  const smtp = { type: 'smtp', smtpHost: 'mx.example', smtpSecure: true, smtpFrom: 'a@x.example' };
+  const notifications = [
+    { id: 1, name: 'ops', config: JSON.stringify({ ...smtp, customSubject }) },
+  ];
+  const lists = { monitors: [], maintenance: [], pages: [], groups: [], members: [] };
+  const { channels } = importKuma({ ...lists, notifications, timezone: 'Europe/Berlin' }, 0);
+  const [{ wording, timezone }] = channels as unknown as [{ wording: Wording; timezone: string }];
+  checkWording(wording);
+  expect([OUTAGE, RECOVERY].map((one) => tell(one, wording, timezone).title)).toEqual([
+    'Checkout FAILS at 13:00',
+    'Checkout works again at 13:00',
+  ]);
 });

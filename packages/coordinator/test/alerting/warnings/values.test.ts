@@ -4,6 +4,7 @@ import {
   identifySource,
   replaceTimes,
   VALUES_ATTEMPT,
+  writeFlawFinding,
   writeValueFinding,
   type MonitorInput,
   type Result,
@@ -15,6 +16,8 @@ import { newRoundId } from '../../../src/core/rounds/round-id.ts';
 
 const REGIONS = ['ap', 'eu', 'us'];
 const [AWAY, OLD_AGENT, MISSING] = ['(away)', '(old agent)', '(missing)'];
+/** An agent of 0.10.0 says nothing about a value that is `MISSING`. Later ones say that it is absent. */
+const ABSENT = '(absent)';
 type Serve = string | ((region: string, atMs: number) => string);
 
 function watch(input: Partial<MonitorInput> = {}) {
@@ -33,8 +36,16 @@ function watch(input: Partial<MonitorInput> = {}) {
     const vote = { v: 2, region, round, final: true, attempt: 1, outcome: 'up' };
     if (text === OLD_AGENT) return [vote];
     const source = identifySource(monitor.values?.[0]?.from ?? '');
-    const findings =
-      text === MISSING ? [] : [writeValueFinding({ name: 'build', source, digest: text, text })];
+    const named = { name: 'build', source };
+    const finding =
+      text === ABSENT
+        ? writeFlawFinding({ ...named, why: 'missing', seen: '' })
+        : writeValueFinding({
+            ...named,
+            digest: text,
+            text: text.length > 8_000 ? `${text.slice(0, 7_997)}...` : text,
+          });
+    const findings = text === MISSING ? [] : [finding];
     return [vote, { ...vote, final: false, attempt: VALUES_ATTEMPT, outcome: 'abstain', findings }];
   };
   const restart = (): void => {
@@ -123,6 +134,24 @@ describe.each([
     expect([...shop.play(LONG, MISSING), ...shop.play(LONG, 'B')]).toEqual(['"A" → "B"']);
   });
 
+  test('a text that appears or goes away is a change, also across a restart', () => {
+    const shop = watch({ mode, interval, timeout: '1s' });
+    expect(shop.play(LONG, ABSENT)).toEqual([]);
+    shop.restart();
+    expect(shop.play(LONG, 'API v1 ends')).toEqual(['nothing → "API v1 ends"']);
+    expect(shop.play(LONG, ABSENT)).toEqual(['"API v1 ends" → nothing']);
+  });
+
+  test('a text that is absent from every second response is no change, and hides none', () => {
+    const shop = settled();
+    const flaky =
+      (text: string): Serve =>
+      (_region, atMs) =>
+        (atMs / 1_000 / interval) % 2 === 0 ? text : ABSENT;
+    expect(shop.play(LONG, flaky('A'))).toEqual([]);
+    expect(shop.play(LONG, flaky('B'))).toEqual(['"A" → "B"']);
+  });
+
   test('a clock is reported once, also across a restart, and is watched again when it stops', () => {
     const shop = settled();
     const clock: Serve = (_region, atMs) => String(atMs);
@@ -186,6 +215,35 @@ test('of a long text, the message has the part that differs', () => {
     '"…before it costs 10 euros after after…" → "…before it costs 12 euros after after…"',
   ]);
 });
+
+const writeTerms = (changes: Readonly<Record<number, string>>, words = 600): string =>
+  Array.from({ length: words }, (_, i) => changes[i] ?? `w${i}`).join(' ');
+
+test.each([
+  [
+    { 0: 'new', 598: 'fee' },
+    600,
+    '"w0 w1 w2 w3…" → "new w1 w2 w3…"; "…w595 w596 w597 w598 w599" → "…w595 w596 w597 fee w599"',
+  ],
+  [{ 10: 'a', 20: 'b', 30: 'c', 40: 'd' }, 600, / c w31 w32 w33…"; more differs$/],
+  [
+    { 10: 'much longer' },
+    2_000,
+    /^[^;]* much longer [^;]*; only the first 8,000 characters are compared$/,
+  ],
+  [{ 1_990: 'fee' }, 2_000, /^the difference is after the first 8,000 characters$/],
+])(
+  'a long text with the changes %j shows each place, or says that there is more',
+  (changes, words, expected) => {
+    const shop = watch();
+    shop.play(900, writeTerms({}, words));
+    const [reason, ...others] = shop.play(900, writeTerms(changes, words));
+    expect([reason, others]).toEqual([
+      typeof expected === 'string' ? expected : expect.stringMatching(expected),
+      [],
+    ]);
+  },
+);
 
 test("a time in a value is not converted to the reader's zone, which would drop its seconds", () => {
   const shop = watch();

@@ -1,5 +1,5 @@
 /** Wordings in a running coordinator: saved, inherited, sent and previewed. */
-import type { CreatedToken, WordingPreview } from '@trustmonitor/protocol';
+import type { CreatedToken, PlanResult, WordingPreview } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { readSnapshot } from '../../../src/alerting/in-memory/snapshot.ts';
@@ -30,6 +30,7 @@ const wrong = { wording: { title: '{{ nme }}' } };
 
 test.each([
   ['PUT', '/v1/channels/c', gotify('c', wrong), '/wording/title'],
+  ['PUT', '/v1/channels/c', gotify('c', { wording: { up: wrong.wording } }), '/wording/up/title'],
   ['PUT', '/v1/routing', wrong, '/wording/title'],
   ['POST', '/v1/apply', { monitors: [], routing: wrong }, '/routing/wording/title'],
   [
@@ -66,8 +67,21 @@ test('without an outage, the preview shows an example', async () => {
   });
 });
 
+test('a plan says which messages a field at the top is for', async () => {
+  const channels = [
+    gotify('a', { wording: { text: 'Call us' } }),
+    gotify('b', { wording: { down: { title } } }),
+  ];
+  const body = { monitors: [], channels, routing: { wording: { title } } };
+  expect((await api.call<PlanResult>('POST', '/v1/plan', { body })).body.pagingNotes).toEqual([
+    'wording.title of the routing is for outages, and their recoveries. wording.text of a is for outages only. To choose the messages, write it under down, up or warning.',
+  ]);
+});
+
 test('channels inherit what they leave out, and the preview shows what was sent', async () => {
-  const own = { text: '{{ monitor.group }}\nTel. 110' };
+  const own = {
+    text: '{{ monitor.group }} {{ monitor.labels.floor }} {{ monitor.type }}\nTel. 110',
+  };
   await callOk(api, 'POST', '/v1/apply', {
     monitors: [],
     channels: [gotify('all'), gotify('own', { wording: own })],
@@ -81,20 +95,31 @@ test('channels inherit what they leave out, and the preview shows what was sent'
           .of(`/hook/${id}/message`)
           .filter(({ body }) => /kasse/i.test(JSON.stringify(body)))[index]?.body,
     );
-  await network.watch('kasse', { group: 'Laden' });
+  await network.watch('kasse', { group: 'Laden', labels: { floor: '2' } });
   await network.trigger('kasse', 'down');
   const { id: incident } = await api.incidentOf('kasse', 'open');
-  for (const [id, text] of Object.entries({ all: 'Für alle', own: 'Laden\nTel. 110' }))
+  for (const [id, text] of Object.entries({ all: 'Für alle', own: 'Laden 2 http\nTel. 110' }))
     expect(await sent(id, 0)).toMatchObject({
       title: 'Störung: kasse',
-      message: expect.stringMatching(`^${text}\nAcknowledge: http`) as string,
+      message: expect.stringMatching(`^${text}\nReason: .*\nAcknowledge: http`) as string,
     });
   await network.trigger('kasse', 'up');
   expect(await sent('own', 1)).toMatchObject({ title: 'Behoben: kasse' });
   expect(await preview({ wording: own })).toEqual({
     incident,
-    outage: { title: 'Störung: kasse', text: 'Laden\nTel. 110' },
-    recovery: { title: 'Behoben: kasse', text: 'Laden\nTel. 110' },
+    outage: {
+      title: 'Störung: kasse',
+      text: expect.stringMatching(/^Laden 2 http\nTel. 110\nReason: /) as string,
+    },
+    recovery: {
+      title: 'Behoben: kasse',
+      text: expect.stringMatching(/^The outage began/) as string,
+    },
+    warning: {
+      title: 'version of kasse changed: "1.9" → "1.10"',
+      text: expect.stringMatching(/^Since/) as string,
+    },
+    scopes: { text: 'outages only' },
   });
   expect((await preview({ wording: own, inherit: false })).outage.title).toMatch(/^kasse is down/);
 

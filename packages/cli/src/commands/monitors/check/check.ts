@@ -151,7 +151,12 @@ async function follow(
   { json, timing }: Options,
   { terminal }: Context,
 ): Promise<ExitCode> {
-  const printer = new CheckPrinter(terminal.paint, timing === true, Object.keys(body.values ?? {}));
+  const values = Object.entries(body.values ?? {}).map(([name, written]) => {
+    const { changes, ...rest } =
+      typeof written === 'string' ? { from: written, changes: undefined } : written;
+    return { name, ...rest, ...(changes === 'warn' && { changes }) };
+  });
+  const printer = new CheckPrinter(terminal.paint, timing === true, values);
   let shown: readonly string[] = [];
   for await (const event of checker.check(body)) {
     if (event.type === 'check.started') {

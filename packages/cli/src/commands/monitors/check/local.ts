@@ -11,13 +11,15 @@ import {
 } from '@trustmonitor/probes';
 import { validateMonitor } from '@trustmonitor/probes/validate';
 import {
-  ONE_OFF,
-  TrustMonitorError,
   formatTimestamp,
   isPartlyUp,
   makeUuid7,
   monitorInputParser,
+  ONE_OFF,
+  readJobValues,
   targetOf,
+  TrustMonitorError,
+  writeJobValues,
   type CheckEvent,
   type CheckInput,
   type Monitor,
@@ -82,11 +84,8 @@ export async function* checkLocally(
   }
 }
 
-async function probe(
-  { check, warn = [], values, lenient }: Monitor,
-  secrets: Secrets,
-  settings: Settings,
-): Promise<Attempt[]> {
+async function probe(monitor: Monitor, secrets: Secrets, settings: Settings): Promise<Attempt[]> {
+  const { check, warn = [], lenient } = monitor;
   const browsers = check.type === 'browser' ? await openBrowsers(settings) : undefined;
   try {
     return await runCheck(check, {
@@ -98,7 +97,7 @@ async function probe(
       containerSockets: settings.environment['TM_CONTAINER_SOCKETS']?.split(',') ?? [],
       secrets,
       warn,
-      values,
+      values: readJobValues(writeJobValues(monitor)),
       lenient,
       ...(browsers && { browsers }),
     });

@@ -2,11 +2,13 @@
 import {
   isMistimed,
   listShownSteps,
+  listValueProblems,
   showValues,
   warningsOf,
   type CheckEvent,
   type Phases,
   type Result,
+  type RuledValue,
 } from '@trustmonitor/protocol';
 import type { Paint } from '../../../platform/output/paint.ts';
 import { printable } from '../../../platform/output/printable.ts';
@@ -27,13 +29,12 @@ const ALLOW_TARGET =
 export class CheckPrinter {
   readonly #paint: Paint;
   readonly #hasTiming: boolean;
-  /** The names of the check's values. */
-  readonly #values: readonly string[];
+  readonly #values: readonly RuledValue[];
   #width = 0;
   /** The final result of each region. */
   readonly #reported: Reported[] = [];
 
-  constructor(paint: Paint, hasTiming: boolean, values: readonly string[] = []) {
+  constructor(paint: Paint, hasTiming: boolean, values: readonly RuledValue[] = []) {
     this.#values = values;
     this.#paint = paint;
     this.#hasTiming = hasTiming;
@@ -71,10 +72,18 @@ export class CheckPrinter {
     const warnings = warningsOf(result).map(
       (warning) => `  ${this.#paint('yellow', printable(warningText(warning)))}`,
     );
-    const values = showValues(result, vote === 'up' ? this.#values : []).map(
-      ({ name, text }) => `  ${name}: ${printable(text ?? '(missing)')}`,
-    );
+    const values = vote === 'up' ? this.#values.flatMap((one) => this.#value(one, result)) : [];
     return [line.trimEnd(), ...this.#steps(result), ...values, ...warnings, ...phases].join('\n');
+  }
+
+  #value(value: RuledValue, result: Result): string[] {
+    const text = showValues(result, [value.name])[0]?.text ?? '(missing)';
+    return [
+      `  ${value.name}: ${printable(text)}`,
+      ...listValueProblems(result, value).map(
+        (one) => `    ${this.#paint('yellow', printable(one))}`,
+      ),
+    ];
   }
 
   /** `  sign in   up       200    12.3ms`: requests of a journey, or addresses. */

@@ -215,6 +215,22 @@ function describeState(message: IncidentMessage): string {
   return `is ${state}${describeAge(message)}${type === 'incident.escalated' && !isTaken ? ', not acknowledged' : by}`;
 }
 
+/** `down`, `partly down`, `still down after 1 h`: without other monitors, and without who has acknowledged. */
+export function describeOwnState(message: IncidentMessage): string {
+  const { acknowledged, others: _others, dependency: _dependency, ...own } = message;
+  const isTaken = acknowledged !== undefined || own.type === 'incident.acknowledged';
+  const type = isTaken && own.type !== 'incident.reminder' ? 'incident.updated' : own.type;
+  return describeState({ ...own, type }).replace(/^is /, '');
+}
+
+/** Checks have seen it up, and with it all that the message speaks for. */
+export function isAllClear(message: IncidentMessage): boolean {
+  const { verdict, verdictNow, unobservedFrom, trace, others, end } = message;
+  if (verdictNow !== undefined || unobservedFrom !== undefined) return false;
+  if ((others?.down ?? 0) > 0 || (trace === null && verdict !== 'up')) return false;
+  return end?.monitors.every(({ how }) => how === 'recovered') ?? true;
+}
+
 /** A first message that was held for this long must not read like a new outage. */
 const OLD_MS = 300_000;
 

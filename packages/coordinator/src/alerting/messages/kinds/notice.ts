@@ -39,10 +39,24 @@ export interface NoticeMessage {
   readonly summaries?: Readonly<Record<string, string>>;
   /** The monitors of unrecorded outages, unless there are too many to describe. */
   readonly targets?: readonly NamedMonitor[];
+  /** For a wording: the unrecorded outages, or the first of many. */
+  readonly outages?: readonly UnrecordedOutage[];
   /** How many monitors it leaves two minutes overdue. */
   readonly unchecked?: number;
   readonly acknowledged?: Acknowledgement;
   readonly links: { readonly notices: string; readonly runbook: string };
+}
+
+export interface UnrecordedOutage {
+  readonly monitor: NamedMonitor;
+  /** Such as `down` or `partly down`. */
+  readonly state: string;
+  readonly reason: string;
+  /** How many further monitors of its incident group it speaks for. */
+  readonly others: number;
+  readonly isReminder: boolean;
+  /** Checks have seen it up again, and all that the message speaks for. */
+  readonly isAllClear: boolean;
 }
 
 export type AnyNotice = NoticeMessage | MonitoringMessage | GapMessage | FlagMessage;
@@ -152,13 +166,14 @@ export function asAcknowledged(message: NoticeMessage | MonitoringMessage): Noti
 
 /** For receivers that keep an alert for each subject, under its own title. */
 export function splitBySubject(message: NoticeMessage): NoticeMessage[] {
-  const { subjects, summaries, summary, targets } = message;
+  const { subjects, summaries, summary, targets, outages } = message;
   if (summaries === undefined) return [message];
   return subjects.map((one) => ({
     ...message,
     subjects: [one],
     summary: summaries[one] ?? summary,
     ...(targets && { targets: targets.filter(({ id }) => id === one) }),
+    ...(outages && { outages: outages.filter(({ monitor }) => monitor.id === one) }),
   }));
 }
 

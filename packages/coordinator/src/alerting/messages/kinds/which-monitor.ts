@@ -18,7 +18,7 @@ export const findMonitor = (message: About): NamedMonitor | null =>
     ? message.monitor
     : null;
 
-/** Adds the monitor's current group and qualifier, and its former name unless the message has that. */
+/** Adds the monitor's current group, labels, type and qualifier, and its former name unless the message has that. */
 export function placeMonitor<T extends About>(
   message: T,
   { subjects }: RoutingConfig,
@@ -26,13 +26,15 @@ export function placeMonitor<T extends About>(
 ): T {
   const named = findMonitor(message);
   if (named === null) return message;
-  const { monitor, qualifier } = subjects.get(named.id) ?? {};
-  const group = monitor?.group;
+  const { monitor, qualifier, type } = subjects.get(named.id) ?? {};
+  const { group, labels = {} } = monitor ?? {};
   return {
     ...message,
     monitor: {
       ...named,
       ...(group && { group }),
+      ...(Object.keys(labels).length > 0 && { labels }),
+      ...(type && { type }),
       ...(qualifier && { qualifier }),
       ...(formerName && formerName !== named.name && { formerName }),
     },

@@ -1,19 +1,19 @@
 /** Refuses a wrong wording when it is saved. */
 import { parseLiquid } from '@trustmonitor/channels';
-import { TrustMonitorError, type Wording } from '@trustmonitor/protocol';
+import { listTemplates, TrustMonitorError, type Wording } from '@trustmonitor/protocol';
 import { LocalTime } from '../local-time.ts';
 import { buildStory } from '../story.ts';
 import { writeExample } from './example.ts';
 import { LIMITS, explainFailure } from './reword.ts';
-import { listVariables, STATUSES, WORDING_KINDS, type Variables } from './variables.ts';
+import { listVariables, STATUSES, withLabels, WORDING_KINDS, type Variables } from './variables.ts';
 
 /** Throws `input.invalid` with the pointer of the field, below `/wording`. */
 export function checkWording(wording: Wording = {}): void {
-  for (const [field, source] of Object.entries(wording)) {
+  for (const { pointer: below, source } of listTemplates(wording)) {
     try {
       tryTemplate(source);
     } catch (cause) {
-      const [pointer, detail] = [`/wording/${field}`, explainFailure(cause)];
+      const [pointer, detail] = [`/wording${below}`, explainFailure(cause)];
       throw new TrustMonitorError('input.invalid', `the wording cannot be used: ${detail}`, {
         where: pointer,
         cause,
@@ -27,7 +27,10 @@ export function checkWording(wording: Wording = {}): void {
 function tryTemplate(source: string): void {
   const template = parseLiquid(source);
   const example = writeExample(0);
-  const values = listVariables(buildStory(example), example, new LocalTime(0));
+  const values = withLabels(
+    listVariables(buildStory(example), example, new LocalTime(0)),
+    template,
+  );
   for (const path of template.listVariables()) requireKnown(path, values);
   const endMs = performance.now() + LIMITS.timeMs;
   for (const kind of WORDING_KINDS)

@@ -1,25 +1,28 @@
-/**
- * Puts an operator's wording into a message's stories. The result is plain text, which the senders escape as any other.
- *
- * A template is taken to be written for an outage. So it words another message only if it tells that apart:
- * `Outage: {{ monitor.name }}` must not announce a recovery, nor `Fixed: {{ monitor.name }}` the end of a warning.
- */
+/** Puts an operator's wording into a message's stories. The result is plain text, which the senders escape as any other. */
 import {
   cut,
   errorText,
   listAllFacts,
   parseLiquid,
+  type Fact,
   type Story,
-  type Template,
 } from '@trustmonitor/channels';
-import { cleanText, type Wording } from '@trustmonitor/protocol';
+import { cleanText, listTemplates, type Wording, type WordingField } from '@trustmonitor/protocol';
 import { MAX_TITLE } from '../headline.ts';
 import type { Acknowledgement } from '../kind.ts';
-import { isIncident } from '../kinds/incident.ts';
+import type { GroupFields } from '../group-words.ts';
 import type { LocalTime } from '../local-time.ts';
 import { describeAck, fact } from '../story-facts.ts';
-import { buildStories, buildStory, type Message, type Reword } from '../story.ts';
-import { isKept, listVariables, type Variables } from './variables.ts';
+import {
+  buildStories,
+  buildStory,
+  type Message,
+  type Reword,
+  type SingleMessage,
+} from '../story.ts';
+import { listEssentials } from './essentials.ts';
+import { findScope } from './scope.ts';
+import { classify, findUnrecorded, isKept, listVariables, withLabels } from './variables.ts';
 
 /** For each rendering, except the time, which all alerts of a message share. */
 export const LIMITS = { steps: 1_000, memory: 100_000, timeMs: 1_000 };
@@ -39,15 +42,25 @@ export interface Stories {
   readonly stories: readonly Story[];
 }
 
+interface Receiver {
+  /** It gets only titles, as an SMS or a call does. */
+  readonly isPhone?: boolean;
+}
+
 /** If the wording fails for any alert, the whole message has the standard text, and says so. */
-export function tellInWording(message: Message, time: LocalTime, wording: Wording = {}): Stories {
+export function tellInWording(
+  message: Message,
+  time: LocalTime,
+  wording: Wording = {},
+  receiver: Receiver = {},
+): Stories {
   const tell = (reword?: Reword): Stories => ({
     story: buildStory(message, time, reword),
     stories: buildStories(message, time, reword),
   });
-  if (wording.title === undefined && wording.text === undefined) return tell();
+  if (listTemplates(wording).length === 0) return tell();
   try {
-    return tell(prepareWording(wording, time));
+    return tell(prepareWording(wording, time, receiver));
   } catch (error) {
     const { story, stories } = tell();
     const note = (one: Story): Story => noteFailure(one, explainFailure(error));
@@ -63,60 +76,51 @@ const noteFailure = (story: Story, why: string): Story => ({
   waitingTitles: [FAILED, ...(story.waitingTitles ?? [])],
 });
 
-function prepareWording({ title = '', text = '' }: Wording, time: LocalTime): Reword {
+function prepareWording(wording: Wording, time: LocalTime, { isPhone }: Receiver): Reword {
   const endMs = performance.now() + LIMITS.timeMs;
-  const render = (template: Template, values: Variables): string =>
-    template.render(values, { ...LIMITS, timeMs: endMs - performance.now() }, time.zone).trim();
-  /** Empty if it would read like one of the others. */
-  const renderApart = (template: Template, values: Variables, others: readonly Variables[]) => {
-    const words = render(template, values);
-    return others.some((other) => render(template, other) === words) ? '' : words;
-  };
-  const templates = { title: parseLiquid(title), text: parseLiquid(text) };
+  const templates = listTemplates(wording).map((one) => ({
+    ...one,
+    parsed: parseLiquid(one.source),
+    scope: one.message ? null : findScope(one.source, one.field),
+  }));
   return (story, message) => {
     const values = listVariables(story, message, time);
-    const others = listConfusable(values);
-    const ownTitle = cleanText(renderApart(templates.title, values, others));
-    const hasTitle = ownTitle !== '' && ownTitle !== values.title;
-    // An own title has said which message this is.
-    const ownText = renderApart(templates.text, values, hasTitle ? [] : others);
-    return {
-      ...story,
-      ...(hasTitle && { title: endTitle(ownTitle, story, message) }),
-      ...(ownText !== values.text && replaceText(story, ownText)),
+    const meant = classify(values);
+    // Those of a message come last, and so win over those at the top.
+    const fitting = templates.filter(({ scope, ...one }) =>
+      scope
+        ? scope.kinds.includes(values.kind) && scope.statuses.includes(values.status)
+        : one.message === meant,
+    );
+    /** Empty if the standard words stay. */
+    const render = (field: WordingField): string => {
+      const template = fitting.findLast((one) => one.field === field)?.parsed;
+      if (template === undefined) return '';
+      const limits = { ...LIMITS, timeMs: endMs - performance.now() };
+      const words = template.render(withLabels(values, template), limits, time.zone).trim();
+      return words === values[field] ? '' : words;
     };
+    const [title, text] = [cleanText(render('title')), isPhone ? '' : render('text')];
+    if (title === '' && text === '') return story;
+    const worded = {
+      ...story,
+      ...(title !== '' && { title: endTitle(title, story, message) }),
+      ...replaceText(story, text),
+    };
+    const hasLead = isPhone === true || cleanText(worded.lead).includes(cleanText(story.lead));
+    if (hasLead && worded.title.includes(story.title)) return worded;
+    const lacking = listLacking(worded, listEssentials(story, message, values, time), isPhone);
+    return isPhone ? addToTitle(worded, lacking) : addToFacts(worded, lacking);
   };
-}
-
-/** The same values in the messages that this one must not read like. None for an outage that is firing. */
-function listConfusable(values: Variables): Variables[] {
-  const { kind, status } = values;
-  if (kind === 'outage' && status === 'firing') return [];
-  const others = [
-    { kind: 'outage', status: 'firing' },
-    { kind: 'outage', status: 'resolved' },
-    { kind: 'outage', status },
-    { kind, status: 'firing' },
-  ] as const;
-  const severity = kind === 'outage' ? values.severity : 'critical';
-  return others
-    .filter((other) => other.kind !== kind || other.status !== status)
-    .map((other) => ({
-      ...values,
-      ...other,
-      ...(other.kind !== kind && { severity }),
-      title: `Not ${values.title}`,
-      text: `Not ${values.text}`,
-    }));
 }
 
 /** Adds how many monitors it speaks for and who has acknowledged, unless it says so. An SMS has nothing else. */
-function endTitle(title: string, standard: Story, message: Parameters<Reword>[1]): string {
-  const { acknowledged } = message as { acknowledged?: Acknowledgement };
+function endTitle(title: string, standard: Story, message: SingleMessage): string {
+  const { acknowledged, others } = message as GroupFields & { acknowledged?: Acknowledgement };
   const isOver = standard.alert === 'close';
-  const others = isIncident(message) ? message.others : undefined;
-  const count = (isOver ? others?.recovered : others?.down) ?? 0;
-  const more = count === 0 || title.includes(standard.title) ? '' : ` (+${count} more)`;
+  const count = findUnrecorded(message)?.others ?? (isOver ? others?.recovered : others?.down) ?? 0;
+  const more =
+    count === 0 || cut(title, MAX_TITLE).includes(standard.title) ? '' : ` (+${count} more)`;
   const isTaken = standard.alert === 'acknowledge' || (!isOver && acknowledged !== undefined);
   const by = isTaken ? describeAck(acknowledged) : '';
   const whole = cut(title, MAX_TITLE - more.length) + more;
@@ -134,3 +138,36 @@ function replaceText(story: Story, words: string): Partial<Story> {
   const facts = story.facts.filter(isKept);
   return { ownText, lead: cleanText(ownText), facts, unnamed: 0, fields: listAllFacts(story) };
 }
+
+function listLacking(
+  { title, lead, facts }: Story,
+  essentials: ReturnType<typeof listEssentials>,
+  isPhone = false,
+): Fact[] {
+  const said = [title, ...(isPhone ? [] : [lead, ...facts.map(({ value }) => value)])].map((one) =>
+    cleanText(one),
+  );
+  const isSaid = (words: string): boolean => said.some((one) => hasWords(one, cleanText(words)));
+  return essentials
+    .filter(({ value, alsoSaidAs = [] }) => ![value, ...alsoSaidAs].some(isSaid))
+    .map(({ label, value }) => fact(label, value));
+}
+
+/** Not within other words: "Shopping" does not name the monitor "Shop", nor does "15 min" say "5 min". */
+function hasWords(text: string, words: string): boolean {
+  if (words === '') return true;
+  const isLetter = (at: number): boolean => /[A-Za-z\d]/.test(text[at] ?? '');
+  for (let at = text.indexOf(words); at >= 0; at = text.indexOf(words, at + 1))
+    if (!isLetter(at - 1) && !isLetter(at + words.length)) return true;
+  return false;
+}
+
+function addToFacts(story: Story, lacking: readonly Fact[]): Story {
+  if (lacking.length === 0) return story;
+  return { ...story, facts: [...lacking, ...story.facts], restated: lacking };
+}
+
+const addToTitle = (story: Story, lacking: readonly Fact[]): Story => ({
+  ...story,
+  title: [story.title, ...lacking.map(({ value }) => cut(cleanText(value), MAX_TITLE))].join('. '),
+});

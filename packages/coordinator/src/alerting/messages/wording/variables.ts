@@ -1,9 +1,10 @@
-/** What a wording can say. It is all in the standard text, so a template reveals nothing more. docs/reference/channels.md lists it. */
-import { isRecovery, linesOf, type Fact, type Story } from '@trustmonitor/channels';
-import { cleanText, type Timestamp } from '@trustmonitor/protocol';
+/** What a wording can say, and which message it is. docs/reference/channels.md lists the variables. */
+import { isWorse, writeFullName } from '@trustmonitor/alerting';
+import { isRecovery, linesOf, type Fact, type Story, type Template } from '@trustmonitor/channels';
+import { cleanText, mapValues, type Timestamp, type WordedMessage } from '@trustmonitor/protocol';
 import { isGroupFact } from '../group-words.ts';
 import { isFlapping } from '../kinds/flapping.ts';
-import { isIncident, type IncidentMessage } from '../kinds/incident.ts';
+import { isAllClear, isIncident, type IncidentMessage } from '../kinds/incident.ts';
 import { findMonitor } from '../kinds/which-monitor.ts';
 import type { LocalTime } from '../local-time.ts';
 import { findStart, formatLength, isAckFact } from '../story-facts.ts';
@@ -21,7 +22,9 @@ export type Variables = {
   readonly title: string;
   readonly text: string;
   readonly facts: readonly Pick<Fact, 'label' | 'value'>[];
-  readonly monitor: Readonly<Record<'id' | 'name' | 'target' | 'group', string | null>>;
+  readonly monitor: Readonly<Record<'id' | 'name' | 'target' | 'group' | 'type', string | null>> & {
+    readonly labels: Readonly<Record<string, string | null>>;
+  };
   readonly reason: string | null;
   readonly since: Timestamp;
   readonly at: Timestamp;
@@ -37,16 +40,18 @@ const toLine = (text = ''): string | null => cleanText(text) || null;
 
 export function listVariables(story: Story, message: SingleMessage, time: LocalTime): Variables {
   const facts = story.facts.filter((fact) => !isKept(fact));
-  const monitor = findMonitor(message);
+  const unrecorded = findUnrecorded(message);
+  const monitor = unrecorded?.first?.monitor ?? findMonitor(message);
   const { notifiedAt } = message as Pick<IncidentMessage, 'notifiedAt'>;
   const span = isIncident(message) ? message : { ...story, ...(notifiedAt && { notifiedAt }) };
   const kind = readKind(message);
-  const reason = kind !== 'notice' && 'reason' in message ? message.reason : undefined;
+  const own = kind !== 'notice' && 'reason' in message ? message.reason : undefined;
+  const reason = unrecorded?.first?.reason ?? own;
   return {
     kind,
     status: readStatus(story, message),
     severity: story.severity,
-    reminder: /\.(?:reminder|escalated)$/.test(message.type),
+    reminder: unrecorded?.first?.isReminder ?? /\.(?:reminder|escalated)$/.test(message.type),
     title: cleanText(story.title),
     text: linesOf({ ...story, facts, links: [] }).join('\n'),
     facts: facts.map(({ label, value }) => ({ label: cleanText(label), value: cleanText(value) })),
@@ -55,6 +60,8 @@ export function listVariables(story: Story, message: SingleMessage, time: LocalT
       name: toLine(monitor?.name ?? nameSubject(message)),
       target: toLine(monitor?.target),
       group: toLine(monitor?.group),
+      type: toLine(monitor?.type),
+      labels: mapValues(monitor?.labels ?? {}, (one) => toLine(one)),
     },
     reason: toLine(time.convert(reason ?? '')),
     since: findStart(span),
@@ -63,14 +70,50 @@ export function listVariables(story: Story, message: SingleMessage, time: LocalT
   };
 }
 
+/** A label that the monitor lacks is empty, where another unknown variable is a fault. */
+export function withLabels(values: Variables, template: Template): Variables {
+  const read = template
+    .listVariables()
+    .flatMap(([name, member, key]) =>
+      name === 'monitor' && member === 'labels' && typeof key === 'string' ? [[key, null]] : [],
+    );
+  const labels = {
+    ...(Object.fromEntries(read) as Record<string, null>),
+    ...values.monitor.labels,
+  };
+  return { ...values, monitor: { ...values.monitor, labels } };
+}
+
+/** Null for a message that keeps the standard words. A critical alert of a source or of regions is no mere warning. */
+export function classify({ kind, status, severity }: Variables): WordedMessage | null {
+  if (kind === 'outage') return status === 'firing' ? 'down' : status === 'resolved' ? 'up' : null;
+  return kind === 'warning' && status === 'firing' && isWorse('error', severity) ? 'warning' : null;
+}
+
+/** Without the database, outages have the form of a notice. `first` is absent in one that an earlier release has queued. */
+export function findUnrecorded(message: SingleMessage) {
+  if (!('topic' in message) || message.topic !== 'outage.unrecorded') return null;
+  const { subjects, outages = [] } = message;
+  const others = outages.reduce((sum, { others: more }) => sum + more, subjects.length - 1);
+  const [one] = outages;
+  const first = one && { ...one, monitor: { ...one.monitor, name: writeFullName(one.monitor) } };
+  return { first, count: subjects.length, others };
+}
+
 /** For what is no monitor: an SLO, the alert of a source, or the monitoring itself. */
 function nameSubject(message: SingleMessage): string {
   if ('slo' in message) return message.name;
+  if ('topic' in message && message.topic === 'outage.unrecorded') return message.subjects[0] ?? '';
   return 'monitor' in message ? message.monitor.name : 'TrustMonitor';
 }
 
 function readKind(message: SingleMessage): Variables['kind'] {
-  if (isIncident(message)) return 'outage';
+  if (isIncident(message)) {
+    // A degraded monitor is up.
+    const isDegraded = message.verdict === 'degraded' && message.type !== 'incident.resolved';
+    return isDegraded ? 'warning' : 'outage';
+  }
+  if (findUnrecorded(message) !== null || 'continuedAs' in message) return 'outage';
   if (isFlapping(message)) return 'flapping';
   return 'monitor' in message ? 'warning' : 'notice';
 }
@@ -78,11 +121,11 @@ function readKind(message: SingleMessage): Variables['kind'] {
 function readStatus(story: Story, message: SingleMessage): Variables['status'] {
   if (story.alert === 'acknowledge') return 'acknowledged';
   if (story.alert !== 'close') return 'firing';
-  return isRecovery(story) && (!isIncident(message) || isAllClear(message)) ? 'resolved' : 'ended';
+  return isRecovery(story) && hasRecovered(message) ? 'resolved' : 'ended';
 }
 
-/** Checks have seen it up, and with it all that the message speaks for. */
-function isAllClear({ verdict, trace, others, end }: IncidentMessage): boolean {
-  if ((others?.down ?? 0) > 0 || (trace === null && verdict !== 'up')) return false;
-  return end?.monitors.every(({ how }) => how === 'recovered') ?? true;
+function hasRecovered(message: SingleMessage): boolean {
+  if (isIncident(message)) return isAllClear(message);
+  // An outage in another form says so itself, or is not known to be up.
+  return readKind(message) !== 'outage' || findUnrecorded(message)?.first?.isAllClear === true;
 }

@@ -2,10 +2,9 @@
 import {
   cleanText,
   identifySource,
-  isValuesResult,
   MAX_VALUE_CHARS,
   readTextValues,
-  uuid7Time,
+  readValueFlaws,
   type Result,
 } from '@trustmonitor/protocol';
 import {
@@ -15,17 +14,16 @@ import {
   type WarningDetails,
   type WarningEvent,
 } from '../kind.ts';
+import { listReports } from '../values/reports.ts';
 import {
   findDisagreement,
   keepOfValue,
+  NOTHING,
   trackValue,
   type Reading,
   type Tracked,
 } from '../values/track-value.ts';
 import { describeDisagreement, describeFinding } from '../values/words.ts';
-
-/** Beyond two intervals and this, a reading comes from an agent's backlog. */
-const LATE_MS = 10_000;
 
 interface Named {
   readonly name: string;
@@ -92,24 +90,20 @@ function judgeValues(
 
 const isSame = (a: Named, b: Named): boolean => a.name === b.name && a.source === b.source;
 
-/** Oldest first. A region that answers after the others have decided is a round behind. */
-function listReports({ monitor, round, results }: SeenRound): Result[] {
-  const oldestMs = round.openedAt - 2 * monitor.intervalMs - LATE_MS;
-  return results
-    .filter((result) => isValuesResult(result) && uuid7Time(result.round) >= oldestMs)
-    .toSorted((a, b) => (a.round < b.round ? -1 : 1));
-}
-
 function listReadings(reports: readonly Result[], value: Named): Reading[] {
   return reports.flatMap((report) => {
     const found = readTextValues(report).find((one) => isSame(one, value));
-    if (found === undefined) return [];
+    const { region, round } = report;
+    if (found === undefined) {
+      const flaw = readValueFlaws(report).find((one) => isSame(one, value));
+      return flaw?.why === 'missing' ? { region, round, ...NOTHING } : [];
+    }
     // PostgreSQL refuses some characters.
     const [digest, text] = [
       cleanText(found.digest),
       cleanText(found.text.slice(0, MAX_VALUE_CHARS)),
     ];
-    return { region: report.region, round: report.round, digest, text };
+    return { region, round, digest, text };
   });
 }
 

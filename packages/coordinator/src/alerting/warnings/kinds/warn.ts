@@ -1,12 +1,14 @@
-/** A line of the monitor's `warn` fails. Each line has its own warning. */
+/** A line of the monitor's `warn` fails, or a value is beyond a limit. Each has its own warning. */
 import { isMistimed, warningsOf } from '@trustmonitor/protocol';
 import type { WarningDetails } from '../kind.ts';
 import { lastingAcrossRestarts } from '../lasting.ts';
+import { findBreaches } from '../values/limits.ts';
 
 export const WARN = lastingAcrossRestarts({
   name: 'warn',
   isOfAnyAddress: true,
-  look: ({ monitor, results }) => {
+  look: (seen) => {
+    const { monitor, results } = seen;
     const answers = results.filter(({ final, outcome }) => final && outcome === 'up');
     if (answers.length === 0) return undefined;
     const judgesTime = monitor.warn?.some(({ subject }) => subject === 'latency') === true;
@@ -25,6 +27,6 @@ export const WARN = lastingAcrossRestarts({
         });
       }
     }
-    return [...problems.values()];
+    return [...problems.values(), ...findBreaches(seen)];
   },
 });

@@ -9,7 +9,8 @@
  *
  * A region moves when it reads another text than before. It is steady once it has read one text for the monitor's
  * confirming rounds, and needs more of them after it has gone back and forth, as during a rolling deployment.
- * A region that reads something else than the agreed text is apart. A round without the value changes nothing.
+ * A region that reads something else than the agreed text is apart. A round without a reading changes nothing.
+ * That the value is not there is a reading too, but it counts only once a region has had it as often in a row as a change needs.
  */
 import { HOUR_MS, type Member, type Monitor, type Uuid7 } from '@trustmonitor/protocol';
 
@@ -26,6 +27,9 @@ export interface Text {
   readonly digest: string;
   readonly text: string;
 }
+
+/** The reading of a response that lacks the value. No text is empty. */
+export const NOTHING: Text = { digest: 'nothing', text: '' };
 
 interface Streak extends Text {
   readonly formerDigest?: string | undefined;
@@ -44,6 +48,8 @@ export interface RegionView {
   readonly apartSinceMs?: number | undefined;
   /** Not stored, so absent after a restart. */
   readonly streak?: Streak | undefined;
+  /** Its latest readings, while they are all `NOTHING` and too few to count. Not stored either. */
+  readonly absences?: readonly Reading[] | undefined;
 }
 
 interface Agreed extends Text {
@@ -87,12 +93,25 @@ export function trackValue(
     const view = before.views.find((one) => one.region === region) ?? { region };
     const missed = view.streak && { ...view.streak, missedRounds: view.streak.missedRounds + 1 };
     const own = readings.filter((one) => one.region === region);
-    const streak = own.reduce<Streak | undefined>((so, one) => extend(so, one, rules), missed);
-    return { ...view, streak };
+    return own.reduce((so, one) => takeReading(so, one, rules), {
+      ...view,
+      streak: missed,
+    } as RegionView);
   });
   const { tracked, ...found } = settle({ ...before, views }, rules);
   const marked = views.map((view) => ({ ...view, apartSinceMs: apartSince(view, tracked, rules) }));
   return { tracked: { ...tracked, views: marked }, ...found };
+}
+
+/** An element that is missing in every second response is neither a change nor a move. */
+function takeReading(view: RegionView, reading: Reading, rules: Rules): RegionView {
+  const { streak, absences = [] } = view;
+  if (reading.round <= (absences.at(-1)?.round ?? '')) return view;
+  const isNewlyAbsent = reading.digest === NOTHING.digest && streak?.digest !== NOTHING.digest;
+  const counted = isNewlyAbsent ? [...absences, reading] : [reading];
+  if (isNewlyAbsent && counted.length < leastReadings(rules)) return { ...view, absences: counted };
+  const extended = counted.reduce<Streak | undefined>((so, one) => extend(so, one, rules), streak);
+  return { ...view, streak: extended, absences: undefined };
 }
 
 /** One reading says nothing about whether the next is the same. */
@@ -155,7 +174,9 @@ function settle(tracked: Tracked, rules: Rules): { tracked: Tracked; finding?: F
   const calm = { ...tracked, isVolatile: undefined };
   if (agreed === undefined)
     return { tracked: { ...calm, agreed: { digest, text, atMs: nowMs, quickChanges: 0 } } };
-  if (digest === agreed.digest) return { tracked: calm };
+  // Agents of 0.10.0 keep less of a long text.
+  const kept = text.length > agreed.text.length ? { ...agreed, text } : agreed;
+  if (digest === agreed.digest) return { tracked: { ...calm, agreed: kept } };
   const isQuick = !isVolatile && nowMs - agreed.atMs < limitMs;
   // The last old servers of a rolling deployment look like a rollback.
   if (isQuick && digest === agreed.formerDigest) return { tracked };

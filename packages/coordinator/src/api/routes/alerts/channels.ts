@@ -66,7 +66,7 @@ export function channelRoutes(app: Router, context: ApiContext): void {
   api.post('/v1/wording/preview', {
     scope: 'incidents:read',
     teams: 'filtered',
-    summary: 'Show a wording of alerts on the latest outage and its recovery',
+    summary: 'Show a wording of alerts on the latest outage, its recovery and a warning',
     body: WordingPreviewInput,
     response: { 200: WordingPreview },
     handler: (request) => previewWording(database, request.body, reachIn(request), context.clock()),
