@@ -1,5 +1,10 @@
 /** The own titles and texts of an outage, its recovery and a warning, each above its preview. */
-import { WORDED_MESSAGES, WORDING_FIELDS, type WordingField } from '@trustmonitor/protocol';
+import {
+  WORDED_MESSAGES,
+  WORDING_FIELDS,
+  type WordingField,
+  type WordingPreview,
+} from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { ApiProblem, Unchecked, write } from '../api/client.ts';
 import { useLastSeen, useRead } from '../api/resource.ts';
@@ -36,11 +41,7 @@ function usePreview(question: Fields | null) {
   return { answer: read.error === null ? last : null, error: read.error, isOutdated };
 }
 
-const MESSAGES = {
-  down: { name: 'Outage', preview: 'outage' },
-  up: { name: 'Recovery', preview: 'recovery' },
-  warning: { name: 'Warning', preview: 'warning' },
-} as const;
+const NAMES = { down: 'Outage', up: 'Recovery', warning: 'Warning' };
 
 const unlessEmpty = (fields: Fields) => (Object.keys(fields).length === 0 ? undefined : fields);
 
@@ -72,19 +73,12 @@ export function WordingFields({ value, onValue, errorAt, channel }: Props) {
     return <Field key={below} {...props} placeholder={placeholder} spellCheck={false} />;
   };
   const isRefused = error instanceof ApiProblem && error.fields.length > 0;
-  const sources = {
-    down: answer?.incident ? 'Your latest outage' : 'An example outage',
-    up: 'Its recovery',
-    warning: 'An example warning',
-  };
   return (
     <div className="wording" onFocus={() => setVisited(true)}>
       <div className="wording-messages">
         {WORDED_MESSAGES.map((message) => (
           <div key={message}>
-            {WORDING_FIELDS.map((field) =>
-              input(`${MESSAGES[message].name} ${field}`, field, message),
-            )}
+            {WORDING_FIELDS.map((field) => input(`${NAMES[message]} ${field}`, field, message))}
           </div>
         ))}
       </div>
@@ -95,17 +89,7 @@ export function WordingFields({ value, onValue, errorAt, channel }: Props) {
       </p>
       <div role="group" aria-label="Preview" aria-live="polite" aria-busy={isOutdated}>
         {error !== null && !isRefused && <p className="muted">No preview: {error.message}</p>}
-        {answer !== null && (
-          <div className="wording-messages wording-preview">
-            {WORDED_MESSAGES.map((message) => (
-              <div key={message} className="paged">
-                <p className="muted">{sources[message]}</p>
-                <strong>{answer[MESSAGES[message].preview].title}</strong>
-                {hasText && <p>{answer[MESSAGES[message].preview].text}</p>}
-              </div>
-            ))}
-          </div>
-        )}
+        {answer !== null && <Preview answer={answer} hasText={hasText} />}
       </div>
       {WORDING_FIELDS.map((field) => {
         const scope = wording[field] === undefined ? undefined : answer?.scopes[field];
@@ -114,6 +98,23 @@ export function WordingFields({ value, onValue, errorAt, channel }: Props) {
           : `For all messages, if it has the standard ${field}: [Staging] {{ ${field} }}`;
         return input(`Shared ${field}`, field, undefined, hint);
       })}
+    </div>
+  );
+}
+
+function Preview(props: { readonly answer: WordingPreview; readonly hasText: boolean }) {
+  const { incident, outage, recovery, warning } = props.answer;
+  const which = incident === null ? 'An example outage' : 'Your latest outage';
+  const messages = { [which]: outage, 'Its recovery': recovery, 'An example warning': warning };
+  return (
+    <div className="wording-messages wording-preview">
+      {Object.entries(messages).map(([name, message]) => (
+        <div key={name} className="paged">
+          <p className="muted">{name}</p>
+          <strong>{message.title}</strong>
+          {props.hasText && <p>{message.text}</p>}
+        </div>
+      ))}
     </div>
   );
 }
