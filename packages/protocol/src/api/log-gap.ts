@@ -1,6 +1,6 @@
 import Type, { type Static } from 'typebox';
 import { LogGap, RingCover } from '../evidence-schemas/continuity.ts';
-import { Count, Nullable, Slug, Strict } from '../schema.ts';
+import { Count, Nullable, Slug, Strict, Timestamp, Uuid7 } from '../schema.ts';
 
 /** Versions of the key ring that the backup lacked, and that witnesses gave back. */
 const RecoveredRings = Strict({
@@ -34,3 +34,9 @@ export const LogGapResource = Strict({
   revokedKeys: Type.Array(Type.String()),
 });
 export type LogGapResource = Static<typeof LogGapResource>;
+
+/** The incidents that late results had signed again without their first failure, and whose records now state it. */
+export const MovedStartsResource = Strict({
+  declared: Type.Array(Strict({ incident: Uuid7, monitor: Slug, beganAt: Timestamp })),
+});
+export type MovedStartsResource = Static<typeof MovedStartsResource>;

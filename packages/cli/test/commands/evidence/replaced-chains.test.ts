@@ -45,6 +45,27 @@ test.each<[string, string, number, number, RegExp]>([
 });
 
 test.each([
+  [100, /declared: one began at 1970-01-01T00:01:40.000Z/],
+  [110, /leave out a signed failure/],
+])(
+  'a later start needs a note that reaches back to the failure, and it names %i',
+  (fromS, said) => {
+    const note = formatGapNote({
+      kind: 'restated',
+      from: formatTimestamp(fromS * 1_000),
+      to: null,
+    });
+    const again: Step[] = [
+      ['amend', 300, REPLACED],
+      ['open', 120],
+      ['resolve', 200],
+      ['amend', 400, note],
+    ];
+    expect(audit([...FIRST, ...again])).toMatch(said);
+  },
+);
+
+test.each([
   [145, /signed again with late results: 1/],
   [155, /leave out a signed failure/],
 ])('a failure after the new end needs an incident, and the next begins at %i', (fromS, said) => {

@@ -2,11 +2,10 @@
  * Moves the ends of an incident to where late rounds put them. A chain of records only grows, and its first and last
  * record date the outage. So the chain is closed with a note, and signed again with the late votes. Both stay in the log.
  */
-import { parseStatement, payloadOf, signRecord, type Signer } from '@trustmonitor/evidence';
+import { signRecord, type Signer } from '@trustmonitor/evidence';
 import {
   formatGapNote,
   formatTimestamp,
-  PAYLOAD_TYPES,
   readGapNote,
   type IncidentStatement,
   type Uuid7,
@@ -29,6 +28,7 @@ import {
   type StoredRecord,
 } from '../../platform/store/records.ts';
 import { relinkCorrection } from '../timeline/corrections-table.ts';
+import { findFirstFailureMs, readStatement } from './first-failure.ts';
 import { redateIncident, updateKind } from './gap-table.ts';
 import type { KnownIncident } from './gap.ts';
 import { listSetAside } from './later-updates.ts';
@@ -53,10 +53,13 @@ export interface LateSteps {
 export async function redate(
   tx: Queryable,
   incident: KnownIncident,
-  { start, updates, end }: LateSteps,
+  { start: before, updates, end }: LateSteps,
   deps: RedatingDeps,
 ): Promise<Loggable[]> {
   const former = await selectRecords(tx, incident.id);
+  // The opening may rest on a failure from before the gap, and then dates the outage better than the late rounds do.
+  const signedMs = findFirstFailureMs([...former, ...(await selectPending(tx, incident.id))]);
+  const start = (before[0]?.effect.rounds[0]?.openedAt ?? 0) > signedMs ? [] : before;
   const late = [...start, ...updates, ...end];
   // Without updates that replace them, those that were set aside give way to a recovery in this transaction.
   const staysOpen = updates.length > 0 || listSetAside(incident).length === 0;
@@ -85,7 +88,7 @@ export async function redate(
     unsigned: lacksStart || lacksEnd ? lacking : undefined,
   } as const;
   await redateIncident(tx, incident, redating, deps.clock());
-  const isDown = late.some(({ effect }) => effect.verdict === 'down');
+  const isDown = [...before, ...late].some(({ effect }) => effect.verdict === 'down');
   await updateKind(tx, incident.id, isDown ? 'down' : incident.kind);
   if (signer === null) return [];
   const steps = { start: signsStart ? start : [], updates, end, keptUntilMs: incident.settledMs };
@@ -134,9 +137,6 @@ export async function signRestatement(
   const record = signAmendment(chain.last, reason, deps, { keepsOpen });
   return extendChains(tx, [{ chain, record }], deps.isDateDoubtful);
 }
-
-const readStatement = ({ envelope }: StoredRecord): IncidentStatement =>
-  parseStatement(payloadOf(envelope, PAYLOAD_TYPES.record));
 
 type SigningDeps = RedatingDeps & { readonly signer: Signer };
 

@@ -66,6 +66,15 @@ export async function selectNamedRecords(
   return rows.map(toStored);
 }
 
+/** The first record of each chain that has been replaced. It reads the whole table. */
+export async function selectReplacedOpenings(db: Queryable): Promise<StoredRecord[]> {
+  const { rows } = await db.query<Row>(
+    `select encode(digest, 'hex') as digest, replaced_in as incident, step_number, step, envelope, recorded_at
+       from record where replaced_in is not null and step = 'open'`,
+  );
+  return rows.map(toStored);
+}
+
 /** Takes them out of the incident's chain, which can then begin again. */
 export async function retireRecords(tx: Queryable, incident: Uuid7): Promise<void> {
   await tx.query('update record set incident = null, replaced_in = incident where incident = $1', [

@@ -210,8 +210,8 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
 const ELSEWHERE = [
   // Needs a log: test/e2e/outsider.test.ts.
   '/v1/keys/sigstore',
-  // Needs witnesses: test/e2e/log-gap.test.ts.
-  '/v1/log/gap',
+  // Need witnesses: test/e2e/log-gap.test.ts, and moved-starts.test.ts of the command line.
+  ...['/v1/log/gap', '/v1/log/moved-starts'],
   ...['/v1/agents/join', '/v1/join-tokens/{id}', '/v1/keyrings'],
   ...['/v1/agents/{agent}/credential', '/v1/agents/{agent}/revoke'],
   // Needs the root key: regions.test.ts.

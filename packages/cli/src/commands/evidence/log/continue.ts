@@ -1,6 +1,11 @@
 /** `trustmonitor log continue`: has the root sign the gap that a restore left in the log. */
 import { isOfUnknownSize } from '@trustmonitor/evidence';
-import { LogGapResource, TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
+import {
+  LogGapResource,
+  MovedStartsResource,
+  TrustMonitorError,
+  isTrustMonitorError,
+} from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectApi, type ApiClient } from '../../../platform/api/client.ts';
@@ -28,12 +33,30 @@ export function continueCommand(context: Context): Command {
     .addHelpText('after', NOTES)
     .action(async (options: ChangeOptions) => {
       await waitForStart(options, context);
+      await declareMovedStarts(options, context);
       await continueLog(options, context);
     });
 }
 
 const NOTES = `
-All later evidence shows that entries are missing. If a newer copy of the database exists, restore that instead.`;
+All later evidence shows that entries are missing. If a newer copy of the database exists, restore that instead.
+It also declares the true start of each incident whose records leave out a signed failure.`;
+
+async function declareMovedStarts(options: ChangeOptions, context: Context): Promise<void> {
+  const api = await connectApi(options, context.settings);
+  const { declared } = await api
+    .post('/v1/log/moved-starts', MovedStartsResource)
+    .catch((error: unknown) => {
+      // An earlier release has no such route.
+      if (isTrustMonitorError(error, 'not_found')) return { declared: [] };
+      throw error;
+    });
+  for (const { incident, monitor, beganAt } of declared) {
+    context.terminal.say(
+      `Late results had moved the start of incident ${incident} of ${monitor} past a signed failure. Its records now state that it began at ${beganAt}.`,
+    );
+  }
+}
 
 /** Does nothing if the witnesses agree with the log. Throws `evidence.pending` if too few answer. */
 export async function continueLog(options: ChangeOptions, context: Context): Promise<void> {

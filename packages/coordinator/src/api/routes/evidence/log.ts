@@ -4,6 +4,7 @@ import {
   CheckpointResource,
   Envelope,
   LogGapResource,
+  MovedStartsResource,
   PageOf,
   PageQuery,
   Sha256Hex,
@@ -31,6 +32,7 @@ import { noLog } from '../../../history/evidence/evidence.ts';
 import { findGap } from '../../../history/evidence/gap/find-gap.ts';
 import { selectRecoveredRecord } from '../../../history/evidence/log/gap-table.ts';
 import { measureWitnesses } from '../../../history/evidence/log/witness-margin.ts';
+import { declareMovedStarts } from '../../../history/late-rounds/moved-starts.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
 import { requireAuditable } from '../../http/released/auditors.ts';
 import { stopHolding } from '../../../platform/store/held-commit.ts';
@@ -134,6 +136,19 @@ function gapRoute(app: Router, context: ApiContext): void {
       'Stores the incident records that they give back, and returns the statement of missing entries for the root to sign.',
     response: { 200: LogGapResource },
     handler: () => stopHolding().then(search),
+  });
+  endpoints(app, 'log').post('/v1/log/moved-starts', {
+    scope: 'keys:write',
+    operationId: 'declareMovedStarts',
+    summary: 'Declare the starts that late results have moved past a signed failure',
+    description:
+      'Signs a note with the true start into each such incident, so that the audit passes.',
+    response: { 200: MovedStartsResource },
+    handler: async ({ actor }) => {
+      if (context.transparency === null) throw noLog();
+      await stopHolding();
+      return { declared: await declareMovedStarts(context, actor) };
+    },
   });
 }
 

@@ -43,6 +43,8 @@ export class IncidentChains {
     index: number;
     at: string;
   })[] = [];
+  /** By incident: the first signed failure that a new chain has begun after. */
+  readonly #dropped = new Map<string, { readonly index: number; readonly at: string }>();
   #count = 0;
   #reports = 0;
   #replaced = 0;
@@ -91,11 +93,10 @@ export class IncidentChains {
   ): void {
     const failed = former.filter((one) => one.step === 'open' || one.step === 'update');
     const beganAt = rounds[0]?.openedAt ?? '';
-    if (
-      step === 'open' &&
-      failed.some((one) => one.rounds.some(({ openedAt }) => openedAt < beganAt))
-    )
-      this.#faultLeftOut(index, incident);
+    const [first = beganAt] = failed
+      .flatMap((one) => one.rounds.map(({ openedAt }) => openedAt))
+      .toSorted();
+    if (step === 'open' && first < beganAt) this.#dropped.set(incident, { index, at: first });
     for (const one of failed) {
       const at = one.rounds.at(-1)?.openedAt ?? '';
       if (resolvedAt !== null && at > resolvedAt)
@@ -114,8 +115,26 @@ export class IncidentChains {
     }
   }
 
-  #faultLeftOut(index: number, incident: string): void {
-    this.#fault(index, `the new records of incident ${incident} leave out a signed failure`);
+  /** Returns the incidents whose newest chain has taken such a failure back, by a note or by its votes. */
+  #checkDropped(): string[] {
+    const declared: string[] = [];
+    for (const [incident, { index, at }] of this.#dropped) {
+      const steps = this.#heads.get(incident)?.steps ?? [];
+      const starts = [findRestatement(steps)?.from, steps[0]?.rounds[0]?.openedAt];
+      if (starts.some((from) => from !== undefined && from <= at))
+        declared.push(`${incident} began at ${at}`);
+      else
+        this.#faultLeftOut(
+          index,
+          incident,
+          ', which its operator has not declared by `log continue`',
+        );
+    }
+    return declared;
+  }
+
+  #faultLeftOut(index: number, incident: string, more = ''): void {
+    this.#fault(index, `the new records of incident ${incident} leave out a signed failure${more}`);
   }
 
   /**
@@ -156,7 +175,12 @@ export class IncidentChains {
   finish(): void {
     this.#checkMoved();
     const again = this.#replaced === 0 ? '' : `; signed again with late results: ${this.#replaced}`;
-    const detail = `${this.#count} records of ${this.#heads.size} incidents${again}`;
+    const declared = this.#checkDropped();
+    const moved =
+      declared.length === 0
+        ? ''
+        : `; moved past a signed failure, and declared: ${declared.join(', ')}`;
+    const detail = `${this.#count} records of ${this.#heads.size} incidents${again}${moved}`;
     this.#findings.done('incident.chain', detail);
     const reports = plural(this.#reports, 'report');
     this.#findings.done('report.complete', `${reports}, each with all incidents logged before it`);
