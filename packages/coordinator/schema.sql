@@ -576,7 +576,7 @@ begin
     values (coordinator_id, coordinator_name, broker_state, coordinator_version, true, true,
             clock_timestamp() + make_interval(secs => ttl_seconds))
     on conflict (id) do update set broker = excluded.broker, expires_at = excluded.expires_at
-    returning id, broker),
+    returning id, broker, broker_server as server, hears_quorum as "hearsQuorum"),
   renewed as (
     update shard set expires_at = clock_timestamp() + make_interval(secs => ttl_seconds)
      where owner = (select id from registered) returning id, owner, epoch, expires_at)
@@ -591,7 +591,7 @@ begin
          (select json_agg(one order by id)
             from (select * from registered
                    union all
-                  select id, broker from coordinator
+                  select id, broker, broker_server, hears_quorum from coordinator
                    where id <> coordinator_id
                      and expires_at > clock_timestamp() + make_interval(secs => ttl_seconds - live_seconds)) as one),
          false,
@@ -608,6 +608,15 @@ begin
      set resolved_at = greatest(opened_at, (new.message ->> 'at')::timestamptz), resolution = new.message ->> 'summary'
    where kind = 'burn' and subject = new.key and resolved_at is null;
   return null;
+end $function$;
+
+CREATE OR REPLACE FUNCTION public.send_signal(channel text, payload text)
+ RETURNS void
+ LANGUAGE plpgsql
+AS $function$
+begin
+  perform pg_notify(channel, payload);
+  raise info using errcode = 'TM002', message = channel, detail = payload;
 end $function$;
 
 CREATE OR REPLACE FUNCTION public.set_batch_seen()
@@ -709,7 +718,7 @@ CREATE OR REPLACE FUNCTION public.tell_alerts_changed()
  LANGUAGE plpgsql
 AS $function$
 begin
-  perform pg_notify('tm_alert', '');
+  perform send_signal('tm_alert', '');
   return null;
 end $function$;
 
@@ -719,7 +728,7 @@ CREATE OR REPLACE FUNCTION public.tell_member_changed()
 AS $function$
 begin
   if exists (select from monitor_revision where definition #>> '{check,heartbeat,periodMs}' = '0') then
-    perform pg_notify('tm_member', coalesce(new.monitor, old.monitor));
+    perform send_signal('tm_member', coalesce(new.monitor, old.monitor));
   end if;
   return null;
 end $function$;
@@ -729,7 +738,7 @@ CREATE OR REPLACE FUNCTION public.tell_monitor_changed()
  LANGUAGE plpgsql
 AS $function$
 begin
-  perform pg_notify('tm_monitor', new.id);
+  perform send_signal('tm_monitor', new.id);
   return null;
 end $function$;
 
@@ -1134,6 +1143,8 @@ CREATE TABLE coordinator (
   streams_journal boolean NOT NULL DEFAULT false,
   reads_signs_of_life boolean NOT NULL DEFAULT false,
   version smallint NOT NULL DEFAULT 6,
+  broker_server text,
+  hears_quorum boolean,
   CONSTRAINT coordinator_pkey PRIMARY KEY (id),
   CONSTRAINT coordinator_broker_check CHECK (broker = ANY (ARRAY['there'::text, 'doubtful'::text, 'away'::text]))
 );

@@ -2,7 +2,7 @@
 // @module-tag scenario
 // @module-tag timed
 import { setTimeout as pause } from 'node:timers/promises';
-import { startFaultProxy, type FaultProxy } from '@trustmonitor/testkit/faults';
+import { LOSSES, startFaultProxy, type FaultProxy, type Loss } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
@@ -67,18 +67,30 @@ async function outage(): Promise<void> {
   expect((await api.incidents('failing')).data).toHaveLength(data.length + 1);
 }
 
+/** With `dropped`, its machine vanishes, and nobody's connection is closed. */
+async function loseBroker(loss: Loss): Promise<void> {
+  if (loss === 'dropped') for (const way of ways.values()) way.down(loss);
+  await broker.kill();
+}
+
+async function restoreBroker(): Promise<void> {
+  await broker.startAgain();
+  for (const way of ways.values()) way.up();
+}
+
 const KILLS = { full: 50, fast: 1, unit: 'kills' };
-test(
-  'fault 1: the broker is killed -9 repeatedly',
-  async () => {
+test.each(LOSSES)(
+  'fault 1: the broker is killed -9 repeatedly, and packets are %s',
+  async (loss) => {
     const taken: number[] = [];
     const count = scaled('fault 1', KILLS);
     for (let i = 0; i < count; i++) {
       // In the middle of an incident, too.
       if (i === Math.floor(count / 2)) truth.set('failing', DOWN);
-      await broker.kill();
-      await broker.startAgain();
-      taken.push(await resumption('steady', promisedMs(10_000)));
+      await loseBroker(loss);
+      await restoreBroker();
+      // Only unanswered pings reveal a silent connection.
+      taken.push(await resumption('steady', promisedMs(loss === 'refused' ? 10_000 : 20_000)));
     }
     await verdict(world, 'failing', 'down', promisedMs(30_000));
     truth.set('failing', UP);
@@ -133,16 +145,17 @@ async function expectUsual(healedMs: number): Promise<void> {
 }
 
 const GONE = { full: 600, fast: 8, unit: 'seconds' };
-test(
-  'fault 4: the broker is down while a target fails',
-  async () => {
-    if (isLongRun) await watch(world, 'usual', USUAL);
+test.each(LOSSES)(
+  'fault 4: the broker is down while a target fails, and packets are %s',
+  async (loss) => {
+    const hasUsual = isLongRun && loss === 'refused';
+    if (hasUsual) await watch(world, 'usual', USUAL);
     const earlier = receiver.notifications.length;
     const downFor = scaled('fault 4', GONE) * 1_000;
     const began = performance.now();
-    await broker.kill();
+    await loseBroker(loss);
     truth.set('failing', DOWN);
-    if (isLongRun) truth.set('usual', DOWN);
+    if (hasUsual) truth.set('usual', DOWN);
     await until(
       'a message about the monitoring itself',
       () => receiver.notifications.slice(earlier).find(({ type }) => type === 'monitoring.unknown'),
@@ -153,11 +166,11 @@ test(
       receiver.notifications.slice(earlier).filter(({ monitor }) => monitor !== undefined),
     ).toEqual([]);
     await pause(Math.max(0, downFor - (performance.now() - began)));
-    await broker.startAgain();
+    await restoreBroker();
     const healed = performance.now();
     await incidentOf(world, 'failing', 'open', promisedMs(30_000));
     say('fault 4', `incident ${Math.round(performance.now() - healed)} ms after healing`);
-    if (isLongRun) await expectUsual(healed);
+    if (hasUsual) await expectUsual(healed);
     truth.set('failing', UP);
     await verdict(world, 'failing', 'up', promisedMs(60_000));
     await expectInvariants(world, 'fault 4', before);
@@ -194,14 +207,14 @@ test(
 );
 
 const FLAPPING = { full: 600, fast: 6, unit: 'seconds' };
-test(
-  'fault 15: links flap every 3 s',
-  async () => {
+test.each(LOSSES)(
+  'fault 15: links flap every 3 s, and packets are %s',
+  async (loss) => {
     const seconds = scaled('fault 15', FLAPPING);
     for (let i = 0; i < seconds / 3; i++) {
       const flapping = [...ways.values()].filter((_, at) => (at + i) % 2 === 0);
       for (const way of flapping) {
-        if (i % 4 < 2) way.down();
+        if (i % 4 < 2) way.down(loss);
         else way.inject({ resetPeer: { timeoutMs: 0 } });
       }
       await pause(1_500);

@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { verifyBundle } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { RootFile } from '@trustmonitor/protocol';
+import { LOSSES, type Loss } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { Rng } from '../sim/kernel/rng.ts';
@@ -36,8 +37,12 @@ const KINDS = [
   },
 ] as const;
 const SEEDS = listSeeds(scaled('failover', { full: 3, fast: 1, unit: 'seeds' }));
+const USUAL = { signsGapEarly: false, isPooled: false, losesLeader: false };
+/** vanished-primary.test.ts has the smallest twins in which packets are dropped. */
 const CASES = SEEDS.flatMap((seed) =>
-  KINDS.map((one) => ({ seed, signsGapEarly: false, isPooled: false, losesLeader: false, ...one })),
+  LOSSES.slice(0, isLongRun ? undefined : 1).flatMap((loss) =>
+    KINDS.map((one) => ({ seed, loss, ...USUAL, ...one })),
+  ),
 );
 const INTERVAL_MS = 2_000;
 /** When the replication stops, and how much is lost at most. */
@@ -64,15 +69,18 @@ const soon = <T>(what: string, look: Parameters<typeof until<T>>[1], everyMs = 2
   until(what, look, promisedMs(90_000), everyMs);
 
 test.for(CASES)(
-  'every outage is paged, escalates and resolves across an asynchronous failover $kind, seed $seed',
+  'every outage is paged, escalates and resolves across an asynchronous failover $kind, with packets $loss, seed $seed',
   { timeout: 1_200_000 },
-  async ({ seed, readOnlyMs: [least, most], signsGapEarly, isPooled, losesLeader }, { skip }) => {
+  async (
+    { seed, loss, readOnlyMs: [least, most], signsGapEarly, isPooled, losesLeader },
+    { skip },
+  ) => {
     if (isPooled && !hasPooler()) skip('pgbouncer is not installed');
     const rng = new Rng(seed, 'failover');
     const lostMs = rng.between(200, LOST_MS);
     const readOnlyMs = rng.between(least, most);
     const startedAt = performance.now();
-    const scene = await setUp(rng, CUT_AT_MS + lostMs + readOnlyMs / 2, isPooled);
+    const scene = await setUp(rng, CUT_AT_MS + lostMs + readOnlyMs / 2, isPooled, loss);
     const { sites, network } = scene;
     const expectFewChecks = countChecks(sites);
 
@@ -105,7 +113,12 @@ function drawLives(rng: Rng, lastMs: number): number[][] {
   return [...lasting, ...ending, [anyTime(), anyTime()].toSorted((a, b) => a - b)];
 }
 
-async function setUp(rng: Rng, lastChangeMs: number, isPooled: boolean): Promise<Scene> {
+async function setUp(
+  rng: Rng,
+  lastChangeMs: number,
+  isPooled: boolean,
+  loss: Loss,
+): Promise<Scene> {
   const channels = [await startReceiver(), await startReceiver()] as const;
   const sites: Site[] = [];
   for (const [i, changesAtMs] of drawLives(rng, lastChangeMs).entries()) {
@@ -119,7 +132,7 @@ async function setUp(rng: Rng, lastChangeMs: number, isPooled: boolean): Promise
         say(`step ${i}`, `${one.type} ${one.incident} ${one.summary}`);
     }
   });
-  const world = await startFailoverWorld(isPooled);
+  const world = await startFailoverWorld({ way: isPooled ? 'pooler' : 'address', loss });
   const put = async (path: string, body: object): Promise<void> =>
     expect(await world.network.api.call('PUT', `/v1/${path}`, body)).toMatchObject({ status: 200 });
   for (const [i, { url }] of channels.entries()) {
@@ -160,16 +173,10 @@ async function failOver(
   await sleep(lostMs);
   await Promise.all([scene.losePrimary(), losesLeader && scene.network.coordinator.end('SIGKILL')]);
   await sleep(readOnlyMs);
-  const before = (await scene.onStandby.rows<{ id: string }>('select id from coordinator')).map(
-    ({ id }) => id,
-  );
-  await scene.promote();
   // As its supervisor would: a coordinator exits while a pooler still holds back new connections.
   const restart = () => scene.network.startCoordinator().then(() => true);
-  if (losesLeader) await soon('the lost coordinator to start', restart);
-  await soon(
-    'both coordinators to reload',
-    async () => (await scene.onStandby.count('coordinator', 'id <> all($1)', [before])) >= 2,
+  await scene.promoteAndReload(
+    async () => losesLeader && soon('the lost coordinator to start', restart),
   );
 }
 

@@ -1,5 +1,5 @@
 /**
- * The database is away or read-only, and one of two coordinators may be lost with it. Incidents are then about to open,
+ * The database is away, drops its packets or is read-only, and one of two coordinators may be lost with it. Incidents are then about to open,
  * or have paged and wait for their next step. The soak adds seeded delays to these moments.
  */
 // @module-tag scenario
@@ -31,6 +31,7 @@ const FAULTS = [
   { database: 'read-only', loses: 'one', pagedIn: [] },
   { database: 'away', loses: 'no', pagedIn: [] },
   { database: 'away', loses: 'no', pagedIn: ['first', 'second'] },
+  { database: 'silent', loses: 'one', pagedIn: ['first'] },
 ] as const;
 
 const pair = await startPair({ isBundled: true });
@@ -96,14 +97,14 @@ async function expectInBoth(
   }
 }
 
-async function setDatabase(state: 'away' | 'read-only' | 'back'): Promise<void> {
+async function setDatabase(state: 'away' | 'silent' | 'read-only' | 'back'): Promise<void> {
   const name = admin.escapeIdentifier(admin.database ?? '');
   await admin.query(
     `alter database ${name} set default_transaction_read_only = ${state === 'read-only'}`,
   );
   for (const { database } of pair.ways.values()) {
-    database.down();
-    if (state !== 'away') database.up();
+    database.down(state === 'silent' ? 'dropped' : 'refused');
+    if (state === 'read-only' || state === 'back') database.up();
   }
 }
 

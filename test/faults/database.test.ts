@@ -6,7 +6,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import pg from 'pg';
 import type { Uptime } from '@trustmonitor/protocol';
-import { startFaultProxy } from '@trustmonitor/testkit/faults';
+import { LOSSES, startFaultProxy } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { Rng } from '../sim/kernel/rng.ts';
@@ -45,9 +45,9 @@ beforeEach(async () => {
 });
 
 const KILLS = { full: 20, fast: 2, unit: 'kills' };
-test(
-  'fault 19: PostgreSQL is killed -9 repeatedly',
-  async () => {
+test.each(LOSSES)(
+  'fault 19: PostgreSQL is killed -9 repeatedly, and packets are %s',
+  async (loss) => {
     const count = scaled('fault 19', KILLS);
     const taken: number[] = [];
     for (let i = 0; i < count; i++) {
@@ -55,8 +55,10 @@ test(
       truth.set('failing', i % 2 === 0 ? DOWN : UP);
       await truth.nextRequest('failing');
       const results = await sql.count('any_result');
+      if (loss === 'dropped') way.down(loss);
       await postgres.kill();
       await postgres.startAgain();
+      way.up();
       const began = performance.now();
       expect(await sql.count('any_result'), 'results after the crash').toBeGreaterThanOrEqual(
         results,
@@ -102,46 +104,50 @@ test(
   limitFor(STALL, 3_000),
 );
 
-test('an outage that begins and ends without the database counts as downtime', async () => {
-  const { receiver } = world;
-  const heard = (text: RegExp) =>
-    until(
-      `${text}`,
-      () => receiver.notifications.some(({ summary }) => text.test(summary)),
-      promisedMs(120_000),
+test.each(LOSSES)(
+  'an outage that begins and ends without the database counts as downtime, with packets %s',
+  async (loss) => {
+    const id = `unrecorded-${loss}`;
+    const { receiver } = world;
+    const heard = (text: RegExp) =>
+      until(
+        `${text}`,
+        () => receiver.notifications.some(({ summary }) => text.test(summary)),
+        promisedMs(120_000),
+      );
+    await watch(world, id, { interval: '3s', timeout: '3s' });
+    // The routing of such outages is read every five seconds.
+    await until(
+      'four rounds',
+      async () => (await sql.count('any_round', 'monitor = $1', [id])) >= 4,
     );
-  await watch(world, 'unrecorded', { interval: '3s', timeout: '3s' });
-  // The routing of such outages is read every five seconds.
-  await until(
-    'four rounds',
-    async () => (await sql.count('any_round', "monitor = 'unrecorded'")) >= 4,
-  );
-  way.down();
-  onTestFinished(() => way.up());
-  // Rounds that were open by now may still be stored.
-  for (let i = 0; i < 2; i += 1) await truth.nextRequest('unrecorded');
-  const failedAt = Date.now();
-  truth.set('unrecorded', DOWN);
-  await heard(/^unrecorded is down.*Not yet recorded/);
-  const pagedAt = Date.now();
-  await truth.nextRequest('unrecorded');
-  truth.set('unrecorded', UP);
-  const leastMs = Date.now() - pagedAt;
-  await heard(/No longer reported as down: unrecorded/);
-  const mostMs = Date.now() - failedAt;
-  way.up();
-  const downMs = await until(
-    'its downtime',
-    async () => {
-      const { body } = await api.call<Uptime>('GET', '/v1/monitors/unrecorded/uptime?window=1h');
-      return body.quorum?.timeMs.down;
-    },
-    promisedMs(60_000),
-  );
-  expect(downMs).toBeGreaterThan(leastMs);
-  expect(downMs).toBeLessThan(mostMs);
-  expect((await api.incidents('unrecorded')).data).toEqual([]);
-});
+    way.down(loss);
+    onTestFinished(() => way.up());
+    // Rounds that were open by now may still be stored.
+    for (let i = 0; i < 2; i += 1) await truth.nextRequest(id);
+    const failedAt = Date.now();
+    truth.set(id, DOWN);
+    await heard(new RegExp(`^${id} is down.*Not yet recorded`));
+    const pagedAt = Date.now();
+    await truth.nextRequest(id);
+    truth.set(id, UP);
+    const leastMs = Date.now() - pagedAt;
+    await heard(new RegExp(`No longer reported as down: ${id}`));
+    const mostMs = Date.now() - failedAt;
+    way.up();
+    const downMs = await until(
+      'its downtime',
+      async () => {
+        const { body } = await api.call<Uptime>('GET', `/v1/monitors/${id}/uptime?window=1h`);
+        return body.quorum?.timeMs.down;
+      },
+      promisedMs(60_000),
+    );
+    expect(downMs).toBeGreaterThan(leastMs);
+    expect(downMs).toBeLessThan(mostMs);
+    expect((await api.incidents(id)).data).toEqual([]);
+  },
+);
 
 const PAUSES = { full: 300, fast: 6, unit: 'pauses' };
 const LONGEST_MS = isLongRun ? 10_000 : 2_000;

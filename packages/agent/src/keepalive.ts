@@ -1,5 +1,5 @@
 /** Sends the coordinator keepalives, which also measure its clock. */
-import { requestBeat, type Bus } from '@trustmonitor/bus';
+import { requestBeat, ServerSearch, type Bus } from '@trustmonitor/bus';
 import {
   MAX_BEAT_PLUGINS,
   BUILT_IN_PLUGINS,
@@ -66,6 +66,8 @@ export interface Keepalives {
 }
 
 const TIMEOUT_MS = 1_500;
+/** Longer than coordinators wait before they leave a broker, so that the two do not pass each other. */
+const LEAVE_BROKER_AFTER_MS = 20_000;
 /** A line is logged whenever the skew crosses this limit. */
 const SKEW_LIMIT_MS = 1_000;
 
@@ -154,8 +156,9 @@ function compose(options: KeepaliveOptions, startedAt: string): Keepalive {
   };
 }
 
-/** Logs changes of reachability and skew, and calls `onCoordinatorBack`. */
-function reporter({ clock, onCoordinatorBack, log }: KeepaliveOptions) {
+/** Logs changes of reachability and skew, calls `onCoordinatorBack`, and leaves a broker over which none answers. */
+function reporter({ bus, clock, onCoordinatorBack, log }: KeepaliveOptions) {
+  const search = new ServerSearch(bus, LEAVE_BROKER_AFTER_MS);
   let wasAnswered: boolean | null = null;
   let skewed = false;
   return (answered: boolean): void => {
@@ -165,6 +168,7 @@ function reporter({ clock, onCoordinatorBack, log }: KeepaliveOptions) {
       if (answered && wasAnswered === false) onCoordinatorBack();
       wasAnswered = answered;
     }
+    if (search.note(answered)) log.warn({ server: bus.server }, 'trying another broker');
     const skewMs = clock.skewMs() ?? 0;
     if (Math.abs(skewMs) > SKEW_LIMIT_MS !== skewed) {
       skewed = !skewed;

@@ -60,4 +60,5 @@ export {
   sendWitnessRequest,
   type OnMalformed,
 } from './messages.ts';
+export { ServerSearch } from './server-search.ts';
 export { machineId } from './machine.ts';

@@ -15,7 +15,7 @@ import { errors, headers } from '@nats-io/transport-node/lib/nats-base-client.js
 import { finishesWithin, stretchIfStarved } from '@trustmonitor/timeouts';
 import { keyPairOf } from './nkeys.ts';
 import { tlsOptionsFor } from './tls.ts';
-import { connect } from './transport.ts';
+import { connect, skipCurrentServer } from './transport.ts';
 import { GatewayDialer } from './websocket.ts';
 
 export interface BusOptions {
@@ -55,6 +55,10 @@ export interface Delivery {
 
 export interface Bus {
   readonly connected: boolean;
+  /** Host and port of the broker that it is, or last was, connected to. */
+  readonly server: string;
+  /** Whether another connection may lead to another broker. In a cluster, one name can stand for several. */
+  readonly hasOtherServers: boolean;
   /** This client's address, as the broker sees it. */
   readonly address: string | null;
   /** The version of the broker that it is, or last was, connected to. */
@@ -78,6 +82,8 @@ export interface Bus {
   flush(): Promise<void>;
   /** Flushes, then reconnects with the newest credential. Never rejects. */
   reconnect(): Promise<void>;
+  /** The same, beginning with the next broker. */
+  switchServer(): Promise<void>;
   /** Drains and closes the connection. */
   close(): Promise<void>;
 }
@@ -223,7 +229,13 @@ function wrap(connection: NatsConnection, refusals: Refusals, options: Dialling)
     else if (status.type !== 'error') refusals.reset();
     onStatus(status);
   });
-  return {
+  const bus: Bus = {
+    get server() {
+      return gateway ? url : connection.getServer();
+    },
+    get hasOtherServers() {
+      return url.includes(',') || connection.info?.cluster !== undefined;
+    },
     get connected() {
       return connected && !connection.isClosed();
     },
@@ -268,14 +280,21 @@ function wrap(connection: NatsConnection, refusals: Refusals, options: Dialling)
       connected = false;
       await connection.reconnect();
     },
-    async close() {
-      if (connection.isClosed()) return;
-      // Draining needs a reply, which a disconnected broker never sends.
-      const drained = connected ? connection.drain() : Promise.reject(new Error('disconnected'));
-      const isDrained = await finishesWithin(CLOSE_LIMIT_MS, drained).catch(() => false);
-      if (!isDrained) await connection.close();
+    switchServer() {
+      skipCurrentServer(connection);
+      return bus.reconnect();
     },
+    close: () => drainAndClose(connection, connected),
   };
+  return bus;
+}
+
+async function drainAndClose(connection: NatsConnection, isConnected: boolean): Promise<void> {
+  if (connection.isClosed()) return;
+  // Draining needs a reply, which a disconnected broker never sends.
+  const drained = isConnected ? connection.drain() : Promise.reject(new Error('disconnected'));
+  const isDrained = await finishesWithin(CLOSE_LIMIT_MS, drained).catch(() => false);
+  if (!isDrained) await connection.close();
 }
 
 /** False in the last moments of a connection that is being closed. */

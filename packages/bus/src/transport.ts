@@ -47,6 +47,12 @@ class RacingTransport extends NodeTransport {
   }
 }
 
+/** After its first connection, the client would come back to the same server before it tries the next. */
+export function skipCurrentServer(connection: NatsConnection): void {
+  const { servers } = (connection as NatsConnectionImpl).protocol;
+  if (servers.getServers()[0] === servers.getCurrentServer()) servers.selectServer();
+}
+
 export function connect(options: Options): Promise<NatsConnection> {
   setTransportFactory({ factory: () => new RacingTransport() });
   return NatsConnectionImpl.connect({ ...options, resolve: false });

@@ -28,9 +28,11 @@ import type { DecisionLoop } from './core/loop/decision-loop.ts';
 import { whyIdle } from './core/loop/liveness.ts';
 import { launch } from './foundations.ts';
 import type { Closing } from './platform/runtime/closing.ts';
+import type { LastHost } from './platform/store/connector.ts';
 
 /** What has happened outside the database, and so outlasts a reload of the coordinator's parts. */
 export interface Lasting {
+  readonly lastHost: LastHost;
   readonly pings: HeldPings;
   /** The newest cosigned checkpoints. */
   readonly citedNotes: string[];
@@ -213,7 +215,7 @@ async function openWatch(
         const monitors = deps.loop().refusedMonitors;
         return monitors.size === 0 ? null : { why: 'the database refuses its checks', monitors };
       },
-      hearsMostRegions: () => own.hearsMostRegions,
+      hearsMostRegions: () => deps.roster.hearsMostRegions === true,
       onStored() {
         deps.router.wake();
         deps.outbox.readAnswers();

@@ -4,6 +4,7 @@ import type { Run } from './fleet/clocks/index.ts';
 import type { Clocks, TimeDoubts } from './platform/runtime/clock.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { openFoundations, type Foundations } from './foundations.ts';
+import type { LastHost } from './platform/store/connector.ts';
 import type { TaskDeps } from './platform/leases/leader-tasks.ts';
 
 export interface Common extends Foundations, TaskDeps, Clocks {
@@ -18,9 +19,10 @@ export async function openCommon(
   config: CoordinatorConfig,
   log: Logger,
   run: Run,
+  lastHost: LastHost,
   statementTimeoutMs: number | undefined,
 ): Promise<Common> {
-  const foundations = await openFoundations(config, run, log, statementTimeoutMs);
+  const foundations = await openFoundations(config, run, lastHost, log, statementTimeoutMs);
   const { network, retention, publicUrl: apiUrl } = config;
   const { time } = run;
   const { clock, settled } = time;

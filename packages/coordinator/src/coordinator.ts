@@ -68,6 +68,7 @@ export async function startCoordinator(
 ): Promise<RunningCoordinator> {
   let started: Started;
   const lasting: Lasting = {
+    lastHost: { name: null },
     pings: new Map(),
     citedNotes: [],
     sent: new SentPages(),
@@ -100,7 +101,9 @@ async function start(
   { leaseTimes, statementTimeoutMs, selfCheckTimes = SELF_CHECK_TIMES }: CoordinatorOptions,
 ): Promise<Started> {
   const { closing } = run;
-  const common = await openCommon(config, log, run, statementTimeoutMs);
+  const common = await openCommon(config, log, run, lasting.lastHost, statementTimeoutMs);
+  // What is left cannot wait: it begins with all that the previous parts knew.
+  await run.previous?.stopWork();
   closing.add(await keepCitedNotes(common, lasting.citedNotes));
   const { database, bus, keyRings, retention, isOnTrial, calm, clock, settled } = common;
   // The loop is built last, and earlier parts reach it through functions.
@@ -139,7 +142,7 @@ async function start(
   ];
 
   // Schedule, dispatch, intake, decide, record: the loop over this coordinator's shards.
-  const thread = openThread(config, run, statementTimeoutMs, () => loop.monitors.size);
+  const thread = openThread(common, run, statementTimeoutMs, () => loop.monitors.size);
   const newest = new NewestResults(config.metrics.monitors);
   const { loop, anomalies, startLoop }: WiredLoop = wireLoop(common, config, {
     ...fleet,
@@ -170,7 +173,7 @@ async function start(
   // The API starts last, when everything that it serves is ready.
   const parts = { loop, anomalies, fleet, alerting, borrowed, listening };
   const running = { ...parts, lasting, newest, remoteWrite };
-  return { url: await serve(common, config, closing, running), own, loop };
+  return { url: await serve(common, config, run, running), own, loop };
 }
 
 /** Who follows the loop's decisions. */
@@ -214,17 +217,18 @@ function announceChanges(
 }
 
 function openThread(
-  { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
-  { time, closing }: Run,
+  { address: { url, urlFile, lastHost } }: Common,
+  { time, closing, outdated }: Run,
   statementTimeoutMs: number | undefined,
   countMonitors: () => number,
 ): HistoryThread {
   const thread = new HistoryThread({
-    settings: { url, urlFile, statementTimeoutMs },
+    settings: { url, urlFile, lastHost, statementTimeoutMs },
     time,
     countMonitors,
   });
   closing.add(() => thread.stop());
+  outdated.addEventListener('abort', () => void thread.stop());
   return thread;
 }
 

@@ -23,6 +23,9 @@ import { Credentials } from './core/agents/credentials.ts';
 import { Enrolment } from './fleet/enrolment/enrolment.ts';
 import { requireFreePort } from './api/listen.ts';
 import { BrokerLink } from './platform/leases/broker-link.ts';
+import { SignalRelay } from './platform/leases/signal-relay.ts';
+import type { DatabaseAddress, LastHost } from './platform/store/connector.ts';
+import { DatabaseSockets } from './platform/store/sockets.ts';
 import { Expiries, type ExpiriesDeps } from './alerting/self-monitoring/expiry/expiries.ts';
 import { KeyRingPoller } from './core/keys/keyring-poller.ts';
 import { loadKeyRings, type KeyRings } from './core/keys/keyrings.ts';
@@ -32,7 +35,12 @@ import { dismissUnlisted } from './manage/sign-in/oidc/people.ts';
 import { PingAddresses } from './fleet/heartbeats/addresses.ts';
 import { openPushKey } from './fleet/heartbeats/key.ts';
 import { openSecretBox, type SecretBox } from './platform/runtime/secret-box.ts';
-import { openDatabase, type Database, type Pool } from './platform/store/database.ts';
+import {
+  openDatabase,
+  type Database,
+  type DatabaseOptions,
+  type Pool,
+} from './platform/store/database.ts';
 import type { Registration } from './platform/leases/coordinators-table.ts';
 import type { Lane } from './platform/store/lanes.ts';
 import { onNetworkTime } from './platform/store/network-time.ts';
@@ -67,6 +75,10 @@ export interface Foundations extends CalmDeps {
   readonly pool: Pick<Pool, 'inLane' | 'countWaiting' | 'findCongestion' | 'findConnectionFault'>;
   /** Keeps both `pool` and `leaseDatabase` from a database that has gone back. */
   readonly guard: RewindGuard;
+  /** For further connections to the same server. */
+  readonly address: DatabaseAddress;
+  readonly sockets: DatabaseSockets;
+  readonly signals: SignalRelay;
   readonly keyRings: KeyRings;
   /** The key that records are signed with. */
   readonly reportKey: ReportKey;
@@ -104,19 +116,17 @@ export async function launch<T extends LeaderTask>(component: T, closing: Closin
 
 export async function openFoundations(
   config: CoordinatorConfig,
-  { time, closing, reload }: Run,
+  run: Run,
+  lastHost: LastHost,
   log: Logger,
   statementTimeoutMs?: number,
 ): Promise<Foundations> {
+  const { time, closing } = run;
   const { clock } = time;
   const isOnTrial = watchTrial();
-  const timeline = await migrateDatabase(config, time, log);
   const me = registrationOf(config);
-  const guard = new RewindGuard(me.id, timeline, reload);
-  const calm = new Calm();
-  const pool = await openPool(config, time, { guard, calm }, log, statementTimeoutMs);
-  const database = pool.inLane('background');
-  closing.add(() => database.close());
+  const storage = await openStorage(config, run, { me, lastHost, statementTimeoutMs }, log);
+  const { database, calm } = storage;
   await ensurePartitions(database, clock());
 
   const keyRings = await loadKeyRings(database, config, config.network);
@@ -137,23 +147,18 @@ export async function openFoundations(
   const enrolment = new Enrolment({ ...parts, signer: enrolmentKey });
   const { bus, brokerLink } = await openBus(config, log);
   closing.add(() => bus.close());
+  storage.signals.connect(bus);
   const { leaves, ...brokerAccess } = await guardBroker(config, { ...parts, bus }, closing);
   const authoritiesFile = config.authoritiesFile ?? undefined;
   const expiries = new Expiries({ ...parts, leaves, settings: config, authoritiesFile });
   await launch(expiries, closing);
 
-  const leaseDatabase = await openLeaseDatabase(config, guard, calm);
-  closing.add(() => leaseDatabase.close());
-
   // Registering evicts an earlier process on this port, so it comes after everything that can fail.
-  await requireFreePort(config.httpHost, config.httpPort);
+  if (run.previous === null) await requireFreePort(config.httpHost, config.httpPort);
   await takeOver(database, isOnTrial(), log);
   const pings = new PingAddresses(secretBox, config.publicUrl);
   return {
-    database,
-    pool,
-    guard,
-    calm,
+    ...storage,
     keyRings,
     reportKey,
     transparency,
@@ -165,7 +170,6 @@ export async function openFoundations(
     expiries,
     bus,
     brokerLink,
-    leaseDatabase,
     me,
     isOnTrial,
   };
@@ -181,22 +185,37 @@ async function takeOver(database: Database, isOnTrial: boolean, log: Logger): Pr
   await adoptEarlierWrites(database);
 }
 
-async function openPool(
-  { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
-  time: NetworkTime,
-  { guard, calm }: Pick<Foundations, 'guard' | 'calm'>,
+async function openStorage(
+  { databaseUrl: url, databaseUrlFile: urlFile, confirmedDate }: CoordinatorConfig,
+  { time, closing, reload, outdated }: Run,
+  own: { me: Registration; lastHost: LastHost; statementTimeoutMs: number | undefined },
   log: Logger,
-  statementTimeoutMs: number | undefined,
+) {
+  const { me, lastHost, statementTimeoutMs } = own;
+  const [sockets, calm, signals] = [new DatabaseSockets(), new Calm(), new SignalRelay(me.id)];
+  outdated.addEventListener('abort', () => sockets.end('the coordinator is reloading its state'));
+  const address = { url, urlFile, lastHost, sockets };
+  const timeline = await migrateDatabase(address, confirmedDate, time, log);
+  const guard = new RewindGuard(me.id, timeline, reload);
+  const shared = { ...address, guard, hasPeers: () => calm.hasPeers, onSignals: signals.send };
+  const pool = await openPool({ ...shared, statementTimeoutMs }, time, calm, log);
+  const database = pool.inLane('background');
+  closing.add(() => database.close());
+  const forLeases = { ...shared, poolSize: 1, statementTimeoutMs: LEASE_TIMEOUT_MS };
+  const leaseDatabase = await openDatabase(forLeases);
+  closing.add(() => leaseDatabase.close());
+  return { database, pool, leaseDatabase, guard, calm, address, sockets, signals };
+}
+
+async function openPool(
+  options: DatabaseOptions,
+  time: NetworkTime,
+  calm: Calm,
+  log: Logger,
 ): Promise<Foundations['pool']> {
-  const onIdleError = (err: Error): void => log.warn({ err }, 'database connection lost');
-  const hasPeers = (): boolean => calm.hasPeers;
   const pool = await openDatabase({
-    url,
-    urlFile,
-    statementTimeoutMs,
-    hasPeers,
-    guard,
-    onIdleError,
+    ...options,
+    onIdleError: (err) => log.warn({ err }, 'database connection lost'),
     onOverload: (lane) =>
       log.warn({ lane }, 'the coordinator is overloaded: work waits for its database connections'),
   });
@@ -229,12 +248,13 @@ async function guardBroker(
 
 /** Uses a separate connection with a separate timeout. Then sets the clock by what is stored, and returns the server's timeline. */
 async function migrateDatabase(
-  { databaseUrl: url, databaseUrlFile: urlFile, confirmedDate }: CoordinatorConfig,
+  address: DatabaseAddress,
+  confirmedDate: CoordinatorConfig['confirmedDate'],
   time: NetworkTime,
   log: Logger,
 ): Promise<string | null> {
   const statementTimeoutMs = MIGRATION_TIMEOUT_MS;
-  const database = await openDatabase({ url, urlFile, poolSize: 1, statementTimeoutMs });
+  const database = await openDatabase({ ...address, poolSize: 1, statementTimeoutMs });
   try {
     const applied = await migrate(database);
     if (applied.length > 0) log.info({ applied }, 'database migrated');
@@ -281,21 +301,6 @@ async function ownCredential({
     publish: [...publish, CONNECTION_LIST_SUBJECT],
     subscribe,
     expiresAtMs: null,
-  });
-}
-
-function openLeaseDatabase(
-  { databaseUrl: url, databaseUrlFile: urlFile }: CoordinatorConfig,
-  guard: RewindGuard,
-  calm: Calm,
-): Promise<Database> {
-  return openDatabase({
-    url,
-    urlFile,
-    poolSize: 1,
-    statementTimeoutMs: LEASE_TIMEOUT_MS,
-    hasPeers: () => calm.hasPeers,
-    guard,
   });
 }
 

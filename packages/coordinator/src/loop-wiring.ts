@@ -1,5 +1,5 @@
 /** Composes the decision loop: shard leases, the schedule, and the features that plug into it. */
-import { onBatch } from '@trustmonitor/bus';
+import { onBatch, ServerSearch } from '@trustmonitor/bus';
 import type { Logger } from 'pino';
 import { AnomalyDetector } from './alerting/anomalies/detector.ts';
 import { SecondOpinions, type BorrowedPlaces } from './fleet/second-opinions/index.ts';
@@ -13,6 +13,7 @@ import { DecisionLoop } from './core/loop/decision-loop.ts';
 import type { Common } from './common.ts';
 import type { CoordinatorConfig } from './config.ts';
 import type { LeaderTasks } from './platform/leases/leader-tasks.ts';
+import { UNHEARD_MS, type Hearing } from './platform/leases/broker-link.ts';
 import { LeaseManager, type LeaseTimes } from './platform/leases/lease-manager.ts';
 import { PeerNotifications } from './platform/leases/peer-notifications.ts';
 import { shardSplitter } from './platform/leases/splitter.ts';
@@ -48,7 +49,7 @@ interface LoopDeps {
   readonly roster: QuarantineDeps['roster'] &
     JobSenderDeps['roster'] &
     WarningEvaluatorDeps['roster'] &
-    Pick<AgentRoster, 'listReporting'>;
+    Pick<AgentRoster, 'listReporting' | 'hearsMostRegions'>;
   readonly unstoredWarnings: NonNullable<WarningEvaluatorDeps['unstored']>;
   readonly push: PushVoter | null;
   readonly borrowed: BorrowedPlaces;
@@ -84,7 +85,7 @@ export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDe
   const recoveries = new Recoveries({ ...common, ...share, repeaters: deps.repeaters });
   deps.repeaters.onReturn = (repeater) => recoveries.noteReturn(repeater);
   const loop: DecisionLoop = createLoop(common, config, deps, share, { ...features, recoveries });
-  const peers = listenToPeers(common, config, share, deps);
+  const peers = listenToPeers(common, share, deps);
   const { scheduler, ownership, leases } = share;
   const { quarantine, brake, anomalies, warnings } = features;
 
@@ -124,9 +125,9 @@ interface Share {
 }
 
 function createShare(
-  { pool, leaseDatabase, bus, brokerLink, secretBox, me, calm, clock, log }: Common,
+  { pool, leaseDatabase, sockets, bus, brokerLink, secretBox, me, calm, clock, log }: Common,
   { serverRequestsPerSecond }: CoordinatorConfig,
-  { leaderTasks, leaseTimes }: LoopDeps,
+  { leaderTasks, leaseTimes, roster }: LoopDeps,
   loop: () => DecisionLoop,
 ): Share {
   const wake = (): void => loop().wake();
@@ -152,6 +153,8 @@ function createShare(
     database: leaseDatabase,
     me,
     brokerLink,
+    listenToBroker: followRegions({ bus, log }, roster),
+    sockets,
     tenant: ownership,
     isCommitting: () => loop().isInTurn,
     onFresh: wake,
@@ -160,6 +163,21 @@ function createShare(
     log,
   });
   return { scheduler, ownership, leases, stats };
+}
+
+/** Returns a function that says what arrives over the broker, and tries another broker if that is too little. */
+function followRegions(
+  { bus, log }: Pick<Common, 'bus' | 'log'>,
+  roster: LoopDeps['roster'],
+): () => Hearing {
+  const search = new ServerSearch(bus, UNHEARD_MS);
+  return () => {
+    const server = bus.connected ? bus.server : null;
+    const hearsQuorum = roster.hearsMostRegions ?? true;
+    if (search.note(hearsQuorum))
+      log.warn({ server }, 'no quorum of regions is heard over this broker; trying another');
+    return { server, hearsQuorum };
+  };
 }
 
 type Features = ReturnType<typeof createFeatures>;
@@ -312,8 +330,7 @@ function hastenElsewhere(database: Queryable, monitor: string, log: Logger): voi
 }
 
 function listenToPeers(
-  { pool, me, calm, log }: Common,
-  { databaseUrl, databaseUrlFile }: CoordinatorConfig,
+  { pool, address, signals, me, calm, log }: Common,
   { scheduler, ownership, leases }: Share,
   { push, listeners: { onAlert } }: LoopDeps,
 ): PeerNotifications {
@@ -322,15 +339,15 @@ function listenToPeers(
   };
   return new PeerNotifications({
     database: pool.inLane('deciding'),
-    databaseUrl,
-    databaseUrlFile,
+    address,
+    signals,
     calm,
     log,
     owned: () => ownership.owned,
     revisionOf: (monitor) => scheduler.get(monitor)?.revision,
     on: {
       lease: (by) => {
-        if (by !== me.id) leases.wake();
+        if (by !== me.id) leases.notePeer();
       },
       alert: onAlert,
       monitor: (id) => {

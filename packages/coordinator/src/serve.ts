@@ -1,12 +1,12 @@
 /** Opens a running coordinator to the outside: its metrics and its API. */
-import { createApi } from './api/app.ts';
+import { createApi, type Api } from './api/app.ts';
 import type { BorrowedPlaces } from './fleet/second-opinions/index.ts';
-import type { Closing } from './platform/runtime/closing.ts';
+import type { Run } from './fleet/clocks/index.ts';
 import type { CoordinatorConfig } from './config.ts';
 import type { AnomalyDetector } from './alerting/anomalies/detector.ts';
 import type { DecisionLoop } from './core/loop/decision-loop.ts';
 import { GateStats } from './publishing/deploy-gate/stats.ts';
-import { listen } from './api/listen.ts';
+import { listen, stopListening } from './api/listen.ts';
 import { Metrics } from './publishing/metrics/metrics.ts';
 import type { NewestResults } from './publishing/metrics/newest-results.ts';
 import type { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.ts';
@@ -36,9 +36,10 @@ interface Running {
 export async function serve(
   common: Common,
   config: CoordinatorConfig,
-  closing: Closing,
+  run: Run,
   running: Running,
 ): Promise<string> {
+  const { closing, serving } = run;
   const { database, pool, bus, me, keyRings, reportKey, secretBox, transparency } = common;
   const { pings, enrolment, credentials, expiries, clock, settled, log } = common;
   const { loop, anomalies, borrowed, remoteWrite } = running;
@@ -59,12 +60,13 @@ export async function serve(
   });
   const api = await createApi({
     database: { ...writes, query: requests.query.bind(requests) },
-    reader: openReader(config.replicaUrl, { ...common, database: pool.inLane('history') }, closing),
+    reader: openReader(config.replicaUrl, { ...common, database: pool.inLane('history') }, serving),
     urgentDatabase,
     backgroundDatabase: database,
     countWaiting: pool.countWaiting,
     findConnectionFault: pool.findConnectionFault,
     bus,
+    brokerLink: common.brokerLink,
     me,
     keyRings,
     reportKey,
@@ -92,16 +94,32 @@ export async function serve(
     calm: common.calm,
     log,
   });
-  closing.add(() => api.close());
-  const awaitLastRequests = trackRequests(api.server);
-  const url = await listen(api, config.httpHost, config.httpPort);
-  if (config.tls) {
-    const secure = await listenTls(api.server, config.tls, log);
-    closing.add(() => secure.close());
-  }
-  closing.add(awaitLastRequests);
-  if (running.listening !== null) await launch(running.listening, closing);
+  const url = await takePorts(api, config, run, log);
+  if (running.listening !== null) await launch(running.listening, serving);
+  await run.previous?.stopServing();
+  // The previous API has held pings until now.
+  intake.wake();
   log.info({ url }, 'ready');
+  return url;
+}
+
+async function takePorts(
+  api: Api,
+  { httpHost, httpPort, tls }: CoordinatorConfig,
+  { serving, ports, previous }: Run,
+  log: Common['log'],
+): Promise<string> {
+  serving.add(() => api.close());
+  const awaitLastRequests = trackRequests(api.server);
+  await api.ready();
+  await previous?.freePorts();
+  const url = await listen(api, httpHost, httpPort);
+  ports.add(() => stopListening(api));
+  if (tls) {
+    const secure = await listenTls(api.server, tls, log);
+    for (const closing of [ports, serving]) closing.add(() => secure.close());
+  }
+  serving.add(awaitLastRequests);
   return url;
 }
 

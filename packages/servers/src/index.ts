@@ -5,7 +5,13 @@ export { findExposedNatsServer, findNatsServer, type NatsBinary } from './nats/f
 export { PINNED_NATS_SERVER } from './nats/releases.ts';
 export { isSupportedNats } from '@trustmonitor/protocol';
 export type { SearchContext } from './nats/source.ts';
-export { renderTrust, type NatsConfig, type NatsTrust, type NatsUser } from './nats/config.ts';
+export {
+  renderNatsConfig,
+  renderTrust,
+  type NatsConfig,
+  type NatsTrust,
+  type NatsUser,
+} from './nats/config.ts';
 export { startNatsServer, type RunningNats, type StartNatsOptions } from './nats/start.ts';
 export { linkLibraries } from './postgres/binaries.ts';
 export {

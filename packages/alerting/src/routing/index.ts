@@ -23,6 +23,8 @@ export { findReceivers } from './receivers/find-receivers.ts';
 export {
   announceIncident,
   carryInto,
+  asRecovered,
+  asUpToDate,
   carryOver,
   withStoredEvents,
   type CarriedAlert,

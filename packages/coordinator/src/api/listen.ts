@@ -1,6 +1,6 @@
 /** Opens the API's port, with actionable errors. */
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { createServer, Server } from 'node:net';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Api } from './app.ts';
 
@@ -13,6 +13,13 @@ export async function listen(api: Api, host: string, port: number): Promise<stri
   } catch (cause) {
     throw notListening(host, port, cause);
   }
+}
+
+/** Frees the port at once. Open connections are still served, whereas the HTTP server's `close` would end the idle ones. */
+export function stopListening({ server }: Api): void {
+  Server.prototype.close.call(server);
+  // For `localhost`, Fastify listens on a second address, and closes that at this event.
+  server.emit('unref');
 }
 
 /** Throws as `listen` would, before anything depends on it. */

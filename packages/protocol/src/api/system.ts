@@ -140,8 +140,10 @@ export const SystemResource = Strict({
           Strict({
             /** Host and port. */
             name: Type.String(),
-            /** Whether it reaches the broker. */
+            /** Whether it reaches the broker, and the regions over it as well as other coordinators do. */
             connected: Type.Boolean(),
+            /** Host and port of its broker; null while it has none. Older coordinators omit it. */
+            broker: Type.Optional(Nullable(Type.String())),
             /** The number of shards that it owns. */
             shards: Count,
           }),

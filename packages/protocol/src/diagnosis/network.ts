@@ -65,10 +65,22 @@ function databaseFinding({ health, stored }: SystemResource): Finding {
     : warn('database', seen, 'sync its machine with NTP');
 }
 
-function brokerFinding({ broker: { connected, rttMs } }: SystemResource): Finding {
+function brokerFinding({ broker: { connected, rttMs }, health, stored }: SystemResource): Finding {
   const advice = 'start the NATS server, or fix TM_NATS_URL; agents keep their results meanwhile';
   if (!connected) return fail('broker', 'the coordinator is not connected', advice);
   if (rttMs === null) return fail('broker', 'connected, and it does not answer', advice);
+  const routes = 'check that broker, its routes to the rest of the cluster, and the network to it';
+  const own = health.checks.find(({ name }) => name === 'broker');
+  if (own?.detail.startsWith('connected to') === true)
+    return (own.ok ? warn : fail)('broker', own.detail, routes);
+  const cutOff = (stored?.replicas ?? [])
+    .filter((one) => !one.connected)
+    .map(({ name, broker = null }) =>
+      broker === null
+        ? `${name} reaches no broker`
+        : `${name} hears no quorum of regions over ${broker}`,
+    );
+  if (cutOff.length > 0) return fail('broker', `the coordinator ${cutOff.join('; ')}`, routes);
   const seen = `connected, ${rttMs}ms round trip`;
   return rttMs <= SLOW_BROKER_MS
     ? ok('broker', seen)

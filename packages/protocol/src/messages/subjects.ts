@@ -73,6 +73,9 @@ export const receiptSubject = (agent: string): string => `${inboxPrefix(agent)}.
 /** What coordinators tell each other. They share an inbox, so older brokers and credentials allow it. */
 export const peerSubject = `${inboxPrefix('coordinator')}.peers`;
 
+/** Where they repeat the notifications of their commits, which a connection pooler does not pass on. */
+export const signalSubject = `${inboxPrefix('coordinator')}.signals`;
+
 /** Where they ask each other for checks of dependencies. */
 export const dependencySubject = `${inboxPrefix('coordinator')}.dependencies`;
 

@@ -1,2 +1,2 @@
-export { startFaultProxy, type FaultProxy } from './proxy.ts';
+export { LOSSES, startFaultProxy, type FaultProxy, type Loss } from './proxy.ts';
 export type { Direction, Toxics } from './toxics.ts';

@@ -4,6 +4,12 @@ import { listen } from '../targets/target.ts';
 import { Pipe } from './pipe.ts';
 import { ToxicSet, type Direction, type Toxics } from './toxics.ts';
 
+/** How a link fails: as when a process is killed, or as when its machine vanishes. Each fault test of a link has both. */
+export const LOSSES = ['refused', 'dropped'] as const;
+export type Loss = (typeof LOSSES)[number];
+
+type Cut = (how: 'close' | 'reset' | 'silence') => void;
+
 export interface FaultProxy {
   readonly host: string;
   readonly port: number;
@@ -18,8 +24,8 @@ export interface FaultProxy {
   inject(toxics: Toxics, direction?: Direction | 'both'): void;
   /** Removes all toxics and keeps connections open. */
   heal(): void;
-  /** Closes all connections, including new ones, until `up`. */
-  down(): void;
+  /** Closes all connections, including new ones, until `up`. If packets are `dropped`, they stay open, and never carry anything again. */
+  down(loss?: Loss): void;
   up(): void;
   close(): Promise<void>;
 }
@@ -30,23 +36,31 @@ export async function startFaultProxy(
   address?: string,
 ): Promise<FaultProxy> {
   const toxics = { upstream: new ToxicSet(), downstream: new ToxicSet() };
-  const cuts = new Set<(how: 'close' | 'reset') => void>();
-  let isDown = false;
+  const cuts = new Set<Cut>();
+  const silenced = new Set<Socket>();
+  const silence = (socket: Socket): void => {
+    silenced.add(socket);
+    socket.on('error', () => undefined).on('close', () => silenced.delete(socket));
+    socket.removeAllListeners('data').resume();
+  };
+  let lost: Loss | null = null;
   let accepted = 0;
   let refused = 0;
   const server = createServer({ allowHalfOpen: true }, (client) => {
-    if (isDown) {
+    if (lost !== null) {
       refused += 1;
-      client.destroy();
+      if (lost === 'dropped') silence(client);
+      else client.destroy();
       return;
     }
     accepted += 1;
-    join(client, connect({ ...target, allowHalfOpen: true }), toxics, cuts);
+    join(client, connect({ ...target, allowHalfOpen: true }), toxics, cuts, silence);
   });
   const listener = await listen(server, address);
   const { host, port } = listener;
-  const cutAll = (): void => {
-    for (const cut of [...cuts]) cut('close');
+  const cutAll: Cut = (how) => {
+    for (const cut of [...cuts]) cut(how);
+    if (how !== 'silence') for (const socket of silenced) socket.destroy();
   };
   return {
     host,
@@ -74,13 +88,13 @@ export async function startFaultProxy(
       toxics.upstream.set({});
       toxics.downstream.set({});
     },
-    down() {
-      isDown = true;
-      cutAll();
+    down(loss = 'refused') {
+      lost = loss;
+      cutAll(loss === 'dropped' ? 'silence' : 'close');
     },
-    up: () => (isDown = false),
+    up: () => (lost = null),
     close() {
-      cutAll();
+      cutAll('close');
       return listener.close();
     },
   };
@@ -90,13 +104,15 @@ function join(
   client: Socket,
   upstream: Socket,
   toxics: Readonly<Record<Direction, ToxicSet>>,
-  cuts: Set<(how: 'close' | 'reset') => void>,
+  cuts: Set<Cut>,
+  silence: (socket: Socket) => void,
 ): void {
-  const cut = (how: 'close' | 'reset'): void => {
+  const cut: Cut = (how) => {
     if (!cuts.delete(cut)) return;
     for (const pipe of pipes) pipe.close();
     for (const socket of [client, upstream]) {
-      if (how === 'reset') socket.resetAndDestroy();
+      if (how === 'silence') silence(socket);
+      else if (how === 'reset') socket.resetAndDestroy();
       else socket.destroy();
     }
   };

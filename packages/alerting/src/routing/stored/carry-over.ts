@@ -11,6 +11,7 @@ import {
   addressOf,
   isFiring,
   lastNotifiedAt,
+  NOT_NOTIFIED,
   notifiedEvent,
   resetReceiver,
   withNotified,
@@ -73,6 +74,32 @@ export function announceIncident(alert: AlertState, { channels }: RoutingConfig)
       : withNotified(receiver, { eventId: null });
   });
   return withReceivers(alert, receivers);
+}
+
+/**
+ * For an alert whose incident is lost. Its successor opens with an event whose id may be higher than the lost ones, and
+ * that is no news to those who had the last of them.
+ */
+export function asUpToDate(alert: AlertState): AlertState {
+  const receivers = alert.receivers.map((receiver) =>
+    (notifiedEvent(receiver) ?? -1) < alert.newest
+      ? receiver
+      : withNotified(receiver, { eventId: FIRST_MEMORY_EVENT }),
+  );
+  return withReceivers(alert, receivers);
+}
+
+/** For a stored alert whose recovery has reached these addresses. They need no second one, and are paged again if it does not last. */
+export function asRecovered(
+  alert: AlertState,
+  addresses: ReadonlySet<string>,
+  recoveredAtMs: number,
+): AlertState {
+  const receivers = alert.receivers.map((receiver) =>
+    addresses.has(addressOf(receiver)) ? { ...receiver, ...NOT_NOTIFIED } : receiver,
+  );
+  const recovered = { ...alert, acknowledged: null, escalated: undefined, recoveredAtMs };
+  return withReceivers(recovered, receivers);
 }
 
 /** Replaces the events that existed only in memory by a stored one. */

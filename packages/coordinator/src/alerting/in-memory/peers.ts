@@ -27,6 +27,8 @@ export interface Presence {
 interface Said {
   readonly from: Presence;
   readonly news: readonly News[];
+  /** It stops or reloads, so the others must not wait for its messages. */
+  readonly isLeaving?: true;
 }
 
 interface Deps {
@@ -64,6 +66,7 @@ export class Peers {
 
   stop(): void {
     this.#subscription?.unsubscribe();
+    this.#publish([], true);
   }
 
   /** Those that are still heard. */
@@ -90,9 +93,9 @@ export class Peers {
     this.#publish(part);
   }
 
-  #publish(news: readonly News[]): void {
+  #publish(news: readonly News[], isLeaving = false): void {
     const { bus, secretBox, describeSelf, log } = this.#deps;
-    const said: Said = { from: describeSelf(), news };
+    const said: Said = { from: describeSelf(), news, ...(isLeaving && { isLeaving }) };
     try {
       bus.publish(peerSubject, Buffer.from(secretBox.seal(...SEAL, JSON.stringify(said))));
     } catch (err) {
@@ -100,11 +103,11 @@ export class Peers {
     }
   }
 
-  #hear({ from, news }: Said): void {
+  #hear({ from, news, isLeaving }: Said): void {
     const { describeSelf, onNews, onJoined } = this.#deps;
     if (from.id === describeSelf().id) return;
     const before = this.#heard.get(from.id)?.peer;
-    this.#heard.set(from.id, { peer: from, at: performance.now() });
+    this.#heard.set(from.id, { peer: from, at: isLeaving ? -Infinity : performance.now() });
     for (const one of news) onNews(one);
     if (before?.isInMemory !== from.isInMemory) onJoined();
   }

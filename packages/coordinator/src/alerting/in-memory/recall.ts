@@ -9,6 +9,7 @@
  */
 import { FIRST_MEMORY_EVENT } from '@trustmonitor/alerting';
 import {
+  asUpToDate,
   lastNotifiedAt,
   receiversOf,
   withReceivers,
@@ -126,7 +127,7 @@ function fit(carried: Carried, left: Left): Carried[] {
   const stored = left.alerts.get(key);
   if (kind === 'incident' && monitor !== null && !left.isOpen.has(key))
     return state.over === null
-      ? [{ state, knownAck: null, monitor: monitor.id, isLost: true }]
+      ? [{ state: asUpToDate(state), knownAck: null, monitor: monitor.id, isLost: true }]
       : [];
   return [{ state, knownAck: findEndedAck(state, stored), monitor: null }];
 }

@@ -198,7 +198,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   }
 
   async run(): Promise<number> {
-    const { findObstacle, isWritable, unstored, clock } = this.deps;
+    const { findObstacle, isWritable, unstored, loop, clock } = this.deps;
     const obstacle = findObstacle();
     const peers = this.#peers.list();
     const now = performance.now();
@@ -206,7 +206,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     if (obstacle === null || (this.#episode?.store.hasStoredAlerts === true && isWritable())) {
       this.#blockedSince = null;
       await this.#windDown(now);
-    } else if (now - (this.#blockedSince ??= now) >= this.#patienceMs || this.#episode !== null) {
+    } else if (this.#hasWaitedEnough(now) || this.#episode !== null) {
       await this.#step(obstacle, peers, now);
     }
     if (clock() - unstored.lastInMemoryMs > CARRIED_FOR_MS) this.#last = null;
@@ -214,7 +214,15 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     else this.#peers.tell();
     const isCalm = obstacle === null && this.#episode === null;
     if (isCalm && this.deps.hearsMostRegions()) unstored.noteWatched(clock(), 'database');
-    return Math.min(this.plan.everyMs, isCalm ? Infinity : STEP_MS);
+    const mayRest = isCalm && loop().silentMs < STEP_MS;
+    return Math.min(this.plan.everyMs, mayRest ? Infinity : STEP_MS);
+  }
+
+  /** The silence before the obstacle counts too. One look is never enough: after a pause of this process, answers wait to be read. */
+  #hasWaitedEnough(now: number): boolean {
+    if (this.#blockedSince !== null) return now - this.#blockedSince >= this.#patienceMs;
+    this.#blockedSince = now - this.deps.loop().silentMs;
+    return false;
   }
 
   /** A lease can run out between the database's return and its next renewal. Starting again for that would page twice. */
@@ -307,8 +315,10 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   #take(news: News): void {
     const { unstored, sent, clock } = this.deps;
     if (news.type === 'change') this.#episode?.store.addChange(news);
-    else if (news.type === 'sent') sent.note(news);
-    else if (news.type === 'page') {
+    else if (news.type === 'sent') {
+      // The copy must have the alert of a page, or memory would send that again.
+      if (sent.note(news)) this.readAlerts();
+    } else if (news.type === 'page') {
       const hasArrived = this.#episode?.outbox.note(news) ?? news.deliveredAtMs !== null;
       if (!hasArrived) return;
       unstored.pages.set(news.id, news);

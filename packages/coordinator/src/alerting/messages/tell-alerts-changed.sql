@@ -1,5 +1,5 @@
 create or replace function tell_alerts_changed() returns trigger language plpgsql as $$
 begin
-  perform pg_notify('tm_alert', '');
+  perform send_signal('tm_alert', '');
   return null;
 end $$;

@@ -2,7 +2,9 @@
  * The recent messages about incidents that any coordinator has sent. A database that goes back cannot unsend them, so
  * they outlast the reload. Those that it has lost return to the outbox as delivered, and their incidents are doubted.
  */
+import { asRecovered } from '@trustmonitor/alerting/routing';
 import { HOUR_MS } from '@trustmonitor/protocol';
+import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertDoubts } from '../../platform/store/doubted-incidents.ts';
 import { selectIncidents } from '../../platform/store/incidents.ts';
@@ -146,23 +148,35 @@ async function restoreLost(tx: Queryable, messages: readonly SentMessage[], nowM
     messages.filter(({ outcome }) => outcome === 'delivered'),
   );
   const pages = messages.filter(({ id }) => lost.has(id)).flatMap(listPages);
-  await insertDoubts(tx, pages, nowMs);
-  await upsertPages(tx, pages);
-  await holdRecovered(
+  const held = await holdRecovered(
     tx,
     pages.filter(({ needsPage }) => needsPage),
   );
+  // The router pages those again who have had the recovery, if the outage goes on.
+  const doubts = pages.map((one) =>
+    one.isRecovery && held.has(one.incident) ? { ...one, needsPage: false } : one,
+  );
+  await insertDoubts(tx, doubts, nowMs);
+  await upsertPages(tx, pages);
 }
 
-/** An alert whose recovery was lost must not escalate before a round has failed again: see `routing/take-up.ts`. */
-async function holdRecovered(tx: Queryable, recoveries: readonly DoubtedPage[]): Promise<void> {
-  if (recoveries.length === 0) return;
+/**
+ * An alert whose recovery was lost must not escalate before a round has failed again (`routing/take-up.ts`), nor send that
+ * recovery a second time. Returns the incidents of these alerts.
+ */
+async function holdRecovered(
+  tx: Queryable,
+  recoveries: readonly DoubtedPage[],
+): Promise<Set<string>> {
+  if (recoveries.length === 0) return new Set();
   const { alerts } = await selectRoutingState(tx);
-  const times = new Map(recoveries.map(({ incident, sentAtMs }) => [incident, sentAtMs]));
-  const held = [...times].flatMap(([incident, recoveredAtMs]) => {
+  const held = [...grouped(recoveries, (one) => one.incident)].flatMap(([incident, pages]) => {
     const alert = alerts.get(incident);
-    return alert?.over === null ? { ...alert, recoveredAtMs } : [];
+    if (alert?.over !== null) return [];
+    const reached = new Set(pages.flatMap((one) => (one.isRecovery ? one.channel : [])));
+    return asRecovered(alert, reached, Math.max(...pages.map(({ sentAtMs }) => sentAtMs)));
   });
   await upsertAlerts(tx, held, false);
   await raiseAlertTurn(tx);
+  return new Set(held.map(({ facts }) => facts.key));
 }

@@ -48,7 +48,7 @@ export async function readWatchingComposites(
     (one) => isWatching(one, atMs) || (isStarting && canResume(one)),
   );
   if (watching.length === 0) return [];
-  // The notification of a member's change is lost if the listener was reconnecting.
+  // The signal of a member's change is lost if neither the listener nor the broker was there.
   for (const { monitor } of watching.filter(isBehind)) await notify(db, 'hasten', monitor.id);
   const failingChannels = await selectFailingChannels(db, 'all');
   return watching.map((composite) => ({

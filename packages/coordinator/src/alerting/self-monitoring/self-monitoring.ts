@@ -1,6 +1,6 @@
 /** Composes what a coordinator knows about its own state. */
 import { ShortageWatch } from '@trustmonitor/tracing';
-import { isEphemeral, isPush } from '@trustmonitor/protocol';
+import { isEphemeral } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Refusal } from '../../core/loop/refusals.ts';
@@ -54,15 +54,6 @@ export class SelfMonitoring implements OwnState {
       part.start();
       closing.add(() => part.stop());
     }
-  }
-
-  get hearsMostRegions(): boolean {
-    const { keyRings, roster } = this.#deps;
-    const voters = keyRings.ring
-      .voters()
-      .filter((voter) => !isPush(voter) && !keyRings.ring.isPrivate(voter.region));
-    const count = (some: typeof voters): number => new Set(some.map(({ region }) => region)).size;
-    return 2 * count(voters.filter(({ agent }) => roster.isAlive(agent))) > count(voters);
   }
 
   get channels(): readonly StoredChannel[] {

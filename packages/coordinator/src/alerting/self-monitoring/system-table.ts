@@ -7,7 +7,7 @@ export interface StoredSystem {
   readonly bytes: number;
   readonly nowMs: number;
   /** Coordinators with a current registration, by name. */
-  readonly replicas: { name: string; connected: boolean; shards: number }[];
+  readonly replicas: { name: string; connected: boolean; broker: string | null; shards: number }[];
   /** Deliveries that failed permanently in the last 24 hours. */
   readonly givenUp: number;
 }
@@ -18,7 +18,7 @@ export async function selectSystem(db: Queryable): Promise<StoredSystem> {
             pg_database_size(current_database())::float8 as bytes,
             round(extract(epoch from clock_timestamp()) * 1000)::float8 as "nowMs",
             (select coalesce(json_agg(one order by name), '[]') from (
-               select name, broker <> 'away' as connected,
+               select name, broker <> 'away' as connected, broker_server as broker,
                       (select count(*) from shard
                         where owner = coordinator.id and shard.expires_at > clock_timestamp()) as shards
                  from coordinator where expires_at > clock_timestamp()) as one) as replicas,

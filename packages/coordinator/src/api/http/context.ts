@@ -40,6 +40,7 @@ export interface ApiContext extends CalmDeps {
   readonly backgroundDatabase: Database;
   readonly countWaiting: Pool['countWaiting'];
   readonly bus: Bus;
+  readonly brokerLink: { readonly isDeaf: boolean };
   readonly loop: DecisionLoop;
   readonly roster: AgentRoster;
   readonly borrowed: BorrowedPlaces;

@@ -9,6 +9,7 @@ import {
   DIRECT_SHORT_JOBS_ABILITY,
   fnv1a,
   isEphemeral,
+  isPush,
   matchRegions,
   OVERDUE_ABILITY,
   parseTimestamp,
@@ -124,6 +125,15 @@ export class AgentRoster {
     const status = this.#statuses.get(agent);
     // A status that was loaded at the start may be from a clock that was ahead.
     return Math.abs(this.#deps.clock() - (status?.lastSeenAtMs ?? Infinity)) <= LOST_AFTER_MS;
+  }
+
+  /** Whether agents of more than half of the public regions are online. Null if there is no such region. */
+  get hearsMostRegions(): boolean | null {
+    const { ring } = this.#deps.keyRings;
+    const voters = ring.voters().filter((one) => !isPush(one) && !ring.isPrivate(one.region));
+    if (voters.length === 0) return null;
+    const count = (some: typeof voters): number => new Set(some.map(({ region }) => region)).size;
+    return 2 * count(voters.filter(({ agent }) => this.isAlive(agent))) > count(voters);
   }
 
   /** An ephemeral agent that is offline is not missed. */

@@ -9,7 +9,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isPush, isTrustMonitorError, type OverdueProbe } from '@trustmonitor/protocol';
+import { stretchIfStarved } from '@trustmonitor/timeouts';
 import { Wakeup } from '../../platform/runtime/wakeup.ts';
+import type { LeaseManager } from '../../platform/leases/lease-manager.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { JobSender } from '../jobs/job-sender.ts';
 import type { KeyRings, KeyRingSnapshot } from '../keys/keyrings.ts';
@@ -44,6 +46,10 @@ const GATHER = { waitMs: 15, upToMonitors: 2_000 };
 /** While the loop is paused. A report that is dropped only delays asking other regions. */
 const MAX_OVERDUE = 10_000;
 const RETRY_MS = 500;
+/** A turn that takes this long has the link to the database tested. */
+const SLOW_TURN_MS = 1_000;
+/** A database that confirms nothing for this long counts as unavailable, even if no statement has failed yet. */
+const SILENT_MS = 3_000;
 /** The timer is never set for longer, so that a missed wake-up costs a second at most. */
 const LONGEST_WAIT_MS = 1_000;
 
@@ -54,7 +60,7 @@ export interface DecisionLoopDeps extends TurnDeps {
     'owned' | 'owns' | 'hasChanges' | 'settle' | 'hasten' | 'monitorsChanged'
   >;
   /** The loop pauses while they are not known to be valid. */
-  readonly leases: { readonly isFresh: boolean; readonly shardCount: number };
+  readonly leases: Pick<LeaseManager, 'isFresh' | 'shardCount' | 'silentMs' | 'wake'>;
   /** It also pauses while the time is about to move, so that no outage gets the old one. */
   readonly time: Pick<TimeDoubts, 'isAboutToMove'>;
   readonly jobs: Pick<JobSender, 'send' | 'resend'>;
@@ -111,7 +117,12 @@ export class DecisionLoop {
 
   /** True while decisions cannot be written. */
   get isDatabaseUnavailable(): boolean {
-    return this.#deps.writer.isUnavailable;
+    return this.#deps.writer.isUnavailable || this.silentMs >= stretchIfStarved(SILENT_MS);
+  }
+
+  /** For how long the database has owed an answer, and confirmed nothing. */
+  get silentMs(): number {
+    return this.#deps.leases.silentMs;
   }
 
   /** Whether a turn has begun and not ended, as while it waits for its commit. */
@@ -226,7 +237,8 @@ export class DecisionLoop {
       await this.#deps.ownership.settle();
       if (this.#isPaused()) continue;
       this.#turnSince = this.#deps.clock();
-      await runTurnSafely(this.#gather(), this.#deps);
+      const slow = setTimeout(() => this.#deps.leases.wake(), SLOW_TURN_MS);
+      await runTurnSafely(this.#gather(), this.#deps).finally(() => clearTimeout(slow));
       this.#turnSince = null;
       const nextDueAt = this.#deps.scheduler.nextDueAt ?? Infinity;
       if (this.#queued !== null && nextDueAt >= this.#queued.atMs) this.#queued.resolve();

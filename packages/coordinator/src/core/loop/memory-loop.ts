@@ -66,7 +66,7 @@ export class MemoryLoop {
     this.#loop = new DecisionLoop({
       ...shared,
       throttle: new UndecidedThrottle(scheduler),
-      leases: { isFresh: true, shardCount: 0 },
+      leases: { isFresh: true, shardCount: 0, silentMs: 0, wake: nothing },
       writer: MEMORY_WRITER,
       jobs: new JobSender({ ...shared, isUnrecorded: true }),
       exclusions: withoutOldAgents(deps),

@@ -1,6 +1,12 @@
 /**
- * Stops and starts the coordinator's parts when the network's time moves or the database goes back, so that no
- * schedule, deadline or cache has to survive that.
+ * Replaces the coordinator's parts when the network's time moves or the database goes back, so that no schedule,
+ * deadline or cache has to survive that.
+ *
+ * The time moves while nothing runs. A reload overlaps instead, because it may take long or fail:
+ *
+ *     1. the old parts lose their database connections, and go on in memory
+ *     2. the new parts reach the database and the broker, and then stop the old checks and alerts
+ *     3. the new API takes the port, and the old one answers its last requests
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
@@ -12,12 +18,28 @@ const RETRY_MS = 2_000;
 
 /** What the parts are started with. */
 export interface Run {
+  /** For all parts but the API. */
   readonly closing: Closing;
+  /** For the API. */
+  readonly serving: Closing;
+  /** Frees the API's ports, and leaves its connections open. */
+  readonly ports: Closing;
   readonly time: NetworkTime;
+  /** Aborts when a reload begins. The parts must then stop waiting for the database. */
+  readonly outdated: AbortSignal;
+  /** The parts that these replace. Null unless it is a reload. */
+  readonly previous: Previous | null;
   /** Stops the parts, moves the time, and starts them again. */
   readonly restart: (move: Move) => void;
-  /** Stops the parts, and starts them again from what the database holds. */
+  /** Replaces the parts by new ones, which start from what the database holds. */
   readonly reload: (why: string) => void;
+}
+
+/** None rejects, and each may be repeated. */
+interface Previous {
+  stopWork(): Promise<void>;
+  freePorts(): Promise<void>;
+  stopServing(): Promise<void>;
 }
 
 /** Starts everything or nothing. A later start is retried until it succeeds. */
@@ -26,9 +48,7 @@ export async function runAcrossSteps<T>(
   time: NetworkTime,
   log: Logger,
 ): Promise<{ first: T; stop: () => Promise<void> }> {
-  const closing = new Closing();
-  const close = (): Promise<void> =>
-    closing.close().catch((err: unknown) => log.warn({ err }, 'not closed cleanly'));
+  let current: Run | null = null;
   let busy: Promise<unknown> | null = null;
   const stopping = new AbortController();
 
@@ -39,36 +59,50 @@ export async function runAcrossSteps<T>(
     return done;
   }
 
-  const isFree = (): boolean => busy === null && !stopping.signal.aborted;
-
-  function restart(move: Move): void {
-    if (!isFree()) return;
-    log.warn(move, "moving the network's time; restarting");
-    void exclusively(() => startAgain(move));
+  function createRun(previous: Previous | null): Run {
+    const outdating = new AbortController();
+    const mayAsk = (): boolean => run === current && busy === null && !stopping.signal.aborted;
+    const run: Run = {
+      ...createClosings(),
+      time,
+      outdated: outdating.signal,
+      previous,
+      restart(move) {
+        if (!mayAsk()) return;
+        log.warn(move, "moving the network's time; restarting");
+        const moveTime = () => closeQuietly(run, log).then(() => time.move(move));
+        void exclusively(() => moveTime().then(() => startAgain(null)));
+      },
+      reload(why) {
+        if (!mayAsk()) return;
+        log.warn({ why }, 'the database may have gone back; reloading everything');
+        void exclusively(async () => {
+          // The request comes from a statement, which must end first.
+          await Promise.resolve();
+          outdating.abort();
+          await startAgain(asPrevious(run, log));
+        });
+      },
+    };
+    return run;
   }
 
-  function reload(why: string): void {
-    if (!isFree()) return;
-    log.warn({ why }, 'the database may have gone back; reloading everything');
-    // The request comes from a statement, and stopping the parts runs statements that ask again.
-    void exclusively(() => Promise.resolve(null).then(startAgain));
-  }
-
-  async function startAll(): Promise<T> {
+  async function startAll(previous: Previous | null): Promise<T> {
+    const run = createRun(previous);
     try {
-      return await start({ closing, time, restart, reload });
+      const started = await start(run);
+      current = run;
+      return started;
     } catch (error) {
-      await close();
+      await closeQuietly(run, log);
       throw error;
     }
   }
 
-  async function startAgain(move: Move | null): Promise<void> {
-    await close();
-    if (move !== null) time.move(move);
+  async function startAgain(previous: Previous | null): Promise<void> {
     while (!stopping.signal.aborted) {
       try {
-        await startAll();
+        await startAll(previous);
         return;
       } catch (err) {
         log.error({ err }, 'cannot start again yet; retrying');
@@ -78,11 +112,35 @@ export async function runAcrossSteps<T>(
   }
 
   return {
-    first: await exclusively(startAll),
+    first: await exclusively(() => startAll(null)),
     async stop() {
       stopping.abort();
       await busy;
-      await closing.close();
+      if (current !== null) await closeAll(current);
     },
   };
 }
+
+const createClosings = (): Pick<Run, 'closing' | 'serving' | 'ports'> => ({
+  closing: new Closing(),
+  serving: new Closing(),
+  ports: new Closing(),
+});
+
+function closeAll({ closing, serving, ports }: Run): Promise<void> {
+  const all = new Closing();
+  for (const part of [closing, ports, serving]) all.add(() => part.close());
+  return all.close();
+}
+
+const quietly = (closed: Promise<void>, log: Logger): Promise<void> =>
+  closed.catch((err: unknown) => log.warn({ err }, 'not closed cleanly'));
+
+const closeQuietly = (run: Run, log: Logger): Promise<void> => quietly(closeAll(run), log);
+
+/** Holds nothing else of the run, so that a chain of reloads keeps no parts alive. */
+const asPrevious = ({ closing, serving, ports }: Run, log: Logger): Previous => ({
+  stopWork: () => quietly(closing.close(), log),
+  freePorts: () => quietly(ports.close(), log),
+  stopServing: () => quietly(serving.close(), log),
+});

@@ -1,5 +1,4 @@
 /** One connection without time limits, on which COPY can stream. */
-import { RacingSocket } from '@trustmonitor/outbound';
 import pg from 'pg';
 import { Connector } from '../store/connector.ts';
 
@@ -14,7 +13,6 @@ export async function withSession<T>(
   work: (client: pg.Client) => Promise<T>,
 ): Promise<T> {
   const client = await new Connector({ url }).openClient({
-    stream: () => new RacingSocket(),
     connectionTimeoutMillis: 10_000,
     keepAlive: true,
     keepAliveInitialDelayMillis: 10_000,

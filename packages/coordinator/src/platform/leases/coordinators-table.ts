@@ -1,6 +1,7 @@
 /** Coordinators that share this database. */
 import type { Queryable } from '../store/database.ts';
 import { hasRows } from '../store/has-rows.ts';
+import type { Hearing } from './broker-link.ts';
 
 export interface Registration {
   readonly id: string;
@@ -47,12 +48,27 @@ export async function deregister(db: Queryable, id: string): Promise<void> {
   );
 }
 
-/** The names of the registered coordinators that do not reach the broker. */
-export async function selectCutOff(db: Queryable): Promise<string[]> {
-  const { rows } = await db.query<{ name: string }>(
-    `select name from coordinator where expires_at > clock_timestamp() and broker = 'away' order by name`,
+export async function updateHearing(db: Queryable, id: string, hearing: Hearing): Promise<void> {
+  await db.query('update coordinator set broker_server = $2, hears_quorum = $3 where id = $1', [
+    id,
+    hearing.server,
+    hearing.hearsQuorum,
+  ]);
+}
+
+export interface CutOff {
+  readonly name: string;
+  /** The broker over which it hears too few regions. Null if it reaches none. */
+  readonly server: string | null;
+}
+
+/** The registered coordinators whose link to the broker is bad. */
+export async function selectCutOff(db: Queryable): Promise<CutOff[]> {
+  const { rows } = await db.query<CutOff>(
+    `select name, broker_server as server from coordinator
+      where expires_at > clock_timestamp() and broker = 'away' order by name`,
   );
-  return rows.map(({ name }) => name);
+  return rows;
 }
 
 export const isAnyConnected = (db: Queryable): Promise<boolean> =>

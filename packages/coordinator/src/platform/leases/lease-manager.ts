@@ -20,14 +20,17 @@
  * An expired lease that no other coordinator took is simply renewed. So a starved coordinator without peers stays fresh
  * for longer: it renews late, and nobody else would decide.
  *
+ * The renewals also test the link to the database, because packets that are dropped cause no error for a long time.
+ * When one is answered after a silence, the connections that are still silent are destroyed.
+ *
  * Each renewal also registers the broker state (`broker-link.ts`):
  *
- *     deciding     -- disconnected for 10 s, another is connected --> handing over
+ *     deciding     -- its link is bad for 10 s, another's is good --> handing over
  *     handing over -- all shards released after the current turn ---> standing by
- *     standing by  -- connected for 10 s ---------------------------> deciding: gets others' surplus
- *     standing by  -- no coordinator is connected ------------------> deciding: takes free shards
+ *     standing by  -- its link is good for 10 s --------------------> deciding: gets others' surplus
+ *     standing by  -- no coordinator has a good link ---------------> deciding: takes free shards
  *
- * Nothing is handed over while no coordinator is connected.
+ * Nothing is handed over while no coordinator has a good link.
  */
 import { SHARD_COUNT } from '@trustmonitor/protocol';
 import { stretchIfStarved } from '@trustmonitor/timeouts';
@@ -37,14 +40,17 @@ import {
   evictNamesakes,
   forgetDeadCoordinators,
   shortenStretched,
+  updateHearing,
   type Registration,
 } from './coordinators-table.ts';
 import type { Database } from '../store/database.ts';
 import { releaseShards, takeShards, type Epochs } from './lease-table.ts';
 import { notify } from '../store/notifications.ts';
-import type { BrokerLink } from './broker-link.ts';
+import type { DatabaseSockets } from '../store/sockets.ts';
+import { DatabaseSilence } from './database-silence.ts';
+import type { BrokerLink, Hearing } from './broker-link.ts';
 import { findPart, planLeases, untilExpiry, type Part } from './plan.ts';
-import { renew } from './renewal-table.ts';
+import { renew, type Renewal } from './renewal-table.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 import type { CalmDeps } from '../runtime/calm.ts';
 
@@ -70,7 +76,10 @@ export interface LeaseManagerDeps extends CalmDeps {
   readonly database: Database;
   readonly me: Registration;
   /** By the monotonic clock of this process. */
-  readonly brokerLink: Pick<BrokerLink, 'at'>;
+  readonly brokerLink: Pick<BrokerLink, 'at' | 'noteHearing'>;
+  /** Called before each renewal. */
+  readonly listenToBroker?: () => Hearing;
+  readonly sockets?: DatabaseSockets;
   readonly tenant: {
     take(shard: number, epoch: number): Promise<void>;
     drop(shard: number): Promise<void>;
@@ -87,6 +96,7 @@ export class LeaseManager {
   readonly #deps: LeaseManagerDeps;
   readonly #times: LeaseTimes;
   readonly #job: PlainJob;
+  readonly #silence: DatabaseSilence;
   /** The shards given to the tenant, with their epochs. */
   readonly #mine = new Map<number, number>();
   readonly #releasing = new Set<number>();
@@ -100,6 +110,7 @@ export class LeaseManager {
   constructor(deps: LeaseManagerDeps) {
     this.#deps = deps;
     this.#times = deps.times ?? TIMES;
+    this.#silence = new DatabaseSilence(deps.sockets);
     const { stepMs: everyMs } = this.#times;
     const plan = { name: 'renew-leases', everyMs };
     this.#job = backgroundJob(deps.log, plan, async () => (await this.#step()).nextInMs);
@@ -110,6 +121,11 @@ export class LeaseManager {
     const validMs = this.#times.ttlMs * (1 - MARGIN);
     const ageMs = performance.now() - this.#renewedAt;
     return ageMs < (this.#deps.calm.hasPeers ? validMs : stretchIfStarved(validMs));
+  }
+
+  /** For how long neither a renewal nor a commit has succeeded, since a renewal was asked for. */
+  get silentMs(): number {
+    return this.#silence.ms;
   }
 
   /** The total in the network. */
@@ -133,19 +149,27 @@ export class LeaseManager {
     await watched;
   }
 
-  /** Something changed among the coordinators. */
+  /** Renews now. */
   wake(): void {
     this.#job.wake();
+  }
+
+  /** Another coordinator has joined, left or released a shard, so the database answers somewhere. */
+  notePeer(): void {
+    this.#silence.stopWaiting();
+    this.wake();
   }
 
   /** A turn has reached the disk. */
   noteCommitted(): void {
     this.#flushedAt = performance.now();
+    this.#silence.noteCommitted();
   }
 
   /** Releases all shards for immediate takeover. Call only after the loop has stopped. */
   async stop(): Promise<void> {
     await this.#job.stop();
+    this.#silence.stop();
     const { database, me, log } = this.#deps;
     try {
       await releaseShards(database, me.id, null);
@@ -164,13 +188,17 @@ export class LeaseManager {
     const broker = brokerLink.at(askedAt);
     const isAlone = calm.isCalm && this.isFresh;
     const isFlushed = this.#mustFlush(askedAt, isAlone);
-    const renewal = await renew(database, me, broker, ttlSeconds, ttlSeconds * LIVE, isFlushed);
+    const hearing = this.#deps.listenToBroker?.();
+    const renewal = await this.#silence.watch(
+      renew(database, me, broker, ttlSeconds, ttlSeconds * LIVE, isFlushed),
+    );
     const { owned, leases, live, nowMs } = renewal;
     calm.hasPeers = live.length > 1;
     if (isFlushed) this.#flushedAt = Math.max(this.#flushedAt, askedAt);
     if (isFlushed || isAlone) this.#renewed(askedAt);
     calm.note('alone', live.length === 1 && owned.size === leases.length && broker === 'there');
     if (owned.size < this.#shardCount) await shortenStretched(database, ttlSeconds);
+    if (hearing !== undefined) await this.#compareHearing(hearing, live);
     this.#shardCount = leases.length;
     const view = { leases, live, me: me.id, nowMs };
     this.#part = findPart(view);
@@ -182,6 +210,15 @@ export class LeaseManager {
     for (const shard of release) void this.#release(shard);
     const waitMs = calm.isCalm ? this.#calmWaitMs() : this.#times.stepMs;
     return { watched, nextInMs: Math.min(waitMs, untilExpiry(view)) };
+  }
+
+  async #compareHearing({ server, hearsQuorum }: Hearing, live: Renewal['live']): Promise<void> {
+    const { database, me, brokerLink } = this.#deps;
+    const doesPeerHear = live.some((one) => one.id !== me.id && one.hearsQuorum === true);
+    brokerLink.noteHearing(hearsQuorum, doesPeerHear, performance.now());
+    const stored = live.find(({ id }) => id === me.id);
+    if (stored?.server !== server || stored.hearsQuorum !== hearsQuorum)
+      await updateHearing(database, me.id, { server, hearsQuorum });
   }
 
   #mustFlush(now: number, isAlone: boolean): boolean {

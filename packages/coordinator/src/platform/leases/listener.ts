@@ -1,15 +1,14 @@
 /** Receives what `notify` sends, on a dedicated connection. */
-import { RacingSocket } from '@trustmonitor/outbound';
 import { Connector, type DatabaseAddress } from '../store/connector.ts';
 import { asFault } from '../store/faults.ts';
-import { CHANNELS, type Channel } from '../store/notifications.ts';
+import { CHANNEL_NAMES, CHANNELS, findChannel, type Channel } from '../store/notifications.ts';
 
 const TIMEOUT_MS = 5_000;
 
 export interface Listener {
   /** False once the connection is lost. */
   readonly isOpen: boolean;
-  /** False behind a pooler, which may accept `listen` and pass on nothing. */
+  /** False behind a pooler. It then receives nothing. */
   readonly isDirect: boolean;
   close(): Promise<void>;
 }
@@ -21,7 +20,6 @@ export async function openListener(
   onLost?: () => void,
 ): Promise<Listener> {
   const client = await new Connector(address).openClient({
-    stream: () => new RacingSocket(),
     connectionTimeoutMillis: TIMEOUT_MS,
     query_timeout: TIMEOUT_MS,
     // Otherwise an idle connection never detects that it is dead.
@@ -39,14 +37,16 @@ export async function openListener(
   client.on('error', lose);
   client.on('end', lose);
   client.on('notification', ({ channel, payload }) => {
-    const found = NAMES.find((name) => CHANNELS[name] === channel);
+    const found = findChannel(channel);
     if (found !== undefined) onNotice(found, payload ?? '');
   });
   let isDirect: boolean;
   try {
-    for (const name of NAMES) await client.query(`listen ${CHANNELS[name]}`);
     const { rows } = await client.query<{ pid: number }>('select pg_backend_pid() as pid');
     isDirect = 'processID' in client && client.processID === rows[0]?.pid;
+    // A pooler would leave the subscription on a session that others use, and log each notification as a fault.
+    for (const name of isDirect ? CHANNEL_NAMES : [])
+      await client.query(`listen ${CHANNELS[name]}`);
   } catch (error) {
     lose();
     throw asFault(error);
@@ -62,5 +62,3 @@ export async function openListener(
     },
   };
 }
-
-const NAMES = Object.keys(CHANNELS) as Channel[];

@@ -1,10 +1,10 @@
 /**
  * Listens for changes by other coordinators, such as a written monitor or a shutdown, through
- * PostgreSQL notifications.
+ * PostgreSQL notifications and their copies from the broker.
  *
  *     listening -- connection lost --> away -- connected again --> listening
  *
- * Notifications are lost while disconnected, so monitors are also polled. Rows carry the start time
+ * Both ways can be down, and other clients send no copies, so monitors are also polled. Rows carry the start time
  * of their transaction, so polls overlap. A new version of the settings stands in for a lost `change`.
  */
 import type { Logger } from 'pino';
@@ -12,7 +12,9 @@ import type { Database } from '../store/database.ts';
 import type { Epochs } from './lease-table.ts';
 import { openListener, type Listener } from './listener.ts';
 import { selectChangedMonitors, selectPausedIds } from '../store/monitors.ts';
-import type { Channel } from '../store/notifications.ts';
+import type { DatabaseAddress } from '../store/connector.ts';
+import type { Signal } from '../store/notifications.ts';
+import type { SignalRelay } from './signal-relay.ts';
 import { backgroundJob, type PlainJob } from '../runtime/background-job.ts';
 import { BEAT_MS } from '../runtime/tick.ts';
 import { readVersion } from '../store/has-rows.ts';
@@ -32,12 +34,12 @@ const REACH_BACK_MS = 60_000;
 
 export interface PeerNotificationDeps extends CalmDeps {
   readonly database: Database;
-  readonly databaseUrl: string;
-  readonly databaseUrlFile?: string | null | undefined;
+  readonly address: DatabaseAddress;
+  readonly signals: Pick<SignalRelay, 'deliverTo' | 'take'>;
   readonly owned: () => Epochs;
   /** The loaded revision of a monitor, if any. */
   readonly revisionOf: (monitor: string) => number | undefined;
-  readonly on: Readonly<Record<Exclude<Channel, 'change'>, (payload: string) => void>>;
+  readonly on: Readonly<Record<Signal['channel'], (payload: string) => void>>;
   readonly log: Logger;
 }
 
@@ -59,6 +61,8 @@ export class PeerNotifications {
   }
 
   async start(): Promise<void> {
+    const { signals, on } = this.#deps;
+    signals.deliverTo(({ channel, payload }) => on[channel](payload));
     await this.#listen();
     await this.#poll();
     this.#listening.start();
@@ -67,6 +71,7 @@ export class PeerNotifications {
   }
 
   async stop(): Promise<void> {
+    this.#deps.signals.deliverTo(null);
     await Promise.all([this.#listening.stop(), this.#polling.stop(), this.#comparing.stop()]);
     this.#deps.calm.note('listening', false);
     await this.#listener?.close();
@@ -74,12 +79,14 @@ export class PeerNotifications {
 
   async #listen(): Promise<void> {
     if (this.#listener?.isOpen === true) return;
-    const { databaseUrl: url, databaseUrlFile: urlFile, on, calm } = this.#deps;
+    const { address, signals, calm } = this.#deps;
     try {
       this.#listener = await openListener(
-        { url, urlFile },
+        address,
         (channel, payload) =>
-          channel === 'change' ? calm.noteWrite(payload) : on[channel](payload),
+          channel === 'change'
+            ? calm.noteWrite(payload)
+            : signals.take({ channel, payload }, 'database'),
         () => calm.note('listening', false),
       );
       calm.note('listening', this.#listener.isOpen && this.#listener.isDirect);

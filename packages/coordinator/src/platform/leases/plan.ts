@@ -20,13 +20,13 @@
  * If a shard stays free for long, its intended taker is probably dead, and any coordinator may take
  * it beyond its fair share.
  *
- * While at least one coordinator is connected, the broker state (`broker-link.ts`) decides:
+ * While at least one coordinator has a good link, the broker state (`broker-link.ts`) decides:
  *
  *     there    -- its share, as above
  *     doubtful -- keeps what it owns, and takes nothing
  *     away     -- takes nothing and releases all, as one that shuts down does
  *
- * While none is connected, shards stay with their owners, and free ones are taken as above. So a
+ * While none has, shards stay with their owners, and free ones are taken as above. So a
  * broker outage moves nothing, and a reconnected coordinator regains its share from the others'
  * surplus.
  */

@@ -11,7 +11,7 @@ begin
     values (coordinator_id, coordinator_name, broker_state, coordinator_version, true, true,
             clock_timestamp() + make_interval(secs => ttl_seconds))
     on conflict (id) do update set broker = excluded.broker, expires_at = excluded.expires_at
-    returning id, broker),
+    returning id, broker, broker_server as server, hears_quorum as "hearsQuorum"),
   renewed as (
     update shard set expires_at = clock_timestamp() + make_interval(secs => ttl_seconds)
      where owner = (select id from registered) returning id, owner, epoch, expires_at)
@@ -26,7 +26,7 @@ begin
          (select json_agg(one order by id)
             from (select * from registered
                    union all
-                  select id, broker from coordinator
+                  select id, broker, broker_server, hears_quorum from coordinator
                    where id <> coordinator_id
                      and expires_at > clock_timestamp() + make_interval(secs => ttl_seconds - live_seconds)) as one),
          false,

@@ -6,13 +6,19 @@ import type { BrokerState } from './broker-link.ts';
 import type { Registration } from './coordinators-table.ts';
 import type { LeaseRow, LiveCoordinator } from './plan.ts';
 
+/** Null for a coordinator of the previous release, and absent while its functions are installed. */
+interface StoredHearing {
+  readonly server?: string | null;
+  readonly hearsQuorum?: boolean | null;
+}
+
 export interface Renewal {
   /** Its shards with their epochs, including expired ones that no other coordinator took. */
   readonly owned: Map<number, number>;
   /** Of all shards. */
   readonly leases: LeaseRow[];
   /** This coordinator, and those that renewed within `liveSeconds`; by id. */
-  readonly live: LiveCoordinator[];
+  readonly live: (LiveCoordinator & StoredHearing)[];
   /** By the database's clock. */
   readonly nowMs: number;
 }

@@ -1,7 +1,10 @@
 /** What the main thread and the history thread send each other. `id` names one run of a task. */
 import type { DatabaseOptions } from '../store/database.ts';
 
-export type ThreadSettings = Pick<DatabaseOptions, 'url' | 'urlFile' | 'statementTimeoutMs'>;
+export type ThreadSettings = Pick<
+  DatabaseOptions,
+  'url' | 'urlFile' | 'lastHost' | 'statementTimeoutMs'
+>;
 
 /** Only the main thread keeps the network's time, so each of its messages carries a reading. */
 export interface TimeReading {

@@ -112,7 +112,9 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
 
   /** Resolves after the current run. Another coordinator may take the job over, so it is not listed any more. */
   async stop(): Promise<void> {
-    started.get(this.deps.log)?.delete(this.plan.name);
+    const listed = started.get(this.deps.log);
+    // During a reload, the job's successor may run already.
+    if (listed?.get(this.plan.name) === this.#outcomes) listed.delete(this.plan.name);
     this.#stop.abort();
     this.#wakeup.wake();
     await this.#repeating;

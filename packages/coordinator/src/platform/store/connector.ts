@@ -6,21 +6,32 @@
  *     it refuses the login, or all were tried    -> `postgres.unavailable`, with each host's reason
  *
  * A pool stands for one session of libpq, so it stays with its host. Otherwise each new connection would wait for a
- * dead primary, and the pool would write to two servers once that is back.
+ * dead primary, and the pool would write to two servers once that is back. For the same reason, a search begins with
+ * the host that any pool of this coordinator has found last.
  */
 import { readFile } from 'node:fs/promises';
+import { RacingSocket } from '@trustmonitor/outbound';
 import { TrustMonitorError, decodeText } from '@trustmonitor/protocol';
 import pg from 'pg';
 import { errorText } from '../runtime/errors.ts';
 import { listHosts, type Host, type HostList, type SessionKind } from './database-url.ts';
 import { listDriverUrls } from './driver-urls.ts';
 import { asFault, hintFor } from './faults.ts';
+import type { DatabaseSockets } from './sockets.ts';
 import { TlsFallback } from './tls-fallback.ts';
 
 export interface DatabaseAddress {
   readonly url: string;
   /** The file that `url` was read from. */
   readonly urlFile?: string | null | undefined;
+  /** Shared by those that should find the same server. */
+  readonly lastHost?: LastHost | undefined;
+  readonly sockets?: DatabaseSockets | undefined;
+}
+
+/** Plain data, so that a thread can get a copy. */
+export interface LastHost {
+  name: string | null;
 }
 
 type Destination = Pick<pg.ClientConfig, 'connectionString' | 'connectionTimeoutMillis'>;
@@ -48,7 +59,7 @@ export class Connector {
   readonly #options: string;
   #list: HostList;
   /** Null while no host is known to work. */
-  #current: (Choice & { readonly tls: TlsFallback }) | null = null;
+  #current: (Choice & { readonly tls: TlsFallback; hasWorked: boolean }) | null = null;
 
   /** `options` are added to those of a URL that has any. Throws `config.invalid`. */
   constructor(address: DatabaseAddress, options = '') {
@@ -57,16 +68,20 @@ export class Connector {
     this.#list = listHosts(address.url, 'DATABASE_URL', process.env);
   }
 
+  /** For the driver's option `stream`. */
+  readonly createSocket = (): RacingSocket => this.#address.sockets?.create() ?? new RacingSocket();
+
   /** `open` must call `requireKind` on a new connection. Throws what `asFault` returns. */
   async connect<T>(open: (destination: Destination) => Promise<T>): Promise<T> {
     const failures = new Map<string, unknown>();
     const tried = new Set<string>();
+    const { lastHost } = this.#address;
     let fileProblem: string | null = null;
     for (;;) {
       const { hosts, timeoutMs } = this.#list;
       const isRefused = hosts.some(({ url }) => isRefusal(failures.get(url)));
       // Another caller may have found a host meanwhile.
-      const next = [this.#current ?? [], listChoices(this.#list)]
+      const next = [this.#current ?? [], listChoices(this.#list, lastHost?.name)]
         .flat()
         .find(({ kind, url }) => !tried.has(`${kind} ${url}`));
       if (next === undefined || isRefused)
@@ -79,17 +94,22 @@ export class Connector {
       if (this.#current === null || this.#current !== next)
         this.#current = {
           ...next,
+          hasWorked: false,
           tls: new TlsFallback(listDriverUrls(url, process.env, this.#options)),
         };
       const chosen = this.#current;
       tried.add(`${kind} ${url}`);
       try {
-        return await chosen.tls.connect((connectionString) =>
+        const opened = await chosen.tls.connect((connectionString) =>
           open({
             connectionString,
             ...(timeoutMs !== null && { connectionTimeoutMillis: timeoutMs }),
           }),
         );
+        // Only once: a pool also hands out idle connections to a host that has vanished since.
+        if (lastHost !== undefined && !chosen.hasWorked) lastHost.name = chosen.name;
+        chosen.hasWorked = true;
+        return opened;
       } catch (error) {
         failures.set(url, error);
       }
@@ -101,7 +121,7 @@ export class Connector {
   /** A connection outside any pool. If it breaks, its next statement reports that. */
   openClient(config: pg.ClientConfig): Promise<pg.Client> {
     return this.connect(async (destination) => {
-      const client = new pg.Client({ ...config, ...destination });
+      const client = new pg.Client({ stream: this.createSocket, ...config, ...destination });
       client.on('error', () => undefined);
       try {
         await client.connect();
@@ -141,9 +161,9 @@ export class Connector {
 }
 
 /** For `prefer-standby`, all hosts are tried twice. */
-function listChoices({ hosts, wanted, isRandom }: HostList): Choice[] {
+function listChoices({ hosts, wanted, isRandom }: HostList, first?: string | null): Choice[] {
   const ordered = hosts
-    .map((host) => ({ host, place: isRandom ? Math.random() : 0 }))
+    .map((host) => ({ host, place: host.name === first ? -1 : isRandom ? Math.random() : 0 }))
     .toSorted((a, b) => a.place - b.place);
   const kinds: Choice['kind'][] =
     wanted === 'prefer-standby' ? ['standby', 'any'] : [wanted ?? 'any'];

@@ -1,6 +1,5 @@
 /** The connection pool, transactions, and the translation of driver errors. */
 import { hash } from 'node:crypto';
-import { RacingSocket } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { stretchIfStarved } from '@trustmonitor/timeouts';
 import pg from 'pg';
@@ -17,6 +16,7 @@ import { asFault, isReadOnly, isUnanswered, isWrongAssumption } from './faults.t
 import { FEW, FewConnections } from './few-connections.ts';
 import { Lanes, POOL_SIZE, type AwaitAnswer, type Congestion, type Lane } from './lanes.ts';
 import { testNewConnections } from './new-connection.ts';
+import { PendingSignals, type Signal } from './notifications.ts';
 import { atDatabaseTime } from './time-parameters.ts';
 
 export interface StatementOptions {
@@ -112,6 +112,8 @@ export interface DatabaseOptions extends DatabaseAddress {
   readonly onIdleError?: (error: Error) => void;
   /** Called when work begins to wait long for connections on which the server answers. */
   readonly onOverload?: (lane: Lane) => void;
+  /** Called after a commit with the signals that it has sent. */
+  readonly onSignals?: (signals: readonly Signal[]) => void;
 }
 
 /**
@@ -142,15 +144,17 @@ async function connect(
 ): Promise<Pool> {
   const connector = new Connector(options, parameters?.options);
   const answerMs = limits.statementTimeoutMs * ANSWER_SHARE;
+  const signals = new PendingSignals(options.onSignals);
   const pool = new pg.Pool({
     // oxlint-disable-next-line typescript/no-misused-promises -- The pool awaits it, whatever its types say.
     onConnect: (client) => {
       // The pool leaves a checked-out client without an error listener, and its connection can break
       // before the borrower runs. That would crash the process; instead the next statement fails.
       client.on('error', (error) => breaks.set(client, breaks.get(client) ?? error));
+      signals.collect(client);
       return connector.requireKind(client);
     },
-    stream: () => new RacingSocket(),
+    stream: connector.createSocket,
     min: FEW,
     max: options.poolSize ?? POOL_SIZE,
     query_timeout: answerMs,
@@ -180,25 +184,33 @@ async function connect(
     return longer === null ? usualBegin : beginWith(longer);
   };
   const inspected = new WeakSet<pg.PoolClient>();
-  const connections = { pool, checkOut, begin, answerMs, guard, inspected, awaitAnswer: unwatched };
+  const parts = { pool, checkOut, begin, answerMs, guard, inspected, signals };
+  const connections = { ...parts, awaitAnswer: unwatched };
   try {
     await inStatement(connections, checkVersion);
   } catch (error) {
     await pool.end();
     throw error;
   }
-  // Apart from the pool's, so that a test never moves the pool to another host.
-  const tester = new Connector(options, parameters?.options);
-  const findConnectionFault = testNewConnections(() =>
+  const findConnectionFault = createTester(options, parameters);
+  return { ...shareOut(connections, new Lanes(options.onOverload)), findConnectionFault };
+}
+
+/** Its connector is apart from the pool's, so that a test never moves the pool to another host. */
+function createTester(
+  address: DatabaseAddress,
+  parameters: pg.PoolConfig | null,
+): Pool['findConnectionFault'] {
+  const lastHost = { name: address.lastHost?.name ?? null };
+  const tester = new Connector({ ...address, lastHost }, parameters?.options);
+  return testNewConnections(() =>
     tester.openClient({
-      stream: () => new RacingSocket(),
       connectionTimeoutMillis: stretchIfStarved(CONNECT_TIMEOUT_MS),
       query_timeout: stretchIfStarved(CONNECT_TIMEOUT_MS),
       application_name: 'trustmonitor-health',
       ...parameters,
     }),
   );
-  return { ...shareOut(connections, new Lanes(options.onOverload)), findConnectionFault };
 }
 
 interface Connections {
@@ -210,6 +222,7 @@ interface Connections {
   readonly guard: ConnectionGuard | undefined;
   /** Those that end with a server process which the guard has accepted. */
   readonly inspected: WeakSet<pg.PoolClient>;
+  readonly signals: PendingSignals;
   readonly awaitAnswer: AwaitAnswer;
 }
 
@@ -291,12 +304,15 @@ async function inStatement<T>(
   work: (db: Queryable) => Promise<T>,
 ): Promise<T> {
   const client = await connections.awaitAnswer(connections.checkOut());
-  const { guard, inspected } = connections;
+  const { guard, inspected, signals } = connections;
   if (guard && !inspected.has(client)) return inTransaction(connections, client, work);
   let isBroken = false;
   try {
-    return await work({ query: onDriver(client, connections) });
+    const value = await work({ query: onDriver(client, connections) });
+    signals.release(client);
+    return value;
   } catch (error) {
+    signals.discard(client);
     // After any other error it is discarded, because it may be broken or lead to a standby.
     isBroken = !isWrongAssumption(error);
     throw error;
@@ -319,7 +335,7 @@ async function inTransaction<T>(
   client: pg.PoolClient,
   work: (tx: Queryable) => Promise<T>,
 ): Promise<T> {
-  const { pool, begin, awaitAnswer } = connections;
+  const { pool, begin, awaitAnswer, signals } = connections;
   const query = onDriver(client, connections);
   let broken: Error | undefined;
   try {
@@ -327,9 +343,11 @@ async function inTransaction<T>(
     await inspect(connections, client);
     const value = await caller.run(pool, () => work({ query }));
     await query('commit');
+    signals.release(client);
     return value;
   } catch (error) {
     broken = await awaitAnswer(rollBack(client, error));
+    signals.discard(client);
     throw error;
   } finally {
     // A client whose rollback failed is in an unknown state and must not return to the pool.

@@ -9,10 +9,12 @@ import type { Clock } from '../runtime/clock.ts';
 import type { Closing } from '../runtime/closing.ts';
 import { openDatabase, type Database, type Queryable } from './database.ts';
 import { onNetworkTime } from './network-time.ts';
+import type { DatabaseSockets } from './sockets.ts';
 import { backgroundJob } from '../runtime/background-job.ts';
 
 export interface ReplicaDeps {
   readonly database: Database;
+  readonly sockets?: DatabaseSockets;
   readonly me: { readonly id: string };
   readonly clock: Clock;
   readonly log: Logger;
@@ -66,9 +68,9 @@ export class ReadReplica implements Queryable {
   }
 
   async #findProblem(): Promise<string | null> {
-    const { me, clock } = this.#deps;
+    const { me, sockets, clock } = this.#deps;
     const time = { clock, settled: clock, isDatabaseOff: false };
-    this.#replica ??= onNetworkTime(await openDatabase({ url: this.#url }), time);
+    this.#replica ??= onNetworkTime(await openDatabase({ url: this.#url, sockets }), time);
     if (!(await isStandby(this.#replica)))
       return 'it is not a standby of the database at DATABASE_URL';
     const atMs = await selectStoredTime(this.#replica, me.id);

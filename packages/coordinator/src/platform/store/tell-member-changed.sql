@@ -2,7 +2,7 @@
 create or replace function tell_member_changed() returns trigger language plpgsql as $$
 begin
   if exists (select from monitor_revision where definition #>> '{check,heartbeat,periodMs}' = '0') then
-    perform pg_notify('tm_member', coalesce(new.monitor, old.monitor));
+    perform send_signal('tm_member', coalesce(new.monitor, old.monitor));
   end if;
   return null;
 end $$;

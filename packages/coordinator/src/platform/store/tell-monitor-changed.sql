@@ -1,6 +1,6 @@
 -- Notifies all coordinators of every write of a monitor.
 create or replace function tell_monitor_changed() returns trigger language plpgsql as $$
 begin
-  perform pg_notify('tm_monitor', new.id);
+  perform send_signal('tm_monitor', new.id);
   return null;
 end $$;

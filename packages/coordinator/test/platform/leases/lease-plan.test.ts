@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import {
   AWAY_MS,
   BrokerLink,
+  UNHEARD_MS,
   SETTLED_MS,
   type BrokerState,
 } from '../../../src/platform/leases/broker-link.ts';
@@ -271,4 +272,19 @@ describe('a link to the broker', () => {
     expect(new Set(seen)).toEqual(new Set(['doubtful']));
     expect(after(SETTLED_MS)).toBe('there');
   });
+});
+
+test('a link is bad while only another coordinator hears the regions, whatever its connection does', () => {
+  const link = new BrokerLink(true, NOW);
+  for (const ms of [0, 60_000]) link.noteHearing(false, false, NOW + ms);
+  expect(link.at(NOW + 60_000), 'the agents are gone').toBe('there');
+  const deafAt = NOW + 60_000 + UNHEARD_MS;
+  link.noteHearing(false, true, deafAt - UNHEARD_MS);
+  expect(link.isDeaf, 'their keepalives may be on their way').toBe(false);
+  link.noteHearing(false, true, deafAt);
+  for (const isConnected of [false, true]) link.note(isConnected, deafAt + AWAY_MS / 2);
+  expect(link.at(deafAt + AWAY_MS)).toBe('away');
+  link.noteHearing(true, true, deafAt + AWAY_MS);
+  expect(link.at(deafAt + AWAY_MS)).toBe('doubtful');
+  expect(link.at(deafAt + AWAY_MS + SETTLED_MS)).toBe('there');
 });

@@ -119,9 +119,9 @@ test('a coordinator is live while it renews, and evicts an earlier one with its 
      values ('older', 'older:7070', now() + interval '10 s')`,
   );
   expect(await registered()).toEqual([
-    { id: 'older', broker: 'there' },
-    { id: 'x', broker: 'there' },
-    { id: 'y', broker: 'away' },
+    { id: 'older', broker: 'there', server: null, hearsQuorum: null },
+    { id: 'x', broker: 'there', server: null, hearsQuorum: null },
+    { id: 'y', broker: 'away', server: null, hearsQuorum: null },
   ]);
   await deregister(first, 'older');
   const x = await take(first, 'x', 10, 11);

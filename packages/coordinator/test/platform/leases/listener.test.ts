@@ -7,6 +7,7 @@ import { PeerNotifications } from '../../../src/platform/leases/peer-notificatio
 import { notify } from '../../../src/platform/store/notifications.ts';
 import { testStore } from '../../support/database.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
+import { SignalRelay } from '../../../src/platform/leases/signal-relay.ts';
 import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const store = await testStore();
@@ -29,7 +30,8 @@ test('behind a proxy that closes new connections, attempts do not multiply', asy
   const peers = new PeerNotifications({
     calm: new Calm(),
     database: store.database,
-    databaseUrl: proxy.through(store.url),
+    address: { url: proxy.through(store.url) },
+    signals: new SignalRelay('me'),
     owned: () => new Map(),
     revisionOf: () => undefined,
     on: { monitor: hear, hasten: hear, lease: hear, alert: hear },

@@ -5,6 +5,7 @@ import { PeerNotifications } from '../../../src/platform/leases/peer-notificatio
 import { markMonitorsDeleted } from '../../../src/platform/store/monitors.ts';
 import { testStore } from '../../support/database.ts';
 import { insertMonitor } from '../../support/rows.ts';
+import { SignalRelay } from '../../../src/platform/leases/signal-relay.ts';
 import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database, url } = await testStore();
@@ -20,7 +21,8 @@ test('without a notification, a poll finds the monitors that are not loaded as t
   const peers = new PeerNotifications({
     calm: new Calm(),
     database,
-    databaseUrl: url,
+    address: { url },
+    signals: new SignalRelay('me'),
     owned: () => new Map(Array.from({ length: SHARD_COUNT }, (_, shard) => [shard, 1])),
     revisionOf: (id) => loaded.get(id),
     on: { monitor: (id) => void found.add(id), lease: ignore, alert: ignore, hasten: ignore },

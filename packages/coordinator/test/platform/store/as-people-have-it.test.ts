@@ -1,10 +1,4 @@
 /** PostgreSQL in production setups: behind PgBouncer, during a backup, and as a standby. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { freePort, makeAuthority, makeCertificate } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
@@ -12,57 +6,17 @@ import { onNetworkTime } from '../../../src/platform/store/network-time.ts';
 import { RewindGuard } from '../../../src/platform/store/rewind-guard.ts';
 import { ensurePartitions } from '../../../src/platform/store/partitions.ts';
 import { Sql, testStore } from '../../support/database.ts';
+import { startPgBouncer } from '../../support/pgbouncer.ts';
 
 const store = await testStore();
 const sql = new Sql(store.url);
 afterAll(() => sql.close());
 
-/** Resolves with its URL, or null where PgBouncer is not installed. */
-async function startPgBouncer(tls: 'disable' | 'require' = 'disable'): Promise<string | null> {
-  const target = new URL(store.url);
-  const folder = await mkdtemp(join(tmpdir(), 'tm-pgbouncer-'));
-  // PgBouncer does not run as root, and must be able to read its settings.
-  await chmod(folder, 0o755);
-  const port = await freePort();
-  const [host, own] = [target.hostname, target.port];
-  const auth = `user=${target.username} password=${decodeURIComponent(target.password)}`;
-  const pem = join(folder, 'server.pem');
-  const { certificate, key } = makeCertificate({ commonName: 'db', issuer: makeAuthority() });
-  await writeFile(pem, certificate + key, { mode: 0o644 });
-  const settings = [
-    '[databases]',
-    `* = host=${host} port=${own} ${auth}`,
-    '[pgbouncer]',
-    `listen_addr = 127.0.0.1\nlisten_port = ${port}\nunix_socket_dir =`,
-    'auth_type = any\npool_mode = transaction\ndefault_pool_size = 2',
-    `client_tls_sslmode = ${tls}\nclient_tls_cert_file = ${pem}\nclient_tls_key_file = ${pem}`,
-  ];
-  await writeFile(join(folder, 'pgbouncer.ini'), settings.join('\n'), { mode: 0o644 });
-  const isRoot = process.getuid?.() === 0;
-  const child = spawn('pgbouncer', [join(folder, 'pgbouncer.ini')], {
-    stdio: 'ignore',
-    ...(isRoot ? { uid: 65_534, gid: 65_534 } : {}),
-    cwd: '/',
-  });
-  const isThere = await once(child, 'spawn').then(
-    () => true,
-    () => false,
-  );
-  onTestFinished(async () => {
-    if (isThere && child.exitCode === null) {
-      child.kill('SIGKILL');
-      await once(child, 'exit');
-    }
-    await rm(folder, { recursive: true });
-  });
-  return isThere ? `postgresql://any@127.0.0.1:${port}${target.pathname}` : null;
-}
-
 test(
   'sslmode=require accepts a provider’s certificate, even on an installed server',
   { tags: 'scenario' },
   async (context) => {
-    const base = await startPgBouncer('require');
+    const base = await startPgBouncer(store.url, { tls: 'require' });
     if (base === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
     onTestFinished(() => void vi.unstubAllEnvs());
     const open = async (url: string) => (await openDatabase({ url })).close().then(() => true);
@@ -81,7 +35,7 @@ test(
   'behind PgBouncer in transaction mode, limits are set per transaction',
   { tags: 'scenario' },
   async (context) => {
-    const url = await startPgBouncer();
+    const url = await startPgBouncer(store.url);
     if (url === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
     const opened = await until('PgBouncer', () =>
       openDatabase({ url, statementTimeoutMs: 900 }).catch(() => null),
@@ -118,7 +72,7 @@ test('a direct connection prepares a statement once, whatever the time', async (
 });
 
 test('behind PgBouncer, nothing is prepared', { tags: 'scenario' }, async (context) => {
-  const url = await startPgBouncer();
+  const url = await startPgBouncer(store.url);
   if (url === null) return context.skip('pgbouncer is not installed (Debian package pgbouncer)');
   expect(await countPrepared(url)).toBe(0);
 });

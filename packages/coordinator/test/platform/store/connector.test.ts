@@ -7,6 +7,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
@@ -14,6 +15,7 @@ import { withSession } from '../../../src/platform/backups/session.ts';
 import { openListener } from '../../../src/platform/leases/listener.ts';
 import { listHosts } from '../../../src/platform/store/database-url.ts';
 import { openDatabase, type DatabaseOptions } from '../../../src/platform/store/database.ts';
+import { DatabaseSockets } from '../../../src/platform/store/sockets.ts';
 import { Sql, testStore } from '../../support/database.ts';
 
 const store = await testStore();
@@ -176,6 +178,48 @@ test('a host that never answers is given up after connect_timeout', async () => 
   const url = urlAt(`${await startRelay(() => null)},${real.host}`, '?connect_timeout=1');
   const database = await until('the second host', () => open({ url }));
   expect((await database.query('select')).rowCount).toBe(1);
+});
+
+async function startWay() {
+  const way = await startFaultProxy({ host: real.hostname, port: Number(real.port) });
+  onTestFinished(() => way.close());
+  return way;
+}
+
+test('a further pool begins with the host that worked last', async () => {
+  const dead = await startWay();
+  dead.down();
+  const address = {
+    url: urlAt(`${dead.host}:${dead.port},${real.host}`),
+    lastHost: { name: null },
+  };
+  await open(address);
+  const tries = dead.refused;
+  expect(tries).toBeGreaterThan(0);
+  expect(await (await open(address)).findConnectionFault()).toBeNull();
+  expect(dead.refused).toBe(tries);
+});
+
+test('destroyed sockets fail the statements that wait for a vanished server, and no others', async () => {
+  const [way, sockets] = [await startWay(), new DatabaseSockets()];
+  const [lost, well] = [
+    await open({ url: way.through(store.url), sockets }),
+    await open({ url: store.url, sockets }),
+  ];
+  const readPid = async () => (await well.query('select pg_backend_pid()')).rows;
+  way.down('dropped');
+  const waiting = lost.query('select');
+  const destroySilent = sockets.watchSilence();
+  const pid = await readPid();
+  destroySilent();
+  await expect(waiting).rejects.toThrow('has fallen silent');
+  expect(await readPid()).toEqual(pid);
+
+  const connecting = lost.query('select');
+  await until('its attempt', () => way.refused);
+  sockets.end('it reloads');
+  await expect(connecting).rejects.toThrow('it reloads');
+  await expect(well.query('select')).rejects.toThrow('it reloads');
 });
 
 test.each(['0A000', '08P01'])(

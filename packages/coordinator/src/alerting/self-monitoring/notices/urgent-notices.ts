@@ -9,7 +9,11 @@ import { LOST_IN_DATABASE_AFTER_MS } from '../../../core/agents/lost.ts';
 import type { StoredChannel } from '../../../platform/store/channels.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { polled } from '../../../platform/store/has-rows.ts';
-import { selectCutOff, isAnyConnected } from '../../../platform/leases/coordinators-table.ts';
+import {
+  selectCutOff,
+  isAnyConnected,
+  type CutOff,
+} from '../../../platform/leases/coordinators-table.ts';
 import { selectRefused } from '../../../platform/store/checkpoints.ts';
 import { selectDrains } from '../../../fleet/drains/drains-table.ts';
 import { selectQuarantine } from '../../../fleet/quarantine/quarantine-table.ts';
@@ -138,7 +142,7 @@ async function brokerNotices(
     cutOff,
     lost,
     drained,
-  }: { cutOff: string[]; lost: string[]; drained: ReadonlyMap<string, unknown> },
+  }: { cutOff: CutOff[]; lost: string[]; drained: ReadonlyMap<string, unknown> },
 ): Promise<Notice[]> {
   if (!deps.bus.connected && !(await isAnyConnected(deps.database))) {
     const detail = 'No coordinator reaches the broker: no checks are running';
@@ -148,8 +152,12 @@ async function brokerNotices(
     ];
   }
   return [
-    ...cutOff.map((subject): Notice => {
-      const detail = `The coordinator ${subject} does not reach the broker: others check its monitors`;
+    ...cutOff.map(({ name: subject, server }): Notice => {
+      const fault =
+        server === null
+          ? 'does not reach the broker'
+          : `hears no quorum of regions over the broker ${server}`;
+      const detail = `The coordinator ${subject} ${fault}: others check its monitors`;
       return { topic: 'broker.away', subject, detail, blinds: false };
     }),
     ...lostRegionNotices(deps.keyRings.members, { lost, drained }, known),

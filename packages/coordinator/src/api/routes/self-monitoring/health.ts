@@ -53,11 +53,11 @@ async function sparesBalancer(
 }
 
 export async function healthOf(context: ApiContext, scope: Scope = 'all'): Promise<HealthResource> {
-  const { bus, selfCheck } = context;
+  const { selfCheck } = context;
   const checks: Check[] = [
     await databaseCheck(context, scope),
     leaseCheck(context),
-    { name: 'broker', ok: bus.connected, detail: bus.connected ? 'connected' : 'away' },
+    brokerCheck(context),
     keyRingCheck(context, scope),
   ];
   if (scope === 'all' && selfCheck !== null) checks.push({ name: 'watching', ...selfCheck.health });
@@ -84,6 +84,16 @@ async function databaseCheck(context: ApiContext, scope: Scope): Promise<Check> 
     (refusal && `new connections fail: ${refusal}`) ??
     (loop.isDatabaseUnavailable ? 'decisions cannot be written' : null);
   return { name: 'database', ok: away === null, detail: away ?? 'reachable' };
+}
+
+/** If no coordinator hears the regions, the agents may be gone, and the self-check reports that. */
+function brokerCheck({ bus, brokerLink: { isDeaf }, roster }: ApiContext): Check {
+  const name = 'broker';
+  if (!bus.connected) return { name, ok: false, detail: 'away' };
+  const unheard = `connected to ${bus.server}, but no quorum of regions is heard over it`;
+  if (isDeaf) return { name, ok: false, detail: `${unheard}, while another coordinator hears one` };
+  const isSearching = bus.hasOtherServers && roster.hearsMostRegions === false;
+  return { name, ok: true, detail: isSearching ? unheard : 'connected' };
 }
 
 /** A coordinator without shards is still ready: it is a standby. */
