@@ -37,7 +37,11 @@ test('a ping, Check now and a composite act at once, whichever coordinator is as
   };
 
   // No interval comes round while this test runs, so only a signal can start these rounds.
-  const { pingUrl } = await put('job', { type: 'heartbeat', interval: ON_TRIGGER.interval, heartbeat: { period: '1d' } });
+  const { pingUrl } = await put('job', {
+    type: 'heartbeat',
+    interval: ON_TRIGGER.interval,
+    heartbeat: { period: '1d' },
+  });
   const ping = (end: string) => fetch(`${other.url}${new URL(pingUrl).pathname}${end}`);
   await ping('');
   await api.verdict('job', 'up');
@@ -57,7 +61,11 @@ test('a ping, Check now and a composite act at once, whichever coordinator is as
   expect(asked.status).toBe(202);
   await api.incidentOf(member, 'open');
   // Its own rounds would find that too, within a minute.
-  await until('the composite', () => sql.count('incident', "monitor = 'either'"), promisedMs(4_000));
+  await until(
+    'the composite',
+    () => sql.count('incident', "monitor = 'either'"),
+    promisedMs(4_000),
+  );
   expect(
     await sql.count('pg_stat_activity', "datname = current_database() and query like 'listen %'"),
   ).toBe(0);
