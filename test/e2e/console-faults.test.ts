@@ -82,6 +82,13 @@ function historyOf(monitor: string, query: URLSearchParams) {
   return { monitor, step: query.get('step'), regions: ['eu'], buckets };
 }
 
+function periodOf(monitor: string) {
+  const at = new Date().toISOString();
+  const explanation = { standsOut: false, headline: '', detail: '', firstAt: null, lastAt: null };
+  const empty = { availability: { uptime: null }, latency: null, regions: [], events: [] };
+  return { monitor, from: at, to: at, checksKeptFrom: at, ...empty, explanation, buckets: [] };
+}
+
 describe('the console', async () => {
   if (executablePath === null) {
     test('in a browser', (context) => context.skip('there is no chromium here'));
@@ -117,10 +124,7 @@ describe('the console', async () => {
     }
     if (view === 'imported-history')
       return { monitor: id, source: null, importedAt: null, days: [] };
-    if (view === 'uptime') {
-      const to = new Date().toISOString();
-      return { monitor: id, window: query.get('window'), from: to, to, quorum: null, regions: {} };
-    }
+    if (view === 'period') return periodOf(id);
     if (id !== '' && view === '') return monitorOf(id);
     return known.get(request)?.() ?? { data: [], nextCursor: null };
   });
@@ -227,6 +231,8 @@ describe('the console', async () => {
     expect(await page.title()).toBe('Monitor m10 · TrustMonitor');
     expect(await page.evaluate('document.activeElement.id')).toBe('main');
     await page.getByRole('button', { name: '1 h' }).click();
+    const tabs = page.getByRole('navigation', { name: 'Monitor' });
+    await tabs.getByRole('link', { name: 'Regions' }).click();
     const slider = page.getByRole('slider', { name: 'Moment to read' });
     const said = page.locator('.reading');
     await said.getByText('eu: no data').waitFor();
@@ -259,6 +265,7 @@ describe('the console', async () => {
       latencyUs: 1,
       at: new Date().toISOString(),
     };
+    await page.getByRole('link', { name: 'Checks', exact: true }).click();
     await page.getByText('Live', { exact: true }).waitFor();
     server.endStreams(502);
     await page.getByText('Disconnected').waitFor();

@@ -17,7 +17,7 @@ test('a button turns one of them on', async ({ skip }) => {
   await page.goto(`${api.url}/#sign-in=${body.code}`);
   await page.getByRole('button', { name: 'Sign out' }).waitFor();
 
-  await page.goto(`${api.url}/monitors/lenient`);
+  await page.goto(`${api.url}/monitors/lenient?tab=settings`);
   await page.getByRole('button', { name: 'Turn on wholeBody' }).click();
   await page.getByText('A body that does not end in time').waitFor({ state: 'detached' });
   expect((await api.monitor('lenient')).lenient).toEqual(['rateLimit']);

@@ -175,12 +175,13 @@ describe('tasks in the console', async () => {
   test('charts as PNG and CSV', async () => {
     await api.untilTimed('cart', ['eu-west']);
     for (const [path, chart, row] of [
-      ['/monitors/cart', 'latency', /Z(?=,*[\d.])(?:,[\d.]*){3}\r\n/],
-      ['/monitors/cart', 'history', /Z,up,up,up,up\r\n/],
+      ['/monitors/cart?split=regions', 'response time', /Z(?=,*[\d.])(?:,[\d.]*){3}\r\n/],
+      ['/monitors/cart?tab=regions', 'history', /Z,up,up,up,up\r\n/],
       [`/incidents/${incident}`, 'incident', /Z,eu-west,up,[\d.]*\r\n/],
     ] as const) {
       await page.goto(path);
-      if (chart !== 'incident') await page.locator('.chart canvas').waitFor();
+      if (chart === 'response time') await page.locator('.chart canvas').waitFor();
+      if (chart === 'history') await page.getByRole('img', { name: /^Quorum: .*up in/ }).waitFor();
       const download = async (name: string): Promise<Buffer> => {
         const group = page.getByRole('group', { name: new RegExp(`^Download .*${chart}`) });
         const started = page.waitForEvent('download');

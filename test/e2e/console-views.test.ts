@@ -109,12 +109,20 @@ describe('every day in the console', async () => {
 
   test('a monitor has a chart, assertions, traffic and a budget', async () => {
     await page.goto('/monitors/checkout?range=1h');
-    await page.getByRole('region', { name: 'Response time' }).locator('.chart canvas').waitFor();
+    await page.getByRole('region', { name: 'Summary' }).locator('.chart canvas').waitFor();
+    await review(page, 'views-monitor');
+    const open = (name: string) =>
+      page.getByRole('navigation', { name: 'Monitor' }).getByRole('link', { name }).click();
+    await open('Settings');
+    await page.getByRole('region', { name: 'Assertions' }).waitFor();
     expect(
       await page.getByRole('region', { name: 'Assertions' }).locator('code').allInnerTexts(),
     ).toEqual(['status == 200', 'latency < 20s', 'latency < 10s']);
+    await open('Traffic');
     await page.locator('.small-charts canvas').nth(3).waitFor();
-    await review(page, 'views-monitor');
+    await review(page, 'views-monitor-traffic');
+    await open('SLOs');
+    await page.getByRole('region', { name: 'SLOs' }).waitFor();
     await page.goto('/slos/monitor:checkout');
     // Once the alert fires, the rate is that of its window.
     const rate = /[23]\d\d×\s*over 1 h|[45]\d(\.\d)?×\s*over 6 h/;

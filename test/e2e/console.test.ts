@@ -205,6 +205,7 @@ describe('the console', async () => {
       .getByText(/^Acknowledged by /)
       .first()
       .waitFor();
+    await page.getByRole('button', { name: 'More actions' }).click();
     await page.getByRole('button', { name: 'Add note' }).click();
     await page.getByLabel('Note').fill('We are on it');
     await page.locator('form').getByRole('button', { name: 'Add note' }).click();

@@ -89,6 +89,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await press('Withdraw update');
       await press('Yes');
       await page.getByText('No status updates.').waitFor();
+      await press('More actions');
       await press('Correct outage');
       await page.getByLabel('Reason').fill('A mistyped URL');
       await press('Mark as false alarm');

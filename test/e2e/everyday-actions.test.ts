@@ -47,10 +47,9 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
         released.then(() => route.continue()),
       );
       onTestFinished(() => page.unrouteAll({ behavior: 'ignoreErrors' }));
-      await page.goto('/monitors/shop');
+      await page.goto('/monitors/shop?tab=checks');
       const results = page.getByRole('region', { name: 'Latest results' });
       await results.getByText('loading…').first().waitFor();
-      await page.getByRole('region', { name: 'Summary' }).getByText('Loading…').waitFor();
       expect(await page.locator('main').innerText()).not.toMatch(/waiting for/i);
       release();
       await results.getByText(/^Checked/).waitFor();

@@ -124,25 +124,22 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     for (const one of broken) one.fail([]);
     await until('the recovery', async () => (await api.incidents('checkout')).data[0]?.resolvedAt);
     await api.untilTimed('checkout', ['eu-west']);
-    // So that its first checks stay on the page, however slow this machine is.
-    await api.call('PATCH', '/v1/monitors/checkout', { interval: '1m' }, { 'if-match': '*' });
     await page.goto('/monitors/checkout');
     const summary = page.getByRole('region', { name: 'Summary' });
-    const incident = page.getByRole('region', { name: 'Incidents' }).getByRole('listitem').first();
+    const incident = page.getByRole('region', { name: 'What happened' }).getByText(/^Down for/);
+    const explanation = page.locator('.explanation');
     for (const part of [
       page.getByRole('heading', { name: 'checkout up' }),
       summary.getByText(/^[\d.]+ %$/),
-      summary.getByText('Last outage'),
+      summary.getByText('Incidents'),
       summary.getByRole('img', { name: /^State: .*down in/ }),
       page.locator('.chart-mark.outage').first(),
       page.getByTitle('Deployed v2.14'),
-      incident.getByText('HTTP 503 Service Unavailable'),
+      explanation.getByText('HTTP 503 Service Unavailable'),
     ])
       await isInSight(part);
-    expect(await page.locator('.u-legend').innerText()).toMatch(/eu-west\s*[\d.]+ ms/);
-    expect(await bottomOf(page.locator('.phases').first())).toBeGreaterThan(
-      await bottomOf(incident),
-    );
+    expect(await page.locator('.u-legend').innerText()).toMatch(/wait\s*[\d.]+ ms/);
+    await incident.waitFor();
     await review(page, 'first-screen-monitor');
   });
 

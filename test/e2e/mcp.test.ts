@@ -110,6 +110,10 @@ test('follows an outage from apply to silence', async () => {
     monitor: id,
     window: '1h',
   });
+  expect(await call('list_checks', { id, result: ['failed'], limit: 1 })).toMatchObject({
+    explanation: { headline: expect.stringContaining('failed') },
+    checks: { entries: [{ result: 'failed', phases: expect.anything() }] },
+  });
   // Agents abstain while their machine is starved.
   const decide = (tool: string, input: Record<string, string>) =>
     until(`a verdict of ${tool}`, async () => {

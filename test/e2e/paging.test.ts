@@ -234,8 +234,10 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
       page.locator('.cause'),
       page.locator('.incident-head p', { hasText: 'since' }),
       page.locator('.incident-head').getByText('Could not notify chat'),
-      ...['Acknowledge', 'Post update', 'Add note', 'Resolve'].map(button),
+      ...['Acknowledge', 'More actions'].map(button),
     ]);
+    await button('More actions').click();
+    await expectInFirstScreen(page, ['Post update', 'Add note', 'Resolve'].map(button));
     for (const name of ['Add note', 'Resolve', 'Post update']) {
       await page.locator('.proof').scrollIntoViewIfNeeded();
       await button(name).click();

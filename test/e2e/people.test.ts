@@ -189,12 +189,13 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     await ada.goto('/');
     const clicks = await meter.measure('who changed this monitor, and undo it', async () => {
       await ada.getByRole('link', { name: 'Checkout' }).first().click();
+      await ada.getByRole('navigation', { name: 'Monitor' }).getByText('Settings').click();
       await shows(ada, 'ben changed it');
       expect(await ada.locator('.difference').innerText()).toMatch(/Running\s+yes → no/);
       await press(ada, 'Restore this version');
       await shows(ada, 'Ada changed it');
     });
-    expect(clicks).toBe(2);
+    expect(clicks).toBe(3);
     await review(ada, 'people-changes');
     expect(await cli('history', 'checkout')).toMatch(
       /ben@example.com changed it.*\n +enabled: true -> false/,
@@ -243,7 +244,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     expect(await cli('teams', 'move', 'checkout', '--to', 'office')).toBe(
       'Moved checkout to office.',
     );
-    await ada.goto('/monitors/checkout');
+    await ada.goto('/monitors/checkout?tab=settings');
     await shows(ada, /^Team: office/);
     await press(ada, 'Change team');
     await ada.getByRole('checkbox', { name: 'office' }).uncheck();

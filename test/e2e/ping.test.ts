@@ -28,7 +28,7 @@ test('loss and jitter are charted by region', async ({ skip }) => {
   await page.getByRole('button', { name: 'Sign out' }).waitFor();
 
   const showsLoss = async (): Promise<boolean> => {
-    await page.goto(`${api.url}/monitors/pinged`);
+    await page.goto(`${api.url}/monitors/pinged?tab=values`);
     await page.getByText(/^loss: |^No measurements/).waitFor();
     return page.getByText(/^loss: 0 % from/).isVisible();
   };

@@ -125,6 +125,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
     test('the phase of an update reaches the page, whatever the text', async () => {
       network.voteAll('checkout', 'down');
       await page.goto(`/incidents/${(await api.incidentOf('checkout', 'open')).id}`);
+      await button('More actions').click();
       await button('Post update').click();
       await button('Identified').click();
       await page.getByRole('textbox', { name: 'Status update' }).fill('A disk is full.');
@@ -249,7 +250,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await unfold(page, 'Group, labels');
       await page.getByLabel('Group', { exact: true }).fill('API');
       await shows(/Public on the status page.*once saved\. Subscribers are notified/);
-      await page.goto('/monitors/search');
+      await page.goto('/monitors/search?tab=settings');
       await shows('Public on the status page');
 
       const declared = {

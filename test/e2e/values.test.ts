@@ -240,7 +240,7 @@ test.skipIf(because('there is no chromium here', chromium === null))(
     expect((await api.monitor('worker')).spec.assertions).toContain('json($.ok) == true');
 
     // Last, because the chart waits for the rollup of the first minute.
-    await page.goto(`${api.url}/monitors/shop`);
+    await page.goto(`${api.url}/monitors/shop?tab=values`);
     await page.getByRole('row', { name: /build of shop changed.*"1\.9" → "2\.0"/ }).waitFor();
     await page.getByRole('row', { name: /Deployed.*release-2/ }).waitFor();
     await page.getByLabel(/^depth by region over time/).waitFor({ timeout: 180_000 });

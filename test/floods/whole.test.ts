@@ -107,7 +107,7 @@ test.skipIf(because(why?.trim() ?? '', why !== null))(
     const page = await browser.newPage();
     await page.goto(/http\S+/.exec(await tm('console'))![0]);
     await page.getByRole('link', { name: 'Alerts' }).first().waitFor();
-    await page.goto(`${api.url}/monitors/shop`);
+    await page.goto(`${api.url}/monitors/shop?tab=traffic`);
     await page.getByRole('button', { name: 'Lift ban' }).click();
     await expect
       .poll(bans, { interval: 2_000 })

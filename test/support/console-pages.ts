@@ -10,6 +10,9 @@ export function pagesOf({ incident, monitor }: Shown): (readonly [name: string, 
   return [
     ['overview', '/'],
     ['monitor', `/monitors/${monitor}`],
+    ...['checks', 'regions', 'settings'].map(
+      (tab) => [`monitor-${tab}`, `/monitors/${monitor}?tab=${tab}`] as const,
+    ),
     ['new-monitor', '/monitors/new'],
     ['copy', `/monitors/new?from=${monitor}`],
     ['editor', `/monitors/${monitor}/edit`],

@@ -1,4 +1,4 @@
-export { changesSince, type Seen } from './changes/changes.ts';
+export { PHASE_NAMES, changesSince, type Seen } from './changes/changes.ts';
 export { causeOf } from './cause/cause.ts';
 export type {
   DeployedBefore,
@@ -274,3 +274,13 @@ export {
   type Routed,
   type RoutingState,
 } from './routing/released.ts';
+export { JUST_BEFORE_MS, explainPeriod, type Happening } from './look-back/explain.ts';
+export { explainSums, type RegionSum } from './look-back/explain-sums.ts';
+export {
+  MIN_CHECKS,
+  isSlowerThanUsual,
+  learnUsual,
+  leastSlowUs,
+  median,
+  type Usual,
+} from './look-back/usual.ts';

@@ -7,7 +7,7 @@ import { asError } from './model/errors.ts';
 import { forgetUnsaved } from './model/unsaved.ts';
 import { navigate, usePath } from './navigation.tsx';
 import { ErrorMessage, Loading } from './parts/basics.tsx';
-import { AlertList } from './responding/list.tsx';
+import { OpenAlertList } from './responding/list.tsx';
 import { JustJoined } from './overview/advice.tsx';
 import { Boundary } from './parts/boundary.tsx';
 import { Shell } from './shell/shell.tsx';
@@ -93,7 +93,7 @@ function Console() {
         <>
           {state.error instanceof ApiProblem && state.error.code === 'postgres.unavailable' && (
             <main className="without-database">
-              <AlertList state="open" mayWrite />
+              <OpenAlertList mayWrite />
             </main>
           )}
           <ErrorMessage error={state.error} retry={start} />

@@ -55,9 +55,9 @@ export class Lab {
     this.run(router, `nft add rule ip lab forward ip daddr ${destination} ${rule}`);
   }
 
-  /** The command that runs a region's agent, with the region's own resolver. */
-  wrapper(region: Region): string[] {
-    const file = this.write(`resolv-${region}.conf`, 'nameserver 127.0.0.1\n');
+  /** The command that runs a region's agent, by default with the region's own resolver. */
+  wrapper(region: Region, nameServer = '127.0.0.1'): string[] {
+    const file = this.write(`resolv-${region}.conf`, `nameserver ${nameServer}\n`);
     const script = 'mount --bind "$0" /etc/resolv.conf && exec "$@"';
     return ['ip', ...within(region), 'sh', '-c', script, file];
   }

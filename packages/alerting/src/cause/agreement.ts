@@ -41,9 +41,9 @@ export function consensusOf(
 const MAX_LISTED = 3;
 
 /** `in all regions`, `in eu-west and us-east`, `in 5 of 7 regions`. */
-export function describeRegions({ witnesses }: Scene, regions: readonly string[]): string {
-  if (regions.length === witnesses.length && regions.length > 1) return 'in all regions';
-  if (regions.length > MAX_LISTED) return `in ${regions.length} of ${witnesses.length} regions`;
+export function describeRegions(all: number, regions: readonly string[]): string {
+  if (regions.length === all && regions.length > 1) return 'in all regions';
+  if (regions.length > MAX_LISTED) return `in ${regions.length} of ${all} regions`;
   return `in ${listed(regions)}`;
 }
 

@@ -52,7 +52,7 @@ function sentenceOf(scene: Scene, { subject, consensus, mayBeDeployed = false }:
   const where =
     regions.length === 0 || scene.witnesses.length === 1
       ? ''
-      : ` ${describeRegions(scene, regions)}`;
+      : ` ${describeRegions(scene.witnesses.length, regions)}`;
   const reasons = `${text}${where}${since}`;
   return subject === null ? reasons : `${isAgreed ? 'Likely' : 'Possibly'} ${subject}: ${reasons}`;
 }

@@ -1,21 +1,26 @@
 /** What changed since the monitor was last up. */
-import type { Result } from '@trustmonitor/protocol';
+import type { Phase, Result } from '@trustmonitor/protocol';
 
 /** The part of a result that is compared. */
 export type Seen = Pick<Result, 'region' | 'response' | 'phases'>;
 
 /** A phase is reported if it takes three times as long and a tenth of a second more. */
 const SLOWER_TIMES = 3;
-const SLOWER_BY_US = 100_000;
+export const SLOWER_BY_US = 100_000;
 const MAX_LISTED = 8;
 
-const PHASES = {
+export const PHASE_WORDS: Readonly<Record<Phase, string>> = {
   resolveUs: 'resolving the name',
   connectUs: 'connecting',
   tlsUs: 'the TLS handshake',
   processingUs: 'the first byte of the answer',
   transferUs: 'the rest of the answer',
-} as const;
+};
+
+export const PHASE_NAMES = Object.keys(PHASE_WORDS) as readonly Phase[];
+
+export const isPhaseSlower = (beforeUs: number, nowUs: number): boolean =>
+  nowUs >= beforeUs * SLOWER_TIMES && nowUs - beforeUs >= SLOWER_BY_US;
 
 /**
  * Describes each change once with its regions, most regions first. A region is compared with its own
@@ -80,11 +85,10 @@ function bodyChange(was: Observed, is: Observed): string[] {
 }
 
 function slowerPhases({ phases: was }: Seen, { phases: is }: Seen): string[] {
-  return (Object.keys(PHASES) as (keyof typeof PHASES)[]).flatMap((phase) => {
+  return PHASE_NAMES.flatMap((phase) => {
     const [before, now] = [was[phase], is[phase]];
-    if (before === null || now === null) return [];
-    if (now < before * SLOWER_TIMES || now - before < SLOWER_BY_US) return [];
-    return [`${PHASES[phase]} took ${millis(now)} ms, was ${millis(before)} ms`];
+    if (before === null || now === null || !isPhaseSlower(before, now)) return [];
+    return [`${PHASE_WORDS[phase]} took ${millis(now)} ms, was ${millis(before)} ms`];
   });
 }
 

@@ -53,7 +53,11 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
       () => import('./monitors/check/check.ts'),
     ],
     ['watch', 'follow checks and incidents live', () => import('./monitors/watch/watch.ts')],
-    ['rounds', 'show how the regions voted', () => import('./monitors/rounds.ts')],
+    [
+      'rounds',
+      'show how the regions voted, or past checks with their phases',
+      () => import('./monitors/rounds.ts'),
+    ],
     [
       'uptime',
       'show the uptime of each monitor in a period',

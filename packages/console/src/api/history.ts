@@ -1,6 +1,6 @@
 /** A monitor's bars: its history plus the votes received since it was loaded. */
 import { route, type Route } from '@trustmonitor/client';
-import { MINUTE_MS, type History, type Uptime, type UptimeWindow } from '@trustmonitor/protocol';
+import { MINUTE_MS, type History } from '@trustmonitor/protocol';
 import { useMemo, useState } from 'react';
 import {
   RANGES,
@@ -11,7 +11,6 @@ import {
   type Bars,
   type Grid,
   type LiveVote,
-  type RangeName,
 } from '../model/bars.ts';
 import type { Span } from '../model/incident-picture.ts';
 import { isPreset, type Period } from '../model/period.ts';
@@ -75,13 +74,7 @@ export function useGrid(range: Period): Grid {
 }
 
 /** Like `useGrid`, but without the time before the monitor was created. */
-export function useFittedGrid(range: RangeName, createdAt: string): Grid {
+export function useFittedGrid(range: Period, createdAt: string): Grid {
   const nowMs = useNow(MINUTE_MS);
   return useMemo(() => fittedGrid(range, Date.parse(createdAt), nowMs), [range, createdAt, nowMs]);
-}
-
-/** Statistics over a whole window. Null until loaded. */
-export function useUptime(id: string, window: UptimeWindow): Uptime | null {
-  const path = route('/v1/monitors/{id}/uptime', { id, window });
-  return useResource(path, { everyMs: READ_EVERY_MS, on: changesVerdict(id) }).data;
 }

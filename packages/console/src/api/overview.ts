@@ -9,7 +9,8 @@ import {
   type UptimeOverview,
   type Selector,
 } from '@trustmonitor/protocol';
-import { startOf, type RangeName } from '../model/bars.ts';
+import { startOf } from '../model/bars.ts';
+import type { Preset } from '../model/period.ts';
 import { get } from './client.ts';
 import { useAll, useLastSeen, useRead, type Refresh, type Resource } from './resource.ts';
 
@@ -17,7 +18,7 @@ import { useAll, useLastSeen, useRead, type Refresh, type Resource } from './res
 export const LIST_REFRESH: Refresh = { everyMs: 15_000, on: ({ type }) => type !== 'vote.cast' };
 
 /** Every monitor with its state, uptime and last latency over `range`. */
-export function useMonitorList(range: RangeName): Resource<readonly MonitorUptime[]> {
+export function useMonitorList(range: Preset): Resource<readonly MonitorUptime[]> {
   const read = useRead<UptimeOverview>(
     `uptime ${range}`,
     (signal) => get(route('/v1/uptime', { from: startOf(range) }), signal),

@@ -2,6 +2,7 @@
 import { route } from '@trustmonitor/client';
 import {
   describeUnsigned,
+  outageEnd,
   outageStart,
   findMark,
   type IncidentDetail,
@@ -16,7 +17,6 @@ import { EscalateButton } from '../parts/escalate.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { TextArea } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
-import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Person } from '../parts/person.tsx';
 import { SilenceMonitor } from '../parts/silence-button.tsx';
@@ -24,6 +24,8 @@ import { Ago, Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { PostUpdate } from '../status-pages/post-update.tsx';
+import { linkPeriod, surround } from '../model/period.ts';
+import { useNow } from '../model/now.ts';
 import { channelNameOf } from '../model/channel-name.ts';
 import { groupOf, labelAcknowledge, nameGroup } from '../model/incident-group.ts';
 import { isFailing } from '../parts/notified.tsx';
@@ -65,6 +67,7 @@ export function IncidentHead({ incident, onDone }: HeadProps) {
             <Mark tone={tone} label={incident.state} size={20} /> <bdi>{incident.monitorName}</bdi>
           </h1>
           <Summary incident={incident} />
+          <PeriodLink incident={incident} />
           {incident.unsigned && <p>{describeUnsigned(incident.unsigned)}</p>}
           <MarkedAs incident={incident} />
           <PartOf incident={incident} />
@@ -116,6 +119,21 @@ export function Opened({ children }: { readonly children: ReactNode }) {
     <div ref={frame} className="incident-form" tabIndex={-1}>
       {children}
     </div>
+  );
+}
+
+function PeriodLink({ incident }: Pick<HeadProps, 'incident'>) {
+  const [end, nowMs] = [outageEnd(incident), useNow(60_000)];
+  const period = surround(
+    Date.parse(outageStart(incident)),
+    end === null ? nowMs : Date.parse(end),
+  );
+  return (
+    <p>
+      <Link to={linkPeriod(paths.monitor(incident.monitor), period)}>
+        View checks of this period
+      </Link>
+    </p>
   );
 }
 
@@ -181,13 +199,42 @@ interface ActionsProps extends HeadProps {
   readonly action: Action | null;
 }
 
+type Offered = readonly [Action, label: string];
+
+/** The most pressing first. */
+function listActions(incident: IncidentDetail, mayCorrect: boolean): Offered[] {
+  const share: Offered[] = incident.unsigned === 'all' ? [] : [['share', 'Share evidence']];
+  const writing: Offered[] = [
+    ['update', 'Post update'],
+    ['note', 'Add note'],
+  ];
+  if (incident.state === 'open') return [...writing, ...share, ['resolve', 'Resolve']];
+  const label = findMark(incident) === null ? 'Correct outage' : 'Undo correction';
+  return [...share, ...writing, ...(mayCorrect ? [['correct', label] as const] : [])];
+}
+
 function Actions({ incident, action, onDone }: ActionsProps) {
   const { id, monitor, monitorName, acknowledged } = incident;
   const isOpen = incident.state === 'open';
-  const mayCorrect = useMay('monitors:write');
+  const [isUnfolded, setUnfolded] = useState(false);
+  const offered = listActions(incident, useMay('monitors:write'));
+  // What comes next: to acknowledge, then to inform customers, and afterwards to prove it.
+  const main = isOpen && acknowledged === null ? undefined : offered[0];
+  const others = offered.filter((one) => one !== main);
+  const folded = others.filter(([name]) => name !== 'share' || acknowledged === null);
   // Silences also match by group and label, which an incident does not have.
   const { data } = useResource(isOpen ? route('/v1/monitors/{id}', { id: monitor }) : null);
-  const toggle = (wanted: Action) => () => setAction(action === wanted ? null : wanted);
+  const draw = ([name, label]: Offered) => (
+    <button
+      key={name}
+      type="button"
+      className={name === main?.[0] && action === null ? 'primary' : undefined}
+      aria-expanded={action === name}
+      onClick={() => setAction(action === name ? null : name)}
+    >
+      {label}
+    </button>
+  );
   return (
     <div className="actions">
       {isOpen && acknowledged === null && (
@@ -199,6 +246,7 @@ function Actions({ incident, action, onDone }: ActionsProps) {
           {labelAcknowledge(incident)}
         </ActionButton>
       )}
+      {main !== undefined && draw(main)}
       {isOpen && (
         <SilenceMonitor
           monitor={{ name: monitorName, group: null, labels: {}, ...data, monitor }}
@@ -206,29 +254,18 @@ function Actions({ incident, action, onDone }: ActionsProps) {
           onChange={onDone}
         />
       )}
-      <button type="button" aria-expanded={action === 'update'} onClick={toggle('update')}>
-        Post update
-      </button>
-      <button type="button" aria-expanded={action === 'note'} onClick={toggle('note')}>
-        Add note
-      </button>
-      {incident.unsigned !== 'all' && (
-        <button type="button" aria-expanded={action === 'share'} onClick={toggle('share')}>
-          <Icon name="seal" /> Share evidence
-        </button>
-      )}
-      {isOpen && (
-        <button type="button" aria-expanded={action === 'resolve'} onClick={toggle('resolve')}>
-          Resolve
-        </button>
-      )}
-      {!isOpen && mayCorrect && (
-        <button type="button" aria-expanded={action === 'correct'} onClick={toggle('correct')}>
-          {findMark(incident) === null ? 'Correct outage' : 'Undo correction'}
-        </button>
-      )}
       <EscalateButton alert={incident} onChange={onDone} />
       <AckControls alert={incident} onChange={onDone} />
+      {others.filter((one) => !folded.includes(one)).map(draw)}
+      <button
+        type="button"
+        className="quiet"
+        aria-expanded={isUnfolded}
+        onClick={() => setUnfolded(!isUnfolded)}
+      >
+        More actions
+      </button>
+      {folded.filter(([name]) => isUnfolded || name === action).map(draw)}
     </div>
   );
 }

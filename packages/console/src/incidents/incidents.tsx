@@ -3,11 +3,14 @@ import { route } from '@trustmonitor/client';
 import {
   outageStart,
   CORRECTION_NAMES,
+  INCIDENTS_CSV,
   findMark,
   type IncidentResource,
 } from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
 import { acknowledge } from '../api/actions.ts';
+import { getAll } from '../api/client.ts';
+import { usePeriodQuery } from '../api/period.ts';
 import { reloadAll } from '../api/resource.ts';
 import { shortReason } from '../model/reason.ts';
 import { regionShare } from '../model/words.ts';
@@ -19,6 +22,9 @@ import { useSettled } from '../parts/settled.ts';
 import { Mark } from '../parts/mark.tsx';
 import { useNameOf } from '../parts/person.tsx';
 import { Moment } from '../parts/time.tsx';
+import { CsvButton } from '../period/csv-button.tsx';
+import { PeriodControl } from '../period/period-control.tsx';
+import { usePeriod } from '../period/use-period.ts';
 import { paths } from '../routes.ts';
 import { DeclareButton, DeclaredList } from '../status-pages/declared-list.tsx';
 import { More, useList } from '../parts/more.tsx';
@@ -39,7 +45,9 @@ export function IncidentsPage() {
   const monitor = query.get('monitor');
   const typed = query.get('q') ?? '';
   const text = useSettled(typed).trim();
+  const period = usePeriod(null);
   const filter = {
+    ...usePeriodQuery(period),
     q: text || undefined,
     state: shown === 'all' ? undefined : shown,
     monitor: monitor ?? undefined,
@@ -50,6 +58,7 @@ export function IncidentsPage() {
     on: ({ type }) => type.startsWith('incident.'),
     everyMs: 30_000,
   });
+  const readAll = () => getAll(route('/v1/incidents', { ...filter, grouped: false }), Infinity);
   const mayMerge = useMay('incidents:write') && filter.grouped && (incidents.data?.length ?? 0) > 1;
   const merging = mayMerge ? query.get('merge') : null;
   return (
@@ -74,16 +83,22 @@ export function IncidentsPage() {
                 Merge incidents
               </button>
             )}
+            <CsvButton name="incidents" columns={INCIDENTS_CSV} read={readAll} />
             <DeclareButton />
           </>
         }
       />
       <Filters typed={typed} shown={shown} />
-      {monitor === null && <DeclaredList state={filter.state} text={text} />}
+      {monitor === null && <DeclaredList state={filter.state} text={text} period={filter} />}
       <LoadState of={incidents} />
       {incidents.data !== null &&
         (merging === null ? (
-          <IncidentList incidents={incidents.data} isGrouped={filter.grouped} text={text} />
+          <IncidentList
+            incidents={incidents.data}
+            isGrouped={filter.grouped}
+            text={text}
+            isOfPeriod={period !== null}
+          />
         ) : (
           <MergeForm incidents={incidents.data} group={merging} />
         ))}
@@ -117,6 +132,7 @@ function Filters({ typed, shown }: { readonly typed: string; readonly shown: Sho
         ]}
         onValue={(chosen) => setQuery({ state: chosen === 'all' ? null : chosen })}
       />
+      <PeriodControl period={usePeriod(null)} hasAll />
     </div>
   );
 }
@@ -137,12 +153,14 @@ interface ListProps {
   /** Each stands for its group. */
   readonly isGrouped?: boolean;
   readonly hasProofLinks?: boolean;
+  readonly isOfPeriod?: boolean;
 }
 
 export function IncidentList({
   incidents,
   isGrouped = false,
   hasProofLinks = false,
+  isOfPeriod = false,
   text = '',
 }: ListProps) {
   const nameOf = useNameOf();
@@ -153,7 +171,13 @@ export function IncidentList({
         · Acknowledged by <bdi>{nameOf(acknowledged.by)}</bdi>
       </>
     );
-  if (incidents.length === 0) return <Empty>No incidents{text !== '' && ` match “${text}”`}</Empty>;
+  if (incidents.length === 0)
+    return (
+      <Empty>
+        No incidents{text !== '' && ` match “${text}”`}
+        {isOfPeriod && ' in this period'}
+      </Empty>
+    );
   return (
     <ul className="rows">
       {incidents.map((incident) =>

@@ -14,8 +14,6 @@ import { fixPeriod, isPreset, type Period, type Preset } from './period.ts';
 import { duration, plural } from './words.ts';
 import { serverNow } from './server-time.ts';
 
-export type RangeName = '1h' | '24h' | '30d' | '90d';
-
 interface Range {
   readonly step: History['step'];
   readonly stepMs: number;
@@ -49,12 +47,17 @@ export interface Grid extends Range {
 /** The oldest part of a longer period gets no cells: the API gives no more buckets. */
 const MAX_DAYS = 1_500;
 const MAX_COARSE_CELLS = 90;
+/** By default, the rollups of minutes are kept no longer. */
+const MINUTES_KEPT_MS = 7 * STEP_MS['1d'];
 
 export function gridOf(range: Period, nowMs: number): Grid {
   if (!isPreset(range)) {
     const steps = Object.keys(STEP_MS) as History['step'][];
-    const lengthMs = range.toMs - range.fromMs;
-    const step = steps.find((one) => lengthMs / STEP_MS[one] <= MAX_COARSE_CELLS) ?? '1d';
+    const leastMs = Math.max(
+      (range.toMs - range.fromMs) / MAX_COARSE_CELLS,
+      range.fromMs < nowMs - MINUTES_KEPT_MS ? STEP_MS['1h'] : 0,
+    );
+    const step = steps.find((one) => STEP_MS[one] >= leastMs) ?? '1d';
     const stepMs = STEP_MS[step];
     const toMs = Math.ceil(range.toMs / stepMs) * stepMs;
     const cells = Math.min(MAX_DAYS, Math.ceil((toMs - range.fromMs) / stepMs));
@@ -68,7 +71,8 @@ export function gridOf(range: Period, nowMs: number): Grid {
 const MAX_CELLS = 120;
 
 /** The part of `range` since `bornMs`, in the finest step whose cells can still be told apart. */
-export function fittedGrid(range: RangeName, bornMs: number, nowMs: number): Grid {
+export function fittedGrid(range: Period, bornMs: number, nowMs: number): Grid {
+  if (!isPreset(range)) return gridOf(range, nowMs);
   const spanMs = Math.min(RANGES[range].stepMs * RANGES[range].cells, Math.max(0, nowMs - bornMs));
   const steps = Object.keys(STEP_MS) as History['step'][];
   const step = steps.find((one) => spanMs / STEP_MS[one] <= MAX_CELLS) ?? '1d';
@@ -149,7 +153,10 @@ const WORST_FIRST = ['down', 'partial', 'degraded', 'up', 'unknown'] as const;
 const within = (all: readonly LiveVote[], startMs: number, { stepMs }: Grid): LiveVote[] =>
   all.filter(({ atMs }) => atMs >= startMs && atMs < startMs + stepMs);
 
-function quorumCell(atMs: number, quorum: QuorumHistory | null): Cell {
+export function quorumCell(
+  atMs: number,
+  quorum: Pick<QuorumHistory, 'timeMs' | 'excludedMs' | 'correctedMs'> | null,
+): Cell {
   if (quorum === null) return { atMs, state: null, words: 'no data' };
   const { timeMs, excludedMs = 0, correctedMs = 0 } = quorum;
   const seen = WORST_FIRST.filter((verdict) => timeMs[verdict] > 0);

@@ -1,14 +1,4 @@
-/** Latency as chart series and table rows. */
-import {
-  isMistimed,
-  latencyUsOf,
-  type History,
-  type LatencySummary,
-  type RoundDetail,
-  type Uptime,
-} from '@trustmonitor/protocol';
-
-export type Quantile = 'p50Us' | 'p95Us' | 'p99Us';
+/** The series of a chart. */
 
 /** A shaded stretch of time, or a moment if it has no length. Seconds since 1970. */
 export interface ChartMark {
@@ -24,8 +14,14 @@ export interface Series {
   /** Null breaks a line. Undefined does not: it was another region's turn. */
   readonly lines: readonly {
     readonly name: string;
+    /** A variable of the style sheet. */
+    readonly colour?: string;
     readonly values: readonly (number | null | undefined)[];
   }[];
+  /** Each line lies on those before it. They must have values at the same times. */
+  readonly isStacked?: boolean;
+  /** Its time axis has fixed margins, so that other things can share it and handle drags. */
+  readonly isAligned?: boolean;
   readonly marks?: readonly ChartMark[];
   /** What the legend calls the last point. */
   readonly latest?: string;
@@ -41,56 +37,5 @@ export interface Series {
   readonly words: (value: number) => string;
 }
 
-export function latencySeries({ buckets, regions }: History, quantile: Quantile): Series {
-  return {
-    times: buckets.map(({ at }) => Date.parse(at) / 1_000),
-    lines: regions.map((region) => ({
-      name: region,
-      values: buckets.map((bucket) => {
-        const own = bucket.regions[region] ?? null;
-        const us = own?.latency?.[quantile];
-        if (us !== undefined) return us / 1_000;
-        // Checks that passed without a time are no gap in the line.
-        if (own !== null && own.up > 0 && own.down === 0) return undefined;
-        return own === null && (bucket.quorum?.measuredMs ?? 0) > 0 ? undefined : null;
-      }),
-    })),
-    timeouts: buckets.map((bucket) =>
-      regions.reduce((sum, region) => sum + (bucket.regions[region]?.timeouts ?? 0), 0),
-    ),
-    words: milliseconds,
-  };
-}
-
-/** One point for each check, for a monitor that is too young for rollups. `rounds` are oldest first. */
-export function checkSeries(rounds: readonly RoundDetail[]): Series {
-  const regions = new Set(rounds.flatMap(({ votes }) => votes.map(({ region }) => region)));
-  return {
-    times: rounds.map(({ openedAt }) => Date.parse(openedAt) / 1_000),
-    lines: [...regions].toSorted().map((name) => ({
-      name,
-      values: rounds.map(({ results }) => {
-        const own = results.findLast(({ result }) => result.region === name && result.final);
-        if (own === undefined) return undefined;
-        if (own.result.outcome !== 'up') return null;
-        return isMistimed(own.result) ? undefined : latencyUsOf(own.result) / 1_000;
-      }),
-    })),
-    words: milliseconds,
-  };
-}
-
 export const milliseconds = (value: number): string =>
   `${Number(value.toFixed(value < 1 ? 2 : value < 100 ? 1 : 0))} ms`;
-
-interface LatencyRow extends Partial<LatencySummary> {
-  readonly region: string;
-  readonly timeouts: number;
-}
-
-/** Includes only regions with an answer or a timeout. */
-export function latencyTable({ regions }: Uptime): LatencyRow[] {
-  return Object.entries(regions).flatMap(([region, { latency, timeouts = 0 }]) =>
-    latency === null && timeouts === 0 ? [] : [{ region, ...latency, timeouts }],
-  );
-}

@@ -7,17 +7,8 @@ import {
   type MonitorUptime,
   type ShownState,
 } from '@trustmonitor/protocol';
-import { RANGES, type RangeName } from './bars.ts';
 
 export type Listed = Pick<MonitorUptime, 'name' | 'group' | 'state' | 'planned'>;
-
-/** Ignores an invalid value. */
-export function readFilters(query: URLSearchParams, usual: RangeName = '1h'): { range: RangeName } {
-  const range = query.get('range') ?? '';
-  return {
-    range: Object.hasOwn(RANGES, range) && range !== '7d' ? (range as RangeName) : usual,
-  };
-}
 
 export function stateOf({ enabled, shown, planned }: MonitorResource): ShownState {
   if (!enabled) return 'paused';

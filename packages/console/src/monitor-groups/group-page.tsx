@@ -16,10 +16,14 @@ import { Empty, ErrorMessage, LoadState, PageHead, Section } from '../parts/basi
 import { Icon } from '../parts/icon.tsx';
 import { lazyPart } from '../parts/lazy.tsx';
 import { Mark } from '../parts/mark.tsx';
+import { PeriodControl } from '../period/period-control.tsx';
+import { usePeriod } from '../period/use-period.ts';
+import { useMayList } from '../recipients/recipients.ts';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { ClientCards } from './client-cards.tsx';
 import { useClientParts } from './client-parts.ts';
+import { GroupIncidents, GroupNotified } from './group-past.tsx';
 import { SetUpButton } from './set-up-button.tsx';
 
 const RANGE = '24h';
@@ -39,6 +43,8 @@ export function MonitorGroupPage({ id: group }: { readonly id: string }) {
 
 function Group({ group, onRemove }: { readonly group: string; readonly onRemove: () => void }) {
   const mayRemove = useMay('monitors:write');
+  const [mayReadIncidents, mayReadRouting] = [useMay('incidents:read'), useMayList()];
+  const period = usePeriod(RANGE);
   const list = useMonitorList(RANGE);
   const all = list.data ?? [];
   const members = all.filter((one) => one.group === group);
@@ -82,7 +88,14 @@ function Group({ group, onRemove }: { readonly group: string; readonly onRemove:
       <QuietTimes members={members} all={all} />
       <LoadState of={parts} />
       {parts.data !== null && <ClientCards group={group} parts={parts.data} />}
-      <GroupList key={group} group={group} period={RANGE} />
+      <div className="filters">
+        <PeriodControl period={period} />
+      </div>
+      <GroupList key={group} group={group} period={period} />
+      <div className="columns group-past">
+        {mayReadIncidents && <GroupIncidents group={group} period={period} />}
+        {mayReadRouting && <GroupNotified members={members} />}
+      </div>
     </>
   );
 }

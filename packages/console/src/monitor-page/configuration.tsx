@@ -14,7 +14,11 @@ import { Facts } from '../parts/basics.tsx';
 import { heartbeatFacts } from './heartbeat.tsx';
 import { useEscalations, useRecipients } from '../recipients/recipients.ts';
 
-function roundFacts({ intervalMs, mode, regions, policy, check }: MonitorResource) {
+function roundFacts(
+  { intervalMs, mode, regions, policy, check }: MonitorResource,
+  hasRegions: boolean,
+) {
+  if (!hasRegions) return [{ name: 'Every', value: duration(intervalMs) }];
   const inTurn = `one region at a time${takesExtraChecks(check) ? ', all on failure' : ''}`;
   const from = mode === 'all' ? 'from all regions, every time' : inTurn;
   return [
@@ -24,10 +28,10 @@ function roundFacts({ intervalMs, mode, regions, policy, check }: MonitorResourc
   ];
 }
 
-function checkFacts(monitor: MonitorResource) {
+function checkFacts(monitor: MonitorResource, hasRegions: boolean) {
   const { check, policy } = monitor;
   return [
-    ...('heartbeat' in check ? heartbeatFacts(check, monitor) : roundFacts(monitor)),
+    ...('heartbeat' in check ? heartbeatFacts(check, monitor) : roundFacts(monitor, hasRegions)),
     {
       name: 'Confirmation',
       value: `${plural(policy.confirmRounds, 'failed check')} over at least ${duration(policy.confirmAfterMs)}`,
@@ -35,7 +39,12 @@ function checkFacts(monitor: MonitorResource) {
   ];
 }
 
-export function Configuration({ monitor }: { readonly monitor: MonitorResource }) {
+interface ConfigurationProps {
+  readonly monitor: MonitorResource;
+  readonly hasRegions: boolean;
+}
+
+export function Configuration({ monitor, hasRegions }: ConfigurationProps) {
   const { check, owner, labels, runbook, dependsOn = [] } = monitor;
   const { label, hint } = checkKindOf(check);
   const names = new Map(useRecipients());
@@ -45,7 +54,7 @@ export function Configuration({ monitor }: { readonly monitor: MonitorResource }
     <Facts
       facts={[
         { name: 'Type', value: `${label} (${hint})` },
-        ...(isComposite(check) ? [] : checkFacts(monitor)),
+        ...(isComposite(check) ? [] : checkFacts(monitor, hasRegions)),
         { name: 'Notifies', value: notified(monitor, names, escalation) },
         dependsOn.length > 0 && { name: 'Depends on', value: <Dependencies all={dependsOn} /> },
         pairs.length > 0 && { name: 'Labels', value: pairs.join(', ') },

@@ -1,57 +1,32 @@
-/** The monitor page: how it has been doing, then its latest results and its settings. */
+/** The monitor page: whether it is well and what happened, with the rest in tabs. All of it shows one period. */
 import { route } from '@trustmonitor/client';
-import {
-  SERVICE_LABEL,
-  checkKindOf,
-  isProbed,
-  type MonitorResource,
-  type RoundDetail,
-  type RoundResource,
-} from '@trustmonitor/protocol';
-import { useBars, useFittedGrid } from '../api/history.ts';
+import type { RoundResource } from '@trustmonitor/protocol';
+import { useOpenAlerts } from '../api/alerts.ts';
 import type { FeedEvent } from '../api/feed.ts';
-import { useNamed, useRegions } from '../api/regions.ts';
-import { SharedMachines } from '../parts/shared-machines.tsx';
+import { useMonitorPeriod } from '../api/period.ts';
 import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
-import { readFilters } from '../model/monitor-filter-and-sort.ts';
+import { linkPeriod } from '../model/period.ts';
 import { Link, useQuery } from '../navigation.tsx';
-import { ErrorMessage, Section } from '../parts/basics.tsx';
+import { ErrorMessage, LoadState } from '../parts/basics.tsx';
+import { PeriodControl } from '../period/period-control.tsx';
+import { usePeriod } from '../period/use-period.ts';
+import { AlertLine } from '../responding/line.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
-import { MonitorAssertions } from './assertions.tsx';
-import { Configuration } from './configuration.tsx';
-import { MonitorHead } from './head.tsx';
-import { HeartbeatSection } from './heartbeat.tsx';
-import { FIRST_CHECKS, useFirstChecks } from './first-checks.ts';
-import { LatestIncidents, useIncidents } from './incidents.tsx';
-import { ImportedHistory } from './imported-history.tsx';
-import { Judgements } from './judgements.tsx';
-import { MonitorLanes } from './lanes.tsx';
 import { MissingMonitor } from './deleted.tsx';
-import { MonitorLatency } from './latency.tsx';
-import { MonitorMeasurements } from './measurements.tsx';
-import { MonitorNow } from './now.tsx';
-import { MonitorSlos } from '../slo/monitor-slo.tsx';
-import { MonitorTraffic } from '../traffic/monitor-traffic.tsx';
-import { MonitorSteps } from './steps.tsx';
-import { MonitorValues } from './values.tsx';
-import { MonitorVendor } from './vendor.tsx';
-import { MonitorSummary } from './summary.tsx';
-import { MonitorTeam } from './team.tsx';
-import { PublicPlaces } from '../status-pages/public-places.tsx';
-import { TrafficBans } from '../traffic/bans.tsx';
-import { ChangeList } from '../changes/history.tsx';
-import { MemberSection } from './members.tsx';
-import { useOpenAlerts } from '../api/alerts.ts';
-import { AlertLine } from '../responding/line.tsx';
+import { MonitorHead } from './head.tsx';
+import { useTabs, type PageData } from './tabs.tsx';
 
 const NONE: readonly RoundResource[] = [];
+/** Regions take turns, and each one's latest result is looked up among these. */
+const RECENT_ROUNDS = 40;
+const USUAL_PERIOD = '24h';
 
 export function MonitorPage({ id }: { readonly id: string }) {
   const at = route('/v1/monitors/{id}', { id });
   const concerns = (event: FeedEvent): boolean => 'monitor' in event && event.monitor === id;
   const monitor = useResource(at, { on: concerns, everyMs: 5_000 });
-  const rounds = useFirstPage(route('/v1/monitors/{id}/rounds', { id, limit: FIRST_CHECKS }), {
+  const rounds = useFirstPage(route('/v1/monitors/{id}/rounds', { id, limit: RECENT_ROUNDS }), {
     on: concerns,
     everyMs: 5_000,
   });
@@ -65,86 +40,46 @@ export function MonitorPage({ id }: { readonly id: string }) {
     <>
       <ErrorMessage error={error} retry={reload} />
       <Shown
+        key={id}
         monitor={data}
         round={detail}
         recent={rounds.data ?? NONE}
         isLoading={isLoading}
-        reload={reload}
       />
     </>
   );
 }
 
-interface ShownProps {
-  readonly monitor: MonitorResource;
-  readonly round: RoundDetail | null;
-  /** Newest first. */
-  readonly recent: readonly RoundResource[];
-  /** Whether the rounds are not read yet. */
-  readonly isLoading: boolean;
-  readonly reload: () => void;
-}
-
-function Shown({ monitor, round, recent, isLoading, reload }: ShownProps) {
-  const { id } = monitor;
-  const { range } = readFilters(useQuery(), '24h');
-  const regions = useRegions();
-  const asked = useNamed(monitor.regions, regions);
-  const past = useBars(id, useFittedGrid(range, monitor.createdAt), asked);
-  const checks = useFirstChecks(monitor, recent);
-  const incidents = useIncidents(id);
-  const service = monitor.labels[SERVICE_LABEL];
-  const kind = checkKindOf(monitor.check);
-  const isPushed = kind.isPushed === true;
-  // Before the first ping there is nothing to chart, and the address is what is needed.
-  const hasPast = !isPushed || monitor.shown.state !== null;
+function Shown(props: Omit<PageData, 'period' | 'shown'>) {
+  const { monitor } = props;
+  const period = usePeriod(USUAL_PERIOD);
+  const read = useMonitorPeriod(monitor, period);
+  const tabs = useTabs({ ...props, period, shown: read.data });
+  const asked = useQuery().get('tab');
+  const current = tabs.find(({ name }) => name === asked) ?? tabs[0];
+  const kept = period === USUAL_PERIOD ? null : period;
   return (
     <>
-      <MonitorHead key={id} monitor={monitor} />
-      <Open id={id} />
-      {hasPast && (
-        <MonitorSummary
-          monitor={monitor}
-          range={range}
-          shown={past}
-          checks={checks}
-          round={round}
-          isLoading={isLoading}
-          incidents={incidents}
-        />
-      )}
-      <MonitorVendor monitor={monitor} shown={past} />
-      {'members' in kind.input && <MemberSection id={id} />}
-      {'heartbeat' in kind.input && <HeartbeatSection monitor={monitor} />}
-      {!isPushed && (
-        <MonitorLatency
-          monitor={monitor}
-          range={range}
-          shown={past}
-          checks={checks}
-          incidents={incidents}
-        />
-      )}
-      <LatestIncidents id={id} incidents={incidents} />
-      <MonitorSlos id={id} />
-      {!isPushed && (
-        <MonitorNow id={id} asked={asked} round={round} recent={recent} isLoading={isLoading} />
-      )}
-      <SharedMachines
-        regions={regions.filter(({ region }) => !isPushed && asked.includes(region))}
-      />
-      {hasPast && !('members' in kind.input) && (
-        <Section title="History">
-          <MonitorLanes id={id} shown={past} />
-        </Section>
-      )}
-      {kind.stepsOf !== undefined && <MonitorSteps recent={recent} isLoading={isLoading} />}
-      <MonitorValues monitor={monitor} round={round} />
-      <MonitorMeasurements monitor={monitor} history={past.history} />
-      {service !== undefined && <MonitorTraffic service={service} range={range} />}
-      {service !== undefined && <TrafficBans service={service} />}
-      <ImportedHistory id={id} />
-      <Settings monitor={monitor} reload={reload} />
+      <MonitorHead monitor={monitor} />
+      <Open id={monitor.id} />
+      <div className="tab-bar">
+        <nav className="tabs" aria-label="Monitor">
+          {tabs.map((tab) => (
+            <Link
+              key={tab.title}
+              to={linkPeriod(paths.monitor(monitor.id), kept, { tab: tab.name })}
+              aria-current={tab === current ? 'page' : undefined}
+            >
+              {tab.title}
+            </Link>
+          ))}
+        </nav>
+        <PeriodControl period={period} />
+      </div>
+      <LoadState of={read} />
+      <div className="tab-content" aria-busy={read.isOutdated && read.error === null}>
+        {current?.content}
+      </div>
     </>
   );
 }
@@ -164,31 +99,5 @@ function Open({ id }: { readonly id: string }) {
         </Link>
       )}
     </section>
-  );
-}
-
-function Settings({ monitor, reload }: Pick<ShownProps, 'monitor' | 'reload'>) {
-  const mayWrite = useMay('monitors:write', monitor);
-  return (
-    <div className="columns">
-      <div>
-        <Section title="Configuration">
-          <Configuration monitor={monitor} />
-          <MonitorTeam monitor={monitor} />
-          <PublicPlaces monitor={monitor} />
-        </Section>
-        {isProbed(monitor.check) && <MonitorAssertions monitor={monitor} />}
-        <Judgements monitor={monitor} />
-      </div>
-      <Section title="Changes">
-        <ChangeList
-          path={route('/v1/monitors/{id}', { id: monitor.id })}
-          mayRestore={mayWrite}
-          version={monitor.revision}
-          owner={monitor.owner}
-          onRestored={reload}
-        />
-      </Section>
-    </div>
   );
 }

@@ -21,9 +21,10 @@ interface NowProps {
   /** Newest first, to look up regions that skipped the latest round. */
   readonly recent: readonly RoundResource[];
   readonly isLoading: boolean;
+  readonly hasRegions: boolean;
 }
 
-export function MonitorNow({ id, asked, round, recent, isLoading }: NowProps) {
+export function MonitorNow({ id, asked, round, recent, isLoading, hasRegions }: NowProps) {
   const cast = useVotes(id);
   const missing = isLoading ? 'loading…' : 'waiting for the first check';
   const voted = [...cast.keys(), ...(round?.votes.map(({ region }) => region) ?? [])];
@@ -47,6 +48,7 @@ export function MonitorNow({ id, asked, round, recent, isLoading }: NowProps) {
           <RegionNow
             key={region}
             region={region}
+            isNamed={hasRegions}
             newest={round}
             isLoading={isLoading}
             last={recent.find(({ votes }) => votes.some((vote) => vote.region === region))?.id}
@@ -68,6 +70,7 @@ function quorumWords({ required, members }: RoundDetail): string {
 
 interface RegionNowProps {
   readonly region: string;
+  readonly isNamed: boolean;
   readonly newest: RoundDetail | null;
   /** The newest round that it voted in. */
   readonly last: string | undefined;
@@ -75,7 +78,7 @@ interface RegionNowProps {
   readonly isLoading: boolean;
 }
 
-function RegionNow({ region, newest, last, cast, isLoading }: RegionNowProps) {
+function RegionNow({ region, isNamed, newest, last, cast, isLoading }: RegionNowProps) {
   const isNewest = last === undefined || last === newest?.id;
   const own = useLastSeen(useResource(isNewest ? null : route('/v1/rounds/{id}', { id: last })));
   const round = isNewest ? newest : own;
@@ -87,7 +90,7 @@ function RegionNow({ region, newest, last, cast, isLoading }: RegionNowProps) {
   return (
     <li className={`tone-${tone}`} data-region={region}>
       <span className="region">
-        <Mark tone={tone} label={vote ?? missing} size={14} /> {region}
+        <Mark tone={tone} label={vote ?? missing} size={14} /> {isNamed ? region : vote}
       </span>
       <span className="figure">{vote === null ? '…' : latency(latencyUs)}</span>
       <span className="muted">

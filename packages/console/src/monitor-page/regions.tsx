@@ -1,11 +1,6 @@
 /** Availability by region, where regions differ, and the offer to leave out one that is turned away. */
 import { route } from '@trustmonitor/client';
-import {
-  withoutRegions,
-  type MonitorResource,
-  type RegionHistory,
-  type Uptime,
-} from '@trustmonitor/protocol';
+import { withoutRegions, type MonitorPeriod, type MonitorResource } from '@trustmonitor/protocol';
 import { write } from '../api/client.ts';
 import { reloadAll } from '../api/resource.ts';
 import { clockOf, lasted, percent } from '../model/words.ts';
@@ -16,27 +11,23 @@ import { listQualifiers } from '../model/coverage.ts';
 type RegionState = NonNullable<MonitorResource['regionStates']>[number];
 
 /** Whether any region's downtime is not the monitor's. */
-export const regionsDiffer = ({ quorum, regions }: Uptime): boolean =>
-  Object.values(regions).some(
-    ({ uptime, downMs }) => uptime !== null && downMs !== quorum?.timeMs.down,
-  );
+export const regionsDiffer = ({ availability, regions }: MonitorPeriod): boolean =>
+  regions.some(({ uptime, downMs }) => uptime !== null && downMs !== availability.timeMs.down);
 
 interface Props {
   readonly monitor: MonitorResource;
-  /** Shortest first. */
-  readonly windows: readonly Uptime[];
+  readonly shown: MonitorPeriod;
 }
 
-export function RegionFigures({ monitor, windows }: Props) {
+export function RegionFigures({ monitor, shown }: Props) {
   const { regionStates = [], verdict } = monitor;
   const isSingledOut = regionStates.some(({ state }) => state !== 'down' || verdict !== 'down');
-  const shown = windows.find(regionsDiffer) ?? (isSingledOut ? windows[0] : undefined);
-  if (shown === undefined) return null;
-  const figures = new Map(Object.entries(shown.regions));
+  if (!regionsDiffer(shown) && !isSingledOut) return null;
+  const figures = new Map(shown.regions.map((one) => [one.region, one]));
   const states = new Map(regionStates.map((one) => [one.region, one]));
   return (
     <>
-      <h3>By region, {shown.window.replace(/\D/, ' $&')}</h3>
+      <h2 className="by-region">By region</h2>
       <dl className="figures" aria-label="Availability by region">
         {[...new Set([...figures.keys(), ...states.keys()])].toSorted().map((region) => (
           <RegionFigure
@@ -56,7 +47,7 @@ const STATES = { down: 'down', refused: 'turned away', unobserved: 'not observed
 
 interface FigureProps {
   readonly region: string;
-  readonly figure: RegionHistory | undefined;
+  readonly figure: MonitorPeriod['regions'][number] | undefined;
   readonly now: RegionState | undefined;
 }
 

@@ -5,6 +5,7 @@
 import { DAY_MS } from '@trustmonitor/protocol';
 import { memo, useRef, type MouseEvent } from 'react';
 import { BAR_HEIGHTS, spoken, type Cell, type Grid } from '../model/bars.ts';
+import { serverNow } from '../model/server-time.ts';
 import { SHORT_DATE, SHORT_TIME } from '../model/words.ts';
 import { useWidth } from '../parts/width.ts';
 
@@ -64,13 +65,13 @@ function DrawnBars({ label, cells, chosen = null, onPick }: TimeBarsProps) {
   );
 }
 
-export function TimeAxis({ fromMs, toMs }: Grid) {
+export function TimeAxis({ fromMs, toMs }: Pick<Grid, 'fromMs' | 'toMs'>) {
   const format = toMs - fromMs > 2 * DAY_MS ? SHORT_DATE : SHORT_TIME;
   return (
     <div className="time-axis" aria-hidden="true">
       <span>{format.format(fromMs)}</span>
       <span>{format.format((fromMs + toMs) / 2)}</span>
-      <span>now</span>
+      <span>{toMs >= serverNow() ? 'now' : format.format(toMs)}</span>
     </div>
   );
 }

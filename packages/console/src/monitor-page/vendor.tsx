@@ -1,9 +1,10 @@
 /** What a vendor's status page reports, alone or beside the monitor that names it. */
 import { route } from '@trustmonitor/client';
 import { checkKindOf, describeVendor, type MonitorResource } from '@trustmonitor/protocol';
-import { useBars, type ShownBars } from '../api/history.ts';
+import { useBars, useFittedGrid } from '../api/history.ts';
 import { useFirstPage, useLastSeen, useResource } from '../api/resource.ts';
 import { useNow } from '../model/now.ts';
+import type { Period } from '../model/period.ts';
 import { Link } from '../navigation.tsx';
 import { Section } from '../parts/basics.tsx';
 import { paths } from '../routes.ts';
@@ -14,7 +15,7 @@ const NO_REGIONS: readonly string[] = [];
 
 interface VendorProps {
   readonly monitor: MonitorResource;
-  readonly shown: ShownBars;
+  readonly period: Period;
 }
 
 const isVendor = ({ check }: MonitorResource): boolean => checkKindOf(check).type === 'vendor';
@@ -60,7 +61,12 @@ function Statement({ vendor }: { readonly vendor: MonitorResource }) {
   );
 }
 
-function Timelines({ vendor, shown }: VendorProps & { readonly vendor: MonitorResource }) {
+function Timelines({
+  vendor,
+  monitor,
+  period,
+}: VendorProps & { readonly vendor: MonitorResource }) {
+  const shown = useBars(monitor.id, useFittedGrid(period, monitor.createdAt), NO_REGIONS);
   const lanes = { Measured: shown, Reported: useBars(vendor.id, shown.grid, NO_REGIONS) };
   return (
     <div className="lanes">

@@ -1,11 +1,9 @@
 /** The overview's search, filters and period, all kept in the URL. */
 import { HOLDS, SHOWN_STATES, type ListTotals, type ShownState } from '@trustmonitor/protocol';
 import type { ReactNode } from 'react';
-import type { RangeName } from '../model/bars.ts';
 import { MAX_SEARCH_CHARS, type ListQuery } from '../model/list-query.ts';
 import type { Period } from '../model/period.ts';
 import { setQuery } from '../navigation.tsx';
-import { Choice } from '../parts/basics.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { PeriodControl } from '../period/period-control.tsx';
@@ -16,24 +14,6 @@ interface FilterBarProps {
   readonly period: Period;
   /** Other views of the same monitors. */
   readonly children: ReactNode;
-}
-
-const RANGE_CHOICES: readonly (readonly [RangeName, string])[] = [
-  ['1h', '1 h'],
-  ['24h', '24 h'],
-  ['30d', '30 d'],
-  ['90d', '90 d'],
-];
-
-export function RangeChoice({
-  label,
-  range,
-}: {
-  readonly label: string;
-  readonly range: RangeName;
-}) {
-  const choose = (chosen: RangeName): void => setQuery({ range: chosen });
-  return <Choice label={label} value={range} options={RANGE_CHOICES} onValue={choose} />;
 }
 
 export function FilterBar({ query, all, period, children }: FilterBarProps) {

@@ -51,9 +51,10 @@ const PAGES: readonly Command[] = [
     also: 'new create',
     scope: 'monitors:write',
   },
-  { words: 'Monitors', to: paths.overview, icon: 'overview', also: 'overview' },
+  { words: 'Monitors', to: paths.overview, icon: 'overview', also: 'overview uptime export csv' },
   { words: 'Ongoing incidents', to: `${paths.incidents}?state=open`, icon: 'incident' },
-  { words: 'Incidents', to: paths.incidents, icon: 'incident' },
+  { words: 'Incidents', to: paths.incidents, icon: 'incident', also: 'export csv' },
+  { words: 'Past alerts', to: paths.pastAlerts, icon: 'warning', also: 'resolved export csv' },
   { words: 'Alerts', to: paths.alerts, icon: 'warning', also: 'warnings certificates' },
   {
     words: 'Channels and routing',

@@ -1,5 +1,5 @@
 /** A time series chart. The plotting library loads lazily. */
-import { useEffect, useRef } from 'react';
+import { useEffect, useRef, type ReactNode } from 'react';
 import { usePart } from '../api/resource.ts';
 import { seriesCsv } from '../model/csv.ts';
 import type { Series } from '../model/latency.ts';
@@ -14,9 +14,11 @@ interface ChartProps {
   /** For downloads. */
   readonly title: string;
   readonly unit: string;
+  /** Puts the plot among things that share its time axis. */
+  readonly frame?: (plot: ReactNode) => ReactNode;
 }
 
-export function Chart({ series, label, title, unit }: ChartProps) {
+export function Chart({ series, label, title, unit, frame = (plot) => plot }: ChartProps) {
   const place = useRef<HTMLDivElement>(null);
   const { data: plotter, error } = usePart(() => import('./plot.ts'));
   const scheme = useScheme();
@@ -27,7 +29,14 @@ export function Chart({ series, label, title, unit }: ChartProps) {
   if (error !== null) return <ReloadError error={error} />;
   return (
     <Downloadable title={title} csv={() => seriesCsv(series, unit)}>
-      <div className="chart" ref={place} role="img" aria-label={label} />
+      {frame(
+        <div
+          className={series.isStacked ? 'chart stacked' : 'chart'}
+          ref={place}
+          role="img"
+          aria-label={label}
+        />,
+      )}
     </Downloadable>
   );
 }

@@ -9,13 +9,16 @@ const DASHES: readonly (readonly number[])[] = [[], [8, 2], [2, 2], [10, 2, 2, 2
 const COLOURS = ['--plot-1', '--plot-2', '--plot-3', '--plot-4', '--plot-5', '--plot-6'];
 
 const HEIGHT = 200;
+/** The style sheet's `--axis-end` is the same. */
+const ALIGNED: Partial<UPlot.Options> = {
+  padding: [8, 16, 0, 0],
+  cursor: { drag: { x: false, y: false } },
+};
 const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
 
 /** Draws into `place` until the function that it returns is called. */
-export function plot(
-  place: HTMLElement,
-  { times, lines, words, timeouts = [], top = 0, marks = [], span, latest, onPick }: Series,
-): () => void {
+export function plot(place: HTMLElement, series: Series): () => void {
+  const { times, lines, words, timeouts = [], top = 0, marks = [], span, latest, onPick } = series;
   const dots = timeouts.some((count) => count > 0) ? [timeouts.map((count) => count || null)] : [];
   const axis = {
     stroke: colourOf('--soft'),
@@ -28,6 +31,10 @@ export function plot(
     {
       width: place.clientWidth,
       height: HEIGHT,
+      ...(series.isAligned && ALIGNED),
+      ...(series.isStacked && {
+        bands: lines.slice(1).map((_, i) => ({ series: [i + 2, i + 1] })),
+      }),
       hooks: { draw: [(drawn) => placeMarks(drawn, marks, shapes)] },
       scales: {
         x: { time: true, ...(span && { range: [...span] }) },
@@ -51,25 +58,11 @@ export function plot(
           value: (_chart, at: number | null) =>
             at === null ? (latest ?? 'Latest') : MOMENT.format(at * 1_000),
         },
-        ...lines.map(({ name, values }, i) => ({
-          label: name,
-          stroke: colourOf(COLOURS[i % COLOURS.length] ?? '--accent'),
-          dash: [...(DASHES[i % DASHES.length] ?? [])],
-          width: 1.8,
-          spanGaps: false,
-          ...(lines.length === 1 && { fill: colourOf('--plot-wash') }),
-          points: { show: false, size: 6, filter: isolated },
-          // Without the pointer, the legend has the last values.
-          value: (_chart: UPlot, _value: number | null, _series: number, at: number | null) => {
-            const value =
-              at === null ? values.findLast((one) => typeof one === 'number') : values[at];
-            return typeof value === 'number' ? words(value) : '–';
-          },
-        })),
+        ...lines.map((line, i) => styleLine(line, i, series)),
         ...dots.map(timeoutSeries),
       ],
     },
-    [[...times], ...lines.map(({ values }) => [...values]), ...dots],
+    [[...times], ...listHeights(series), ...dots],
     place,
   );
   chart.over.prepend(...shapes);
@@ -82,6 +75,39 @@ export function plot(
     observer.disconnect();
     chart.destroy();
   };
+}
+
+function styleLine(
+  { name, values, colour }: Series['lines'][number],
+  i: number,
+  { lines, words, isStacked = false }: Series,
+): UPlot.Series {
+  const stroke = colourOf(colour ?? COLOURS[i % COLOURS.length] ?? '--accent');
+  return {
+    label: name,
+    stroke,
+    spanGaps: false,
+    ...(isStacked
+      ? { width: 1, fill: stroke }
+      : { width: 1.8, dash: [...(DASHES[i % DASHES.length] ?? [])] }),
+    ...(lines.length === 1 && { fill: colourOf('--plot-wash') }),
+    points: { show: false, size: 6, filter: isolated },
+    // Without the pointer, the legend has the last values.
+    value: (_chart: UPlot, _value: number | null, _series: number, at: number | null) => {
+      const value = at === null ? values.findLast((one) => typeof one === 'number') : values[at];
+      return typeof value === 'number' ? words(value) : '–';
+    },
+  };
+}
+
+function listHeights({ lines, isStacked = false }: Series): (number | null | undefined)[][] {
+  return lines.map(({ values }, i) =>
+    values.map((value, at) =>
+      isStacked && typeof value === 'number'
+        ? lines.slice(0, i).reduce((sum, below) => sum + (below.values[at] ?? 0), value)
+        : value,
+    ),
+  );
 }
 
 /** A spike can be narrower than a pixel, so a click means the highest value within this distance. */

@@ -2,19 +2,20 @@
 import { useQuery } from '../navigation.tsx';
 import { useMay } from '../session.tsx';
 import { Domains } from './domains.tsx';
-import { AlertList } from './list.tsx';
+import { OpenAlertList, PastAlertList } from './list.tsx';
 
 export function AlertsPage() {
   const query = useQuery();
   const hasDomains = useMay('monitors:read') && query.size === 0;
+  const mayWrite = useMay('incidents:write');
   // Released links to `/warnings` have this parameter.
-  const state = query.get('state') === 'resolved' ? 'resolved' : 'open';
+  if (query.get('state') === 'resolved') return <PastAlertList />;
   return (
     <>
-      <AlertList state={state} mayWrite={useMay('incidents:write')} />
+      <OpenAlertList mayWrite={mayWrite} />
       {hasDomains && <Domains />}
     </>
   );
 }
 
-export const PastAlertsPage = () => <AlertList state="resolved" mayWrite={false} />;
+export const PastAlertsPage = PastAlertList;

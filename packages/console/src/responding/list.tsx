@@ -1,8 +1,11 @@
 /** The one list of alerts: what it is, who knows, what happens next, and one button. */
 import { route } from '@trustmonitor/client';
-import type { AlertResource } from '@trustmonitor/protocol';
+import { ALERTS_CSV, type AlertResource } from '@trustmonitor/protocol';
+import type { ReactNode } from 'react';
 import { endSilence, unacknowledge } from '../api/actions.ts';
 import { ALERTS_REFRESH } from '../api/alerts.ts';
+import { getAll } from '../api/client.ts';
+import { usePeriodQuery } from '../api/period.ts';
 import { reloadAll } from '../api/resource.ts';
 import { describeReason, isOngoing, isUrgent } from '../model/alert.ts';
 import { capitalised, lasted } from '../model/words.ts';
@@ -11,6 +14,9 @@ import { ActionButton } from '../parts/act.tsx';
 import { Empty, LoadState, PageHead } from '../parts/basics.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Moment, Since } from '../parts/time.tsx';
+import { CsvButton } from '../period/csv-button.tsx';
+import { PeriodControl } from '../period/period-control.tsx';
+import { usePeriod } from '../period/use-period.ts';
 import { paths } from '../routes.ts';
 import { AcknowledgeButton, findPage, WhatIsNext, WhoKnows, type AlertProps } from './parts.tsx';
 
@@ -40,60 +46,110 @@ function describeOngoing(alerts: readonly AlertResource[]): string | null {
   return `Of ${ongoing.length} ongoing, ${calm} ${calm === 1 ? 'needs' : 'need'} no answer now.`;
 }
 
-interface ListProps {
-  readonly state: 'open' | 'resolved';
-  readonly mayWrite: boolean;
+interface Filter {
+  readonly monitor?: string | undefined;
+  readonly source?: string | undefined;
+  readonly from?: string;
+  readonly to?: string;
 }
 
-export function AlertList({ state, mayWrite }: ListProps) {
+function useFilter() {
   const query = useQuery();
   const filter = {
     monitor: query.get('monitor') ?? undefined,
     source: query.get('source') ?? undefined,
   };
   const only = filter.monitor ?? filter.source;
-  const refresh = state === 'open' ? ALERTS_REFRESH : { everyMs: 60_000 };
-  const list = useList(route('/v1/alerts', { state, ...filter }), PAGE_SIZE, refresh);
+  const lead = only && (
+    <p>
+      Only those of {only}; <Link to={paths.alerts}>show all</Link>.
+    </p>
+  );
+  return { filter, lead };
+}
+
+interface ListProps {
+  readonly mayWrite: boolean;
+}
+
+export function OpenAlertList({ mayWrite }: ListProps) {
+  const { filter, lead } = useFilter();
+  const list = useList(
+    route('/v1/alerts', { state: 'open', ...filter }),
+    PAGE_SIZE,
+    ALERTS_REFRESH,
+  );
   const headline =
     list.data === null || list.error !== null ? 'Alerts' : writeHeadline(list.data, list.hasMore);
-  const ongoing = state === 'open' && !list.hasMore ? describeOngoing(list.data ?? []) : null;
+  const ongoing = list.hasMore ? null : describeOngoing(list.data ?? []);
   return (
     <>
-      <PageHead
-        title={state === 'open' ? headline : 'Past alerts'}
-        lead={
-          only ? (
-            <p>
-              Only those of {only}; <Link to={paths.alerts}>show all</Link>.
-            </p>
-          ) : (
-            ongoing && <p>{ongoing}</p>
-          )
-        }
-      />
+      <PageHead title={headline} lead={lead || (ongoing && <p>{ongoing}</p>)} />
       <LoadState of={list} />
-      {list.data?.length === 0 && <Empty>No {state} alerts</Empty>}
-      {SECTIONS.map((title) => {
-        const alerts = list.data?.filter((one) => findSection(one) === title) ?? [];
-        return (
-          alerts.length > 0 && (
-            <section key={title} className="alert-rows" aria-label={title}>
-              <h2>{title}</h2>
-              <div>
-                {alerts.map((alert) => (
-                  <Row key={alert.id} alert={alert} mayWrite={mayWrite} />
-                ))}
-              </div>
-            </section>
-          )
-        );
-      })}
+      {list.data?.length === 0 && <Empty>No open alerts</Empty>}
+      <Sections alerts={list.data ?? []} mayWrite={mayWrite} />
       <More list={list} what="alerts" />
     </>
   );
 }
 
-function Row({ alert, mayWrite }: AlertProps & Pick<ListProps, 'mayWrite'>) {
+export function PastAlertList() {
+  const { filter, lead } = useFilter();
+  const period = usePeriod(null);
+  return (
+    <>
+      <PageHead title="Past alerts" lead={lead} />
+      <PastAlerts filter={{ ...filter, ...usePeriodQuery(period) }}>
+        <PeriodControl period={period} hasAll />
+      </PastAlerts>
+    </>
+  );
+}
+
+interface PastProps {
+  readonly filter: Filter;
+  /** The controls of the filter. */
+  readonly children?: ReactNode;
+}
+
+export function PastAlerts({ filter, children }: PastProps) {
+  const path = route('/v1/alerts', { state: 'resolved', ...filter });
+  const list = useList(path, PAGE_SIZE, { everyMs: 60_000 });
+  return (
+    <>
+      <div className="filters">
+        {children}
+        <CsvButton name="alerts" columns={ALERTS_CSV} read={() => getAll(path, Infinity)} />
+      </div>
+      <LoadState of={list} />
+      {list.data?.length === 0 && (
+        <Empty>No resolved alerts{filter.from !== undefined && ' in this period'}</Empty>
+      )}
+      <Sections alerts={list.data ?? []} mayWrite={false} />
+      <More list={list} what="alerts" />
+    </>
+  );
+}
+
+function Sections({ alerts, mayWrite }: ListProps & { readonly alerts: readonly AlertResource[] }) {
+  return SECTIONS.map((title) => {
+    const own = alerts.filter((one) => findSection(one) === title);
+    return (
+      own.length > 0 && (
+        <section key={title} className="alert-rows" aria-label={title}>
+          <h2>{title}</h2>
+          <div>
+            {own.map((alert) => (
+              <Row key={alert.id} alert={alert} mayWrite={mayWrite} />
+            ))}
+          </div>
+        </section>
+      )
+    );
+  });
+}
+
+function Row({ alert, mayWrite }: AlertProps & ListProps) {
   const { severity, title, target, group, since, resolvedAt } = alert;
   const about = [target?.replace(/^https?:\/\/|\/$/g, ''), group, describeReason(alert)].filter(
     Boolean,

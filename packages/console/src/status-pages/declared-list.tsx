@@ -26,14 +26,21 @@ interface ListProps {
   readonly state: DeclaredIncident['state'] | undefined;
   /** Only those with this in their title. */
   readonly text?: string;
+  /** Only those that began in it. */
+  readonly period: { readonly from?: string; readonly to?: string };
 }
 
-export function DeclaredList({ state, text = '' }: ListProps) {
+export function DeclaredList({ state, text = '', period: { from, to } }: ListProps) {
   const declared = useList(route('/v1/declared-incidents', { state }), PAGE_SIZE, {
     everyMs: 60_000,
   });
   const found =
-    declared.data?.filter(({ title }) => title.toLowerCase().includes(text.toLowerCase())) ?? [];
+    declared.data?.filter(
+      ({ title, openedAt }) =>
+        title.toLowerCase().includes(text.toLowerCase()) &&
+        (from === undefined || Date.parse(openedAt) >= Date.parse(from)) &&
+        (to === undefined || Date.parse(openedAt) < Date.parse(to)),
+    ) ?? [];
   if (found.length === 0 && !declared.hasMore) return null;
   return (
     <Section title="Declared incidents" aside="not measured">

@@ -20,13 +20,16 @@ const STATES: Readonly<Record<TrafficBanResource['state'], string>> = {
   expired: 'Expired',
 };
 
+/** Reads nothing for an empty name. */
+export function useBans(service: string) {
+  const path = route('/v1/traffic-bans', { state: 'open', limit: SHOWN, service });
+  const mayRead = useMay('bans:read') && service !== '';
+  return useResource(mayRead ? path : null, { everyMs: READ_EVERY_MS });
+}
+
 /** Renders nothing without bans. */
 export function TrafficBans({ service }: { readonly service: string }) {
-  const path = route('/v1/traffic-bans', { state: 'open', limit: SHOWN, service });
-  const mayRead = useMay('bans:read');
-  const { data, error, reload } = useResource(mayRead ? path : null, {
-    everyMs: READ_EVERY_MS,
-  });
+  const { data, error, reload } = useBans(service);
   if (error === null && (data?.data.length ?? 0) === 0) return null;
   return (
     <Section title="Banned clients" aside={service}>

@@ -3,7 +3,8 @@ import { route } from '@trustmonitor/client';
 import { TRAFFIC_STEP_MS, formatTimestamp } from '@trustmonitor/protocol';
 import { get } from '../api/client.ts';
 import { useRead } from '../api/resource.ts';
-import { gridOf, type RangeName } from '../model/bars.ts';
+import { gridOf } from '../model/bars.ts';
+import { periodKey, periodQuery, type Period } from '../model/period.ts';
 import { clockOf, latency, percent } from '../model/words.ts';
 import { Empty, ErrorMessage, LoadState, Table, scrollable } from '../parts/basics.tsx';
 import { TrafficCharts } from './charts.tsx';
@@ -15,22 +16,28 @@ import { serverNow } from '../model/server-time.ts';
 interface TrafficProps {
   /** The monitor's label that links it to traffic. */
   readonly service: string;
-  readonly range: RangeName;
+  readonly period: Period;
   /** Otherwise it renders nothing unless an agent reports traffic for the service. */
   readonly isExpected?: boolean;
 }
 
-async function readTraffic(service: string, range: RangeName, signal: AbortSignal) {
+async function readTraffic(service: string, shown: Period, signal: AbortSignal) {
   const read = (period: { from: string; to?: string }) =>
     get(route('/v1/traffic/{service}', { service, ...period }), signal);
-  return fitTraffic(await read({ from: formatTimestamp(gridOf(range, serverNow()).fromMs) }), read);
+  const from = formatTimestamp(gridOf(shown, serverNow()).fromMs);
+  return fitTraffic(await read({ ...periodQuery(shown, serverNow()), from }), read);
 }
 
-export function MonitorTraffic({ service, range, isExpected = false }: TrafficProps) {
-  const key = service === '' ? null : `traffic ${service} ${range}`;
-  const read = useRead(key, (signal) => readTraffic(service, range, signal), {
+/** Reads nothing for an empty name. */
+export function useTraffic(service: string, period: Period) {
+  const key = service === '' ? null : `traffic ${service} ${periodKey(period)}`;
+  return useRead(key, (signal) => readTraffic(service, period, signal), {
     everyMs: TRAFFIC_STEP_MS,
   });
+}
+
+export function MonitorTraffic({ service, period, isExpected = false }: TrafficProps) {
+  const read = useTraffic(service, period);
   const { data } = read;
   if (data === null) return isExpected && <LoadState of={read} />;
   const stages = Object.entries(data.total);
@@ -44,7 +51,7 @@ export function MonitorTraffic({ service, range, isExpected = false }: TrafficPr
       </div>
       <ErrorMessage error={read.error} retry={read.reload} />
       <Signals service={service} />
-      <TrafficCharts key={key} traffic={data} />
+      <TrafficCharts key={service + periodKey(period)} traffic={data} />
       <h3>Totals by stage</h3>
       <Table
         frame={scrollable('Totals by stage')}

@@ -1,17 +1,17 @@
 /** The traffic of one service at a time. */
 import { useEffect } from 'react';
 import { useResource } from '../api/resource.ts';
-import { readFilters } from '../model/monitor-filter-and-sort.ts';
 import { setQuery, useQuery } from '../navigation.tsx';
-import { RangeChoice } from '../overview/filter-bar.tsx';
 import { Empty, LoadState, PageHead } from '../parts/basics.tsx';
+import { PeriodControl } from '../period/period-control.tsx';
+import { usePeriod } from '../period/use-period.ts';
 import { TrafficBans } from './bans.tsx';
 import { MonitorTraffic } from './monitor-traffic.tsx';
 import { rankServices } from './services.ts';
 
 export function TrafficPage() {
   const query = useQuery();
-  const { range } = readFilters(query, '24h');
+  const period = usePeriod('24h');
   const sources = useResource('/v1/traffic', { everyMs: 60_000, isCached: false });
   const services = rankServices(sources.data ?? []);
   const chosen = query.get('service');
@@ -48,13 +48,13 @@ export function TrafficPage() {
           <option key={one}>{one}</option>
         ))}
       </select>
-      <RangeChoice label="Time shown" range={range} />
+      <PeriodControl period={period} />
     </>
   );
   return (
     <>
       <PageHead title="Traffic" actions={actions} />
-      <MonitorTraffic service={service} range={range} isExpected />
+      <MonitorTraffic service={service} period={period} isExpected />
       <TrafficBans service={service} />
     </>
   );

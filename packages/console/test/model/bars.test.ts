@@ -1,8 +1,7 @@
 /** The uptime bars, and the votes and latencies that are shown with them. */
-import type { History, RoundDetail, Uptime } from '@trustmonitor/protocol';
+import type { History, RoundDetail } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { barsOf, gridOf, readingOf, spoken } from '../../src/model/bars.ts';
-import { latencyTable } from '../../src/model/latency.ts';
 import { seenNow } from '../../src/monitor-page/seen-now.ts';
 
 const NOW = Date.UTC(2026, 10, 21, 12, 30, 20);
@@ -146,20 +145,5 @@ describe('bars', () => {
     expect(fields(seen({ round: 'c', at: at(15) }))).toEqual(['down', at(15), 7, true]);
     expect(fields(seen({ round: 'c', at: at(15) }, 'ap'))).toEqual(['down', at(15), 7, false]);
     expect(fields(seen(null, 'ap'))).toEqual([null, null, null, false]);
-  });
-
-  test('list latency only for regions that responded or timed out', () => {
-    const summary = { count: 3, meanUs: 2, p50Us: 1, p95Us: 2, p99Us: 9 };
-    const uptime = {
-      regions: {
-        eu: { latency: summary },
-        us: { latency: null },
-        ap: { latency: null, timeouts: 2 },
-      },
-    };
-    expect(latencyTable(uptime as unknown as Uptime)).toEqual([
-      { region: 'eu', ...summary, timeouts: 0 },
-      { region: 'ap', timeouts: 2 },
-    ]);
   });
 });

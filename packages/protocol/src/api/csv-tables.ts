@@ -1,12 +1,68 @@
 /** The columns of each list as CSV. The API, the command line and the console write the same files. */
 import type { CsvColumns } from '../values/csv.ts';
 import { percentOf } from '../values/percent.ts';
+import type { AlertResource } from './alerts.ts';
+import { outageEnd, outageLength, outageStart, type IncidentResource } from './incidents.ts';
+import type { PastCheck } from './look-back.ts';
 import type { MonitorUptime } from './uptime.ts';
 
 const seconds = (ms: number | undefined): number => Math.round((ms ?? 0) / 1_000);
 
 const millis = (us: number | null | undefined): number | null =>
   typeof us === 'number' ? us / 1_000 : null;
+
+/** Spreadsheets read a time as a date only without its zone. */
+const time = (at: string | null | undefined): string | undefined =>
+  at?.slice(0, 19).replace('T', ' ');
+
+export const CHECKS_CSV: CsvColumns<PastCheck> = {
+  'time (UTC)': ({ at }) => time(at),
+  region: ({ region }) => region,
+  result: ({ result }) => result,
+  status: ({ status }) => status,
+  address: ({ address }) => address,
+  'DNS (ms)': ({ phases }) => millis(phases?.resolveUs),
+  'connect (ms)': ({ phases }) => millis(phases?.connectUs),
+  'TLS (ms)': ({ phases }) => millis(phases?.tlsUs),
+  'first byte (ms)': ({ phases }) => millis(phases?.processingUs),
+  'transfer (ms)': ({ phases }) => millis(phases?.transferUs),
+  'total (ms)': ({ latencyUs }) => millis(latencyUs),
+  reason: ({ reason }) => reason,
+  round: ({ round }) => round,
+};
+
+export const INCIDENTS_CSV: CsvColumns<IncidentResource> = {
+  'began (UTC)': (one) => time(outageStart(one)),
+  'ended (UTC)': (one) => time(outageEnd(one)),
+  'lasted (s)': (one) => (outageEnd(one) === null ? null : seconds(outageLength(one, 0))),
+  monitor: ({ monitor }) => monitor,
+  name: ({ monitorName }) => monitorName,
+  state: ({ state }) => state,
+  kind: ({ kind, planned }) => (planned === true ? 'maintenance' : kind),
+  'marked as': ({ corrections }) => corrections?.at(-1)?.kind,
+  regions: ({ regionsDown }) => regionsDown.join(' '),
+  reason: ({ reason }) => reason,
+  cause: ({ cause }) => cause,
+  'acknowledged by': ({ acknowledged }) => acknowledged?.by,
+  'acknowledged (UTC)': ({ acknowledged }) => time(acknowledged?.at),
+  incident: ({ id }) => id,
+};
+
+export const ALERTS_CSV: CsvColumns<AlertResource> = {
+  'began (UTC)': ({ since }) => time(since),
+  'resolved (UTC)': ({ resolvedAt }) => time(resolvedAt),
+  'lasted (s)': ({ since, resolvedAt, outageMs }) =>
+    resolvedAt === null ? null : seconds(outageMs ?? Date.parse(resolvedAt) - Date.parse(since)),
+  severity: ({ severity }) => severity,
+  kind: ({ kind }) => kind,
+  title: ({ title }) => title,
+  monitor: ({ monitor }) => monitor,
+  group: ({ group }) => group,
+  reason: ({ reason }) => reason,
+  'who knew': ({ whoKnows }) => whoKnows.text,
+  'acknowledged (UTC)': ({ acknowledged }) => time(acknowledged?.at),
+  alert: ({ id }) => id,
+};
 
 export const UPTIME_CSV: CsvColumns<MonitorUptime> = {
   monitor: ({ monitor }) => monitor,

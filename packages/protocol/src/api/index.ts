@@ -64,3 +64,4 @@ export { ChannelSample, ChannelSampleInput } from './channel-sample.ts';
 export { EscalationResource, RoutingPreview, RoutingPreviewInput } from './routing-preview.ts';
 export { explainMember, listGroupChanges, listResponses, spanOfGroup } from './group-story.ts';
 export * from './csv-tables.ts';
+export * from './look-back.ts';

@@ -1,6 +1,7 @@
 /** `trustmonitor alerts [list|show|ack|unack|escalate]` */
 import { route } from '@trustmonitor/client';
 import {
+  ALERTS_CSV,
   AlertDetail,
   AlertResource,
   Escalated,
@@ -13,17 +14,20 @@ import type { Context } from '../../platform/context.ts';
 import { withMonitor } from '../../platform/names/resolve.ts';
 import { isUuid } from '../../platform/input/incident-id.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { chooseLimit, withPeriod, type PeriodOptions } from '../../platform/input/period.ts';
+import { periodQuery } from '../../platform/input/times.ts';
+import { printCsv } from '../../platform/output/csv.ts';
 import type { Column, Fact } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
 import { answerCommands, type Answerable } from './acknowledgement.ts';
 import { printAlerts } from './incidents.ts';
 import { withVerbs } from '../../platform/verbs/noun.ts';
 
-interface ListOptions extends ApiDataOptions {
+interface ListOptions extends ApiDataOptions, PeriodOptions {
   readonly resolved?: true;
   readonly monitor?: string;
   readonly source?: string;
-  readonly limit: number;
+  readonly limit?: number;
 }
 
 const read = (api: ApiClient, id: string) => api.get(route('/v1/alerts/{id}', { id }), AlertDetail);
@@ -62,19 +66,27 @@ export function command(context: Context): Command {
 }
 
 function listCommand({ terminal, settings }: Context): Command {
-  return withApiData(new Command('list'))
+  return withPeriod(withApiData(new Command('list')))
     .description('list open alerts, who knows of them, and what happens next')
     .option('--resolved', 'list resolved ones instead')
     .option('--monitor <monitor>', 'only those of this monitor')
     .option('--source <source>', 'only those of this source')
-    .option('-n, --limit <count>', 'how many', positiveInteger, 200)
+    .option(
+      '-n, --limit <count>',
+      'how many (default: 200; all with --from or --csv)',
+      positiveInteger,
+    )
     .action(async (options: ListOptions) => {
-      const { resolved, monitor, source, limit } = options;
+      const { resolved, monitor, source } = options;
+      const query = { monitor, source, ...periodQuery(options), limit: chooseLimit(options, 200) };
       const api = await connectApi(options, settings);
       const state = resolved ? 'resolved' : 'open';
-      const alerts = await api.list('/v1/alerts', AlertResource, { state, monitor, source, limit });
+      const alerts = await api.list('/v1/alerts', AlertResource, { state, ...query });
       if (options.json === true) terminal.json(alerts);
+      else if (options.csv === true) printCsv(terminal, ALERTS_CSV, alerts);
       else if (alerts.length > 0) terminal.table(alerts, COLUMNS);
+      else if ((query.from ?? query.to) !== undefined)
+        terminal.say(`No alert of this period is ${state}.`);
       else terminal.say(`No alert is ${state}.`);
     });
 }

@@ -8,67 +8,30 @@ import {
   Escalated,
   formatSpan,
   IncidentNoteResource,
-  IncidentResource,
   outageEnd,
-  outageLength,
   plannedLength,
   outageStart,
   ProofLinkResource,
-  CORRECTION_NAMES,
-  findMark,
   formatCorrection,
   type IncidentAlert,
   type IncidentDetail,
+  IncidentResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
-import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import type { Fact } from '../../platform/output/table.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
 import { instant, regionShare, warningText } from '../../platform/output/words.ts';
 import { incidentCommand } from './incident-command.ts';
+import { formatLength, listCommand, withFilters } from './incident-list.ts';
 import { groupCommand, mergeCommand, splitCommand } from './incident-groups.ts';
 import { answerCommands, describeAck, type Answerable } from './acknowledgement.ts';
-import {
-  mentionDeclared,
-  publicCommands,
-  declaringVerbs,
-} from '../status-pages/incident-commands.ts';
+import { publicCommands, declaringVerbs } from '../status-pages/incident-commands.ts';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
 import { findToAcknowledge } from './firing.ts';
 import { printForOthers } from '../../platform/output/link.ts';
 import { markCommand, unmarkCommand } from './corrections.ts';
 import { withVerbs } from '../../platform/verbs/noun.ts';
-
-interface ListOptions extends ApiDataOptions {
-  readonly open?: boolean;
-  readonly limit: number;
-}
-
-const withFilters = (base: Command): Command =>
-  withApiData(base)
-    .option('--open', 'show only open incidents')
-    .option('-n, --limit <count>', 'how many', positiveInteger, 50);
-
-function listCommand(context: Context): Command {
-  return withFilters(new Command('list'))
-    .description('list incidents, newest first')
-    .action(async (_own: unknown, list: Command) => {
-      const options = list.optsWithGlobals<ListOptions>();
-      const api = await connectApi(options, context.settings);
-      const state = options.open === true ? 'open' : undefined;
-      const all = await api.incidents({ state, limit: options.limit });
-      const { terminal } = context;
-      if (options.json === true) terminal.json(all);
-      else if (all.length > 0) printIncidents(all, context);
-      else terminal.say(options.open === true ? 'No incident is open.' : 'No incidents so far.');
-      if (options.json === true) return;
-      const shown = all.flatMap((incident) => incident.regions);
-      await mentionSharedMachines(api, terminal, shown);
-      await mentionDeclared(api, context);
-    });
-}
 
 export function command(context: Context): Command {
   const incidents = withVerbs(withFilters(new Command('incidents')), {
@@ -192,39 +155,6 @@ function describeState({ state, planned, unobservedFrom }: IncidentDetail): Fact
   if (planned === true) return { name, text: `${state}, planned` };
   return { name, text: state, colour: state === 'open' ? 'red' : 'green' };
 }
-
-function printIncidents(incidents: readonly IncidentResource[], { terminal }: Context): void {
-  const nowMs = Date.now();
-  terminal.table(incidents, [
-    { title: 'INCIDENT', cell: ({ id }) => id },
-    { title: 'MONITOR', cell: ({ monitor }) => monitor },
-    {
-      title: 'STATE',
-      cell: ({ state, kind, planned, corrections }) => {
-        const mark = findMark({ corrections });
-        if (mark !== null) return `${state}: ${CORRECTION_NAMES[mark]}`;
-        if (planned === true) return `${state}: maintenance`;
-        return state === 'open'
-          ? { text: `open: ${kind}`, colour: kind === 'down' ? 'red' : 'yellow' }
-          : { text: `resolved: was ${kind}`, colour: 'green' };
-      },
-    },
-    { title: 'BEGAN', cell: (incident) => instant(outageStart(incident)) },
-    {
-      title: 'LASTED',
-      cell: (incident) => formatLength(incident, nowMs),
-      align: 'right',
-    },
-    {
-      title: 'SEEN BY',
-      cell: ({ regionsDown, regions }) => `${regionsDown.length} of ${regions.length}`,
-    },
-    { title: 'REASON', cell: ({ reason }) => reason },
-  ]);
-}
-
-const formatLength = (incident: IncidentResource, nowMs: number): string =>
-  formatSpan(Math.max(0, outageLength(incident, nowMs)));
 
 /** What its length leaves out, or cannot prove. */
 function lengthFacts(incident: IncidentDetail): Fact[] {

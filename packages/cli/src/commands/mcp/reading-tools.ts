@@ -1,7 +1,11 @@
 /** The tools that change nothing. */
 import { route } from '@trustmonitor/client';
 import {
+  MonitorPeriod,
   MonitorResource,
+  PastCheck,
+  PastCheckFilter,
+  RequestTime,
   OnCallResource,
   PageOf,
   MonitorUptime,
@@ -76,6 +80,30 @@ export const READING_TOOLS: readonly Tool[] = [
     input: Strict({ id: MonitorReference, window: Type.Optional(UptimeWindow) }),
     run: (api, { id, window = '24h' }) =>
       api.get(route('/v1/monitors/{id}/uptime', { id, window }), Uptime),
+  }),
+  tool({
+    name: 'list_checks',
+    description:
+      "List a monitor's single checks, the newest first, with region, result, address and phases in " +
+      'microseconds, and say how the period differs from the usual. It answers "why was it slow?".',
+    input: Strict({
+      id: MonitorReference,
+      from: Type.Optional(RequestTime('Default: a day before the end.')),
+      to: Type.Optional(RequestTime('Default: now.')),
+      result: Type.Optional(PastCheckFilter),
+      limit: Limit,
+    }),
+    async run(api, { id, result, limit: most = DEFAULT_LIMIT, ...asked }) {
+      const { from, to, basis, explanation, events } = await api.get(
+        route('/v1/monitors/{id}/period', { id, ...asked }),
+        MonitorPeriod,
+      );
+      const path = route('/v1/monitors/{id}/results', { id, from, to, result });
+      const checks = await upTo(most, async (limit) =>
+        from < to ? api.list(path, PastCheck, { limit }) : [],
+      );
+      return { from, to, basis, explanation, events, checks };
+    },
   }),
   tool({
     name: 'get_uptime',

@@ -5,22 +5,33 @@ import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
+import { withPeriod } from '../../platform/input/period.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
 import type { Cell, Column } from '../../platform/output/table.ts';
 import { agreement, instant, verdictCell } from '../../platform/output/words.ts';
+import { USUAL_LIMIT, asksForChecks, printChecks, type CheckOptions } from './past-checks.ts';
 
-interface Options extends ApiDataOptions {
-  readonly limit: number;
-}
+type Options = ApiDataOptions & CheckOptions;
 
 export function command(context: Context): Command {
-  return withApiData(new Command('rounds'))
+  return withPeriod(withApiData(new Command('rounds')))
     .argument('<monitor>', 'id or name of the monitor')
-    .option('-n, --limit <count>', 'how many rounds', positiveInteger, 20)
+    .option('--phases', 'list each check with its address and phases, as a period or a filter does')
+    .option('--failed', 'only failed checks')
+    .option('--slow', 'only checks that are slow, or slower than usual')
+    .option(
+      '-n, --limit <count>',
+      `how many (default: ${USUAL_LIMIT}; all with --from or --csv)`,
+      positiveInteger,
+    )
     .action(async (monitor: string, options: Options) => {
       const api = await connectApi(options, context.settings);
-      const rounds = await api.rounds(monitor, { limit: options.limit });
       const { terminal } = context;
+      if (asksForChecks(options)) {
+        await printChecks(api, monitor, options, terminal);
+        return;
+      }
+      const rounds = await api.rounds(monitor, { limit: options.limit ?? USUAL_LIMIT });
       if (options.json === true) terminal.json(rounds);
       else if (rounds.length > 0) printRounds(rounds, context);
       else terminal.say(`No round of ${monitor} has closed yet.`);

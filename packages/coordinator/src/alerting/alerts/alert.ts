@@ -66,6 +66,9 @@ export interface AlertQuery {
   readonly monitor?: string | undefined;
   readonly source?: string | undefined;
   readonly slo?: string | undefined;
+  /** The range of the times at which they began. */
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
   /** The place of the previous page's last line: see `list.ts`. */
   readonly before: string | null;
   readonly limit: number;

@@ -67,11 +67,13 @@ export function toLine(alert: Alert, now: Now, members: readonly Alert[] = []): 
 
 export function matchesQuery(
   line: Line,
-  { severity, monitor, source, slo }: Partial<AlertQuery>,
+  { severity, monitor, source, slo, from, to }: Partial<AlertQuery>,
 ): boolean {
   const matches = ({ facts, message, state }: Alert): boolean =>
     state?.continuedAs === undefined &&
     (monitor === undefined || listMonitors(facts).includes(monitor)) &&
+    (from === undefined || Date.parse(message.since) >= Date.parse(from)) &&
+    (to === undefined || Date.parse(message.since) < Date.parse(to)) &&
     (source === undefined || facts.source === source) &&
     (slo === undefined || ('slo' in message && message.slo === slo));
   const all = [line.alert, ...line.members, ...line.covered];

@@ -147,7 +147,7 @@ export function selectAlertPage(
   query: AlertQuery,
   known: readonly string[] = [],
 ): Promise<StampedAlert[]> {
-  const { state, reach, severity, monitor, source, slo, before, limit } = query;
+  const { state, reach, severity, monitor, source, slo, from, to, before, limit } = query;
   const teams = reach.teams?.map(({ id }) => id);
   if (state === 'resolved') {
     const monitors = `(jsonb_build_array(e.facts #> '{monitor,id}') || coalesce(e.facts -> 'covers', '[]'))`;
@@ -161,8 +161,9 @@ export function selectAlertPage(
           and ($5::text is null or ${monitors} ? $5
                or ${ID} in (select warning::text from warning_monitor where monitor = $5))
           and ($6::text is null or e.message ->> 'slo' = $6)
+          and (e.message ->> 'since')::timestamptz <@ tstzrange($7, $8)
         order by ${ID} desc limit $2`,
-      [before, limit, teams, source, monitor, slo],
+      [before, limit, teams, source, monitor, slo, from, to],
     );
   }
   const place = `(case when e.facts ->> 'severity' in ('critical', 'error') then '2' else '0' end || ${ID})`;

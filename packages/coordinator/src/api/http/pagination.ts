@@ -54,6 +54,12 @@ export function timeRangeOf({ from, to }: { from?: string; to?: string }) {
   return { from: instantOf(from), to: instantOf(to) };
 }
 
+/** Throws `input.invalid`. */
+export function requireOrder({ from, to }: { from?: string; to?: string }): void {
+  if (from !== undefined && to !== undefined && Date.parse(from) >= Date.parse(to))
+    throw invalidInput('/from', 'from must be before to');
+}
+
 export const instantOf = (time: Timestamp | undefined): Date | null =>
   time === undefined ? null : new Date(time);
 

@@ -49,6 +49,7 @@ import { reportLinkRoutes } from './evidence/report-links.ts';
 import { reportEmailRoutes } from './evidence/report-emails.ts';
 import { reportRoutes } from './evidence/reports.ts';
 import { revisionRoutes } from './monitors/revisions.ts';
+import { lookBackRoutes } from './history/look-back.ts';
 import { roundRoutes } from './history/rounds.ts';
 import { routingRoutes } from './alerts/routing.ts';
 import { runbookRoutes } from './alerts/runbooks.ts';
@@ -114,6 +115,7 @@ export const ROUTES: readonly Routes[] = [
   planRoutes,
   roundRoutes,
   historyRoutes,
+  lookBackRoutes,
   importedHistoryRoutes,
   uptimeRoutes,
   regionComparisonRoutes,

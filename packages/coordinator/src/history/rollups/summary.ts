@@ -57,7 +57,9 @@ export function quorumHistory(
   };
 }
 
-function latencyOf(sums: Omit<RegionSums, 'region'>): Pick<RegionHistory, 'latency' | 'timeouts'> {
+export function latencyOf(
+  sums: Omit<RegionSums, 'region'>,
+): Pick<RegionHistory, 'latency' | 'timeouts'> {
   const [count, timeouts] = [countOf(sums), countTimeouts(sums.failures)];
   const at = (q: number) => quantile(sums, q, count) ?? 0;
   const meanUs = Math.round(sums.totalUs / count);

@@ -47,13 +47,13 @@ const ROLLING_MS = 60_000;
 
 const floorTo = (at: number, width: number): number => Math.floor(at / width) * width;
 
-interface Measure {
+export interface Measure {
   readonly quorum: (part: Span) => Times;
   readonly region: (region: string, part: Span) => Times;
 }
 
 /** Time before the monitor was created does not count as unknown. */
-async function readTimes(
+export async function readTimes(
   database: Database,
   { definition: { id }, createdAt }: HistorySubject,
   period: Span,

@@ -1,8 +1,9 @@
+import type { Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 
 /** The monitor fields needed to read its history. */
 export interface HistorySubject {
-  readonly definition: { readonly id: string; readonly intervalMs: number };
+  readonly definition: Pick<Monitor, 'id' | 'intervalMs' | 'labels'>;
   readonly createdAt: Date;
 }
 

@@ -107,6 +107,22 @@ export async function selectRevisionPage(
   }));
 }
 
+/** When a monitor was edited in [`from`, `to`), newest first. */
+export async function selectRevisionTimes(
+  db: Queryable,
+  monitor: string,
+  { from, to }: { readonly from: Date; readonly to: Date },
+  limit: number,
+): Promise<Date[]> {
+  const { rows } = await db.query<{ at: Date }>(
+    `select created_at as at from monitor_revision
+      where monitor = $1 and revision > 1 and created_at >= $2 and created_at < $3
+      order by revision desc limit $4`,
+    [monitor, from, to, limit],
+  );
+  return rows.map(({ at }) => at);
+}
+
 /** The definition of one revision; null when there is none. */
 export async function selectRevision(
   db: Queryable,

@@ -20,7 +20,7 @@ import { nameAcknowledger } from '../../../alerting/messages/story-facts.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { BY_UUID, paginate } from '../../http/pagination.ts';
+import { BY_UUID, TimeRange, paginate, requireOrder } from '../../http/pagination.ts';
 import { ANSWERING, Answers, ESCALATE_SUMMARY, openAlertStores } from '../answer-alerts.ts';
 import { withOutageLengths } from './outage-lengths.ts';
 import { findRecord, loadAlertDetail, loadAlertPage } from './show.ts';
@@ -34,6 +34,7 @@ const ListQuery = Strict({
   monitor: Type.Optional(Slug),
   source: Type.Optional(Slug),
   slo: Type.Optional(SloId),
+  ...TimeRange('Began'),
   severity: Type.Optional(
     Type.Array(AlertResource.properties.severity, {
       maxItems: 4,
@@ -50,6 +51,7 @@ export function alertRoutes(app: Router, context: ApiContext): void {
     querystring: ListQuery,
     response: { 200: PageOf(AlertResource) },
     handler(request) {
+      requireOrder(request.query);
       const { state = 'open' } = request.query;
       const query = { ...request.query, state, reach: reachIn(request), atMs: context.clock() };
       const stores = openAlertStores(context);

@@ -27,4 +27,4 @@ export {
   listResults,
   type MonitorBucket,
 } from './whole-rounds.ts';
-export { selectClosedSince, selectMinuteRounds } from './whole-rounds.ts';
+export { readHourRounds, selectClosedSince, selectMinuteRounds } from './whole-rounds.ts';

@@ -45,6 +45,21 @@ export async function selectMinuteRounds(
   return withResultRows(db, found);
 }
 
+/** One monitor's rounds of these hours, some at a time. A round that was packed meanwhile comes twice. */
+export async function* readHourRounds(
+  db: Queryable,
+  monitor: string,
+  hoursMs: readonly number[],
+): AsyncGenerator<readonly WholeRound[]> {
+  if (hoursMs.length === 0) return;
+  const hours = [...new Set(hoursMs)].map((atMs) => ({ monitor, at: new Date(atMs) }));
+  yield await withResultRows(db, await selectLooseRounds(db, hours, HOUR_MS));
+  yield* readBlocks(
+    db,
+    hours.map(({ at }) => ({ monitor, hour: at })),
+  );
+}
+
 /** The rounds that closed after `since`, except those of `olderHours`, which cost far less to read from their rollups. */
 export async function selectClosedSince(
   db: Queryable,

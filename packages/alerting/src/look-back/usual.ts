@@ -1,0 +1,111 @@
+/** What is usual for a monitor, and which checks stand out from it. */
+import type { PastCheck, Phase } from '@trustmonitor/protocol';
+import { medianOf } from '../baseline/estimate.ts';
+import { PHASE_NAMES, SLOWER_BY_US, isPhaseSlower } from '../changes/changes.ts';
+
+export type Check = Pick<
+  PastCheck,
+  'region' | 'result' | 'address' | 'latencyUs' | 'phases' | 'reason'
+> & { readonly atMs: number };
+
+/** Medians. */
+export type Times = Readonly<Record<Phase | 'latencyUs', number>>;
+
+export interface Usual {
+  /** Each region is compared with itself, because distance makes them differ. */
+  readonly regions: ReadonlyMap<string, Times>;
+  /** The share of checks that are slower even in a usual hour, and of those that begin such a spell. */
+  readonly slowShare: number;
+  readonly spellShare: number;
+}
+
+/** Fewer checks of a region, or in a spell, may be chance. */
+export const MIN_CHECKS = 3;
+const SLOWER_TIMES = 1.5;
+/** A few usual hours cannot show that slow checks are rarer than this. */
+const MIN_SHARE = 0.01;
+/** How often a usual period may have a spell that is reported. */
+const CHANCE = 0.01;
+
+export const median = (values: readonly number[]): number =>
+  values.length === 0 ? 0 : medianOf(values.toSorted((a, b) => a - b));
+
+export const isTimed = ({ result, latencyUs }: Check): boolean =>
+  (result === 'up' || result === 'slow') && latencyUs !== null;
+
+export function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): Map<string, T[]> {
+  const groups = new Map<string, T[]>();
+  for (const one of all) {
+    const key = keyOf(one);
+    if (groups.get(key)?.push(one) === undefined) groups.set(key, [one]);
+  }
+  return groups;
+}
+
+export function measureTimes(checks: readonly Check[]): Times {
+  const phases = PHASE_NAMES.map((phase) => [
+    phase,
+    median(checks.map((one) => one.phases?.[phase] ?? 0)),
+  ]);
+  const latencyUs = median(checks.map((one) => one.latencyUs ?? 0));
+  return { ...(Object.fromEntries(phases) as Record<Phase, number>), latencyUs };
+}
+
+/** `checks` are oldest first. */
+export function learnUsual(checks: readonly Check[]): Usual {
+  const timed = checks.filter(isTimed);
+  const regions = new Map(
+    [...groupBy(timed, ({ region }) => region)]
+      .filter(([, own]) => own.length >= MIN_CHECKS)
+      .map(([region, own]) => [region, measureTimes(own)]),
+  );
+  const spells = listSpells(timed, (one) => isSlowerThanUsual(one, { regions }));
+  const share = (count: number): number => Math.max(MIN_SHARE, count / Math.max(1, timed.length));
+  return { regions, slowShare: share(spells.flat().length), spellShare: share(spells.length) };
+}
+
+/** No check that is faster counts as slower than usual. */
+export const leastSlowUs = (usualUs: number): number => usualUs + SLOWER_BY_US;
+
+export const isLatencySlower = (usualUs: number, us: number): boolean =>
+  us >= Math.max(leastSlowUs(usualUs), usualUs * SLOWER_TIMES);
+
+/** As a whole, or in one phase. */
+export function isSlowerThanUsual(check: Check, { regions }: Pick<Usual, 'regions'>): boolean {
+  const [usual, us] = [regions.get(check.region), check.latencyUs ?? 0];
+  if (usual === undefined || !isTimed(check) || us < leastSlowUs(usual.latencyUs)) return false;
+  return (
+    isLatencySlower(usual.latencyUs, us) ||
+    PHASE_NAMES.some((phase) => isPhaseSlower(usual[phase], check.phases?.[phase] ?? 0))
+  );
+}
+
+/** Runs of consecutive slow checks. */
+function listSpells(checks: readonly Check[], isSlow: (check: Check) => boolean): Check[][] {
+  const spells: Check[][] = [[]];
+  for (const check of checks) {
+    if (isSlow(check)) spells.at(-1)?.push(check);
+    else if (spells.at(-1)?.length !== 0) spells.push([]);
+  }
+  return spells.filter(({ length }) => length > 0);
+}
+
+/**
+ * The slow checks that chance does not explain: all of them if they are many, and otherwise those of long spells, in
+ * one region or in all. `timed` are oldest first, and so is the result.
+ */
+export function findStandingOut(timed: readonly Check[], usual: Usual): Check[] {
+  const slow = new Set(timed.filter((one) => isSlowerThanUsual(one, usual)));
+  const expected = timed.length * usual.slowShare;
+  const least = Math.min(MIN_CHECKS, timed.length);
+  if (slow.size >= least && slow.size > expected + 3 * Math.sqrt(expected)) return [...slow];
+  const isLong = ({ length }: readonly Check[]): boolean =>
+    length >= MIN_CHECKS && timed.length * usual.spellShare ** length < CHANCE;
+  const inSpells = new Set(
+    [timed, ...groupBy(timed, ({ region }) => region).values()]
+      .flatMap((some) => listSpells(some, (one) => slow.has(one)))
+      .filter(isLong)
+      .flat(),
+  );
+  return timed.filter((one) => inSpells.has(one));
+}
