@@ -305,7 +305,7 @@ export { AwaitedJoinsInput, AwaitedJoinsResource, type AwaitedJoin } from './api
 export { describeHttpAnswer, describeHttpError, describeHttpStatus } from './api/http-status.ts';
 export { SharingResource } from './api/sharing.ts';
 export { parseValueSource, type ValueSource } from './assertions/value-source.ts';
-export { CSV_MEDIA_TYPE, formatCsv, formatCsvTable, type CsvColumns } from './values/csv.ts';
+export { CSV_MEDIA_TYPE, formatCsv, formatCsvTable, type CsvColumns } from './api/csv.ts';
 export {
   listValues,
   MAX_VALUES,
@@ -320,5 +320,5 @@ export {
   describeValueFlaw,
   listLimits,
   listValueProblems,
-} from './monitors/value-problems.ts';
+} from './messages/value-problems.ts';
 export { readNumeral } from './values/numerals.ts';

@@ -1,5 +1,5 @@
 /** The columns of each list as CSV. The API, the command line and the console write the same files. */
-import type { CsvColumns } from '../values/csv.ts';
+import type { CsvColumns } from './csv.ts';
 import { percentOf } from '../values/percent.ts';
 import type { AlertResource } from './alerts.ts';
 import { outageEnd, outageLength, outageStart, type IncidentResource } from './incidents.ts';

@@ -93,10 +93,10 @@ export function trackValue(
     const view = before.views.find((one) => one.region === region) ?? { region };
     const missed = view.streak && { ...view.streak, missedRounds: view.streak.missedRounds + 1 };
     const own = readings.filter((one) => one.region === region);
-    return own.reduce((so, one) => takeReading(so, one, rules), {
+    return own.reduce<RegionView>((so, one) => takeReading(so, one, rules), {
       ...view,
       streak: missed,
-    } as RegionView);
+    });
   });
   const { tracked, ...found } = settle({ ...before, views }, rules);
   const marked = views.map((view) => ({ ...view, apartSinceMs: apartSince(view, tracked, rules) }));

@@ -1,7 +1,7 @@
 /** What is wrong with a value, in the words that its warning, `check` and the console share. */
-import { readValueFlaws, readValueNumber, type ValueFlaw } from '../messages/value-result.ts';
-import type { Result } from '../messages/result.ts';
-import type { RuledValue } from './value-fields.ts';
+import { readValueFlaws, readValueNumber, type ValueFlaw } from './value-result.ts';
+import type { Result } from './result.ts';
+import type { RuledValue } from '../monitors/value-fields.ts';
 
 export interface ValueProblem {
   readonly reason: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatCsv, formatCsvTable } from '../../src/values/csv.ts';
+import { formatCsv, formatCsvTable } from '../../src/api/csv.ts';
 
 test.each([
   ['=1+1', "'=1+1"],
