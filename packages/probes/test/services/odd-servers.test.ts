@@ -172,7 +172,7 @@ test('a text in a JSON document is not a number', async () => {
   const { port } = await using(startRawTarget(replyOnce('$3\r\n"0"\r\n')));
   const monitor = { url: `redis://127.0.0.1:${port}`, redis: { key: 'a' } };
   const attempt = await probeAt({ ...monitor, assertions: ['json($) < 1000'] });
-  expect(attempt.failure?.detail).toMatch(/was "0"$/);
+  expect(attempt.failure?.detail).toMatch(/was "0" \(its quotes make it a text/);
 });
 
 test('a MySQL server that asks for a local file gets none', async () => {
