@@ -23,11 +23,21 @@ export function listHoles({ step, buckets }) {
     .map(({ at }) => at);
 }
 
+/**
+ * The same for the period of a monitor's page, whose lines join the checks on both sides of a bucket.
+ * @param {import('@trustmonitor/protocol').MonitorPeriod} period
+ */
+export const listPeriodHoles = ({ buckets, latency }) =>
+  buckets
+    .slice(0, -1)
+    .filter(({ availability }) => latency === null || availability.measuredMs === 0)
+    .map(({ at }) => at);
+
 /** Returns a function that stops watching `page`, and throws if a history that it was sent has a hole. */
 export function watchCharts(page) {
   const answers = [];
   const note = (response) => {
-    if (!/\/v1\/monitors\/[^/]+\/history\?/.test(response.url())) return;
+    if (!/\/v1\/monitors\/[^/]+\/(?:history|period)\?/.test(response.url())) return;
     answers.push(
       response.json().then(
         (history) => [response.url(), history],
@@ -42,7 +52,7 @@ export function watchCharts(page) {
     if (histories.length < leastCharts)
       throw new Error(`${page.url()} has ${histories.length} charts, not ${leastCharts}`);
     for (const [url, history] of histories) {
-      const holes = listHoles(history);
+      const holes = url.includes('/period?') ? listPeriodHoles(history) : listHoles(history);
       if (holes.length > 0) throw new Error(`the chart of ${url} has holes at ${holes.join(', ')}`);
     }
   };

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { listHoles } from '../../scripts/pictures/holes.mjs';
+import { listHoles, listPeriodHoles } from '../../scripts/pictures/holes.mjs';
 import { readLabels } from '../../scripts/pictures/texts.mjs';
 
 const ROOT = resolve(import.meta.dirname, '../..');
@@ -45,4 +45,14 @@ test('a time that is left out is a hole in a chart, and so is a day without a ch
   ];
   expect(listHoles({ step: '15m', buckets })).toEqual(['left out', 'not measured']);
   expect(listHoles({ step: '1d', buckets })).toEqual(['left out', 'no check', 'not measured']);
+});
+
+test("a monitor's period has holes where nothing was measured, and everywhere without any time", () => {
+  const buckets = [
+    { at: 'whole', availability: { measuredMs: 1 } },
+    { at: 'not measured', availability: { measuredMs: 0 } },
+    { at: 'begun', availability: { measuredMs: 0 } },
+  ];
+  expect(listPeriodHoles({ latency: {}, buckets })).toEqual(['not measured']);
+  expect(listPeriodHoles({ latency: null, buckets })).toEqual(['whole', 'not measured']);
 });
