@@ -31,8 +31,8 @@ const IDS = [...Object.keys(WAYS), 'quiet'];
 const ADDRESSES = Object.fromEntries(
   IDS.map((id, i) => [id, (id === 'address' ? [1, 2] : [1]).map((n) => `10.128.${i + 1}.${n}`)]),
 );
-/** Six of each region. */
-const CHECKS = 18;
+/** Of each region. With fewer before a period, the period itself would count towards the usual. */
+const CHECKS = 9;
 
 const why = whyNoLab();
 
@@ -76,7 +76,8 @@ describe.skipIf(because(why ?? '', why !== null))('looking back at a slow target
         const { data } = await read<{ data: PastCheck[] }>(`${id}/results?limit=200&from=${since}`);
         const timed = data.filter(({ phases, reason }) => phases !== null && reason === null);
         const count = (name: string) => timed.filter(({ region }) => region === name).length;
-        return REGIONS.every((name) => count(name) >= CHECKS / REGIONS.length);
+        if (REGIONS.every((name) => count(name) >= CHECKS)) return true;
+        throw new Error(`${timed.length} of ${data.length} are timed: ${JSON.stringify(data[0])}`);
       });
     }
     return new Date().toISOString();
@@ -104,7 +105,7 @@ describe.skipIf(because(why ?? '', why !== null))('looking back at a slow target
       lab.filter(`isp-${region}`, ADDRESSES['connect']![0]!, rule);
     }
     to = await awaitChecks(from);
-  }, 300_000);
+  });
 
   test.each(Object.entries(WAYS))('%s', async (id, blamed) => {
     const { explanation } = await read<MonitorPeriod>(`${id}/period?from=${from}&to=${to}`);
@@ -137,12 +138,13 @@ describe.skipIf(because(why ?? '', why !== null))('looking back at a slow target
     const page = await browser.newPage({ baseURL: api.url, viewport: DESKTOP, hasTouch: true });
     const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
     await page.goto(`/monitors/server#sign-in=${body.code}`);
-    await page.getByTitle('Deployed v2.14').waitFor({ state: 'attached' });
+    const deployment = page.getByTitle('Deployed v2.14');
+    await deployment.waitFor({ state: 'attached' });
     await review(page, 'look-back');
     const [picker, track] = [page.getByRole('slider'), page.locator('.time-track')];
     const chosen = /[?&]from=.*&to=/;
     const { x, y, width } = (await track.boundingBox())!;
-    await page.mouse.move(x + width * 0.7, y + 80);
+    await page.mouse.move((await deployment.boundingBox())!.x, y + 80);
     await page.mouse.down();
     await page.mouse.move(x + width, y + 80);
     await page.mouse.up();

@@ -10,7 +10,9 @@ import { createSecureContext } from 'node:tls';
 
 const [nameServer, slowClient, listed] = process.argv.slice(2);
 const addresses = JSON.parse(listed);
-const delayIf = (isSlow) => sleep(isSlow && existsSync('slow') ? 700 : 0);
+const delayIf = (isSlow) => sleep(isSlow && existsSync('slow') ? 1_000 : 0);
+/** An agent leaves out a time if a tenth of it may be its own delay, so a busy machine times no quick answer. */
+const USUAL_MS = 1_000;
 
 const turns = new Map();
 const dns = createSocket('udp4').on('message', async (query, { port, address }) => {
@@ -35,6 +37,7 @@ const SNICallback = (name, done) =>
 
 createServer({ cert: pem, key: pem, SNICallback }, async ({ headers, socket }, response) => {
   const [way] = headers.host.split('.');
+  await sleep(USUAL_MS);
   await delayIf(
     way === 'server' ||
       (way === 'address' && socket.localAddress === addresses.address[1]) ||
