@@ -13,6 +13,7 @@ import {
 import { deleteAll, endSilence } from '../api/actions.ts';
 import { write } from '../api/client.ts';
 import { silenceOf, useOpenSilences } from '../api/overview.ts';
+import { useRegions } from '../api/regions.ts';
 import { reloadAll } from '../api/resource.ts';
 import { SecondOpinion } from '../incidents/second-opinion.tsx';
 import { QuietButton } from '../maintenance/quiet-button.tsx';
@@ -88,6 +89,8 @@ interface SituationProps extends HeadProps {
 
 function Situation({ monitor, silence }: SituationProps) {
   const { check, inMaintenance, openAnomalies } = monitor;
+  // On one machine, this would be said of every monitor. The Regions page offers the second opinion.
+  const isAlone = useRegions().length > 1 && monitor.unconfirmed && monitor.unable === undefined;
   return (
     <>
       {monitor.unknownReason !== undefined && monitor.unable === undefined && (
@@ -131,7 +134,7 @@ function Situation({ monitor, silence }: SituationProps) {
         </p>
       ))}
       {monitor.unable !== undefined && <p>{monitor.unable}</p>}
-      {isProbed(check) && monitor.unconfirmed && monitor.unable === undefined && (
+      {isProbed(check) && isAlone && (
         <p>
           Checked from one location only: failures are not cross-checked.{' '}
           <Link to={paths.regions}>Get a second opinion</Link>
