@@ -87,10 +87,15 @@ function findFailures({ checks, cause }: PeriodScene): Finding | null {
   if (commonest === undefined) return null;
   const [reason, same] = commonest;
   const share = same.length === failed.length ? '' : `, in ${same.length} of them`;
+  // A cause usually quotes the reason.
+  const isSaid = share === '' && cause?.includes(reason) === true;
   return {
     checks: failed,
     headline: `${countChecks(failed.length, voted.length)} failed${locate(failed, voted).words}`,
-    details: [`the reason${share}: ${reason}`, ...(cause === null ? [] : [cause])],
+    details: [
+      ...(isSaid ? [] : [`the reason${share}: ${reason}`]),
+      ...(cause === null ? [] : [cause]),
+    ],
   };
 }
 

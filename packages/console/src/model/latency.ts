@@ -6,6 +6,8 @@ export interface ChartMark {
   readonly from: number;
   readonly to: number;
   readonly words: string;
+  /** Its label gives way to others. */
+  readonly isMinor?: boolean;
 }
 
 export interface Series {

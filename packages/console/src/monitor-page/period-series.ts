@@ -57,6 +57,7 @@ export function periodSeries(
     from: seconds(at),
     to: seconds(until ?? at),
     words: kind === 'maintenance' ? 'Maintenance' : summary,
+    isMinor: kind === 'edit',
   }));
   const outages = incidents.filter(({ planned }) => planned !== true);
   return {

@@ -135,7 +135,7 @@ function shapeOf({ kind, words }: ChartMark): HTMLElement {
   return shape;
 }
 
-/** A label stands beside its mark, and is left out where it would cover a later one of its row. */
+/** A label stands beside its mark, and is left out where it would cover a later or more important one. */
 function placeMarks(
   chart: UPlot,
   marks: readonly ChartMark[],
@@ -145,7 +145,7 @@ function placeMarks(
   const x = (at: number): number => Math.max(0, Math.min(width, chart.valToPos(at, 'x')));
   const taken: DOMRect[] = [];
   for (const [i, { from, to }] of [...marks.entries()].toSorted(
-    ([, a], [, b]) => b.from - a.from,
+    ([, a], [, b]) => Number(a.isMinor === true) - Number(b.isMinor === true) || b.from - a.from,
   )) {
     const shape = shapes[i];
     const label = shape?.firstElementChild;
@@ -155,7 +155,9 @@ function placeMarks(
     label.hidden = false;
     label.className = x(from) > label.offsetWidth ? 'before' : 'after';
     const box = label.getBoundingClientRect();
-    label.hidden = taken.some((one) => one.top === box.top && one.left < box.right);
+    label.hidden = taken.some(
+      ({ top, left, right }) => top === box.top && left < box.right && right > box.left,
+    );
     if (!label.hidden) taken.push(box);
   }
 }
