@@ -184,7 +184,7 @@ function describeBefore({ checks: [first] }: Finding, { checks, events }: Period
   );
   if (last === undefined) return [];
   // It may have begun before the period did.
-  const subject = first === checks[0] ? 'the period starts' : 'this began';
+  const subject = first === checks[0] ? 'the first check of the period was' : 'this began';
   return [`${subject} ${formatSpan(first.atMs - last.atMs)} after ${last.clause}`];
 }
 
