@@ -143,6 +143,18 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await review(page, 'first-screen-monitor');
   });
 
+  test('on one machine, no tab of a monitor speaks of regions or a quorum', async () => {
+    const tabs = page.getByRole('navigation', { name: 'Monitor' });
+    for (const name of ['Overview', 'Checks', 'Alerts', 'Settings']) {
+      await tabs.getByRole('link', { name }).click();
+      await tabs.locator('[aria-current]', { hasText: name }).waitFor();
+      await review(page, `first-screen-monitor-${name.toLowerCase()}`);
+      expect
+        .soft(await page.locator('main').innerText(), name)
+        .not.toMatch(/region|quorum|location|second opinion|eu-west/i);
+    }
+  });
+
   test('an address is enough: it is checked as it is typed, and the answer offers assertions', async () => {
     await page.goto('/');
     await page.getByRole('link', { name: 'Add monitor' }).waitFor();
