@@ -4,7 +4,6 @@ import { Link } from './navigation.tsx';
 import { Empty, Loading, PageHead } from './parts/basics.tsx';
 import { lazyPart } from './parts/lazy.tsx';
 import { TEAM_PAGES, paths, type Route } from './routes.ts';
-import { IncidentsPage } from './incidents/incidents.tsx';
 import { OverviewPage } from './overview/overview.tsx';
 import { PrivatePage } from './status-pages/private.tsx';
 import { WallPage } from './overview/wall.tsx';
@@ -56,6 +55,9 @@ const DeploymentsPage = lazyPage(
 const TrafficPage = lazyPage(async () => (await import('./traffic/traffic.tsx')).TrafficPage);
 const EvidencePage = lazyPage(async () => (await import('./evidence/evidence.tsx')).EvidencePage);
 const GroupPage = lazyPage(async () => (await import('./incidents/group.tsx')).GroupPage);
+const IncidentsPage = lazyPage(
+  async () => (await import('./incidents/incidents.tsx')).IncidentsPage,
+);
 const IncidentPage = lazyPage(async () => (await import('./incidents/incident.tsx')).IncidentPage);
 const MaintenancePage = lazyPage(
   async () => (await import('./maintenance/maintenance.tsx')).MaintenancePage,
