@@ -57,13 +57,10 @@ test('a published domain gets its certificate at once, and a failure is reported
     });
   const certificateOf = (id: string) =>
     api.get<DomainCertificate>(`/v1/status-pages/${id}/certificate`);
-  const within = { timeout: 25_000, interval: 200 };
 
   await put('draft', { domain: 'secret.shop.example', draft: true });
   await put('shop', { domain: DOMAIN });
-  await expect
-    .poll(() => certificateOf('shop'), within)
-    .toMatchObject({ state: 'issued', error: null });
+  await expect.poll(() => certificateOf('shop')).toMatchObject({ state: 'issued', error: null });
   // Pebble makes a new root at each start.
   const socket = connect({
     host: tls.host,
@@ -81,7 +78,7 @@ test('a published domain gets its certificate at once, and a failure is reported
   expect((await socket.toArray()).join('')).toContain('Page shop');
 
   await put('shop', { domain: 'typo.shop.example' });
-  await expect.poll(() => certificateOf('shop'), within).toMatchObject({ state: 'failed' });
+  await expect.poll(() => certificateOf('shop')).toMatchObject({ state: 'failed' });
   expect((await readdir(files.domains)).toSorted()).toEqual([
     'domains.txt',
     'typo.shop.example.failure',
