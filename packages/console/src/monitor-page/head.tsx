@@ -116,8 +116,8 @@ function Situation({ monitor, silence }: SituationProps) {
       </p>
       {monitor.flapping !== null && (
         <p className="warn">
-          Flapping since <Moment at={monitor.flapping.since} show="clock" />: your team and
-          subscribers are notified only of outages that last five minutes.
+          Flapping since <Moment at={monitor.flapping.since} show="clock" />: your team is notified
+          of a state that lasts 90 seconds, and subscribers of an outage that lasts five minutes.
         </p>
       )}
       {silence !== null && <Silenced monitor={monitor} silence={silence} />}
