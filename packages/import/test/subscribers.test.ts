@@ -188,3 +188,17 @@ test('a column without a heading has a number, an unknown word is no consent, an
   expect(choose(text, [['column 2', 'consent']]).subscribers).toHaveLength(1);
   expect(() => choose(text, [['Consent', 'consent']])).toThrow('has no column "Consent"');
 });
+
+test.each<[string, ColumnChoices]>([
+  ['Opt-in', []],
+  ['Newsletter', [['Newsletter', 'consent']]],
+])(
+  'a no under %s outweighs a yes in another row, and an empty cell does not',
+  (heading, choices) => {
+    const rows = ['ada,no', 'ada,yes', 'ben,yes', 'BEN,no', 'cy,', 'cy,yes'];
+    const text = [`Email,${heading}`, ...rows.map((row) => row.replace(',', '@example.com,'))];
+    expect(choose(text.join('\n'), choices).subscribers).toMatchObject([
+      { email: 'cy@example.com' },
+    ]);
+  },
+);

@@ -2,7 +2,7 @@
 import { normalizeText } from '@trustmonitor/protocol';
 import { refused } from '../json-source.ts';
 import type { Row, Sheet } from '../list/sheet.ts';
-import { isUnset, isYes } from './truth.ts';
+import { isBlank, isUnset, isYes } from './truth.ts';
 
 /** How tools and people say that somebody wants no mail. */
 const REFUSAL = String.raw`unsub(?:scribed?|scription|bed)?|opt(?:ed)? ?outs?|(?:do not|don['’]?t) (?:e ?mail|mail|contact|send|notify)|abgemeldet|abbestellt|désabonnée?|désinscrite?|dado de baja|descadastrado`;
@@ -169,10 +169,12 @@ function judgeCell(cell: string, meaning: Meaning | undefined, heading: string):
     (meaning === 'stopped' ? !isUnset(cell) : isState && STOPPED.test(words))
   )
     return { text, isRefusal: true };
-  if ((meaning === 'agreed' && isUnset(cell)) || (isState && UNCONFIRMED.test(words)))
-    return { text, isRefusal: false };
+  if (isState && UNCONFIRMED.test(words)) return { text, isRefusal: false };
   // A word that is not known may be a no. A date says when they agreed.
-  if (meaning === 'consent' && !isYes(cell) && !/[1-9]\d*[-./]\d/.test(cell))
-    return { text, isRefusal: false };
-  return null;
+  const lacksConsent =
+    meaning === 'consent'
+      ? !isYes(cell) && !/[1-9]\d*[-./]\d/.test(cell)
+      : meaning === 'agreed' && isUnset(cell);
+  // An empty cell is no answer, so another row may still give one.
+  return lacksConsent ? { text, isRefusal: !isBlank(cell) } : null;
 }

@@ -8,6 +8,8 @@ const NOTHING = /^(?:|-|null|\\N|nil|none|n\/a|#n\/a|nan)$/i;
 
 export const isYes = (cell: string): boolean => YES.test(cell);
 
+export const isBlank = (cell: string): boolean => NOTHING.test(cell);
+
 /** No, or nothing. */
 export const isUnset = (cell: string): boolean => NOTHING.test(cell) || NO.test(cell);
 
