@@ -36,9 +36,13 @@ export function describeValueFlaw({ why, seen }: ValueFlaw, value: RuledValue): 
 /** `below 200`, for each limit that the value has. */
 export const listLimits = ({ above, below, unit }: RuledValue) =>
   [
-    ...(above === undefined ? [] : [{ words: `above ${above}`, holds: (n: number) => n > above }]),
-    ...(below === undefined ? [] : [{ words: `below ${below}`, holds: (n: number) => n < below }]),
-  ].map(({ words, holds }) => ({ words: withUnit(words, unit), holds }));
+    ...(above === undefined
+      ? []
+      : [{ side: 'above', limit: above, holds: (n: number) => n > above }]),
+    ...(below === undefined
+      ? []
+      : [{ side: 'below', limit: below, holds: (n: number) => n < below }]),
+  ].map(({ side, limit, holds }) => ({ side, words: withUnit(`${side} ${limit}`, unit), holds }));
 
 const withUnit = (words: string, unit?: string): string => (unit ? `${words} ${unit}` : words);
 

@@ -16,8 +16,13 @@ import { newRoundId } from '../../../src/core/rounds/round-id.ts';
 const FROM = 'json($.heap)';
 
 function watch(kind: WarningKind, rules: object = {}) {
-  const values = { heap: { from: FROM, ...rules } };
-  const monitor = completeMonitor({ name: 'Search', url: 'https://search.example/', values });
+  const define = (own: object) =>
+    completeMonitor({
+      name: 'Search',
+      url: 'https://search.example/',
+      values: { heap: { from: FROM, ...own } },
+    });
+  let monitor = define(rules);
   let known: Known = {};
   let atMs = Date.parse('2026-01-07T12:00:00Z');
   const describe = (read: number | ValueFlaw['why']) =>
@@ -29,6 +34,10 @@ function watch(kind: WarningKind, rules: object = {}) {
           ],
         };
   return {
+    edit(own: object) {
+      monitor = define(own);
+    },
+    listSubjects: () => known.open?.map(({ subject }) => subject),
     restart() {
       const memory: unknown = JSON.parse(JSON.stringify(kind.stored?.(known.memory) ?? null));
       known = { open: known.open ?? [], memory: memory ?? undefined };
@@ -84,4 +93,16 @@ test('a limit that can no longer be checked warns, unless its value is optional'
     expect(search.play('missing')).toHaveLength(optional ? 0 : 1);
     expect(search.play('not_number')).toEqual(['"x" is not a number']);
   }
+});
+
+test('an edit of a limit that is still passed keeps its warning open, with the new limit', () => {
+  const search = watch(WARN, { below: 1000 });
+  search.play(5000);
+  const subjects = search.listSubjects();
+  search.edit({ below: 2000, unit: 'MB' });
+  search.restart();
+  expect(search.play(5000, 1)).toEqual(['expected heap below 2000 MB, but it was 5000 MB']);
+  expect(search.listSubjects()).toEqual(subjects);
+  search.edit({ below: 6000 });
+  expect(search.play(5000)).toEqual([]);
 });

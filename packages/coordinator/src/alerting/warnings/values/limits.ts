@@ -12,8 +12,9 @@ export function findBreaches(seen: SeenRound): WarningDetails[] {
       const digits = readValueNumber(report, value.name);
       return digits === undefined ? [] : { report, digits };
     });
-    return listLimits(value).flatMap(({ words, holds }): WarningDetails[] => {
-      const subject = `${monitor.id}: ${value.name} ${words}`;
+    return listLimits(value).flatMap(({ side, words, holds }): WarningDetails[] => {
+      // Without the number and the unit, so that an edit of them does not end a breach that goes on.
+      const subject = `${monitor.id}: ${value.name} ${side}`;
       // A number that was not read has not returned within its limit.
       if (readings.length === 0) return open.filter((one) => one.subject === subject);
       const beyond = readings.filter(({ digits }) => !holds(Number(digits)));
@@ -21,6 +22,7 @@ export function findBreaches(seen: SeenRound): WarningDetails[] {
         subject,
         summary: `${value.name} of ${monitor.name} is beyond its limit`,
         reason: describeBreach(value, words, digits),
+        wording: words,
         regions: listRegions(beyond.map(({ report }) => report)),
       }));
     });
