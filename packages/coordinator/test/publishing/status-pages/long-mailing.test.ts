@@ -22,7 +22,7 @@ const database = await openDatabase({ url: network.config.databaseUrl });
 afterAll(() => database.close());
 const secretBox = await openSecretBox(network.config.secretKeyFile);
 
-const openUpdates = (clock = () => Date.now() + 1, mail?: MailQueue) =>
+const openUpdates = (clock = () => Date.now() + 1, mail?: MailQueue, settleMs = 0) =>
   openPageUpdates(
     {
       database,
@@ -31,7 +31,7 @@ const openUpdates = (clock = () => Date.now() + 1, mail?: MailQueue) =>
       log: network.log(),
       publicUrl: network.api.url,
       subscriberNetworks: [],
-      settleMs: 0,
+      settleMs,
     },
     mail,
   );
@@ -139,4 +139,28 @@ test('somebody who is removed during a mailing gets no mail', async () => {
   );
   await openUpdates().sendDue();
   expect(listMails('left')).toHaveLength(2);
+});
+
+test('while those without a mail wait for a recovery to settle, nobody gets a second one', async () => {
+  await addPage('held', 3);
+  const { id } = (await declare('held', 'Refunds are late')) as { id: string };
+  const mail = new MailQueue({ database, secretBox, log: network.log() });
+  steps.push(
+    () => undefined,
+    () => void mail.stop(),
+  );
+  await openUpdates(undefined, mail).sendDue();
+  await declare('held', 'Search is slow');
+  const dueMs = Date.now();
+  await expect.poll(() => Date.now()).toBeGreaterThan(dueMs);
+  await write('POST', '/v1/status-updates', {
+    incident: id,
+    text: 'All are paid.',
+    phase: 'resolved',
+  });
+  await openUpdates(() => dueMs + 60_000, undefined, 60_000).sendDue();
+  expect(listMails('held')).toHaveLength(1);
+  await openUpdates(() => Date.now() + 60_001, undefined, 60_000).sendDue();
+  const readers = listMails('held').map(({ to }) => to[0]);
+  expect([new Set(readers.slice(0, 3)).size, readers.slice(3)]).toEqual([3, [readers[0]]]);
 });

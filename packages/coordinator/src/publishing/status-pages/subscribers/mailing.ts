@@ -97,6 +97,8 @@ export class Mailing {
   async *listWaiting(kind: SubscriberKind): AsyncGenerator<Subscriber, undefined> {
     const { database } = this.#deps;
     const pause = startSlices();
+    // Choices of components whose longest waiting reader is held. A second mail to the others would use up the login's limits.
+    const held = new Set<string>();
     for (let place: Place | undefined; ;) {
       const first = await this.read();
       if (first === null || first.lastDueMs === 0 || !kindsOf(first.page).includes(kind)) return;
@@ -113,8 +115,11 @@ export class Mailing {
       for (const one of some) {
         await pause();
         const news = this.#pick(one, first);
+        const choice = JSON.stringify(one.components);
         if (news?.length === 0) idle.push(one.secret);
-        else if (news !== null) waiting.push(one);
+        else if (news === null) {
+          if (kind === 'email' && one.sentUntil >= this.#oldest) held.add(choice);
+        } else if (!held.has(choice)) waiting.push(one);
       }
       if (first.isComplete && idle.length > 0) await markIdle(database, idle, before);
       yield* waiting;
