@@ -224,6 +224,16 @@ test('the news of one region names no regions, and its subject has the state', (
   expect(JSON.stringify(message)).not.toContain('region');
 });
 
+test('the subject of several news names what is still down, and not an earlier recovery', () => {
+  const incidents = [outage(0, 9), outage(12, null, { monitor: 'web' })];
+  const monitors = [monitorOf('api'), monitorOf('web')];
+  const view = pageView(PAGE, { ...NOTHING, monitors, incidents }, ms(20));
+  const news = newsFor(topicsOf(view, []), null, 0, ms(20));
+  const [message] = newsMessages(PAGE, news, 'https://tm.example', { kind: 'email', secret: 's' });
+  expect(message?.letter.title).toBe('Resolved: The api was down');
+  expect(message?.letter.subject).toBe('Shop: The web is down (and 1 more)');
+});
+
 function writeMail(incident: Incident, since: number, until: number) {
   const view = pageView(
     PAGE,

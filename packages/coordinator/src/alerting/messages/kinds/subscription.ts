@@ -53,10 +53,12 @@ export function writeInvitation(subscription: Subscription): Letter {
 
 export function writeNews(subscription: Subscription, first: News, more: readonly News[]): Letter {
   const { sender, page, confirmUrl, unsubscribeUrl, words, countMore } = subscription;
+  // Many read only the subject, which must not say "Resolved" while something else is down.
+  const { title } = [first, ...more].find(({ state }) => state === 'failing') ?? first;
   return {
     ...first,
     sender,
-    subject: `${page}: ${more.length === 0 ? first.title : countMore(first.title, more.length)}`,
+    subject: `${page}: ${more.length === 0 ? title : countMore(title, more.length)}`,
     sections: more,
     footer: {
       links: [
