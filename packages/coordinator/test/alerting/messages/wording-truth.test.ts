@@ -186,3 +186,21 @@ test('the manual’s example words each of its three messages, with or without t
     'Hinweis: Checkout',
   ]);
 });
+
+test('the text of a message keeps each standard fact once, and one at the top still hides the target', () => {
+  const own = { text: 'Call Ada' };
+  for (const [name, , message] of CASES) {
+    const said = readAll(tell(message, { down: own, up: own, warning: own }));
+    for (const { value } of buildStory(message).facts)
+      expect.soft(said, name).toContain(cleanText(value));
+  }
+  const countTargets = (wording: Wording): number =>
+    readAll(tell(OUTAGE, wording)).split(OUTAGE.monitor.target).length - 1;
+  const wordings = [
+    { down: own },
+    { down: { text: 'See {{ monitor.target }}' } },
+    { down: { text: '! {{ text }}' } },
+    own,
+  ];
+  expect(wordings.map(countTargets)).toEqual([1, 1, 1, 0]);
+});

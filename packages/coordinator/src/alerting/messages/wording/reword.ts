@@ -92,9 +92,10 @@ function prepareWording(wording: Wording, time: LocalTime, { isPhone }: Receiver
         ? scope.kinds.includes(values.kind) && scope.statuses.includes(values.status)
         : one.message === meant,
     );
+    const pick = (field: WordingField) => fitting.findLast((one) => one.field === field);
     /** Empty if the standard words stay. */
     const render = (field: WordingField): string => {
-      const template = fitting.findLast((one) => one.field === field)?.parsed;
+      const template = pick(field)?.parsed;
       if (template === undefined) return '';
       const limits = { ...LIMITS, timeMs: endMs - performance.now() };
       const words = template.render(withLabels(values, template), limits, time.zone).trim();
@@ -105,7 +106,7 @@ function prepareWording(wording: Wording, time: LocalTime, { isPhone }: Receiver
     const worded = {
       ...story,
       ...(title !== '' && { title: endTitle(title, story, message) }),
-      ...replaceText(story, text),
+      ...replaceText(story, text, pick('text')?.message !== undefined),
     };
     const hasLead = isPhone === true || cleanText(worded.lead).includes(cleanText(story.lead));
     if (hasLead && worded.title.includes(story.title)) return worded;
@@ -129,14 +130,21 @@ function endTitle(title: string, standard: Story, message: SingleMessage): strin
   return cut(title, MAX_TITLE - end.length) + end;
 }
 
-/** Receivers that programs read keep all facts. */
-function replaceText(story: Story, words: string): Partial<Story> {
+/**
+ * The facts that a text does not say stay below it. One at the top of a wording replaces them, as it was released:
+ * its author may rely on that to hide the target. Receivers that programs read keep all facts.
+ */
+function replaceText(story: Story, words: string, keepsFacts: boolean): Partial<Story> {
   const lines = cleanText(words, 'lines').split('\n');
   const shown = lines.length > MAX_TEXT.lines ? [...lines.slice(0, MAX_TEXT.lines), '…'] : lines;
   const ownText = cut(shown.join('\n'), MAX_TEXT.chars);
   if (ownText === '') return {};
-  const facts = story.facts.filter(isKept);
-  return { ownText, lead: cleanText(ownText), facts, unnamed: 0, fields: listAllFacts(story) };
+  const lead = cleanText(ownText);
+  const facts = story.facts.filter(
+    (one) => isKept(one) || (keepsFacts && !hasWords(lead, cleanText(one.value))),
+  );
+  const unnamed = keepsFacts ? story.unnamed : 0;
+  return { ownText, lead, facts, unnamed, fields: listAllFacts(story) };
 }
 
 function listLacking(
