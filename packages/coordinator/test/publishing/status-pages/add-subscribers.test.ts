@@ -166,8 +166,8 @@ test('ten thousand wait for a draft, are asked within the daily limit, and keep 
   await updates.sendDue();
   expect(mailsTo('many')).toEqual([]);
 
-  await putPage('crowd');
   await sql.rows('delete from mail_usage');
+  await putPage('crowd');
   await updates.sendDue();
   // Invitations leave half of the day's limit to news and alerts.
   await expect.poll(() => mailsTo('many').length).toBe(10);

@@ -190,7 +190,9 @@ test('news stop before the daily limit, alerts still leave, and the operator lea
 });
 
 test('a quota that is lower than stated stops the mailing at the first refusal', async () => {
-  const { smtp, listNews } = await startPage('quota', 9, { rate: 999, quota: 3 }, {});
+  // Otherwise a notice about a starved machine could use the quota.
+  const fields = { only: { groups: ['Other'] } };
+  const { smtp, listNews } = await startPage('quota', 9, { rate: 999, quota: 3 }, fields);
   const { updates } = startCoordinator();
   await updates.sendDue();
   await updates.sendDue();
