@@ -1,7 +1,9 @@
-/** One call for each route of reports, in this order, about the monitor `shown`. */
+/** One call for each route of reports and of past periods, in this order, about the monitor `shown`. */
 const path = '/v1/monitors/shown/sla';
 
 export const REPORT_SAMPLES = {
+  'GET /v1/monitors/{id}/results': () => ({ path: '/v1/monitors/shown/results', status: 200 }),
+  'GET /v1/monitors/{id}/period': () => ({ path: '/v1/monitors/shown/period', status: 200 }),
   'PUT /v1/monitors/{id}/sla': () => ({ path, status: 200, body: { credits: [] } }),
   'GET /v1/monitors/{id}/sla': () => ({ path, status: 200 }),
   'GET /v1/monitors/{id}/sla/retention': () => ({ path: `${path}/retention`, status: 200 }),

@@ -106,8 +106,6 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
   'POST /v1/plan': () => ({ path: '/v1/plan', status: 200, body: { monitors: [quick('p')] } }),
   'POST /v1/apply': () => ({ path: '/v1/apply', status: 200, body: { monitors: [quick('p')] } }),
   'GET /v1/monitors/{id}/rounds': at('/v1/monitors/shown/rounds?from=2020-01-01T00:00:00Z'),
-  'GET /v1/monitors/{id}/results': at('/v1/monitors/shown/results'),
-  'GET /v1/monitors/{id}/period': at('/v1/monitors/shown/period'),
   'GET /v1/log/checkpoints': at('/v1/log/checkpoints'),
   'GET /v1/monitors/{id}/history': () => ({ path: '/v1/monitors/shown/history', status: 200 }),
   'POST /v1/monitors/{id}/check': () => ({ path: '/v1/monitors/shown/check', status: 202 }),

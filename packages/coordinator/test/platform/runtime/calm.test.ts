@@ -164,7 +164,7 @@ test('a notification names each table that was written', async () => {
 test('a lost listener wakes resting jobs', async () => {
   const hasRun = await startResting();
   await sql.rows(`select pg_terminate_backend(pid) from pg_stat_activity
-                   where datname = current_database() and query = 'select pg_backend_pid() as pid'`);
+                   where datname = current_database() and query like 'listen %'`);
   await untilWoken(hasRun);
 });
 
