@@ -112,7 +112,9 @@ test('follows an outage from apply to silence', async () => {
   });
   expect(await call('list_checks', { id, result: ['failed'], limit: 1 })).toMatchObject({
     explanation: { headline: expect.stringContaining('failed') },
-    checks: { entries: [{ result: 'failed' }] },
+    checks: {
+      entries: [{ result: 'failed', phases: expect.toBeOneOf([null, expect.any(Object)]) }],
+    },
   });
   // Agents abstain while their machine is starved.
   const decide = (tool: string, input: Record<string, string>) =>
