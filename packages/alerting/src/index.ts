@@ -284,3 +284,14 @@ export {
   median,
   type Usual,
 } from './look-back/usual.ts';
+export { hasOnlyChats, readInbox, readSends } from './pages/inboxes.ts';
+export {
+  findPages,
+  PageFinder,
+  SAME_PAGE_MS,
+  type Inbox,
+  type PageNews,
+  type Notification,
+  type Page,
+  type PageRules,
+} from './pages/pages.ts';
