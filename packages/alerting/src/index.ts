@@ -8,6 +8,7 @@ export type {
   Scene,
   Witness,
 } from './cause/scene.ts';
+export { detectFlapping, settleFlapping, type FlapRule, type FlapState } from './flapping.ts';
 export { isWorse, SEVERITIES, severityOf, type Severity } from './severity.ts';
 export {
   CHANGE_NAMES,

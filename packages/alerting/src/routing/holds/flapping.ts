@@ -1,12 +1,9 @@
 /**
- * Flap detection.
+ * A flapping monitor. `alerting/src/flapping.ts` has the state machine.
  *
  * Each beginning and each end of an incident is a turn; these and each change of an open incident's
- * verdict are changes.
- *
- *     calm     -- the fifth turn (a third outage) within an hour, ----> flapping
- *                 or the fourth change of one incident's verdict
- *     flapping -- no change for CALM_AFTER --------------------------> calm, and counts again
+ * verdict are changes. A monitor flaps from the fifth turn (a third outage) within an hour, or from the fourth
+ * change of one incident's verdict, until it has had no change for half an hour.
  *
  * Outages that began in maintenance are not counted, nor those that people have marked as false alarms or as planned.
  *
@@ -18,6 +15,7 @@
  * another one gets an update: of the incident if it was notified of that, or else of the flapping alert.
  */
 import { HOUR_MS, type Verdict } from '@trustmonitor/protocol';
+import { detectFlapping, flappingEndsAt, settleFlapping, type FlapRule } from '../../flapping.ts';
 import {
   listResponders,
   type AlertState,
@@ -28,9 +26,9 @@ import type { AlertFacts } from '../model/facts.ts';
 import { flappingKey } from '../model/kinds.ts';
 import { isPending } from '../model/receiver.ts';
 
-const TURNS = 5;
-const VERDICT_CHANGES = 4;
 export const CALM_AFTER_MS = 1_800_000;
+const TURNS: FlapRule = { threshold: 5, windowMs: HOUR_MS, stableForMs: CALM_AFTER_MS };
+const VERDICT_CHANGES: FlapRule = { ...TURNS, threshold: 4 };
 export const LASTS_AFTER_MS = 300_000;
 /** A wrong last message must be corrected within two minutes, and grouping and delivery need the rest. */
 const STABLE_AFTER_MS = 90_000;
@@ -66,13 +64,17 @@ export function noteChange(
   { news, isTurn, incident }: Omit<IncidentChange, 'atMs'> & { readonly news: number },
   atMs: number,
 ): MonitorMemory {
-  const recent = memory.changes.filter((change) => atMs - change.atMs < HOUR_MS);
-  const all = [...recent, { atMs, isTurn, incident }];
-  const turns = all.filter((change) => change.isTurn).slice(-TURNS);
-  const verdicts = isTurn ? [] : all.filter((change) => !change.isTurn).slice(-VERDICT_CHANGES);
-  const changes = [...turns, ...verdicts];
-  const isOften = turns.length === TURNS || verdicts.length === VERDICT_CHANGES;
-  const flappingSinceMs = memory.flappingSinceMs ?? (isOften ? atMs : null);
+  const all = [...memory.changes, { atMs, isTurn, incident }];
+  const detect = (rule: FlapRule, changes: readonly IncidentChange[]) =>
+    detectFlapping(rule, { changes, isFlapping: memory.flappingSinceMs !== null }, atMs);
+  const turns = detect(
+    TURNS,
+    all.filter((change) => change.isTurn),
+  );
+  const verdicts = detect(VERDICT_CHANGES, isTurn ? [] : all.filter((change) => !change.isTurn));
+  const changes = [...turns.changes, ...verdicts.changes];
+  const isFlapping = turns.isFlapping || verdicts.isFlapping;
+  const flappingSinceMs = isFlapping ? (memory.flappingSinceMs ?? atMs) : null;
   return { ...memory, changes, flappingSinceMs, lastTurn: news };
 }
 
@@ -88,17 +90,20 @@ export function withoutExcused(
 
 /** Applies elapsed time. Null once the memory can be dropped. */
 export function calmDown(memory: MonitorMemory, atMs: number): MonitorMemory | null {
-  if (memory.flappingSinceMs !== null) {
-    const isOver = atMs >= (calmAt(memory) ?? Infinity);
-    return isOver ? { ...memory, flappingSinceMs: null, changes: [], lastWords: [] } : memory;
-  }
-  return atMs >= forgetsAt(memory) ? null : memory;
+  const stableSinceMs = lastChangeAt(memory);
+  if (stableSinceMs === null) return atMs >= forgetsAt(memory) ? null : memory;
+  const flapping = { changes: memory.changes, isFlapping: true };
+  const { changes, isFlapping } = settleFlapping(TURNS, flapping, { stableSinceMs, atMs });
+  return isFlapping ? memory : { ...memory, flappingSinceMs: null, changes, lastWords: [] };
 }
 
 /** When the memory of a calm monitor has no effect any more. */
 export function forgetsAt({ changes, recoveredAtMs, incidentEndedAtMs }: MonitorMemory): number {
   const endedAtMs = Math.max(recoveredAtMs ?? -Infinity, incidentEndedAtMs ?? -Infinity);
-  return Math.max(endedAtMs + RECOVERED_FOR_MS, ...changes.map(({ atMs }) => atMs + HOUR_MS));
+  return Math.max(
+    endedAtMs + RECOVERED_FOR_MS,
+    ...changes.map(({ atMs }) => atMs + TURNS.windowMs),
+  );
 }
 
 /** Replays a monitor's changes, oldest first. Returns those that happened while it was flapping. */
@@ -115,7 +120,7 @@ export function flappingChanges<Change extends { readonly atMs: number; readonly
 /** When flapping ends; null if the monitor is not flapping. */
 export function calmAt(memory: MonitorMemory): number | null {
   const changedAtMs = lastChangeAt(memory);
-  return changedAtMs === null ? null : changedAtMs + CALM_AFTER_MS;
+  return changedAtMs === null ? null : flappingEndsAt(TURNS, changedAtMs);
 }
 
 /** When the latest state counts as stable; null if the monitor is not flapping. */

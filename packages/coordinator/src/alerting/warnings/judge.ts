@@ -1,4 +1,10 @@
 /** Runs every kind of warning over the rounds of one monitor, and says what must be written. Pure. */
+import {
+  detectFlapping,
+  settleFlapping,
+  type FlapRule,
+  type FlapState,
+} from '@trustmonitor/alerting';
 import { HOUR_MS } from '@trustmonitor/protocol';
 import {
   findLimitMs,
@@ -8,9 +14,8 @@ import {
   type WarningKind,
 } from './kind.ts';
 
-/** A problem that opens this often in an hour stays open until it has been away for `CALM_MS`. */
-const RESTLESS_OPENINGS = 3;
-const CALM_MS = HOUR_MS / 2;
+/** A warning's changes are its openings. It stays open while it is flapping, and is stable while its problem is away. */
+const FLAPPING: FlapRule = { threshold: 3, windowMs: HOUR_MS, stableForMs: HOUR_MS / 2 };
 const NONE: readonly never[] = [];
 
 /** What is known of one kind for one monitor. */
@@ -20,9 +25,9 @@ export interface Known extends Pick<SeenRound, 'isAhead'> {
   readonly open?: readonly WarningDetails[];
   readonly resolution?: string | undefined;
   readonly reportedAtMs?: number;
-  /** When problems opened, within an hour of the last. */
+  /** When problems last opened. The end of flapping keeps them, so a problem that soon returns is flapping at once. */
   readonly openingsMs?: readonly number[];
-  /** Since when a restless problem has been away. */
+  /** Since when a flapping problem has been away. */
   readonly awaySinceMs?: number | undefined;
   /** Of the round that was just judged. The caller takes them. */
   readonly events?: readonly WarningEvent[] | undefined;
@@ -62,7 +67,8 @@ function withoutProblems(known: Known, atMs: number): Known {
   // One that has become an outage would go on escalating.
   const mayStay =
     known.resolution === undefined && !known.open?.some(({ isRegionalOutage }) => isRegionalOutage);
-  const isKept = mayStay && openingsMs.length >= RESTLESS_OPENINGS && atMs - awaySinceMs < CALM_MS;
+  const away = { stableSinceMs: awaySinceMs, atMs };
+  const isKept = mayStay && settleFlapping(FLAPPING, countOpenings(openingsMs), away).isFlapping;
   return isKept ? { ...known, awaySinceMs } : { ...known, open: [], awaySinceMs: undefined };
 }
 
@@ -74,7 +80,14 @@ function withProblems(known: Known, problems: readonly WarningDetails[], atMs: n
   if (isSame) return now;
   const reported = { ...now, open: [...problems], reportedAtMs: atMs };
   if (open.length > 0) return reported;
-  return { ...reported, openingsMs: [...openingsMs.filter((ms) => atMs - ms < HOUR_MS), atMs] };
+  const { changes } = countOpenings([...openingsMs, atMs]);
+  return { ...reported, openingsMs: changes.map((change) => change.atMs) };
+}
+
+/** The state as of the last opening. */
+function countOpenings(openingsMs: readonly number[]): FlapState {
+  const changes = openingsMs.map((atMs) => ({ atMs }));
+  return detectFlapping(FLAPPING, { changes, isFlapping: false }, openingsMs.at(-1) ?? 0);
 }
 
 const identityOf = (problems: readonly WarningDetails[]): string =>

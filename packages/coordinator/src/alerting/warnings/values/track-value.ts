@@ -1,25 +1,29 @@
 /**
  * Follows one value through the readings of the regions. Pure.
  *
- *     unknown  -- a majority is steady on a text -------------> agreed     silently
- *     agreed   -- a majority is steady on another ------------> agreed     a change
- *     either   -- a majority keeps moving for `limitMs` ------> volatile   notified once
- *     agreed   -- it changes too often in a row --------------> volatile   notified once
- *     volatile -- a majority keeps one text for half an hour -> agreed     a change, if it is another
+ *     unknown -- a majority is steady on a text --> agreed   silently
+ *     agreed  -- a majority is steady on another -> agreed   a change
+ *
+ * A value that changes too often in a row is flapping, and so is one on which a majority keeps moving for `limitMs`. That is
+ * notified once. Flapping ends when a majority has kept one text for half an hour, which is a change if it is another text.
  *
  * A region moves when it reads another text than before. It is steady once it has read one text for the monitor's
  * confirming rounds, and needs more of them after it has gone back and forth, as during a rolling deployment.
  * A region that reads something else than the agreed text is apart. A round without a reading changes nothing.
  * That the value is not there is a reading too, but it counts only once a region has had it as often in a row as a change needs.
  */
+import {
+  detectFlapping,
+  settleFlapping,
+  type FlapRule,
+  type FlapState,
+} from '@trustmonitor/alerting';
 import { HOUR_MS, type Member, type Monitor, type Uuid7 } from '@trustmonitor/protocol';
+import { isMajority } from '@trustmonitor/quorum';
 
 /** The most further readings that moving costs. After as many, a region's moves are forgotten. */
 const CALM_READINGS = 6;
-const VOLATILE_MOVES = 4;
-/** In a row, each within `limitMs` of the one before: a clock that shows minutes. */
-const VOLATILE_CHANGES = 5;
-const VOLATILE_CALM_MS = HOUR_MS / 2;
+const FLAPPING_MOVES = 4;
 /** A region that has missed this many of its turns no longer counts. */
 const MISSED_TURNS = 3;
 
@@ -60,6 +64,7 @@ interface Agreed extends Text {
 
 export interface Tracked {
   readonly agreed?: Agreed | undefined;
+  /** The value is flapping. The name is stored. */
   readonly isVolatile?: true | undefined;
   readonly views: readonly RegionView[];
 }
@@ -79,7 +84,7 @@ export interface Rules {
 
 export type Finding =
   | { readonly is: 'changed'; readonly from: Text; readonly to: Text; readonly regions: string[] }
-  | { readonly is: 'volatile'; readonly latest: Text; readonly regions: string[] };
+  | { readonly is: 'flapping'; readonly latest: Text; readonly regions: string[] };
 
 type Seeing = RegionView & { readonly streak: Streak };
 
@@ -149,60 +154,79 @@ function listSeeing({ views }: Tracked, { members }: Rules): Seeing[] {
   );
 }
 
-/** Regions of one voting group count once. */
-function isMajority(views: readonly RegionView[], { members }: Rules): boolean {
-  const countGroups = (some: readonly Member[]) => new Set(some.map(({ group }) => group)).size;
-  const among = members.filter(({ region }) => views.some((view) => view.region === region));
-  return 2 * countGroups(among) > countGroups(members);
-}
-
 const nameRegions = (views: readonly RegionView[]): string[] => views.map(({ region }) => region);
+
+const areMajority = (views: readonly RegionView[], { members }: Rules): boolean =>
+  isMajority(members, nameRegions(views));
+
+const toFlapRule = ({ limitMs }: Rules): FlapRule => ({
+  threshold: 5,
+  windowMs: limitMs,
+  stableForMs: HOUR_MS / 2,
+});
+
+/** Each change renews those before it, so changes count while each is within the window of the last: a clock that shows minutes. */
+function toFlapState({ agreed, isVolatile }: Tracked): FlapState {
+  const { quickChanges = 0, atMs = 0 } = agreed ?? {};
+  const changes = Array.from({ length: quickChanges }, () => ({ atMs }));
+  return { changes, isFlapping: isVolatile === true };
+}
 
 function settle(tracked: Tracked, rules: Rules): { tracked: Tracked; finding?: Finding } {
   const { nowMs, limitMs } = rules;
   const { agreed, isVolatile } = tracked;
   const seeing = listSeeing(tracked, rules);
-  const restless = seeing.filter(
+  const moving = seeing.filter(
     ({ streak }) =>
-      streak.moves >= VOLATILE_MOVES && streak.sinceMs - streak.movingSinceMs >= limitMs,
+      streak.moves >= FLAPPING_MOVES && streak.sinceMs - streak.movingSinceMs >= limitMs,
   );
-  if (!isVolatile && restless[0] !== undefined && isMajority(restless, rules))
-    return becomeVolatile(tracked, restless[0].streak, restless);
-  const agreeing = findAgreeing(seeing, rules, isVolatile ? VOLATILE_CALM_MS : 0);
+  if (!isVolatile && moving[0] !== undefined && areMajority(moving, rules))
+    return startFlapping(tracked, moving[0].streak, moving);
+  const agreeing = findAgreeing(seeing, tracked, rules);
   if (agreeing[0] === undefined) return { tracked };
   const { digest, text } = agreeing[0].streak;
-  const calm = { ...tracked, isVolatile: undefined };
+  const stable = { ...tracked, isVolatile: undefined };
   if (agreed === undefined)
-    return { tracked: { ...calm, agreed: { digest, text, atMs: nowMs, quickChanges: 0 } } };
+    return { tracked: { ...stable, agreed: { digest, text, atMs: nowMs, quickChanges: 0 } } };
   // Agents of 0.10.0 keep less of a long text.
   const kept = text.length > agreed.text.length ? { ...agreed, text } : agreed;
-  if (digest === agreed.digest) return { tracked: { ...calm, agreed: kept } };
+  if (digest === agreed.digest) return { tracked: { ...stable, agreed: kept } };
   const isQuick = !isVolatile && nowMs - agreed.atMs < limitMs;
   // The last old servers of a rolling deployment look like a rollback.
   if (isQuick && digest === agreed.formerDigest) return { tracked };
-  const quickChanges = isQuick ? agreed.quickChanges + 1 : 1;
-  if (quickChanges >= VOLATILE_CHANGES) return becomeVolatile(tracked, { digest, text }, agreeing);
+  const { changes } = settleOn(agreeing[0].streak, tracked, rules);
+  const counted = { changes: [...changes, { atMs: nowMs }], isFlapping: false };
+  const after = detectFlapping(toFlapRule(rules), counted, nowMs);
+  if (after.isFlapping) return startFlapping(tracked, { digest, text }, agreeing);
+  const quickChanges = after.changes.length;
   const now = { digest, text, formerDigest: agreed.digest, atMs: nowMs, quickChanges };
   return {
-    tracked: { ...calm, agreed: now },
+    tracked: { ...stable, agreed: now },
     finding: { is: 'changed', from: agreed, to: now, regions: nameRegions(agreeing) },
   };
 }
 
-function becomeVolatile(tracked: Tracked, latest: Text, views: readonly RegionView[]) {
-  const finding: Finding = { is: 'volatile', latest, regions: nameRegions(views) };
+function startFlapping(tracked: Tracked, latest: Text, views: readonly RegionView[]) {
+  const finding: Finding = { is: 'flapping', latest, regions: nameRegions(views) };
   return { tracked: { ...tracked, isVolatile: true as const }, finding };
 }
 
+/** The value's flap state, as one region's streak shows it. */
+const settleOn = ({ sinceMs }: Streak, tracked: Tracked, rules: Rules): FlapState =>
+  settleFlapping(toFlapRule(rules), toFlapState(tracked), {
+    stableSinceMs: sinceMs,
+    atMs: rules.nowMs,
+  });
+
 /** The majority that is steady on one text; empty if there is none. */
-function findAgreeing(seeing: readonly Seeing[], rules: Rules, forMs: number): Seeing[] {
+function findAgreeing(seeing: readonly Seeing[], tracked: Tracked, rules: Rules): Seeing[] {
   const steady = seeing.filter(
-    ({ streak }) => isSteady(streak, rules) && rules.nowMs - streak.sinceMs >= forMs,
+    ({ streak }) => isSteady(streak, rules) && !settleOn(streak, tracked, rules).isFlapping,
   );
   const camps = steady.map(({ streak: { digest } }) =>
     steady.filter(({ streak }) => streak.digest === digest),
   );
-  return camps.find((camp) => isMajority(camp, rules)) ?? [];
+  return camps.find((camp) => areMajority(camp, rules)) ?? [];
 }
 
 function apartSince(view: RegionView, { agreed, isVolatile }: Tracked, rules: Rules) {
@@ -223,7 +247,7 @@ export function findDisagreement(
   const seeing = listSeeing(tracked, rules);
   const steady = seeing.filter(({ streak }) => isSteady(streak, rules));
   const apart = tracked.views.filter(({ apartSinceMs }) => apartSinceMs !== undefined);
-  if (!isMajority(steady, rules)) return undefined;
+  if (!areMajority(steady, rules)) return undefined;
   if (apart.length === 0) return null;
   const seen = seeing.map(({ region, streak: { digest, text } }) => ({ region, digest, text }));
   // A region that is apart may be away, or have read the agreed text only once.

@@ -9,7 +9,7 @@ const MAX_PLACES = 3;
 
 export function describeFinding(finding: Finding, name: string, monitor: Monitor): WarningEvent {
   const { regions } = finding;
-  if (finding.is === 'volatile') {
+  if (finding.is === 'flapping') {
     return {
       kind: 'values',
       summary: `${name} of ${monitor.name} keeps changing`,
