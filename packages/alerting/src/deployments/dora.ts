@@ -12,7 +12,13 @@
  * A deployment and later reports of its rollback count as one deployment: the first, with the outcome
  * of the last.
  */
-import { DAY_MS, HOUR_MS, mergeRollbacks, type DeploymentOutcome } from '@trustmonitor/protocol';
+import {
+  DAY_MS,
+  HOUR_MS,
+  measureOutage,
+  mergeRollbacks,
+  type DeploymentOutcome,
+} from '@trustmonitor/protocol';
 
 export interface Deployed {
   readonly id: string;
@@ -32,7 +38,9 @@ export interface Outage {
   readonly beganAtMs?: number;
   /** Null while it is open. */
   readonly resolvedAtMs: number | null;
-  /** By its monitor's timeline. Default: the time for which it was open. */
+  /** The first check of its recovery. Default: when it was resolved. */
+  readonly endedAtMs?: number | null;
+  /** Its down and partial time, by its monitor's timeline. */
   readonly outageMs?: number;
 }
 
@@ -200,9 +208,12 @@ function failureRateOf(
 
 /** Counts resolved incidents only: an open one has no duration yet. */
 function restoreOf(incidents: readonly Outage[], none: string): Figure {
-  const durationsMs = incidents.flatMap(({ openedAtMs, resolvedAtMs, outageMs }) =>
-    resolvedAtMs === null ? [] : [outageMs ?? resolvedAtMs - openedAtMs],
-  );
+  const durationsMs = incidents.flatMap((one) => {
+    const { openedAtMs, beganAtMs = openedAtMs, resolvedAtMs, endedAtMs = null, outageMs } = one;
+    return resolvedAtMs === null
+      ? []
+      : measureOutage({ beganAtMs, endedAtMs, outageMs }, resolvedAtMs);
+  });
   return medianOf(durationsMs, incidents.length === 0 ? none : 'every such incident is still open');
 }
 

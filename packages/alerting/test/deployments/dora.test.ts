@@ -253,3 +253,16 @@ test('a refused canary does not take back an earlier deployment of its version',
   ];
   expect(dora({ deployments }).changeFailureRate).toMatchObject({ value: 0, n: 1 });
 });
+
+test('the time to restore is the length that the incident shows', () => {
+  const restore = (known: Partial<Outage>) =>
+    dora({ incidents: [{ ...outage('a', 2 * MINUTE, 62 * MINUTE), ...known }] }).timeToRestore
+      .value;
+  const endedAtMs = 61 * MINUTE;
+  const outlastedMaintenance = { beganAtMs: 50 * MINUTE, endedAtMs, outageMs: HOUR };
+  expect(restore(outlastedMaintenance)).toBe(11 * MINUTE);
+  const partlyMeasured = { beganAtMs: MINUTE, endedAtMs, outageMs: 40 * MINUTE };
+  expect(restore(partlyMeasured)).toBe(40 * MINUTE);
+  const withoutTimeline = { beganAtMs: 0, endedAtMs };
+  expect(restore(withoutTimeline)).toBe(61 * MINUTE);
+});

@@ -143,13 +143,29 @@ export const outageStart = ({ beganAt, openedAt }: Timed): string => beganAt ?? 
 /** For "ended"; null while the incident is open. */
 export const outageEnd = ({ endedAt, resolvedAt }: Timed): string | null => endedAt ?? resolvedAt;
 
-/** For "lasted", in ms: without the maintenance before it, and without time that was not measured. */
+/**
+ * An outage's length in ms, wherever one is shown or counted. `outageMs` leaves out time that was not measured, and
+ * `beganAtMs` the maintenance that the outage outlasted, so the shorter of the two measures holds.
+ */
+export const measureOutage = (
+  outage: {
+    readonly beganAtMs: number;
+    readonly endedAtMs: number | null;
+    readonly outageMs?: number | undefined;
+  },
+  nowMs: number,
+): number => Math.min((outage.endedAtMs ?? nowMs) - outage.beganAtMs, outage.outageMs ?? Infinity);
+
+/** For "lasted": `measureOutage` of an incident as the API sends it. */
 export function outageLength(incident: Timed, nowMs: number): number {
   const { beganAt, outageMs } = incident;
   if (beganAt === undefined && outageMs !== undefined) return outageMs;
   const end = outageEnd(incident);
-  const spanMs = (end === null ? nowMs : Date.parse(end)) - Date.parse(outageStart(incident));
-  return Math.min(spanMs, outageMs ?? Infinity);
+  const endedAtMs = end === null ? null : Date.parse(end);
+  return measureOutage(
+    { beganAtMs: Date.parse(outageStart(incident)), endedAtMs, outageMs },
+    nowMs,
+  );
 }
 
 /** The failing time in maintenance that `outageLength` leaves out of an outage that is over, in ms. 0 below a second. */

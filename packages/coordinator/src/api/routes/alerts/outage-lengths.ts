@@ -1,5 +1,5 @@
 /** An alert resolves when the recovery is confirmed, so its own times make an outage longer than its incident says. */
-import type { AlertResource } from '@trustmonitor/protocol';
+import { measureOutage, type AlertResource } from '@trustmonitor/protocol';
 import { addOutages } from '../../../history/timeline/outages.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectIncidents } from '../../../platform/store/incidents.ts';
@@ -11,12 +11,7 @@ export async function withOutageLengths<Page extends { readonly data: AlertResou
 ): Promise<Page> {
   const ids = page.data.flatMap(({ id, record }) => (record === 'incident' ? id : []));
   const outages = await addOutages(db, await selectIncidents(db, ids), nowMs);
-  const lengths = new Map(
-    outages.map(({ id, beganAtMs, endedAtMs, outageMs = Infinity }) => [
-      id,
-      Math.min((endedAtMs ?? nowMs) - beganAtMs, outageMs),
-    ]),
-  );
+  const lengths = new Map(outages.map((one) => [one.id, measureOutage(one, nowMs)]));
   const data = page.data.map((alert) => {
     const outageMs = lengths.get(alert.id);
     return outageMs === undefined ? alert : { ...alert, outageMs };
