@@ -4,7 +4,7 @@ import { because } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { filesOf } from '../../packages/coordinator/src/publishing/status-pages/export.ts';
 import { siteOf } from '../../packages/coordinator/src/publishing/status-pages/render/site.ts';
-import { pageView } from '../../packages/coordinator/src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../packages/coordinator/src/publishing/status-pages/view/page-view.ts';
 import {
   INCIDENT,
   monitorOf,

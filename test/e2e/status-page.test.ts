@@ -14,7 +14,7 @@ import {
   type Site,
 } from '../../packages/coordinator/src/publishing/status-pages/render/site.ts';
 import { mediaTypeOf } from '../../packages/coordinator/src/platform/runtime/media-types.ts';
-import { pageView } from '../../packages/coordinator/src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../packages/coordinator/src/publishing/status-pages/view/page-view.ts';
 import { testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { SITE } from '../../packages/coordinator/test/support/public-page.ts';
 import { violationsIn } from '../support/axe.ts';

@@ -1,5 +1,5 @@
 /** Outages of the sample page, in minutes from its present. */
-import type { PageParts } from '../../src/publishing/status-pages/view/view.ts';
+import type { PageParts } from '../../src/publishing/status-pages/view/parts.ts';
 import { INCIDENT, NOW } from './public-page.ts';
 
 export const ms = (minute: number) => NOW + minute * 60_000;

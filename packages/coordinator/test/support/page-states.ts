@@ -10,7 +10,8 @@ import {
   type Verdict,
 } from '@trustmonitor/protocol';
 import { siteOf, type Site } from '../../src/publishing/status-pages/render/site.ts';
-import { pageView, type PageParts } from '../../src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../src/publishing/status-pages/view/page-view.ts';
+import type { PageParts } from '../../src/publishing/status-pages/view/parts.ts';
 import { BASE, DAY, INCIDENT, NOW, SITE, dayOf, daysBy } from './public-page.ts';
 
 const SCRIPT = new URL('../../pages/status-live.js', import.meta.url);

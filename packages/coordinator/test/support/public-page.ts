@@ -3,7 +3,7 @@ import { layOut, measureTimeline, sortSpans } from '@trustmonitor/evidence';
 import { DAY_MS, type PagePeriod } from '@trustmonitor/protocol';
 import { grouped } from '../../src/platform/runtime/grouped.ts';
 import { measureDays } from '../../src/publishing/status-pages/view/day-view.ts';
-import type { PageParts } from '../../src/publishing/status-pages/view/view.ts';
+import type { PageParts } from '../../src/publishing/status-pages/view/parts.ts';
 
 export const NOW = Date.UTC(2026, 10, 21, 12);
 const TODAY = Date.UTC(2026, 10, 21);

@@ -35,7 +35,9 @@ import {
   type MeasuredDays,
 } from './view/day-view.ts';
 import { selectOccurrencesAround } from './subscribers/maintenance-table.ts';
-import { AHEAD_MS, listComponents, pageView, type PageView } from './view/view.ts';
+import { AHEAD_MS } from './view/maintenance.ts';
+import { pageView } from './view/page-view.ts';
+import { listComponents, type PageView } from './view/view.ts';
 import { selectedFor } from './view/rows.ts';
 import { formatDay } from './view/words.ts';
 import { findDay, findDayStartMs } from './view/zone.ts';

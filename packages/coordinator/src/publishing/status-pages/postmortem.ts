@@ -12,7 +12,9 @@ import { hasOutages } from './view/joint.ts';
 import { loadIncidents, loadOutages } from './view/load-view.ts';
 import { measureStory, declaredStory, measuredStory, type Story } from './view/stories.ts';
 import { withPhase } from './view/timeline.ts';
-import { groupOf, pageView, type PageView } from './view/view.ts';
+import { groupOf } from './view/incidents.ts';
+import { pageView } from './view/page-view.ts';
+import type { PageView } from './view/view.ts';
 import { fill, formatMinutes, formatTime } from './view/words.ts';
 import { selectDeclared } from './tables/declared-table.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Occurrence } from '../../../src/publishing/status-pages/subscribers/maintenance-news.ts';
 import { pickNews, topicsOf } from '../../../src/publishing/status-pages/subscribers/news.ts';
-import { pageView } from '../../../src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../../src/publishing/status-pages/view/page-view.ts';
 import { ms, outage, type Incident } from '../../support/page-outages.ts';
 import { NOTHING, PAGE, monitorOf } from '../../support/public-page.ts';
 

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { nameResolution } from '../../../src/publishing/status-pages/view/sentences.ts';
 import { storiesOf } from '../../../src/publishing/status-pages/view/stories.ts';
-import { pageView } from '../../../src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../../src/publishing/status-pages/view/page-view.ts';
 import { INCIDENT, monitorOf, NOTHING, NOW, PAGE } from '../../support/public-page.ts';
 
 test('it has the owner’s names, and is not called recovered when its witnesses are lost', () => {

@@ -5,7 +5,7 @@ import { filesOf } from '../../../src/publishing/status-pages/export.ts';
 import { requirePresentable } from '../../../src/publishing/status-pages/definitions/presentable.ts';
 import { siteOf } from '../../../src/publishing/status-pages/render/site.ts';
 import { styleSheet } from '../../../src/publishing/status-pages/render/style.ts';
-import { pageView } from '../../../src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../../src/publishing/status-pages/view/page-view.ts';
 import { NOW, INCIDENT, PAGE, NOTHING, SITE } from '../../support/public-page.ts';
 
 describe('the appearance of a page', () => {

@@ -16,7 +16,8 @@ import {
   statusOf,
   storiesOf,
 } from '../../../src/publishing/status-pages/view/stories.ts';
-import { pageView, type PageParts } from '../../../src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../../src/publishing/status-pages/view/page-view.ts';
+import type { PageParts } from '../../../src/publishing/status-pages/view/parts.ts';
 import { at, ms, outage, type Incident } from '../../support/page-outages.ts';
 import { INCIDENT, NOTHING, PAGE, monitorOf } from '../../support/public-page.ts';
 

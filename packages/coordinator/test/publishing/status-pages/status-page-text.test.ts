@@ -8,7 +8,7 @@ import {
   stripMarkdown,
 } from '../../../src/publishing/status-pages/render/markdown.ts';
 import { siteOf } from '../../../src/publishing/status-pages/render/site.ts';
-import { pageView } from '../../../src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../../src/publishing/status-pages/view/page-view.ts';
 import {
   INCIDENT,
   NOTHING,

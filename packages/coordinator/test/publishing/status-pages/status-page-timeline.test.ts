@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { spanOf } from '../../../src/publishing/status-pages/render/items.ts';
 import { storiesOf } from '../../../src/publishing/status-pages/view/stories.ts';
-import { pageView } from '../../../src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../../src/publishing/status-pages/view/page-view.ts';
 import { timelineOf } from '../../../src/publishing/status-pages/view/timeline.ts';
 import { INCIDENT, NOTHING, NOW, PAGE, monitorOf } from '../../support/public-page.ts';
 

@@ -3,7 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { measureTimeline } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { measureDays } from '../../../src/publishing/status-pages/view/day-view.ts';
-import { pageView, type PageParts } from '../../../src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../../src/publishing/status-pages/view/page-view.ts';
+import type { PageParts } from '../../../src/publishing/status-pages/view/parts.ts';
 import {
   INCIDENT,
   NOW,

@@ -4,7 +4,7 @@ import { TrustMonitorError, DAY_MS } from '@trustmonitor/protocol';
 import { filesOf } from '../../../src/publishing/status-pages/export.ts';
 import { wordsOf } from '../../../src/publishing/status-pages/languages/index.ts';
 import { siteOf } from '../../../src/publishing/status-pages/render/site.ts';
-import { pageView } from '../../../src/publishing/status-pages/view/view.ts';
+import { pageView } from '../../../src/publishing/status-pages/view/page-view.ts';
 import { percent } from '../../../src/publishing/status-pages/view/words.ts';
 import {
   NOW,

@@ -3,7 +3,7 @@ import type { BadgePeriod } from '@trustmonitor/protocol';
 import { markup } from '../../../platform/runtime/markup.ts';
 import type { Words } from '../languages/index.ts';
 import { isShort, type MeasuredDays } from '../view/day-view.ts';
-import type { State } from '../view/view.ts';
+import type { State } from '../view/state.ts';
 import { fill, formatMilliseconds, formatMinutes, namePeriod, percent } from '../view/words.ts';
 
 export interface Badge {

@@ -5,7 +5,8 @@ import { LOGO_FIELDS, findOperatorLogo, ownLogoOf, type Logos } from '../definit
 import { findScheme, nameSchemes, type Scheme } from '../definitions/scheme.ts';
 import { OWN_CSS_PATH } from '../definitions/own-css.ts';
 import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
-import { offersEvidence, type PageView } from '../view/view.ts';
+import { offersEvidence } from '../view/incidents.ts';
+import type { PageView } from '../view/view.ts';
 import { fill, fillMarkup, formatSeconds, timeOf } from '../view/words.ts';
 
 /** The size limit of each HTML document. */

@@ -13,7 +13,8 @@ import {
 } from '../view/sentences.ts';
 import { changedAt, isBackfilled, isDeclared, storiesOf, type Story } from '../view/stories.ts';
 import type { TimelineItem } from '../view/timeline.ts';
-import { AHEAD_MS, type PageView } from '../view/view.ts';
+import { AHEAD_MS } from '../view/maintenance.ts';
+import type { PageView } from '../view/view.ts';
 import { fill, isolated, timeOf } from '../view/words.ts';
 import {
   affected,

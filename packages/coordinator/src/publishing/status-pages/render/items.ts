@@ -10,7 +10,8 @@ import {
   type Story,
 } from '../view/stories.ts';
 import type { TimelineItem } from '../view/timeline.ts';
-import { offersEvidence, type MaintenanceView, type Named, type PageView } from '../view/view.ts';
+import { offersEvidence } from '../view/incidents.ts';
+import type { MaintenanceView, Named, PageView } from '../view/view.ts';
 import { fill, fillMarkup, formatMinutes, timeOf } from '../view/words.ts';
 import { isUnobserved } from '../view/sentences.ts';
 

@@ -5,7 +5,8 @@ import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import { defineBars } from './bars.ts';
 import { componentItem, stateOf } from './component-item.ts';
 import { DAYS } from '../view/day-view.ts';
-import { listComponents, summaryOf, type GroupView, type PageView } from '../view/view.ts';
+import { summaryOf } from '../view/state.ts';
+import { listComponents, type GroupView, type PageView } from '../view/view.ts';
 import { namePeriod, namePeriodEnds } from '../view/words.ts';
 
 export const periodPath = (period: PagePeriod): string => `${period}-days.html`;

@@ -31,14 +31,10 @@ import { periodPath } from './services.ts';
 import { STATUSPAGE_FILES, pageOf } from './statuspage-api.ts';
 import { styleSheet } from './style.ts';
 import type { MeasuredDays } from '../view/day-view.ts';
-import {
-  listComponents,
-  offersEvidence,
-  withPeriod,
-  type IncidentView,
-  type PageView,
-  type State,
-} from '../view/view.ts';
+import { offersEvidence } from '../view/incidents.ts';
+import { withPeriod } from '../view/page-view.ts';
+import type { State } from '../view/state.ts';
+import { listComponents, type IncidentView, type PageView } from '../view/view.ts';
 import { formatHours } from '../view/words.ts';
 
 /** The render function of each file, by relative path. Files are rendered on demand. */

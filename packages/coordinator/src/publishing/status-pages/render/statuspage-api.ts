@@ -5,14 +5,8 @@
  */
 import { formatTimestamp } from '@trustmonitor/protocol';
 import { changedAt, isDeclared, statusOf, storiesOf, type Story } from '../view/stories.ts';
-import {
-  summaryOf,
-  type ComponentView,
-  type MaintenanceView,
-  type Named,
-  type PageView,
-  type State,
-} from '../view/view.ts';
+import { summaryOf, type State } from '../view/state.ts';
+import type { ComponentView, MaintenanceView, Named, PageView } from '../view/view.ts';
 import { fill, headlineOf } from '../view/words.ts';
 import { findDetails } from '../view/rows.ts';
 

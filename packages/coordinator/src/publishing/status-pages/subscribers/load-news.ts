@@ -2,7 +2,8 @@
 import { DAY_MS, uuid7Time, type StatusPage } from '@trustmonitor/protocol';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { loadIncidents, loadOutages, notePublished } from '../view/load-view.ts';
-import { named, pageView } from '../view/view.ts';
+import { pageView } from '../view/page-view.ts';
+import { named } from '../view/view.ts';
 import { selectOccurrencesAround } from './maintenance-table.ts';
 import { NOTICE_MS } from './maintenance-news.ts';
 import { topicsOf, type Topic } from './news.ts';

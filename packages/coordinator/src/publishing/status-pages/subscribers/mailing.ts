@@ -8,7 +8,7 @@ import { kindsOf } from '../definitions/subscriber-kinds.ts';
 import { countBehind, selectActive, selectBehind, type Place } from '../tables/mailing-table.ts';
 import { selectStatusPage } from '../tables/status-pages-table.ts';
 import { markIdle, type Subscriber, type SubscriberKind } from '../tables/subscribers-table.ts';
-import { BLIP_MS } from '../view/view.ts';
+import { BLIP_MS } from '../view/blips.ts';
 import type { Message } from './deliver.ts';
 import { loadNews } from './load-news.ts';
 import { findLastDueMs, newsFor, pickNews, type Topic } from './news.ts';

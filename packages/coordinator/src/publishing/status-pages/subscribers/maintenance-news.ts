@@ -3,7 +3,8 @@
  * window cancels one occurrence and announces another; for subscribers that is one change.
  */
 import { DAY_MS } from '@trustmonitor/protocol';
-import { BLIP_MS, type Named } from '../view/view.ts';
+import { BLIP_MS } from '../view/blips.ts';
+import type { Named } from '../view/view.ts';
 
 export const NOTICE_MS = 3 * DAY_MS;
 /** A cancellation and its replacement carry one time, but round it differently. */

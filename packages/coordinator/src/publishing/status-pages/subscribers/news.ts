@@ -15,13 +15,9 @@ import { isHiddenBlip } from '../view/blips.ts';
 import { isBackfilled, isDeclared, measuredStory, storiesOf, type Story } from '../view/stories.ts';
 import { hasOutages, joinTimelines, pickSteps, splitRuns } from '../view/joint.ts';
 import { changesOf, timelineOf, type TimelineItem } from '../view/timeline.ts';
-import {
-  BLIP_MS,
-  hasRecovered,
-  type DeclaredView,
-  type IncidentView,
-  type PageView,
-} from '../view/view.ts';
+import { BLIP_MS } from '../view/blips.ts';
+import { hasRecovered } from '../view/incidents.ts';
+import type { DeclaredView, IncidentView, PageView } from '../view/view.ts';
 import {
   maintenanceTopics,
   type Due,

@@ -22,7 +22,7 @@ import {
   nameResolution,
   relateToMaintenance,
 } from '../view/sentences.ts';
-import { hasRecovered } from '../view/view.ts';
+import { hasRecovered } from '../view/incidents.ts';
 import { fill, formatMinutes, formatTime, isolated, leftToRight } from '../view/words.ts';
 import type { Message } from './deliver.ts';
 import type { Occurrence, Stage } from './maintenance-news.ts';

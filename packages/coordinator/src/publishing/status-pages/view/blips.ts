@@ -1,6 +1,9 @@
 /** Which outages were too short to be news. Pure. */
-import type { StatusPage } from '@trustmonitor/protocol';
-import { BLIP_MS, measureOutage, shownFrom, type IncidentView } from './view.ts';
+import { measureOutage, type StatusPage } from '@trustmonitor/protocol';
+import { shownFrom } from './incidents.ts';
+import type { IncidentView } from './view.ts';
+
+export const BLIP_MS = 120_000;
 
 /** A short outage without a public update is in the full history only, unless subscribers may know of it. */
 export function isHiddenBlip({ showBlips }: StatusPage, incident: IncidentView): boolean {

@@ -1,7 +1,8 @@
 /** The times and the timeline of several outages that a page shows as one entry. Pure. */
 import type { Words } from '../languages/index.ts';
 import { inOrder, noteItem, timelineOf, type TimelineItem } from './timeline.ts';
-import { shownFrom, type IncidentView } from './view.ts';
+import { shownFrom } from './incidents.ts';
+import type { IncidentView } from './view.ts';
 
 export type Outages = readonly [IncidentView, ...IncidentView[]];
 

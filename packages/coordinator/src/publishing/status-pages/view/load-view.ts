@@ -15,7 +15,8 @@ import {
 import { selectPublicDeclared } from '../tables/declared-table.ts';
 import { readGroupUpdates } from './group-updates.ts';
 import { selectedFor } from './rows.ts';
-import type { PublicWindow, PageView } from './view.ts';
+import type { PublicWindow } from './parts.ts';
+import type { PageView } from './view.ts';
 import { selectPublished, upsertPublished } from '../tables/published-table.ts';
 import { findPublicPasts, listNewlyPublished } from './public-past.ts';
 import { keepOwnIncidents } from './own-past.ts';

@@ -12,7 +12,7 @@ import { wouldExplain } from './group-updates.ts';
 import { loadIncidents } from './load-view.ts';
 import { isDeclared, statusOf, storiesOf, type Story } from './stories.ts';
 import { selectMonitorsInIncident } from '../tables/status-pages-table.ts';
-import { pageView } from './view.ts';
+import { pageView } from './page-view.ts';
 
 /** Newest first. */
 export async function readOngoing(

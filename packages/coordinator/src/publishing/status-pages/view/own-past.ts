@@ -15,7 +15,7 @@ import type { Queryable } from '../../../platform/store/database.ts';
 import { Tenures } from '../../../platform/store/tenures/index.ts';
 import { findSharedSpans } from '../../reports/other-clients.ts';
 import type { PublicIncident, PublicMonitor } from '../tables/status-pages-table.ts';
-import type { PublicWindow } from './view.ts';
+import type { PublicWindow } from './parts.ts';
 
 const toSpan = ({ openedAt, resolvedAt }: PublicIncident): Span => ({
   fromMs: openedAt.getTime(),

@@ -6,7 +6,8 @@ import { PromiseCache } from '../../../platform/runtime/promise-cache.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { PublicMonitor } from '../tables/status-pages-table.ts';
-import { AHEAD_MS, type PublicWindow } from './view.ts';
+import { AHEAD_MS } from './maintenance.ts';
+import type { PublicWindow } from './parts.ts';
 
 /** Of all windows of a page together, the earliest first. */
 const MAX_PROJECTED = 1_000;

@@ -1,5 +1,5 @@
 /** An incident group or a declared incident as visitors, feeds and subscribers get it. Pure. */
-import { findMark, type Impact, type UpdatePhase } from '@trustmonitor/protocol';
+import { findMark, measureOutage, type Impact, type UpdatePhase } from '@trustmonitor/protocol';
 import { grouped } from '../../../platform/runtime/grouped.ts';
 import {
   byAppearance,
@@ -12,15 +12,8 @@ import {
 } from './joint.ts';
 import type { Words } from '../languages/index.ts';
 import { inOrder, noteItem, phaseAfter, timelineOf, type TimelineItem } from './timeline.ts';
-import {
-  groupOf,
-  hasRecovered,
-  measureOutage,
-  type DeclaredView,
-  type IncidentView,
-  type Named,
-  type PageView,
-} from './view.ts';
+import { groupOf, hasRecovered } from './incidents.ts';
+import type { DeclaredView, IncidentView, Named, PageView } from './view.ts';
 import { fill, isolated } from './words.ts';
 
 export interface Story {

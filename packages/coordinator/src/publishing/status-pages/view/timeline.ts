@@ -2,7 +2,8 @@
 import { formatTimestamp, dateStep, type UpdatePhase } from '@trustmonitor/protocol';
 import type { Words } from '../languages/index.ts';
 import type { PublicNote, PublicStep } from '../tables/status-pages-table.ts';
-import { STATES, type IncidentView } from './view.ts';
+import { STATES } from './state.ts';
+import type { IncidentView } from './view.ts';
 import { fill } from './words.ts';
 
 export interface TimelineItem {
