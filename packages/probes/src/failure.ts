@@ -1,5 +1,6 @@
 /** Failures of an attempt: raised anywhere below a probe, reported as the attempt's failure. */
 import {
+  aboutField,
   type Attribution,
   FAILURE_CLASSES,
   type Failure,
@@ -100,7 +101,7 @@ export function statusClass(status: number): FailureClass {
 }
 
 export function invalidInput(pointer: string, detail: string): TrustMonitorError {
-  return new TrustMonitorError('input.invalid', `${pointer} ${detail}`, {
+  return new TrustMonitorError('input.invalid', aboutField(pointer, detail), {
     where: pointer,
     fields: [{ pointer, detail }],
   });

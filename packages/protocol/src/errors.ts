@@ -1,3 +1,5 @@
+import { joinParts, keepParts, toParts, type ErrorText, type TextPart } from './error-text.ts';
+
 /**
  * Every error by its stable code. Callers match `code`, never the message. `title` is generic; an error's message,
  * `where` and `hint` describe the specific case. A test keeps `docs/errors.md` in sync.
@@ -112,6 +114,8 @@ export interface FieldError {
   /** RFC 6901 JSON pointer into the input. */
   readonly pointer: string;
   readonly detail: string;
+  /** The parts of `detail`, if it names a field. */
+  readonly parts?: readonly TextPart[];
   /** The category of a validation error, for programs. */
   readonly kind?: FieldFault;
 }
@@ -128,14 +132,22 @@ export class TrustMonitorError extends Error {
   readonly where: string | undefined;
   readonly hint: string | undefined;
   readonly fields: readonly FieldError[];
+  /** Private, so that a logged error does not repeat its message. */
+  readonly #text: ErrorText;
 
-  constructor(code: ErrorCode, message: string, details: ErrorDetails = {}) {
-    super(message, details.cause === undefined ? undefined : { cause: details.cause });
+  constructor(code: ErrorCode, message: ErrorText, details: ErrorDetails = {}) {
+    super(joinParts(message), details.cause === undefined ? undefined : { cause: details.cause });
     this.name = 'TrustMonitorError';
     this.code = code;
     this.where = details.where;
     this.hint = details.hint;
     this.fields = details.fields ?? [];
+    this.#text = message;
+  }
+
+  /** The parts of `message`. An error that quotes this one passes them on. */
+  get parts(): TextPart[] {
+    return toParts(this.#text);
   }
 }
 
@@ -143,3 +155,16 @@ export class TrustMonitorError extends Error {
 export function isTrustMonitorError(error: unknown, code?: ErrorCode): error is TrustMonitorError {
   return error instanceof TrustMonitorError && (code === undefined || error.code === code);
 }
+
+/** The message of any error, to be quoted in another. */
+export function quoteError(error: unknown): TextPart[] {
+  if (isTrustMonitorError(error)) return error.parts;
+  return toParts(error instanceof Error ? error.message : String(error));
+}
+
+/** A fault whose detail may name fields. */
+export const faultAt = (pointer: string, text: ErrorText): FieldError => ({
+  pointer,
+  detail: joinParts(text),
+  ...keepParts(toParts(text)),
+});

@@ -228,12 +228,28 @@ export { WebsocketCheck, WebsocketInput } from './check-definitions/websocket.ts
 export {
   ERROR_CATALOGUE,
   TrustMonitorError,
+  faultAt,
   isTrustMonitorError,
+  quoteError,
   type ErrorCode,
   type ErrorDetails,
   type FieldError,
 } from './errors.ts';
-export { describeInvalid, listFaults, parserOf, type Parser } from './parsing/parse.ts';
+export {
+  aboutField,
+  fieldAt,
+  joinParts,
+  keepParts,
+  type ErrorText,
+  type TextPart,
+} from './error-text.ts';
+export {
+  REQUEST_PARTS,
+  describeInvalid,
+  listFaults,
+  parserOf,
+  type Parser,
+} from './parsing/parse.ts';
 export { MAX_FIELD_ERRORS, limitFieldErrors } from './parsing/field-errors.ts';
 export { cleanText, inputParserOf, markUnsafe, writtenText } from './parsing/text.ts';
 export {

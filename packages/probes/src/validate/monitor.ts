@@ -1,5 +1,6 @@
 /** Completes a monitor from user input, and validates it as far as possible offline. */
 import {
+  aboutField,
   INPUT_LIMITS,
   TrustMonitorError,
   assertionPlaces,
@@ -53,7 +54,9 @@ function asWritten(
     pointer: writtenAt(field.pointer, places, input.steps),
   }));
   const [first] = fields;
-  const message = `${first?.pointer ?? ''} ${first?.detail ?? error.message}`.trim();
+  const message = first?.pointer
+    ? aboutField(first.pointer, first.detail)
+    : (first?.detail ?? error.parts);
   const code = error.code === 'assertion.invalid' ? error.code : 'input.invalid';
   return new TrustMonitorError(code, message, { fields, where: first?.pointer, cause: error });
 }

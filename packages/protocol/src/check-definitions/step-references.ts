@@ -1,5 +1,6 @@
 /** Whether each `${name}` of a journey has a value when it is used. */
 import { TrustMonitorError, type FieldError } from '../errors.ts';
+import { aboutField } from '../error-text.ts';
 import { nearest } from '../values/nearest.ts';
 import { escapePointer } from '../values/pointer.ts';
 import { BUILT_IN_VALUES } from './generated-values.ts';
@@ -14,7 +15,7 @@ export function requireSaved(steps: readonly StepInput[]): void {
   const faults = steps.flatMap((step, i) => [...faultsOfNames(step, i), ...faultsOfUse(steps, i)]);
   const [first] = faults;
   if (first === undefined) return;
-  throw new TrustMonitorError('input.invalid', `${first.pointer} ${first.detail}`, {
+  throw new TrustMonitorError('input.invalid', aboutField(first.pointer, first.detail), {
     where: first.pointer,
     fields: faults,
   });

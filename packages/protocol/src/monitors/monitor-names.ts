@@ -36,7 +36,10 @@ export function readByFirstNames<T extends Fields, R>(input: T, read: (input: T)
     const used = secondNamesIn(input).find(({ first }) => error.where === `/${first}`);
     if (used === undefined) throw error;
     const rename = (text: string) => text.replace(`/${used.first}`, `/${used.second}`);
-    throw new TrustMonitorError(error.code, rename(error.message), {
+    const parts = error.parts.map((part) =>
+      part.kind === 'pointer' ? { ...part, text: rename(part.text) } : part,
+    );
+    throw new TrustMonitorError(error.code, parts, {
       where: `/${used.second}`,
       fields: error.fields.map((field) => ({ ...field, pointer: rename(field.pointer) })),
       cause: error,

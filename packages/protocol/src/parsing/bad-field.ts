@@ -1,6 +1,7 @@
 /** What every input's reader needs: errors about one field, durations and time zones. */
 import Type from 'typebox';
 import { TrustMonitorError, type FieldError } from '../errors.ts';
+import { aboutField } from '../error-text.ts';
 
 export const DurationInput = Type.Union(
   [Type.String({ maxLength: 32 }), Type.Number({ minimum: 0 })],
@@ -12,7 +13,7 @@ export function badField(
   detail: string,
   kind?: FieldError['kind'],
 ): TrustMonitorError {
-  return new TrustMonitorError('input.invalid', `${pointer} ${detail}`, {
+  return new TrustMonitorError('input.invalid', aboutField(pointer, detail), {
     where: pointer,
     fields: [{ pointer, detail, ...(kind === undefined ? {} : { kind }) }],
   });

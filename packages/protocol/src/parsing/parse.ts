@@ -1,6 +1,7 @@
 /** Parses untyped input into typed values, or throws an error that lists every invalid field. */
 import { type Static, type TObject, type TProperties, type TSchema } from 'typebox';
 import { TrustMonitorError, type ErrorCode, type FieldError } from '../errors.ts';
+import { fieldAt } from '../error-text.ts';
 import { checkerOf } from './checker.ts';
 import { parseJsonText } from './json.ts';
 import { fieldErrorsOf } from './field-errors.ts';
@@ -33,6 +34,9 @@ export function parserOf<S extends TSchema>(
 export const listFaults = (schema: TSchema, value: unknown): FieldError[] =>
   fieldErrorsOf(errorsOf(schema, value));
 
+/** The names of an input that the user has not chosen. */
+export const REQUEST_PARTS: readonly string[] = ['body', 'params', 'querystring', 'input'];
+
 /** The error for these faults of one input. Its message gives the first. */
 export function describeInvalid(
   fields: readonly FieldError[],
@@ -41,8 +45,11 @@ export function describeInvalid(
 ): TrustMonitorError {
   const { pointer = '', detail = 'does not fit the schema' } = fields[0] ?? {};
   const where = pointer || '/';
-  const message = `${what} is not valid: ${where} ${detail}`;
-  return new TrustMonitorError(code, message, { fields, where });
+  const lead = {
+    kind: REQUEST_PARTS.includes(what) ? 'request' : 'text',
+    text: `${what} is not valid: `,
+  };
+  return new TrustMonitorError(code, [lead, fieldAt(where), ` ${detail}`], { fields, where });
 }
 
 /** Completes a parser with `parseJson`. */

@@ -126,6 +126,6 @@ async function change(
 /** The message names the monitor, and its place in the request means nothing on the command line. */
 function withoutPlace(error: unknown): never {
   if (!isTrustMonitorError(error) || !error.where?.startsWith('/ids/')) throw error;
-  const { code, message, fields, hint } = error;
-  throw new TrustMonitorError(code, message, { fields, hint, cause: error });
+  const { code, parts, fields, hint } = error;
+  throw new TrustMonitorError(code, parts, { fields, hint, cause: error });
 }

@@ -268,8 +268,8 @@ export class ApiClient {
     } catch (cause) {
       if (!isTrustMonitorError(cause, 'message.malformed')) throw cause;
       const hint = 'The server may be older than this command: upgrade the coordinator first.';
-      const { code, message, where = path, fields } = cause;
-      throw new TrustMonitorError(code, message, { where, fields, hint, cause });
+      const { code, parts, where = path, fields } = cause;
+      throw new TrustMonitorError(code, parts, { where, fields, hint, cause });
     }
   }
 }

@@ -1,6 +1,12 @@
 /** Reads untrusted files with a size limit. */
 import { MAX_ROOT_FILE_BYTES } from '@trustmonitor/evidence';
-import { decodeText, parserOf, RootFile, TrustMonitorError } from '@trustmonitor/protocol';
+import {
+  quoteError,
+  decodeText,
+  parserOf,
+  RootFile,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
 import { readWithin } from '../read-within.ts';
 
 const rootFileParser = parserOf(RootFile, 'input.malformed');
@@ -11,7 +17,7 @@ export async function readRootFile(path: string): Promise<RootFile> {
   try {
     return rootFileParser.parseJson(decodeText(bytes), `the root file ${path}`);
   } catch (cause) {
-    throw new TrustMonitorError('input.malformed', (cause as Error).message, {
+    throw new TrustMonitorError('input.malformed', quoteError(cause), {
       where: path,
       hint: '`trustmonitor keys root` prints a root file; get it from a source that you trust',
       cause,

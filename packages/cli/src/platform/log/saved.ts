@@ -16,7 +16,7 @@ import {
   type TileId,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
-import { decodeText, TrustMonitorError, type SignedRing } from '@trustmonitor/protocol';
+import { quoteError, decodeText, TrustMonitorError, type SignedRing } from '@trustmonitor/protocol';
 import { readBounded } from '../input/files.ts';
 import { parseKeyRings, type LogClient } from '../api/log-client.ts';
 
@@ -108,7 +108,7 @@ export function asInput<T>(path: string, read: () => T): T {
   try {
     return read();
   } catch (cause) {
-    throw new TrustMonitorError('input.malformed', `${path}: ${(cause as Error).message}`, {
+    throw new TrustMonitorError('input.malformed', [`${path}: `, ...quoteError(cause)], {
       where: path,
       cause,
     });

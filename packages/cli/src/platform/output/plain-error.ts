@@ -1,5 +1,5 @@
 /** An error in the words of people. Programs get JSON pointers; people write a field as `alerts.0.notify`. */
-import { isTrustMonitorError, type TrustMonitorError } from '@trustmonitor/protocol';
+import { isTrustMonitorError, type TextPart, type TrustMonitorError } from '@trustmonitor/protocol';
 
 interface PlainError {
   readonly message: string;
@@ -8,51 +8,44 @@ interface PlainError {
   readonly faults: readonly { readonly field: string; readonly detail: string }[];
 }
 
-/** The parts of an HTTP request, which the user has not written. */
-const REQUEST_PART = /^(?:body|params|querystring|input) is not valid: /;
-const PATH = /(?<![^\s(`])\/[A-Za-z][^\s:,;)`]*(?<!\.)/g;
-/** A fault may begin with another field than its own, as in `/url changes, so token cannot be kept`. */
-const LEADING_POINTER = /^\/[A-Za-z][\w/]*(?= )/;
-/** Their place is a field or a flag, never a file. */
-const OF_A_VALUE = /^(?:duration|quorum)\./;
-
-const keysOf = (pointer: string): string[] => pointer.split('/').slice(1);
+/** The place of these errors is a field or a flag, never a file. */
+const VALUE_CODES = ['duration.', 'quorum.'];
 
 const fieldOf = (pointer: string): string =>
-  keysOf(pointer)
+  pointer
+    .split('/')
+    .slice(1)
     .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'))
     .join('.');
 
-function listPointers(error: unknown): string[] {
-  if (!isTrustMonitorError(error)) return [];
+/** Whether `place` is a JSON pointer and not the path of a file, which looks the same. */
+function isPointer(place: string, error: unknown): boolean {
+  if (!isTrustMonitorError(error)) return false;
   const { code, where, fields, cause } = error;
-  return [
-    ...fields.flatMap(({ pointer, detail }) => [pointer, ...(LEADING_POINTER.exec(detail) ?? [])]),
-    ...(OF_A_VALUE.test(code) && where?.startsWith('/') ? [where] : []),
-    ...listPointers(cause),
-  ];
+  const isOfValue = VALUE_CODES.some((prefix) => code.startsWith(prefix));
+  if (isOfValue && where === place && place.startsWith('/')) return true;
+  return fields.some(({ pointer }) => pointer === place) || isPointer(place, cause);
+}
+
+/** The user has written no part of an HTTP request, so its name is left out. */
+function writeParts(parts: readonly TextPart[]): string {
+  const words = parts.map(({ kind, text }, i) => {
+    if (kind === 'pointer') return fieldOf(text) || 'it';
+    if (kind === 'request') return parts[i + 1]?.text === '/' ? 'the input is not valid: ' : '';
+    return text;
+  });
+  return words.join('');
 }
 
 export function toPlainError(error: TrustMonitorError): PlainError {
-  const pointers = new Set(listPointers(error));
-  // Files and URLs have paths too. A pointer begins with a key that one of the faults has.
-  const keys = new Set([...pointers].flatMap(keysOf));
-  const reword = (text: string): string =>
-    text
-      .replace(/(?<=is not valid: )\/ /, 'it ')
-      .replace(REQUEST_PART, (part, at: number, all: string) =>
-        all.startsWith('it ', at + part.length) ? 'the input is not valid: ' : '',
-      )
-      .replace(PATH, (path) => (keys.has(keysOf(path)[0] ?? '') ? fieldOf(path) : path));
-  const { message, where, hint, fields } = error;
-  const isField = where === '/' || pointers.has(where ?? '/');
+  const { where = '/', hint, fields } = error;
   return {
-    message: reword(message),
-    where: isField ? fieldOf(where ?? '') || undefined : where,
-    hint: hint === undefined ? undefined : reword(hint),
-    faults: fields.map(({ pointer, detail }) => ({
+    message: writeParts(error.parts),
+    where: where === '/' || isPointer(where, error) ? fieldOf(where) || undefined : where,
+    hint,
+    faults: fields.map(({ pointer, detail, parts }) => ({
       field: fieldOf(pointer),
-      detail: reword(detail),
+      detail: parts === undefined ? detail : writeParts(parts),
     })),
   };
 }

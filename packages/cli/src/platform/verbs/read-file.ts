@@ -1,5 +1,5 @@
 /** Reads the file of one resource, and embeds the logos and the style sheet of a status page. */
-import { parseNamingSlips, TrustMonitorError } from '@trustmonitor/protocol';
+import { quoteError, parseNamingSlips, TrustMonitorError } from '@trustmonitor/protocol';
 import { readYamlValue } from '@trustmonitor/import/yaml';
 import { readTextFile } from '../read-within.ts';
 import {
@@ -17,8 +17,7 @@ export async function readResourceFile<T>(
   parse: (value: unknown) => T,
 ): Promise<T> {
   const refused = (cause: unknown): never => {
-    const message = cause instanceof Error ? cause.message : String(cause);
-    throw new TrustMonitorError('config.invalid', message, { where: file, cause });
+    throw new TrustMonitorError('config.invalid', quoteError(cause), { where: file, cause });
   };
   const text = await readTextFile(file, (cause) => {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';

@@ -264,7 +264,8 @@ function advising(name: 'add' | 'edit', verb: Verb): Verb {
         line.options.url !== undefined && knownKeys(view.kind.input)?.includes('url');
       const advice =
         error.hint ?? `\`${command} ${view.examples[name]?.[0] ?? ''}\`; --help lists the fields`;
-      throw new TrustMonitorError(error.code, printable(error.message), {
+      const parts = error.parts.map((part) => ({ ...part, text: printable(part.text) }));
+      throw new TrustMonitorError(error.code, parts, {
         fields: error.fields,
         where: error.where,
         hint: mayMeanField ? `${advice} (--url names the server; the field is url=...)` : advice,

@@ -44,9 +44,9 @@ async function answer(id: number, name: string, args: unknown[]): Promise<void> 
 function failureOf(error: unknown): Failure {
   if (error instanceof ReportedError) return { kind: 'reported' };
   if (isTrustMonitorError(error)) {
-    const { code, message, where, hint, fields } = error;
+    const { code, parts, where, hint, fields } = error;
     const details = { fields, ...(where !== undefined && { where }), ...(hint && { hint }) };
-    return { kind: 'coded', code, message, details };
+    return { kind: 'coded', code, parts, details };
   }
   // Its cause may hold what cannot be copied.
   const { message, stack } = error instanceof Error ? error : new Error(String(error));

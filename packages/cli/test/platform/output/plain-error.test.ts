@@ -1,7 +1,15 @@
-import { parserOf, TrustMonitorError } from '@trustmonitor/protocol';
+import {
+  aboutField,
+  describeInvalid,
+  faultAt,
+  parserOf,
+  quoteError,
+  TrustMonitorError,
+} from '@trustmonitor/protocol';
 import * as protocol from '@trustmonitor/protocol';
 import Type, { type TSchema } from 'typebox';
 import { expect, test } from 'vitest';
+import { readDetail } from '../../../src/platform/api/problem-detail.ts';
 import { toPlainError } from '../../../src/platform/output/plain-error.ts';
 
 function collectPatterned(value: unknown, seen: Set<unknown>, found: Map<string, TSchema>): void {
@@ -31,27 +39,42 @@ test('no field of any schema is refused with its pattern or its pointer', () => 
   }
 });
 
-test('the path of a file stays as it is', () => {
-  const error = new TrustMonitorError(
-    'input.invalid',
-    '/srv/a.yaml is not valid: /http/url is bad',
-    {
-      where: '/srv/a.yaml',
-      fields: [{ pointer: '/http/url', detail: 'is bad' }],
-    },
+test('the path of a file stays as it is, even if it begins like a field', () => {
+  const cause = describeInvalid(
+    [{ pointer: '/http/url', detail: 'is not /http/a' }],
+    '/http/a.yaml',
   );
+  const error = new TrustMonitorError('config.invalid', quoteError(cause), {
+    where: '/http/a.yaml',
+    cause,
+  });
+  expect(error.message).toBe('/http/a.yaml is not valid: /http/url is not /http/a');
   expect(toPlainError(error)).toMatchObject({
-    message: '/srv/a.yaml is not valid: http.url is bad',
-    where: '/srv/a.yaml',
+    message: '/http/a.yaml is not valid: http.url is not /http/a',
+    where: '/http/a.yaml',
   });
 });
 
 test('a pointer that is not among the faults becomes a field too', () => {
-  const detail = '/url changes, so token cannot be kept';
-  const fields = [{ pointer: '/token', detail }];
-  expect(toPlainError(new TrustMonitorError('input.invalid', detail, { fields })).message).toBe(
-    'url changes, so token cannot be kept',
-  );
+  const text = aboutField('/url', 'changes, so token cannot be kept');
+  const fields = [faultAt('/token', text)];
+  const plain = 'url changes, so token cannot be kept';
+  expect(toPlainError(new TrustMonitorError('input.invalid', text, { fields }))).toMatchObject({
+    message: plain,
+    faults: [{ field: 'token', detail: plain }],
+  });
   const local = new TrustMonitorError('duration.invalid', 'no duration', { where: '/interval' });
   expect(toPlainError(local).where).toBe('interval');
+});
+
+test.for([
+  ['body is not valid: /http/url is bad', '/http/url', 'http.url is bad'],
+  ['querystring is not valid: / is bad', '', 'the input is not valid: it is bad'],
+  ['/http/url is bad', '/http/url', 'http.url is bad'],
+  ['the monitor is bad', '/http/url', 'the monitor is bad'],
+] as const)('"%s" of a server that sends no parts is read', ([detail, pointer, expected]) => {
+  const errors = [{ pointer, detail: 'is bad' }];
+  const problem = { type: '', title: '', status: 422, code: '', requestId: '', detail, errors };
+  const error = new TrustMonitorError('input.invalid', readDetail(problem));
+  expect([error.message, toPlainError(error).message]).toEqual([detail, expected]);
 });

@@ -3,6 +3,9 @@ import { createHmac } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { canonicalText } from '@trustmonitor/evidence';
 import {
+  aboutField,
+  faultAt,
+  type ErrorText,
   CHANNEL_KIND,
   CONCEALED,
   TrustMonitorError,
@@ -202,7 +205,11 @@ function requireBound(
   const agent = input.lastResort?.find((one) => !stored.definition.lastResort?.includes(one));
   if (agent !== undefined) {
     const hint = 'Write its value: the agents in lastResort get the channel’s secrets.';
-    throw refused(secret, `/lastResort gains ${agent}, so ${secret.name} cannot be kept`, hint);
+    throw refused(
+      secret,
+      aboutField('/lastResort', `gains ${agent}, so ${secret.name} cannot be kept`),
+      hint,
+    );
   }
   // A webhook's signing secrets are never sent.
   const isSigning = secret.name.startsWith('secrets.') && secret.pointer.startsWith('/secrets/');
@@ -214,7 +221,11 @@ function requireBound(
   }
   const changed = findBoundChange(input, stored, box);
   if (changed === undefined) return;
-  throw refused(secret, `/${changed} changes, so ${secret.name} cannot be kept`, hint);
+  throw refused(
+    secret,
+    aboutField(`/${changed}`, `changes, so ${secret.name} cannot be kept`),
+    hint,
+  );
 }
 
 /** A secret changes if it gets a new value, which may be an address. Dropping one sends nothing anywhere. */
@@ -238,8 +249,8 @@ function findBoundChange(
   });
 }
 
-function refused({ pointer }: KeptSecret, message: string, hint: string): TrustMonitorError {
-  const fields = [{ pointer, detail: message }];
+function refused({ pointer }: KeptSecret, message: ErrorText, hint: string): TrustMonitorError {
+  const fields = [faultAt(pointer, message)];
   return new TrustMonitorError('input.invalid', message, { where: pointer, hint, fields });
 }
 

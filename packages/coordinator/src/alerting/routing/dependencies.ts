@@ -1,5 +1,6 @@
 /** Validates dependencies between monitors: they must exist and form no cycle, and a vendor must be one. Members count too. */
 import {
+  aboutField,
   checkKindOf,
   dependencyIdsOf,
   dependencyPath,
@@ -68,7 +69,7 @@ export async function requireDependencies(tx: Queryable, change: DependencyChang
   const [first] = [...faultsOf(change, all), ...(await findVendorFaults(tx, change))];
   if (first === undefined) return;
   const { monitor, pointer, detail } = first;
-  throw new TrustMonitorError('input.invalid', `${pointer} of ${monitor} ${detail}`, {
+  throw new TrustMonitorError('input.invalid', aboutField(pointer, `of ${monitor} ${detail}`), {
     where: pointer,
     fields: [{ pointer, detail }],
     hint: adviseOn(pointer),

@@ -1,5 +1,6 @@
 /** Starts and ends silences. */
 import {
+  aboutField,
   type SilenceInput,
   type Uuid7,
   TrustMonitorError,
@@ -61,7 +62,7 @@ function timeOf({ from, until }: SilenceInput, nowMs: number): { startsAt: Date;
   const endsAtMs = parseTimestamp(until);
   if (endsAtMs <= Math.max(nowMs, startsAtMs)) {
     const detail = endsAtMs <= nowMs ? 'is over already' : 'is not after from';
-    throw new TrustMonitorError('input.invalid', `/until ${detail}`, {
+    throw new TrustMonitorError('input.invalid', aboutField('/until', detail), {
       where: '/until',
       fields: [{ pointer: '/until', detail }],
       hint: 'Give the time at which notifications should resume.',

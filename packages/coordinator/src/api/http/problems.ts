@@ -1,5 +1,6 @@
 /** Converts every failed request to RFC 9457 problem details with a stable code. */
 import {
+  keepParts,
   ERROR_CATALOGUE,
   TrustMonitorError,
   Problem,
@@ -159,7 +160,9 @@ function problemOf(error: TrustMonitorError, requestId: string): Problem {
     title,
     status: http,
     // Internal details go to the log; the client gets only the request id.
-    detail: error.code === 'internal' ? 'see the server log for this requestId' : error.message,
+    ...(error.code === 'internal'
+      ? { detail: 'see the server log for this requestId' }
+      : { detail: error.message, ...keepParts(error.parts) }),
     code: error.code,
     ...(error.hint === undefined ? {} : { hint: error.hint }),
     errors: fieldsOf(error),
@@ -169,10 +172,14 @@ function problemOf(error: TrustMonitorError, requestId: string): Problem {
 
 function fieldsOf(error: TrustMonitorError): Problem['errors'] {
   if (error.fields.length > 0) {
-    return error.fields.map(({ pointer, detail }) => ({ pointer, detail }));
+    return error.fields.map(({ pointer, detail, parts }) => ({
+      pointer,
+      detail,
+      ...keepParts(parts),
+    }));
   }
   return error.where?.startsWith('/') === true
-    ? [{ pointer: error.where, detail: error.message }]
+    ? [{ pointer: error.where, detail: error.message, ...keepParts(error.parts) }]
     : [];
 }
 

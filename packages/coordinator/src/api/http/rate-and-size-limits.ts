@@ -2,7 +2,7 @@
  * The API's limits. Errors name the limit, and a setting changes it:
  * `TM_API_LIMITS=apply-monitors=200000,event-streams=1000`. `npm run docs` lists them in docs/limits.md.
  */
-import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
+import { fieldAt, TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
 import { invalid } from '../../platform/runtime/setting-problem.ts';
 
 export const LIMITS = {
@@ -65,9 +65,13 @@ export function limitExceeded(
   where?: string,
 ): TrustMonitorError {
   const most = limits[name].toLocaleString('en');
-  const place = where === undefined ? '' : `${where}: `;
-  return new TrustMonitorError(code, `${place}at most ${most} ${LIMITS[name].of} (limit ${name})`, {
-    where,
-    hint: `Send less, or raise the limit on the coordinator: ${SETTING}=${name}=NUMBER.`,
-  });
+  const place = where === undefined ? [] : [fieldAt(where), ': '];
+  return new TrustMonitorError(
+    code,
+    [...place, `at most ${most} ${LIMITS[name].of} (limit ${name})`],
+    {
+      where,
+      hint: `Send less, or raise the limit on the coordinator: ${SETTING}=${name}=NUMBER.`,
+    },
+  );
 }

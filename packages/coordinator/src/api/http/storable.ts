@@ -1,5 +1,5 @@
 /** Rejects text that is valid JSON but cannot be stored in PostgreSQL or canonical JSON. */
-import { TrustMonitorError, escapePointer } from '@trustmonitor/protocol';
+import { aboutField, TrustMonitorError, escapePointer } from '@trustmonitor/protocol';
 
 /** Throws `input.invalid` with the pointer of the first NUL or lone surrogate, in keys or values. */
 export function requireStorable(value: unknown, pointer = ''): void {
@@ -22,7 +22,7 @@ function faultOf(text: string): string | null {
 }
 
 function unstorable(pointer: string, detail: string): TrustMonitorError {
-  return new TrustMonitorError('input.invalid', `${pointer || '/'} ${detail}`, {
+  return new TrustMonitorError('input.invalid', aboutField(pointer || '/', detail), {
     where: pointer || '/',
     fields: [{ pointer, detail }],
   });

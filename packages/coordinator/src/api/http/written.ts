@@ -3,7 +3,7 @@
  * input form, which PUT takes and PATCH changes. PUT also accepts the whole response, and uses
  * whichever form was changed.
  */
-import { TrustMonitorError, parserOf, pickBy, type Parser } from '@trustmonitor/protocol';
+import { fieldAt, TrustMonitorError, parserOf, pickBy, type Parser } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import { isDeepStrictEqual } from 'node:util';
 import Type, { type TObject, type TSchema } from 'typebox';
@@ -71,7 +71,7 @@ function changedTwice(shown: Fields, before: Fields): TrustMonitorError {
     .map((name) => ({ pointer: `/${name}`, detail: 'was changed, and so was spec' }));
   return new TrustMonitorError(
     'input.invalid',
-    `${errors[0]?.pointer ?? '/spec'} conflicts with /spec`,
+    [fieldAt(errors[0]?.pointer ?? '/spec'), ' conflicts with ', fieldAt('/spec')],
     {
       fields: errors,
       where: errors[0]?.pointer,

@@ -1,5 +1,10 @@
 /** Which fields of a bulk change belong together. */
-import { TrustMonitorError, isEverything, type BulkInput } from '@trustmonitor/protocol';
+import {
+  aboutField,
+  TrustMonitorError,
+  isEverything,
+  type BulkInput,
+} from '@trustmonitor/protocol';
 
 const SCHEDULE_FIELDS = ['interval', 'timeout', 'regions', 'confirm'] as const;
 
@@ -53,6 +58,6 @@ export function requireMeant(input: BulkInput): void {
 
 export function misfit(pointer: string, detail: string, hint: string): TrustMonitorError {
   const fields = [{ pointer, detail }];
-  const message = `${pointer} ${detail}`;
+  const message = aboutField(pointer, detail);
   return new TrustMonitorError('input.invalid', message, { where: pointer, fields, hint });
 }

@@ -30,13 +30,8 @@ export function reschedule(
     return prepared;
   } catch (error) {
     if (!isTrustMonitorError(error)) throw error;
-    const {
-      code,
-      message,
-      where,
-      hint = 'Choose other values, or leave that monitor out.',
-    } = error;
-    throw new TrustMonitorError(code, `monitor ${definition.id}: ${message}`, {
+    const { code, parts, where, hint = 'Choose other values, or leave that monitor out.' } = error;
+    throw new TrustMonitorError(code, [`monitor ${definition.id}: `, ...parts], {
       where,
       fields: error.fields,
       hint: `Nothing was changed. ${hint}`,

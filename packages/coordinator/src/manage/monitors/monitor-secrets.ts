@@ -6,6 +6,7 @@
  * edit a monitor could send it to themselves. An admin of everything is not bound, and could add an agent to read it.
  */
 import {
+  fieldAt,
   TrustMonitorError,
   escapePointer,
   isTrustMonitorError,
@@ -63,7 +64,9 @@ function requireMatchingKeys(
       pointer: writtenAt(`/check${pointer}`),
       detail,
     }));
-    const message = fields.map(({ pointer, detail }) => `${pointer} ${detail}`).join('; ');
+    const message = fields
+      .flatMap(({ pointer, detail }) => ['; ', fieldAt(pointer), ` ${detail}`])
+      .slice(1);
     throw new TrustMonitorError('input.invalid', message, { where: fields[0]?.pointer, fields });
   }
 }

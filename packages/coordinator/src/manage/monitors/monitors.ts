@@ -2,6 +2,7 @@
 import { closingOf, lifeOf } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import {
+  aboutField,
   parseRecipient,
   DEFAULT_MAX_REDIRECTS,
   MONITOR_KIND,
@@ -68,7 +69,7 @@ export function prepareMonitor(
   const prepared = prepareCheck(input, defaults, enrolled);
   requireSloRegions(prepared.definition.slo, listMembers(prepared.definition, enrolled), '/slo');
   if (isOneOff({ monitor: prepared.definition.id })) {
-    throw new TrustMonitorError('input.invalid', `/id ${ONE_OFF} is reserved`, {
+    throw new TrustMonitorError('input.invalid', aboutField('/id', `${ONE_OFF} is reserved`), {
       where: '/id',
       hint: 'One-off checks use this id. Choose another.',
     });
@@ -134,7 +135,10 @@ function requireDirectHttp2(monitor: Monitor): void {
   const where = requests[i]?.name === undefined ? '/http/version' : `/steps/${i}/request/version`;
   throw new TrustMonitorError(
     'input.invalid',
-    `${where} cannot be 2 for an http:// URL behind a proxy: use https://, or leave out \`version\``,
+    aboutField(
+      where,
+      'cannot be 2 for an http:// URL behind a proxy: use https://, or leave out `version`',
+    ),
     { where },
   );
 }

@@ -1,6 +1,12 @@
 /** Creates and revokes API tokens. */
 import type { TokenInput, Uuid7 } from '@trustmonitor/protocol';
-import { TrustMonitorError, covers, parseTimestamp, type Scope } from '@trustmonitor/protocol';
+import {
+  aboutField,
+  TrustMonitorError,
+  covers,
+  parseTimestamp,
+  type Scope,
+} from '@trustmonitor/protocol';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import type { Queryable, Database } from '../../platform/store/database.ts';
 import {
@@ -34,7 +40,7 @@ export async function createToken(
   const expiresAtMs = expiresAt === null ? null : parseTimestamp(expiresAt);
   // Written so that an impossible date (NaN) is refused too.
   if (expiresAtMs !== null && !(expiresAtMs > clock())) {
-    throw invalidInput('/expiresAt', '/expiresAt is not a time in the future');
+    throw invalidInput('/expiresAt', aboutField('/expiresAt', 'is not a time in the future'));
   }
   return database.transaction(async (tx) => {
     if (team !== undefined && (await lockTeam(tx, team)) === null) {

@@ -1,16 +1,20 @@
 /** Collects the errors of a plan, so that all are reported together. */
-import { isTrustMonitorError, TrustMonitorError, type FieldError } from '@trustmonitor/protocol';
+import {
+  faultAt,
+  isTrustMonitorError,
+  TrustMonitorError,
+  type FieldError,
+} from '@trustmonitor/protocol';
 
 /** The error's fields, below the pointer `prefix`. */
 function faultsOf(error: TrustMonitorError, prefix: string): FieldError[] {
   const hint = error.hint === undefined ? '' : `. ${error.hint}`;
   if (error.fields.length === 0) {
-    return [{ pointer: prefix + (error.where ?? ''), detail: error.message + hint }];
+    return [faultAt(prefix + (error.where ?? ''), [...error.parts, hint])];
   }
-  return error.fields.map(({ pointer, detail }) => ({
-    pointer: prefix + pointer,
-    detail: detail + hint,
-  }));
+  return error.fields.map(({ pointer, detail, parts }) =>
+    faultAt(prefix + pointer, [...(parts ?? [detail]), hint]),
+  );
 }
 
 /** A list of the result, or an empty one after adding the error to `faults`. */
@@ -26,5 +30,6 @@ export function attempt<T>(pointer: string, faults: FieldError[], work: () => T)
 
 export function requireNoFaults(fields: readonly FieldError[]): void {
   const [first] = fields;
-  if (first !== undefined) throw new TrustMonitorError('input.invalid', first.detail, { fields });
+  if (first !== undefined)
+    throw new TrustMonitorError('input.invalid', first.parts ?? first.detail, { fields });
 }

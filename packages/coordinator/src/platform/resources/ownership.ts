@@ -5,6 +5,7 @@
  * owner prunes it. Another owner needs `takeOver` or `keepOwners` to apply it, unless its kind is shared.
  */
 import {
+  aboutField,
   DEFAULT_OWNER,
   TrustMonitorError,
   type OwnerName,
@@ -62,7 +63,7 @@ export function refusalOf(
     detail: `belongs to the owner "${owner ?? ''}"`,
   }));
   const [{ pointer, detail } = { pointer: '', detail: '' }] = fields;
-  return new TrustMonitorError('monitor.owned', `${pointer} ${detail}`, {
+  return new TrustMonitorError('monitor.owned', aboutField(pointer, detail), {
     fields,
     where: pointer,
     hint: 'Apply under that name (owner), take it over (--take-over; takeOver in the API), or choose another id.',

@@ -1,5 +1,11 @@
 /** How teams are stored. No file holds them. */
-import { TrustMonitorError, isEverything, type Team, type TeamInput } from '@trustmonitor/protocol';
+import {
+  aboutField,
+  TrustMonitorError,
+  isEverything,
+  type Team,
+  type TeamInput,
+} from '@trustmonitor/protocol';
 import { invalidInput } from '../runtime/input-errors.ts';
 import { insertAudit } from '../store/audit.ts';
 import { lockClaims, followTeams } from '../teams/review.ts';
@@ -21,7 +27,11 @@ interface StoredTeam {
 export const TEAMS: Storage<TeamInput, TeamInput & { readonly id: string }, StoredTeam> = {
   prepare({ id, ...input }) {
     if (id === undefined)
-      throw invalidInput('/id', '/id is missing', 'Give the team an id, such as payments.');
+      throw invalidInput(
+        '/id',
+        aboutField('/id', 'is missing'),
+        'Give the team an id, such as payments.',
+      );
     if (!isEverything(input.selector)) return { id, ...input };
     const hint =
       'Name a group or a label, such as team=payments. A role for everything needs no team.';

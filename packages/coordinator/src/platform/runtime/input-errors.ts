@@ -1,5 +1,5 @@
 /** Errors and input checks that many routes share. */
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { aboutField, type ErrorText, TrustMonitorError } from '@trustmonitor/protocol';
 
 /** `what` names the resource: `monitor checkout`. */
 export const notFound = (what: string, hint?: string) =>
@@ -11,11 +11,11 @@ export function found<T>(value: T | null | undefined, what: string, hint?: strin
   return value;
 }
 
-export const invalidInput = (where: string, message: string, hint?: string) =>
+export const invalidInput = (where: string, message: ErrorText, hint?: string) =>
   new TrustMonitorError('input.invalid', message, { where, hint });
 
 export function requireSameId(inBody: string | undefined, inPath: string): void {
   if (inBody === undefined || inBody === inPath) return;
   const hint = 'An id cannot be changed: create a new one and delete the old one.';
-  throw invalidInput('/id', `/id is ${inBody}, the path says ${inPath}`, hint);
+  throw invalidInput('/id', aboutField('/id', `is ${inBody}, the path says ${inPath}`), hint);
 }

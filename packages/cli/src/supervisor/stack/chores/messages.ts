@@ -22,6 +22,6 @@ export type Failure =
   | {
       readonly kind: 'coded';
       readonly code: ErrorCode;
-      readonly message: string;
+      readonly parts: TrustMonitorError['parts'];
       readonly details: ConstructorParameters<typeof TrustMonitorError>[2];
     };

@@ -126,5 +126,5 @@ export async function withChores<T, C extends Chores>(
 function errorOf(failure: Failure): Error {
   if (failure.kind === 'reported') return new ReportedError();
   if (failure.kind === 'other') return failure.error;
-  return new TrustMonitorError(failure.code, failure.message, failure.details);
+  return new TrustMonitorError(failure.code, failure.parts, failure.details);
 }

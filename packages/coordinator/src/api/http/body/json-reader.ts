@@ -2,7 +2,7 @@
  * Reads a JSON body as it arrives. Each chunk is measured before anything is parsed, so a body past a limit costs no
  * more than one at the limit. The items of a large body's lists are parsed one by one, so no step holds up the checks.
  */
-import { JsonScanner, TrustMonitorError, type JsonListener } from '@trustmonitor/protocol';
+import { fieldAt, JsonScanner, TrustMonitorError, type JsonListener } from '@trustmonitor/protocol';
 import { limitExceeded, type ApiLimits, type LimitName } from '../rate-and-size-limits.ts';
 import type { BodyRules } from './rules.ts';
 
@@ -96,10 +96,14 @@ export class JsonReader implements JsonListener {
       name === '__proto__' || (name === 'prototype' && path.at(-2) === 'constructor');
     if (!isPrototype || this.#rules.isForeign === true) return;
     const where = this.#pointer + this.#scanner.findPointer();
-    throw new TrustMonitorError('input.malformed', `the body has the forbidden name ${where}`, {
-      where,
-      hint: 'Give that field another name.',
-    });
+    throw new TrustMonitorError(
+      'input.malformed',
+      ['the body has the forbidden name ', fieldAt(where)],
+      {
+        where,
+        hint: 'Give that field another name.',
+      },
+    );
   }
 
   onLength(characters: number): void {

@@ -1,6 +1,7 @@
 /** `GET /v1/uptime`: uptime, state and last latency of all monitors, or of one page of them. */
 import type { Span } from '@trustmonitor/evidence';
 import {
+  aboutField,
   DAY_MS,
   Strict,
   TrustMonitorError,
@@ -52,7 +53,9 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
       const toMs = Math.min(instantOf(query.to)?.getTime() ?? nowMs, nowMs);
       const fromMs = instantOf(query.from)?.getTime() ?? toMs - DAY_MS;
       if (fromMs >= toMs) {
-        throw new TrustMonitorError('input.invalid', '/from must be before to', { where: '/from' });
+        throw new TrustMonitorError('input.invalid', aboutField('/from', 'must be before to'), {
+          where: '/from',
+        });
       }
       const span = { fromMs, toMs };
       const { rows, ...counts } = await selectPage(request, { database, listing }, span, nowMs);

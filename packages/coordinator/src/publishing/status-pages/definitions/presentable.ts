@@ -1,5 +1,6 @@
 /** Checks of a page's content and appearance that a schema cannot express. */
 import {
+  aboutField,
   TrustMonitorError,
   requireTimezone,
   type FieldError,
@@ -20,7 +21,7 @@ export function requirePresentable(page: StatusPage): void {
   ];
   const [first] = fields;
   if (first === undefined) return;
-  throw new TrustMonitorError('input.invalid', `${first.pointer} ${first.detail}`, {
+  throw new TrustMonitorError('input.invalid', aboutField(first.pointer, first.detail), {
     where: first.pointer,
     fields,
   });
