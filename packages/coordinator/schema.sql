@@ -629,6 +629,23 @@ begin
   return new;
 end $function$;
 
+CREATE OR REPLACE FUNCTION public.set_outbox_error_code()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+begin
+  new.error_code := case
+    when new.last_error = 'withheld: the person may no longer see this alert' then 'withheld'
+    when new.last_error = 'superseded: a newer message about the same alert was sent first' then 'superseded'
+    when new.last_error = 'not answered, and not called again: the alert no longer waits for it' then 'not_redialled'
+    when new.last_error in ('not sent: the alert was resolved or acknowledged before its page arrived',
+                            'not called: the alert was acknowledged first') then 'not_owed'
+    when new.last_error = 'held: its monitor is silenced, in maintenance, or flapping and up for now' then 'held'
+    when new.is_redial and new.last_error ~ '(no-answer|busy|took the call \(.*\))$' then 'unanswered'
+  end;
+  return new;
+end $function$;
+
 CREATE OR REPLACE FUNCTION public.set_outbox_keys()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -1922,6 +1939,7 @@ CREATE TABLE outbox (
   passed_by uuid[],
   is_redial boolean NOT NULL DEFAULT false,
   has_closed boolean NOT NULL DEFAULT false,
+  error_code text,
   CONSTRAINT outbox_pkey PRIMARY KEY (id)
 );
 CREATE INDEX outbox_by_channel ON outbox USING btree (channel, number DESC);
@@ -1933,6 +1951,7 @@ CREATE INDEX outbox_due ON outbox USING btree (next_attempt_at) WHERE delivered_
 CREATE INDEX outbox_given_up ON outbox USING btree (given_up_at) WHERE given_up_at IS NOT NULL;
 CREATE INDEX outbox_waiting ON outbox USING btree (channel, next_attempt_at, number) WHERE delivered_at IS NULL AND given_up_at IS NULL;
 CREATE TRIGGER outbox_done AFTER UPDATE OF delivered_at, given_up_at ON outbox FOR EACH ROW WHEN (new.delivered_at IS NOT NULL OR new.given_up_at IS NOT NULL) EXECUTE FUNCTION leave_outbox_turn();
+CREATE TRIGGER outbox_error_without_code BEFORE UPDATE OF last_error ON outbox FOR EACH ROW WHEN (NOT new.error_code IS DISTINCT FROM old.error_code AND (old.error_code IS NULL OR new.last_error IS DISTINCT FROM old.last_error)) EXECUTE FUNCTION set_outbox_error_code();
 CREATE TRIGGER outbox_gone AFTER DELETE ON outbox FOR EACH ROW WHEN (old.delivered_at IS NULL AND old.given_up_at IS NULL) EXECUTE FUNCTION leave_outbox_turn();
 CREATE TRIGGER outbox_waits AFTER INSERT ON outbox FOR EACH ROW WHEN (new.delivered_at IS NULL AND new.given_up_at IS NULL) EXECUTE FUNCTION take_outbox_turn();
 CREATE TRIGGER outbox_without_keys BEFORE INSERT ON outbox FOR EACH ROW WHEN (new.keys IS NULL) EXECUTE FUNCTION set_outbox_keys();

@@ -1,7 +1,7 @@
 /** Delivery history, read from the outbox. */
 import { TrustMonitorError, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { IS_UNDELIVERED, NOT_MISSED } from './outbox-table.ts';
+import { IS_UNDELIVERED, NOT_MISSED } from './outbox-errors.ts';
 
 export interface StoredDelivery {
   readonly id: string;
@@ -162,7 +162,7 @@ export async function selectFailingChannels(
                 and (attempts > 2 or created_at < $now - interval '15 seconds')
               union all
              select channel, number from outbox
-              where given_up_at > $now - interval '1 hour' and coalesce(last_error, '') <> all($1::text[])) o
+              where given_up_at > $now - interval '1 hour' and coalesce(error_code, '') <> all($1::text[])) o
       where ($2 or o.channel like 'person-%') and o.channel not like '%~%'
         and not exists (select from outbox later
                          where later.channel = o.channel and later.number > o.number

@@ -3,34 +3,11 @@ import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 import { UNFLUSHED } from '../../platform/store/unflushed.ts';
+import type { OutboxError, OutboxErrorCode } from './outbox-errors.ts';
 
 /** Takes the self-check's messages, which go nowhere. No channel can have this id. */
 export const SELF_CHECK_CHANNEL = '(self-check)';
 const UNFLUSHED_IF_STAGED = `case when channel = '${SELF_CHECK_CHANNEL}' then ${UNFLUSHED} end`;
-
-/** The error of a message that was not sent on purpose. */
-export const WITHHELD = 'withheld: the person may no longer see this alert';
-
-/** The error of a message that would have arrived after a newer one about the same. */
-export const SUPERSEDED = 'superseded: a newer message about the same alert was sent first';
-
-/** The error of a call that nobody took, and that is no longer worth another. */
-export const NOT_REDIALLED = 'not answered, and not called again: the alert no longer waits for it';
-
-/** The error of a page that was still waiting when its alert ended or was answered, and of that page's recovery. */
-export const NOT_OWED = 'not sent: the alert was resolved or acknowledged before its page arrived';
-
-/** Earlier releases stored this for a call that is now `NOT_OWED`. */
-const NOT_CALLED = 'not called: the alert was acknowledged first';
-
-/** The errors of messages that were given up, although nobody misses them. */
-export const NOT_MISSED = [WITHHELD, SUPERSEDED, NOT_REDIALLED, NOT_OWED, NOT_CALLED];
-
-/** Shown like an error while a page waits for the end of a hold. */
-export const HELD = 'held: its monitor is silenced, in maintenance, or flapping and up for now';
-
-/** SQL: whether a message waits for its channel, and not for the end of a hold. */
-export const IS_UNDELIVERED = `delivered_at is null and given_up_at is null and last_error is distinct from '${HELD}'`;
 
 export interface NewMessage {
   readonly channels: readonly string[];
@@ -201,7 +178,7 @@ export async function renewClaim(
   const { rowCount } = await db.query(
     `with m as (
        update outbox set next_attempt_at = $now + make_interval(secs => $3),
-              last_error = coalesce($4, last_error)
+              last_error = coalesce($4, last_error), error_code = case when $4::text is null then error_code end
         where id = $1 and attempts = $2 and phase = 'sending'
           and delivered_at is null and given_up_at is null
         returning channel, keys, number),
@@ -219,22 +196,23 @@ export async function releaseClaim(
   db: Queryable,
   { id, attempts }: Claim,
   afterSeconds = 0,
-  note: string | null = null,
+  note?: OutboxError,
 ): Promise<void> {
   await db.query(
     `with m as (
        update outbox set attempts = attempts - 1, phase = null, last_error = coalesce($4, last_error),
+              error_code = case when $4::text is null then error_code else $5 end,
               next_attempt_at = $now + make_interval(secs => $3)
         where id = $1 and attempts = $2 and delivered_at is null
         returning channel, keys, number, next_attempt_at)
      update outbox_turn t set yields_until = m.next_attempt_at from m where ${OWN_TURNS}`,
-    [id, attempts, afterSeconds, note],
+    [id, attempts, afterSeconds, note?.error ?? null, note?.code ?? null],
   );
 }
 
 export async function markDelivered(db: Queryable, id: string): Promise<void> {
   await db.query(
-    `update outbox set delivered_at = $now, given_up_at = null, last_error = null, phase = null
+    `update outbox set delivered_at = $now, given_up_at = null, last_error = null, error_code = null, phase = null
       where id = $1 returning ${UNFLUSHED_IF_STAGED}`,
     [id],
   );
@@ -249,8 +227,7 @@ export async function hurryMessages(db: Queryable, ids: readonly string[]): Prom
   );
 }
 
-export interface Failure {
-  readonly error: string;
+export interface Failure extends OutboxError {
   /** Null to give up. */
   readonly retryInSeconds: number | null;
   /** The recipients that failed in a partial delivery; null if unchanged. */
@@ -272,7 +249,7 @@ export async function markFailed(
   const { yieldSeconds = 0, canHurry = false, isUnconfirmed = false } = failure;
   await db.query(
     `with m as (
-       update outbox set last_error = $3,
+       update outbox set last_error = $3, error_code = $10,
               next_attempt_at = $now + make_interval(secs => coalesce($4::float8, 0)),
               given_up_at = case when $4::float8 is null then $now end,
               recipients = coalesce($5::text[], recipients),
@@ -293,6 +270,7 @@ export async function markFailed(
       canHurry,
       isUnconfirmed,
       failure.hasClosed ?? false,
+      failure.code ?? null,
     ],
   );
 }
@@ -319,11 +297,11 @@ export async function selectEarlierMessages(
     `select e.payload,
             e.delivered_at is not null or e.unconfirmed > 0 or e.recipients is not null or e.is_redial
               or e.phase is not distinct from 'sending'
-              or e.given_up_at is not null and coalesce(e.last_error, '') <> all($3::text[]) as "mayHaveArrived"
+              or e.given_up_at is not null and coalesce(e.error_code, '') <> all($3::text[]) as "mayHaveArrived"
        from outbox o, lateral (select * from outbox where channel = o.channel and number < o.number
                                 order by number desc limit 1000) e
       where o.id = $1 and e.keys && $2::text[]`,
-    [id, keys, [NOT_OWED, SUPERSEDED]],
+    [id, keys, ['not_owed', 'superseded'] satisfies OutboxErrorCode[]],
   );
   return rows;
 }

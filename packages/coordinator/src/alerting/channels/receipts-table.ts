@@ -2,6 +2,7 @@
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Receipt } from '@trustmonitor/channels';
 import { hasRows } from '../../platform/store/has-rows.ts';
+import type { OutboxErrorCode } from './outbox-errors.ts';
 
 export async function insertReceipts(
   db: Queryable,
@@ -25,7 +26,7 @@ export interface OpenReceipt extends Receipt {
   readonly redials: number;
   readonly isTest: boolean;
   /** The message's. */
-  readonly error: string | null;
+  readonly errorCode: OutboxErrorCode | null;
 }
 
 /**
@@ -41,7 +42,7 @@ export async function claimReceipts(db: Queryable, limit: number): Promise<OpenR
               select message, recipient from outbox_receipt d join outbox m on m.id = d.message
                where check_at <= $now and coalesce(m.delivered_at, m.given_up_at) is not null
                order by check_at limit $1 for update of d skip locked)
-     returning r.message, o.channel, r.recipient, r.reference, r.redials, o.last_error as error,
+     returning r.message, o.channel, r.recipient, r.reference, r.redials, o.error_code as "errorCode",
                o.payload ->> 'type' = 'channel.test' as "isTest",
                extract(epoch from $now - r.created_at)::float8 as "ageSeconds"`,
     [limit],
@@ -68,27 +69,35 @@ export async function planRedial(
      update outbox
         set recipients = case when coalesce(delivered_at, given_up_at) is null
                               then array_append(recipients, $2) else array[$2] end,
-            delivered_at = null, given_up_at = null, is_redial = true, last_error = $4,
+            delivered_at = null, given_up_at = null, is_redial = true, last_error = $4, error_code = null,
             next_attempt_at = $now + make_interval(secs => $5)
       where id in (select message from counted)`,
     [message, recipient, redials, note, afterSeconds],
   );
 }
 
-/** `note` is added to the message's error. A lost message counts as given up. */
+interface Closing {
+  /** A lost message counts as given up. */
+  readonly isLost: boolean;
+  /** Added to the message's error, whose code then becomes `code`. */
+  readonly note: string | null;
+  readonly code?: OutboxErrorCode | undefined;
+}
+
 export async function closeReceipt(
   db: Queryable,
   { message, recipient }: Pick<OpenReceipt, 'message' | 'recipient'>,
-  { isLost, note }: { readonly isLost: boolean; readonly note: string | null },
+  { isLost, note, code }: Closing,
 ): Promise<void> {
   await db.query(
     `with closed as (
        delete from outbox_receipt where message = $1 and recipient = $2 returning message)
      update outbox
         set last_error = left(nullif(concat_ws('; ', last_error, $4::text), ''), 1000),
+            error_code = case when $4::text is null then error_code else $5 end,
             delivered_at = case when not $3 then delivered_at end,
             given_up_at = case when $3 then $now else given_up_at end
       where id in (select message from closed)`,
-    [message, recipient, isLost, note],
+    [message, recipient, isLost, note, code ?? null],
   );
 }

@@ -26,11 +26,7 @@ import type { Database } from '../../platform/store/database.ts';
 import {
   hasWaitingMessages,
   SELF_CHECK_CHANNEL,
-  NOT_MISSED,
-  NOT_REDIALLED,
   selectKeysToldLater,
-  SUPERSEDED,
-  WITHHELD,
   claimOutbox,
   hurryMessages,
   markDelivered,
@@ -41,13 +37,8 @@ import {
   type ClaimedRow,
   type OutboxRow,
 } from '../channels/outbox-table.ts';
-import {
-  failedDelivery,
-  SLOW_MS,
-  type Delivery,
-  type FailedDelivery,
-  type VapidKeys,
-} from '@trustmonitor/channels';
+import { dropMessage, type Undelivered } from '../channels/outbox-errors.ts';
+import { failedDelivery, SLOW_MS, type Delivery, type VapidKeys } from '@trustmonitor/channels';
 import { insertReceipts } from '../channels/receipts-table.ts';
 import { ReceiptChecker } from './receipts.ts';
 import { deliver, type Message } from '../channels/registry.ts';
@@ -245,7 +236,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     this.#running.set(row.id, { channel: row.channel, done });
   }
 
-  async #prepare(row: ClaimedRow): Promise<Prepared | FailedDelivery | Postponed> {
+  async #prepare(row: ClaimedRow): Promise<Prepared | Undelivered | Postponed> {
     const { database } = this.deps;
     const passers = row.passedBy.length === 0 ? [] : await selectPassers(database, row);
     // A later message makes its own calls.
@@ -253,7 +244,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
       ? await selectKeysToldLater(database, row.id)
       : passers.flatMap(({ keys, hasArrived }) => (hasArrived ? keys : []));
     const news = dropSuperseded(row.payload as Payload, new Set(superseded));
-    if (news === null) return failedDelivery('never', row.isRedial ? NOT_REDIALLED : SUPERSEDED);
+    if (news === null) return dropMessage(row.isRedial ? 'not_redialled' : 'superseded');
     if (passers.some(({ isSending }) => isSending)) return { afterSeconds: PASSED_POLL_SECONDS };
     const addressee = await findAddressee(database, row.channel);
     if (addressee === null) return failedDelivery('never', 'the channel is gone');
@@ -265,7 +256,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     row: ClaimedRow,
     addressee: Addressee,
     news: Payload,
-  ): Promise<Prepared | FailedDelivery> {
+  ): Promise<Prepared | Undelivered> {
     const { database, clock } = this.deps;
     const { person } = addressee;
     const stored = inheritWording(addressee.stored, await selectRouting(database));
@@ -278,7 +269,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     const payload = person
       ? await personalMessage(this.deps, queued, person)
       : await this.#fitToShared(row.channel, only, queued.payload);
-    if (payload === null) return failedDelivery('never', WITHHELD);
+    if (payload === null) return dropMessage('withheld');
     const picture = await this.#pictureFor(payload, row.attempts);
     const recipients = row.recipients ?? spareAcknowledger(addressee, payload);
     const rest = recipients !== null && { recipients };
@@ -368,12 +359,13 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     }
   }
 
-  async #recordFailure(row: ClaimedRow, delivery: FailedDelivery): Promise<void> {
-    const { error, refusedFor = null } = delivery;
+  async #recordFailure(row: ClaimedRow, delivery: Undelivered): Promise<void> {
+    const { error, code, refusedFor = null } = delivery;
     const retryIn = nextTryOf(row, delivery);
     const ageMs = this.deps.clock() - row.createdAt.getTime();
     await markFailed(this.deps.database, row, {
       error,
+      code,
       retryInSeconds: retryIn,
       refusedFor,
       yieldSeconds: yieldSeconds(delivery, ageMs, retryIn ?? 0),
@@ -381,7 +373,7 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
       isUnconfirmed: delivery.retry === 'unconfirmed',
       hasClosed: delivery.hasClosed === true,
     });
-    if (NOT_MISSED.includes(error)) {
+    if (code !== undefined) {
       this.deps.log.info({ ...namesOf(row), error }, 'message dropped');
       return;
     }

@@ -9,18 +9,17 @@
  * Other channels get every message, as a record of what happened.
  */
 import { dependentsOf, isMuted, type AlertFacts, type RoutingConfig } from '@trustmonitor/alerting';
-import { failedDelivery, type FailedDelivery } from '@trustmonitor/channels';
 import { channelKindOf, type Channel } from '@trustmonitor/protocol';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import { Reach } from '../../platform/teams/index.ts';
 import { isOpen, isWaiting, type Alert } from '../alerts/alert.ts';
+import { selectEarlierMessages, type ClaimedRow } from '../channels/outbox-table.ts';
 import {
+  dropMessage,
   HELD,
-  NOT_OWED,
-  NOT_REDIALLED,
-  selectEarlierMessages,
-  type ClaimedRow,
-} from '../channels/outbox-table.ts';
+  type OutboxError,
+  type Undelivered,
+} from '../channels/outbox-errors.ts';
 import { isFlapping } from '../messages/kinds/flapping.ts';
 import { groupMessages, isAcknowledgeable } from '../messages/message.ts';
 import { buildStory, type GroupMessage, type Message } from '../messages/story.ts';
@@ -59,7 +58,7 @@ export function judgeWaiting(
 /** Why a claimed message is not tried yet. */
 export interface Postponed {
   readonly afterSeconds: number;
-  readonly note?: string;
+  readonly note?: OutboxError;
 }
 
 /** What the stored outbox may send of a message now, or why it sends nothing. */
@@ -68,15 +67,15 @@ export async function findOwedNews(
   row: ClaimedRow,
   channel: Channel,
   news: Message,
-): Promise<{ news: Message } | FailedDelivery | Postponed> {
+): Promise<{ news: Message } | Undelivered | Postponed> {
   const { clock, overdue } = deps;
   const [nowMs, queuedAtMs] = [clock(), row.createdAt.getTime()];
   const isOverdue = queuedAtMs < (overdue?.resumedAtMs ?? 0);
   const isFresh = row.attempts === 1 && nowMs - queuedAtMs < FRESH_MS && !isOverdue;
   if (!wakesPeople(channel) || (isFresh && !listParts(news).some(isEnd))) return { news };
   const { owed, payload, waiting } = await judgeMessage(deps, row, channel, news, nowMs);
-  if (owed !== 'now' && row.isRedial) return failedDelivery('never', NOT_REDIALLED);
-  if (owed === 'never') return failedDelivery('never', NOT_OWED);
+  if (owed !== 'now' && row.isRedial) return dropMessage('not_redialled');
+  if (owed === 'never') return dropMessage('not_owed');
   if (owed === 'later') return { afterSeconds: HELD_POLL_SECONDS, note: HELD };
   if (isOverdue && overdue?.mustWait(waiting)) return { afterSeconds: OVERDUE_POLL_MS / 1_000 };
   return { news: payload };

@@ -16,7 +16,6 @@ import {
   planRedial,
   type OpenReceipt,
 } from '../channels/receipts-table.ts';
-import { NOT_REDIALLED } from '../channels/outbox-table.ts';
 import { chooseClient } from '../channels/registry.ts';
 import { findAddressee } from './addressee.ts';
 import { whyNoCallback } from './answer-ways.ts';
@@ -53,7 +52,7 @@ export class ReceiptChecker extends BackgroundJob<Deps> {
   async #check(receipt: OpenReceipt): Promise<void> {
     const { database } = this.deps;
     const { recipient, redials } = receipt;
-    if (receipt.error === NOT_REDIALLED)
+    if (receipt.errorCode === 'not_redialled')
       return closeReceipt(database, receipt, { isLost: false, note: null });
     const stored = (await findAddressee(database, receipt.channel))?.stored ?? null;
     const { state, detail } = await this.#ask(stored, receipt);
@@ -67,6 +66,7 @@ export class ReceiptChecker extends BackgroundJob<Deps> {
     await closeReceipt(database, receipt, {
       isLost: state !== 'arrived' && state !== 'unknown',
       note: words && `${recipient}: ${words}`,
+      code: state === 'unanswered' ? 'unanswered' : undefined,
     });
   }
 

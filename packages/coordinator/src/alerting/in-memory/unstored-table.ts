@@ -28,7 +28,7 @@ export async function upsertPages(tx: Queryable, pages: readonly Page[]): Promis
               delivered timestamptz)) with ordinality as m
       order by at, ordinality
      on conflict (id) do update
-       set delivered_at = excluded.delivered_at, given_up_at = null, last_error = null, phase = null
+       set delivered_at = excluded.delivered_at, given_up_at = null, last_error = null, error_code = null, phase = null
      where outbox.delivered_at is null and excluded.delivered_at is not null
      returning id)
      insert into outbox_question (message, recipient, reference, created_at, check_at)

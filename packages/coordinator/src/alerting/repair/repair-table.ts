@@ -130,7 +130,7 @@ export async function markDelivered(
   messages: readonly Pick<DeliveredRow, 'id' | 'sentAtMs'>[],
 ): Promise<void> {
   await tx.query(
-    `update outbox o set delivered_at = to_timestamp(ms / 1000), last_error = null, phase = null
+    `update outbox o set delivered_at = to_timestamp(ms / 1000), last_error = null, error_code = null, phase = null
        from unnest($1::uuid[], $2::float8[]) as given (id, ms)
       where o.id = given.id and delivered_at is null and given_up_at is null`,
     [messages.map(({ id }) => id), messages.map(({ sentAtMs }) => sentAtMs)],

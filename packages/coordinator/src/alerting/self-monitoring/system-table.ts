@@ -1,5 +1,5 @@
 /** The status of the database and of the coordinators that share it. */
-import { NOT_MISSED } from '../channels/outbox-table.ts';
+import { NOT_MISSED } from '../channels/outbox-errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 
 export interface StoredSystem {
@@ -23,7 +23,7 @@ export async function selectSystem(db: Queryable): Promise<StoredSystem> {
                         where owner = coordinator.id and shard.expires_at > clock_timestamp()) as shards
                  from coordinator where expires_at > clock_timestamp()) as one) as replicas,
             (select count(*)::int from outbox where given_up_at > $now - interval '1 day'
-                and coalesce(last_error, '') <> all($1::text[])) as "givenUp"`,
+                and coalesce(error_code, '') <> all($1::text[])) as "givenUp"`,
     [NOT_MISSED],
   );
   return rows[0] as StoredSystem;

@@ -2,7 +2,7 @@
 import { isSignedByTwilio } from '@trustmonitor/channels';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { NOT_REDIALLED } from '../../../src/alerting/channels/outbox-table.ts';
+import { dropMessage } from '../../../src/alerting/channels/outbox-errors.ts';
 import { whyNoCallback } from '../../../src/alerting/delivery/answer-ways.ts';
 import { failAt } from '../../support/fail-at.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -157,7 +157,7 @@ test(
     };
     (await twilio.next('asleep is down', 2)).state = { status: 'busy' };
     await ended(asleep, 'Twilio says busy');
-    await ended(helped, NOT_REDIALLED);
+    await ended(helped, dropMessage('not_redialled').error);
     expect([twilio.list('asleep is down').length, twilio.list('helped is down').length]).toEqual([
       3, 1,
     ]);

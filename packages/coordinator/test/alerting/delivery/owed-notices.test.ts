@@ -1,7 +1,7 @@
 /** A server that is cut off from its regions often cannot reach its pager either. */
 import type { Channel } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { claimOutbox, NOT_OWED } from '../../../src/alerting/channels/outbox-table.ts';
+import { claimOutbox } from '../../../src/alerting/channels/outbox-table.ts';
 import { findOwedNews } from '../../../src/alerting/delivery/owed-pages.ts';
 import { failingMessages, recoveredMessages } from '../../../src/alerting/messages/kinds/notice.ts';
 import type { Message } from '../../../src/alerting/messages/story.ts';
@@ -22,5 +22,5 @@ test('the page of a notice is retried while that lasts, and not once it is over'
   const retry = () => findOwedNews(deps, row, pager, row.payload as Message);
   expect(await retry()).toEqual({ news: row.payload });
   await raiseNotice(database, recoveredMessages(lost, nowMs, 'https://tm.example')[0]!);
-  expect(await retry()).toMatchObject({ error: NOT_OWED });
+  expect(await retry()).toMatchObject({ code: 'not_owed' });
 });

@@ -1,7 +1,6 @@
 /** Pages that have waited, for a failing service or for an absent coordinator. */
 import { until } from '@trustmonitor/testkit/until';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { HELD, NOT_OWED } from '../../../src/alerting/channels/outbox-table.ts';
 import { selectFailingChannels } from '../../../src/alerting/channels/deliveries-table.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
 import { findPost, linkUser } from '../../support/chats.ts';
@@ -70,7 +69,7 @@ test('a text that is retried after the recovery wakes nobody, and a webhook gets
   await network.trigger('blip', 'up');
   await drained();
   expect(texts(1).slice(1)).toEqual([]);
-  expect(await sql.count('outbox', "channel = 'over' and last_error = $1", [NOT_OWED])).toBe(2);
+  expect(await sql.count('outbox', "channel = 'over' and error_code = 'not_owed'")).toBe(2);
   expect(types('log')).toEqual(['incident.opened', 'incident.opened', 'incident.resolved']);
 });
 
@@ -93,7 +92,7 @@ test('a text waits during a silence, as no failure of its channel, and is sent a
   const end = new Date(Date.now() + 3_600_000).toISOString();
   const silence = { match: { monitors: ['wiki'] }, until: end, reason: 'known' };
   const { id } = await call('POST', 'silences', silence);
-  await soon('the hold', () => sql.count('outbox', 'last_error = $1', [HELD]));
+  await soon('the hold', () => sql.count('outbox', "error_code = 'held'"));
   expect(texts(3)).toHaveLength(1);
   const asked = {
     query: async (text: string, values: unknown[]) => ({

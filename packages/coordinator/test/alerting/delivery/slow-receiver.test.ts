@@ -7,7 +7,6 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { sealChannel } from '../../../src/alerting/channels/channels.ts';
 import { selectFailingChannels } from '../../../src/alerting/channels/deliveries-table.ts';
-import { SUPERSEDED } from '../../../src/alerting/channels/outbox-table.ts';
 import { DirectSender } from '../../../src/alerting/delivery/direct-sender.ts';
 import { enqueue } from '../../../src/alerting/delivery/enqueue.ts';
 import { OutboxSender } from '../../../src/alerting/delivery/outbox-sender.ts';
@@ -107,7 +106,7 @@ describe.concurrent('the outbox', () => {
     );
     await restAfterFailures('picky', down('eu'));
     await send(up('eu'));
-    await rowWith('picky', `last_error = '${SUPERSEDED}' and given_up_at is not null`);
+    await rowWith('picky', `error_code = 'superseded' and given_up_at is not null`);
     expect(listGot('picky')).toEqual(['failing eu', 'recovered eu']);
   });
 
@@ -127,7 +126,7 @@ describe.concurrent('the outbox', () => {
     held[0]!.destroy();
     await rowWith('mute', `unconfirmed = 1 and next_attempt_at > now() + interval '1 minute'`);
     await send(up('eu'));
-    await rowWith('mute', `last_error = '${SUPERSEDED}'`);
+    await rowWith('mute', `error_code = 'superseded'`);
     expect(listGot('mute')).toEqual(['failing eu', 'recovered eu']);
   });
 

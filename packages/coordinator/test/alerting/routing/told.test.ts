@@ -1,7 +1,6 @@
 /** What phones and pagers get around an acknowledgement, from a running coordinator. */
 import { until } from '@trustmonitor/testkit/until';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { NOT_OWED } from '../../../src/alerting/channels/outbox-table.ts';
 import { startInboxes } from '../../support/inboxes.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
 import { status } from '../../support/receiver.ts';
@@ -98,7 +97,7 @@ test('a call that waits is dropped when its alert is acknowledged', async () => 
   );
   await callOk(api, 'POST', `/v1/alerts/${id}/ack`, {});
   await network.fastForwardUntil('its end', () =>
-    sql.count('outbox', "channel = 'ring' and last_error = $1", [NOT_OWED]),
+    sql.count('outbox', "channel = 'ring' and error_code = 'not_owed'"),
   );
 });
 

@@ -27,20 +27,16 @@ test('a hold texts nobody, and a carrier gets no notice', async () => {
   expect(rows).toEqual([{ channel: 'phone', keys: ['broker.away'] }]);
 });
 
-test.for(['Twilio says no-answer', 'a mailbox took the call (Twilio says machine_start)'])(
-  '"%s" is reported in plain words',
-  async (error) => {
-    await database.query('delete from outbox');
-    await database.query(
-      `insert into outbox (channel, payload, given_up_at, is_redial, last_error)
-     values ('phone', '{"type": "incident.opened"}', now(), true, $1)`,
-      [`+4930123456: ${error}`],
-    );
-    expect(await findSlowNotices({ database }, [], NOW)).toMatchObject([
-      { detail: 'A number of the channel phone did not answer three calls' },
-    ]);
-  },
-);
+test('a call that nobody took is reported in plain words', async () => {
+  await database.query('delete from outbox');
+  await database.query(
+    `insert into outbox (channel, payload, given_up_at, is_redial, last_error, error_code)
+     values ('phone', '{"type": "incident.opened"}', now(), true, 'any words', 'unanswered')`,
+  );
+  expect(await findSlowNotices({ database }, [], NOW)).toMatchObject([
+    { detail: 'A number of the channel phone did not answer three calls' },
+  ]);
+});
 
 test('a gap that is over goes to chats, and without any to the first step', async () => {
   const add = (id: string, type: string) =>

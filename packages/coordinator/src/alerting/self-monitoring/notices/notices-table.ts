@@ -10,7 +10,7 @@ import { FAILING_CHANNELS } from '../../channels/mail/login-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { LAST_ROUNDS } from '../../../platform/store/signs-of-life.ts';
 import { epochMs } from '../../../platform/store/sql-time.ts';
-import { IS_UNDELIVERED, NOT_MISSED } from '../../channels/outbox-table.ts';
+import { IS_UNDELIVERED, NOT_MISSED } from '../../channels/outbox-errors.ts';
 
 export interface StoredNotice extends Pick<FiringNotice, 'subject' | 'detail' | 'blinds'> {
   readonly id: Uuid7;
@@ -194,9 +194,9 @@ export async function selectGivenUp(db: Queryable, since: Date): Promise<GivenUp
   const { rows } = await db.query<GivenUp>(
     `select o.channel, count(*)::int as messages,
             (array_agg(coalesce(o.last_error, '') order by o.given_up_at desc))[1] as error,
-            bool_and(o.is_redial and o.last_error ~ '(no-answer|busy|took the call \\(.*\\))$') as "isUnanswered"
+            bool_and(o.is_redial and o.error_code is not distinct from 'unanswered') as "isUnanswered"
        from outbox o
-      where o.given_up_at >= $1 and coalesce(o.last_error, '') <> all($2::text[])
+      where o.given_up_at >= $1 and coalesce(o.error_code, '') <> all($2::text[])
         and (o.channel in (select id from channel union all select id from limited_channel
                            union all select id from personal_channel)
              or o.channel like 'person-%-default-mail')
