@@ -1,7 +1,11 @@
 /** Stores the state of the router in memory, for the router over PostgreSQL to go on from (`routing/take-up.ts`). */
 import { isDeepStrictEqual } from 'node:util';
 import { dropPending, FIRST_MEMORY_EVENT, type MonitorMemory } from '@trustmonitor/alerting';
-import { withStoredEvents, type RoutingState } from '@trustmonitor/alerting/routing';
+import {
+  withStoredEvents,
+  type AlertState,
+  type RoutingState,
+} from '@trustmonitor/alerting/routing';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   lockAlertTurn,
@@ -20,6 +24,30 @@ export interface Handover {
   /** The stored groups that memory began with. It has sent what waited in them. */
   readonly groups: RoutingState['groups'];
   readonly messages: ReadonlyMap<number, AlertMessage>;
+}
+
+/** What memory has changed since the stored state `base`. A monitor's ended alerts come before its next one. */
+export function findChanges(
+  base: RoutingState,
+  memory: {
+    readonly alerts: readonly AlertState[];
+    readonly monitors: RoutingState['monitors'];
+    readonly isUnrecorded: (key: string) => boolean;
+  },
+): Omit<Handover, 'messages'> {
+  const alerts = memory.alerts.flatMap((state): Carried[] => {
+    const { key, monitor } = state.facts;
+    const stored = base.alerts.get(key);
+    const knownAck = stored?.acknowledged?.id ?? null;
+    if (!memory.isUnrecorded(key))
+      return state === stored ? [] : [{ state, knownAck, monitor: null }];
+    return monitor !== null ? [{ state, knownAck, monitor: monitor.id }] : [];
+  });
+  return {
+    alerts,
+    monitors: new Map([...memory.monitors].filter(([id, one]) => one !== base.monitors.get(id))),
+    groups: base.groups,
+  };
 }
 
 export async function storeHandover(tx: Queryable, handover: Handover): Promise<void> {

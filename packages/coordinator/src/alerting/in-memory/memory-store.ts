@@ -6,7 +6,6 @@ import {
   CALM,
   FIRST_MEMORY_EVENT,
   type AlertChange,
-  type AlertFacts,
   type InheritedAck,
   type RoutingConfig,
   type Subject,
@@ -19,13 +18,13 @@ import {
   type RoutingState,
 } from '@trustmonitor/alerting/routing';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import type { Carried } from '../messages/carried-table.ts';
 import { warningFacts } from '../messages/facts.ts';
-import { isIncident } from '../messages/kinds/incident.ts';
 import { warningMessage } from '../messages/kinds/warning.ts';
 import type { AlertMessage } from '../messages/story.ts';
 import type { Draft, RoutingInput, RoutingOutput, RoutingStore } from '../routing/store.ts';
-import type { Handover } from './hand-over.ts';
+import { findChanges, type Handover } from './hand-over.ts';
+import { buildConfig, toSubject } from './memory-config.ts';
+import { MemoryOutages, type NewEvent, type Outage } from './memory-outages.ts';
 import { toAlertAck, type Ack, type Change, type WarningStep } from './news.ts';
 import type { Snapshot } from './snapshot.ts';
 import { readWarning } from './unstored-warnings.ts';
@@ -40,12 +39,6 @@ interface Deps {
   readonly onDrafts: (drafts: readonly Draft[], config: RoutingConfig) => void;
 }
 
-/** An incident or an unrecorded outage that lasts, by all events so far. */
-export interface Outage {
-  readonly facts: AlertFacts;
-  readonly message: AlertMessage | undefined;
-}
-
 export class MemoryStore implements RoutingStore {
   readonly #deps: Deps;
   #state = NO_ALERTS;
@@ -53,8 +46,6 @@ export class MemoryStore implements RoutingStore {
   #base: RoutingState | null = null;
   /** The stored alerts, while another coordinator routes them over PostgreSQL. */
   #aside: RoutingState['alerts'] | null = null;
-  /** The snapshot whose incidents are noted as outages. */
-  #noted: Snapshot | null = null;
   #events: AlertChange[] = [];
   #nextEvent = FIRST_MEMORY_EVENT;
   #isFlushing = false;
@@ -64,10 +55,10 @@ export class MemoryStore implements RoutingStore {
   readonly #messages = new Map<number, AlertMessage>();
   /** Also those that were left to another coordinator. */
   readonly #ended = new Map<string, AlertState>();
-  readonly #unrecorded = new Set<string>();
-  /** By monitor: its latest change, its outage, and its settings. */
-  readonly #changes = new Map<string, Change>();
-  readonly #outages = new Map<string, Outage>();
+  readonly #outages = new MemoryOutages(
+    (id) => this.#messages.get(id) ?? this.#deps.snapshot().messages.get(id),
+  );
+  /** By monitor. */
   readonly #subjects = new Map<string, Subject>();
   readonly #warningSteps = new Set<string>();
   /** By alert. */
@@ -85,11 +76,11 @@ export class MemoryStore implements RoutingStore {
   }
 
   get changes(): Iterable<Change> {
-    return this.#changes.values();
+    return this.#outages.changes;
   }
 
   isUnrecorded(key: string): boolean {
-    return this.#unrecorded.has(key);
+    return this.#outages.isUnrecorded(key);
   }
 
   findAlert(key: string): AlertState | undefined {
@@ -112,7 +103,7 @@ export class MemoryStore implements RoutingStore {
   }
 
   findOutage(monitor: string): Outage | undefined {
-    return this.#outages.get(monitor);
+    return this.#outages.find(monitor);
   }
 
   /** Whether the router has had it. */
@@ -124,7 +115,7 @@ export class MemoryStore implements RoutingStore {
   takeStoredAlerts(): void {
     this.#noteStoredOutages();
     const { state, events, messages } = this.#deps.snapshot();
-    const isNew = this.#base === null || this.#aside !== null;
+    const isNew = !this.#routesStored;
     const unseen = events.filter(({ id }) => !this.#messages.has(id));
     if (!isNew && unseen.length === 0) return;
     for (const [id, message] of messages) this.#messages.set(id, message);
@@ -137,24 +128,24 @@ export class MemoryStore implements RoutingStore {
         groups: new Map([...groups, ...this.#state.groups]),
         monitors: new Map([...monitors, ...this.#state.monitors]),
       };
-      for (const [, alert] of alerts) this.#noteAlert(alert);
+      for (const [, alert] of alerts) this.#outages.noteAlert(alert);
       this.#base ??= state;
       this.#aside = null;
     }
     for (const event of unseen) if (!this.#isOvertaken(event)) this.#queue(event);
-    if (isNew) for (const change of this.#changes.values()) if (change.isOver) this.#apply(change);
+    if (isNew) for (const change of this.changes) if (change.isOver) this.#apply(change);
   }
 
   /** An incident that is first read after memory has routed its outage. The handover joins the two. */
   #isOvertaken({ facts: { kind, monitor, key } }: AlertChange): boolean {
     if (kind !== 'incident' || monitor === null || this.findAlert(key) !== undefined) return false;
-    return this.#changes.has(monitor.id) && this.#outages.get(monitor.id)?.facts.key !== key;
+    return this.#outages.hasMovedOn(monitor.id, key);
   }
 
   /** Another coordinator routes them again. */
   leaveStoredAlerts(): void {
     this.#noteStoredOutages();
-    if (this.#base === null || this.#aside !== null) return;
+    if (!this.#routesStored) return;
     const all = [...this.#state.alerts];
     this.#aside = new Map(all.filter(([key]) => !this.isUnrecorded(key)));
     this.#state = {
@@ -168,12 +159,11 @@ export class MemoryStore implements RoutingStore {
   leaveOutages(isChecked: (monitor: string) => boolean): void {
     const [alerts, monitors] = [new Map(this.#state.alerts), new Map(this.#state.monitors)];
     const recoveredAtMs = this.#deps.clock();
-    for (const [monitor, { facts }] of this.#outages) {
+    for (const [monitor, { facts }] of this.#outages.listUnrecorded()) {
       const alert = alerts.get(facts.key);
-      if (alert === undefined || !this.isUnrecorded(facts.key) || isChecked(monitor)) continue;
+      if (alert === undefined || isChecked(monitor)) continue;
       alerts.delete(facts.key);
-      this.#outages.delete(monitor);
-      this.#changes.delete(monitor);
+      this.#outages.forget(monitor);
       this.#ended.set(facts.key, alert);
       // Its dependants wait as after a recovery, by when the database has both outages.
       if (facts.verdict === 'down')
@@ -182,27 +172,24 @@ export class MemoryStore implements RoutingStore {
     this.#state = { ...this.#state, alerts, monitors };
   }
 
-  /** Ignores one that is no newer than the monitor's last. */
+  /** Ignores a change that is no newer than the monitor's last. */
   addChange(change: Change): void {
-    const { monitor, at } = change.message;
-    if (at <= (this.#changes.get(monitor.id)?.message.at ?? '')) return;
-    this.#changes.set(monitor.id, change);
-    this.#apply(change);
+    if (this.#outages.noteChange(change)) this.#apply(change);
   }
 
-  /** Ignores one that it has had. While a router can write, that one gets it through the database. */
+  /** Ignores a duplicate warning event. While a router can write, that router gets the event through the database. */
   addWarning(news: WarningStep, apiUrl: string): void {
     const { id, step, monitor, atMs } = news;
-    if (this.#base === null || this.#aside !== null || this.#warningSteps.has(id)) return;
+    if (!this.#routesStored || this.#warningSteps.has(id)) return;
     const warning = readWarning(news);
     const facts = warningFacts(monitor, warning);
     if (step === 'resolved' && !this.#state.alerts.has(facts.key)) return;
     this.#warningSteps.add(id);
-    this.#subjects.set(monitor.id, this.#toSubject(facts));
-    this.#add(step, facts, warningMessage(step, warning, { monitor, atMs, apiUrl }));
+    this.#subjects.set(monitor.id, toSubject(facts, this.#deps.snapshot()));
+    this.#add({ step, facts, message: warningMessage(step, warning, { monitor, atMs, apiUrl }) });
   }
 
-  /** Ignores one that it has had, or whose alert it does not route. */
+  /** Ignores a duplicate acknowledgement, and one whose alert is not routed here. */
   addAck(ack: Ack): void {
     const { key, act, atMs, isForGroup = false, isInherited } = ack;
     const alert = this.#escalated.get(key) ?? this.#state.alerts.get(key);
@@ -212,11 +199,7 @@ export class MemoryStore implements RoutingStore {
     this.#isAnswered = true;
     if (act === undefined) {
       const raised = { facts: alert.facts, message: latest };
-      const { step, facts, message } = writeAckEvent(raised, toAlertAck(ack), {
-        isForGroup,
-        isInherited,
-      });
-      this.#add(step, facts, message);
+      this.#add(writeAckEvent(raised, toAlertAck(ack), { isForGroup, isInherited }));
     } else if (act === 'escalated') {
       const result = escalate(alert, { atMs, news: 0 }, this.configAt(atMs));
       if (result.outcome !== 'escalated') return;
@@ -275,29 +258,16 @@ export class MemoryStore implements RoutingStore {
 
   /** What PostgreSQL must learn before its router goes on. */
   handOver(): Handover {
-    const base = this.#base ?? NO_ALERTS;
-    // A monitor's recovery comes before its next outage.
-    const all = [
-      ...this.#ended.values(),
-      ...(this.#aside?.values() ?? []),
-      ...this.#state.alerts.values(),
-    ];
-    const alerts = all.flatMap((state): Carried[] => {
-      const { key, monitor } = state.facts;
-      const stored = base.alerts.get(key);
-      const knownAck = stored?.acknowledged?.id ?? null;
-      if (!this.isUnrecorded(key))
-        return state === stored ? [] : [{ state, knownAck, monitor: null }];
-      return monitor !== null ? [{ state, knownAck, monitor: monitor.id }] : [];
+    const changes = findChanges(this.#base ?? NO_ALERTS, {
+      alerts: [
+        ...this.#ended.values(),
+        ...(this.#aside?.values() ?? []),
+        ...this.#state.alerts.values(),
+      ],
+      monitors: this.#state.monitors,
+      isUnrecorded: (key) => this.isUnrecorded(key),
     });
-    return {
-      alerts,
-      monitors: new Map(
-        [...this.#state.monitors].filter(([id, one]) => one !== base.monitors.get(id)),
-      ),
-      groups: base.groups,
-      messages: this.#messages,
-    };
+    return { ...changes, messages: this.#messages };
   }
 
   #keep({ state, ended, inheritedAcks }: Routed, routedEvents: number): void {
@@ -309,31 +279,18 @@ export class MemoryStore implements RoutingStore {
     for (const alert of ended) this.#ended.set(alert.facts.key, alert);
   }
 
-  /** A change belongs to the outage that its monitor has here, whatever id its coordinator gave it. */
-  #apply({ isOver, facts, message }: Change): void {
-    const known = this.#outages.get(message.monitor.id);
-    this.#subjects.set(message.monitor.id, this.#toSubject(facts));
-    if (known === undefined) {
-      if (isOver) return;
-      this.#unrecorded.add(facts.key);
-      this.#add('opened', facts, message);
-      return;
-    }
-    const { key, verdict } = known.facts;
-    if (!isOver && verdict === facts.verdict) return;
-    if (!this.isUnrecorded(key)) {
-      const isRoutedElsewhere = this.#base === null || this.#aside !== null;
-      if (isRoutedElsewhere || message.at < (known.message?.since ?? '')) return;
-    }
-    const first =
-      known.message !== undefined && isIncident(known.message) ? known.message : message;
-    const { incident, since, links, verify, reason, failureClass } = first;
-    const end = { reason, failureClass, endUnrecorded: true as const };
-    const same = { incident, since, links, verify, ...(isOver && end) };
-    this.#add(isOver ? 'resolved' : 'updated', { ...facts, key }, { ...message, ...same });
+  #apply(change: Change): void {
+    this.#subjects.set(change.message.monitor.id, toSubject(change.facts, this.#deps.snapshot()));
+    const event = this.#outages.toEvent(change, this.#routesStored);
+    if (event !== null) this.#add(event);
   }
 
-  #add(step: AlertChange['step'], facts: AlertFacts, message: AlertMessage): void {
+  /** Whether memory routes the stored alerts too. */
+  get #routesStored(): boolean {
+    return this.#base !== null && this.#aside === null;
+  }
+
+  #add({ step, facts, message }: NewEvent): void {
     const id = this.#nextEvent++;
     this.#messages.set(id, message);
     this.#queue({ id, step, facts });
@@ -341,68 +298,23 @@ export class MemoryStore implements RoutingStore {
 
   #queue(event: AlertChange): void {
     this.#events.push(event);
-    this.#noteEvent(event);
+    this.#outages.noteEvent(event);
   }
 
   /** Until the stored alerts are routed here, they go on changing in the database. */
   #noteStoredOutages(): void {
-    if (this.#base !== null || this.#noted === this.#deps.snapshot()) return;
-    this.#noted = this.#deps.snapshot();
-    const { state, events } = this.#noted;
-    for (const [monitor, { facts }] of this.#outages)
-      if (!this.isUnrecorded(facts.key)) this.#outages.delete(monitor);
-    for (const alert of state.alerts.values()) this.#noteAlert(alert);
-    for (const event of events) this.#noteEvent(event);
-  }
-
-  #noteAlert({ facts, newest, over, recoveredAtMs }: AlertState): void {
-    if (over === null && recoveredAtMs === undefined)
-      this.#noteEvent({ id: newest, step: 'opened', facts });
-  }
-
-  #noteEvent({ id, step, facts }: AlertChange): void {
-    const { kind, monitor, key } = facts;
-    if (kind !== 'incident' || monitor === null || step === 'acknowledged') return;
-    const known = this.#outages.get(monitor.id)?.facts.key ?? key;
-    // Only a change from memory can end an unrecorded outage, so it keeps its place.
-    if (known !== key && (step === 'resolved' || this.isUnrecorded(known))) return;
-    const message = this.#messages.get(id) ?? this.#deps.snapshot().messages.get(id);
-    if (step === 'resolved') this.#outages.delete(monitor.id);
-    else this.#outages.set(monitor.id, { facts, message });
-  }
-
-  #toSubject({ monitor, dependsOn, settleMs, alerts }: AlertFacts): Subject {
-    const teams = this.#deps.snapshot().memberships.get(monitor?.id ?? '') ?? [];
-    return {
-      revision: '',
-      life: 'watched',
-      monitor: monitor && { ...monitor, teams },
-      dependsOn,
-      settleMs,
-      alerts,
-    };
+    if (this.#base === null) this.#outages.noteStored(this.#deps.snapshot());
   }
 
   configAt(atMs: number): RoutingConfig {
-    const { routing, conditions, subjects: stored } = this.#deps.snapshot();
-    const subjects = new Map([...this.#subjects, ...stored]);
-    const alerts = [...subjects.values()].map((subject) => subject.alerts);
-    const ackEndsMs = new Map(conditions.ackEndsMs);
-    for (const [key, { untilMs }] of this.#acks) {
-      if (untilMs === null) ackEndsMs.delete(key);
-      else ackEndsMs.set(key, untilMs);
-    }
-    const config = routing.configAt(atMs, { alerts, failing: this.#deps.listFailing() });
-    // An event since then has newer regions than the database had.
-    const regionsDown = new Map(
-      [...conditions.regionsDown].filter(
-        ([key]) => (this.findAlert(key)?.newest ?? 0) < FIRST_MEMORY_EVENT,
-      ),
-    );
-    for (const { step, facts } of this.#events)
-      if (step === 'updated') regionsDown.delete(facts.key);
-    const { burns, failing, excused } = conditions;
-    return { ...config, ...burns, failing, excused, subjects, ackEndsMs, regionsDown };
+    const since = {
+      subjects: this.#subjects,
+      acks: this.#acks,
+      events: this.#events,
+      failingChannels: this.#deps.listFailing(),
+      findAlert: (key: string) => this.findAlert(key),
+    };
+    return buildConfig(this.#deps.snapshot(), since, atMs);
   }
 }
 
