@@ -36,6 +36,7 @@ const AlertsPage = lazyPage(async () => (await import('./responding/alerts.tsx')
 const PastAlertsPage = lazyPage(
   async () => (await import('./responding/alerts.tsx')).PastAlertsPage,
 );
+const ReviewPage = lazyPage(async () => (await import('./review/review.tsx')).ReviewPage);
 const AlertPage = lazyPage(async () => (await import('./responding/alert.tsx')).AlertPage);
 
 const ReportsPage = lazyPage(async () => (await import('./reports/reports.tsx')).ReportsPage);
@@ -90,6 +91,7 @@ const PAGES: Readonly<Record<Route['page'], ComponentType<Pick<Route, 'id'>>>> =
   evidence: EvidencePage,
   alerts: AlertsPage,
   'past-alerts': PastAlertsPage,
+  review: ReviewPage,
   alert: AlertPage,
   warning: AlertPage,
   check: CheckPage,

@@ -74,7 +74,7 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
     ['mcp', 'serve the Model Context Protocol to an assistant', () => import('./mcp/mcp.ts')],
   ],
   'Alert:': [
-    ['alerts', 'list, acknowledge and escalate alerts', () => import('./alerts/alerts.ts')],
+    ['alerts', 'list, acknowledge and review alerts', () => import('./alerts/alerts.ts')],
     [
       'incidents',
       'list outages, and tell customers about them',

@@ -56,6 +56,7 @@ const PAGES: readonly Command[] = [
   { words: 'Incidents', to: paths.incidents, icon: 'incident', also: 'export csv' },
   { words: 'Past alerts', to: paths.pastAlerts, icon: 'warning', also: 'resolved export csv' },
   { words: 'Alerts', to: paths.alerts, icon: 'warning', also: 'warnings certificates' },
+  { words: 'Review pages', to: paths.review, icon: 'report', also: 'woken night noisy export csv' },
   {
     words: 'Channels and routing',
     to: paths.notifications,

@@ -35,6 +35,7 @@ const SECTIONS: readonly Section[] = [
     tabs: [
       [paths.alerts, 'Open'],
       [paths.pastAlerts, 'Past'],
+      [paths.review, 'Review'],
       [paths.incidents, 'Incidents'],
       [paths.maintenance, 'Silences and maintenance'],
     ],

@@ -16,5 +16,8 @@ export interface Retention {
   readonly deliveryDays: number;
 }
 
+/** How long an alert and its events are kept after its end. */
+export const ALERT_DAYS = 90;
+
 /** The link in a personal message needs its row, which retention keeps at least so long. */
 export const LINK_DAYS = 14;

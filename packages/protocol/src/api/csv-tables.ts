@@ -1,6 +1,7 @@
 /** The columns of each list as CSV. The API, the command line and the console write the same files. */
 import type { CsvColumns } from './csv.ts';
 import { percentOf } from '../values/percent.ts';
+import type { ReviewRow } from './alert-review.ts';
 import type { AlertResource } from './alerts.ts';
 import { outageEnd, outageLength, outageStart, type IncidentResource } from './incidents.ts';
 import type { PastCheck } from './look-back.ts';
@@ -75,4 +76,17 @@ export const UPTIME_CSV: CsvColumns<MonitorUptime> = {
   'corrected (s)': ({ correctedMs }) => seconds(correctedMs),
   'state now': ({ state }) => state,
   'latest response time (ms)': ({ latencyUs }) => millis(latencyUs),
+};
+
+export const REVIEW_CSV: CsvColumns<ReviewRow> = {
+  name: ({ name }) => name,
+  kind: ({ kind, isDeleted }) => (isDeleted ? `deleted ${kind}` : kind),
+  pages: ({ pages }) => pages,
+  'at night': ({ atNight }) => atNight,
+  'ended unanswered': ({ unanswered }) => unanswered,
+  incidents: ({ incidents }) => incidents,
+  'downtime (s)': ({ downMs }) => seconds(downMs),
+  'median time to answer (s)': ({ answerMs }) => (answerMs === null ? null : seconds(answerMs)),
+  'time zone': ({ timezone }) => timezone,
+  id: ({ id }) => id,
 };

@@ -65,3 +65,4 @@ export { EscalationResource, RoutingPreview, RoutingPreviewInput } from './routi
 export { explainMember, listGroupChanges, listResponses, spanOfGroup } from './group-story.ts';
 export * from './csv-tables.ts';
 export * from './look-back.ts';
+export * from './alert-review.ts';

@@ -1,4 +1,4 @@
-/** `trustmonitor alerts [list|show|ack|unack|escalate]` */
+/** `trustmonitor alerts [list|show|ack|unack|escalate|review]` */
 import { route } from '@trustmonitor/client';
 import {
   ALERTS_CSV,
@@ -21,6 +21,7 @@ import type { Column, Fact } from '../../platform/output/table.ts';
 import { instant } from '../../platform/output/words.ts';
 import { answerCommands, type Answerable } from './acknowledgement.ts';
 import { printAlerts } from './incidents.ts';
+import { reviewCommand } from './review.ts';
 import { withVerbs } from '../../platform/verbs/noun.ts';
 
 interface ListOptions extends ApiDataOptions, PeriodOptions {
@@ -62,7 +63,7 @@ export function command(context: Context): Command {
     delete: answer,
   });
   for (const one of answerCommands(context, ALERTS)) alerts.addCommand(one);
-  return alerts;
+  return alerts.addCommand(reviewCommand(context));
 }
 
 function listCommand({ terminal, settings }: Context): Command {

@@ -10,8 +10,8 @@ import { readAck, withoutRepeats, type Alert, type AlertQuery } from './alert.ts
 import { ALERT, ALERT_A } from '../../platform/store/alert-state.ts';
 
 /** As in the index `alert_event_by_alert`, of the event `e`. */
-const ID = `(coalesce(e.message ->> 'incident', e.message ->> 'warning', e.message ->> 'notice') collate "C")`;
-const IS_NEWS = `e.step in ('opened', 'updated') and e.key not like 'flapping/%'`;
+export const ID = `(coalesce(e.message ->> 'incident', e.message ->> 'warning', e.message ->> 'notice') collate "C")`;
+export const IS_NEWS = `e.step in ('opened', 'updated') and e.key not like 'flapping/%'`;
 
 /** An event of each alert that may be open. */
 const listOpen = (isWanted = 'true'): string => `(

@@ -3,11 +3,13 @@ import type { AlertFacts } from '@trustmonitor/alerting';
 import type { Memberships, Reach } from '../../platform/teams/index.ts';
 import type { Alert, AlertStore } from './alert.ts';
 
-export const listMonitors = ({ monitor, about = [], covers }: AlertFacts): readonly string[] =>
+type About = Pick<AlertFacts, 'kind' | 'source' | 'monitor' | 'about' | 'covers'>;
+
+export const listMonitors = ({ monitor, about = [], covers }: About): readonly string[] =>
   covers?.length ? covers : [monitor?.id ?? [], about].flat();
 
 /** An alert about several monitors needs all of them. A notice pages each of their teams, so one is enough there. */
-export function isWithin(reach: Reach, facts: AlertFacts, memberships: Memberships): boolean {
+export function isWithin(reach: Reach, facts: About, memberships: Memberships): boolean {
   const has = (id: string): boolean => reach.has({ teams: memberships.get(id) ?? [] });
   const isOwner = reach.has({ teams: facts.monitor?.teams ?? [] });
   if (facts.kind === 'notice') return isOwner || listMonitors(facts).some(has);

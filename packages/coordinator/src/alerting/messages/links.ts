@@ -21,6 +21,8 @@ export function linksOf(config: UrlTemplates & { publicUrl: string }): LinkSetti
 /** The console pages that messages link to. They open after sign-in. */
 export const pagesOf = (publicUrl: string) => ({
   overview: `${publicUrl}/`,
+  review: (fromMs: number, toMs: number): string =>
+    `${publicUrl}/alerts/review?from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`,
   onCall: `${publicUrl}/on-call`,
   regions: `${publicUrl}/regions`,
   incident: (id: string): string => `${publicUrl}/incidents/${id}`,

@@ -59,6 +59,10 @@ export function personalId({ id, email, name }: PersonRow, suffix: string): stri
   return `${PREFIX}${who}-${id.slice(-8)}-${suffix}`;
 }
 
+/** Whether `personalId` gave the channel's id for this account, also under an earlier name. */
+export const isPersonalId = (channel: string, { id }: Pick<PersonRow, 'id'>): boolean =>
+  channel.startsWith(PREFIX) && channel.includes(`-${id.slice(-8)}-`);
+
 const rowsOf = (person: PersonRow): readonly PersonalRow[] =>
   person.rows.length > 0 ? person.rows : defaultRows(person);
 

@@ -246,7 +246,7 @@ export function recipientsAt(tree: Routing, names: readonly string[], known: Kno
   };
 }
 
-function readFacts(channel: Pick<Receiver, 'type' | 'by'>): ChannelFacts {
+export function readFacts(channel: Pick<Receiver, 'type' | 'by'>): ChannelFacts {
   const { needsRequestPerAlert, isPaging, isPhone, isProgram, perGroup } = channelKindOf(
     channel.type,
   ).traits;

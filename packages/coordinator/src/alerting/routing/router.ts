@@ -222,7 +222,7 @@ function listOverdue(
 }
 
 /** Items whose events were pruned are skipped, or they would block all others. */
-async function writeMessages(
+export async function writeMessages(
   { sends, state }: Routed,
   input: RoutingInput,
   { apiUrl, links, log }: AlertRouterDeps,

@@ -1,4 +1,5 @@
 /** Deletes the API's expired data. Idempotent, so every replica runs it. */
+import { ALERT_DAYS } from '../../platform/retention-periods.ts';
 import type { FastifyInstance } from 'fastify';
 import { pruneWarnings } from '../../alerting/warnings/warnings-table.ts';
 import { pruneCarried } from '../../alerting/messages/carried-table.ts';
@@ -20,7 +21,7 @@ import { LONG_REST_MS, ONLY_SETTINGS } from '../../platform/runtime/calm.ts';
 
 const EVENT_HOURS = 1;
 const EVENT_ROWS = 100_000;
-/** For bans, notices and alerts. */
+/** For bans, notices and warnings. */
 const RETENTION_DAYS = 90;
 
 const PRUNING = {
@@ -57,7 +58,7 @@ export function startHousekeeping(
     await attempt(pruneNotices(database, RETENTION_DAYS));
     await attempt(pruneCarried(database, RETENTION_DAYS));
     await attempt(pruneFormers(database));
-    await attempt(pruneAlerts(database, RETENTION_DAYS));
+    await attempt(pruneAlerts(database, ALERT_DAYS));
     await attempt(pruneWarnings(database, RETENTION_DAYS));
     await attempt(pruneSessions(database));
     await attempt(pruneSignInCodes(database));

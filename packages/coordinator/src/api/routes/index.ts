@@ -22,6 +22,7 @@ import { brokerGatewayRoutes } from './fleet/broker-gateway.ts';
 import { credentialRoutes, enrolmentRoutes } from './fleet/enrolment.ts';
 import { joinTokenRoutes } from './fleet/join-tokens.ts';
 import { eventRoutes } from './events.ts';
+import { alertReviewRoutes } from './alerts/review.ts';
 import { gapRoutes } from './alerts/gaps.ts';
 import { gateRoutes } from './deploy-gate.ts';
 import { healthRoutes } from './self-monitoring/health.ts';
@@ -128,6 +129,7 @@ export const ROUTES: readonly Routes[] = [
   slaRoutes,
   operatorRoutes,
   alertRoutes,
+  alertReviewRoutes,
   incidentRoutes,
   incidentActionRoutes,
   incidentGroupRoutes,

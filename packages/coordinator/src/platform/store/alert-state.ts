@@ -16,6 +16,7 @@ function readAlertState(state = 'state') {
     newestEvent: `(${state} ->> 'newest')::bigint`,
     openedAtMs: `(${state} ->> 'openedAtMs')::float8`,
     resolvedAtMs: `(${state} #>> '{over,atMs}')::float8`,
+    continuedAs: `${state} ->> 'continuedAs'`,
     isNotice: `${state} -> 'facts' ? 'notice'`,
     isFiring: `${state} -> 'over' = 'null'`,
     isUnacknowledged: `${state} -> 'acknowledged' = 'null'`,

@@ -5,6 +5,9 @@ import { readTimelines } from '../../history/timeline/timelines.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectWarningsSince } from '../../alerting/warnings/index.ts';
+import { tallySubjects } from '../../alerting/review/review.ts';
+import { loadPages } from '../../alerting/review/stored-pages.ts';
+import { Reach } from '../../platform/teams/index.ts';
 import { sumTimes, WEEK_MS, type Time, type Week } from '../../alerting/messages/kinds/digest.ts';
 import { selectDigestMonitors } from './digest-table.ts';
 
@@ -46,6 +49,21 @@ export async function readWeek(db: Queryable, toMs: number): Promise<Week> {
   return {
     daysMs,
     monitors,
+    noisiest: await findNoisiest(db, fromMs, toMs),
     warnings: await selectWarningsSince(db, new Date(fromMs), MAX_WARNINGS),
   };
+}
+
+async function findNoisiest(
+  db: Queryable,
+  fromMs: number,
+  toMs: number,
+): Promise<Week['noisiest']> {
+  const asked = { fromMs, toMs, nowMs: toMs, reach: Reach.ALL, usualZone: 'UTC' };
+  const { pages } = await loadPages(db, asked);
+  const [first] = [...(await tallySubjects(pages)).values()]
+    .filter(({ party }) => party.kind === 'monitor')
+    .map(({ party: { name }, figures }) => ({ name, ...figures.read() }))
+    .toSorted((a, b) => b.pages - a.pages || b.atNight - a.atNight);
+  return first ? { ...first, total: pages.length } : null;
 }

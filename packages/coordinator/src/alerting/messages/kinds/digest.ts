@@ -37,6 +37,13 @@ export interface Week {
   readonly daysMs: readonly number[];
   /** Only monitors with measurements or incidents. */
   readonly monitors: readonly MonitorWeek[];
+  /** The monitor with the most pages, and the week's pages in all. Null if no monitor paged anybody. */
+  readonly noisiest: {
+    readonly name: string;
+    readonly pages: number;
+    readonly atNight: number;
+    readonly total: number;
+  } | null;
   /** Up to the time of sending, since those that are open need attention. */
   readonly warnings: {
     readonly some: readonly {
@@ -56,7 +63,8 @@ export const sumTimes = (times: readonly Time[]): Time =>
     NO_TIME,
   );
 
-export function writeDigest({ daysMs, monitors, warnings }: Week, publicUrl: string): Letter {
+export function writeDigest(week: Week, publicUrl: string): Letter {
+  const { daysMs, monitors, warnings } = week;
   const days = daysMs.map((_, i) => sumTimes(monitors.map((one) => one.days[i] ?? NO_TIME)));
   const total = sumTimes(days);
   const incidents = monitors.reduce((sum, one) => sum + one.incidents, 0);
@@ -73,6 +81,7 @@ export function writeDigest({ daysMs, monitors, warnings }: Week, publicUrl: str
     lead: `${period} (UTC)`,
     sections: [
       ...(warnings.some.length === 0 ? [] : [listWarnings(warnings, publicUrl)]),
+      ...nameNoisiest(week, publicUrl),
       listMonitors(monitors, publicUrl),
       {
         title: 'Downtime per day, all monitors',
@@ -96,6 +105,14 @@ function listWarnings({ some, total }: Week['warnings'], publicUrl: string): Sec
       link: { label: 'Open', url: pagesOf(publicUrl).warning(id) },
     })),
   };
+}
+
+function nameNoisiest({ noisiest, daysMs: [fromMs = 0] }: Week, publicUrl: string): Section[] {
+  if (noisiest === null) return [];
+  const { name, pages, atNight, total } = noisiest;
+  const value = `${oneLine(name)}: ${pages} of ${total} ${total === 1 ? 'page' : 'pages'}, ${atNight} at night`;
+  const link = { label: 'Review', url: pagesOf(publicUrl).review(fromMs, fromMs + WEEK_MS) };
+  return [{ title: 'Pages', facts: [{ label: 'Noisiest monitor', value, link }] }];
 }
 
 function listMonitors(monitors: readonly MonitorWeek[], publicUrl: string): Section {

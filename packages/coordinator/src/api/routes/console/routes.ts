@@ -18,6 +18,7 @@ export const CONSOLE_PATHS = [
   '/alerts',
   // Not `/alerts/*`, where sources send: a wrong method must not look like a success.
   '/alerts/past',
+  '/alerts/review',
   '/alert/*',
   '/incidents',
   '/incidents/*',
