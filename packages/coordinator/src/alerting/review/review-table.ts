@@ -6,7 +6,7 @@ import { ALERT } from '../../platform/store/alert-state.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import { ID, IS_NEWS } from '../alerts/lives-table.ts';
-import { NOT_MISSED } from '../channels/outbox-table.ts';
+import { NOT_MISSED } from '../channels/outbox-errors.ts';
 import type { AlertMessage } from '../messages/story.ts';
 
 const ROWS_AT_ONCE = 1_000;
@@ -67,7 +67,7 @@ export async function* streamSent(
          from (select * from outbox
                 where ${IS_DONE} and ${DONE_AT} >= $1 and ${DONE_AT} < $3 and (${DONE_AT}, number) > ($1, $2)
                   and split_part(channel, '~', 1) <> all($4::text[])
-                  and (delivered_at is not null or is_redial or coalesce(last_error, '') <> all($5::text[]))
+                  and (delivered_at is not null or is_redial or coalesce(error_code, '') <> all($5::text[]))
                 order by ${DONE_AT}, number limit ${ROWS_AT_ONCE}) as outbox
         order by ${DONE_AT}, number`,
       [...after, new Date(toMs), exceptChannels, NOT_MISSED],
