@@ -132,7 +132,7 @@ function Alert({ id, record, title, since, resolvedAt, outageMs, pages }: Review
       </p>
       {pages.map(({ at, to, isAtNight, answerMs }, i) => (
         <p key={i} className="muted">
-          Paged <bdi>{to}</bdi> <Moment at={at} />
+          Paged <bdi>{to}</bdi> on <Moment at={at} />
           {isAtNight && ', in their night'};{' '}
           {answerMs === null ? 'not acknowledged' : `acknowledged after ${formatSpan(answerMs)}`}
         </p>
