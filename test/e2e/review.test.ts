@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { promisify } from 'node:util';
-import { DAY_MS, HOUR_MS, MINUTE_MS, type AlertReview } from '@trustmonitor/protocol';
+import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
@@ -143,7 +143,7 @@ test('90 days of 1,000 monitors that page every day', { tags: 'long' }, async ({
   const period = `from=${new Date(noise.fromMs).toISOString()}`;
   for (const path of ['?', '?by=person&', '/alerts?subject=monitor:noisy-1&']) {
     const startMs = performance.now();
-    const { pages, total } = await api.get<AlertReview & { total: number }>(
+    const { pages, total } = await api.get<{ pages?: number; total?: number }>(
       `/v1/alert-review${path}${period}`,
     );
     await annotate(`${path} took ${Math.round(performance.now() - startMs)} ms`);

@@ -28,7 +28,10 @@ export function reviewCommand({ terminal, settings }: Context): Command {
       const query = { ...periodQuery(options), by: options.by, timezone };
       const api = await connectApi(options, settings);
       const review = await api.get(route('/v1/alert-review', query), AlertReview);
-      if (options.json === true) return terminal.json(review);
+      if (options.json === true) {
+        terminal.json(review);
+        return;
+      }
       if (options.csv === true) printCsv(terminal, REVIEW_CSV, review.data);
       else if (review.data.length > 0) terminal.table(review.data, listColumns(review));
       for (const line of [summarise(review), ...review.notes]) terminal.say(line);

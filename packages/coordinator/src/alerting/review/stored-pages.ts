@@ -7,7 +7,7 @@ import {
   type PageNews,
 } from '@trustmonitor/alerting';
 import type { Span } from '@trustmonitor/evidence';
-import { MINUTE_MS, type Uuid7 } from '@trustmonitor/protocol';
+import { MINUTE_MS } from '@trustmonitor/protocol';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { mapInSlices, startSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -167,7 +167,7 @@ async function loadAlerts(
   const memberships = new Map(all.map(({ id, teams }) => [id, teams]));
   const alerts = new Map<string, PagedAlert>();
   await mapInSlices(parts, ([named, part]) => {
-    const id = (becameIds.get(named) ?? named) as Uuid7;
+    const id = becameIds.get(named) ?? named;
     const { facts, resolvedAtMs, acksMs } = outcomes.get(id) ?? withoutEvents(part);
     if (reach.isLimited && !isWithin(reach, facts, memberships)) return;
     const alert = alerts.get(id) ?? {
