@@ -296,3 +296,10 @@ export {
   type Page,
   type PageRules,
 } from './pages/pages.ts';
+export {
+  routePast,
+  type PastEvent,
+  type PastSettings,
+  type RoutedPast,
+} from './what-if/route-past.ts';
+export { findDailySchedule } from './what-if/schedule.ts';

@@ -345,3 +345,4 @@ export {
   listValueProblems,
 } from './messages/value-problems.ts';
 export { readNumeral } from './values/numerals.ts';
+export { describeTimeToPage, REPLAYED_DAYS } from './monitors/time-to-page.ts';

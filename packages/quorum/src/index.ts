@@ -42,3 +42,14 @@ export type {
   Streak,
   UnknownEpisode,
 } from './types.ts';
+export type { Answer, PastCheck, PastRound } from './what-if/answers.ts';
+export { EngineRun } from './what-if/engine-run.ts';
+export { listEpisodes, type Episode } from './what-if/episodes.ts';
+export { listIncidents, replayEdit, replayPresent } from './what-if/replay-past.ts';
+export type {
+  EditReplay,
+  IncidentTimes,
+  PastSetup,
+  PresentReplay,
+  ReplayedIncident,
+} from './what-if/replay-past.ts';

@@ -12,6 +12,8 @@ import { paths } from '../routes.ts';
 import { RuleSummary } from './rule-summary.tsx';
 import { RoutingFields } from './rule.tsx';
 import { WhoIsNotified } from './who.tsx';
+import { isSame } from '../model/fields.ts';
+import { OnThePast } from '../what-if/on-the-past.tsx';
 import { showToast } from '../model/toast.ts';
 
 const useRouting = () =>
@@ -82,6 +84,9 @@ export function RoutingForm({ onClose }: { readonly onClose: () => void }) {
           yamlLabel="Routes (YAML)"
           action="Save routing rules"
           fields={RoutingFields}
+          preview={(routing) =>
+            !isSame(routing, data.value.spec) && <OnThePast edit={{ routing }} />
+          }
           aside={(routing) => <WhoIsNotified version={data.etag} routing={routing} />}
           save={async (routing) => {
             // After a conflict too: the form then offers the other version.

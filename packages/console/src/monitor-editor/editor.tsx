@@ -41,6 +41,7 @@ import { VIEWS, useWritten, type Format } from './use-written.ts';
 import { faultsOf } from '../parts/written-fields.tsx';
 import { teamFields } from '../parts/team-fields.ts';
 import { useSession } from '../session.tsx';
+import { OnThePast } from '../what-if/on-the-past.tsx';
 
 interface Initial {
   readonly written: Fields;
@@ -203,6 +204,7 @@ function Editor(props: EditorProps) {
         <Dropped fields={form.dropped} />
         <ErrorMessage error={yamlFault} />
         {!isBlank && <WhoIsPaged id={id} written={written} />}
+        {id !== null && form.isChanged && <OnThePast edit={{ monitor: { ...written, id } }} />}
       </Section>
       <ErrorMessage error={act.error} />
       {!isBlank && <PublicPlaces monitor={selectableOf(id, written)} isUnsaved />}

@@ -21,6 +21,7 @@ import {
   WarningKinds,
   type KindProps,
 } from './settings.tsx';
+import { PageAfter } from './page-after.tsx';
 import { StepsEditor } from './steps.tsx';
 import { AddressField, TargetDetails, TypeChoice } from './target.tsx';
 import { ValueFields } from './values.tsx';
@@ -99,6 +100,7 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
       <div className="pair">
         {isProbed && <Interval {...props} />}
         <MonitorNotify {...of} />
+        {usesField(kind, 'confirm') && <PageAfter of={of} kind={kind} />}
       </div>
       <MeantSilent {...of} />
       {Steps && <Steps {...of} />}

@@ -106,7 +106,7 @@ export function Confirmation({ children, ...props }: KindProps & { readonly chil
     <Fold
       of={of}
       title="Timeout, retries and confirmation"
-      places={['/timeout', '/retries', '/confirm', '/recover', '/partial']}
+      places={['/timeout', '/retries', '/confirm/rounds', '/recover', '/partial']}
     >
       <div className="pair">
         {children}
@@ -117,9 +117,8 @@ export function Confirmation({ children, ...props }: KindProps & { readonly chil
           {...props}
           at="/confirm/rounds"
           label="Failed checks"
-          hint="before an incident opens"
+          hint="made within the time above, so more do not delay a page"
         />
-        <Setting {...props} at="/confirm/after" label="Failing for at least" hint="such as 2m" />
         <Setting {...props} at="/recover/rounds" label="Passed checks" hint="before it resolves" />
       </div>
       {isProbed && usesField(kind, 'partial') && (

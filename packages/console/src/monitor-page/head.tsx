@@ -29,6 +29,7 @@ import { StatusBadge } from '../parts/mark.tsx';
 import { Ago, In, Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
+import { TuneIfNoisy } from '../what-if/tune-button.tsx';
 import { CheckNowButton, CheckNowOutcome, useCheckNow } from './check-now.tsx';
 import { expectation } from './heartbeat.tsx';
 
@@ -76,6 +77,7 @@ export function MonitorHead({ monitor }: HeadProps) {
           )}
           <QuietButton kind="silence" {...quiet} />
           <QuietButton kind="maintenance" {...quiet} />
+          <TuneIfNoisy monitor={monitor} />
           {mayWrite && <Actions monitor={monitor} />}
         </>
       }

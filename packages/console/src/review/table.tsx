@@ -9,6 +9,7 @@ import { useState } from 'react';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
 import { Table } from '../parts/basics.tsx';
 import { paths } from '../routes.ts';
+import { NOISY_FROM, TuneButton } from '../what-if/tune-button.tsx';
 import { FIGURES, FIGURE_NAMES, OpenFigure } from './behind-figure.tsx';
 
 const FIRST_ROWS = 100;
@@ -48,6 +49,7 @@ export function ReviewTable({ by, rows }: TableProps) {
   const columns = [
     head('name', by === 'monitor' ? 'Monitor' : 'Person'),
     ...FIGURES.map((figure) => head(figure, FIGURE_NAMES[figure])),
+    ...(by === 'monitor' ? [''] : []),
   ];
   const shown = sortRows(rows, sorted, isDescending).slice(0, showsAll ? undefined : FIRST_ROWS);
   return (
@@ -98,6 +100,13 @@ function Row({ by, row }: Pick<TableProps, 'by'> & { readonly row: ReviewRow }) 
           <OpenFigure figure={figure} value={showFigure(row, figure)} {...of} />
         </td>
       ))}
+      {by === 'monitor' && (
+        <td>
+          {kind === 'monitor' && monitor !== null && !isDeleted && row.pages >= NOISY_FROM && (
+            <TuneButton id={monitor} name={name} />
+          )}
+        </td>
+      )}
     </tr>
   );
 }

@@ -102,6 +102,7 @@ const pageOf = (id: string, select: object) => ({
 /** `spec` is that of the other team's monitor. */
 export const writesBeyond = (spec: MonitorResource['spec'], url: string) =>
   [
+    ['POST', '/v1/replay', { routing: {} }],
     ['POST', '/v1/routing/preview', { slo: { selector: { monitors: ['zebra'] } } }],
     ['POST', '/v1/routing/preview', { slo: { selector: PAY, alerts: [{ notify: 'zebra' }] } }],
     [

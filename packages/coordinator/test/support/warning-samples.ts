@@ -17,6 +17,8 @@ export async function warningSamples(api: ApiClient) {
     'GET /v1/firing-alerts': () => ({ path: '/v1/firing-alerts', status: 200 }),
     'GET /v1/alert-review': () => ({ path: '/v1/alert-review', status: 200 }),
     'GET /v1/alert-review/alerts': () => ({ path: '/v1/alert-review/alerts', status: 200 }),
+    'POST /v1/replay': () => ({ path: '/v1/replay', status: 200, body: { routing: {} } }),
+    'GET /v1/monitors/{id}/tuning': () => ({ path: '/v1/monitors/shown/tuning', status: 200 }),
     ...sample('/v1/warnings'),
     ...sample('/v1/alerts'),
   };

@@ -66,3 +66,4 @@ export { explainMember, listGroupChanges, listResponses, spanOfGroup } from './g
 export * from './csv-tables.ts';
 export * from './look-back.ts';
 export * from './alert-review.ts';
+export { Replay, ReplayedOutage, ReplayInput, Tuning } from './replay.ts';

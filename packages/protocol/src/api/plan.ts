@@ -14,6 +14,7 @@ import { FiledPersonalChannel, Rotation } from './on-call.ts';
 import { NamedSlaInput } from './sla.ts';
 import { Source } from './sources.ts';
 import { GapResource } from './gaps.ts';
+import { Replay } from './replay.ts';
 
 /** Used if an apply names no owner. */
 export const DEFAULT_OWNER: OwnerName = 'default';
@@ -149,6 +150,8 @@ export const PlanResult = Strict({
   gaps: Type.Optional(Type.Array(GapResource)),
   /** What the file's composites, dependencies, rotations and personal channels mean for who is paged. */
   pagingNotes: Type.Optional(Type.Array(Type.String())),
+  /** In a plan: what its edits would have done to past pages; absent if none affects paging. */
+  replay: Type.Optional(Replay),
   /** After an apply, the running windows of its owner and its monitors; absent if there are none. */
   inMaintenance: Type.Optional(Type.Array(InMaintenanceResource)),
 });

@@ -253,7 +253,8 @@ export const MONITOR_FIELDS = {
       rounds: policy.confirmRounds,
       after: formatDuration(policy.confirmAfterMs),
     }),
-    meaning: 'how many rounds must fail, over at least how long, to open an incident',
+    meaning:
+      '`after`: [how long it must fail](tuning.md) to open an incident; `rounds`: how many checks in that time',
   },
   recover: {
     schema: Strict({ rounds: Rounds }),

@@ -33,6 +33,7 @@ import { selectorOf } from '../../platform/input/selector.ts';
 import { deleteCommand, switchCommand } from './bulk.ts';
 import { checkNowCommand } from './check-now.ts';
 import { targetFrom } from './check/target.ts';
+import { tuneCommand } from './tune.ts';
 import { readUptime } from './uptime.ts';
 
 interface Flags {
@@ -94,7 +95,8 @@ export function command(context: Context): Command {
   return withApiData(resourceCommand(VIEW, context, { delete: deleteCommand(context) }))
     .addCommand(switchCommand('pause', context))
     .addCommand(switchCommand('resume', context))
-    .addCommand(checkNowCommand(context));
+    .addCommand(checkNowCommand(context))
+    .addCommand(tuneCommand(context));
 }
 
 async function printAdded(monitor: MonitorResource, call: Call): Promise<void> {

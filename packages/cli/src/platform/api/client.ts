@@ -235,8 +235,10 @@ export class ApiClient {
     return new LogClient(this.#send).keyRings();
   }
 
-  plan(body: PlanInput): Promise<PlanResult> {
-    return this.#request({ method: 'POST', path: route('/v1/plan', {}), body }, PlanResult);
+  /** `replays`: it also tries the edits on the past, which takes up to two seconds. */
+  plan(body: PlanInput, { replays = false } = {}): Promise<PlanResult> {
+    const path = route('/v1/plan', replays ? {} : { replay: false });
+    return this.#request({ method: 'POST', path, body }, PlanResult);
   }
 
   apply(body: PlanInput): Promise<PlanResult> {

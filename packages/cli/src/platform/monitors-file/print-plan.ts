@@ -14,6 +14,7 @@ import {
 } from '@trustmonitor/import/monitors-file';
 import type { Colour, Paint } from '../output/paint.ts';
 import { printable } from '../output/printable.ts';
+import { renderReplay } from '../output/replay.ts';
 import { renderTable, type Column } from '../output/table.ts';
 
 /** The change of any resource. */
@@ -53,9 +54,15 @@ export function renderChanges(result: PlanResult, paint: Paint): string {
       `${paint('yellow', printable(`${GAP_LABELS[gap.kind] ?? 'Paging problem'}: ${describeGap(gap)}.`))}\n  ${printable(gap.remedy)}`,
   );
   const notes = (result.pagingNotes ?? []).map((note) => printable(note));
-  return [...sections, ...published, ...gaps, ...notes, ...describeOffers(result.offers)].join(
-    '\n\n',
-  );
+  const replay = result.replay === undefined ? [] : [renderReplay(result.replay)];
+  return [
+    ...sections,
+    ...published,
+    ...gaps,
+    ...notes,
+    ...replay,
+    ...describeOffers(result.offers),
+  ].join('\n\n');
 }
 
 function describeOffers(offers: readonly Offer[] = []): string[] {

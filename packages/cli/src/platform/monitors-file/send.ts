@@ -38,7 +38,7 @@ export async function sendOrReport(
     terminal.say(printable(`Warning: ${formatFault(past)}`));
   }
   try {
-    return await api[method](plan);
+    return await (method === 'plan' ? api.plan(plan, { replays: true }) : api.apply(plan));
   } catch (error) {
     if (!isTrustMonitorError(error)) throw error;
     const faults = faultsOfRefusal(error, loaded);

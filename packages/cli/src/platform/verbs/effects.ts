@@ -3,22 +3,25 @@ import { at, describePublished } from '@trustmonitor/import/monitors-file';
 import { IMPORT_OWNER, RESOURCE_KINDS, type DescribedKind } from '@trustmonitor/protocol';
 import type { ApiClient } from '../api/client.ts';
 import { printable } from '../output/printable.ts';
+import { renderReplay } from '../output/replay.ts';
 import { nameOf, pathOf, writtenOf, type Fields } from './view.ts';
 
-/** What becomes public, what a composite pages for, and whose file would undo it. Never throws: the write reports what is wrong. */
+/** What it would have done to past pages, what becomes public, what a composite pages for, and whose file would undo it. Never throws: the write reports what is wrong. */
 export async function foreseeEdit(
   api: ApiClient,
   kind: DescribedKind,
   id: string,
   wanted: Fields,
+  { replays = false } = {},
 ): Promise<string[]> {
-  const plan = await planOne(api, kind, wanted);
+  const plan = await planOne(api, kind, wanted, replays);
   const change = plan?.changes[0] ?? plan?.resources?.find((one) => one.id === id);
-  return [
+  const notes = [
     ...(plan?.published ?? []).map(describePublished),
     ...(plan?.pagingNotes ?? []),
     ...warnOfOwner(kind, id, change?.previousOwner),
   ].map(printable);
+  return plan?.replay === undefined ? notes : [renderReplay(plan.replay), ...notes];
 }
 
 /** Whose file would undo a deletion or a pause. Never throws. */
@@ -39,11 +42,13 @@ export async function foreseeUndoing(
   return warnOfOwner(kind, id, plan?.resources?.find((one) => one.id === id)?.previousOwner);
 }
 
-async function planOne(api: ApiClient, { path }: DescribedKind, fields: Fields) {
+async function planOne(api: ApiClient, { path }: DescribedKind, fields: Fields, replays = false) {
   const kind = RESOURCE_KINDS.find((one) => one.path === path);
   if (kind === undefined) return null;
   const section = kind.isSingle ? fields : [fields];
-  return api.plan({ keepOwners: true, monitors: [], [kind.planKey]: section }).catch(() => null);
+  return api
+    .plan({ keepOwners: true, monitors: [], [kind.planKey]: section }, { replays })
+    .catch(() => null);
 }
 
 function warnOfOwner(kind: DescribedKind, id: string, owner: unknown): string[] {

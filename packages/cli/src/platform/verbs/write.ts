@@ -116,7 +116,7 @@ const editOne = advising('edit', async (view, { words, options }, context) => {
   const wanted = withAssigned(before, assignments);
   const body = toMergePatch(listDifferences(before, view.complete?.(wanted) ?? wanted));
   const request = { method: 'PATCH', path, body, ifMatch, query: queryOf(options) } as const;
-  const notes = await foreseeEdit(api, kind, id, wanted);
+  const notes = await foreseeEdit(api, kind, id, wanted, { replays: options.dryRun === true });
   const edited = await api.described(request, answers?.write ?? kind.shown).catch(adviseAgain);
 
   const changes = listChanges(kind, stored, edited, assignments);

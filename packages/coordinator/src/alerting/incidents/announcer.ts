@@ -2,7 +2,7 @@
 import type { Verdict } from '@trustmonitor/protocol';
 import { insertAlertEvents } from '../messages/alerts-table.ts';
 import { announcementOf, summarise, withRelapse } from '../messages/announce.ts';
-import { incidentFacts } from '../messages/facts.ts';
+import { ALERT_STEPS, incidentFacts } from '../messages/facts.ts';
 import type { LinkSettings } from '../messages/links.ts';
 import { lookAround } from '../causes/around.ts';
 import { explain, type Opened } from '../causes/explain.ts';
@@ -17,8 +17,6 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { selectIncidents } from '../../platform/store/incidents.ts';
 import { describeUsersHit } from './users-hit.ts';
 import { addLateRegions } from './late-regions.ts';
-
-const ALERT_STEPS = { open: 'opened', update: 'updated', resolve: 'resolved' } as const;
 
 export class IncidentAnnouncer implements Announcer {
   readonly completeIncidents = addLateRegions;

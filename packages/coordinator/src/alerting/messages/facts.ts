@@ -14,6 +14,9 @@ import { UNOBSERVED } from './regions.ts';
 /** An upper bound for the duration of a round. */
 const ROUND_MS = 5_000;
 
+/** The router's name for each step of an incident. */
+export const ALERT_STEPS = { open: 'opened', update: 'updated', resolve: 'resolved' } as const;
+
 export function incidentFacts(
   monitor: Monitor,
   incident: {

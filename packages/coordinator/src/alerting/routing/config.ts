@@ -3,6 +3,7 @@ import {
   applyHours,
   maintenanceOf,
   type ChannelFacts,
+  type PlannedWindow,
   type RoutingConfig,
 } from '@trustmonitor/alerting';
 import {
@@ -182,12 +183,20 @@ async function readRules(
       ...quarantined.map(({ region, reason }): [string, string] => [region, REASONS[reason]]),
       ...drained.map((region): [string, string] => [region, 'it is drained']),
     ]),
-    mutesOf: (monitor, at) => {
-      const found = maintenanceOf(windows, monitor, at);
-      if (found === null) return [];
-      const { id, until, reason } = found;
-      return [{ kind: 'maintenance', by: id, untilMs: until, why: reason, who: planners.get(id) }];
-    },
+    mutesOf: muteDuring(windows, planners),
+  };
+}
+
+/** `planners`: by window, the person who wrote it last. */
+export function muteDuring(
+  windows: readonly PlannedWindow[],
+  planners?: ReadonlyMap<string, string>,
+): RoutingConfig['mutesOf'] {
+  return (monitor, at) => {
+    const found = maintenanceOf(windows, monitor, at);
+    if (found === null) return [];
+    const { id, until, reason } = found;
+    return [{ kind: 'maintenance', by: id, untilMs: until, why: reason, who: planners?.get(id) }];
   };
 }
 

@@ -52,6 +52,7 @@ import { reportRoutes } from './evidence/reports.ts';
 import { revisionRoutes } from './monitors/revisions.ts';
 import { lookBackRoutes } from './history/look-back.ts';
 import { roundRoutes } from './history/rounds.ts';
+import { replayRoutes } from './alerts/replay.ts';
 import { routingRoutes } from './alerts/routing.ts';
 import { runbookRoutes } from './alerts/runbooks.ts';
 import { sessionRoutes } from './sign-in/routes.ts';
@@ -144,6 +145,7 @@ export const ROUTES: readonly Routes[] = [
   deploymentRoutes,
   gateRoutes,
   routingRoutes,
+  replayRoutes,
   gapRoutes,
   onCallRoutes,
   ownOnCallRoutes,

@@ -3,13 +3,23 @@ import { maintenanceOf, type PlannedWindow } from '@trustmonitor/alerting';
 import { formatTimestamp, type MonitorResource, type PlanResult } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectWindowsOwned } from './maintenance-table.ts';
-import { findSelector, selectRunning, type WholeOccurrence } from './occurrences-table.ts';
+import {
+  findSelector,
+  selectAnnounced,
+  selectRunning,
+  type WholeOccurrence,
+} from './occurrences-table.ts';
 import { selectSelectable, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 import type { Reach } from '../../platform/teams/index.ts';
 
 /** Running occurrences, in the form that `maintenanceOf` expects. */
 export async function runningWindows(db: Queryable, nowMs: number): Promise<PlannedWindow[]> {
   return (await selectRunning(db, nowMs)).map(planned);
+}
+
+/** Those that had not ended by that time. */
+export async function windowsSince(db: Queryable, sinceMs: number): Promise<PlannedWindow[]> {
+  return (await selectAnnounced(db, sinceMs)).map(planned);
 }
 
 function planned(occurrence: WholeOccurrence): PlannedWindow {

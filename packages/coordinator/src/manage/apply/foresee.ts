@@ -186,7 +186,11 @@ const byId = ({ id }: { readonly id: string }): string => id;
 const byDefinition = ({ definition }: { readonly definition: { readonly id: string } }): string =>
   definition.id;
 
-async function settingsAfter(db: Queryable, was: Settings, plan: Planned): Promise<Settings> {
+export async function settingsAfter(
+  db: Queryable,
+  was: Settings,
+  plan: Planned,
+): Promise<Settings> {
   const { known } = was;
   const shared = await channelsAfter(db, plan);
   const rows = known.people.flatMap((person) => person.rows);

@@ -15,6 +15,7 @@ import {
   type Offer,
   type PlanInput,
   type PlanResult,
+  type Replay,
   type ResourceChange,
   type Scope,
   type SloChange,
@@ -62,6 +63,7 @@ import type { Review } from '../references/review.ts';
 import { foreseeEmptyLimits, foreseeGaps, foreseePaging, type Planned } from './foresee.ts';
 import { foreseeLargeSlas } from './large-slas.ts';
 import { foreseePageFaults } from './page-notes.ts';
+import { replayPlan } from './replay-plan.ts';
 import { noteWordings } from './wording-notes.ts';
 
 type By = Applying & Change & Writer & { readonly apiUrl: string };
@@ -186,6 +188,11 @@ export class Plan {
       ...noteWordings(planned),
       ...(await foreseeExtensions(db, windows, this.#run.nowMs)),
     ];
+  }
+
+  /** What the file would have done to past pages. `result` is its preview. */
+  async replay(db: Queryable, result: PlanResult, days: number): Promise<Replay | null> {
+    return replayPlan(db, await this.#describe(), result, days);
   }
 
   async #describe(): Promise<Planned> {

@@ -35,6 +35,9 @@ const BY_PATH: Readonly<Record<string, readonly [object, object?]>> = {
   '/v1/silences/preview': [{ match: { monitors: ['checkout'] } }],
   '/v1/channel-samples': [{ only: { groups: ['Bakery'] } }],
   '/v1/routing/preview': [{ monitor: 'checkout' }],
+  '/v1/replay': [
+    { monitor: { id: 'checkout', url: 'https://shop.example/', confirm: { after: '90s' } } },
+  ],
   '/v1/wording/preview': [{ wording: { down: { title: 'Outage: {{ monitor.name }}' } } }],
   '/v1/sources': [{ id: 'prometheus', type: 'alertmanager' }, { labels: { team: 'payments' } }],
   '/v1/slos': [{ id: 'checkout', name: 'Checkout', selector, target: 99.9 }, { target: 99.5 }],

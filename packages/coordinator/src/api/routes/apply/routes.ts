@@ -7,6 +7,7 @@ import {
   type Scope,
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
+import Type from 'typebox';
 import { partsOf } from '../../../platform/runtime/parts.ts';
 import { requireScope } from '../../http/access/auth.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
@@ -42,6 +43,11 @@ export function planRoutes(app: Router, context: ApiContext): void {
     description:
       'For a token that may not write a resource, one with a secret value is always ' +
       `an \`update\`: whether the value is the stored one is not revealed. ${AS_LINES}`,
+    querystring: Type.Object({
+      replay: Type.Optional(
+        Type.Boolean({ description: 'False: do not try the edits on the past. Default: true.' }),
+      ),
+    }),
     body: PlanInput,
     response: { 200: PlanResult },
     ...validation,
@@ -49,7 +55,10 @@ export function planRoutes(app: Router, context: ApiContext): void {
       const plan = await prepare(request, context);
       const result = await plan.preview(database);
       const gaps = showTo(request, await plan.foreseeGaps(database));
-      return withPaging(result, gaps, await plan.foreseePaging(database));
+      const foreseen = withPaging(result, gaps, await plan.foreseePaging(database));
+      if (request.query.replay === false) return foreseen;
+      const replay = await plan.replay(database, result, settings.retention.rawDays);
+      return { ...foreseen, ...(replay && { replay }) };
     },
   });
 

@@ -1,0 +1,23 @@
+/** Prints what an edit would have done to past pages. */
+import { formatSpan, type Replay, type ReplayedOutage } from '@trustmonitor/protocol';
+import { printable } from './printable.ts';
+import { instant } from './words.ts';
+
+const LISTS = [
+  ['spared', 'These outages would not have paged:'],
+  ['uncertain', 'These may not have paged. Nobody checked at the moment that decides it:'],
+  ['added', 'These did not page, and may with this change:'],
+] as const;
+
+export function renderReplay({ summary, timeToPage, outages, leftOut }: Replay): string {
+  const lists = LISTS.flatMap(([outcome, title]) => {
+    const some = outages.filter((one) => one.outcome === outcome);
+    return some.length === 0 ? [] : [title, ...some.map(describeOutage)];
+  });
+  return [summary, ...lists, ...leftOut, ...(timeToPage === undefined ? [] : [timeToPage])]
+    .map((line) => printable(line))
+    .join('\n');
+}
+
+const describeOutage = ({ beganAt, monitor, durationMs }: ReplayedOutage): string =>
+  `  ${instant(beganAt)}  ${monitor}  ${formatSpan(durationMs)}`;
