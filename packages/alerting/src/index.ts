@@ -278,8 +278,9 @@ export {
 export { JUST_BEFORE_MS, explainPeriod, type Happening } from './look-back/explain.ts';
 export { explainSums, type RegionSum } from './look-back/explain-sums.ts';
 export {
-  MIN_CHECKS,
+  USUAL_MIN_CHECKS,
   isSlowerThanUsual,
+  learnStandIn,
   learnUsual,
   leastSlowUs,
   median,

@@ -2,8 +2,14 @@
 import { formatSpan, plural, type PeriodExplanation } from '@trustmonitor/protocol';
 import { describeRegions } from '../cause/agreement.ts';
 import { NOTHING_BLAMED } from './explain.ts';
-import { groupBy, isLatencySlower, median } from './usual.ts';
-import { countChecks, describeFactor, formatLatency, toSentence } from './words.ts';
+import { MIN_CHECKS, isLatencySlower, median } from './usual.ts';
+import {
+  countChecks,
+  describeFactor,
+  describeNoUsual,
+  formatLatency,
+  toSentence,
+} from './words.ts';
 
 /** One region's minute, hour or day. */
 export interface RegionSum {
@@ -16,8 +22,8 @@ export interface RegionSum {
 
 export interface SumsScene {
   readonly sums: readonly RegionSum[];
-  /** The period with the time before it. */
-  readonly around: readonly RegionSum[];
+  /** The time before the period. */
+  readonly before: readonly RegionSum[];
   readonly widthMs: number;
   readonly cause: string | null;
 }
@@ -28,15 +34,38 @@ const listMeans = (sums: readonly RegionSum[]): number[] =>
 const listRegions = (sums: readonly RegionSum[]): string[] =>
   [...new Set(sums.map(({ region }) => region))].toSorted();
 
-export function explainSums({ sums, around, widthMs, cause }: SumsScene): PeriodExplanation {
+const listMeansIn = (sums: readonly RegionSum[], region: string): number[] =>
+  listMeans(sums.filter((one) => one.region === region).toSorted((a, b) => a.atMs - b.atMs));
+
+/** As `learnStandIn` does for single checks, a region without a past is judged by the period, or by its faster start. */
+function findUsual(before: readonly number[], during: readonly number[]) {
+  if (before.length >= MIN_CHECKS) return { us: median(before), isStandIn: false };
+  const all = [...before, ...during];
+  const [overallUs, firstUs] = [median(all), median(all.slice(0, MIN_CHECKS))];
+  return { us: isLatencySlower(firstUs, overallUs) ? firstUs : overallUs, isStandIn: true };
+}
+
+function describeQuiet(
+  voted: number,
+  usual: ReadonlyMap<string, { readonly isStandIn: boolean }>,
+): string[] {
+  if (voted === 0) return ['nothing was measured in this period'];
+  const passed = `${plural(voted, 'check')} passed`;
+  const unjudged = [...usual].flatMap(([region, { isStandIn }]) => (isStandIn ? region : []));
+  if (unjudged.length > 0)
+    return ['no check failed', passed, describeNoUsual(unjudged, usual.size)];
+  return [usual.size === 0 ? 'no check failed' : 'nothing stands out', passed];
+}
+
+export function explainSums({ sums, before, widthMs, cause }: SumsScene): PeriodExplanation {
   const usual = new Map(
-    [...groupBy(around, ({ region }) => region)].map(([name, own]) => [
-      name,
-      median(listMeans(own)),
+    listRegions(sums.filter(({ meanUs }) => meanUs !== null)).map((region) => [
+      region,
+      findUsual(listMeansIn(before, region), listMeansIn(sums, region)),
     ]),
   );
   const usualUs = (some: readonly RegionSum[]) =>
-    median(some.map(({ region }) => usual.get(region) ?? 0));
+    median(some.map(({ region }) => usual.get(region)?.us ?? 0));
   const all = listRegions(sums).length;
   const where = (some: readonly RegionSum[]): string =>
     all === 1 ? '' : ` ${describeRegions(all, listRegions(some))}`;
@@ -57,8 +86,7 @@ export function explainSums({ sums, around, widthMs, cause }: SumsScene): Period
     );
   }
   const standsOut = said.length > 0;
-  if (voted === 0) said.push('nothing was measured in this period');
-  else if (!standsOut) said.push('nothing stands out', `${plural(voted, 'check')} passed`);
+  if (!standsOut) said.push(...describeQuiet(voted, usual));
   const [headline = '', ...details] = said.map(toSentence);
   const regions = listRegions(slow).length === all ? [] : listRegions(slow);
   return { ...NOTHING_BLAMED, standsOut, headline, detail: details.join(' '), regions };

@@ -21,7 +21,13 @@ import {
   type Times,
   type Usual,
 } from './usual.ts';
-import { countChecks, describeFactor, formatLatency, toSentence } from './words.ts';
+import {
+  countChecks,
+  describeFactor,
+  describeNoUsual,
+  formatLatency,
+  toSentence,
+} from './words.ts';
 
 /** An earlier event is not mentioned. */
 export const JUST_BEFORE_MS = 30 * MINUTE_MS;
@@ -201,18 +207,18 @@ function describeQuiet({ checks, usual }: PeriodScene): { headline: string; deta
   const count = `${plural(passed, 'check')} passed`;
   if (timed.length === 0) return say('No check failed.', count);
   const took = `${count} in a median of ${formatLatency(measureTimes(timed).latencyUs)}`;
-  const judged = timed.filter(({ region }) => usual.regions.has(region));
-  if (judged.length === 0)
-    return say('No check failed.', took, 'there are too few checks to know what is usual');
-  const slow = judged.filter((one) => one.result === 'slow' || isSlowerThanUsual(one, usual));
+  const slow = timed.filter((one) => one.result === 'slow' || isSlowerThanUsual(one, usual));
   const slowestUs = slow.reduce((most, { latencyUs }) => Math.max(most, latencyUs ?? 0), 0);
-  return say(
-    'Nothing stands out.',
-    `${took}, and ${formatLatency(weighUsual(judged, usual).latencyUs)} is usual`,
-    ...(slow.length === 0
+  const strays =
+    slow.length === 0
       ? []
       : [
           `${slow.length} of them ${slow.length === 1 ? 'was' : 'were'} slow, with up to ${formatLatency(slowestUs)}`,
-        ]),
-  );
+        ];
+  const regions = [...new Set(timed.map(({ region }) => region))].toSorted();
+  const unjudged = regions.filter((region) => usual.isStandIn || !usual.regions.has(region));
+  if (unjudged.length > 0)
+    return say('No check failed.', took, ...strays, describeNoUsual(unjudged, regions.length));
+  const usualUs = weighUsual(timed, usual).latencyUs;
+  return say('Nothing stands out.', `${took}, and ${formatLatency(usualUs)} is usual`, ...strays);
 }

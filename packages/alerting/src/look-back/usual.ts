@@ -17,10 +17,14 @@ export interface Usual {
   /** The share of checks that are slower even in a usual hour, and of those that begin such a spell. */
   readonly slowShare: number;
   readonly spellShare: number;
+  /** A stand-in includes the checks that it judges. It can show a slow spell, but never that a period was usual. */
+  readonly isStandIn: boolean;
 }
 
 /** Fewer checks of a region, or in a spell, may be chance. */
 export const MIN_CHECKS = 3;
+/** A region needs so many checks to have a usual. */
+export const USUAL_MIN_CHECKS = 3 * MIN_CHECKS;
 const SLOWER_TIMES = 1.5;
 /** A few usual hours cannot show that slow checks are rarer than this. */
 const MIN_SHARE = 0.01;
@@ -61,7 +65,25 @@ export function learnUsual(checks: readonly Check[]): Usual {
   );
   const spells = listSpells(timed, (one) => isSlowerThanUsual(one, { regions }));
   const share = (count: number): number => Math.max(MIN_SHARE, count / Math.max(1, timed.length));
-  return { regions, slowShare: share(spells.flat().length), spellShare: share(spells.length) };
+  const [slowShare, spellShare] = [share(spells.flat().length), share(spells.length)];
+  return { regions, slowShare, spellShare, isStandIn: false };
+}
+
+/**
+ * For a period with too few checks before it. A lasting slowdown becomes the median of the `typical` checks, so the
+ * `earliest` count instead if they were clearly faster. Both are oldest first.
+ */
+export function learnStandIn(typical: readonly Check[], earliest: readonly Check[]): Usual {
+  const byRegion = groupBy(earliest.filter(isTimed), ({ region }) => region);
+  const first = new Set([...byRegion.values()].flatMap((own) => own.slice(0, USUAL_MIN_CHECKS)));
+  const [overall, atFirst] = [
+    learnUsual(typical),
+    learnUsual(earliest.filter((one) => first.has(one))),
+  ];
+  const hasSlowed = [...atFirst.regions].some(([region, { latencyUs }]) =>
+    isLatencySlower(latencyUs, overall.regions.get(region)?.latencyUs ?? 0),
+  );
+  return { ...(hasSlowed ? atFirst : overall), isStandIn: true };
 }
 
 /** No check that is faster counts as slower than usual. */

@@ -2,7 +2,7 @@ import type { Phase } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { explainSums } from '../../src/look-back/explain-sums.ts';
 import { explainPeriod, type PeriodScene } from '../../src/look-back/explain.ts';
-import { learnUsual, type Check } from '../../src/look-back/usual.ts';
+import { learnStandIn, learnUsual, type Check } from '../../src/look-back/usual.ts';
 
 const DISTANCE_US = { ap: 150_000, eu: 5_000, us: 60_000 };
 const REGIONS = ['ap', 'eu', 'us'] as const;
@@ -126,7 +126,34 @@ test('what was not measured is not called quiet', () => {
     headline: 'Nothing was measured in this period.',
     detail: '6 checks had no result.',
   });
-  expect(explain(makeChecks(2), { usual: learnUsual([]) }).detail).toContain('too few checks');
+  expect(explain(makeChecks(2), { usual: learnUsual([]) }).detail).toContain('too few earlier');
+});
+
+test('a period that is compared with itself is never called usual, and shows a lasting slowdown', () => {
+  const alone = (checks: Check[]) => explain(checks, { usual: learnStandIn(checks, checks) });
+  expect(
+    alone(
+      makeChecks(
+        120,
+        slowWhere(() => true),
+      ),
+    ),
+  ).toMatchObject({
+    headline: 'No check failed.',
+    detail: expect.stringMatching(
+      /of 2\.\d s\. There are too few earlier checks to know what is usual\.$/,
+    ),
+  });
+  for (const isSlow of [inSpell, (_: Check, i: number) => i >= 20, (_: Check, i: number) => i < 30])
+    expect(alone(makeChecks(120, slowWhere(isSlow))).phases).toEqual(['processingUs']);
+});
+
+test('a new region is not called usual', () => {
+  const usual = learnUsual(makeChecks(240).filter(({ region }) => region !== 'eu'));
+  expect(explain(makeChecks(120), { usual })).toMatchObject({
+    headline: 'No check failed.',
+    detail: expect.stringMatching(/what is usual in eu\.$/),
+  });
 });
 
 test('rollups name a slow region', () => {
@@ -137,10 +164,18 @@ test('rollups name a slow region', () => {
     down: 0,
     meanUs: i === 47 ? 900_000 : 100_000,
   }));
-  const scene = { around, widthMs: 3_600_000, cause: null };
+  const scene = { before: around.slice(0, -6), widthMs: 3_600_000, cause: null };
   expect(explainSums({ ...scene, sums: around.slice(-6) })).toMatchObject({
     headline: '9 times slower than usual in eu.',
     detail: 'For 1 h, checks took a mean of 900 ms instead of 100 ms.',
   });
-  expect(explainSums({ ...scene, sums: around.slice(0, 6) }).standsOut).toBe(false);
+  const quiet = { ...scene, sums: around.slice(-6, -2) };
+  expect(explainSums(quiet).headline).toBe('Nothing stands out.');
+  expect(explainSums({ ...quiet, before: [] }).headline).toBe('No check failed.');
+  const slowed = around.map((one, i) => ({ ...one, meanUs: i < 8 ? 100_000 : 900_000 }));
+  for (const [before, sums] of [
+    [[], slowed],
+    [around, slowed.slice(8)],
+  ] as const)
+    expect(explainSums({ ...scene, before, sums }).headline).toMatch(/^9 times slower/);
 });

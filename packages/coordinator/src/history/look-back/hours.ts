@@ -1,7 +1,8 @@
 /** Chooses by their rollups which hours of single checks are worth unpacking. */
 import {
-  MIN_CHECKS,
+  USUAL_MIN_CHECKS,
   countOf,
+  learnStandIn,
   learnUsual,
   median,
   type RegionSum,
@@ -113,18 +114,30 @@ function chooseTypical(rows: readonly RegionRow[], span: Span): number[] {
     .map(({ atMs }) => atMs);
 }
 
-/** From the week before the period. A monitor that has too few checks there is judged by the week from its start. */
+/** The first hours that have checks, until these are enough. */
+function chooseEarliest(rows: readonly RegionRow[], span: Span): number[] {
+  const wanted = USUAL_MIN_CHECKS * new Set(rows.map(({ region }) => region)).size;
+  let count = 0;
+  const hours = listHours(rows)
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .filter((hour) => (count += hour.count) - hour.count < wanted)
+    .map(({ atMs }) => atMs);
+  return hours.length > 0 ? hours : listStarts(span).slice(-FEW_HOURS);
+}
+
+/** From the week before the period. If that has too few checks, the week from the period's start gives a stand-in. */
 export async function readUsual(db: Queryable, subject: Subject, period: Span): Promise<Usual> {
-  const learn = async (fromMs: number, toMs: number) => {
-    const span = { fromMs: Math.max(fromMs, subject.fromMs), toMs: Math.min(toMs, subject.toMs) };
-    const rows = await readRegionRows(db, subject.id, 'hour', span);
-    const checks = await readChecks(db, subject.id, chooseTypical(rows, span), span);
-    const usual = learnUsual(checks);
-    const isEnough = checks.length >= 3 * MIN_CHECKS * Math.max(1, usual.regions.size);
-    return { usual, isEnough: isEnough && usual.regions.size > 0 };
-  };
   const startMs = Math.max(period.fromMs, subject.fromMs);
-  const before = await learn(startMs - USUAL_SPAN_MS, startMs);
-  if (before.isEnough) return before.usual;
-  return (await learn(startMs - USUAL_SPAN_MS, startMs + USUAL_SPAN_MS)).usual;
+  const readUntil = async (toMs: number) => {
+    const fromMs = Math.max(startMs - USUAL_SPAN_MS, subject.fromMs);
+    const span = { fromMs, toMs: Math.min(toMs, subject.toMs) };
+    const rows = await readRegionRows(db, subject.id, 'hour', span);
+    return (choose: typeof chooseTypical) => readChecks(db, subject.id, choose(rows, span), span);
+  };
+  const before = await (await readUntil(startMs))(chooseTypical);
+  const usual = learnUsual(before);
+  if (usual.regions.size > 0 && before.length >= USUAL_MIN_CHECKS * usual.regions.size)
+    return usual;
+  const read = await readUntil(startMs + USUAL_SPAN_MS);
+  return learnStandIn(await read(chooseTypical), await read(chooseEarliest));
 }

@@ -110,16 +110,15 @@ export async function readPeriod(
     readTimes(db, monitor, span, nowMs, startsMs),
     hasExpired ? readRegionRows(db, id, level, { fromMs: span.fromMs - USUAL_SPAN_MS, toMs }) : [],
   ]);
-  const rows = hasExpired
-    ? around.filter(({ atMs }) => atMs >= floorTo(span.fromMs, WIDTH_MS[level]))
-    : hours;
+  const widthMs = WIDTH_MS[level];
+  const firstMs = floorTo(span.fromMs, widthMs);
+  const rows = hasExpired ? around.filter(({ atMs }) => atMs >= firstMs) : hours;
   await awaitSlice();
   const checks = read.map((one) => markSlow(one, usual));
-  const widthMs = WIDTH_MS[level];
   const explanation = hasExpired
     ? explainSums({
         sums: sumRegions(rows, widthMs),
-        around: sumRegions(around, widthMs),
+        before: sumRegions(around, widthMs).filter(({ atMs }) => atMs < firstMs),
         widthMs,
         cause,
       })

@@ -70,6 +70,21 @@ test('a slow spell is explained afterwards, and the hour before it is quiet', as
   expect(before.explanation.headline).toBe('Nothing stands out.');
 });
 
+test('a young monitor shows a lasting slowdown, and has no usual before it', async () => {
+  const fromMs = NOW_MS - 8 * HOUR_MS;
+  await api.create('young', { enabled: false });
+  await writePast(database, 'young', {
+    fromMs,
+    toMs: NOW_MS,
+    intervalMs: INTERVAL_MS,
+    change: (atMs) => (atMs < fromMs + 2 * HOUR_MS ? {} : takes(3_000_000)),
+  });
+  const explain = async (toMs: number) =>
+    (await api.get<MonitorPeriod>(`/v1/monitors/young/period?${between(0, toMs)}`)).explanation;
+  expect((await explain(NOW_MS)).detail).toMatch(/3\.0 s instead of 5\d ms, in 72 of 96 checks/);
+  expect((await explain(fromMs + HOUR_MS)).detail).toContain('too few earlier checks');
+});
+
 test('a token that may not read deployments learns of none', async () => {
   const shown = await readPeriod(NIGHT, await api.withScopes('monitors:read'));
   expect(shown.explanation.standsOut).toBe(true);
