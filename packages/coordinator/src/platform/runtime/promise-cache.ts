@@ -15,10 +15,9 @@ export class PromiseCache<T> {
     this.#forMs = forMs;
   }
 
-  get(key: string, nowMs: number, make: () => Promise<T>): Promise<T> {
+  get(key: string, nowMs: number, make: () => Promise<T>, forMs = this.#forMs): Promise<T> {
     const known = this.#made.get(key);
-    if (known !== undefined && (!known.isReady || nowMs - known.atMs < this.#forMs))
-      return known.what;
+    if (known !== undefined && (!known.isReady || nowMs - known.atMs < forMs)) return known.what;
     const made = { atMs: nowMs, what: make(), isReady: false };
     this.#made.delete(key);
     this.#made.set(key, made);

@@ -7,11 +7,12 @@ import {
   type OwnerName,
   type Verdict,
 } from '@trustmonitor/protocol';
+import { partsOf } from '../runtime/parts.ts';
 import { textArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
 import type { Regional } from '@trustmonitor/quorum';
 import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
-import { readStored } from './rollups/index.ts';
+import { readStored, selectNewestMinutes, type RegionRow } from './rollups/index.ts';
 import { SELECTABLE, type TeamMonitor } from './selectable-table.ts';
 import { IS_COMPOSITE } from './composite-rules.ts';
 
@@ -212,44 +213,51 @@ export async function selectMonitorRows(
        ${FROM} order by m.id`,
     valuesOf(filter),
   );
-  const latencies = await readLatencies(db, rows);
+  const latencies = await selectLatencies(
+    db,
+    rows.map(({ id }) => id),
+  );
   return rows.map((row) => ({ ...row, latencyUs: latencies.get(row.id) ?? null }));
 }
 
-/** The `latencyUs` of these monitors alone. */
+/** An older answer than this, counted from the last round, is not shown. */
+const LATENCY_REACH_MS = 10 * MINUTE_MS;
+
+/** The `latencyUs` of these monitors. Nearly all have an answer in their newest minute, and only the rest are searched. */
 export async function selectLatencies(
   db: Queryable,
   ids: readonly string[],
 ): Promise<Map<string, number | null>> {
-  const { rows } = await db.query<Pick<MonitorRow, 'id' | 'lastRoundAt'>>(
-    `select id, (select last_round_at from current_state(id) as latest) as "lastRoundAt"
-       from unnest($1::text[]) as id`,
-    [textArray(ids)],
-  );
-  return readLatencies(db, rows);
+  const latencies = new Map<string, number | null>();
+  const note = (monitor: string, regions: readonly RegionRow[]): void => {
+    const answered = regions.filter(({ counts }) => counts.length > 0);
+    const lastMs = Math.max(...answered.map(({ atMs }) => atMs));
+    const last = answered.filter(({ atMs }) => atMs === lastMs);
+    const answers = last.reduce((sum, row) => sum + countOf(row), 0);
+    const totalUs = last.reduce((sum, row) => sum + row.totalUs, 0);
+    // Heartbeats and composites probe nothing, so their results take no time.
+    if (answers > 0) latencies.set(monitor, totalUs === 0 ? null : totalUs / answers);
+  };
+  for (const some of partsOf(ids))
+    for (const { monitor, regions } of await selectNewestMinutes(db, some)) note(monitor, regions);
+  const rest = ids.filter((id) => !latencies.has(id));
+  const stretches = (await selectLastRounds(db, rest)).map(({ monitor, at }) => ({
+    monitor,
+    level: 'minute' as const,
+    fromMs: at.getTime() - LATENCY_REACH_MS,
+    toMs: at.getTime() + LATENCY_REACH_MS,
+  }));
+  for await (const { monitor, regions } of readStored(db, stretches, 'regions'))
+    note(monitor, regions);
+  return latencies;
 }
 
-async function readLatencies(
-  db: Queryable,
-  rows: readonly Pick<MonitorRow, 'id' | 'lastRoundAt'>[],
-): Promise<Map<string, number | null>> {
-  const latencies = new Map<string, number | null>();
-  // Most monitors have an answer in their last minutes.
-  for (const reachMs of [3 * MINUTE_MS, 10 * MINUTE_MS]) {
-    const stretches = rows.flatMap(({ id: monitor, lastRoundAt }) => {
-      if (lastRoundAt === null || latencies.has(monitor)) return [];
-      const atMs = lastRoundAt.getTime();
-      return { monitor, level: 'minute' as const, fromMs: atMs - reachMs, toMs: atMs + reachMs };
-    });
-    for await (const { monitor, regions } of readStored(db, stretches, 'regions')) {
-      const answered = regions.filter(({ counts }) => counts.length > 0);
-      const lastMs = Math.max(...answered.map(({ atMs }) => atMs));
-      const last = answered.filter(({ atMs }) => atMs === lastMs);
-      const answers = last.reduce((sum, row) => sum + countOf(row), 0);
-      const totalUs = last.reduce((sum, row) => sum + row.totalUs, 0);
-      // Heartbeats and composites probe nothing, so their results take no time.
-      if (answers > 0) latencies.set(monitor, totalUs === 0 ? null : totalUs / answers);
-    }
-  }
-  return latencies;
+async function selectLastRounds(db: Queryable, ids: readonly string[]) {
+  if (ids.length === 0) return [];
+  const { rows } = await db.query<{ monitor: string; at: Date }>(
+    `select monitor, last_round_at as at from unnest($1::text[]) as id, current_state(id) as latest
+      where last_round_at is not null`,
+    [textArray(ids)],
+  );
+  return rows;
 }

@@ -42,9 +42,9 @@ export class Figures {
     all: readonly Entry[],
   ): Promise<FigureLookup> {
     if (wanted.length <= FEW_MONITORS) return this.#readNow(question, wanted);
-    const age = Math.floor(performance.now() / (all.length * SHARED_MS_PER_MONITOR));
-    const key = `${describe(question)} ${age}`;
-    return this.#shared.get(key, 0, () => this.#readNow(question, all));
+    const read = () => this.#readNow(question, all);
+    const forMs = all.length * SHARED_MS_PER_MONITOR;
+    return this.#shared.get(describe(question), performance.now(), read, forMs);
   }
 
   async #readNow(question: FigureQuestion, entries: readonly Entry[]): Promise<FigureLookup> {

@@ -17,5 +17,5 @@ export { HOURS_IN_ROWS_MS, ROLLUP_PARTITIONS, type FilledBucket } from './rollup
 export { deleteRollupBlocks, hasMinutesInRows, packParts, replaceRows } from './rollups-table.ts';
 export { selectOldestInRows, selectParts } from './rollups-table.ts';
 export type { MinuteSums } from './minute-sheet.ts';
-export { deleteClosedSheets } from './sheets-table.ts';
+export { deleteClosedSheets, selectNewestMinutes } from './sheets-table.ts';
 export { storeMinutes } from './store-minutes.ts';

@@ -1,10 +1,11 @@
-/** Queries that write and delete the minutes of open hours (`minute-sheet.ts`). */
+/** Queries that write, read and delete the minutes of open hours (`minute-sheet.ts`). */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../runtime/grouped.ts';
 import { plainArray, textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
 import type { MonitorBucket } from '../rounds/index.ts';
-import { formatMinute, type MinuteSums } from './minute-sheet.ts';
+import { formatMinute, parseRegions, type MinuteSums } from './minute-sheet.ts';
+import type { RegionRow } from './rollup-rows.ts';
 import { UNFLUSHED } from '../unflushed.ts';
 
 const ROWS_AT_ONCE = 5_000;
@@ -40,6 +41,27 @@ export async function upsertSheets(
       textArray(rows.map(({ sums }) => sums)),
     ],
   );
+}
+
+/**
+ * The newest minute of each of these monitors that has one on a sheet of this hour or the last. An older hour is on a
+ * sheet only after a late result, and its minutes need not be the newest.
+ */
+export async function selectNewestMinutes(
+  db: Queryable,
+  monitors: readonly string[],
+): Promise<{ monitor: string; regions: RegionRow[] }[]> {
+  const { rows } = await db.query<{ monitor: string; atMs: number; text: string }>(
+    `select w.monitor, date_part('epoch', newest.at) * 1000 as "atMs", newest.text
+       from unnest($1::text[]) as w (monitor),
+            lateral (select s.* from (select sheet from rollup_due
+                                       where level = 'hour' and monitor = w.monitor and at > $now - interval '2 hours'
+                                       order by at desc limit 1) as d,
+                            lateral (select at, sums ->> w.monitor as text from minute_sheet
+                                      where sheet = d.sheet and sums ? w.monitor order by at desc limit 1) as s) as newest`,
+    [textArray(monitors)],
+  );
+  return rows.map(({ monitor, atMs, text }) => ({ monitor, regions: parseRegions(atMs, text) }));
 }
 
 /** Deletes some rows from before the oldest hour that is open. Returns how many. */
