@@ -15,7 +15,7 @@ import { TIMEOUTS, hasLatency } from '../../platform/store/latency.ts';
 import {
   listFinalResults,
   readHourRounds,
-  type WholeRound,
+  type ReportedRound,
 } from '../../platform/store/rounds/index.ts';
 
 /** What one request unpacks at most, so that it stays quick. */
@@ -66,7 +66,7 @@ export async function readChecks(
 
 const RESULTS = { up: 'up', down: 'failed', abstain: 'unknown' } as const;
 
-function toChecks(whole: WholeRound, atMs: number): ReadCheck[] {
+function toChecks(whole: ReportedRound, atMs: number): ReadCheck[] {
   const { id, votes } = whole.round;
   const checks = listFinalResults(whole).map(({ result }): ReadCheck => {
     const { region, agent, outcome, response, failure } = result;

@@ -1,6 +1,7 @@
 /** With 14 days of 1,000 monitors, any period of one opens in half a second, and holds up no page. */
 // @module-tag long
 // @module-tag alone
+import { loadavg } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { DAY_MS, HOUR_MS, formatTimestamp } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -79,12 +80,15 @@ test.each([
   // Pages are decided on this thread.
   const delay = monitorEventLoopDelay({ resolution: 1 });
   delay.enable();
-  const times = [];
+  const [times, cpuBefore] = [[] as number[], process.cpuUsage()];
   for (let i = 0; i < 5; i += 1) times.push(await open());
   delay.disable();
   const [medianMs, stallMs] = [times.toSorted((a, b) => a - b)[2]!, delay.max / 1e6];
+  const { user, system } = process.cpuUsage(cpuBefore);
+  const cpuMs = (user + system) / 1_000 / times.length;
   process.stderr.write(
-    `${name}: ${medianMs.toFixed(0)} ms, longest stall ${stallMs.toFixed(0)} ms\n`,
+    `${name}: ${medianMs.toFixed(0)} ms, ${cpuMs.toFixed(0)} ms of CPU without PostgreSQL, ` +
+      `longest stall ${stallMs.toFixed(0)} ms, load ${loadavg()[0]?.toFixed(1)}\n`,
   );
   expect(medianMs).toBeLessThan(500);
   expect(stallMs).toBeLessThan(100);

@@ -2,7 +2,7 @@
 import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../runtime/grouped.ts';
 import type { Queryable } from '../database.ts';
-import type { StoredRound, UnpackedResult, WholeRound } from './stored-round.ts';
+import type { ReportedRound, StoredRound, UnpackedResult, WholeRound } from './stored-round.ts';
 import { unpackResults, unpackRounds, type PackedHour, type PackedResult } from './block.ts';
 
 export interface MonitorHour {
@@ -88,18 +88,34 @@ export async function* packedHours(
   }
 }
 
-/** The contents of those of these hours that are packed, a block at a time. */
-export async function* readBlocks(
-  db: Queryable,
-  hours: readonly MonitorHour[],
-): AsyncGenerator<WholeRound[]> {
-  if (hours.length === 0) return;
+async function selectBlocks(db: Queryable, hours: readonly MonitorHour[]): Promise<Block[]> {
+  if (hours.length === 0) return [];
   const { rows } = await db.query<Block>(
     `select b.* from (select distinct * from unnest($1::text[], $2::timestamptz[])) as d (monitor, hour),
        lateral (select ${COLUMNS} from round_block where monitor = d.monitor and hour = d.hour offset 0) as b`,
     [hours.map(({ monitor }) => monitor), hours.map(({ hour }) => hour)],
   );
-  for (const block of rows) yield await unpackBlock(db, block);
+  return rows;
+}
+
+/** The contents of those of these hours that are packed, a block at a time. */
+export async function* readBlocks(
+  db: Queryable,
+  hours: readonly MonitorHour[],
+): AsyncGenerator<WholeRound[]> {
+  for (const block of await selectBlocks(db, hours)) yield await unpackBlock(db, block);
+}
+
+/** Like `readBlocks`, but in one statement, because it looks up no batches. */
+export async function* readReported(
+  db: Queryable,
+  hours: readonly MonitorHour[],
+): AsyncGenerator<ReportedRound[]> {
+  for (const block of await selectBlocks(db, hours)) {
+    const rounds = await unpackRounds(block.monitor, block.rounds);
+    const resultsOf = grouped(await unpackResults(rounds, block.results), ({ round }) => round);
+    yield rounds.map((round) => ({ round, results: resultsOf.get(round.id) ?? [] }));
+  }
 }
 
 export async function unpackBlock(db: Queryable, block: Block): Promise<WholeRound[]> {

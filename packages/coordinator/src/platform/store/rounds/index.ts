@@ -18,7 +18,7 @@ export type { ResultRow, StoredResult, StoredWarnings } from './results.ts';
 export { insertRounds, selectFirstRoundMs, selectLastRounds, selectRound } from './rounds.ts';
 export { selectRoundPage, selectRoundPages, selectRounds } from './rounds.ts';
 export { readSignedTexts } from './signed-texts.ts';
-export type { StoredRound, WholeRound } from './stored-round.ts';
+export type { ReportedRound, StoredRound, WholeRound } from './stored-round.ts';
 export { trimJournal } from './trim-journal.ts';
 export {
   bucketKey,

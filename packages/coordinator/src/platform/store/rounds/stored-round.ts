@@ -36,6 +36,12 @@ export interface WholeRound {
   readonly results: readonly UnpackedResult[];
 }
 
+/** What was reported in a round, without the batches that prove it. */
+export interface ReportedRound {
+  readonly round: StoredRound;
+  readonly results: readonly Pick<UnpackedResult, 'leaf' | 'counted'>[];
+}
+
 /** One result for each round, agent and attempt, in that order: the counted one, or else the first. */
 export function chooseResults(all: readonly UnpackedResult[]): readonly UnpackedResult[] {
   if (all.length < 2) return all;

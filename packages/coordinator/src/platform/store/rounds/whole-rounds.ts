@@ -7,12 +7,13 @@ import { HOUR_MS, MINUTE_MS, uuid7Time, type Result } from '@trustmonitor/protoc
 import { grouped } from '../../runtime/grouped.ts';
 import { plainArray, textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
-import { hourOf, readBlocks } from './blocks-table.ts';
+import { hourOf, readBlocks, readReported } from './blocks-table.ts';
 import { LONGEST_STEADY_MS, selectJournalled, selectJournalledTimes } from './journal-table.ts';
 import { ROUND_COLUMNS } from './rounds.ts';
 import { epochMs } from '../sql-time.ts';
 import {
   chooseResults,
+  type ReportedRound,
   type StoredRound,
   type UnpackedResult,
   type WholeRound,
@@ -50,11 +51,11 @@ export async function* readHourRounds(
   db: Queryable,
   monitor: string,
   hoursMs: readonly number[],
-): AsyncGenerator<readonly WholeRound[]> {
+): AsyncGenerator<readonly ReportedRound[]> {
   if (hoursMs.length === 0) return;
   const hours = [...new Set(hoursMs)].map((atMs) => ({ monitor, at: new Date(atMs) }));
   yield await withResultRows(db, await selectLooseRounds(db, hours, HOUR_MS));
-  yield* readBlocks(
+  yield* readReported(
     db,
     hours.map(({ at }) => ({ monitor, hour: at })),
   );
@@ -162,14 +163,14 @@ export function mergeRounds(
 }
 
 /** What each agent finally said about the round's monitor, in time or not. */
-export const listFinalResults = (whole: WholeRound): { result: Result; counted: boolean }[] =>
+export const listFinalResults = (whole: ReportedRound): { result: Result; counted: boolean }[] =>
   listResults(whole).filter(({ result }) => result.final);
 
 /** Also earlier attempts, and what agents reported beside their votes. */
 export function listResults({
   round,
   results,
-}: WholeRound): { result: Result; counted: boolean }[] {
+}: ReportedRound): { result: Result; counted: boolean }[] {
   return results
     .map(({ leaf, counted }) => ({ result: JSON.parse(leaf) as Result, counted }))
     .filter(({ result }) => result.monitor === round.monitor);
