@@ -1,4 +1,4 @@
-/** The sticky header of an incident's page: what is wrong, and the actions. */
+/** The sticky header of an incident's page: what is wrong, and what to do next. */
 import { route } from '@trustmonitor/client';
 import {
   describeUnsigned,
@@ -10,16 +10,13 @@ import {
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { acknowledge } from '../api/actions.ts';
 import { write } from '../api/client.ts';
-import { useResource } from '../api/resource.ts';
 import { Link, setQuery, useQuery } from '../navigation.tsx';
-import { AckControls, AckUntil } from '../parts/acknowledgement.tsx';
-import { EscalateButton } from '../parts/escalate.tsx';
+import { AckUntil } from '../parts/acknowledgement.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { TextArea } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Person } from '../parts/person.tsx';
-import { SilenceMonitor } from '../parts/silence-button.tsx';
 import { Ago, Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
@@ -203,27 +200,24 @@ type Offered = readonly [Action, label: string];
 
 /** The most pressing first. */
 function listActions(incident: IncidentDetail, mayCorrect: boolean): Offered[] {
-  const share: Offered[] = incident.unsigned === 'all' ? [] : [['share', 'Share evidence']];
   const writing: Offered[] = [
     ['update', 'Post update'],
     ['note', 'Add note'],
   ];
-  if (incident.state === 'open') return [...writing, ...share, ['resolve', 'Resolve']];
+  if (incident.state === 'open') return [...writing, ['resolve', 'Resolve']];
+  const share: Offered[] = incident.unsigned === 'all' ? [] : [['share', 'Share evidence']];
   const label = findMark(incident) === null ? 'Correct outage' : 'Undo correction';
   return [...share, ...writing, ...(mayCorrect ? [['correct', label] as const] : [])];
 }
 
 function Actions({ incident, action, onDone }: ActionsProps) {
-  const { id, monitor, monitorName, acknowledged } = incident;
+  const { acknowledged } = incident;
   const isOpen = incident.state === 'open';
   const [isUnfolded, setUnfolded] = useState(false);
   const offered = listActions(incident, useMay('monitors:write'));
   // What comes next: to acknowledge, then to inform customers, and afterwards to prove it.
   const main = isOpen && acknowledged === null ? undefined : offered[0];
-  const others = offered.filter((one) => one !== main);
-  const folded = others.filter(([name]) => name !== 'share' || acknowledged === null);
-  // Silences also match by group and label, which an incident does not have.
-  const { data } = useResource(isOpen ? route('/v1/monitors/{id}', { id: monitor }) : null);
+  const folded = offered.filter((one) => one !== main);
   const draw = ([name, label]: Offered) => (
     <button
       key={name}
@@ -247,16 +241,6 @@ function Actions({ incident, action, onDone }: ActionsProps) {
         </ActionButton>
       )}
       {main !== undefined && draw(main)}
-      {isOpen && (
-        <SilenceMonitor
-          monitor={{ name: monitorName, group: null, labels: {}, ...data, monitor }}
-          incident={acknowledged === null ? id : null}
-          onChange={onDone}
-        />
-      )}
-      <EscalateButton alert={incident} onChange={onDone} />
-      <AckControls alert={incident} onChange={onDone} />
-      {others.filter((one) => !folded.includes(one)).map(draw)}
       <button
         type="button"
         className="quiet"
@@ -267,6 +251,16 @@ function Actions({ incident, action, onDone }: ActionsProps) {
       </button>
       {folded.filter(([name]) => isUnfolded || name === action).map(draw)}
     </div>
+  );
+}
+
+/** Once the incident is resolved, this is its main action. */
+export function ShareWhileOpen({ incident: { state, unsigned } }: Pick<HeadProps, 'incident'>) {
+  if (!useMay('incidents:write') || state !== 'open' || unsigned === 'all') return null;
+  return (
+    <button type="button" onClick={() => setAction('share')}>
+      Share evidence
+    </button>
   );
 }
 

@@ -21,8 +21,9 @@ import { useNameOf } from '../parts/person.tsx';
 import { paths } from '../routes.ts';
 import { IncidentCaptures } from './captures.tsx';
 import { IncidentCause } from './cause.tsx';
-import { IncidentHead } from './head.tsx';
-import { Notified, isFailing } from '../parts/notified.tsx';
+import { IncidentHead, ShareWhileOpen } from './head.tsx';
+import { IncidentNotifications } from './notifications.tsx';
+import { isFailing } from '../parts/notified.tsx';
 import { IncidentPicture } from './picture.tsx';
 import { MAX_ROUNDS, useRounds } from './rounds.ts';
 import { RelayedVotes, SecondOpinion } from './second-opinion.tsx';
@@ -47,7 +48,7 @@ export function IncidentPage({ id }: { readonly id: string }) {
       {records instanceof Error && <ErrorMessage error={records} retry={reload} />}
       {data !== null && <IncidentHead incident={data} onDone={reload} />}
       {data !== null && records !== null && !(records instanceof Error) && (
-        <Shown incident={data} records={records} />
+        <Shown incident={data} records={records} onChange={reload} />
       )}
     </>
   );
@@ -58,7 +59,7 @@ interface ShownProps {
   readonly records: readonly ReadRecord[];
 }
 
-function Shown({ incident, records }: ShownProps) {
+function Shown({ incident, records, onChange }: ShownProps & { readonly onChange: () => void }) {
   const { detailed, listed, lastGood } = useRounds(incident, records);
   const nameOf = useNameOf();
   const events = useMemo(
@@ -91,18 +92,10 @@ function Shown({ incident, records }: ShownProps) {
       <div className="columns">
         <div>
           {!incident.memberIncidents && <IncidentPicture incident={incident} events={events} />}
-          <Section title="Notifications">
-            {isPast ? (
-              <p className="muted">
-                It raised no alert, because it was over when it was found after a monitoring gap.
-              </p>
-            ) : (
-              <Notified alerts={incident.alerts} />
-            )}
-          </Section>
+          <IncidentNotifications incident={incident} isPast={isPast} onChange={onChange} />
           <MeasuredUpdates id={incident.id} state={incident.state} />
         </div>
-        <Section title="Timeline">
+        <Section title="Timeline" aside={<ShareWhileOpen incident={incident} />}>
           <Timeline events={events.filter(({ kind }) => kind !== 'round')} />
         </Section>
       </div>
