@@ -49,6 +49,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
       interval: '2s',
       confirm: { rounds: 1, after: '0s' },
       labels: { service: 'shop' },
+      values: { code: { from: 'status' } },
     };
     const monitors = [
       ...BROKEN.map((name, i) => ({ name, group: 'Shop', url: broken[i]!.url, ...quick })),
@@ -145,9 +146,10 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
 
   test('on one machine, no tab of a monitor speaks of regions or a quorum', async () => {
     const tabs = page.getByRole('navigation', { name: 'Monitor' });
-    for (const name of ['Overview', 'Checks', 'Alerts', 'Settings']) {
+    for (const name of ['Overview', 'Checks', 'Values', 'Alerts', 'Settings']) {
       await tabs.getByRole('link', { name }).click();
       await tabs.locator('[aria-current]', { hasText: name }).waitFor();
+      if (name === 'Values') await page.getByText('(the latest average)').waitFor();
       await review(page, `first-screen-monitor-${name.toLowerCase()}`);
       expect
         .soft(await page.locator('main').innerText(), name)

@@ -189,13 +189,12 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     await ada.goto('/');
     const clicks = await meter.measure('who changed this monitor, and undo it', async () => {
       await ada.getByRole('link', { name: 'Checkout' }).first().click();
-      await ada.getByRole('navigation', { name: 'Monitor' }).getByText('Settings').click();
       await shows(ada, 'ben changed it');
       expect(await ada.locator('.difference').innerText()).toMatch(/Running\s+yes → no/);
       await press(ada, 'Restore this version');
       await shows(ada, 'Ada changed it');
     });
-    expect(clicks).toBe(3);
+    expect(clicks).toBe(2);
     await review(ada, 'people-changes');
     expect(await cli('history', 'checkout')).toMatch(
       /ben@example.com changed it.*\n +enabled: true -> false/,

@@ -24,6 +24,7 @@ export interface ChangesProps {
   readonly owner?: string | null;
   /** A question to ask before this version is restored, if it needs one. */
   readonly confirm?: (spec: unknown) => string | null;
+  readonly pageSize?: number;
   readonly onRestored: () => void;
 }
 
@@ -35,9 +36,10 @@ export function Changes({
   version,
   owner = null,
   confirm,
+  pageSize = 5,
   onRestored,
 }: ChangesProps) {
-  const list = useList(`${path}/changes` as Address<'/v1/monitors/{id}/changes'>, 5, {});
+  const list = useList(`${path}/changes` as Address<'/v1/monitors/{id}/changes'>, pageSize, {});
   const { data, reload } = list;
   useEffect(reload, [reload, version]);
   const put = async (body: unknown): Promise<void> => {

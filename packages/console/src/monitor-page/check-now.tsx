@@ -7,6 +7,7 @@ import {
 } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
+import { useRegions } from '../api/regions.ts';
 import { useFirstPage } from '../api/resource.ts';
 import { serverNow } from '../model/server-time.ts';
 import { useAction } from '../parts/act.tsx';
@@ -62,16 +63,18 @@ export function CheckNowButton({ checking: { start, isRunning } }: Props) {
 }
 
 export function CheckNowOutcome({ checking: { isRunning, outcome, error } }: Props) {
+  const hasRegions = useRegions().length > 1;
   return (
     <div aria-live="polite">
       <ErrorMessage error={error} />
       {isRunning && <p>Checking…</p>}
       {outcome === 'overdue' && (
-        <p className="warn">The check has no result yet. Its regions may be offline.</p>
+        <p className="warn">The check has no result yet. Its agents may be offline.</p>
       )}
       {outcome !== null && outcome !== 'overdue' && (
         <p>
-          Your check at <Moment at={outcome.closedAt} show="clock" /> {describeVotes(outcome)}.
+          Your check at <Moment at={outcome.closedAt} show="clock" />{' '}
+          {describeVotes(outcome, hasRegions)}.
         </p>
       )}
     </div>
@@ -80,10 +83,11 @@ export function CheckNowOutcome({ checking: { isRunning, outcome, error } }: Pro
 
 const VOTES = { up: 'passed', down: 'failed', abstain: 'could not run' } as const;
 
-function describeVotes({ votes }: RoundResource): string {
+function describeVotes({ votes }: RoundResource, hasRegions: boolean): string {
   const parts = Object.entries(VOTES).flatMap(([cast, words]) => {
     const regions = votes.filter(({ vote }) => vote === cast).map(({ region }) => region);
-    return regions.length === 0 ? [] : `${words} in ${regions.join(', ')}`;
+    if (regions.length === 0) return [];
+    return hasRegions ? `${words} in ${regions.join(', ')}` : words;
   });
-  return parts.length === 0 ? 'got no answer from any region' : parts.join(', and ');
+  return parts.length === 0 ? 'got no answer from any agent' : parts.join(', and ');
 }

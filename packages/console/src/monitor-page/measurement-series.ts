@@ -23,11 +23,15 @@ export function measuredIn({ buckets }: History): Measured[] {
     .toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-export function measurementSeries({ buckets, regions }: History, { name, unit }: Measured): Series {
+export function measurementSeries(
+  { buckets, regions }: History,
+  { name, unit }: Measured,
+  hasRegions: boolean,
+): Series {
   return {
     times: buckets.map(({ at }) => Date.parse(at) / 1_000),
     lines: regions.map((region) => ({
-      name: region,
+      name: hasRegions ? region : name,
       values: buckets.map((bucket) => bucket.regions[region]?.measurements?.[name]?.mean ?? null),
     })),
     words: (value) => figure(value, unit),

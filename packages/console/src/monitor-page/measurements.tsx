@@ -19,10 +19,11 @@ import { Chart } from '../parts/chart.tsx';
 interface Props {
   readonly monitor: MonitorResource;
   readonly history: History | null;
+  readonly hasRegions: boolean;
 }
 
 /** Renders nothing for a monitor without numbers. */
-export function MonitorMeasurements({ monitor, history }: Props) {
+export function MonitorMeasurements({ monitor, history, hasRegions }: Props) {
   const all = history === null ? [] : measuredIn(history);
   const values = listValues(monitor);
   const charted = values.flatMap(({ name, unit }) => {
@@ -36,17 +37,21 @@ export function MonitorMeasurements({ monitor, history }: Props) {
       {history !== null &&
         charted.map(({ name, unit }) => (
           <Section key={name} title={isUnitInFigures(unit) ? name : `${name} (${unit})`}>
-            <Figures history={history} name={name} unit={unit} />
+            <Figures history={history} name={name} unit={unit} hasRegions={hasRegions} />
           </Section>
         ))}
       {checkKindOf(monitor.check).hasMeasurements === true && (
-        <OfCheck history={history} all={ofCheck} />
+        <OfCheck history={history} all={ofCheck} hasRegions={hasRegions} />
       )}
     </>
   );
 }
 
-function OfCheck({ history, all }: Pick<Props, 'history'> & { readonly all: readonly Measured[] }) {
+interface OfCheckProps extends Omit<Props, 'monitor'> {
+  readonly all: readonly Measured[];
+}
+
+function OfCheck({ history, all, hasRegions }: OfCheckProps) {
   // That of a ping matters more than its jitter.
   const [chosen, choose] = useState('loss');
   const shown = all.find(({ name }) => name === chosen) ?? all[0];
@@ -72,26 +77,33 @@ function OfCheck({ history, all }: Pick<Props, 'history'> & { readonly all: read
       ) : shown === undefined ? (
         <Empty>No measurements in this period.</Empty>
       ) : (
-        <Figures history={history} {...shown} />
+        <Figures history={history} hasRegions={hasRegions} {...shown} />
       )}
     </Section>
   );
 }
 
-function Figures({ history, name, unit }: Measured & { readonly history: History }) {
-  const series = useMemo(() => measurementSeries(history, { name, unit }), [history, name, unit]);
+interface FiguresProps extends Measured, Pick<Props, 'hasRegions'> {
+  readonly history: History;
+}
+
+function Figures({ history, name, unit, hasRegions }: FiguresProps) {
+  const series = useMemo(
+    () => measurementSeries(history, { name, unit }, hasRegions),
+    [history, name, unit, hasRegions],
+  );
   return (
     <>
       <Chart
         series={series}
         title={`${history.monitor} ${name}`}
         unit={unit}
-        label={`${name} by region over time; the list has the newest`}
+        label={`${name}${hasRegions ? ' by region' : ''} over time; the list has the newest`}
       />
       <p>
         <bdi>{name}</bdi>:{' '}
         {newestFigures(history, { name, unit })
-          .map(({ region, words }) => `${words} from ${region}`)
+          .map(({ region, words }) => (hasRegions ? `${words} from ${region}` : words))
           .join(', ')}{' '}
         <span className="muted">(the latest average)</span>
       </p>

@@ -17,7 +17,6 @@ interface SettingsProps {
 }
 
 export function MonitorSettings({ monitor, hasRegions }: SettingsProps) {
-  const mayWrite = useMay('monitors:write', monitor);
   return (
     <div className="columns">
       <div>
@@ -29,15 +28,27 @@ export function MonitorSettings({ monitor, hasRegions }: SettingsProps) {
         {isProbed(monitor.check) && <MonitorAssertions monitor={monitor} />}
         <Judgements monitor={monitor} />
       </div>
-      <Section title="Changes">
-        <ChangeList
-          path={route('/v1/monitors/{id}', { id: monitor.id })}
-          mayRestore={mayWrite}
-          version={monitor.revision}
-          owner={monitor.owner}
-          onRestored={reloadAll}
-        />
-      </Section>
+      <MonitorChanges monitor={monitor} title="Changes" />
     </div>
+  );
+}
+
+interface ChangesProps extends Pick<SettingsProps, 'monitor'> {
+  readonly title: string;
+  readonly pageSize?: number;
+}
+
+export function MonitorChanges({ monitor, title, ...paging }: ChangesProps) {
+  return (
+    <Section title={title}>
+      <ChangeList
+        path={route('/v1/monitors/{id}', { id: monitor.id })}
+        mayRestore={useMay('monitors:write', monitor)}
+        version={monitor.revision}
+        owner={monitor.owner}
+        onRestored={reloadAll}
+        {...paging}
+      />
+    </Section>
   );
 }

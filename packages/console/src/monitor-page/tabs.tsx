@@ -33,7 +33,7 @@ import { MonitorMeasurements } from './measurements.tsx';
 import { MemberSection } from './members.tsx';
 import { MonitorNow } from './now.tsx';
 import { Percentiles } from './percentiles.tsx';
-import { MonitorSettings } from './settings.tsx';
+import { MonitorChanges, MonitorSettings } from './settings.tsx';
 import { MonitorSteps } from './steps.tsx';
 import { MonitorSummary } from './summary.tsx';
 import { MonitorValues } from './values.tsx';
@@ -115,6 +115,16 @@ export function useTabs(data: PageData): readonly Tab[] {
   ];
 }
 
+const isEditedIn = (
+  { revision, updatedAt }: MonitorResource,
+  period: Period,
+  shown: MonitorPeriod | null,
+): boolean =>
+  revision > 1 &&
+  shown !== null &&
+  updatedAt >= shown.from &&
+  (isPreset(period) || updatedAt < shown.to);
+
 function Overview(props: TabProps) {
   const { monitor, period, shown, round, hasRegions } = props;
   const { id, check } = monitor;
@@ -136,6 +146,9 @@ function Overview(props: TabProps) {
       {'members' in kind.input && <MemberSection id={id} />}
       {'heartbeat' in kind.input && <HeartbeatSection monitor={monitor} />}
       {hasPast && <WhatHappened shown={shown} period={period} incidents={incidents?.all ?? []} />}
+      {isEditedIn(monitor, period, shown) && (
+        <MonitorChanges monitor={monitor} title="Latest change" pageSize={2} />
+      )}
       <ImportedHistory id={id} />
     </>
   );
@@ -167,12 +180,12 @@ function Regions({ monitor: { id, createdAt }, period, shown, asked }: TabProps)
   );
 }
 
-function Values({ monitor, period, round, asked }: TabProps) {
+function Values({ monitor, period, round, asked, hasRegions }: TabProps) {
   const past = useBars(monitor.id, useFittedGrid(period, monitor.createdAt), asked);
   return (
     <>
-      <MonitorValues monitor={monitor} round={round} />
-      <MonitorMeasurements monitor={monitor} history={past.history} />
+      <MonitorValues monitor={monitor} round={round} hasRegions={hasRegions} />
+      <MonitorMeasurements monitor={monitor} history={past.history} hasRegions={hasRegions} />
     </>
   );
 }

@@ -24,9 +24,10 @@ const MAX_SHOWN_CHARS = 200;
 interface Props {
   readonly monitor: MonitorResource;
   readonly round: RoundDetail | null;
+  readonly hasRegions: boolean;
 }
 
-export function MonitorValues({ monitor, round }: Props) {
+export function MonitorValues({ monitor, round, hasRegions }: Props) {
   const values = listValues(monitor);
   const mayRead = useMay('incidents:read');
   if (values.length === 0) return null;
@@ -45,7 +46,9 @@ export function MonitorValues({ monitor, round }: Props) {
                   </div>
                 ))}
               </td>
-              <td className="value-text">{round && <Latest value={value} round={round} />}</td>
+              <td className="value-text">
+                {round && <Latest value={value} round={round} hasRegions={hasRegions} />}
+              </td>
             </tr>
           ))}
         </Table>
@@ -55,7 +58,12 @@ export function MonitorValues({ monitor, round }: Props) {
   );
 }
 
-function Latest({ value, round }: { readonly value: RuledValue; readonly round: RoundDetail }) {
+interface LatestProps extends Pick<Props, 'hasRegions'> {
+  readonly value: RuledValue;
+  readonly round: RoundDetail;
+}
+
+function Latest({ value, round, hasRegions }: LatestProps) {
   const regionsByText = new Map<string | null, string[]>();
   const reports = round.results.map(({ result }) => result).filter(isValuesResult);
   for (const result of reports) {
@@ -66,8 +74,8 @@ function Latest({ value, round }: { readonly value: RuledValue; readonly round: 
   const [problem] = reports.flatMap((result) => listValueProblems(result, value));
   const readings = [...regionsByText].map(([text, regions]) => (
     <div key={regions.join()}>
-      <bdi>{text === null ? 'missing' : shorten(text)}</bdi>{' '}
-      <span className="muted">from {regions.toSorted().join(', ')}</span>
+      <bdi>{text === null ? 'missing' : shorten(text)}</bdi>
+      {hasRegions && <span className="muted"> from {regions.toSorted().join(', ')}</span>}
     </div>
   ));
   return (

@@ -107,9 +107,7 @@ function Shown({ query, listing, listed, regions }: ShownProps) {
   return (
     <>
       <Head all={all} regions={regions} isStale={listing.error !== null}>
-        <span className="wide-only">
-          <CsvButton name="uptime" columns={UPTIME_CSV} read={() => readRows(query, period)} />
-        </span>
+        <CsvButton name="uptime" columns={UPTIME_CSV} read={() => readRows(query, period)} />
       </Head>
       <OpenNow />
       <Advice regions={regions} />

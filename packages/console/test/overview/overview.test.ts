@@ -265,7 +265,7 @@ test('plugin measurements are charted by region, with their latest values', () =
     { name: 'age', unit: 's' },
     { name: 'size', unit: 'B' },
   ]);
-  const { lines, words } = measurementSeries(history, size!);
+  const { lines, words } = measurementSeries(history, size!, true);
   expect(lines.map(({ values }) => values)).toEqual([
     [2.2e9, null],
     [null, null],
