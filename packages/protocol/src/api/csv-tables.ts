@@ -12,9 +12,8 @@ const seconds = (ms: number | undefined): number => Math.round((ms ?? 0) / 1_000
 const millis = (us: number | null | undefined): number | null =>
   typeof us === 'number' ? us / 1_000 : null;
 
-/** Spreadsheets read a time as a date only without its zone. */
-const time = (at: string | null | undefined): string | undefined =>
-  at?.slice(0, 19).replace('T', ' ');
+/** By default, LibreOffice reads a time as a date only with its `T`, and without its zone. */
+const time = (at: string | null | undefined): string | undefined => at?.slice(0, 19);
 
 export const CHECKS_CSV: CsvColumns<PastCheck> = {
   'time (UTC)': ({ at }) => time(at),
