@@ -19,7 +19,10 @@ export function CsvButton<Row>({ name, columns, read }: CsvProps<Row>) {
   };
   return (
     <ActionButton work={download}>
-      <Icon name="download" /> Export CSV
+      <Icon name="download" />{' '}
+      <span>
+        <span className="wide-only">Export </span>CSV
+      </span>
     </ActionButton>
   );
 }
