@@ -5,7 +5,7 @@
  *     stored alert, recovered in memory -- a round fails ----> pages again; until then it is silent
  *     warning that opened or got worse in memory ------------> its stored events are no news
  *     outage without an incident -- the incident opens ------> the incident continues its escalation
- *                                -- a round is not down -----> dropped; its notice sends the recovery
+ *                                -- it recovers before that -> dropped; its notice sends the recovery
  *     member of a group ---------- the incident opens ------> its events wait for the incidents of its peers
  *     outage that ended in memory -- its incident opens late -> as a stored alert that recovered in memory
  */
@@ -63,7 +63,7 @@ export async function takeUpCarried(
     const isOutage = carried.monitor !== null;
     const key = isOutage ? incidents.get(carried.monitor) : carried.state.facts.key;
     if (key === undefined || early.has(key)) continue;
-    if (await hasEndedBefore(tx, carried, key, atMs)) {
+    if (await hasEndedBefore(tx, carried, key)) {
       taken.set(id, null);
       continue;
     }
@@ -179,17 +179,20 @@ function indexIncidents(all: readonly { readonly facts: AlertFacts }[]): Map<str
   );
 }
 
-/** By the rule that ends the outage's notice: see `findLastingOutages`. A lost incident has none. */
+/**
+ * Whether the outage ended before this incident opened, by the rule that ends its notice: see `findLastingOutages`. A lost
+ * incident has no notice. Later rounds belong to the incident, which may already recover when its opening is routed.
+ */
 async function hasEndedBefore(
   tx: Queryable,
   { monitor, state, isLost }: Carried,
   incident: string,
-  atMs: number,
 ): Promise<boolean> {
   if (monitor === null) return false;
+  const confirmedAtMs = uuid7Time(incident);
   // The commit that was under way when the database was lost goes through when it is back.
-  if (state.over !== null) return state.over.atMs < uuid7Time(incident);
-  const range = { from: new Date(state.openedAtMs), to: new Date(atMs), before: null };
+  if (state.over !== null) return state.over.atMs < confirmedAtMs;
+  const range = { from: new Date(state.openedAtMs), to: new Date(confirmedAtMs), before: null };
   const rounds = await selectRoundPage(tx, monitor, range, RECENT_ROUNDS);
   const lasting = isLost === true ? state.facts.verdict : 'down';
   return rounds.some(({ verdict }) => verdict !== lasting && verdict !== 'unknown');

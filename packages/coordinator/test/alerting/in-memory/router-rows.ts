@@ -3,7 +3,20 @@ import type { Verdict } from '@trustmonitor/protocol';
 import type { Database } from '../../../src/platform/store/database.ts';
 import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
 import type { Sql } from '../../support/database.ts';
-import { newId, roundRow } from '../../support/rows.ts';
+import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
+
+export const MONITORS: Record<string, Record<string, unknown>> = {
+  shop: { labels: { team: 'web' } },
+  db: {},
+  orders: { dependsOn: ['db'] },
+  own: { alerts: [{ notify: 'boss', onResolve: false }] },
+};
+
+export async function insertMonitorsAndChannels(db: Database): Promise<void> {
+  for (const [id, settings] of Object.entries(MONITORS)) await insertMonitor(db, id, settings);
+  for (const [id, type] of Object.entries({ ops: 'pagerduty', boss: 'pagerduty', web: 'webhook' }))
+    await db.query('insert into channel (id, definition) values ($1, $2)', [id, { id, type }]);
+}
 
 export async function insertLastRound(
   database: Database,

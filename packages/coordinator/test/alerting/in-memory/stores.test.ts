@@ -16,28 +16,20 @@ import { AlertRouter } from '../../../src/alerting/routing/router.ts';
 import { createSilence } from '../../../src/alerting/routing/silences.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
 import { insertIncidents } from '../../../src/platform/store/incidents.ts';
-import { insertTeam, incidentRow, insertMonitor, newId } from '../../support/rows.ts';
+import { insertTeam, incidentRow, newId } from '../../support/rows.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
 import { Sql, testStore } from '../../support/database.ts';
 import { incidentMessage } from '../../support/messages.ts';
 import { STORES } from '../../support/routers.ts';
 import { monitorOf } from '../../support/scheduled.ts';
-import { insertLastRound, insertRotation } from './router-rows.ts';
+import { insertLastRound, insertMonitorsAndChannels, insertRotation, MONITORS } from './router-rows.ts';
 import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database, url } = await testStore();
 const sql = new Sql(url);
 afterAll(() => sql.close());
 
-const MONITORS: Record<string, Record<string, unknown>> = {
-  shop: { labels: { team: 'web' } },
-  db: {},
-  orders: { dependsOn: ['db'] },
-  own: { alerts: [{ notify: 'boss', onResolve: false }] },
-};
-for (const [id, settings] of Object.entries(MONITORS)) await insertMonitor(database, id, settings);
-for (const [id, type] of Object.entries({ ops: 'pagerduty', boss: 'pagerduty', web: 'webhook' }))
-  await sql.rows('insert into channel (id, definition) values ($1, $2)', [id, { id, type }]);
+await insertMonitorsAndChannels(database);
 
 let nowMs = Date.now();
 const deps = {
@@ -290,6 +282,15 @@ test('a later outage is paged from the start, although the one in memory was ack
   await regainDatabase();
   await storeRound('shop', 'up');
   expect(await after(10, 'shop opened')).toEqual(['ops: shop opened']);
+});
+
+test('an incident that begins to recover before it is routed still continues its outage', async () => {
+  await loseDatabase();
+  expect(await after(0, 'shop opened')).toEqual(['ops: shop opened']);
+  await regainDatabase();
+  await happen('shop', 'opened');
+  await storeRound('shop', 'up');
+  expect([await after(1), await after(1, 'shop resolved')]).toEqual([[], ['ops: shop resolved']]);
 });
 
 test('a recovery in memory is sent once, and pages again if signed votes contradict it', async () => {
