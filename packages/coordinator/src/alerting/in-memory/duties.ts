@@ -36,5 +36,17 @@ export function planDuties(me: Member, peers: readonly Member[], shardCount: num
 export const expectsEarlierPeer = (myId: string, peers: readonly Member[]): boolean =>
   peers.some(({ id, isWritable, isInMemory }) => id < myId && !isWritable && !isInMemory);
 
-export const listShards = (count: number): number[] =>
-  Array.from({ length: count }, (_, shard) => shard);
+/**
+ * The shards whose monitors a coordinator copies to memory. Beside peers it copies its own too, because it may give one away
+ * just before the database is lost, and then stand in for it. In memory, a loop that waits for its commit learns of no change.
+ */
+export const listCopiedShards = (
+  me: Member,
+  peers: readonly Member[],
+  shardCount: number,
+): number[] =>
+  listShards(shardCount).filter(
+    (shard) => peers.length > 0 || me.isInMemory || !me.shards.includes(shard),
+  );
+
+const listShards = (count: number): number[] => Array.from({ length: count }, (_, shard) => shard);

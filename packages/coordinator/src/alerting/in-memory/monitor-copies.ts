@@ -1,4 +1,4 @@
-/** Compressed copies of the monitors of other coordinators, which cannot be read once they are needed. */
+/** Compressed copies of the monitors that a coordinator may have to stand in for, which cannot be read once they are needed. */
 import { promisify } from 'node:util';
 import { deserialize, serialize } from 'node:v8';
 import { deflate, inflateSync } from 'node:zlib';
@@ -39,6 +39,11 @@ export class MonitorCopies extends BackgroundJob<Deps> {
 
   get(shard: number): ShardCopy | undefined {
     return this.#copies.get(shard);
+  }
+
+  /** The next run that reaches the database reads these shards again. */
+  forget(shards: readonly number[]): void {
+    for (const shard of shards) this.#copies.delete(shard);
   }
 
   async run(): Promise<number> {

@@ -26,7 +26,7 @@ import type { SentMessage, SentPages } from '../repair/sent-pages.ts';
 import { MemoryAlerts } from './memory-alerts.ts';
 import { MemoryQuestions } from './memory-questions.ts';
 import { DowntimeWriter } from './downtime.ts';
-import { expectsEarlierPeer, listShards, planDuties, type Duties } from './duties.ts';
+import { expectsEarlierPeer, listCopiedShards, planDuties, type Duties } from './duties.ts';
 import { noteEarlierStart, type EarlierStartDeps } from './earlier-start.ts';
 import { Episode, type EpisodeDeps, type Obstacle } from './episode.ts';
 import { MonitorCopies } from './monitor-copies.ts';
@@ -96,10 +96,9 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     this.#tickMs = tickMs;
     this.#silenceMs = Math.max(SHORTEST_SILENCE_MS, SILENT_TICKS * tickMs);
     this.#snapshots = new SnapshotReader(background, first, tickMs);
-    this.#copies = new MonitorCopies(
-      { ...background, listWanted: () => this.#listCopiedShards() },
-      tickMs,
-    );
+    const listWanted = () =>
+      listCopiedShards(this.#describeSelf(), this.#peers.list(), deps.loop().shardCount);
+    this.#copies = new MonitorCopies({ ...background, listWanted }, tickMs);
     this.#downtime = new DowntimeWriter(
       { ...deps, onStored: (tx, downtime) => noteEarlierStart(tx, downtime, deps) },
       deps.unstored.downtimes,
@@ -116,7 +115,10 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
         ...deps,
         describeSelf: () => this.#describeSelf(),
         onNews: (news) => this.#take(news),
-        onJoined: () => this.#repeat(this.#episode?.outbox.pages.values()),
+        onJoined: () => {
+          this.#repeat(this.#episode?.outbox.pages.values());
+          this.#copies.wake();
+        },
         onLost: ({ notices }) => deps.direct.inherit(notices),
       },
       this.#silenceMs,
@@ -252,7 +254,9 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
   }
 
   #begin(obstacle: Obstacle): Episode {
-    const { direct, log } = this.deps;
+    const { direct, loop, log } = this.deps;
+    // The loop's own monitors may be newer than their copies.
+    this.#copies.forget(loop().ownedShards);
     log.warn(`checks and alerts go on in memory, because ${obstacle.why}`);
     direct.keepsOutages = true;
     const parts = {
@@ -352,13 +356,5 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
       isInMemory: this.#episode !== null,
       notices: direct.list('database.away'),
     };
-  }
-
-  /** In memory also its own, because a loop that waits for its commit learns of no change. */
-  #listCopiedShards(): number[] {
-    const { shardCount, ownedShards } = this.deps.loop();
-    return listShards(shardCount).filter(
-      (shard) => this.#episode !== null || !ownedShards.includes(shard),
-    );
   }
 }

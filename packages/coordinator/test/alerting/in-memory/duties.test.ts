@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { expectsEarlierPeer, planDuties } from '../../../src/alerting/in-memory/duties.ts';
+import {
+  expectsEarlierPeer,
+  listCopiedShards,
+  planDuties,
+} from '../../../src/alerting/in-memory/duties.ts';
 
 const away = (id: string, ...shards: number[]) => ({
   id,
@@ -29,4 +33,11 @@ test('an earlier peer that has lost the database too is about to be first', () =
   const losing = { ...away('b'), isInMemory: false };
   expect(['a', 'c'].map((me) => expectsEarlierPeer(me, [losing]))).toEqual([false, true]);
   expect(expectsEarlierPeer('c', [writing('b')])).toBe(false);
+});
+
+test('a coordinator has copied a shard before it gives it away, and a lone one copies nothing', () => {
+  const me = writing('a', 0, 1, 2);
+  expect(listCopiedShards(me, [writing('b')], 3)).toEqual([0, 1, 2]);
+  expect(listCopiedShards(me, [], 3)).toEqual([]);
+  expect(listCopiedShards(away('a', 0, 1, 2), [], 3)).toEqual([0, 1, 2]);
 });
