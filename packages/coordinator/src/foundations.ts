@@ -215,7 +215,8 @@ async function openPool(
 ): Promise<Foundations['pool']> {
   const pool = await openDatabase({
     ...options,
-    onIdleError: (err) => log.warn({ err }, 'database connection lost'),
+    // The driver attaches its whole client to this error.
+    onIdleError: ({ message }) => log.warn({ error: message }, 'database connection lost'),
     onOverload: (lane) =>
       log.warn({ lane }, 'the coordinator is overloaded: work waits for its database connections'),
   });

@@ -2,7 +2,12 @@
  * The one way in which a coordinator repeats work. A job runs again after a wait, or sooner when it is woken.
  * A run that fails is logged and retried. A job that has stopped can be started again.
  */
-import { formatTimestamp, type FailingJob, type JobStatus } from '@trustmonitor/protocol';
+import {
+  formatTimestamp,
+  isTrustMonitorError,
+  type FailingJob,
+  type JobStatus,
+} from '@trustmonitor/protocol';
 import { stretchIfStarved } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import { errorText } from './errors.ts';
@@ -18,6 +23,8 @@ const FAILING_AFTER_MS = 60_000;
 const MAX_ERROR_CHARS = 300;
 /** Dozens of jobs fail every second while the database is away, which would bury the pages in the log. */
 const LOG_AGAIN_MS = 60_000;
+/** Nearly all jobs run within this time. */
+const TOGETHER_MS = 2 * BEAT_MS;
 
 export interface JobPlan {
   /** What it does, as in `route-alerts`. Unique in a coordinator. */
@@ -58,6 +65,18 @@ interface Outcomes {
 
 /** By the logger, which every job has and no other coordinator shares, so that no job must be listed or wired. */
 const started = new WeakMap<Logger, Map<string, Outcomes>>();
+
+/** By the logger too: the last error of an unusable database that a job has logged. */
+const loggedForAll = new WeakMap<Logger, Failure>();
+
+/** All jobs meet an unusable database together, and one line says it for all. Notes the failure if it is the first. */
+function isLoggedForAll(log: Logger, error: unknown, failed: Failure): boolean {
+  if (!isTrustMonitorError(error, 'postgres.unavailable')) return false;
+  const last = loggedForAll.get(log);
+  if (last?.error === failed.error && Math.abs(failed.atMs - last.atMs) < TOGETHER_MS) return true;
+  loggedForAll.set(log, failed);
+  return false;
+}
 
 export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
   protected abstract readonly plan: JobPlan;
@@ -133,7 +152,9 @@ export abstract class BackgroundJob<Deps extends { readonly log: Logger }> {
     const atMs = Date.now();
     const failed = { atMs, failure: failure.replace(/; retrying.*/, ''), error: text };
     if (fields !== undefined || !this.#isLogged(failed)) {
-      this.deps.log[level](fields ?? { err: error }, failure);
+      const { log } = this.deps;
+      const isQuiet = level === 'debug' || isLoggedForAll(log, error, failed);
+      log[isQuiet ? 'debug' : level](fields ?? { err: error }, failure);
       this.#logged = failed;
     }
     this.#outcomes.failed = failed;

@@ -1,5 +1,5 @@
 /** When background jobs run, and what is known of their outcomes, on this coordinator and on others. */
-import type { SystemResource } from '@trustmonitor/protocol';
+import { TrustMonitorError, type SystemResource } from '@trustmonitor/protocol';
 import { setImmediate } from 'node:timers/promises';
 import { pino, type Logger } from 'pino';
 import { until } from '@trustmonitor/testkit/until';
@@ -63,6 +63,16 @@ test('a failure that repeats is logged once a minute, and a new one at once', as
     await sweeper.ranAgain();
   }
   expect(lines).toEqual(['a', 'a', 'b', 'b']);
+});
+
+test('jobs that lose the database together log it once, and each logs its other failures', () => {
+  const lines: string[] = [];
+  const log = pino({}, { write: (line) => lines.push((JSON.parse(line) as { msg: string }).msg) });
+  const jobs = ['sweep', 'mop'].map((name) => backgroundJob(log, { name, everyMs: 1 }, () => DONE));
+  for (const job of jobs) job.fail(new TrustMonitorError('postgres.unavailable', 'it is away'));
+  expect(lines.splice(0)).toEqual(['cannot sweep']);
+  for (const job of jobs) job.fail(new Error('no water'));
+  expect(lines).toEqual(['cannot sweep', 'cannot mop']);
 });
 
 test('a job is listed after a minute of failures, until it succeeds or stops', async () => {
