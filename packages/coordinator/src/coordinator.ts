@@ -38,6 +38,7 @@ import { MailQueue } from './alerting/channels/mail/queue.ts';
 import { historyTasks, notifyingTasks } from './leader-task-lists.ts';
 import { serve } from './serve.ts';
 import { CatchUp } from './alerting/catch-up/catch-up.ts';
+import { ApiPorts } from './api/ports.ts';
 import type { Calm } from './platform/runtime/calm.ts';
 
 export interface RunningCoordinator {
@@ -75,8 +76,9 @@ export async function startCoordinator(
     unstored: new Unstored(),
     notices: new Map(),
   };
+  const ports = new ApiPorts(config, log);
   const begin = async (run: Run): Promise<string> => {
-    started = await start(config, log, run, lasting, options);
+    started = await start(config, log, run, { lasting, ports }, options);
     return started.url;
   };
   const { first: url, stop } = await runAcrossSteps(begin, new NetworkTime(), log);
@@ -97,7 +99,7 @@ async function start(
   config: CoordinatorConfig,
   log: Logger,
   run: Run,
-  lasting: Lasting,
+  { lasting, ports }: { readonly lasting: Lasting; readonly ports: ApiPorts },
   { leaseTimes, statementTimeoutMs, selfCheckTimes = SELF_CHECK_TIMES }: CoordinatorOptions,
 ): Promise<Started> {
   const { closing } = run;
@@ -172,7 +174,7 @@ async function start(
 
   // The API starts last, when everything that it serves is ready.
   const parts = { loop, anomalies, fleet, alerting, borrowed, listening };
-  const running = { ...parts, lasting, newest, remoteWrite };
+  const running = { ...parts, lasting, ports, newest, remoteWrite };
   return { url: await serve(common, config, run, running), own, loop };
 }
 

@@ -1,18 +1,16 @@
 /** Opens a running coordinator to the outside: its metrics and its API. */
-import { createApi, type Api } from './api/app.ts';
+import { createApi } from './api/app.ts';
 import type { BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import type { Run } from './fleet/clocks/index.ts';
 import type { CoordinatorConfig } from './config.ts';
 import type { AnomalyDetector } from './alerting/anomalies/detector.ts';
 import type { DecisionLoop } from './core/loop/decision-loop.ts';
 import { GateStats } from './publishing/deploy-gate/stats.ts';
-import { listen, stopListening } from './api/listen.ts';
+import type { ApiPorts } from './api/ports.ts';
 import { Metrics } from './publishing/metrics/metrics.ts';
 import type { NewestResults } from './publishing/metrics/newest-results.ts';
 import type { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.ts';
 import { openReader } from './platform/store/read-replica.ts';
-import { trackRequests } from './api/http/last-requests.ts';
-import { listenTls } from './api/http/listen-tls.ts';
 import type { Alerting, Lasting } from './alerting-wiring.ts';
 import type { Fleet } from './fleet-wiring.ts';
 import { launch } from './foundations.ts';
@@ -28,6 +26,7 @@ interface Running {
   readonly borrowed: BorrowedPlaces;
   readonly listening: PingAvailability | null;
   readonly lasting: Lasting;
+  readonly ports: ApiPorts;
   readonly newest: NewestResults;
   readonly remoteWrite: ReturnType<typeof openRemoteWrite>;
 }
@@ -94,32 +93,13 @@ export async function serve(
     calm: common.calm,
     log,
   });
-  const url = await takePorts(api, config, run, log);
+  serving.add(() => running.ports.retire(api));
+  const url = await running.ports.leadTo(api);
   if (running.listening !== null) await launch(running.listening, serving);
   await run.previous?.stopServing();
   // The previous API has held pings until now.
   intake.wake();
   log.info({ url }, 'ready');
-  return url;
-}
-
-async function takePorts(
-  api: Api,
-  { httpHost, httpPort, tls }: CoordinatorConfig,
-  { serving, ports, previous }: Run,
-  log: Common['log'],
-): Promise<string> {
-  serving.add(() => api.close());
-  const awaitLastRequests = trackRequests(api.server);
-  await api.ready();
-  await previous?.freePorts();
-  const url = await listen(api, httpHost, httpPort);
-  ports.add(() => stopListening(api));
-  if (tls) {
-    const secure = await listenTls(api.server, tls, log);
-    for (const closing of [ports, serving]) closing.add(() => secure.close());
-  }
-  serving.add(awaitLastRequests);
   return url;
 }
 

@@ -1,25 +1,43 @@
 /** Opens the API's port, with actionable errors. */
+import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { createServer, Server } from 'node:net';
+import type { Server as HttpServer } from 'node:http';
+import { createServer, isIPv6, type AddressInfo } from 'node:net';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { Api } from './app.ts';
+import type { Closing } from '../platform/runtime/closing.ts';
 
 /** Returns the URL. Throws `port.taken`, or `config.invalid` for an unusable address. */
-export async function listen(api: Api, host: string, port: number): Promise<string> {
-  // A hook that fails is no fault of the address.
-  await api.ready();
+export async function listen(
+  server: HttpServer,
+  { host, port }: { readonly host: string; readonly port: number },
+  closing: Closing,
+): Promise<string> {
   try {
-    return await api.listen({ host, port });
+    await once(server.listen({ host, port }), 'listening');
   } catch (cause) {
     throw notListening(host, port, cause);
   }
+  closing.add(() => void server.close());
+  const bound = server.address() as AddressInfo;
+  if (host === 'localhost') await listenOnOtherLoopbacks(server, bound, closing);
+  const address = bound.address === '0.0.0.0' ? '127.0.0.1' : bound.address;
+  return `http://${isIPv6(address) ? `[${address}]` : address}:${bound.port}`;
 }
 
-/** Frees the port at once. Open connections are still served, whereas the HTTP server's `close` would end the idle ones. */
-export function stopListening({ server }: Api): void {
-  Server.prototype.close.call(server);
-  // For `localhost`, Fastify listens on a second address, and closes that at this event.
-  server.emit('unref');
+/** A client may resolve `localhost` to either family. An address that this machine cannot use is left out. */
+async function listenOnOtherLoopbacks(
+  server: HttpServer,
+  { address: first, port }: AddressInfo,
+  closing: Closing,
+): Promise<void> {
+  for (const { address: host } of await lookup('localhost', { all: true }).catch(() => [])) {
+    if (host === first) continue;
+    const other = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
+      server.emit('connection', socket);
+    });
+    closing.add(() => void other.close());
+    await once(other.listen({ host, port }), 'listening').catch(() => undefined);
+  }
 }
 
 /** Throws as `listen` would, before anything depends on it. */

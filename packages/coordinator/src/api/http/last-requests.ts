@@ -1,6 +1,5 @@
-/** Lets clients finish before the API closes their connections, so that a rolling upgrade fails no request. */
-import type { Server, ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+/** Lets clients finish before an API closes, so that neither a reload nor a rolling upgrade fails a request. */
+import type { ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Leaves most of a shutdown's ten seconds to the rest. */
@@ -9,35 +8,46 @@ const LIMIT_MS = 4_000;
 const REUSE_MS = 100;
 const POLL_MS = 20;
 
-/** Returns the wait. From its start, each response tells its client to connect again. */
-export function trackRequests(server: Server): () => Promise<void> {
-  const open = new Set<ServerResponse>();
-  const lastUsed = new Map<Socket, number>();
-  let isClosing = false;
-  server.prependListener('request', ({ socket, headers }, response) => {
-    if (headers.upgrade !== undefined) return;
-    if (isClosing) response.shouldKeepAlive = false;
-    if (!lastUsed.has(socket)) socket.once('close', () => lastUsed.delete(socket));
-    lastUsed.set(socket, 0);
-    open.add(response);
-    response.once('close', () => {
-      open.delete(response);
-      if (lastUsed.has(socket)) lastUsed.set(socket, performance.now());
-    });
-  });
-  const isBusy = (): boolean =>
-    [...open].some((response) => !isEventStream(response)) ||
-    [...lastUsed.values()].some((at) => performance.now() - at < REUSE_MS);
+/** The requests of one API. */
+export class LastRequests {
+  readonly #open = new Set<ServerResponse>();
+  /** When a response last left its connection open, by the monotonic clock. */
+  #keptAliveAt = -Infinity;
+  #endsConnections = false;
 
-  return async () => {
-    isClosing = true;
-    for (const response of open) response.shouldKeepAlive = false;
+  add(response: ServerResponse): void {
+    if (this.#endsConnections) response.shouldKeepAlive = false;
+    this.#open.add(response);
+    response.once('close', () => {
+      this.#open.delete(response);
+      if (response.shouldKeepAlive) this.#keptAliveAt = performance.now();
+    });
+  }
+
+  /** From now on, each response tells its client to connect again. */
+  endConnections(): void {
+    this.#endsConnections = true;
+    for (const response of this.#open) response.shouldKeepAlive = false;
+  }
+
+  /** Waits until the requests are answered, or too long a time has passed. */
+  async finish(): Promise<void> {
     const deadline = performance.now() + LIMIT_MS;
-    while (isBusy() && performance.now() < deadline) await sleep(POLL_MS);
-  };
+    while (this.#isBusy() && performance.now() < deadline) await sleep(POLL_MS);
+  }
+
+  /** Ends the connections of the requests that are still open. */
+  abort(): void {
+    for (const response of this.#open) if (!response.writableEnded) response.destroy();
+  }
+
+  #isBusy(): boolean {
+    if (this.#endsConnections && performance.now() - this.#keptAliveAt < REUSE_MS) return true;
+    return [...this.#open].some((response) => !isEventStream(response));
+  }
 }
 
-/** It has no end, and its client resumes it elsewhere. */
+/** An event stream has no end, and its client resumes it elsewhere. */
 const isEventStream = (response: ServerResponse): boolean =>
   response.req.method === 'GET' &&
   String(response.getHeader('content-type')).startsWith('text/event-stream');

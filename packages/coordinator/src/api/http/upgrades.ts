@@ -1,5 +1,5 @@
 /** Leads requests for a WebSocket through the router, so that limits, bans and errors apply to them too. */
-import { ServerResponse, type IncomingMessage } from 'node:http';
+import { ServerResponse, type IncomingMessage, type Server } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Upgrade } from '@trustmonitor/bus';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -12,12 +12,6 @@ export const upgradeOf = ({ raw }: FastifyRequest): Upgrade | undefined => upgra
 export function routeUpgrades(app: FastifyInstance): void {
   const sockets = new Set<Socket>();
   app.server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
-    if (request.method !== 'GET' || request.headers.upgrade?.toLowerCase() !== 'websocket') {
-      // Java's client and `curl --http2` offer HTTP/2 this way, and expect an ordinary answer.
-      socket.unshift(Buffer.concat([withoutOffer(request), head]));
-      app.server.emit('connection', socket);
-      return;
-    }
     sockets.add(socket);
     socket.on('error', () => undefined).once('close', () => sockets.delete(socket));
     upgrades.set(request, { request, socket, head });
@@ -27,11 +21,20 @@ export function routeUpgrades(app: FastifyInstance): void {
     response.once('finish', () => socket.destroySoon());
     app.server.emit('request', request, response);
   });
-  // The server waits for these before it closes, but does not end them.
+  // The server no longer counts these among its connections, so it would not end them.
   app.addHook('preClose', (done) => {
     for (const socket of sockets) socket.destroy();
     done();
   });
+}
+
+export const asksForWebSocket = ({ method, headers }: IncomingMessage): boolean =>
+  method === 'GET' && headers.upgrade?.toLowerCase() === 'websocket';
+
+/** Java's client and `curl --http2` offer HTTP/2 as an upgrade, and expect an ordinary answer. So `server` reads the request again. */
+export function declineUpgrade(server: Server, { request, socket, head }: Upgrade): void {
+  socket.unshift(Buffer.concat([withoutOffer(request), head]));
+  server.emit('connection', socket);
 }
 
 function withoutOffer({ method, url, httpVersion, rawHeaders }: IncomingMessage): Buffer {

@@ -6,7 +6,7 @@
  *
  *     1. the old parts lose their database connections, and go on in memory
  *     2. the new parts reach the database and the broker, and then stop the old checks and alerts
- *     3. the new API takes the port, and the old one answers its last requests
+ *     3. the ports, which stay open, lead to the new API, and the old one answers its last requests
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
@@ -22,8 +22,6 @@ export interface Run {
   readonly closing: Closing;
   /** For the API. */
   readonly serving: Closing;
-  /** Frees the API's ports, and leaves its connections open. */
-  readonly ports: Closing;
   readonly time: NetworkTime;
   /** Aborts when a reload begins. The parts must then stop waiting for the database. */
   readonly outdated: AbortSignal;
@@ -38,7 +36,6 @@ export interface Run {
 /** None rejects, and each may be repeated. */
 interface Previous {
   stopWork(): Promise<void>;
-  freePorts(): Promise<void>;
   stopServing(): Promise<void>;
 }
 
@@ -54,16 +51,15 @@ export async function runAcrossSteps<T>(
 
   /** A request that comes meanwhile is dropped: its sender repeats it. */
   function exclusively<R>(work: () => Promise<R>): Promise<R> {
-    const done = work().finally(() => (busy = null));
-    busy = done;
-    return done;
+    return (busy = work().finally(() => (busy = null)));
   }
 
   function createRun(previous: Previous | null): Run {
     const outdating = new AbortController();
     const mayAsk = (): boolean => run === current && busy === null && !stopping.signal.aborted;
     const run: Run = {
-      ...createClosings(),
+      closing: new Closing(),
+      serving: new Closing(),
       time,
       outdated: outdating.signal,
       previous,
@@ -121,15 +117,9 @@ export async function runAcrossSteps<T>(
   };
 }
 
-const createClosings = (): Pick<Run, 'closing' | 'serving' | 'ports'> => ({
-  closing: new Closing(),
-  serving: new Closing(),
-  ports: new Closing(),
-});
-
-function closeAll({ closing, serving, ports }: Run): Promise<void> {
+function closeAll({ closing, serving }: Run): Promise<void> {
   const all = new Closing();
-  for (const part of [closing, ports, serving]) all.add(() => part.close());
+  for (const part of [closing, serving]) all.add(() => part.close());
   return all.close();
 }
 
@@ -139,8 +129,7 @@ const quietly = (closed: Promise<void>, log: Logger): Promise<void> =>
 const closeQuietly = (run: Run, log: Logger): Promise<void> => quietly(closeAll(run), log);
 
 /** Holds nothing else of the run, so that a chain of reloads keeps no parts alive. */
-const asPrevious = ({ closing, serving, ports }: Run, log: Logger): Previous => ({
+const asPrevious = ({ closing, serving }: Run, log: Logger): Previous => ({
   stopWork: () => quietly(closing.close(), log),
-  freePorts: () => quietly(ports.close(), log),
   stopServing: () => quietly(serving.close(), log),
 });

@@ -11,8 +11,6 @@ test('the old parts work until a reload has got far enough, however often it fai
     run.closing.add(() => void steps.push(`${n} stops`));
     if (n === 2) throw new Error('the database is away again');
     await run.previous?.stopWork();
-    await run.previous?.freePorts();
-    run.ports.add(() => void steps.push(`${n} frees its port`));
     run.serving.add(() => void steps.push(`${n} closes its API`));
     steps.push(`${n} listens`);
     await run.previous?.stopServing();
@@ -24,7 +22,7 @@ test('the old parts work until a reload has got far enough, however often it fai
   await stop();
   expect(steps).toEqual([
     ...['1 listens', '1 outdated', '2 stops'],
-    ...['1 stops', '1 frees its port', '3 listens', '1 closes its API'],
-    ...['3 closes its API', '3 frees its port', '3 stops'],
+    ...['1 stops', '3 listens', '1 closes its API'],
+    ...['3 closes its API', '3 stops'],
   ]);
 });
