@@ -1,11 +1,14 @@
-/** Rows that the router reads beside its events. */
-import type { Verdict } from '@trustmonitor/protocol';
+/** The router's events, and the rows that it reads beside them. */
+import type { Uuid7, Verdict } from '@trustmonitor/protocol';
+import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
 import type { Database } from '../../../src/platform/store/database.ts';
 import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
 import type { Sql } from '../../support/database.ts';
+import { incidentMessage } from '../../support/messages.ts';
 import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
+import { monitorOf } from '../../support/scheduled.ts';
 
-export const MONITORS: Record<string, Record<string, unknown>> = {
+const MONITORS: Record<string, Record<string, unknown>> = {
   shop: { labels: { team: 'web' } },
   db: {},
   orders: { dependsOn: ['db'] },
@@ -16,6 +19,26 @@ export async function insertMonitorsAndChannels(db: Database): Promise<void> {
   for (const [id, settings] of Object.entries(MONITORS)) await insertMonitor(db, id, settings);
   for (const [id, type] of Object.entries({ ops: 'pagerduty', boss: 'pagerduty', web: 'webhook' }))
     await db.query('insert into channel (id, definition) values ($1, $2)', [id, { id, type }]);
+}
+
+export function describeStep(
+  monitor: string,
+  id: Uuid7,
+  step: 'opened' | 'resolved' | 'acknowledged',
+  atMs: number,
+) {
+  const verdict = step === 'resolved' ? 'up' : 'down';
+  const definition = monitorOf(monitor, MONITORS[monitor]);
+  const facts = incidentFacts(definition, { id, verdict, regionsDown: [] });
+  const about = { incident: id, monitor: { id: monitor, name: monitor, target: '' } };
+  const message = incidentMessage({
+    ...about,
+    type: `incident.${step}`,
+    verdict,
+    at: new Date(atMs).toISOString(),
+    since: new Date(atMs).toISOString(),
+  });
+  return { facts, message };
 }
 
 export async function insertLastRound(

@@ -9,7 +9,6 @@ import { readSnapshot, type Snapshot } from '../../../src/alerting/in-memory/sna
 import { Unstored } from '../../../src/alerting/in-memory/unstored.ts';
 import { insertAlertEvents } from '../../../src/alerting/messages/alerts-table.ts';
 import { upsertRouting } from '../../../src/alerting/messages/routing-table.ts';
-import { incidentFacts } from '../../../src/alerting/messages/facts.ts';
 import { buildStory } from '../../../src/alerting/messages/story.ts';
 import type { AlertMessage, Message } from '../../../src/alerting/messages/story.ts';
 import { AlertRouter } from '../../../src/alerting/routing/router.ts';
@@ -19,10 +18,13 @@ import { insertIncidents } from '../../../src/platform/store/incidents.ts';
 import { insertTeam, incidentRow, newId } from '../../support/rows.ts';
 import { Reach } from '../../../src/platform/teams/index.ts';
 import { Sql, testStore } from '../../support/database.ts';
-import { incidentMessage } from '../../support/messages.ts';
 import { STORES } from '../../support/routers.ts';
-import { monitorOf } from '../../support/scheduled.ts';
-import { insertLastRound, insertMonitorsAndChannels, insertRotation, MONITORS } from './router-rows.ts';
+import {
+  describeStep,
+  insertLastRound,
+  insertMonitorsAndChannels,
+  insertRotation,
+} from './router-rows.ts';
 import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const { database, url } = await testStore();
@@ -92,17 +94,7 @@ async function happen(
   atMs = nowMs,
 ): Promise<void> {
   const id = step === 'opened' || memory !== null ? newId(atMs) : incidents.get(monitor)!;
-  const verdict = step === 'resolved' ? 'up' : 'down';
-  const definition = monitorOf(monitor, MONITORS[monitor]);
-  const facts = incidentFacts(definition, { id, verdict, regionsDown: [] });
-  const about = { incident: id, monitor: { id: monitor, name: monitor, target: '' } };
-  const message = incidentMessage({
-    ...about,
-    type: `incident.${step}`,
-    verdict,
-    at: new Date(++nowMs).toISOString(),
-    since: new Date(nowMs).toISOString(),
-  });
+  const { facts, message } = describeStep(monitor, id, step, ++nowMs);
   if (memory === null) {
     incidents.set(monitor, id);
     await sql.rows('update incident set resolved_at = now()');
