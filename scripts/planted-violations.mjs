@@ -79,6 +79,20 @@ export const VIOLATIONS = [
       'packages/coordinator/src/platform/store/rounds/inner.ts': `export const sql = ['insert into round', 'delete from round_block'];`,
     },
   })),
+  ...[
+    `export const sql = "definition #>> '{check,type}'";`,
+    `export const header = 'trustmonitor-number';`,
+    `export const takesPings = ({ check }) => check.type === 'heartbeat';`,
+    `import { isComposite } from '@trustmonitor/protocol';`,
+    `export { isComposite } from '../../protocol/src/check-definitions/codec/released.ts';`,
+  ].map((line) => ({
+    rule: 'only-the-codec',
+    file: 'packages/coordinator/src/main.ts',
+    line,
+    needs: {
+      'packages/protocol/src/check-definitions/codec/released.ts': 'export const isComposite = 1;',
+    },
+  })),
   planted('tests-mirror-sources', 'packages/bus/test/astray/one.test.ts', '../../src/inner.ts'),
   planted('undici-where-allowed', 'packages/coordinator/src/main.ts', 'undici'),
   planted('no-unresolvable', 'packages/bus/src/main.ts', './nowhere.ts'),

@@ -366,6 +366,14 @@ begin
   on conflict (monitor, at_ms) do update set state = excluded.state, regions = excluded.regions;
 end $function$;
 
+CREATE OR REPLACE FUNCTION public.is_composite(definition jsonb)
+ RETURNS boolean
+ LANGUAGE sql
+ IMMUTABLE PARALLEL SAFE
+AS $function$
+  select definition #>> '{check,heartbeat,periodMs}' = '0'
+$function$;
+
 CREATE OR REPLACE FUNCTION public.is_newest_keyring(ring_version bigint)
  RETURNS boolean
  LANGUAGE plpgsql
@@ -744,7 +752,7 @@ CREATE OR REPLACE FUNCTION public.tell_member_changed()
  LANGUAGE plpgsql
 AS $function$
 begin
-  if exists (select from monitor_revision where definition #>> '{check,heartbeat,periodMs}' = '0') then
+  if exists (select from monitor_revision where is_composite(definition)) then
     perform send_signal('tm_member', coalesce(new.monitor, old.monitor));
   end if;
   return null;

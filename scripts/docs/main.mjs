@@ -9,10 +9,12 @@ import { fieldTables, judgementTables } from './fields.mjs';
 import { limitTables } from './limits.mjs';
 import { withNotice, withParts } from './markdown.mjs';
 import { settingTables } from './settings.mjs';
+import { spellingTables } from './spellings.mjs';
 
 const PARTS = {
   'docs/cli.md': commandLists,
   'docs/configuration.md': settingTables,
+  'docs/evidence.md': spellingTables,
   'docs/failures.md': failureTables,
   'docs/limits.md': limitTables,
   'docs/reference/monitors.md': fieldTables,

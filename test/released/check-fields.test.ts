@@ -1,11 +1,9 @@
 /** Released agents and verifiers refuse a field of a check that they do not know. CONTRIBUTING.md has the steps for a new one. */
 // @module-tag scenario
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import * as today from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { mediaTypeFor, type FileContent } from '../../packages/evidence/src/bundle/media-type.ts';
-import { NOT_IN_CLONE, PREVIOUS, releasedProgram, type Version } from './program.ts';
+import { loadProtocol, NOT_IN_CLONE, PREVIOUS, type Version } from './program.ts';
 
 interface Example {
   /** The last release that lacks the field. */
@@ -56,12 +54,6 @@ const listFields = ({ CheckDefinition }: typeof today): string[] =>
   ((CheckDefinition as Schema).anyOf ?? []).flatMap((one) =>
     listPlaces(one).map((place) => `${one.properties?.['type']?.const}: ${place}`),
   );
-
-async function loadProtocol(version: Version): Promise<typeof today | null> {
-  const released = await releasedProgram(version);
-  const file = released && join(released.folder, 'packages/protocol/dist/index.js');
-  return file === null ? null : ((await import(pathToFileURL(file).href)) as typeof today);
-}
 
 const complete = (input: object) =>
   today.completeMonitor(today.monitorInputParser.parse({ name: 'Shop', ...input }), {});

@@ -3,8 +3,10 @@ import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readdir, rename, symlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { parseIdentity, takeLock } from '@trustmonitor/locks';
+import type * as protocol from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { build as bundle } from 'esbuild';
 import { transpile } from '../../scripts/transpile.mjs';
@@ -73,6 +75,13 @@ export async function releasedProgram(version: Version = '0.1.0'): Promise<Relea
   }
   const main = (name: string): string => join(folder, 'packages', name, 'dist/main.js');
   return { folder, cli: main('cli'), agent: main('agent'), coordinator: main('coordinator') };
+}
+
+/** The release's `@trustmonitor/protocol`. Returns null if the clone lacks the commit. */
+export async function loadProtocol(version: Version): Promise<typeof protocol | null> {
+  const released = await releasedProgram(version);
+  const file = released && join(released.folder, 'packages/protocol/dist/index.js');
+  return file === null ? null : ((await import(pathToFileURL(file).href)) as typeof protocol);
 }
 
 /** The files that start a run all ask for the same releases. */

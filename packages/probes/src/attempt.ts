@@ -1,5 +1,5 @@
 /** The frame of every probe: runs it under its deadline, evaluates the assertions, and never throws. */
-import { isAboutText, type CheckDefinition, type Failure } from '@trustmonitor/protocol';
+import { decodeAssertion, type CheckDefinition, type Failure } from '@trustmonitor/protocol';
 import { judge, judgeWarnLines } from './assertions/evaluate-all.ts';
 import { toFailure } from './failure.ts';
 import { unlessTurnedAway } from './http/turned-away.ts';
@@ -24,7 +24,8 @@ export async function attempt(
     run.close();
     isAnswered = true;
     if (run.handshakes.length > 0) await warnOfRevocations(run);
-    if (check.assertions.some(isAboutText) || context.warn?.some(isAboutText) === true) {
+    const lines = [...check.assertions, ...(context.warn ?? [])].map(decodeAssertion);
+    if (lines.some(({ subject }) => subject === 'text')) {
       run.document.wordsOf = (await import('./html/page.ts')).wordsOf;
     }
     failure = judge(check.assertions, run);

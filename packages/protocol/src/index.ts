@@ -2,7 +2,7 @@ export * from './api/index.ts';
 export * from './evidence-schemas/index.ts';
 export * from './messages/index.ts';
 
-export * from './assertions/assertion-grammar.ts';
+export { schemaFileOf, SUBJECT_WORDS } from './assertions/assertion-grammar.ts';
 export * from './messages/borrowed.ts';
 export * from './channel-definitions/channel.ts';
 export {
@@ -23,6 +23,10 @@ export {
 } from './channel-definitions/wording.ts';
 export { CHANNEL_KINDS } from './channel-definitions/index.ts';
 export * from './check-definitions/check.ts';
+export { formatAssertion, parseAssertion } from './check-definitions/assertion-text.ts';
+export * from './check-definitions/codec/public.ts';
+export type { CheckAssertion } from './assertions/assertion.ts';
+export type { CompositeRule } from './check-definitions/composite-rule.ts';
 export * from './monitors/dependencies.ts';
 export * from './values/duration.ts';
 export * from './votes/failure.ts';
@@ -165,14 +169,12 @@ export {
   locatorOf,
 } from './check-definitions/browser-steps.ts';
 export { PAGE_METRICS, formatPageMetric, type PageMetric } from './assertions/page-metrics.ts';
-export { BUILT_IN_PREFIX } from './check-definitions/built-in.ts';
-export { BUILT_IN_PLUGINS, serviceEndpointsOf, serviceTypeOf } from './check-definitions/check.ts';
+export { serviceEndpointsOf, serviceTypeOf } from './check-definitions/check.ts';
 export { connectionAdviceFor, maskAddress } from './check-definitions/refused-address.ts';
 export type { HostAndPort, Service } from './check-definitions/service.ts';
 export { tlsModeIn, type TlsMode } from './check-definitions/services/parameters.ts';
 export { CONTAINER_SOCKET_PLUGIN } from './check-definitions/services/docker.ts';
 export { findKnownVendor, type KnownVendor } from './check-definitions/known-vendors.ts';
-export { readVendorPage, VENDOR_PLUGIN, type VendorChoice } from './check-definitions/vendor.ts';
 export {
   COMPONENTS_FINDING,
   describeVendor,
@@ -181,12 +183,6 @@ export {
   VENDOR_FINDING,
 } from './messages/vendor-reading.ts';
 export { takesPings } from './check-definitions/check.ts';
-export {
-  describeSubject,
-  isComposite,
-  readCompositeRule,
-  type CompositeRule,
-} from './check-definitions/composite.ts';
 export {
   MEMBERS_FINDING,
   countThreshold,
@@ -227,7 +223,6 @@ export { BUILT_IN_VALUES, type ValueGenerator } from './check-definitions/genera
 export { FORM_ACTION, isIdempotent } from './check-definitions/step-flow.ts';
 export { lastOriginOf } from './messages/last-request.ts';
 export { PluginCheck } from './check-definitions/plugin.ts';
-export { DEFAULT_MAX_REDIRECTS, redirectLimitOf } from './check-definitions/redirect-limit.ts';
 export { SmtpCheck, SmtpInput } from './check-definitions/smtp.ts';
 export { TcpCheck, TcpInput, TcpStep } from './check-definitions/tcp.ts';
 export { TlsCheck, TlsCheckInput } from './check-definitions/tls.ts';
@@ -305,8 +300,6 @@ export { writtenSlo } from './resources/written-slo.ts';
 
 // Shared input schemas, which the OpenAPI document names.
 export { HeadersInput, TextInput, TlsInput } from './check-definitions/input.ts';
-export { listSpellings } from './check-definitions/spellings.ts';
-export { readBrowserRules, type StepRules } from './check-definitions/browser-rules.ts';
 export { exposedSecrets, shownValues } from './monitors/exposed-secrets.ts';
 export { badField, DurationInput, requireTimezone } from './parsing/bad-field.ts';
 

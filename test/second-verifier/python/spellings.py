@@ -14,7 +14,7 @@ REST = "\u2026"
 
 def read_table() -> list[list[str]]:
     text = SPECIFICATION.read_text(encoding="utf-8")
-    lines = text.split("<!-- spellings -->")[1].strip().split("\n\n")[0].splitlines()[2:]
+    lines = text.split("<!-- generated: spellings -->")[1].strip().split("\n\n")[0].splitlines()[2:]
     return [[cell.strip().strip("`") for cell in line.strip("|").split("|")] for line in lines]
 
 

@@ -1,6 +1,7 @@
 /** The discoverer's own heartbeat monitor. Without it, new services would go unmonitored in silence. */
 import { route } from '@trustmonitor/client';
 import {
+  decodeCheck,
   formatDuration,
   isTrustMonitorError,
   MonitorResource,
@@ -50,8 +51,9 @@ export class Heartbeat {
       if (isTrustMonitorError(error, 'not_found')) return null;
       throw error;
     });
-    if (stored?.check.type === 'heartbeat') {
-      const kept = stored.check.heartbeat;
+    const decoded = stored && decodeCheck(stored.check);
+    if (stored && decoded?.type === 'heartbeat') {
+      const kept = decoded.heartbeat;
       // A cron schedule is somebody's choice, and cannot have a period beside it.
       if (!('periodMs' in kept) || kept.periodMs >= this.#periodMs) return stored;
     }

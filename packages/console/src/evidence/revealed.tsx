@@ -1,9 +1,9 @@
 /** What evidence shows to outsiders, listed before it is shared or published. */
 import { route } from '@trustmonitor/client';
 import {
+  decodeCheck,
   exposedSecrets,
   listSpellings,
-  readCompositeRule,
   type Bundle,
   type CheckDefinition,
   type Envelope,
@@ -131,7 +131,7 @@ function Check({ check, ...folded }: Fold & { readonly check: CheckDefinition })
 
 function CheckValues({ check }: { readonly check: CheckDefinition }) {
   const exposed = exposedSecrets({ check });
-  const rule = readCompositeRule(check);
+  const rule = decodeCheck(check).rule ?? null;
   const meanings = listSpellings(check).map(
     ({ path, name, value }) => `${path} means ${name}: ${value}`,
   );

@@ -1,6 +1,7 @@
 /** What a monitor asserts, in the words of a monitors file. */
 import {
   checkKindOf,
+  decodeCheck,
   formatAssertion,
   formatTrafficAssertion,
   type Monitor,
@@ -14,7 +15,7 @@ export interface AssertionList {
 export function assertionLists({ check, warn = [], traffic = [] }: Monitor): AssertionList[] {
   const steps = checkKindOf(check).stepsOf?.(check) ?? [];
   const lists = [
-    { name: 'Required', lines: check.assertions.map(formatAssertion) },
+    { name: 'Required', lines: decodeCheck(check).assertions.map(formatAssertion) },
     { name: 'Warns unless', lines: warn.map(formatAssertion) },
     { name: 'Users’ requests', lines: traffic.map(formatTrafficAssertion) },
   ];

@@ -1,9 +1,10 @@
 /** How a monitor is checked and who is notified. */
 import {
+  decodeCheck,
+  decodeType,
   takesExtraChecks,
   ESCALATION_LABEL,
   checkKindOf,
-  isComposite,
   type Dependency,
   type MonitorResource,
 } from '@trustmonitor/protocol';
@@ -30,8 +31,11 @@ function roundFacts(
 
 function checkFacts(monitor: MonitorResource, hasRegions: boolean) {
   const { check, policy } = monitor;
+  const decoded = decodeCheck(check);
   return [
-    ...('heartbeat' in check ? heartbeatFacts(check, monitor) : roundFacts(monitor, hasRegions)),
+    ...(decoded.type === 'heartbeat'
+      ? heartbeatFacts(decoded, monitor)
+      : roundFacts(monitor, hasRegions)),
     {
       name: 'Confirmation',
       value: `${plural(policy.confirmRounds, 'failed check')} over at least ${duration(policy.confirmAfterMs)}`,
@@ -54,7 +58,7 @@ export function Configuration({ monitor, hasRegions }: ConfigurationProps) {
     <Facts
       facts={[
         { name: 'Type', value: `${label} (${hint})` },
-        ...(isComposite(check) ? [] : checkFacts(monitor, hasRegions)),
+        ...(decodeType(check) === 'composite' ? [] : checkFacts(monitor, hasRegions)),
         { name: 'Notifies', value: notified(monitor, names, escalation) },
         dependsOn.length > 0 && { name: 'Depends on', value: <Dependencies all={dependsOn} /> },
         pairs.length > 0 && { name: 'Labels', value: pairs.join(', ') },

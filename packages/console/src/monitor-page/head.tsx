@@ -2,11 +2,11 @@
 import { route } from '@trustmonitor/client';
 import {
   checkKindOf,
+  decodeCheck,
   isForbiddenReason,
   cleanText,
   isProbed,
   targetOf,
-  takesPings,
   type MonitorResource,
   type SilenceResource,
 } from '@trustmonitor/protocol';
@@ -91,6 +91,7 @@ interface SituationProps extends HeadProps {
 
 function Situation({ monitor, silence }: SituationProps) {
   const { check, inMaintenance, openAnomalies } = monitor;
+  const decoded = decodeCheck(check);
   // On one machine, this would be said of every monitor. The Regions page offers the second opinion.
   const isAlone = useRegions().length > 1 && monitor.unconfirmed && monitor.unable === undefined;
   return (
@@ -103,8 +104,8 @@ function Situation({ monitor, silence }: SituationProps) {
       {isForbiddenReason(monitor.unknownReason ?? '') && <DemoLimit />}
       <p>
         <Logo type={checkKindOf(check).type} />{' '}
-        {'heartbeat' in check && takesPings(check) ? (
-          `Expected ${expectation(check)}`
+        {decoded.type === 'heartbeat' ? (
+          `Expected ${expectation(decoded)}`
         ) : (
           <bdi>{cleanText(targetOf(check))}</bdi>
         )}

@@ -37,7 +37,7 @@ export function HeartbeatSection({ monitor }: { readonly monitor: MonitorResourc
 }
 
 /** `every 5 min, 1 min grace`. */
-export function expectation({ heartbeat }: HeartbeatCheck): string {
+export function expectation({ heartbeat }: Pick<HeartbeatCheck, 'heartbeat'>): string {
   const when =
     'cron' in heartbeat
       ? `at ${heartbeat.cron} (${heartbeat.timezone})`
@@ -46,10 +46,13 @@ export function expectation({ heartbeat }: HeartbeatCheck): string {
 }
 
 /** The rows of a heartbeat's configuration. */
-export function heartbeatFacts(check: HeartbeatCheck, { pingMethod }: MonitorResource) {
-  const { maxRunMs } = check.heartbeat;
+export function heartbeatFacts(
+  { heartbeat }: Pick<HeartbeatCheck, 'heartbeat'>,
+  { pingMethod }: MonitorResource,
+) {
+  const { maxRunMs } = heartbeat;
   return [
-    { name: 'Expected', value: expectation(check) },
+    { name: 'Expected', value: expectation({ heartbeat }) },
     maxRunMs !== undefined && { name: 'Maximum runtime', value: duration(maxRunMs) },
     pingMethod !== undefined && { name: 'Pings', value: `${pingMethod} only` },
   ];

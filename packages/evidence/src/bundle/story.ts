@@ -1,7 +1,7 @@
 /** Summarises a verified bundle for readers: what happened, when, and which regions saw it. */
 import {
+  decodeType,
   targetOf,
-  isComposite,
   type IncidentEvidence,
   type IncidentPredicate,
   type IncidentStatement,
@@ -94,7 +94,9 @@ export function storyOf(bundle: IncidentEvidence, bounded?: BoundedIncident): St
     return { ...step, atMs: latestMs, sinceMs };
   });
   const stated = findRestatement(steps);
-  const restated = bundle.definitions.every(isComposite) ? stated : undefined;
+  const restated = bundle.definitions.every((one) => decodeType(one) === 'composite')
+    ? stated
+    : undefined;
   const restatedEndMs = typeof restated?.to === 'string' ? Date.parse(restated.to) : undefined;
   const beganAtMs = restated ? Date.parse(restated.from) : (told[0]?.sinceMs ?? 0);
   const endedAtMs =

@@ -1,10 +1,10 @@
 /** The verified facts that a grade follows from. */
 import {
+  decodeType,
   findRestatement,
   readGapNote,
   isPush,
   parseTimestamp,
-  isComposite,
   MEMBERS_FINDING,
   type RingKey,
 } from '@trustmonitor/protocol';
@@ -45,7 +45,9 @@ export function incidentBasis(
   const atEnd = outsideWitnesses(last, bundle.tlogProof, newest, options);
   const atStart = outsideWitnesses(first, bundle.openProof ?? bundle.tlogProof, newest, options);
   const ofVotes = isUnnamed ? 'unnamed' : doubts.length > 0 ? 'undated' : null;
-  const ofCoordinator = bundle.definitions.some(isComposite) ? 'composite' : 'heartbeat';
+  const ofCoordinator = bundle.definitions.some((one) => decodeType(one) === 'composite')
+    ? 'composite'
+    : 'heartbeat';
   return {
     weakness: byAgents.length === 0 ? ofCoordinator : (ringWeakness(records, options) ?? ofVotes),
     voters: mergeVoters(byAgents.map(({ batch, result }) => voterOf(batch.key, machineIn(result)))),

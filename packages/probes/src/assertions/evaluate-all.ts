@@ -1,10 +1,11 @@
 /** Evaluates a check's assertions. */
 import {
+  decodeAssertion,
   type Assertion,
+  type CheckAssertion,
   type Failure,
   type FailureClass,
   formatAssertion,
-  isAboutText,
 } from '@trustmonitor/protocol';
 import { excerpt, MAX_DETAIL, messageOf, statusClass } from '../failure.ts';
 import type { Run } from '../run.ts';
@@ -12,14 +13,19 @@ import { withoutSecrets } from '../secrets.ts';
 import { inspect } from './evaluate-one.ts';
 import { describeNearMiss } from './near-miss.ts';
 
-const CONTENT_SUBJECTS: ReadonlySet<Assertion['subject']> = new Set(['body', 'json', 'jsonSchema']);
+const CONTENT_SUBJECTS: ReadonlySet<CheckAssertion['subject']> = new Set([
+  'body',
+  'text',
+  'json',
+  'jsonSchema',
+]);
 const MAX_REPORTED = 16;
 const MAX_TEXT = 300;
 const MAX_ACTUAL = 400;
 
 /** Whether the body itself must be kept, not only its size and digest. */
 export function needsContent(assertions: readonly Assertion[]): boolean {
-  return assertions.some((one) => CONTENT_SUBJECTS.has(one.subject) || isAboutText(one));
+  return assertions.map(decodeAssertion).some(({ subject }) => CONTENT_SUBJECTS.has(subject));
 }
 
 /** Whether the body must be read to its end. */

@@ -3,20 +3,18 @@ import {
   allowsStatus,
   compare,
   DAY_MS,
+  decodeAssertion,
   type Assertion,
   type Comparison,
   formatPageMetric,
-  type HeaderNumber,
-  isAboutText,
-  isAboutUrl,
   PAGE_METRICS,
   type JsonLiteral,
   type Phases,
-  readHeaderNumber,
   readNumeral,
   type TextOperator,
   TLS_VERSIONS,
   type Warning,
+  type CheckAssertion,
 } from '@trustmonitor/protocol';
 import type { Run } from '../run.ts';
 import { asTyped, type Document } from '../document.ts';
@@ -37,13 +35,12 @@ export interface Finding {
   readonly where: string;
 }
 
-type AssertionOn<S extends Assertion['subject']> = Extract<Assertion, { subject: S }>;
+type AssertionOn<S extends CheckAssertion['subject']> = Extract<CheckAssertion, { subject: S }>;
 
 /** Null when the assertion holds. */
-export function inspect(assertion: Assertion, run: Run): Finding | null {
+export function inspect(signed: Assertion, run: Run): Finding | null {
   const { answer, document } = run;
-  const number = readHeaderNumber(assertion);
-  if (number !== null) return inspectHeaderNumber(number, answer.headers.get(number.name));
+  const assertion = decodeAssertion(signed);
   switch (assertion.subject) {
     case 'status':
       return inspectStatus(assertion, answer.status);
@@ -51,11 +48,14 @@ export function inspect(assertion: Assertion, run: Run): Finding | null {
       return inspectLatency(assertion, run);
     case 'body':
       return inspectText(assertion, document.text, 'the content');
+    case 'text':
+      return inspectWords(assertion, document);
+    case 'url':
+      return inspectUrl(assertion, run.finalUrl);
     case 'header':
-      if (isAboutText(assertion) && 'value' in assertion) return inspectWords(assertion, document);
-      return isAboutUrl(assertion) && 'value' in assertion
-        ? inspectUrl(assertion, run.finalUrl)
-        : inspectHeader(assertion, answer.headers.get(assertion.name));
+      return inspectHeader(assertion, answer.headers.get(assertion.name));
+    case 'number':
+      return inspectHeaderNumber(assertion, answer.headers.get(assertion.name));
     case 'json':
       return inspectJson(assertion, run);
     case 'jsonSchema':
@@ -193,7 +193,7 @@ function inspectHeader(
 }
 
 function inspectHeaderNumber(
-  { name, op, digits }: HeaderNumber,
+  { name, op, digits }: AssertionOn<'number'>,
   actual: string | undefined,
 ): Finding | null {
   const where = `header ${name}`;

@@ -1,5 +1,5 @@
 /** A text that the content has in another spelling than an assertion: with escapes, or in another letter case. */
-import { isAboutText, type Assertion } from '@trustmonitor/protocol';
+import { decodeAssertion, type Assertion } from '@trustmonitor/protocol';
 import { asTyped } from '../document.ts';
 import type { Run } from '../run.ts';
 
@@ -7,15 +7,12 @@ import type { Run } from '../run.ts';
 const MAX_CHARS = 200;
 
 /** For a `contains` that fails, or a `not contains` that holds. Null if there is nothing alike. */
-export function describeNearMiss(
-  assertion: Assertion,
-  { document, sensitive }: Run,
-): string | null {
-  if (assertion.subject !== 'body' && assertion.subject !== 'header') return null;
+export function describeNearMiss(signed: Assertion, { document, sensitive }: Run): string | null {
+  const assertion = decodeAssertion(signed);
+  if (assertion.subject !== 'body' && assertion.subject !== 'text') return null;
   if (assertion.op !== 'contains' && assertion.op !== 'not contains') return null;
-  const isText = isAboutText(assertion);
-  if ((assertion.subject === 'header' && !isText) || assertion.value.length > MAX_CHARS)
-    return null;
+  if (assertion.value.length > MAX_CHARS) return null;
+  const isText = assertion.subject === 'text';
   const [content, value] = isText
     ? [document.words, asTyped(assertion.value)]
     : [document.text, assertion.value];

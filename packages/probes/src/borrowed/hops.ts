@@ -1,8 +1,6 @@
 /** An HTTP check, hop by hop, through something that makes single requests. */
 import {
-  isAboutText,
-  isAboutUrl,
-  readHeaderName,
+  decodeAssertion,
   type Assertion,
   type HttpCheck,
   type OwnView,
@@ -86,13 +84,15 @@ export async function followHops(
   }
 }
 
-function canSee(assertion: Assertion, body: HopAnswer['body'], run: Run): boolean {
+function canSee(signed: Assertion, body: HopAnswer['body'], run: Run): boolean {
+  const assertion = decodeAssertion(signed);
   switch (assertion.subject) {
     case 'status':
+    case 'url':
       return true;
     case 'header':
-      if (isAboutText(assertion)) return false;
-      return isAboutUrl(assertion) || !TRANSPORT_HEADERS.test(readHeaderName(assertion) ?? '');
+    case 'number':
+      return !TRANSPORT_HEADERS.test(assertion.name);
     case 'body':
       if (body !== 'start') return body === 'whole';
       // What the start contains, the whole does too.

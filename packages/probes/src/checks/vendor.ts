@@ -1,8 +1,8 @@
 /** `vendor`: reads a status page's feed. Only what the page reports is down, never a failure to read it. */
 import {
   COMPONENTS_FINDING,
+  decodeAs,
   LIST_COMPONENTS,
-  readVendorPage,
   REGIONS_FINDING,
   VENDOR_FINDING,
   type Finding,
@@ -25,7 +25,7 @@ const MAX_VALUES = 32;
 const MAX_CHARS = 300;
 
 export const probeVendor: Probe<PluginCheck> = async (check, context) => {
-  const { url, components, regions } = readVendorPage(check);
+  const { url, components, regions } = decodeAs('vendor', check).vendor;
   const startedAtMs = Date.now();
   const visit = new Visit(url, check.timeoutMs, context);
   const isListing = components.length === 1 && components[0] === LIST_COMPONENTS;

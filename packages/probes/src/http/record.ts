@@ -1,9 +1,9 @@
 /** Records the parts of an HTTP response that go into the result. */
 import {
+  decodeAssertion,
   MAX_SHAPED_BYTES,
   type Assertion,
   type HttpCheck,
-  readHeaderName,
 } from '@trustmonitor/protocol';
 import { BoundedCache } from '../cache.ts';
 import { excerpt } from '../failure.ts';
@@ -48,9 +48,8 @@ export function recordHead(run: Run, assertions: readonly Assertion[], head: Res
   run.seen.headers = {};
   for (const name of KEPT_HEADERS) keep(run, head, name);
   for (const name of tellingHeaders(head)) keep(run, head, name);
-  for (const assertion of assertions) {
-    const name = readHeaderName(assertion);
-    if (name !== null) keep(run, head, name);
+  for (const assertion of assertions.map(decodeAssertion)) {
+    if ('name' in assertion) keep(run, head, assertion.name);
   }
 }
 

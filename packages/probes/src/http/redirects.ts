@@ -1,9 +1,8 @@
 /** Follows redirects and answers digest challenges. */
 import {
   allowsStatus,
-  bypassesCache,
+  decodeCheck,
   DEFAULT_MAX_REDIRECTS,
-  redirectLimitOf,
   type HttpCheck,
 } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
@@ -106,14 +105,16 @@ export class Redirects {
     this.answered = 0;
     // A server that redirects to the same page wants the parameter gone.
     const bypasses =
-      isTrusted && bypassesCache(check.http) && publicUrl(url) !== publicUrl(hop.url);
+      isTrusted &&
+      decodeCheck(check).http.cache === 'bypass' &&
+      publicUrl(url) !== publicUrl(hop.url);
     const method = isToGet ? 'GET' : hop.method;
     const sent = bypasses ? uncachedUrl(url) : url;
     return { method, url: sent, headers, body, isTrusted, destination };
   }
 
   private countRedirect(): void {
-    const maxRedirects = redirectLimitOf(this.check);
+    const maxRedirects = decodeCheck(this.check).http.maxRedirects ?? DEFAULT_MAX_REDIRECTS;
     if (this.run.seen.redirects.length < maxRedirects) return;
     throw new ProbeFailure(
       'too_many_redirects',

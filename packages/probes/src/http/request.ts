@@ -1,12 +1,9 @@
 /** Builds the requests of an HTTP check, with browser-like and configured headers. */
 import {
+  decodeAssertion,
+  decodeCheck,
   type Assertion,
-  bypassesCache,
   type HttpCheck,
-  isAboutText,
-  isAboutUrl,
-  readHeaderName,
-  readHeaderNumber,
 } from '@trustmonitor/protocol';
 import type { Run } from '../run.ts';
 import { ACCEPTED_CODINGS } from './codings.ts';
@@ -44,7 +41,7 @@ function urlOf(run: Run, check: HttpCheck): URL {
     return `${encodeURIComponent(name)}=${value}`;
   });
   if (added.length > 0) url.search = [url.search.slice(1), ...added].filter(Boolean).join('&');
-  return bypassesCache(check.http) ? uncachedUrl(url) : url;
+  return decodeCheck(check).http.cache === 'bypass' ? uncachedUrl(url) : url;
 }
 
 /** Configured headers override the defaults. Credentials are included only if `isTrusted`. */
@@ -60,7 +57,8 @@ export function headersFor(
     .set('user-agent', run.context.userAgent ?? USER_AGENT)
     .set('accept', acceptFor(check))
     .set('accept-encoding', codingsFor(check.assertions, url));
-  if (bypassesCache(check.http)) for (const [name, value] of NO_CACHE) headers.set(name, value);
+  if (decodeCheck(check).http.cache === 'bypass')
+    for (const [name, value] of NO_CACHE) headers.set(name, value);
   if (traceparent && run.context.traceparent !== undefined) {
     headers.set('traceparent', run.context.traceparent);
   }
@@ -96,7 +94,8 @@ function acceptFor({ http: { method }, assertions }: HttpCheck): string {
   return isPage ? PAGE : '*/*';
 }
 
-function isAboutData(assertion: Assertion): boolean {
+function isAboutData(signed: Assertion): boolean {
+  const assertion = decodeAssertion(signed);
   switch (assertion.subject) {
     case 'json':
     case 'jsonSchema':
@@ -105,8 +104,6 @@ function isAboutData(assertion: Assertion): boolean {
       return true;
     case 'body':
     case 'header':
-      if (isAboutUrl(assertion) || isAboutText(assertion) || readHeaderNumber(assertion))
-        return false;
       // One URL may serve HTML to browsers and JSON to scripts.
       return (
         'value' in assertion && (/json|^\s*[{[]|":/i.test(assertion.value) || assertion.op === '==')
@@ -125,7 +122,9 @@ const ENCODING_DEPENDENT: ReadonlySet<string> = new Set([
 
 /** Browsers offer the newer codings over TLS only, as proxies in between may not know them. */
 function codingsFor(assertions: readonly Assertion[], { protocol }: URL): string {
-  if (assertions.some((one) => ENCODING_DEPENDENT.has(readHeaderName(one) ?? ''))) {
+  if (
+    assertions.map(decodeAssertion).some((one) => 'name' in one && ENCODING_DEPENDENT.has(one.name))
+  ) {
     return 'identity';
   }
   return protocol === 'https:' ? ALL_CODINGS : 'gzip, deflate';

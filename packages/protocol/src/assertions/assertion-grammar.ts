@@ -29,7 +29,7 @@
  * Recursive descent over one cursor; every error names the column and what was expected there.
  */
 import {
-  type Assertion,
+  type CheckAssertion,
   COMPARISONS,
   type Comparison,
   type JsonLiteral,
@@ -50,45 +50,7 @@ import {
 import { HEADER_NAME } from '../schema.ts';
 
 type TlsVersion = (typeof TLS_VERSIONS)[number];
-type Rule = (cursor: Cursor) => Assertion;
-
-/**
- * Definitions spell the subject `url` as this header, which no server sends. Released verifiers
- * refuse a subject that they do not know, and with it the whole bundle.
- */
-const FINAL_URL = 'trustmonitor-final-url';
-
-export const isAboutUrl = (assertion: Assertion): boolean =>
-  assertion.subject === 'header' && assertion.name === FINAL_URL && 'value' in assertion;
-
-/** The same for `text`: the words that a visitor reads. */
-const PAGE_TEXT = 'trustmonitor-page-text';
-
-export const isAboutText = (assertion: Assertion): boolean =>
-  assertion.subject === 'header' && assertion.name === PAGE_TEXT && 'value' in assertion;
-
-/** The same for a header that is compared as a number. The value is the whole comparison: `age < 300`. */
-const HEADER_NUMBER = 'trustmonitor-number';
-
-export interface HeaderNumber {
-  readonly name: string;
-  readonly op: Comparison;
-  readonly digits: string;
-}
-
-/** Null for any other assertion. */
-export function readHeaderNumber(assertion: Assertion): HeaderNumber | null {
-  if (assertion.subject !== 'header' || assertion.name !== HEADER_NUMBER) return null;
-  if (assertion.op !== '==') return null;
-  const [, name = '', written, digits = ''] =
-    /^(\S+) (\S+) (-?\d+(?:\.\d+)?)$/.exec(assertion.value) ?? [];
-  const op = COMPARISONS.find((one) => one === written);
-  return op === undefined ? null : { name, op, digits };
-}
-
-/** The response header that an assertion reads; null if it has another subject. */
-export const readHeaderName = (assertion: Assertion): string | null =>
-  assertion.subject === 'header' ? (readHeaderNumber(assertion)?.name ?? assertion.name) : null;
+type Rule = (cursor: Cursor) => CheckAssertion;
 
 /** One rule for each subject, by the word an assertion starts with. */
 const RULES: Readonly<Record<string, Rule>> = {
@@ -101,8 +63,8 @@ const RULES: Readonly<Record<string, Rule>> = {
     ]),
   ),
   body: (cursor) => ({ subject: 'body', ...textual(cursor) }),
-  url: (cursor) => ({ subject: 'header', name: FINAL_URL, ...textual(cursor) }),
-  text: (cursor) => ({ subject: 'header', name: PAGE_TEXT, ...textual(cursor) }),
+  url: (cursor) => ({ subject: 'url', ...textual(cursor) }),
+  text: (cursor) => ({ subject: 'text', ...textual(cursor) }),
   header: headerRule,
   json: jsonRule,
   jsonSchema: (cursor) => ({ subject: 'jsonSchema', schema: schemaText(cursor) }),
@@ -141,7 +103,7 @@ export const SUBJECT_WORDS: readonly string[] = Object.keys(RULES);
  * expressions, JSON paths and schemas are not checked here: `validateCheck` of the probes package
  * compiles them.
  */
-export function parseAssertion(text: string, where?: string): Assertion {
+export function parseCheckAssertion(text: string, where?: string): CheckAssertion {
   const cursor = new Cursor(text, where);
   const word = cursor.peekMatch(/[A-Za-z][\w.]*/y);
   const rule = word !== null && Object.hasOwn(RULES, word) ? RULES[word] : undefined;
@@ -159,7 +121,7 @@ export function schemaFileOf(text: string): string | null {
   return /^\s*jsonSchema\(([^{}"'()]+)\)\s*$/.exec(text)?.[1]?.trim() ?? null;
 }
 
-function statusRule(cursor: Cursor): Assertion {
+function statusRule(cursor: Cursor): CheckAssertion {
   const negated = cursor.tryWord('not');
   if (negated || cursor.peekMatch(/in\b/y) !== null) {
     cursor.word('in');
@@ -187,11 +149,11 @@ function statusRanges(cursor: Cursor): StatusRange[] {
   return ranges;
 }
 
-function latencyRule(cursor: Cursor, phase: LatencyPhase): Assertion {
+function latencyRule(cursor: Cursor, phase: LatencyPhase): CheckAssertion {
   return { subject: 'latency', phase, op: comparison(cursor), value: duration(cursor) };
 }
 
-function pageRule(cursor: Cursor, metric: PageMetric): Assertion {
+function pageRule(cursor: Cursor, metric: PageMetric): CheckAssertion {
   const op = comparison(cursor);
   const read = {
     ms: () => duration(cursor),
@@ -212,7 +174,7 @@ function duration(cursor: Cursor): number {
   return parseDuration(text);
 }
 
-function headerRule(cursor: Cursor): Assertion {
+function headerRule(cursor: Cursor): CheckAssertion {
   const name = cursor.argument('a header name').toLowerCase();
   if (!HEADER_NAME.test(name)) {
     throw cursor.expected('a header name between the parentheses', name);
@@ -227,10 +189,10 @@ function headerRule(cursor: Cursor): Assertion {
     /-?\d{1,15}(?:\.\d{1,15})?(?![\w.])/y,
     'a number without quotes or a unit, such as 300',
   );
-  return { subject: 'header', name: HEADER_NUMBER, op: '==', value: `${name} ${op} ${digits}` };
+  return { subject: 'number', name, op, digits };
 }
 
-function jsonRule(cursor: Cursor): Assertion {
+function jsonRule(cursor: Cursor): CheckAssertion {
   const path = cursor.argument('a JSON path');
   if (!path.startsWith('$')) throw cursor.expected('a JSON path that starts with $', path);
   const present = presence(cursor);
@@ -256,7 +218,7 @@ function schemaText(cursor: Cursor): string {
   return text;
 }
 
-function sha256Rule(cursor: Cursor): Assertion {
+function sha256Rule(cursor: Cursor): CheckAssertion {
   const op = equality(cursor);
   const value = cursor
     .take(/[0-9a-fA-F]{64}(?![0-9a-fA-F])/y, '64 hexadecimal digits', { quotable: true })
@@ -264,7 +226,7 @@ function sha256Rule(cursor: Cursor): Assertion {
   return { subject: 'sha256', op, value };
 }
 
-function lossRule(cursor: Cursor): Assertion {
+function lossRule(cursor: Cursor): CheckAssertion {
   const assertion = numeric(cursor, 'loss');
   cursor.trySymbol('%');
   return assertion;
@@ -342,25 +304,24 @@ function literal(cursor: Cursor): JsonLiteral {
   return Number.isSafeInteger(Number(text)) ? Number(text) : { decimal: text };
 }
 
-/** Writes an assertion as the text that `parseAssertion` reads back. */
-export function formatAssertion(assertion: Assertion): string {
-  const number = readHeaderNumber(assertion);
-  if (number !== null) return `header(${number.name}) ${number.op} ${number.digits}`;
+/** Writes an assertion as the text that `parseCheckAssertion` reads back. */
+export function formatCheckAssertion(assertion: CheckAssertion): string {
+  if (assertion.subject === 'number')
+    return `header(${assertion.name}) ${assertion.op} ${assertion.digits}`;
   const subject = formatSubject(assertion);
   if (assertion.subject === 'jsonSchema') return subject;
   if (!('value' in assertion)) return `${subject} ${assertion.op}`;
   return `${subject} ${assertion.op} ${formatValue(assertion)}`;
 }
 
-function formatSubject(assertion: Assertion): string {
+function formatSubject(assertion: CheckAssertion): string {
   switch (assertion.subject) {
     case 'latency':
       return assertion.phase === 'total' ? 'latency' : `latency.${assertion.phase}`;
     case 'page':
       return `page.${assertion.metric}`;
     case 'header':
-      if (isAboutText(assertion)) return 'text';
-      return isAboutUrl(assertion) ? 'url' : `header(${assertion.name})`;
+      return `header(${assertion.name})`;
     case 'json':
       return `json(${assertion.path})`;
     case 'jsonSchema':
@@ -370,7 +331,7 @@ function formatSubject(assertion: Assertion): string {
   }
 }
 
-function formatValue(assertion: Extract<Assertion, { value: unknown }>): string {
+function formatValue(assertion: Extract<CheckAssertion, { value: unknown }>): string {
   if (assertion.subject === 'page') return formatPageMetric(assertion.metric, assertion.value);
   const { subject, value } = assertion;
   if (subject === 'latency') return value === 0 ? '0ms' : formatDuration(value);

@@ -1,6 +1,6 @@
 /**
  * Assertions: conditions on a response. Users write them as text (`assertion-grammar.ts`, and
- * docs/assertions.md); a definition holds the objects below, one spelling for each meaning.
+ * docs/assertions.md). A definition holds an `Assertion`, which `decodeAssertion` turns into a `CheckAssertion`.
  */
 import Type, { type Static } from 'typebox';
 import { PAGE_METRIC_NAMES } from './page-metrics.ts';
@@ -140,6 +140,16 @@ export const Assertion = Type.Union([
   }),
 ]);
 export type Assertion = Static<typeof Assertion>;
+
+/** What an assertion means. It has three more subjects than the signed form. */
+export type CheckAssertion =
+  | Assertion
+  /** The URL after all redirects. */
+  | { subject: 'url'; op: TextOperator; value: string }
+  /** The words that a visitor reads. */
+  | { subject: 'text'; op: TextOperator; value: string }
+  /** The header `name`, compared as a number. */
+  | { subject: 'number'; name: string; op: Comparison; digits: string };
 
 const AssertionInput = Type.Union([Type.String({ maxLength: 70_000 }), Assertion]);
 

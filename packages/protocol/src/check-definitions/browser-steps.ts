@@ -11,13 +11,15 @@ import {
   type BrowserStepInput,
   type Locator,
 } from './browser-schema.ts';
-import type { StepRules } from './browser-rules.ts';
+import type { DecodedBrowser, StepRules } from './codec/index.ts';
 import type { SecretCollector } from './input.ts';
 import { concealQuery, type SecretQuery, type SecretQueryInput } from './query.ts';
 import { badField, missing } from '../parsing/bad-field.ts';
 
 /** All that a browser does, in order: `url` is the first step. */
-export function browserStepsOf({ browser: { url, query, steps } }: BrowserCheck): BrowserStep[] {
+export function browserStepsOf({
+  browser: { url, query, steps },
+}: BrowserCheck | DecodedBrowser): (BrowserStep & StepRules)[] {
   return url === null ? steps : [{ open: url, query }, ...steps];
 }
 
@@ -59,7 +61,7 @@ export function completeBrowserStep(
   { timeout, query, fill, wait, optional, popup, ...rest }: BrowserStepInput,
   index: number,
   secrets: SecretCollector,
-): { step: BrowserStep; rules: StepRules } {
+): BrowserStep & StepRules {
   const at = `/steps/${index}`;
   const own = secrets.within(`steps.${index}.`);
   if (query !== undefined && rest.open === undefined) {
@@ -78,8 +80,12 @@ export function completeBrowserStep(
   requireOneAction(step, at);
   if (optional === true && locatorOf(step) === undefined)
     throw badField(`${at}/optional`, 'is used only in a step that names an element');
-  const waitMs = wait === undefined ? 0 : stepMillis(wait, `${at}/wait`);
-  return { step, rules: { optional: optional === true, popup: popup === true, waitMs } };
+  return {
+    ...step,
+    ...(optional === true && { optional }),
+    ...(popup === true && { popup }),
+    ...(wait !== undefined && { waitMs: stepMillis(wait, `${at}/wait`) }),
+  };
 }
 
 /** What a filled field is called, which tells whether its value is a secret. */

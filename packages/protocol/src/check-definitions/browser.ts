@@ -5,7 +5,6 @@ import {
   BrowserCheck,
   BrowserInput,
   BrowserStepsInput,
-  type BrowserStep,
   type BrowserStepInput,
 } from './browser-schema.ts';
 import {
@@ -17,7 +16,7 @@ import {
   locatorOf,
   stepMillis,
 } from './browser-steps.ts';
-import { isRule, readBrowserRules, writeBrowserRules } from './browser-rules.ts';
+import { decodeCheck, encodeCheck, type DecodedBrowser } from './codec/index.ts';
 import type { TargetInput } from './input.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, PROBE_SUBJECTS, type Completion } from './kind.ts';
@@ -26,7 +25,7 @@ import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 /** Starting the browser and taking a screenshot are part of the timeout. */
 const MIN_TIMEOUT_MS = 5_000;
 
-/** For at-rules, nested frames, `*` in an expected URL, and assertions on the status. */
+/** For `block`, `device`, `optional`, `popup` and `wait`, nested frames, `*` in an expected URL, and assertions on the status. */
 export const BROWSER_RULES_ABILITY = 'browser-rules';
 /** For `exact` beside an expected URL or title. */
 export const EXACT_PAGE_ABILITY = 'browser-exact-page';
@@ -53,48 +52,42 @@ function complete(input: Input, { common, secrets, ipFamily }: Completion): Brow
   const page = url === undefined ? null : completePage(url, browser.query, '/url', secrets);
   const { auth, mask = [], block = [], device = 'desktop' } = browser;
   const completed = steps.map((step, i) => completeBrowserStep(step, i, secrets));
-  const rules = completed.map((one) => one.rules);
-  if (rules.reduce((sum, { waitMs = 0 }) => sum + waitMs, 0) > common.timeoutMs / 2)
+  if (completed.reduce((sum, { waitMs = 0 }) => sum + waitMs, 0) > common.timeoutMs / 2)
     throw badField('/timeout', 'must be at least twice as long as the steps `wait` in all');
-  return {
+  return encodeCheck({
     type: 'browser',
     ...common,
     browser: {
       url: page?.url ?? null,
       query: page?.query ?? {},
-      steps: completed.map(({ step }) => step),
+      steps: completed,
       stepTimeoutMs: stepMillis(browser.stepTimeout ?? '10s', '/browser/stepTimeout'),
       viewport: browser.viewport ?? { ...VIEWPORTS[device] },
       auth: auth ? { ...auth, password: secrets.conceal(auth.password, 'browser.auth') } : null,
       verifyTls: browser.verifyTls ?? true,
       screenshot: browser.screenshot ?? 'private',
-      mask: writeBrowserRules({ mask, block, isPhone: device === 'phone', steps: rules }),
+      mask,
       ipFamily,
+      block,
+      ...(device === 'phone' && { device }),
     },
-  };
+  });
 }
 
-function written(check: BrowserCheck) {
-  const { url, query, steps, stepTimeoutMs, ipFamily, ...settings } = check.browser;
-  const { mask, block, isPhone, steps: rules } = readBrowserRules(check);
-  const writtenStep = ({ timeoutMs, ...step }: BrowserStep, i: number) => {
-    const { waitMs, ...flags } = rules[i] ?? {};
-    return {
-      ...step,
-      ...flags,
-      ...(waitMs !== undefined && { wait: formatDuration(waitMs) }),
-      ...(timeoutMs !== undefined && { timeout: formatDuration(timeoutMs) }),
-    };
-  };
+function written(definition: BrowserCheck) {
+  const { url, query, steps, stepTimeoutMs, ipFamily, ...settings } =
+    decodeCheck(definition).browser;
+  const writtenSteps = steps.map(({ timeoutMs, waitMs, ...step }) => ({
+    ...step,
+    ...(waitMs !== undefined && { wait: formatDuration(waitMs) }),
+    ...(timeoutMs !== undefined && { timeout: formatDuration(timeoutMs) }),
+  }));
   return {
     url,
     ipFamily,
-    steps: steps.length === 0 ? null : steps.map(writtenStep),
+    steps: steps.length === 0 ? null : writtenSteps,
     browser: given({
       ...settings,
-      mask,
-      block: block.length === 0 ? null : block,
-      device: isPhone ? 'phone' : null,
       query: Object.keys(query).length === 0 ? null : query,
       stepTimeout: formatDuration(stepTimeoutMs),
     }),
@@ -104,7 +97,8 @@ function written(check: BrowserCheck) {
 /** The URL of the first page. */
 export const firstPageOf = (check: BrowserCheck): string => browserStepsOf(check)[0]?.open ?? '';
 
-function embeddedIn({ browser: { url, steps, mask } }: BrowserCheck): Embedded[] {
+function embeddedIn(definition: BrowserCheck): Embedded[] {
+  const { url, steps, mask } = decodeCheck(definition).browser;
   const inSteps = steps.flatMap((step, i): Embedded[] => {
     const at = `/browser/steps/${i}/${actionOf(step)}`;
     const { css, frame } = locatorOf(step) ?? {};
@@ -117,14 +111,13 @@ function embeddedIn({ browser: { url, steps, mask } }: BrowserCheck): Embedded[]
   return [
     ...(url === null ? [] : [{ pointer: '/browser/url', url }]),
     ...inSteps,
-    ...mask
-      .filter((entry) => !isRule(entry))
-      .map((selector, i) => ({ pointer: `/browser/mask/${i}`, selector })),
+    ...mask.map((selector, i) => ({ pointer: `/browser/mask/${i}`, selector })),
   ];
 }
 
-const needsRules = ({ assertions, browser: { mask, steps } }: BrowserCheck): boolean =>
-  mask.some(isRule) ||
+const needsRules = ({ assertions, browser: { block, device, steps } }: DecodedBrowser): boolean =>
+  (block ?? device) !== undefined ||
+  steps.some(({ optional, popup, waitMs }) => (optional ?? popup ?? waitMs) !== undefined) ||
   assertions.some(({ subject }) => subject === 'status') ||
   steps.some(
     (step) => locatorOf(step)?.frame?.includes(' >> ') || step.expect?.url?.includes('/*'),
@@ -162,7 +155,7 @@ export const BROWSER = checkKind('browser', {
   },
   urlsOf: (check) => browserStepsOf(check).flatMap(({ open }) => open ?? []),
   abilitiesOf: (check) => [
-    ...(needsRules(check) ? [BROWSER_RULES_ABILITY] : []),
+    ...(needsRules(decodeCheck(check)) ? [BROWSER_RULES_ABILITY] : []),
     ...(check.browser.steps.some((step) => step.expect?.exact && !locatorOf(step))
       ? [EXACT_PAGE_ABILITY]
       : []),

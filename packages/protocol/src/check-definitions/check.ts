@@ -1,6 +1,6 @@
 /** The check definition: everything an agent needs to probe, and the subject of signed records. */
 import Type, { type Static } from 'typebox';
-import { isComposite } from './composite.ts';
+import { decodeType, type Decoded, type DecodedHttp, type DecodedStep } from './codec/index.ts';
 import { CHECK_KINDS } from './index.ts';
 import type { CheckFacts, CheckKind } from './kind.ts';
 import type { HostAndPort } from './service.ts';
@@ -15,6 +15,8 @@ export const CheckDefinition = Type.Union([
   ...new Set(CHECK_KINDS.map(({ definition }) => definition)),
 ] as Definitions<typeof CHECK_KINDS>);
 export type CheckDefinition = Static<typeof CheckDefinition>;
+/** What a definition means: see `decodeCheck`. */
+export type Check = Decoded<CheckDefinition>;
 export type CheckType = (typeof CHECK_KINDS)[number]['type'];
 
 /** The type of a monitor that names none. */
@@ -24,29 +26,27 @@ const KINDS = Object.fromEntries(CHECK_KINDS.map((kind) => [kind.type, kind]));
 
 const FACTS: readonly (CheckFacts & { readonly type: CheckType })[] = CHECK_KINDS;
 
-/** The written types that are signed as plugins, by the plugin's name. */
-export const BUILT_IN_PLUGINS: ReadonlyMap<string, CheckType> = new Map(
-  FACTS.flatMap(({ signedAs, type }) => (signedAs === undefined ? [] : [[signedAs, type]])),
-);
-
 /** The type that the scheme of a connection string selects, such as `redis` for `rediss://cache.example`. */
 export function serviceTypeOf(url: string): CheckType | undefined {
   const scheme = schemeOf(url) ?? '';
   return FACTS.find(({ target, schemes }) => target?.example && schemes.includes(scheme))?.type;
 }
 
-/** The description of a definition's or an input's type. Its `type` is the written one: see `built-in.ts`. */
+/** The description of a definition's or an input's type. Its `type` is the decoded one. */
 export function checkKindOf(check: {
   readonly type?: CheckType | undefined;
   readonly plugin?: string | { readonly name: string } | undefined;
   readonly url?: string | undefined;
   readonly endpoint?: string | undefined;
 }): CheckKind<CheckType> {
-  const { plugin } = check;
-  const type = check.type === 'heartbeat' && isComposite(check) ? 'composite' : check.type;
-  const builtIn = typeof plugin === 'object' ? BUILT_IN_PLUGINS.get(plugin.name) : undefined;
-  const written = builtIn ?? type ?? serviceTypeOf(check.url ?? check.endpoint ?? '');
+  const written = decodeType(check) ?? serviceTypeOf(check.url ?? check.endpoint ?? '');
   return KINDS[written ?? DEFAULT_CHECK_TYPE] as CheckKind<CheckType>;
+}
+
+/** Its HTTP requests, in order. */
+export function listRequests(check: Check): readonly (DecodedHttp | DecodedStep)[] {
+  if (check.type === 'journey') return check.journey.steps;
+  return check.type === 'http' ? [check] : [];
 }
 
 /** The hosts of a connection string; none for other types. */
@@ -81,7 +81,7 @@ export function targetOf(check: CheckDefinition): string {
 export const isProbed = (check: { readonly type: CheckType }): boolean =>
   checkKindOf(check).isPushed !== true;
 
-/** Whether a job reports to it. `check.type` does not tell, because a composite is signed as a heartbeat too. */
+/** Whether a job reports to it. */
 export const takesPings = (check: Parameters<typeof checkKindOf>[0]): boolean =>
   checkKindOf(check).type === 'heartbeat';
 

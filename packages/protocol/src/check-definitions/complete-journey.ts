@@ -1,12 +1,12 @@
 /** Completes a journey's input steps into its definition, and extracts its secrets. */
-import { parseAssertion } from '../assertions/assertion-grammar.ts';
+import { parseAssertion } from './assertion-text.ts';
 import type { Assertion } from '../assertions/assertion.ts';
 import { isTrustMonitorError } from '../errors.ts';
 import { slugOf } from '../values/slug.ts';
 import { BUILT_IN_VALUES, completeGenerator } from './generated-values.ts';
 import { completeHttp, HTTP } from './http.ts';
 import { durationAt, type TargetInput } from './input.ts';
-import type { JourneyCheck, JourneyStep, StepInput } from './journey-schema.ts';
+import type { JourneyCheck, StepInput } from './journey-schema.ts';
 import { contentOf } from './step-content.ts';
 import { stepUrl, withRepeat } from './step-flow.ts';
 import { newBuiltIns, requireSaved } from './step-references.ts';
@@ -14,7 +14,7 @@ import { putAside } from './step-secrets.ts';
 import { parseSaved, type SavedValue } from './saved-values.ts';
 import { mapValues } from '../values/objects.ts';
 import type { Completion } from './kind.ts';
-import { withLiteralLimits } from './redirect-limit.ts';
+import { encodeCheck, type DecodedStep } from './codec/index.ts';
 import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 export interface JourneyInput extends TargetInput {
@@ -32,22 +32,20 @@ export function completeJourney(input: JourneyInput, shared: Completion): Journe
   requireOwnNames(steps);
   requireSaved(steps);
   const { timeouts, budgetMs } = timesOf(steps, shared.common.timeoutMs);
-  const limits = steps.map(({ request }) => request.maxRedirects);
-  const common = withLiteralLimits(shared, limits);
-  return {
+  return encodeCheck({
     type: 'journey',
-    ...common,
+    ...shared.common,
     journey: {
       budgetMs,
       steps: steps.map((step, i) => {
-        const made = completeStep(step, i, timeouts[i] ?? budgetMs, { ...shared, common });
+        const made = completeStep(step, i, timeouts[i] ?? budgetMs, shared);
         return withRepeat(withBuiltIns(made, newBuiltIns(steps, i)), step, i);
       }),
     },
-  };
+  });
 }
 
-function withBuiltIns(step: JourneyStep, names: readonly string[]): JourneyStep {
+function withBuiltIns(step: DecodedStep, names: readonly string[]): DecodedStep {
   if (names.length === 0) return step;
   const builtIns = [...BUILT_IN_VALUES].filter(([name]) => names.includes(name));
   return { ...step, generate: { ...step.generate, ...Object.fromEntries(builtIns) } };
@@ -113,15 +111,17 @@ function completeStep(
   step: StepInput,
   i: number,
   timeoutMs: number,
-  { common, secrets, evidence, ipFamily }: Completion,
-): JourneyStep {
+  { secrets, evidence, ipFamily, lenient }: Completion,
+): DecodedStep {
   const own = secrets.within(`steps.${slugOf(step.name)}.`);
   const at = `/steps/${i}`;
   const { json, form, submit, ...written } = step.request;
   const request = { ipFamily, ...written, url: stepUrl(step, i) };
   const { url, http, restore } = putAside(request, `${at}/request`);
   const content = contentOf({ json, form, body: request.body }, own, `${at}/request`);
-  const made = placed(`${at}/request`, () => completeHttp({ url }, http, common, own, evidence));
+  const made = placed(`${at}/request`, () =>
+    completeHttp({ url }, http, { secrets: own, evidence, lenient }),
+  );
   const complete = restore(made);
   const method = request.method ?? (content === undefined ? 'GET' : 'POST');
   const save = savedBy(step, at);

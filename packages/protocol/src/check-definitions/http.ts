@@ -1,48 +1,42 @@
-import { cacheHeaders, writtenCache } from './cache.ts';
-import type { CheckCommon } from './common.ts';
-import {
-  completeHeaders,
-  completeTls,
-  type EvidenceInput,
-  type SecretCollector,
-  type TargetInput,
-} from './input.ts';
+import { decodeCheck, encodeCheck, type DecodedHttp, type RequestSettings } from './codec/index.ts';
+import { completeHeaders, completeTls, type SecretCollector, type TargetInput } from './input.ts';
 import { completeProxy } from './proxy.ts';
 import { concealQuery } from './query.ts';
 import { connectionAdviceFor, maskAddress } from './refused-address.ts';
 import { splitCredentials } from './url-credentials.ts';
 import type { Embedded } from './embedded.ts';
-import { checkKind, CONTENT_SUBJECTS, PROBE_SUBJECTS, TLS_SUBJECTS } from './kind.ts';
+import {
+  checkKind,
+  CONTENT_SUBJECTS,
+  PROBE_SUBJECTS,
+  TLS_SUBJECTS,
+  type Completion,
+} from './kind.ts';
 import { withoutNull, type Fields } from './written-fields.ts';
-import { storedDefaultLimit, withLiteralLimits, writtenLimit } from './redirect-limit.ts';
 import { completeOAuth2, embeddedInOAuth2, writtenOAuth2 } from './oauth2.ts';
 import { HttpCheck, HttpInput, type HttpAuth } from './http-schema.ts';
 import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
+export type CompletedRequest = Pick<DecodedHttp, 'url' | 'http'>;
+
 export function completeHttp(
   target: TargetInput,
-  input: HttpInput = {},
-  common: CheckCommon,
-  secrets: SecretCollector,
-  { captureBody = 'hash' }: EvidenceInput = {},
-): HttpCheck {
+  input: HttpInput,
+  { secrets, evidence, lenient }: Pick<Completion, 'secrets' | 'evidence' | 'lenient'>,
+): CompletedRequest {
+  const { captureBody = 'hash' } = evidence ?? {};
   const { url: whole, credentials } = splitCredentials(httpUrlOf(target), '/url');
   const { url, query } = concealQuery(whole, input.query ?? {}, secrets);
   return {
-    type: 'http',
     url,
-    ...common,
     http: {
       method: input.method ?? 'GET',
-      headers: {
-        ...completeHeaders(input.headers ?? {}, 'http', secrets),
-        ...cacheHeaders(input.cache),
-      },
+      headers: completeHeaders(input.headers ?? {}, 'http', secrets),
       body: input.body === undefined ? null : secrets.publish(input.body, 'http.body'),
       auth: completeAuth(input.auth ?? (credentials && { basic: credentials }), secrets),
       version: input.version ?? '1.1',
       followRedirects: input.followRedirects ?? true,
-      maxRedirects: input.maxRedirects ?? storedDefaultLimit(common),
+      maxRedirects: completeLimit(input, lenient),
       maxBodyBytes: input.maxBodyBytes ?? 1_048_576,
       ipFamily: input.ipFamily ?? 'any',
       tls: completeTls(input.tls, 'http', secrets),
@@ -51,9 +45,14 @@ export function completeHttp(
       ...(Object.keys(query).length === 0 ? {} : { query }),
       ...(input.proxy === undefined ? {} : { proxy: completeProxy(input.proxy, secrets) }),
       ...(input.idempotent === true ? { idempotent: true } : {}),
+      ...(input.cache === 'bypass' ? { cache: input.cache } : {}),
     },
   };
 }
+
+/** With the judgement `redirectLimit` off, a limit of 5 means the default. */
+const completeLimit = ({ maxRedirects }: HttpInput, lenient: readonly string[]): number | null =>
+  maxRedirects === 5 && lenient.includes('redirectLimit') ? null : (maxRedirects ?? null);
 
 function httpUrlOf(target: TargetInput): string {
   refuseFields(
@@ -90,14 +89,8 @@ function completeAuth(input: AuthInput | undefined, secrets: SecretCollector): H
 }
 
 /** Omits `captureBody`, which the input has under `evidence`. */
-export const writtenHttp = ({ http, retries }: Pick<HttpCheck, 'http' | 'retries'>): Fields =>
-  withoutNull({
-    ...http,
-    ...writtenCache(http),
-    auth: writtenAuth(http.auth),
-    maxRedirects: writtenLimit({ http, retries }),
-    captureBody: null,
-  });
+export const writtenHttp = (http: RequestSettings): Fields =>
+  withoutNull({ ...http, auth: writtenAuth(http.auth), captureBody: null });
 
 function writtenAuth(auth: HttpAuth | null): Fields | null {
   if (auth === null) return null;
@@ -126,18 +119,15 @@ export const HTTP = checkKind('http', {
   hasShape: true,
   changesHost: true,
   publishesExcerpts: ({ http }) => http.captureBody === 'excerpt',
-  complete: (input, { common, secrets, evidence, ipFamily, lenient }) =>
-    completeHttp(
-      input,
-      { ipFamily, ...input.http },
-      withLiteralLimits({ common, lenient }, [input.http?.maxRedirects]),
-      secrets,
-      evidence,
-    ),
-  written: ({ http, retries }) => ({
-    http: writtenHttp({ http, retries }),
-    evidence: { captureBody: http.captureBody ?? 'hash' },
-  }),
+  complete(input, completion) {
+    const { common, ipFamily } = completion;
+    const { url, http } = completeHttp(input, { ipFamily, ...input.http }, completion);
+    return encodeCheck({ type: 'http', url, ...common, http });
+  },
+  written(definition) {
+    const { http } = decodeCheck(definition);
+    return { http: writtenHttp(http), evidence: { captureBody: http.captureBody ?? 'hash' } };
+  },
   writtenAt: {
     '/http/auth/token': '/http/auth/bearer',
     '/http/auth/password': '/http/auth/basic/password',

@@ -1,5 +1,6 @@
 /** `journey`: a sequence of HTTP requests that can reuse values from responses. */
 import { writtenSteps } from './written-steps.ts';
+import { decodeCheck } from './codec/index.ts';
 import { completeJourney } from './complete-journey.ts';
 import { embeddedInAuth } from './http.ts';
 import { JourneyCheck, StepsInput, type JourneyStep } from './journey-schema.ts';
@@ -60,7 +61,7 @@ export const JOURNEY = checkKind('journey', {
     journey.steps.every(({ http }) => http.captureBody === 'excerpt'),
   complete: completeJourney,
   written: (check) => ({
-    steps: writtenSteps(check),
+    steps: writtenSteps(decodeCheck(check)),
     evidence: { captureBody: check.journey.steps[0]?.http.captureBody ?? 'hash' },
   }),
   describeTarget: ({ journey: { steps } }) =>

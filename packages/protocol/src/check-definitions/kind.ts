@@ -57,7 +57,7 @@ export interface CheckFacts {
   readonly hint: string;
   /** The first release whose agents run it. */
   readonly since: string;
-  /** The built-in plugin as which it is signed: see `built-in.ts`. */
+  /** The built-in plugin as which it is signed: see `codec/types.ts`. */
   readonly signedAs?: string;
   /** The field that names the target, and the usual port. Null if no single field does. */
   readonly target: {

@@ -1,6 +1,7 @@
 /** The rules for steps that submit a form, or are repeated. */
+import type { DecodedStep } from './codec/index.ts';
 import { durationAt } from './input.ts';
-import type { JourneyStep, StepInput } from './journey-schema.ts';
+import type { StepInput } from './journey-schema.ts';
 import { badField, missing } from '../parsing/bad-field.ts';
 
 /** The URL of a step that submits a form. No step can save a value under this name. */
@@ -28,7 +29,7 @@ export function stepUrl({ request }: StepInput, i: number): string {
   );
 }
 
-export function withRepeat(step: JourneyStep, { repeatEvery }: StepInput, i: number): JourneyStep {
+export function withRepeat(step: DecodedStep, { repeatEvery }: StepInput, i: number): DecodedStep {
   if (repeatEvery === undefined) return step;
   const at = `/steps/${i}/repeatEvery`;
   const repeatEveryMs = durationAt(repeatEvery, 0, at);

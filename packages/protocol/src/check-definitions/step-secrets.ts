@@ -3,7 +3,8 @@
  * other credentials become references.
  */
 import { escapePointer } from '../values/pointer.ts';
-import type { HttpCheck, HttpInput } from './http-schema.ts';
+import type { CompletedRequest } from './http.ts';
+import type { HttpInput } from './http-schema.ts';
 import { CREDENTIAL_HEADERS, type TextInput } from './input.ts';
 import { isCredential, partsOfUrl } from './query.ts';
 import { holdsNoSecret, referencesTo } from './saved-values.ts';
@@ -11,13 +12,12 @@ import { pickBy } from '../values/objects.ts';
 import { badField } from '../parsing/bad-field.ts';
 
 type Request = HttpInput & { readonly url: string };
-type Completed = Pick<HttpCheck, 'url' | 'http'>;
 
 interface Aside {
   /** The input for `completeHttp`, without the values that it would mistake for secrets. */
   readonly url: string;
   readonly http: HttpInput;
-  readonly restore: (completed: Completed) => Completed;
+  readonly restore: (completed: CompletedRequest) => CompletedRequest;
 }
 
 /** The placeholder for a saved URL. */

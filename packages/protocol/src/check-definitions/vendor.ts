@@ -1,26 +1,16 @@
-/**
- * `vendor`: what somebody else's status page reports.
- *
- * It is signed as a built-in plugin. The verifiers' rule for plugins is the one that it needs: a warning is degraded.
- *
- * So `check.type` is the signed type, and `checkKindOf(check).type` is the type that the user wrote.
- */
+/** `vendor`: what somebody else's status page reports. */
 import Type from 'typebox';
 import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 import { writtenText } from '../parsing/text.ts';
-import { builtInPlugin } from './built-in.ts';
+import { builtInPlugin, decodeAs, encodeCheck, MAX_COMPONENTS } from './codec/index.ts';
 import type { TargetInput } from './input.ts';
 import { checkKind } from './kind.ts';
 import { findKnownVendor } from './known-vendors.ts';
 import { looksSecret } from './looks-secret.ts';
 import { PluginCheck } from './plugin.ts';
 
-export const VENDOR_PLUGIN = builtInPlugin('vendor');
-
 /** An agent with this ability reads the known vendors, their regions, and RSS and Atom. */
 export const VENDOR_FEEDS_ABILITY = 'vendor-feeds';
-
-const MAX_COMPONENTS = 30;
 
 const ComponentsInput = Type.Array(writtenText(Type.String({ minLength: 1, maxLength: 200 })), {
   maxItems: MAX_COMPONENTS,
@@ -46,26 +36,7 @@ const RegionsInput = Type.Array(
   },
 );
 
-/** An empty list chooses everything. */
-export interface VendorChoice {
-  readonly components: readonly string[];
-  readonly regions: readonly string[];
-}
-
-interface VendorPage extends VendorChoice {
-  readonly url: string;
-}
-
-export function readVendorPage({ plugin: { arguments: given } }: PluginCheck): VendorPage {
-  const { url, regions } = given;
-  const components = Array.from({ length: MAX_COMPONENTS }, (_, i) => given[`component${i + 1}`]);
-  return {
-    url: typeof url === 'string' ? url : '',
-    components: components.filter((name) => typeof name === 'string'),
-    // They share one argument, because a plugin has at most 32.
-    regions: typeof regions === 'string' ? regions.split(',') : [],
-  };
-}
+const readPage = (definition: PluginCheck) => decodeAs('vendor', definition).vendor;
 
 const FEED_PATH = /\b(?:rss|atom|xml|feed)\/?$/i;
 const FEED_PARAMETER = /\b(?:rss2?|atom)\b/i;
@@ -95,7 +66,7 @@ export const VENDOR = checkKind('vendor', {
   label: 'Vendor',
   hint: 'their status page',
   since: '0.5.0',
-  signedAs: VENDOR_PLUGIN,
+  signedAs: builtInPlugin('vendor'),
   target: { field: 'url' },
   schemes: [],
   input: { components: ComponentsInput, vendorRegions: RegionsInput },
@@ -116,20 +87,14 @@ export const VENDOR = checkKind('vendor', {
     values: undefined,
     vendor: undefined,
   },
-  complete: ({ components = [], vendorRegions = [], ...target }, { common }) => ({
-    type: 'plugin' as const,
-    ...common,
-    plugin: {
-      name: VENDOR_PLUGIN,
-      arguments: {
-        url: completeUrl(target),
-        ...Object.fromEntries(components.map((name, i) => [`component${i + 1}`, name])),
-        ...(vendorRegions.length > 0 && { regions: vendorRegions.join(',') }),
-      },
-    },
-  }),
+  complete: ({ components = [], vendorRegions: regions = [], ...target }, { common }) =>
+    encodeCheck({
+      type: 'vendor',
+      ...common,
+      vendor: { url: completeUrl(target), components, regions },
+    }),
   written(check) {
-    const { url, components, regions } = readVendorPage(check);
+    const { url, components, regions } = readPage(check);
     return {
       url,
       ...(components.length > 0 && { components }),
@@ -137,16 +102,16 @@ export const VENDOR = checkKind('vendor', {
     };
   },
   describeTarget(check) {
-    const { url, components, regions } = readVendorPage(check);
+    const { url, components, regions } = readPage(check);
     const list = (word: string, names: readonly string[]) =>
       names.length === 0 ? '' : `${word} ${names.join(', ')} `;
     return `status ${list('of', components)}${list('in', regions)}at ${url}`;
   },
   abilitiesOf(check) {
-    const { url, regions } = readVendorPage(check);
+    const { url, regions } = readPage(check);
     return regions.length > 0 || findKnownVendor(url) !== null ? [VENDOR_FEEDS_ABILITY] : [];
   },
   // An address does not tell whether its feed is RSS, or one that earlier agents misjudge.
   preferredAbilityOf: () => VENDOR_FEEDS_ABILITY,
-  embeddedIn: (check) => [{ pointer: '/url', url: readVendorPage(check).url }],
+  embeddedIn: (check) => [{ pointer: '/url', url: readPage(check).url }],
 });

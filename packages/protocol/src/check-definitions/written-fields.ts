@@ -1,6 +1,4 @@
 /** Converts parts of definitions back to input fields. */
-import { formatAssertion, parseAssertion } from '../assertions/assertion-grammar.ts';
-import type { Assertion } from '../assertions/assertion.ts';
 import { isObject, mapValues, pickBy } from '../values/objects.ts';
 
 export type Fields = Record<string, unknown>;
@@ -10,22 +8,14 @@ export function difference(fields: Fields, usual: Fields): Fields {
   return Object.fromEntries(
     Object.entries(fields).flatMap(([name, value]) => {
       const before = usual[name];
-      if (sorted(value) === sorted(before)) return [];
+      if (isSame(value, before)) return [];
       return [[name, isObject(value) && isObject(before) ? difference(value, before) : value]];
     }),
   );
 }
 
-/** The text form, if it round-trips. */
-export function writtenAssertion(assertion: Assertion): string | Assertion {
-  const text = formatAssertion(assertion);
-  try {
-    const read = parseAssertion(text, '');
-    return sorted(read) === sorted(assertion) ? text : assertion;
-  } catch {
-    return assertion;
-  }
-}
+/** Compares two values as JSON, in any order of their keys. */
+export const isSame = (one: unknown, other: unknown): boolean => sorted(one) === sorted(other);
 
 /** Serialises regardless of key order. */
 function sorted(value: unknown): string {

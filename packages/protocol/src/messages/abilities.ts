@@ -1,21 +1,25 @@
 /** What agents have learned since the first release. They announce it in `Beat.laterChecks`. */
 import type { Assertion } from '../assertions/assertion.ts';
-import { isAboutText, isAboutUrl, readHeaderNumber } from '../assertions/assertion-grammar.ts';
 import {
   checkKindOf,
   LATER_CHECK_TYPES,
+  listRequests,
   type CheckDefinition,
 } from '../check-definitions/check.ts';
 import { BROWSER_RULES_ABILITY, EXACT_PAGE_ABILITY } from '../check-definitions/browser.ts';
-import { bypassesCache } from '../check-definitions/cache.ts';
+import {
+  decodeAssertion,
+  decodeCheck,
+  type DecodedHttp,
+  type DecodedStep,
+} from '../check-definitions/codec/index.ts';
 import { OWN_SERVER_ABILITY } from '../check-definitions/http.ts';
-import type { CheckRequest } from '../check-definitions/kind.ts';
 import { SERVICE_OPTIONS_ABILITY } from '../check-definitions/services/service-kind.ts';
 import { TCP_BYTES_ABILITY } from '../check-definitions/tcp.ts';
 import { VENDOR_FEEDS_ABILITY } from '../check-definitions/vendor.ts';
 import { isStrictAbout, type Judged } from '../monitors/judgements.ts';
 
-export { bypassesCache };
+type CheckRequest = Pick<DecodedHttp, 'url' | 'http'> & Partial<DecodedStep>;
 
 /** An agent with this ability takes `Job.warn`. Others get the job without it. */
 export const WARN_ABILITY = 'warn';
@@ -46,7 +50,7 @@ export const REPEAT_ABILITY = 'repeat';
 
 /** The abilities that requests need, each with the test for it. */
 const REQUEST_ABILITIES = Object.entries<(request: CheckRequest, monitor: Judged) => boolean>({
-  'cache-bypass': ({ http }) => bypassesCache(http),
+  'cache-bypass': ({ http }) => http.cache === 'bypass',
   idempotent: ({ http }) => http.idempotent === true,
   oauth2: ({ http }) => http.auth?.scheme === 'oauth2',
   'plain-http2': ({ url, http }, monitor) =>
@@ -87,15 +91,16 @@ export function abilitiesFor(
   monitor: Judged & { readonly warn?: readonly Assertion[] | undefined } = {},
 ): string[] {
   const kind = checkKindOf(check);
-  const requests = kind.requestsOf?.(check) ?? [];
-  const assertions = [check, ...requests].flatMap((one) => one.assertions);
-  const lines = [...assertions, ...(monitor.warn ?? [])];
+  const decoded = decodeCheck(check);
+  const requests = listRequests(decoded);
+  const assertions = [decoded, ...requests].flatMap((one) => one.assertions);
+  const lines = [...assertions, ...(monitor.warn ?? []).map(decodeAssertion)];
   return [
     ...(LATER_CHECK_TYPES.includes(kind.type) ? [kind.type] : []),
     ...(kind.abilitiesOf?.(check) ?? []),
-    ...(assertions.some(isAboutUrl) ? ['final-url'] : []),
-    ...(lines.some(isAboutText) ? ['page-text'] : []),
-    ...(lines.some(readHeaderNumber) ? ['header-number'] : []),
+    ...(assertions.some(({ subject }) => subject === 'url') ? ['final-url'] : []),
+    ...(lines.some(({ subject }) => subject === 'text') ? ['page-text'] : []),
+    ...(lines.some(({ subject }) => subject === 'number') ? ['header-number'] : []),
     ...REQUEST_ABILITIES.filter(([, needs]) => requests.some((one) => needs(one, monitor))).map(
       ([ability]) => ability,
     ),

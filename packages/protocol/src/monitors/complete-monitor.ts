@@ -1,9 +1,10 @@
 /** Completes a monitor's input: fills in defaults, and checks what a schema cannot. */
 import { Check } from 'typebox/schema';
 import { completeAnomalies } from './anomalies.ts';
-import { parseAssertion } from '../assertions/assertion-grammar.ts';
+import { parseAssertion } from '../check-definitions/assertion-text.ts';
 import type { Assertion } from '../assertions/assertion.ts';
-import { BUILT_IN_PLUGINS, checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
+import { checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
+import { BUILT_IN_PLUGINS } from '../check-definitions/codec/index.ts';
 import type { CheckCommon, Secrets } from '../check-definitions/common.ts';
 import { withPortOfHost } from '../check-definitions/host-port.ts';
 import { CHECK_KINDS } from '../check-definitions/index.ts';

@@ -1,5 +1,5 @@
 /** Which monitors are a composite's members, and what their states make of it. */
-import type { CompositeRule } from '../check-definitions/composite.ts';
+import type { CompositeRule } from '../check-definitions/composite-rule.ts';
 import { isSelected, sharesTeam, type Selectable } from '../selectors/selection.ts';
 
 export interface Combinable extends Selectable {

@@ -1,5 +1,5 @@
 /** What a check definition, and so its evidence, shows in clear. */
-import { BUILT_IN_PREFIX } from '../check-definitions/built-in.ts';
+import { hasBuiltInName } from '../check-definitions/codec/index.ts';
 import { isListed, looksSecret, secretFieldsIn } from '../check-definitions/looks-secret.ts';
 import type { CheckDefinition } from '../check-definitions/check.ts';
 
@@ -35,7 +35,7 @@ const TEXTS: ReadonlySet<string> = new Set(['url', 'body', 'send', 'text']);
  */
 export function exposedSecrets({ check, publicFields = [] }: Exposing): string[] {
   // Their arguments are not the user's: the types conceal what is secret.
-  if ('plugin' in check && check.plugin.name.startsWith(BUILT_IN_PREFIX)) return [];
+  if (hasBuiltInName(check)) return [];
   // Not from its description: the console's first load has this function, and the descriptions would add 45 kB.
   const isJourney = 'journey' in check;
   const names = shownValues(check).flatMap(({ path, value }) => {

@@ -19,7 +19,7 @@ import { ServiceLevelInput } from '../resources/service-level.ts';
 import { writtenText } from '../parsing/text.ts';
 import { formatTrafficAssertion } from '../assertions/traffic-assertion.ts';
 import { WarningsInput, writtenWarnings } from './warning-thresholds.ts';
-import { writtenAssertion } from '../check-definitions/written-fields.ts';
+import { writtenAssertion } from '../check-definitions/assertion-text.ts';
 import { writtenLevel } from '../resources/written-slo.ts';
 import { DurationInput } from '../parsing/bad-field.ts';
 import { VALUES_FIELD } from './value-fields.ts';

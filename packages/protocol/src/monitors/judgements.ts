@@ -4,9 +4,14 @@
  * migration. They are no part of the signed check, which released agents and verifiers must go on reading.
  */
 import Type, { type Static } from 'typebox';
-import { checkKindOf, isProbed, type CheckDefinition } from '../check-definitions/check.ts';
+import {
+  checkKindOf,
+  isProbed,
+  listRequests,
+  type CheckDefinition,
+} from '../check-definitions/check.ts';
 import { splitHost } from '../check-definitions/host-port.ts';
-import { mayMeanFive } from '../check-definitions/redirect-limit.ts';
+import { decodeCheck } from '../check-definitions/codec/index.ts';
 import { Strict } from '../schema.ts';
 import { SERVICE_LABEL } from '../selectors/service.ts';
 import { mapValues } from '../values/objects.ts';
@@ -23,10 +28,16 @@ interface Judgement {
   readonly concerns: (monitor: Concerned) => boolean;
 }
 
-const listRequests = (check: CheckDefinition) => checkKindOf(check).requestsOf?.(check) ?? [];
+const readRequests = (definition: CheckDefinition) => listRequests(decodeCheck(definition));
+
+/** A written 5 became the default while the judgement was off. A monitor that has a limit of 5 had it on. */
+function mayMeanFive({ check }: Exposing): boolean {
+  const limits = readRequests(check).map(({ http }) => http.maxRedirects);
+  return limits.includes(null) && !limits.includes(5);
+}
 
 const speaksHttp = ({ check }: Exposing): boolean =>
-  listRequests(check).length > 0 || 'websocket' in check || 'grpc' in check;
+  readRequests(check).length > 0 || 'websocket' in check || 'grpc' in check;
 
 const actsInBrowser = ({ check }: Exposing): boolean =>
   'browser' in check && check.browser.steps.some(({ open, expect }) => !open && !expect);
@@ -40,27 +51,26 @@ export const JUDGEMENTS = {
     since: '0.3.0',
     on: 'A body that does not end in time is down, unless it is a stream.',
     off: 'It is up, unless it has a declared length or an assertion reads it.',
-    concerns: ({ check }) => listRequests(check).length > 0,
+    concerns: ({ check }) => readRequests(check).length > 0,
   },
   plainHttp2: {
     since: '0.3.0',
     on: 'HTTP version 2 is required without TLS too.',
     off: 'Without TLS the check speaks HTTP/1.1.',
-    concerns: ({ check }) => listRequests(check).some(({ http }) => http.version === '2'),
+    concerns: ({ check }) => readRequests(check).some(({ http }) => http.version === '2'),
   },
   redirectLimit: {
     since: '0.3.0',
     on: 'A limit of 5 redirects means five.',
     off: 'It means the default of 20.',
-    concerns: ({ check }) =>
-      listRequests(check).some(({ http }) => mayMeanFive({ http, retries: check.retries })),
+    concerns: mayMeanFive,
   },
   secretDetection: {
     since: '0.3.0',
     on: 'Values that look like secrets are kept out of evidence, and do not follow a redirect to another host.',
     off: 'Only marked values and well-known credentials are secrets.',
     concerns: (monitor) =>
-      listRequests(monitor.check).length > 0 && exposedSecrets(monitor).length > 0,
+      readRequests(monitor.check).length > 0 && exposedSecrets(monitor).length > 0,
   },
   rateLimit: {
     since: '0.3.0',

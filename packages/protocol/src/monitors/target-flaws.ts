@@ -1,7 +1,7 @@
 /** What a valid target says in vain. Earlier releases took these, so they are named and not refused. */
 import { checkKindOf, targetOf } from '../check-definitions/check.ts';
 import { splitHost } from '../check-definitions/host-port.ts';
-import { readVendorPage, VENDOR_PLUGIN } from '../check-definitions/vendor.ts';
+import { decodeCheck } from '../check-definitions/codec/index.ts';
 import { isStrictAbout } from './judgements.ts';
 import type { Monitor } from './monitor.ts';
 
@@ -16,8 +16,12 @@ export function findTargetFlaw(
   writtenUrl = '',
 ): TargetFlaw | null {
   const { check } = monitor;
-  const isOfVendor = 'plugin' in check && check.plugin.name === VENDOR_PLUGIN;
-  if (isOfVendor && /^[^#]*\?\w/.test(writtenUrl) && !readVendorPage(check).url.includes('?')) {
+  const decoded = decodeCheck(check);
+  if (
+    decoded.type === 'vendor' &&
+    /^[^#]*\?\w/.test(writtenUrl) &&
+    !decoded.vendor.url.includes('?')
+  ) {
     return {
       reason: 'the query of `url` is not sent',
       advice: 'Remove it, or give the address of the page’s RSS or Atom feed.',

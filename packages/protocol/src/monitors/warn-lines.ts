@@ -1,5 +1,5 @@
 /** A monitor's `warn`: assertions that raise a warning instead of failing the check. */
-import { parseAssertion } from '../assertions/assertion-grammar.ts';
+import { parseAssertion } from '../check-definitions/assertion-text.ts';
 import { checkKindOf } from '../check-definitions/check.ts';
 import { takesSubject } from '../check-definitions/kind.ts';
 import type { MonitorDefaults, MonitorInput } from './monitor-input.ts';

@@ -8,11 +8,8 @@ import {
   LATENCY_PHASES,
   TextOperator,
 } from '../../src/assertions/assertion.ts';
-import {
-  formatAssertion,
-  parseAssertion,
-  schemaFileOf,
-} from '../../src/assertions/assertion-grammar.ts';
+import { schemaFileOf } from '../../src/assertions/assertion-grammar.ts';
+import { formatAssertion, parseAssertion } from '../../src/check-definitions/assertion-text.ts';
 import { isTrustMonitorError } from '../../src/errors.ts';
 
 const assertions = Compile(Assertion);

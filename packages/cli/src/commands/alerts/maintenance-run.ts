@@ -5,6 +5,7 @@ import {
   ERROR_CATALOGUE,
   formatDuration,
   formatTimestamp,
+  isProbed,
   isSelected,
   isTrustMonitorError,
   MaintenanceResource,
@@ -255,7 +256,7 @@ async function readState(api: ApiClient, { id }: MonitorResource, since: string)
   if (monitor?.enabled !== true) return 'unchecked';
   if (monitor.openIncident !== null) return 'waiting';
   // Heartbeats and composites have no check to run.
-  if ('heartbeat' in monitor.check) return 'up';
+  if (!isProbed(monitor.check)) return 'up';
   const [round] = await api.rounds(id, { limit: 1 });
   const works = round?.verdict === 'up' || round?.verdict === 'degraded';
   return works && round.openedAt >= since ? 'up' : 'waiting';

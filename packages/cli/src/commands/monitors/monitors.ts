@@ -1,7 +1,7 @@
 /** `trustmonitor monitors` */
 import {
+  decodeType,
   formatDuration,
-  isComposite,
   isForbiddenReason,
   isProbed,
   listLimits,
@@ -223,6 +223,7 @@ function printMonitors(monitors: readonly MonitorResource[], { terminal }: Conte
 }
 
 function deciderCell({ check, policy, unconfirmed }: MonitorResource): Cell {
-  if (!isProbed(check)) return { text: isComposite(check) ? 'its members' : 'its pings' };
+  if (!isProbed(check))
+    return { text: decodeType(check) === 'composite' ? 'its members' : 'its pings' };
   return { text: unconfirmed ? 'one location' : policy.quorum };
 }

@@ -2,7 +2,7 @@
 import { requireRuns, requireSchedule } from '@trustmonitor/alerting';
 import type { Checks } from '@trustmonitor/import/monitors-file';
 import { validateMonitor } from '@trustmonitor/probes/validate';
-import { completeMaintenance, type CheckDefinition } from '@trustmonitor/protocol';
+import { completeMaintenance, decodeCheck, type CheckDefinition } from '@trustmonitor/protocol';
 
 export const CHECKS: Checks = {
   monitor: (input, defaults) => requireCron(validateMonitor(input, defaults).monitor.check),
@@ -10,6 +10,7 @@ export const CHECKS: Checks = {
 };
 
 function requireCron(check: CheckDefinition): void {
-  if (check.type !== 'heartbeat' || !('cron' in check.heartbeat)) return;
-  requireRuns(check.heartbeat, Date.now(), { pointer: '/heartbeat' });
+  const decoded = decodeCheck(check);
+  if (decoded.type !== 'heartbeat' || !('cron' in decoded.heartbeat)) return;
+  requireRuns(decoded.heartbeat, Date.now(), { pointer: '/heartbeat' });
 }

@@ -3,11 +3,7 @@ import type { Monitor, OwnerName, CompositeRule } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { SELECTABLE, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 import { hasTrait, mayInclude } from '../../platform/store/traits.ts';
-import {
-  COMPOSITE_CHECK,
-  withRule,
-  type CompositeColumn,
-} from '../../platform/store/composite-rules.ts';
+import { COMPOSITE_RULE } from '../../platform/store/check-columns.ts';
 
 export interface RoutedMonitor extends TeamMonitor, Pick<Monitor, 'enabled' | 'alerts'> {
   readonly owner: OwnerName | null;
@@ -17,7 +13,7 @@ export interface RoutedMonitor extends TeamMonitor, Pick<Monitor, 'enabled' | 'a
 
 const ROUTED = `
   select ${SELECTABLE}, m.owner, (r.definition ->> 'enabled')::boolean as enabled,
-         nullif(r.definition -> 'alerts', 'null') as alerts, ${COMPOSITE_CHECK}
+         nullif(r.definition -> 'alerts', 'null') as alerts, ${COMPOSITE_RULE} as rule
     from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
    where m.deleted_at is null`;
 
@@ -27,11 +23,10 @@ async function selectRouted(
   values: readonly string[] | null,
 ): Promise<RoutedMonitor[]> {
   if (values?.length === 0) return [];
-  const { rows } = await db.query<RoutedMonitor & CompositeColumn>(
-    `${ROUTED} and ${condition} order by m.id`,
-    [values],
-  );
-  return rows.map(withRule);
+  const { rows } = await db.query<RoutedMonitor>(`${ROUTED} and ${condition} order by m.id`, [
+    values,
+  ]);
+  return rows;
 }
 
 /** By id; null selects all. */

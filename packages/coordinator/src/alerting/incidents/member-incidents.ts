@@ -1,10 +1,11 @@
 /** The outages of a composite's members during one of its own. */
-import { MEMBERS_FINDING, isMemberOf, type IncidentDetail } from '@trustmonitor/protocol';
 import {
-  COMPOSITE_CHECK,
-  withRule,
-  type CompositeColumn,
-} from '../../platform/store/composite-rules.ts';
+  MEMBERS_FINDING,
+  isMemberOf,
+  type IncidentDetail,
+  type Combinable,
+} from '@trustmonitor/protocol';
+import { COMPOSITE_RULE } from '../../platform/store/check-columns.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredIncident } from '../../platform/store/incidents.ts';
 import { SELECTABLE, type TeamMonitor } from '../../platform/store/selectable-table.ts';
@@ -39,8 +40,8 @@ async function selectOverlapping(
   also: readonly string[],
   beganAtMs: number,
 ) {
-  const { rows } = await db.query<TeamMonitor & CompositeColumn & { incident: string }>(
-    `select i.id as incident, ${SELECTABLE}, ${COMPOSITE_CHECK}
+  const { rows } = await db.query<TeamMonitor & Pick<Combinable, 'rule'> & { incident: string }>(
+    `select i.id as incident, ${SELECTABLE}, ${COMPOSITE_RULE} as rule
        from incident own
        join incident i on (i.id = any($2::uuid[]) and coalesce(i.resolved_at, 'infinity') >= $3)
                        or (i.opened_at <= coalesce(own.resolved_at, 'infinity')
@@ -52,5 +53,5 @@ async function selectOverlapping(
       where own.id = $1 order by i.opened_at`,
     [incident, also, new Date(beganAtMs)],
   );
-  return rows.map(withRule);
+  return rows;
 }

@@ -1,4 +1,5 @@
 /** The newest messages about outages, as the router got them. */
+import { SIGNED_TYPE } from '../../platform/store/check-columns.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { IncidentMessage } from '../messages/kinds/incident.ts';
 
@@ -16,7 +17,7 @@ export async function selectRecentOutages(
   const { rows } = await db.query<RecentOutage>(
     `select message, jsonb_strip_nulls(jsonb_build_object(
               'group', facts -> 'monitor' -> 'group', 'labels', facts -> 'monitor' -> 'labels',
-              'type', (select r.definition -> 'check' -> 'type'
+              'type', (select ${SIGNED_TYPE}
                          from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
                         where m.id = message -> 'monitor' ->> 'id'))) as place
        from (select id, facts, message from alert_event order by id desc limit 2000) as recent

@@ -2,14 +2,14 @@
 import {
   aboutField,
   checkKindOf,
+  decodeCheck,
+  decodeType,
   dependencyIdsOf,
   dependencyPath,
   TrustMonitorError,
   isSelected,
   areApart,
-  isComposite,
   listWantedTraits,
-  readCompositeRule,
   type Monitor,
   type Selector,
 } from '@trustmonitor/protocol';
@@ -84,7 +84,7 @@ function adviseOn(pointer: string): string {
 }
 
 const isIndependent = ({ dependsOn = [], vendor, check }: Monitor): boolean =>
-  dependsOn.length === 0 && vendor === undefined && !isComposite(check);
+  dependsOn.length === 0 && vendor === undefined && decodeType(check) !== 'composite';
 
 async function findVendorFaults(
   db: Queryable,
@@ -115,9 +115,11 @@ async function readAfter(
   { written, removed, reach }: DependencyChange,
 ): Promise<Dependents> {
   const wanted = written.flatMap(({ dependsOn = [], check }) =>
-    dependsOn.concat(readCompositeRule(check)?.members ?? []),
+    dependsOn.concat(decodeCheck(check).rule?.members ?? []),
   );
-  const composites = written.flatMap(({ id, check }) => (isComposite(check) ? id : []));
+  const composites = written.flatMap(({ id, check }) =>
+    decodeType(check) === 'composite' ? id : [],
+  );
   const stored = await selectDependentsAround(db, listWantedTraits(wanted), [
     ...removed,
     ...composites,
@@ -125,7 +127,7 @@ async function readAfter(
   const all = new Map(stored.map((one) => [one.id, one]));
   for (const id of removed) all.delete(id);
   for (const one of await placeMonitors(db, reach, written))
-    all.set(one.id, { ...one, rule: readCompositeRule(one.check) });
+    all.set(one.id, { ...one, rule: decodeCheck(one.check).rule ?? null });
   return all;
 }
 

@@ -1,18 +1,15 @@
 /** The current monitor and SLO settings of open alerts. */
 import { lifeOf, type AlertFacts, type OwnRoute, type Subject } from '@trustmonitor/alerting';
-import type { Dependency, Monitor, Selectable } from '@trustmonitor/protocol';
+import type { Dependency, Monitor, Selectable, CompositeRule } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { ownRoutes, settleMsOf } from '../messages/facts.ts';
 import { SELECTABLE } from '../../platform/store/selectable-table.ts';
-import {
-  COMPOSITE_CHECK,
-  COMPOSITE_IDS,
-  withRule,
-  type CompositeColumn,
-} from '../../platform/store/composite-rules.ts';
+import { COMPOSITE_RULE, SIGNED_TYPE } from '../../platform/store/check-columns.ts';
+import { COMPOSITE_IDS } from '../../platform/store/composite-rules.ts';
 import { selectNoticeSubjects } from '../messages/notice-alerts-table.ts';
 
-interface MonitorRow extends Required<Selectable>, CompositeColumn {
+interface MonitorRow extends Required<Selectable> {
+  readonly rule: CompositeRule | null;
   readonly revision: number;
   readonly qualifier: string | null;
   readonly type: string;
@@ -66,11 +63,11 @@ export async function selectMonitorSubjects(
 ): Promise<Map<string, Subject>> {
   const { rows } = await db.query<MonitorRow>(
     `select ${SELECTABLE}, m.revision, m.deleted_at is not null as is_deleted, ${QUALIFIER},
-            r.definition -> 'check' ->> 'type' as type,
+            ${SIGNED_TYPE} as type,
             (r.definition ->> 'enabled')::boolean as enabled,
             r.definition -> 'dependsOn' as depends_on, nullif(r.definition -> 'alerts', 'null') as alerts,
             (r.definition ->> 'intervalMs')::float8 as interval_ms,
-            (r.definition -> 'policy' ->> 'recoverRounds')::int as recover_rounds, ${COMPOSITE_CHECK}
+            (r.definition -> 'policy' ->> 'recoverRounds')::int as recover_rounds, ${COMPOSITE_RULE} as rule
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.id = any($1::text[] || ${COMPOSITE_IDS})`,
     [ids],
@@ -143,7 +140,7 @@ function subjectOfMonitor(row: MonitorRow): Subject {
     alerts: ownRoutes(row.alerts),
     qualifier: row.qualifier,
     type: row.type,
-    rule: withRule(row).rule,
+    rule: row.rule,
   };
 }
 

@@ -13,6 +13,7 @@ import {
   matchRegions,
   OVERDUE_ABILITY,
   parseTimestamp,
+  readSignedType,
   WARN_ABILITY,
   type AgentDiagnostics,
   type CheckDefinition,
@@ -354,7 +355,7 @@ export class AgentRoster {
 
   /** Regions in which no online agent can run this check. */
   unable(check: CheckDefinition): ReadonlySet<string> {
-    if (!needsProgram(check) && !this.#unsupported.has(check.type)) return NONE;
+    if (!needsProgram(check) && !this.#unsupported.has(readSignedType(check))) return NONE;
     const [able, unable] = [new Set<string>(), new Set<string>()];
     for (const [agent, { region }] of this.#statuses) {
       if (!this.isAlive(agent)) continue;
@@ -383,6 +384,6 @@ const needsProgram = (check: CheckDefinition): boolean => checkKindOf(check).pro
 /** Until its first keepalive, an agent is assumed to support every check. */
 function canRun(keepalive: Keepalive | undefined, check: CheckDefinition): boolean {
   if (keepalive === undefined) return true;
-  if (keepalive.unsupported?.includes(check.type) === true) return false;
+  if (keepalive.unsupported?.includes(readSignedType(check)) === true) return false;
   return checkKindOf(check).program?.isAmong(keepalive, check) ?? true;
 }

@@ -1,10 +1,10 @@
 /** What the quorum engine needs to know of a monitor. */
 import {
   checkKindOf,
+  decodeType,
   isCheckedByRegions,
   takesExtraChecks,
   warningLimitMs,
-  isComposite,
   type Monitor,
 } from '@trustmonitor/protocol';
 import type { EngineConfig } from '@trustmonitor/quorum';
@@ -32,7 +32,7 @@ export function buildEngineConfig(monitor: Monitor): EngineConfig {
     overlaps: takesExtraChecks(monitor.check),
     ...(spacingMs !== undefined && { spacingMs }),
     ...(isCheckedByRegions(monitor) && { followsRegions: true }),
-    ...(isComposite(monitor.check) && { isDerived: true }),
+    ...(decodeType(monitor.check) === 'composite' && { isDerived: true }),
     ...(looks && { lookMs }),
   };
 }

@@ -1,10 +1,10 @@
 /** This coordinator's monitors and their engine states, in memory. */
 import {
+  decodeType,
   fnv1a,
   isProbed,
   isPush,
   matchRegions,
-  isComposite,
   type Member,
   type Monitor,
   type Secrets,
@@ -275,7 +275,11 @@ function findNextTick(
   nowMs: number,
 ): number {
   // A composite's members may have changed while no coordinator followed them.
-  if (known.revision !== revision || lastRoundAt === null || isComposite(definition.check))
+  if (
+    known.revision !== revision ||
+    lastRoundAt === null ||
+    decodeType(definition.check) === 'composite'
+  )
     return nowMs;
   const tickAt = nextTick(definition.id, definition.intervalMs, lastRoundAt.getTime());
   return isSteady(known) ? tickAt : Math.min(tickAt, nowMs);

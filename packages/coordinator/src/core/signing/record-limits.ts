@@ -2,13 +2,13 @@
 import { parseStatement, payloadOf, type TrustedKeyRing } from '@trustmonitor/evidence';
 import {
   PAYLOAD_TYPES,
-  PUSHED_CHECK_TYPES,
   isPush,
   matchRegions,
   type DecisionPolicy,
   type Verdict,
 } from '@trustmonitor/protocol';
 import { invalidInput } from '../../platform/runtime/input-errors.ts';
+import { IS_PROBED } from '../../platform/store/check-columns.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredRecord } from '../../platform/store/records.ts';
 
@@ -97,9 +97,8 @@ async function selectRules(db: Queryable, ring: TrustedKeyRing): Promise<Rule[]>
   const { rows } = await db.query<Rule>(
     `select coalesce(r.regions, r.definition -> 'regions') as regions, r.definition -> 'policy' as policy, min(m.id) as example
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where m.deleted_at is null and r.definition -> 'check' ->> 'type' <> all($1::text[])
+      where m.deleted_at is null and ${IS_PROBED}
       group by 1, 2 order by 3`,
-    [PUSHED_CHECK_TYPES],
   );
   return rows;
 }

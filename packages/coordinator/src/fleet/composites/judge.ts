@@ -1,5 +1,11 @@
 /** Derives a composite's vote from its members. The text goes into the signed result. Pure. */
-import { MEMBERS_FINDING, sharesTeam, tallyMembers, type ResultV2 } from '@trustmonitor/protocol';
+import {
+  DEGRADED_COMPOSITE_MS,
+  MEMBERS_FINDING,
+  sharesTeam,
+  tallyMembers,
+  type ResultV2,
+} from '@trustmonitor/protocol';
 import { listSome } from '../../platform/runtime/text.ts';
 import type { CountedComposite, CountedMember } from '../../platform/store/composites.ts';
 
@@ -21,11 +27,10 @@ export function judgeComposite(composite: CountedComposite): Judgement {
     monitor.teams.length === 0 || sharesTeam(monitor, member);
   const impaired = members.filter(({ state }) => state !== 'up');
   if (verdict === 'degraded') {
-    // Any duration makes it slow, which is how verifiers know `degraded`.
     const warnings = [
       { code: 'members_impaired', detail: describe(summary, impaired.filter(isVisible)) },
     ];
-    return { ...UP, durationMs: 1, warnings };
+    return { ...UP, durationMs: DEGRADED_COMPOSITE_MS, warnings };
   }
   if (verdict === 'unknown') {
     // A new composite waits for its members' first checks, as a heartbeat does for its first ping.

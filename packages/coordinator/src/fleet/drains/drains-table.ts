@@ -1,5 +1,5 @@
 /** Regions and agents that operators have taken out for planned work. */
-import { PUSHED_CHECK_TYPES } from '@trustmonitor/protocol';
+import { IS_PROBED } from '../../platform/store/check-columns.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { QuorumGroup } from './rule.ts';
 
@@ -60,10 +60,9 @@ export async function selectQuorumGroups(db: Queryable): Promise<QuorumGroup[]> 
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.deleted_at is null and (r.definition ->> 'enabled')::boolean
-        and r.definition -> 'check' ->> 'type' <> all($1::text[])
+        and ${IS_PROBED}
       group by 1, 2
       order by 4`,
-    [PUSHED_CHECK_TYPES],
   );
   return rows;
 }

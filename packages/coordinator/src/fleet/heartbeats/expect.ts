@@ -1,5 +1,5 @@
 /** Updates ping deadlines in the transaction that writes heartbeat monitors. */
-import { takesPings, type Monitor } from '@trustmonitor/protocol';
+import { decodeCheck, takesPings, type Monitor } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { StoredMonitor } from '../../platform/store/monitors.ts';
@@ -22,14 +22,16 @@ export async function expectReports(
     others.map(({ id }) => id),
   );
   for (const { id, check, enabled } of definitions) {
-    if (check.type !== 'heartbeat' || !takesPings(check)) continue;
+    const now = decodeCheck(check);
+    if (now.type !== 'heartbeat') continue;
     const { definition: before, openIncident } = stored.get(id) ?? {};
-    if (before?.check.type !== 'heartbeat' || !takesPings(before.check)) {
-      await startHeartbeat(tx, id, check.heartbeat);
+    const was = before && decodeCheck(before.check);
+    if (before === undefined || was?.type !== 'heartbeat') {
+      await startHeartbeat(tx, id, now.heartbeat);
       continue;
     }
-    const isSame = isDeepStrictEqual(before.check.heartbeat, check.heartbeat);
+    const isSame = isDeepStrictEqual(was.heartbeat, now.heartbeat);
     const isRestarted = !isSame || (enabled && !before.enabled);
-    if (isRestarted && openIncident === null) await renewHeartbeat(tx, id, check.heartbeat);
+    if (isRestarted && openIncident === null) await renewHeartbeat(tx, id, now.heartbeat);
   }
 }

@@ -1,6 +1,6 @@
 /** When a job's next ping is due, by its period or schedule. */
 import { nextJobRun, requireRuns } from '@trustmonitor/alerting';
-import type { HeartbeatCheck, CheckDefinition } from '@trustmonitor/protocol';
+import { decodeCheck, type HeartbeatCheck, type CheckDefinition } from '@trustmonitor/protocol';
 
 export type Expected = HeartbeatCheck['heartbeat'];
 
@@ -78,6 +78,7 @@ const FAR_AHEAD_MS = Date.UTC(9999, 0, 1);
 
 /** Throws `input.invalid` for a schedule that is malformed or never runs. */
 export function requireExpectable(check: CheckDefinition, nowMs: number): void {
-  if (check.type !== 'heartbeat' || !('cron' in check.heartbeat)) return;
-  requireRuns(check.heartbeat, nowMs, { pointer: '/heartbeat' });
+  const decoded = decodeCheck(check);
+  if (decoded.type !== 'heartbeat' || !('cron' in decoded.heartbeat)) return;
+  requireRuns(decoded.heartbeat, nowMs, { pointer: '/heartbeat' });
 }

@@ -1,5 +1,6 @@
 /** The state and deadlines of heartbeat monitors. */
 import type { Span } from '@trustmonitor/evidence';
+import { HEARTBEAT } from '../../platform/store/check-columns.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { UNFLUSHED } from '../../platform/store/unflushed.ts';
 import {
@@ -108,7 +109,7 @@ export interface Settings {
 /** Null if there is no such heartbeat monitor. */
 export async function lockHeartbeat(tx: Queryable, monitor: string): Promise<Settings | null> {
   const { rows } = await tx.query<Settings>(
-    `select r.definition -> 'check' -> 'heartbeat' as expected,
+    `select ${HEARTBEAT} as expected,
             r.definition ->> 'pingMethod' as "pingMethod", h.due_at as "dueAt"
        from heartbeat h
        join monitor m on m.id = h.monitor and m.deleted_at is null
@@ -247,7 +248,7 @@ export async function postponeDeadlines(tx: Queryable, gap: Gap): Promise<void> 
   const { fromMs, toMs } = gap;
   const { rows } = await tx.query<Deadline & { monitor: string; expected: Expected }>(
     `select h.monitor, ${epochMs('h.due_at')} as "dueAtMs", ${epochMs('h.last_ok_at')} as "lastOkAtMs",
-            r.definition -> 'check' -> 'heartbeat' as expected
+            ${HEARTBEAT} as expected
        from heartbeat h
        join monitor m on m.id = h.monitor
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision

@@ -21,10 +21,11 @@ import {
   type Signer,
 } from '@trustmonitor/evidence';
 import {
+  decodeCheck,
+  decodeType,
   DUTY_SHARD,
   PUSH,
   formatTimestamp,
-  isComposite,
   type Monitor,
   type Receipt,
   type Result,
@@ -169,14 +170,16 @@ export class PushVoter {
     return asks.flatMap((ask): Result[] => {
       const { id, check } = ask.scheduled.definition;
       const heartbeat = heartbeats.get(id);
-      if (check.type !== 'heartbeat' || heartbeat === undefined) return [];
-      const deadlines = extendDeadlines(check.heartbeat, heartbeat, windows.get(id) ?? []);
-      const judgement = judge(check.heartbeat, { ...heartbeat, ...deadlines }, heardUntilMs);
+      const decoded = decodeCheck(check);
+      if (decoded.type !== 'heartbeat' || heartbeat === undefined) return [];
+      const expected = decoded.heartbeat;
+      const deadlines = extendDeadlines(expected, heartbeat, windows.get(id) ?? []);
+      const judgement = judge(expected, { ...heartbeat, ...deadlines }, heardUntilMs);
       if (
         judgement.outcome !== 'down' &&
-        isWarningDue(check.heartbeat, heartbeat, windows.get(id) ?? [], heardUntilMs)
+        isWarningDue(expected, heartbeat, windows.get(id) ?? [], heardUntilMs)
       )
-        this.#excused.push([ask.scheduled.definition, describeExcuse(check.heartbeat, heartbeat)]);
+        this.#excused.push([ask.scheduled.definition, describeExcuse(expected, heartbeat)]);
       return [{ v: 1, ...this.#describe(ask), ...judgement }];
     });
   }
@@ -209,7 +212,7 @@ export class PushVoter {
 }
 
 const isForComposite = ({ scheduled }: MonitorEffect<Ask>): boolean =>
-  isComposite(scheduled.definition.check);
+  decodeType(scheduled.definition.check) === 'composite';
 
 const listMonitors = (asks: readonly MonitorEffect<Ask>[]): string[] =>
   asks.map(({ scheduled }) => scheduled.definition.id);

@@ -1,5 +1,5 @@
 /** What a change of a region reads and deletes. */
-import { PUSHED_CHECK_TYPES } from '@trustmonitor/protocol';
+import { IS_PROBED } from '../../platform/store/check-columns.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { TEAMS } from '../../platform/store/selectable-table.ts';
 import type { AlikeMonitors } from './effects.ts';
@@ -13,9 +13,8 @@ export async function selectAlikeMonitors(db: Queryable): Promise<AlikeMonitors[
        from monitor m
        join monitor_revision r on r.monitor = m.id and r.revision = m.revision
        left join monitor_state s on s.monitor = m.id
-      where m.deleted_at is null and r.definition -> 'check' ->> 'type' <> all($1::text[])
+      where m.deleted_at is null and ${IS_PROBED}
       group by 1, 2, 3, 4, 5 order by min(m.id)`,
-    [PUSHED_CHECK_TYPES],
   );
   return rows;
 }

@@ -6,7 +6,7 @@
  *                                          region, in case it recovered just as the gap ended
  *     a member of a composite is held   -> so is the composite, until its time is counted again
  */
-import { HOUR_MS, isComposite, mayRepeat, MINUTE_MS, type Monitor } from '@trustmonitor/protocol';
+import { decodeType, HOUR_MS, mayRepeat, MINUTE_MS, type Monitor } from '@trustmonitor/protocol';
 import type { MonitorState } from '@trustmonitor/quorum';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { ShardOwnership } from '../../core/loop/shard-ownership.ts';
@@ -64,9 +64,10 @@ export class Recoveries extends BackgroundJob<Deps> implements RecoveryHolds {
       this.#gapEndsMs.set(monitor.id, atMs);
     // A restart forgets the gaps before it. A composite's own rounds do not show one.
     const ownEndMs = this.#gapEndsMs.get(monitor.id) ?? this.#startedAtMs;
-    const isOwn = ownEndMs >= incident.openedAt && !isComposite(monitor.check);
+    const isDerived = decodeType(monitor.check) === 'composite';
+    const isOwn = ownEndMs >= incident.openedAt && !isDerived;
     const gapEndMs = isOwn ? ownEndMs : this.#returnedAtMs;
-    const isAcross = isOwn || (isComposite(monitor.check) && gapEndMs >= incident.openedAt);
+    const isAcross = isOwn || (isDerived && gapEndMs >= incident.openedAt);
     const isArriving =
       this.#held.has(monitor.id) &&
       this.#listSources(monitor.id).some((id) => this.#queued.has(id));
@@ -130,7 +131,7 @@ export class Recoveries extends BackgroundJob<Deps> implements RecoveryHolds {
 
   #awaits(monitor: Monitor): boolean {
     if (this.#delivering.size + this.#queued.size === 0) return false;
-    if (isComposite(monitor.check)) {
+    if (decodeType(monitor.check) === 'composite') {
       return this.#listSources(monitor.id).some((id) => {
         const member = id === monitor.id ? undefined : this.deps.scheduler.get(id)?.definition;
         return this.#queued.has(id) || (member !== undefined && this.#awaitsAgents(member));

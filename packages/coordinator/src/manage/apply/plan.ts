@@ -1,11 +1,11 @@
 /** A whole monitors file: validated, then previewed or applied. */
 import {
   CHANNEL_KIND,
+  decodeCheck,
   MONITOR_KIND,
   RESOURCE_KINDS,
   SLO_KIND,
   STATUS_PAGE_KIND,
-  readCompositeRule,
   MAINTENANCE_KIND,
   type Published,
   type ResourceKind,
@@ -203,7 +203,7 @@ export class Plan {
       namesakes: this.#namesakes,
       monitors: await mapInSlices(listed, ({ definition }) => ({
         ...definition,
-        rule: readCompositeRule(definition.check),
+        rule: decodeCheck(definition.check).rule ?? null,
         teams: teams.get(definition.id) ?? [],
       })),
       listItems: (kind) => this.#listItems(kind),

@@ -4,7 +4,7 @@
  */
 import {
   checkKindOf,
-  readCompositeRule,
+  decodeCheck,
   takesPings,
   targetOf,
   type CheckDefinition,
@@ -20,7 +20,7 @@ import { deleteChoices, selectDeleted, type DeletedMonitor } from './references-
 /** Equal for checks of the same thing. A heartbeat has no target but its id. */
 export function identifyTarget(check: CheckDefinition): string {
   if (takesPings(check)) return 'heartbeat';
-  const members = readCompositeRule(check)?.members;
+  const members = decodeCheck(check).rule?.members;
   if (members) return JSON.stringify(Array.isArray(members) ? members.toSorted() : members);
   const target = checkKindOf(check).urlsOf?.(check)[0] ?? targetOf(check);
   return URL.parse(target)?.href ?? target;

@@ -6,12 +6,7 @@ import type {
   PageSubscriber,
   UptimeRule,
 } from '@trustmonitor/protocol';
-import {
-  COMPOSITE_CHECK,
-  IS_COMPOSITE,
-  withRule,
-  type CompositeColumn,
-} from '../../platform/store/composite-rules.ts';
+import { CHECK_TYPE, COMPOSITE_RULE, IS_COMPOSITE } from '../../platform/store/check-columns.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { SELECTABLE, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 import { hasTrait, mayDependOn, mayInclude } from '../../platform/store/traits.ts';
@@ -27,9 +22,9 @@ export interface Referred extends TeamMonitor {
 const CURRENT = 'monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision';
 
 const SELECT = `
-  select ${SELECTABLE}, ${COMPOSITE_CHECK}, (r.definition ->> 'enabled')::boolean as enabled,
+  select ${SELECTABLE}, ${COMPOSITE_RULE} as rule, (r.definition ->> 'enabled')::boolean as enabled,
          coalesce(r.definition -> 'dependsOn', '[]') as "dependsOn",
-         r.definition #>> '{check,type}' = 'heartbeat' and (${IS_COMPOSITE}) is not true as "hasPingUrl",
+         ${CHECK_TYPE} = 'heartbeat' as "hasPingUrl",
          (r.definition -> 'slo' <> 'null') is true as "hasOwnSlo"
     from ${CURRENT} where m.deleted_at is null`;
 
@@ -39,11 +34,11 @@ export async function selectReferred(
   ids: readonly string[] | null,
 ): Promise<Referred[]> {
   if (ids?.length === 0) return [];
-  const { rows } = await db.query<Referred & CompositeColumn>(
+  const { rows } = await db.query<Referred>(
     `${SELECT} and ($1::text[] is null or m.id = any($1)) order by m.id`,
     [ids],
   );
-  return rows.map(withRule);
+  return rows;
 }
 
 /** At least the monitors that have one of `traits`, or whose members or dependencies may be those with one of `referred`. */
@@ -52,20 +47,20 @@ export async function selectConcerned(
   traits: readonly string[],
   referred: readonly string[],
 ): Promise<Referred[]> {
-  const { rows } = await db.query<Referred & CompositeColumn>(
+  const { rows } = await db.query<Referred>(
     `${SELECT} and (cardinality($1::text[]) > 0 and ${hasTrait('$1')} or ${mayInclude('$2')} or ${mayDependOn('$2')})
       order by m.id`,
     [traits, referred],
   );
-  return rows.map(withRule);
+  return rows;
 }
 
 /** The composites, and the monitors that depend on others. */
 export async function selectReferring(db: Queryable): Promise<Referred[]> {
-  const { rows } = await db.query<Referred & CompositeColumn>(
+  const { rows } = await db.query<Referred>(
     `${SELECT} and (${IS_COMPOSITE} or r.definition -> 'dependsOn' <> '[]') order by m.id`,
   );
-  return rows.map(withRule);
+  return rows;
 }
 
 /** Every name, group and set of labels that a monitor has ever had. */

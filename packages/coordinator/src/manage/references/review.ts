@@ -1,9 +1,9 @@
 /** Says what a change takes away: from who is notified, and from everything else that refers to a monitor. */
 import {
+  decodeCheck,
   isMemberOf,
   listTraits,
   listWantedTraits,
-  readCompositeRule,
   takesPings,
   type Monitor,
 } from '@trustmonitor/protocol';
@@ -104,7 +104,15 @@ export async function withMonitors(
   const both = await mapInSlices(
     written,
     ({ id, name, group, labels, teams, enabled, alerts, check, slo, dependsOn = [] }) => {
-      const common = { id, name, group, labels, teams, enabled, rule: readCompositeRule(check) };
+      const common = {
+        id,
+        name,
+        group,
+        labels,
+        teams,
+        enabled,
+        rule: decodeCheck(check).rule ?? null,
+      };
       return {
         routed: { ...common, alerts, owner: owners.has(id) ? (owners.get(id) ?? null) : owner },
         referred: { ...common, dependsOn, hasPingUrl: takesPings(check), hasOwnSlo: Boolean(slo) },

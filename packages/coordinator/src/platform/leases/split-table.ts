@@ -1,6 +1,7 @@
 /** Adds one shard by splitting another. */
-import { PUSHED_CHECK_TYPES, parentOfShard, shardOf } from '@trustmonitor/protocol';
+import { parentOfShard, shardOf } from '@trustmonitor/protocol';
 import { lock } from '../store/advisory-locks.ts';
+import { IS_PROBED } from '../store/check-columns.ts';
 import type { Queryable } from '../store/database.ts';
 import { notify } from '../store/notifications.ts';
 import { selectShardCount } from '../store/shards.ts';
@@ -32,8 +33,8 @@ export async function splitNextShard(tx: Queryable, wanted: number): Promise<num
 async function selectMovable(tx: Queryable, shard: number): Promise<string[]> {
   const { rows } = await tx.query<{ id: string }>(
     `select m.id from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where m.shard = $1 and m.deleted_at is null and r.definition #>> '{check,type}' <> all($2::text[])`,
-    [shard, PUSHED_CHECK_TYPES],
+      where m.shard = $1 and m.deleted_at is null and ${IS_PROBED}`,
+    [shard],
   );
   return rows.map(({ id }) => id);
 }

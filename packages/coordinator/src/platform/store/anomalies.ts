@@ -1,6 +1,7 @@
 /** Ongoing anomalies. */
 import type { Estimate } from '@trustmonitor/alerting';
-import { PUSHED_CHECK_TYPES, type AnomalyKind, type Monitor } from '@trustmonitor/protocol';
+import type { AnomalyKind, Monitor } from '@trustmonitor/protocol';
+import { IS_PROBED } from './check-columns.ts';
 import type { Queryable } from './database.ts';
 import { hasRows } from './has-rows.ts';
 
@@ -77,12 +78,11 @@ export async function selectOrphanedAnomalies(db: Queryable): Promise<OrphanedAn
               m.deleted_at is not null or not (r.definition ->> 'enabled')::boolean
                 or coalesce(case a.kind when 'shape' then r.definition -> 'anomalies' ->> 'shape' end,
                             r.definition -> 'anomalies' ->> 'mode') is not distinct from 'off'
-                or r.definition -> 'check' ->> 'type' = any($1::text[]) as unwatched
+                or not ${IS_PROBED} as unwatched
          from monitor_anomaly a
          join monitor m on m.id = a.monitor
          join monitor_revision r on r.monitor = m.id and r.revision = m.revision) as known
       where changed or unwatched order by monitor, kind`,
-    [PUSHED_CHECK_TYPES],
   );
   return rows.map(({ kind, unwatched, definition, check_digest: checkDigest, shard }) => ({
     kind,

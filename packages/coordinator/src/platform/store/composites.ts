@@ -10,7 +10,7 @@ import type { Queryable } from './database.ts';
 import { SHOWN_VERDICT } from './monitors.ts';
 import { SELECTABLE, type TeamMonitor } from './selectable-table.ts';
 import { epochMs } from './sql-time.ts';
-import { COMPOSITE_CHECK, withRule, type CompositeColumn } from './composite-rules.ts';
+import { COMPOSITE_RULE } from './check-columns.ts';
 
 interface CombinableMonitor extends TeamMonitor {
   readonly revision: number;
@@ -19,12 +19,12 @@ interface CombinableMonitor extends TeamMonitor {
 }
 
 async function selectCombinable(db: Queryable): Promise<CombinableMonitor[]> {
-  const { rows } = await db.query<Omit<CombinableMonitor, 'rule'> & CompositeColumn>(
-    `select ${SELECTABLE}, m.revision, (r.definition ->> 'enabled')::boolean as enabled, ${COMPOSITE_CHECK}
+  const { rows } = await db.query<CombinableMonitor>(
+    `select ${SELECTABLE}, m.revision, (r.definition ->> 'enabled')::boolean as enabled, ${COMPOSITE_RULE} as rule
        from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
       where m.deleted_at is null order by m.id`,
   );
-  return rows.map(withRule);
+  return rows;
 }
 
 type Named = Pick<CombinableMonitor, 'id' | 'name' | 'teams' | 'enabled'>;

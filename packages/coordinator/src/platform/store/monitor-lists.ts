@@ -1,12 +1,6 @@
 /** Filtering, sorting and paging of monitor lists, without loading whole monitors. */
 import { countOf } from '@trustmonitor/alerting';
-import {
-  BUILT_IN_PLUGINS,
-  BUILT_IN_PREFIX,
-  MINUTE_MS,
-  type OwnerName,
-  type Verdict,
-} from '@trustmonitor/protocol';
+import { MINUTE_MS, type OwnerName, type Verdict } from '@trustmonitor/protocol';
 import { partsOf } from '../runtime/parts.ts';
 import { textArray } from './arrays.ts';
 import type { Queryable } from './database.ts';
@@ -14,7 +8,7 @@ import type { Regional } from '@trustmonitor/quorum';
 import { SHOWN_VERDICT, UNKNOWN_REASON } from './monitors.ts';
 import { readStored, selectNewestMinutes, type RegionRow } from './rollups/index.ts';
 import { SELECTABLE, type TeamMonitor } from './selectable-table.ts';
-import { IS_COMPOSITE } from './composite-rules.ts';
+import { ADDRESS, CHECK_TYPE } from './check-columns.ts';
 
 /** The state shown in lists. Paused and pending monitors have no current verdict. */
 export type ListedState = Verdict | 'pending' | 'paused';
@@ -62,16 +56,6 @@ export interface ListCursor {
 const STATE = `case when (r.definition ->> 'enabled')::boolean is false then 'paused'
                     else coalesce(${SHOWN_VERDICT}, 'pending') end`;
 
-/** As `checkKindOf` decides it. */
-const TYPE = `case r.definition #>> '{check,plugin,name}'
-                   ${[...BUILT_IN_PLUGINS].map(([name, type]) => `when '${name}' then '${type}'`).join(' ')}
-                   else case when ${IS_COMPOSITE} then 'composite' else r.definition #>> '{check,type}' end end`;
-
-/** A service's URL is an argument of its built-in plugin, and is given without its login. */
-const ADDRESS = `coalesce(r.definition #>> '{check,url}', r.definition #>> '{check,host}',
-  case when starts_with(r.definition #>> '{check,plugin,name}', '${BUILT_IN_PREFIX}') then
-    (select regexp_replace(value, '(?<=//).*@', '') from jsonb_each_text(r.definition #> '{check,plugin,arguments}')
-      where key like '%-url' limit 1) end)`;
 const PORT = `(r.definition #>> '{check,port}')::int`;
 
 const FROM = `
@@ -86,9 +70,9 @@ const FROM = `
    and ($5::boolean is null or (r.definition ->> 'enabled')::boolean = $5)
    and ($6::text is null or m.owner = $6)
    and ($7::text is null or strpos(lower(concat_ws(' ', m.id, r.definition ->> 'name',
-         r.definition ->> 'group', ${TYPE}, concat_ws(':', ${ADDRESS}, ${PORT}))), lower($7)) > 0)
+         r.definition ->> 'group', ${CHECK_TYPE}, concat_ws(':', ${ADDRESS}, ${PORT}))), lower($7)) > 0)
    and ($8::text[] is null or m.id = any($8))
-   and ($9::text is null or $9 = ${TYPE})`;
+   and ($9::text is null or $9 = ${CHECK_TYPE})`;
 
 const valuesOf = (filter: MonitorFilter): unknown[] => [
   filter.group,
@@ -148,7 +132,7 @@ export async function selectStamps(db: Queryable): Promise<Map<string, string>> 
 export async function selectListed(db: Queryable, ids: readonly string[]) {
   type Row = TeamMonitor & Pick<MonitorRow, 'type' | 'address' | 'port'>;
   const { rows } = await db.query<Row & { stamp: string; isPaused: boolean }>(
-    `select ${SELECTABLE}, ${TYPE} as type, ${ADDRESS} as address, ${PORT} as port, ${STAMP} as stamp,
+    `select ${SELECTABLE}, ${CHECK_TYPE} as type, ${ADDRESS} as address, ${PORT} as port, ${STAMP} as stamp,
             (r.definition ->> 'enabled')::boolean is false as "isPaused"
        from monitor m,
             lateral (select definition from monitor_revision where monitor = m.id and revision = m.revision offset 0) as r
@@ -204,7 +188,7 @@ export async function selectMonitorRows(
   filter: MonitorFilter,
 ): Promise<MonitorRow[]> {
   const { rows } = await db.query<Omit<MonitorRow, 'latencyUs'>>(
-    `select ${SELECTABLE}, ${TYPE} as type, ${STATE} as state, ${UNKNOWN_REASON} as "unknownReason",
+    `select ${SELECTABLE}, ${CHECK_TYPE} as type, ${STATE} as state, ${UNKNOWN_REASON} as "unknownReason",
             case when s.verdict = 'partial' then s.state -> 'regional' end as regional,
             ${ADDRESS} as address, ${PORT} as port,
             (r.definition ->> 'intervalMs')::int as "intervalMs", m.created_at as "createdAt",

@@ -10,7 +10,7 @@ import { epochMs } from './sql-time.ts';
 import { recordDeletions, type Deletion } from './tenures/index.ts';
 import { hasTrait, mayDependOn, mayInclude } from './traits.ts';
 import { SELECTABLE, TEAMS, type TeamMonitor } from './selectable-table.ts';
-import { COMPOSITE_CHECK, withRule, type CompositeColumn } from './composite-rules.ts';
+import { COMPOSITE_RULE } from './check-columns.ts';
 
 export interface StoredMonitor {
   readonly definition: Monitor;
@@ -188,7 +188,7 @@ export type Dependent = TeamMonitor &
   Pick<Monitor, 'dependsOn'> & { readonly vendor?: string | null };
 
 const DEPENDENTS = `
-  select ${SELECTABLE}, ${COMPOSITE_CHECK},
+  select ${SELECTABLE}, ${COMPOSITE_RULE} as rule,
          coalesce(r.definition -> 'dependsOn', '[]') as "dependsOn", r.definition ->> 'vendor' as vendor
     from monitor m
     join monitor_revision r on r.monitor = m.id and r.revision = m.revision
@@ -196,8 +196,8 @@ const DEPENDENTS = `
 
 /** Every monitor, with what it depends on. */
 export async function selectDependents(db: Queryable): Promise<Dependent[]> {
-  const { rows } = await db.query<Dependent & CompositeColumn>(DEPENDENTS);
-  return rows.map(withRule);
+  const { rows } = await db.query<Dependent>(DEPENDENTS);
+  return rows;
 }
 
 /** At least those that have one of `traits` or name one of the ids `needed`, and all that these depend on by id. */
@@ -206,17 +206,17 @@ export async function selectDependentsAround(
   traits: readonly string[],
   needed: readonly string[],
 ): Promise<Dependent[]> {
-  const { rows } = await db.query<Dependent & CompositeColumn>(
+  const { rows } = await db.query<Dependent>(
     `with recursive around as (
-       ${DEPENDENTS} and (${hasTrait('$1')} or cardinality($2::text[]) > 0 and (
-         r.definition ->> 'vendor' = any($2) or ${mayInclude('$2')} or ${mayDependOn('$2')}))
+       select id, "dependsOn" from (${DEPENDENTS} and (${hasTrait('$1')} or cardinality($2::text[]) > 0 and (
+         r.definition ->> 'vendor' = any($2) or ${mayInclude('$2')} or ${mayDependOn('$2')}))) as first
        union
-       select needed.* from around, jsonb_array_elements_text(around."dependsOn") as named (id),
+       select needed.id, needed."dependsOn" from around, jsonb_array_elements_text(around."dependsOn") as named (id),
               lateral (${DEPENDENTS} and m.id = named.id limit 1) as needed)
-     select * from around order by id`,
+     ${DEPENDENTS} and m.id = any(array(select id from around)) order by m.id`,
     [traits, needed],
   );
-  return rows.map(withRule);
+  return rows;
 }
 
 /** The `vendor` of those monitors that name one. */

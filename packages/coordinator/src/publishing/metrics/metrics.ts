@@ -1,5 +1,5 @@
 /** Assembles `/metrics` from this coordinator's activity, probe results and stored state. */
-import { parseTimestamp, uuid7Time } from '@trustmonitor/protocol';
+import { parseTimestamp, readSignedType, uuid7Time } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
 import { coalesce } from '../../platform/runtime/coalesce.ts';
 import type { LoopStats } from '../../core/loop/loop-stats.ts';
@@ -216,7 +216,7 @@ export class Metrics {
     return members.flatMap(({ region }) => {
       const seen = regions.get(region);
       if (seen === undefined || uuid7Time(seen.round) < since) return [];
-      return [{ monitor: definition.id, region, kind: definition.check.type, seen }];
+      return [{ monitor: definition.id, region, kind: readSignedType(definition.check), seen }];
     });
   }
 

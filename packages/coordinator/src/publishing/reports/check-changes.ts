@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   formatAssertion,
+  listTargetFields,
+  spellOut,
   targetOf,
-  isComposite,
-  listSpellings,
   type Assertion,
   type Monitor,
 } from '@trustmonitor/protocol';
@@ -23,19 +23,15 @@ const KEYWORDS = new Set([
 ]);
 /** Compared whole: even their keys are the user's. */
 const OPAQUE = new Set(['headers', 'metadata', 'body', 'auth', 'args', 'client']);
-/** Told as the target. */
-const OF_TARGET = new Set(['url', 'host', 'port']);
 
 export function checkChanges(before: Monitor, after: Monitor): string[] {
   const [was, is] = [targetOf(before.check), targetOf(after.check)];
-  // A composite's rule is signed as an assertion.
-  const isTold = (path: string) =>
-    OF_TARGET.has(path) || (path === 'assertions' && isComposite(after.check));
+  const ofTarget = listTargetFields(after.check);
   const changes = [
     ...(was === is ? [] : [`target changed from ${was} to ${is}`]),
     ...(before.mode === after.mode ? [] : [`mode changed from ${before.mode} to ${after.mode}`]),
-    ...differences([], asMeant(before.check), asMeant(after.check))
-      .filter(({ path }) => was === is || !isTold(path))
+    ...differences([], spellOut(before.check), spellOut(after.check))
+      .filter(({ path }) => was === is || !ofTarget.includes(path))
       .map(({ words }) => words),
   ].map((text) =>
     text.length > MAX_LENGTH
@@ -44,24 +40,6 @@ export function checkChanges(before: Monitor, after: Monitor): string[] {
   );
   if (changes.length <= MAX_CHANGES) return changes;
   return [...changes.slice(0, MAX_CHANGES - 1), `${changes.length - MAX_CHANGES + 1} more changes`];
-}
-
-/** With the settings that its signed values stand for: a `maxRedirects` of 5 may mean 20. */
-function asMeant(check: Monitor['check']): Record<string, unknown> {
-  const meant = structuredClone(check) as Record<string, unknown>;
-  const find = (keys: readonly string[]) =>
-    keys.reduce((value, key) => value[key] as Record<string, unknown>, meant);
-  for (const { path, name, value } of listSpellings(check)) {
-    const keys = path.split('.');
-    const [key = '', parent] = [keys.at(-1), find(keys.slice(0, -1))];
-    if (name === 'maxRedirects') parent[key] = Number(value);
-    else if (name === 'cache' || keys.at(-2) === 'mask') {
-      Reflect.deleteProperty(parent, key);
-      find(keys.slice(0, -2))[name] = value;
-    }
-  }
-  const classes = check.retries.classes.filter((one) => one !== 'too_many_redirects');
-  return { ...meant, retries: { ...check.retries, classes } };
 }
 
 function differences(

@@ -1,9 +1,9 @@
 /** What changed in a report's period: revisions, deletions and drains. */
 import type { Span } from '@trustmonitor/evidence';
-import type { Monitor } from '@trustmonitor/protocol';
+import type { Monitor, CheckDefinition, CompositeRule } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
-import { COMPOSITE_CHECK, type CompositeColumn } from '../../platform/store/composite-rules.ts';
+import { COMPOSITE_RULE, IS_COMPOSITE, IS_PROBED } from '../../platform/store/check-columns.ts';
 import { SELECTABLE, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 
 export interface RevisionRow {
@@ -34,7 +34,10 @@ export async function selectRevisionsWithin(
   return rows;
 }
 
-export interface RevisionSpan extends TeamMonitor, CompositeColumn, Span {
+export interface RevisionSpan extends TeamMonitor, Span {
+  readonly rule: CompositeRule | null;
+  /** A composite's signed definition; null for any other check. */
+  readonly composite: CheckDefinition | null;
   /** No agent checks it. */
   readonly isPushed: boolean;
 }
@@ -46,7 +49,8 @@ export async function selectRevisionSpans(
   { fromMs, toMs }: Span,
 ): Promise<RevisionSpan[]> {
   const { rows } = await db.query<RevisionSpan>(
-    `select ${SELECTABLE}, ${COMPOSITE_CHECK}, r.definition #>> '{check,type}' = 'heartbeat' as "isPushed",
+    `select ${SELECTABLE}, ${COMPOSITE_RULE} as rule, not ${IS_PROBED} as "isPushed",
+            case when ${IS_COMPOSITE} then r.definition -> 'check' end as composite,
             ${epochMs("date_trunc('milliseconds', greatest(r.created_at, $2))")} as "fromMs",
             ${epochMs("date_trunc('milliseconds', least(later.created_at, m.deleted_at, $3))")} as "toMs"
        from monitor m

@@ -8,7 +8,6 @@ import {
 } from '@trustmonitor/evidence';
 import { formatTimestamp, isMemberOf, type CompositeLogResource } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
-import { withRule } from '../../platform/store/composite-rules.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectRevisionSpans, type RevisionSpan } from './history-table.ts';
 import { historyOfPeriod, ruleEvidence } from './history.ts';
@@ -18,10 +17,10 @@ export async function findMemberSpans(
   db: Queryable,
   own: readonly RevisionSpan[],
   period: Span,
-): Promise<(Omit<RevisionSpan, 'composite'> & { readonly of: string })[]> {
-  const composites = own.map(withRule).filter(({ rule }) => rule !== null);
+): Promise<(RevisionSpan & { readonly of: string })[]> {
+  const composites = own.filter(({ rule }) => rule !== null);
   if (composites.length === 0) return [];
-  const all = (await selectRevisionSpans(db, null, period)).map(withRule);
+  const all = await selectRevisionSpans(db, null, period);
   return composites.flatMap((composite) =>
     all
       .filter((one) => overlap(composite, one) > 0 && isMemberOf(composite, one))

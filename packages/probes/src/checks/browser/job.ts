@@ -1,5 +1,6 @@
 /** Turns a check's definition into a runner's job. */
 import {
+  decodeCheck,
   JUDGEMENT_NAMES,
   MAX_LOGGED_ERRORS,
   MAX_LOGGED_REQUESTS,
@@ -8,7 +9,6 @@ import {
   firstPageOf,
   isStrictAbout,
   locatorOf,
-  readBrowserRules,
   type BrowserCheck,
   type BrowserStep,
   type JudgementName,
@@ -26,17 +26,23 @@ const OPTIONAL_MS = 3_000;
 export const reserveMs = ({ timeoutMs }: BrowserCheck): number => Math.min(4_000, timeoutMs / 4);
 
 export function jobOf(check: BrowserCheck, run: Run, memoryBytes: number): BrowserJob {
-  const { stepTimeoutMs, viewport, auth, verifyTls, screenshot, url } = check.browser;
-  const { mask, block, isPhone, steps } = readBrowserRules(check);
-  const rules = url === null ? steps : [{}, ...steps];
+  const decoded = decodeCheck(check);
+  const {
+    stepTimeoutMs,
+    viewport,
+    auth,
+    verifyTls,
+    screenshot,
+    mask,
+    block = [],
+    device,
+  } = decoded.browser;
   const { secrets } = run;
   const { origin } = new URL(firstPageOf(check));
   return {
-    steps: browserStepsOf(check).map((step, i) =>
-      revealStep({ ...step, ...rules[i] }, stepTimeoutMs, secrets),
-    ),
+    steps: browserStepsOf(decoded).map((step) => revealStep(step, stepTimeoutMs, secrets)),
     block,
-    isPhone,
+    isPhone: device === 'phone',
     judges: {
       status: !check.assertions.some(({ subject }) => subject === 'status'),
       ...(Object.fromEntries(

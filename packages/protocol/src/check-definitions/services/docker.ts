@@ -1,6 +1,6 @@
 import Type from 'typebox';
 import { badField } from '../../parsing/bad-field.ts';
-import { builtInPlugin } from '../built-in.ts';
+import { builtInPlugin, decodeAs } from '../codec/index.ts';
 import type { PluginCheck } from '../plugin.ts';
 import type { Service } from '../service.ts';
 import { serviceKind, TLS_FIELD, USUAL_TLS } from './service-kind.ts';
@@ -12,7 +12,7 @@ const TLS_PORT = 2376;
 /** Until it is known whether the address has a host. */
 const NO_PORT = 0;
 const CONTAINER = /^[A-Za-z0-9][\w.-]{0,252}$/;
-const LOCAL = /^\w+:\/\/[^/:?]+\/?$/;
+const LOCAL = /^\w+:\/\/[^/:?]+\/?\??$/;
 const FORMS =
   'write docker://web for a container beside the agent, or docker://host:2375/web for one elsewhere';
 
@@ -37,10 +37,8 @@ function refine(service: Service): Service {
   };
 }
 
-function isOnSocket({ plugin }: PluginCheck): boolean {
-  const url = plugin.arguments['docker-url'];
-  return typeof url === 'string' && LOCAL.test(url);
-}
+const isOnSocket = (definition: PluginCheck): boolean =>
+  LOCAL.test(decodeAs('docker', definition).service.url);
 
 export const DOCKER = serviceKind('docker', {
   label: 'Container',

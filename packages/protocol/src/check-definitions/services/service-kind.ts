@@ -1,10 +1,18 @@
-/** What the types share whose target is a connection string. Each is signed as a built-in plugin. */
+/** What the types share whose target is a connection string. */
 import Type, { type TObject, type TProperties } from 'typebox';
 import { badField, missing, refuseFields } from '../../parsing/bad-field.ts';
 import { Strict } from '../../schema.ts';
 import { isObject, mapValues, pickBy } from '../../values/objects.ts';
-import { builtInPlugin } from '../built-in.ts';
-import type { IpFamily, SecretRef, TlsSettings } from '../common.ts';
+import {
+  builtInPlugin,
+  decodeAs,
+  encodeCheck,
+  locateArguments,
+  type ServiceCheck,
+  type ServiceSettings,
+  type ServiceType,
+} from '../codec/index.ts';
+import type { TlsSettings } from '../common.ts';
 import { completeTls, TextInput, TlsInput, type SecretCollector } from '../input.ts';
 import {
   checkKind,
@@ -18,7 +26,6 @@ import { PluginCheck } from '../plugin.ts';
 import type { Service } from '../service.ts';
 import { given, withoutNull, type Fields } from '../written-fields.ts';
 import { parseAddress, publicAddress, schemeOf, splitLogin, type Login } from './address.ts';
-import { fromArguments, hasLaterArguments, LATER, toArguments } from './arguments.ts';
 import { toEarlierAddress, type LaterRules } from './earlier-address.ts';
 import { refuseUnknownParameters, tlsModeIn, type TlsMode } from './parameters.ts';
 
@@ -69,15 +76,16 @@ interface ServiceRules<F extends TProperties> extends Pick<
 
 type Rules = Omit<ServiceRules<TProperties>, 'program'>;
 
-export function serviceKind<const T extends string, F extends TProperties>(
+export function serviceKind<const T extends ServiceType, F extends TProperties>(
   type: T,
   rules: ServiceRules<F>,
 ): Description<Record<T, TObject<F>>> & { readonly type: T } {
   const { label, hint, reachesBy, example, fields, program } = rules;
   const takesTls = 'tls' in fields;
   const judged = [...VALUE_SUBJECTS, ...(takesTls ? TLS_SUBJECTS : [])];
-  const serviceOf = (check: PluginCheck): Service => readService(type, rules, check);
-  const argument = `/plugin/arguments/${type}`;
+  const decode = (definition: PluginCheck) => decodeAs<ServiceType>(type, definition);
+  const serviceOf = (definition: PluginCheck) =>
+    readService(type, rules, decode(definition).service);
   return checkKind(type, {
     label,
     hint,
@@ -95,46 +103,31 @@ export function serviceKind<const T extends string, F extends TProperties>(
     triesToRead: rules.triesToRead ?? false,
     ...(program !== undefined && { program }),
     complete(input, { common, secrets, ipFamily }) {
-      const signed = completeFields(type, rules, input, secrets);
       const family = ipFamily === 'any' ? {} : { ipFamily };
-      const all = toArguments(type, ...splitByRelease(rules, { ...signed, ...family }));
-      const plugin = { name: builtInPlugin(type), arguments: all };
-      const check = { type: 'plugin' as const, ...common, plugin };
+      const service = { ...completeFields(type, rules, input, secrets), ...family };
+      const fallback = findFallback(rules, service);
+      const definition = encodeCheck<ServiceCheck>({ type, ...common, service, fallback });
       // Reading it finds the mistakes in the address.
-      serviceOf(check);
-      return check;
+      serviceOf(definition);
+      return definition;
     },
-    written({ plugin }) {
-      const { url, ipFamily, ...block } = fromArguments(plugin.arguments);
+    written(definition) {
+      const { url, ipFamily, ...block } = decode(definition).service;
       return given({ url, ipFamily, [type]: Object.keys(block).length > 0 ? block : null });
     },
-    writtenAt: {
-      [`${argument}-url`]: '/url',
-      [`/plugin/arguments/${LATER}${type}-url`]: '/url',
-      [`/plugin/arguments/${LATER}${type}-`]: `/${type}/`,
-      [`${argument}-ipFamily`]: '/ipFamily',
-      [`${argument}-tls-client-`]: `/${type}/tls/client/`,
-      [`${argument}-tls-`]: `/${type}/tls/`,
-      [`${argument}-`]: `/${type}/`,
-    },
-    describeTarget: ({ plugin }) => publicAddress(String(fromArguments(plugin.arguments)['url'])),
-    embeddedIn: (check) => [{ pointer: `/${type}/tls`, tls: serviceOf(check).tls }],
+    writtenAt: locateArguments(type),
+    describeTarget: (definition) => publicAddress(decode(definition).service.url),
+    embeddedIn: (definition) => [{ pointer: `/${type}/tls`, tls: serviceOf(definition).tls }],
     serviceOf,
-    abilitiesOf: ({ plugin }) =>
-      hasLaterArguments(plugin.arguments) ? [SERVICE_OPTIONS_ABILITY] : [],
+    abilitiesOf: (definition) => (decode(definition).fallback ? [SERVICE_OPTIONS_ABILITY] : []),
   });
 }
 
-function splitByRelease(
-  { example, later }: Rules,
-  fields: Fields,
-): [earlier: Fields, later: Fields] {
-  const earlier: Fields = {
-    ...pickBy(fields, (_value, name) => later?.fields?.includes(name) !== true),
-    url: toEarlierAddress(String(fields['url']), example, later),
-  };
-  return [earlier, pickBy(fields, (value, name) => value !== earlier[name])];
-}
+/** The settings without what release 0.7.0 would refuse. */
+const findFallback = ({ example, later }: Rules, service: ServiceSettings): ServiceSettings => ({
+  ...pickBy(service, (_value, name) => later?.fields?.includes(name) !== true),
+  url: toEarlierAddress(service.url, example, later),
+});
 
 function editorOf(type: string, rules: Rules): NonNullable<CheckFacts['editor']> {
   const { fields, labels, foldTitle: title = 'Value to check' } = rules;
@@ -161,7 +154,7 @@ function completeFields(
   rules: Rules,
   input: Fields,
   secrets: SecretCollector,
-): Fields {
+): ServiceSettings {
   const example = `an address such as ${rules.example}`;
   refuseFields(input, ['host', 'port'], `is not used by ${type}: give \`url\`, ${example}`);
   const written = input['url'];
@@ -208,17 +201,8 @@ function withLogin(type: string, rules: Rules, block: Fields, login: Login): Fie
   return merged;
 }
 
-interface Signed {
-  readonly url: string;
-  readonly username?: string;
-  readonly password?: SecretRef;
-  readonly tls?: Partial<TlsSettings>;
-  readonly ipFamily?: IpFamily;
-}
-
-function readService(type: string, rules: Rules, { plugin }: PluginCheck): Service {
-  const signed = fromArguments(plugin.arguments) as unknown as Signed;
-  const { url, username = null, password = null, tls, ipFamily = 'any', ...options } = signed;
+function readService(type: string, rules: Rules, settings: ServiceSettings): Service {
+  const { url, username = null, password = null, tls, ipFamily = 'any', ...options } = settings;
   const { scheme, hosts, path, parameters } = parseAddress(url, rules.example);
   requireParameters(type, rules, parameters);
   if (hosts.length > 1 && (rules.takesSeveralHosts ?? rules.later?.takesSeveralHosts) !== true) {
@@ -246,7 +230,7 @@ function readService(type: string, rules: Rules, { plugin }: PluginCheck): Servi
     // Anybody can get a certificate from a public authority for some name.
     acceptsAnyName: asked === 'chain' && Boolean(tls?.ca),
     ipFamily,
-    options,
+    options: options as Service['options'],
   };
   if (service.isTlsOptional && rules.schemes[scheme] !== 'optional') {
     throw badField('/url', `makes TLS optional, which ${type} cannot negotiate: write tls=true`);

@@ -19,6 +19,7 @@ import {
   DAY_MS,
   describeSubject,
   formatSpan,
+  isCompositeSubject,
   readCorrection,
   type IncidentPredicate,
   type IncidentStatement,
@@ -150,9 +151,9 @@ function factsOf(
     ? `${story.target}, later changed to ${story.laterTarget}`
     : subject.map(({ name }) => describeSubject(name)).join(', ');
   const { incident, monitor, step, verdict, network, amendment, openedAt, resolvedAt } = counted;
-  // A composite is signed as a heartbeat, whose one vote and quorum would mislead.
-  const isComposite = subject.some(({ name }) => describeSubject(name) !== name);
-  const rule = isComposite ? (story?.confirmation ?? null) : null;
+  // The one vote and the quorum of a composite would mislead.
+  const isDerived = subject.some(({ name }) => isCompositeSubject(name));
+  const rule = isDerived ? (story?.confirmation ?? null) : null;
   const votes =
     rule === null ? votesOf(counted) : { name: 'Votes', text: `none by regions; decided ${rule}` };
   return [

@@ -1,9 +1,9 @@
 /** The monitor stays degraded: most regions need longer than `degradedAfter`, or a plugin warns. */
 import {
+  decodeType,
   formatDuration,
   isMistimed,
   warningsOf,
-  isComposite,
   type Phases,
   type Result,
 } from '@trustmonitor/protocol';
@@ -13,7 +13,7 @@ import { lastingAcrossRestarts } from '../lasting.ts';
 export const SLOW = lastingAcrossRestarts({
   name: 'slow',
   // The members of a degraded composite have warned already.
-  appliesTo: ({ check }) => !isComposite(check),
+  appliesTo: ({ check }) => decodeType(check) !== 'composite',
   look: (seen) => {
     const { verdict } = seen.round;
     if (verdict === 'degraded') return [problemOf(seen)];

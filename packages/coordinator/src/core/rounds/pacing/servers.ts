@@ -2,6 +2,7 @@
 import { isIP } from 'node:net';
 import {
   MINUTE_MS,
+  readSignedType,
   serviceEndpointsOf,
   uuid7Time,
   type CheckDefinition,
@@ -39,7 +40,7 @@ export function readEndpoint(check: CheckDefinition): Endpoint | null {
   if (host === undefined) return null;
   if ('url' in check) return { host, port: URL.parse(check.url)?.port ?? '' };
   const port = 'port' in check ? check.port : serviceEndpointsOf(check)[0]?.port;
-  return { host, port: port === 80 || port === 443 ? '' : `${port ?? check.type}` };
+  return { host, port: port === 80 || port === 443 ? '' : `${port ?? readSignedType(check)}` };
 }
 
 export const isAddress = ({ host }: Endpoint): boolean => isIP(host) !== 0;

@@ -18,13 +18,8 @@ import { groupKey, withMembers } from './groups-table.ts';
 import { TIMESTAMP, publicNotesWhere } from './updates-table.ts';
 import { SELECTABLE } from '../../../platform/store/selectable-table.ts';
 import { selectClaimed } from '../../../platform/teams/index.ts';
-import {
-  COMPOSITE_CHECK,
-  COMPOSITE_IDS,
-  IS_COMPOSITE,
-  withRule,
-  type CompositeColumn,
-} from '../../../platform/store/composite-rules.ts';
+import { COMPOSITE_RULE, IS_COMPOSITE } from '../../../platform/store/check-columns.ts';
+import { COMPOSITE_IDS } from '../../../platform/store/composite-rules.ts';
 
 export interface StoredPage {
   readonly page: StatusPage;
@@ -208,11 +203,11 @@ export async function selectPublicMonitors(
   page: string,
   among: readonly string[] | null = null,
 ): Promise<PublicMonitor[]> {
-  const { rows } = await db.query<PublicMonitor & CompositeColumn>(
+  const { rows } = await db.query<PublicMonitor>(
     `select ${SELECTABLE}, ${SHOWN_VERDICT} as verdict, s.state -> 'regional' as regional,
             (s.verdict = 'partial' and s.state #>> '{overruled,second,own}' = 'down'
                and s.state ->> 'incident' is null) is true as "isOwnFault",
-            m.created_at as "createdAt", ${COMPOSITE_CHECK}, m.deleted_at is not null as "isDeleted",
+            m.created_at as "createdAt", ${COMPOSITE_RULE} as rule, m.deleted_at is not null as "isDeleted",
             (m.created_at > (select created_at from status_page where id = $1)) is not true as "isOlderThanPage",
             m.deleted_at is not null or not (r.definition ->> 'enabled')::boolean as "isRetired"
        from monitor m
@@ -225,7 +220,7 @@ export async function selectPublicMonitors(
     [page, among],
   );
   const [owned] = await selectClaimed(db, 'status_page', page);
-  return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim)).map(withRule);
+  return rows.filter((monitor) => isWithinClaim(monitor, owned?.claim));
 }
 
 /** The monitors in the groups of open incidents, measured or declared. */

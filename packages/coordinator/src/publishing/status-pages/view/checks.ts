@@ -1,5 +1,6 @@
 /** How often the monitors of a page are checked, and from how many regions. It names neither a monitor nor a region. */
-import { PUSHED_CHECK_TYPES, matchRegions, type EnrolledRegion } from '@trustmonitor/protocol';
+import { matchRegions, type EnrolledRegion } from '@trustmonitor/protocol';
+import { IS_PROBED } from '../../../platform/store/check-columns.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 
 type Range = readonly [least: number, most: number];
@@ -26,8 +27,8 @@ export async function readChecks(
                     coalesce(r.regions, r.definition -> 'regions') as patterns
                from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
               where m.id = any($1) and m.deleted_at is null and (r.definition ->> 'enabled')::boolean
-                and r.definition #>> '{check,type}' <> all($2::text[])) as kinds`,
-    [monitors, PUSHED_CHECK_TYPES],
+                and ${IS_PROBED}) as kinds`,
+    [monitors],
   );
   const checked = rows.flatMap(({ intervalMs, patterns, voting }) => {
     const { length } = matchRegions(patterns, members).filter((one) => voting.includes(one.region));

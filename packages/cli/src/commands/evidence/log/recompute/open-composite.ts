@@ -11,9 +11,9 @@ import {
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
+  decodeCheck,
   HeartbeatCheck,
   parserOf,
-  readCompositeRule,
   targetOf,
   TrustMonitorError,
   type CompositeLogResource,
@@ -42,7 +42,7 @@ export async function openComposite(
   // A rule counts only for the revisions that have its digest.
   const rules = log.checks.flatMap((text) => {
     const check = checkParser.parseJson(text, `the rule of ${report.monitor}`);
-    const rule = readCompositeRule(check);
+    const rule = decodeCheck(check).rule ?? null;
     return rule === null
       ? []
       : [[checkDigest(check), { ...rule, words: targetOf(check) }] as const];

@@ -13,8 +13,8 @@ import {
 import type { Unpacked } from '@trustmonitor/evidence/files';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
+  isCompositeSubject,
   TrustMonitorError,
-  describeSubject,
   type ReportFile,
   type RootFile,
   type UptimePredicate,
@@ -73,9 +73,7 @@ function openReport(
   const { incidents, tlogProof } = JSON.parse(decodeUtf8(bytes)) as ReportFile;
   return {
     report: proof.report.statement.predicate,
-    isComposite: proof.report.statement.subject.some(
-      (one) => describeSubject(one.name) !== one.name,
-    ),
+    isComposite: proof.report.statement.subject.some((one) => isCompositeSubject(one.name)),
     incidents: incidents.flatMap(({ chain, incident }): IncidentSteps[] => {
       const [first, ...later] = [...chain, incident].map(
         (record) => parseStatement(payloadOf(record, record.payloadType)).predicate,
