@@ -61,10 +61,8 @@ function describeWindow({ id, command, tuning }: Suggestion): string[] {
   if (tuning.maintenance === null) return [];
   const { summary, window, yaml } = tuning.maintenance;
   const { cron, duration, timezone, reason } = window;
-  const fields = `selector.monitors.0=${id} 'cron=${cron}' duration=${duration} timezone=${timezone} 'reason=${reason}'`;
-  const how = isFiled(tuning)
-    ? indent(yaml)
-    : `  ${command} maintenance add ${id.slice(0, 57)}-daily ${fields}`;
+  const flags = `--monitor ${id} --cron '${cron}' --for ${duration} --timezone ${timezone} --reason '${reason}'`;
+  const how = isFiled(tuning) ? indent(yaml) : `  ${command} maintenance add ${flags}`;
   return [
     `${printable(summary)} A maintenance window would cover them, and delay no other page:\n${how}`,
   ];

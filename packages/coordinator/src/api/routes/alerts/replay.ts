@@ -28,8 +28,8 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { holdsThroughout } from '../../http/resources/run.ts';
 
-const REPLAY_MS = 5_000;
-const TUNING_MS = 12_000;
+const REPLAY_MS = 10_000;
+const TUNING_MS = 20_000;
 
 export function replayRoutes(app: Router, context: ApiContext): void {
   const { database } = context;
