@@ -1,7 +1,7 @@
 /*
  * The dependency rule: imports point downwards only, and a package shows what its `exports`
- * show. Held against the sources by scripts/check-dependencies.mjs, which also proves that
- * each rule below catches what it is for. The order inside a package is in scripts/folder-order.mjs.
+ * show. Held against the sources by scripts/check/dependencies.mjs, which also proves that
+ * each rule below catches what it is for. The order inside a package is in scripts/check/folder-order.mjs.
  */
 
 /** Allowed imports between ARCHITECTURE's layers. All others are forbidden. */

@@ -2,15 +2,15 @@ import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'vitest/config';
 import type { ProjectConfig } from 'vitest/node';
-import { listTestFiles, startsServer } from './scripts/test-files.mjs';
-import { WORKERS } from './scripts/test-scheduling.mjs';
+import { listTestFiles, startsServer } from './scripts/tests/files.mjs';
+import { WORKERS } from './scripts/tests/scheduling.mjs';
 import { isLongRun } from './test/support/long-run.ts';
 
 const SOURCE = /^(.*\/packages\/(?!console\/)[^/]+)\/src\/(.+)\.ts$/;
 const BUILT = /\/packages\/[^/]+\/dist\//;
 
 // Tests load transpiled modules, which are made once for all workers: vitest would transform the sources again in each.
-execFileSync(process.execPath, [join(import.meta.dirname, 'scripts/transpile.mjs')], {
+execFileSync(process.execPath, [join(import.meta.dirname, 'scripts/build/transpile.mjs')], {
   stdio: 'inherit',
 });
 

@@ -18,4 +18,4 @@ jobs:
         with:
           persist-credentials: false
       - shell: bash
-        run: node scripts/check-pins.mjs | tee -a "$GITHUB_STEP_SUMMARY"
+        run: node scripts/release/check-pins.mjs | tee -a "$GITHUB_STEP_SUMMARY"

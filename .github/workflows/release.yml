@@ -35,7 +35,7 @@ jobs:
           package-manager-cache: false
           registry-url: ${{ steps.npm.outputs.registry }}
       - run: npm ci
-      - run: node scripts/release.mjs npm --publish --gate-passed="$GITHUB_SHA"
+      - run: node scripts/release/main.mjs npm --publish --gate-passed="$GITHUB_SHA"
 
   archives:
     needs: npm
@@ -49,7 +49,7 @@ jobs:
           node-version: 26
           package-manager-cache: false
       - run: npm ci
-      - run: node scripts/release.mjs archives --publish --gate-passed="$GITHUB_SHA"
+      - run: node scripts/release/main.mjs archives --publish --gate-passed="$GITHUB_SHA"
         env:
           GH_TOKEN: ${{ github.token }}
 
@@ -72,8 +72,8 @@ jobs:
           registry: ${{ vars.IMAGE_REGISTRY }}
           username: ${{ github.actor }}
           password: ${{ github.token }}
-      - run: node scripts/release.mjs images --publish --gate-passed="$GITHUB_SHA"
-      - run: node scripts/release.mjs chart --publish --gate-passed="$GITHUB_SHA"
+      - run: node scripts/release/main.mjs images --publish --gate-passed="$GITHUB_SHA"
+      - run: node scripts/release/main.mjs chart --publish --gate-passed="$GITHUB_SHA"
 
   docs:
     needs: npm
@@ -93,7 +93,7 @@ jobs:
           package-manager-cache: false
       - id: pages
         uses: actions/configure-pages@v6
-      - run: node scripts/release.mjs docs --publish --gate-passed="$GITHUB_SHA"
+      - run: node scripts/release/main.mjs docs --publish --gate-passed="$GITHUB_SHA"
         env:
           SITE_BASE: ${{ steps.pages.outputs.base_path }}/
       - uses: actions/upload-pages-artifact@v5

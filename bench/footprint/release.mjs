@@ -21,6 +21,10 @@ export async function locateProgram(name) {
   await released.extract(folder, ['.'], name);
   for (const args of [['ci'], ['run', 'build']])
     execFileSync('npm', args, { cwd: folder, stdio: 'inherit' });
-  execFileSync(process.execPath, ['scripts/build-program.mjs'], { cwd: folder, stdio: 'inherit' });
+  // Releases up to 0.10.0 have the script at the second path.
+  const script = ['scripts/build/program.mjs', 'scripts/build-program.mjs'].find((path) =>
+    existsSync(join(folder, path)),
+  );
+  execFileSync(process.execPath, [script], { cwd: folder, stdio: 'inherit' });
   return program;
 }

@@ -16,7 +16,7 @@ import { startNetwork } from '../../test/support/network.ts';
 import { DESCRIPTION, PAGES, listCalls, splitByKey } from './calls.ts';
 
 const HEAP_MB = 768;
-const METER = new URL('../../test/crowd/support/stall-meter.mjs', import.meta.url).href;
+const METER = new URL('../../test/api-load/support/stall-meter.mjs', import.meta.url).href;
 /** The meter reports a stall of this length or more, at its next tick. */
 const NOTICED_MS = 20;
 const findBoundMs = ({ isPublic }: Route): number => (isPublic ? 100 : 1_000);

@@ -4,8 +4,12 @@
  */
 import { loadavg } from 'node:os';
 import { expect, test } from 'vitest';
-import { listMissed, pageDuring, startBusyNetwork } from '../../test/crowd/support/busy-network.ts';
-import { gatherCrowd, sendStorm } from '../../test/crowd/support/crowd.ts';
+import {
+  listMissed,
+  pageDuring,
+  startBusyNetwork,
+} from '../../test/api-load/support/busy-network.ts';
+import { gatherCrowd, sendStorm } from '../../test/api-load/support/crowd.ts';
 
 const QUIET_OUTAGES = 5;
 const MOST_ADDED_MS = 1_000;

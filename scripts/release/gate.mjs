@@ -1,6 +1,6 @@
 // A release needs one whole pass of the gate on its own commit.
 import { spawnSync } from 'node:child_process';
-import { git } from '../changed-files.mjs';
+import { git } from '../tests/changed-files.mjs';
 import { ROOT, StepFailed } from '../steps.mjs';
 
 /**
@@ -14,7 +14,7 @@ export function requireGate(passedCommit) {
   if (passedCommit !== undefined)
     throw refuse(`the gate ran on ${passedCommit}, and not on ${commit}`);
   const options = { cwd: ROOT, stdio: 'inherit', env: { ...process.env, CI: 'true' } };
-  if (spawnSync(process.execPath, ['scripts/test-all.mjs'], options).status !== 0)
+  if (spawnSync(process.execPath, ['scripts/tests/all.mjs'], options).status !== 0)
     throw refuse('the gate has failed. Fix the product or the test, and tag the new commit');
   if (readCleanCommit() !== commit) throw refuse('the commit changed while the gate ran');
 }

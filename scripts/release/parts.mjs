@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bootstrap } from '../bootstrap.mjs';
+import { bootstrap } from '../start/bootstrap.mjs';
 import { ROOT, StepFailed } from '../steps.mjs';
 
 /** @typedef {(release: import('./names.mjs').Release) => Promise<string[][]> | string[][]} Part */
@@ -31,7 +31,7 @@ export const PARTS = {
 /** @type {Part} */
 async function packForNpm({ npmName, url, isPreview }) {
   await bootstrap();
-  runCommand([process.execPath, 'scripts/build-verifier.mjs']);
+  runCommand([process.execPath, 'scripts/build/verifier.mjs']);
   const folder = await makeEmptyFolder('npm');
   const packages = [
     { name: npmName, source: ROOT, files: ['bin', 'dist/program', 'README.md', 'LICENSE'] },
@@ -57,7 +57,7 @@ async function packForNpm({ npmName, url, isPreview }) {
 /** @type {Part} */
 async function buildArchives({ repository, url, tag, isPreview }) {
   await bootstrap();
-  runCommand([process.execPath, 'scripts/build-archives.mjs', ...PLATFORMS]);
+  runCommand([process.execPath, 'scripts/release/archives.mjs', ...PLATFORMS]);
   const files = await listFiles(join(ROOT, 'dist/archives'));
   const options = [
     `--repo=${repository}`,

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 
-const SCRIPT = join(import.meta.dirname, '../../scripts/node-release.mjs');
+const SCRIPT = join(import.meta.dirname, '../../scripts/release/node-release.mjs');
 const { fetchSignedNode } = (await import(SCRIPT)) as {
   fetchSignedNode: (...args: unknown[]) => Promise<{ path: string } | null>;
 };

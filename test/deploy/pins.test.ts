@@ -1,4 +1,4 @@
-/** `scripts/check-pins.mjs`, with a local registry, and local repositories in the place of GitHub's. */
+/** `scripts/release/check-pins.mjs`, with a local registry, and local repositories in the place of GitHub's. */
 import { execFile, execFileSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -51,7 +51,7 @@ test('a newer release is named, but neither a new major version nor a candidate'
     GIT_CONFIG_VALUE_0: 'https://github.com/',
     GIT_ALLOW_PROTOCOL: 'file',
   };
-  const script = join(import.meta.dirname, '../../scripts/check-pins.mjs');
+  const script = join(import.meta.dirname, '../../scripts/release/check-pins.mjs');
   const files = [
     'packages/servers/src/nats/releases.ts',
     'deploy/Dockerfile',

@@ -22,7 +22,7 @@ const env = {
 async function run(program: string, ...args: string[]): Promise<string> {
   return (await promisify(execFile)(program, args, { cwd: ROOT, env })).stdout;
 }
-const release = (...args: string[]) => run(process.execPath, 'scripts/release.mjs', ...args);
+const release = (...args: string[]) => run(process.execPath, 'scripts/release/main.mjs', ...args);
 
 test('actionlint accepts the workflows', async ({ skip }) => {
   const files = await readdir(join(ROOT, '.github/workflows'));

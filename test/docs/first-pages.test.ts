@@ -23,9 +23,9 @@ const PAGES = [...readPage('README.md').matchAll(/^\d+\. \[.*?\]\((.*?)\)/gm)].m
 
 /** What this server cannot run. */
 const LEFT_OUT = [
-  // These need an installed server: test/machines and the tests of `server` in packages/cli.
+  // These need an installed server: test/systemd-install and the tests of `server` in packages/cli.
   /^trustmonitor (server (install|restart|restore)|upgrade|agents upgrade)\b/,
-  // It reaches outside: test/borrowed.
+  // It reaches outside: test/hosted-probes.
   /^trustmonitor globalping/,
   // These only name a command.
   /^trustmonitor (up|apply)$/,

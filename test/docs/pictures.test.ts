@@ -1,4 +1,4 @@
-/** `node scripts/pictures.mjs` lists the labels that it photographed. When one of them changes, run it again. */
+/** `node scripts/pictures/main.mjs` lists the labels that it photographed. When one of them changes, run it again. */
 // @module-tag main
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -124,7 +124,7 @@ describe('on one machine', () => {
   });
 });
 
-// Folders stand for the four machines. test/machines installs on real ones.
+// Folders stand for the four machines. test/systemd-install installs on real ones.
 test('from one machine to three regions', { tags: 'long' }, async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tm-tutorial-'));
   reapAtExit(folder);

@@ -9,7 +9,7 @@ import { parseIdentity, takeLock } from '@trustmonitor/locks';
 import type * as protocol from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { build as bundle } from 'esbuild';
-import { transpile } from '../../scripts/transpile.mjs';
+import { transpile } from '../../scripts/build/transpile.mjs';
 import { isLongRun } from '../support/long-run.ts';
 
 /** The released commits. Their data, agents and commands must keep working. */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
 
-/** Where scripts/judges.mjs installs a current release of this program. */
+/** Where scripts/judges/main.mjs installs a current release of this program. */
 export const currentProgram = (name: 'caddy' | 'go' | 'python3' | 'traefik'): string =>
   join(import.meta.dirname, '../../.cache/conda-current/bin', name);

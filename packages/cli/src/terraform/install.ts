@@ -12,7 +12,7 @@ const LAUNCHER = '.terraform.d/trustmonitor-provider';
 
 const GO_ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', ia32: '386' };
 
-/** @public Also names the archives of `scripts/terraform-archives.mjs`. */
+/** @public Also names the archives of `scripts/release/terraform-archives.mjs`. */
 export const nameTarget = (platform: string, arch: string): string =>
   `${platform}_${GO_ARCHITECTURES[arch] ?? arch}`;
 

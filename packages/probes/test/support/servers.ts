@@ -6,7 +6,7 @@ import { delimiter, isAbsolute, join } from 'node:path';
 
 const FOLDERS = ['/usr/lib/rabbitmq/bin', '/usr/sbin', '/usr/lib/nagios/plugins'];
 
-/** Where scripts/judges.mjs puts what it does not install. */
+/** Where scripts/judges/main.mjs puts what it does not install. */
 export const inCache = (path: string): string =>
   join(import.meta.dirname, '../../../../.cache', path);
 

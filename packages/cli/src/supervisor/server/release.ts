@@ -31,7 +31,7 @@ function programFolder(): string {
   if (found !== undefined) return found;
   throw new TrustMonitorError('not_found', 'this checkout has no bundled program to install', {
     where: base,
-    hint: 'run `node scripts/build-program.mjs` first',
+    hint: 'run `node scripts/build/program.mjs` first',
   });
 }
 

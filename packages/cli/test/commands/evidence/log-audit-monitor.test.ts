@@ -1,4 +1,4 @@
-/** The audit of one monitor and of rules, against a server that hides things. test/e2e/outsider.test.ts has a real one. */
+/** The audit of one monitor and of rules, against a server that hides things. test/evidence/outsider.test.ts has a real one. */
 import {
   logLeafOf,
   markerPayload,

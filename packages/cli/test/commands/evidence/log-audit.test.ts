@@ -1,4 +1,4 @@
-/** The audit's tree and chains. test/e2e/log.test.ts runs them against a real log. */
+/** The audit's tree and chains. test/evidence/log.test.ts runs them against a real log. */
 import {
   appendLeaves,
   concat,

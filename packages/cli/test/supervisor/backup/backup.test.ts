@@ -1,4 +1,4 @@
-/** Backup and restore of a data folder with a real database. test/e2e/restore.test.ts has a running server. */
+/** Backup and restore of a data folder with a real database. test/server/restore.test.ts has a running server. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';

@@ -208,9 +208,9 @@ const SAMPLES: Readonly<Record<string, () => Sample>> = {
 
 /** Routes that need separate keys are tested in enrolment.test.ts, streams in api-live.test.ts. */
 const ELSEWHERE = [
-  // Needs a log: test/e2e/outsider.test.ts.
+  // Needs a log: test/evidence/outsider.test.ts.
   '/v1/keys/sigstore',
-  // Need witnesses: test/e2e/log-gap.test.ts, and moved-starts.test.ts of the command line.
+  // Need witnesses: test/evidence/log-gap.test.ts, and moved-starts.test.ts of the command line.
   ...['/v1/log/gap', '/v1/log/moved-starts'],
   ...['/v1/agents/join', '/v1/join-tokens/{id}', '/v1/keyrings'],
   ...['/v1/agents/{agent}/credential', '/v1/agents/{agent}/revoke'],
@@ -220,13 +220,13 @@ const ELSEWHERE = [
   ...['plan', 'remove', 'revoke'].map((verb) => `/v1/regions/{region}/${verb}`),
   ...['/v1/events', '/v1/checks'],
   ...['/v1/borrowed-places', '/v1/globalping', '/v1/functions/{agent}'],
-  // Need the demo's shop: test/e2e/responding.test.ts.
+  // Need the demo's shop: test/alerting/responding.test.ts.
   ...['/v1/demo/break', '/v1/demo/regions/{region}/break', '/v1/demo/restore'],
-  // Need `up`: test/e2e/demo-end.test.ts.
+  // Need `up`: test/program/demo-end.test.ts.
   ...['/v1/demo', '/v1/demo/end', '/v1/demo/retire'],
   // Need an escalation: escalations.test.ts.
   ...['/v1/incidents/{id}/escalate', '/v1/warnings/{id}/escalate', '/v1/alerts/{id}/escalate'],
-  // Need a browser's votes: captures.test.ts and test/e2e/browser.test.ts.
+  // Need a browser's votes: captures.test.ts and test/checks/browser.test.ts.
   ...['captures', 'screenshots/{sha256}'].map((rest) => `/v1/incidents/{id}/${rest}`),
 ];
 /** Routes of the transparency log answer only where a log is kept, and are tested there. */

@@ -1,4 +1,4 @@
-/** One coordinator's leases against a real database. several.test.ts has whole coordinators. */
+/** One coordinator's leases against a real database. test/faults/two-coordinators.test.ts has whole coordinators. */
 import { SHARD_COUNT } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { expect, onTestFinished, test, vi } from 'vitest';

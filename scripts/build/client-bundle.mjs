@@ -1,0 +1,100 @@
+// Bundles the commands that only read files and call the API into one classic script, because V8
+// can keep the compiled code of such a script. `packages/cli/src/client-bundle.ts` loads it.
+import { createHash } from 'node:crypto';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { buildWithinBudget, OPTIONS, plainNamespaces } from './bundling.mjs';
+import { joinChunks } from './lazy-chunks.mjs';
+import { onlyAgentOfUndici, plainGuardsOfTypebox, undiciWithoutHttp2 } from './library-patches.mjs';
+import { scanImports, separateModules } from './module-chunks.mjs';
+import { ROOT } from '../steps.mjs';
+
+const ENTRY = 'packages/cli/dist/start.js';
+const LOADER = 'packages/cli/dist/client-bundle.js';
+const INDEX = 'packages/cli/dist/commands/index.js';
+/** A command that can load any of this stays out: it would make the script several times as large. */
+const LARGE =
+  /^packages\/(agent\/|bus\/|coordinator\/|servers\/|import\/dist\/index)|@modelcontextprotocol\//;
+/** Libraries that would otherwise share a chunk with the module that imports them. */
+const RARELY_USED = ['css-select'];
+/** `check` can run every probe, `completion` loads all other commands, `coordinator` imports a program, and `verify` has its own bundle. */
+const APART = ['check', 'completion', 'coordinator', 'verify'];
+
+export async function buildClientBundle(folder) {
+  const { build } = await import('esbuild');
+  const inputs = scanImports([ENTRY]);
+  const all = await listCommands();
+  const isSmall = ({ file }) => !reachedFrom(file, inputs).some((path) => LARGE.test(path));
+  const bundled = all.filter((one) => !APART.includes(one.name) && isSmall(one));
+  const leftOut = all.filter((one) => !bundled.includes(one));
+  const files = new Set(leftOut.map(({ file }) => file));
+  const modules = reachedFrom(ENTRY, inputs, files).filter((path) => path in inputs);
+  const { entryPoints, external, read } = separateModules(modules, inputs);
+  const { outputFiles, metafile } = await buildWithinBudget({
+    ...OPTIONS,
+    external: [...OPTIONS.external, ...external],
+    entryPoints: [
+      ...entryPoints,
+      ...RARELY_USED.map((path, i) => ({ in: path, out: `m${modules.length + i}` })),
+    ],
+    outdir: folder,
+    splitting: true,
+    format: 'esm',
+    logOverride: { 'import-is-undefined': 'error' },
+    plugins: [
+      without(leftOut),
+      onlyAgentOfUndici,
+      undiciWithoutHttp2,
+      plainGuardsOfTypebox,
+      plainNamespaces(read),
+    ],
+  });
+  const { script, rangesWithout } = await joinChunks(outputFiles, metafile, 'm0.js');
+  const digest = createHash('sha256').update(script).digest('hex').slice(0, 16);
+  // A command's name may follow these two.
+  const commands = { '--help': rangesWithout([]), '--version': rangesWithout([]) };
+  for (const { name, file } of bundled) {
+    const reached = reachedFrom(file, inputs);
+    const others = bundled.filter((one) => !reached.includes(one.file));
+    commands[name] = rangesWithout(others.map((one) => `m${modules.indexOf(one.file)}.js`));
+  }
+  await mkdir(folder, { recursive: true });
+  await writeFile(join(folder, 'script.js'), script);
+  await writeFile(join(folder, 'manifest.json'), JSON.stringify({ digest, commands }));
+  const outfile = join(folder, 'load.cjs');
+  await build({ ...OPTIONS, entryPoints: [LOADER], format: 'cjs', outfile });
+}
+
+async function listCommands() {
+  const { COMMANDS } = await import(pathToFileURL(join(ROOT, INDEX)).href);
+  return Object.values(COMMANDS)
+    .flat()
+    .map(([name, , load]) => ({
+      name,
+      file: join(dirname(INDEX), /import\(['"](.+)['"]\)/.exec(String(load))[1]).replaceAll(
+        '\\',
+        '/',
+      ),
+    }));
+}
+
+function reachedFrom(file, inputs, avoided = new Set()) {
+  const reached = new Set([file]);
+  for (const from of reached) {
+    for (const { path } of inputs[from]?.imports ?? []) if (!avoided.has(path)) reached.add(path);
+  }
+  return [...reached];
+}
+
+const without = (commands) => ({
+  name: 'without-commands',
+  setup(build) {
+    build.onResolve({ filter: /^\.\// }, ({ path, importer, resolveDir }) => {
+      const file = join(resolveDir, path);
+      const isLeftOut =
+        importer === join(ROOT, INDEX) && commands.some((one) => join(ROOT, one.file) === file);
+      return isLeftOut ? { path, external: true } : undefined;
+    });
+  },
+});

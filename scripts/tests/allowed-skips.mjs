@@ -1,0 +1,24 @@
+// The only tests that may skip in CI. Any other skip fails the run there.
+// If a program is missing, add it to debian-packages.mjs or conda-packages.mjs instead.
+
+/**
+ * By file, the reasons that its tests pass to `skip`. A reason from `because` cannot be listed: it belongs to the whole
+ * file, and would excuse every other skip in it.
+ */
+export const ALLOWED_SKIPS = {
+  // Neither Debian 12 nor conda-forge has these programs.
+  'packages/coordinator/test/publishing/documents/document.test.ts': ['needs verapdf'],
+  'test/evidence/outsider.test.ts': ['needs litewitness, witnessctl and ssh-agent'],
+
+  // The machine decides these, and no installation changes them.
+  'packages/servers/test/postgres/postgres.test.ts': ['an ordinary user cannot read this checkout'],
+  'test/faults/starved-start.test.ts': ['needs the CPU controller of cgroups'],
+
+  // The test does not apply to a row of its table.
+  'packages/coordinator/test/alerting/channels/providers.test.ts': [
+    'the channel sends only a summary',
+  ],
+  'test/released/data.test.ts': ['its network is strict from the start'],
+  'test/released/mixed.test.ts': ['no coordinator runs beside it: see taking-over.test.ts'],
+  'test/released/own-tests.test.ts': ['today’s product differs on purpose'],
+};

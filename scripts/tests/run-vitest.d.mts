@@ -1,0 +1,3 @@
+import type { TestSummary } from './summary.mjs';
+
+export function runVitest(args: readonly string[]): Promise<TestSummary>;
