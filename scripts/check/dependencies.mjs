@@ -1,4 +1,4 @@
-// `npm run deps`: checks every package's sources against .dependency-cruiser.cjs, folder-order.mjs, history-tables.mjs and check-spellings.mjs.
+// `npm run deps`: checks every package's sources against .dependency-cruiser.cjs, folder-order.mjs, history-tables.mjs and spellings.mjs.
 //
 // A misconfigured dependency-cruiser scans nothing and reports success. So each run also checks
 // that every source file was scanned, and that each rule catches a planted violation.
@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { cruise } from 'dependency-cruiser';
-import { checkSpellings } from './check-spellings.mjs';
+import { checkSpellings } from './spellings.mjs';
 import { checkFolders, checkTestFolders } from './folder-order.mjs';
 import { checkHistoryTables } from './history-tables.mjs';
 import { VIOLATIONS, withPlanted } from './planted-violations.mjs';
