@@ -4,14 +4,14 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import Fastify from 'fastify';
 import openapiTS, { astToString } from 'openapi-typescript';
-import { readConfig } from '../packages/coordinator/dist/config.js';
-import { addRoutes } from '../packages/coordinator/dist/api/app.js';
+import { readConfig } from '../../packages/coordinator/dist/config.js';
+import { addRoutes } from '../../packages/coordinator/dist/api/app.js';
 import {
   describeRoutes,
   documentOf,
-} from '../packages/coordinator/dist/api/http/openapi/document.js';
-import { installProblems } from '../packages/coordinator/dist/api/http/problems.js';
-import { Calm } from '../packages/coordinator/dist/platform/runtime/calm.js';
+} from '../../packages/coordinator/dist/api/http/openapi/document.js';
+import { installProblems } from '../../packages/coordinator/dist/api/http/problems.js';
+import { Calm } from '../../packages/coordinator/dist/platform/runtime/calm.js';
 import { ROOT } from '../steps.mjs';
 
 const TYPES = join(ROOT, 'packages/client/src/openapi.ts');

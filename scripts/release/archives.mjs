@@ -112,7 +112,7 @@ async function layOut(platform, name, scratch, programs) {
   );
   await cp(postgres, join(folder, 'node_modules', binaries), { recursive: true });
   // Link at build time, because users cannot write to an installed package.
-  const { linkLibraries } = await import('../packages/servers/dist/index.js');
+  const { linkLibraries } = await import('../../packages/servers/dist/index.js');
   await linkLibraries(join(folder, 'node_modules', binaries));
   await writeFile(join(folder, 'trustmonitor'), LAUNCHER);
   for (const file of ['node', 'trustmonitor']) await chmod(join(folder, file), 0o755);

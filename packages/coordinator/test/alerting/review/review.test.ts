@@ -75,12 +75,14 @@ test('where only chats exist, their first messages count', async () => {
 test('counts each waking once, in the night of the person, with its answer', async () => {
   ada = await joined(api, 'ada@example.com', { role: 'responder', team: 'pay' });
   await invite(api, 'ben@example.com', { role: 'editor' });
-  const personalChannels = [['ada-first', BY_NIGHT], ['ada-second'], ['ben']].map(([id = '', timezone]) => ({
-    id,
-    person: `${id.slice(0, 3)}@example.com`,
-    by: 'channel',
-    channel: { id, type: 'webhook', url: url(id), timezone },
-  }));
+  const personalChannels = [['ada-first', BY_NIGHT], ['ada-second'], ['ben']].map(
+    ([id = '', timezone]) => ({
+      id,
+      person: `${id.slice(0, 3)}@example.com`,
+      by: 'channel',
+      channel: { id, type: 'webhook', url: url(id), timezone },
+    }),
+  );
   await callOk(api, 'POST', '/v1/apply', { owner: 'phones', monitors: [], personalChannels });
   const start = '2020-01-01T00:00';
   await put('rotations/day', { id: 'day', timezone: BY_DAY, people: ['ben@example.com'], start });

@@ -33,4 +33,4 @@ export {
   readSignedType,
   type ServiceType,
 } from './types.ts';
-export { MAX_COMPONENTS, type VendorCheck, type VendorChoice } from './vendor.ts';
+export { MAX_COMPONENTS, type VendorChoice } from './vendor.ts';
