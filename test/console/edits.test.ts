@@ -60,7 +60,7 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await open('Set schedule');
     await page.getByText('selects the group Billing, which matches no monitor').waitFor();
     await page.getByLabel('Interval').fill('5m');
-    await page.getByLabel('Failed checks before an incident').fill('4');
+    await page.getByLabel('Page when it has failed for').fill('40s');
     await review(page, 'edits-schedule');
     await press('Set schedule for cards');
     await page.getByText('Set the schedule of cards.').waitFor();
@@ -70,7 +70,7 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await page.waitForURL('**/monitors/cards-copy');
     expect((await api.monitor('cards-copy')).spec).toMatchObject({
       interval: '5m',
-      confirm: { rounds: 4 },
+      confirm: { after: '40s' },
       http: (await api.monitor('cards')).spec.http,
     });
 

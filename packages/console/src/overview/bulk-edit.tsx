@@ -201,11 +201,10 @@ function ScheduleEdit(props: EditProps) {
   const known = useRegions();
   const [times, setTimes] = useState({ interval: '', timeout: '' });
   const [regions, setRegions] = useState<string[]>([]);
-  const [confirm, setConfirm] = useState({ rounds: '', after: '' });
-  const after = confirm.after.trim() === '' ? {} : { after: confirm.after };
+  const [after, setAfter] = useState('');
   const given = {
     ...pickBy(times, (text) => text.trim() !== ''),
-    ...(confirm.rounds !== '' && { confirm: { rounds: Number(confirm.rounds), ...after } }),
+    ...(after.trim() !== '' && { confirm: { after } }),
   };
   const probed = props.chosen.filter(({ type = 'http' }) => !isUnprobed(type));
   return (
@@ -232,20 +231,12 @@ function ScheduleEdit(props: EditProps) {
         onValue={(timeout) => setTimes({ ...times, timeout })}
       />
       <Field
-        label="Failed checks before an incident"
-        type="number"
+        label="Page when it has failed for"
+        hint="such as 90s. Failed checks returns to its default."
         placeholder="unchanged"
-        value={confirm.rounds}
-        onValue={(rounds) => setConfirm({ ...confirm, rounds })}
+        value={after}
+        onValue={setAfter}
       />
-      {confirm.rounds !== '' && (
-        <Field
-          label="Over at least"
-          placeholder="5s"
-          value={confirm.after}
-          onValue={(text) => setConfirm({ ...confirm, after: text })}
-        />
-      )}
       <Picker
         label="Regions"
         placeholder="unchanged"
