@@ -2,7 +2,7 @@
 import { compare, parseTimestamp, type CheckDefinition, type Result } from '@trustmonitor/protocol';
 import type { PastCheck, PastRound } from '@trustmonitor/quorum';
 import { readVote } from '../../core/votes/read-vote.ts';
-import { listResults, type WholeRound } from '../../platform/store/rounds/index.ts';
+import { listResults, type ReportedRound } from '../../platform/store/rounds/index.ts';
 import { changesLimits, listLatencyLimits } from './edits.ts';
 
 /** A stored round with each region's final result. */
@@ -10,7 +10,7 @@ export interface ReadRound extends Omit<PastRound, 'checks'> {
   readonly results: readonly { result: Result; askedAt: number; tookMs: number }[];
 }
 
-export function readRound(whole: WholeRound): ReadRound {
+export function readRound(whole: ReportedRound): ReadRound {
   const { openedAtMs: openedAt, closedAtMs: closedAt, verdict, members } = whole.round;
   const all = listResults(whole).toSorted((a, b) => Number(b.counted) - Number(a.counted));
   const results = members.flatMap(({ region }) => {
