@@ -13,6 +13,7 @@ import {
   MIN_CHECKS,
   findStandingOut,
   groupBy,
+  hasPassed,
   isSlowerThanUsual,
   isTimed,
   measureTimes,
@@ -121,8 +122,14 @@ function findSlowness({ checks, usual }: PeriodScene): Finding | null {
     checks: slow,
     phases,
     headline: describeFactor(now.latencyUs, before.latencyUs) + words,
-    details: [`${took}, in ${countChecks(slow.length, judged.length)}`],
+    details: [`${took}, in ${countChecks(slow.length, judged.length)}`, ...describeUntimed(checks)],
   };
+}
+
+/** A busy agent cannot time every check, and the figures leave those out. */
+function describeUntimed(checks: readonly Check[]): string[] {
+  const { length } = checks.filter((one) => hasPassed(one) && !isTimed(one));
+  return length === 0 ? [] : [`${plural(length, 'other check')} passed without being timed`];
 }
 
 /** The usual times of these checks' regions. */
@@ -204,9 +211,8 @@ function describeQuiet({ checks, usual }: PeriodScene): { headline: string; deta
   });
   if (passed === 0) return say('Nothing was measured in this period.');
   const timed = checks.filter(isTimed);
-  const count = `${plural(passed, 'check')} passed`;
-  if (timed.length === 0) return say('No check failed.', count);
-  const took = `${count} in a median of ${formatLatency(measureTimes(timed).latencyUs)}`;
+  if (timed.length === 0) return say('No check failed.', `${plural(passed, 'check')} passed`);
+  const took = `${plural(timed.length, 'check')} passed in a median of ${formatLatency(measureTimes(timed).latencyUs)}`;
   const slow = timed.filter((one) => one.result === 'slow' || isSlowerThanUsual(one, usual));
   const slowestUs = slow.reduce((most, { latencyUs }) => Math.max(most, latencyUs ?? 0), 0);
   const strays =
@@ -215,10 +221,11 @@ function describeQuiet({ checks, usual }: PeriodScene): { headline: string; deta
       : [
           `${slow.length} of them ${slow.length === 1 ? 'was' : 'were'} slow, with up to ${formatLatency(slowestUs)}`,
         ];
+  const notes = [...strays, ...describeUntimed(checks)];
   const regions = [...new Set(timed.map(({ region }) => region))].toSorted();
   const unjudged = regions.filter((region) => usual.isStandIn || !usual.regions.has(region));
   if (unjudged.length > 0)
-    return say('No check failed.', took, ...strays, describeNoUsual(unjudged, regions.length));
+    return say('No check failed.', took, ...notes, describeNoUsual(unjudged, regions.length));
   const usualUs = weighUsual(timed, usual).latencyUs;
-  return say('Nothing stands out.', `${took}, and ${formatLatency(usualUs)} is usual`, ...strays);
+  return say('Nothing stands out.', `${took}, and ${formatLatency(usualUs)} is usual`, ...notes);
 }

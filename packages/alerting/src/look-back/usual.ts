@@ -34,8 +34,13 @@ const CHANCE = 0.01;
 export const median = (values: readonly number[]): number =>
   values.length === 0 ? 0 : medianOf(values.toSorted((a, b) => a - b));
 
-export const isTimed = ({ result, latencyUs }: Check): boolean =>
-  (result === 'up' || result === 'slow') && latencyUs !== null;
+/** A time that was measured. Halfway between a fast check and a slow one lies a time that no check took. */
+const lowerMedian = (values: readonly number[]): number =>
+  values.toSorted((a, b) => a - b)[(values.length - 1) >> 1] ?? 0;
+
+export const hasPassed = ({ result }: Check): boolean => result === 'up' || result === 'slow';
+
+export const isTimed = (check: Check): boolean => hasPassed(check) && check.latencyUs !== null;
 
 export function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): Map<string, T[]> {
   const groups = new Map<string, T[]>();
@@ -49,9 +54,9 @@ export function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): Map<st
 export function measureTimes(checks: readonly Check[]): Times {
   const phases = PHASE_NAMES.map((phase) => [
     phase,
-    median(checks.map((one) => one.phases?.[phase] ?? 0)),
+    lowerMedian(checks.map((one) => one.phases?.[phase] ?? 0)),
   ]);
-  const latencyUs = median(checks.map((one) => one.latencyUs ?? 0));
+  const latencyUs = lowerMedian(checks.map((one) => one.latencyUs ?? 0));
   return { ...(Object.fromEntries(phases) as Record<Phase, number>), latencyUs };
 }
 

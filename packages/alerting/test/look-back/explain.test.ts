@@ -179,3 +179,39 @@ test('rollups name a slow region', () => {
   ] as const)
     expect(explainSums({ ...scene, before, sums }).headline).toMatch(/^9 times slower/);
 });
+
+test('checks that were not timed are counted apart from the figures', () => {
+  const timeFirstSix = (checks: Check[]) =>
+    checks.map((one, i) => (i < 6 ? one : { ...one, latencyUs: null, phases: null }));
+  expect(explain(timeFirstSix(makeChecks(30))).detail).toMatch(
+    /^6 checks passed in a median of .* 24 other checks passed without being timed\.$/,
+  );
+  expect(
+    explain(
+      timeFirstSix(
+        makeChecks(
+          7,
+          slowWhere(() => true),
+        ),
+      ),
+    ).detail,
+  ).toContain('in all 6 checks. 1 other check passed without being timed.');
+});
+
+test('the usual is a time that was measured, also if half of the earlier checks were slow', () => {
+  const usual = learnUsual(
+    makeChecks(
+      30 * 2,
+      slowWhere((_, i) => i >= 30),
+    ),
+  );
+  expect(
+    explain(
+      makeChecks(
+        12,
+        slowWhere(() => true),
+      ),
+      { usual },
+    ).detail,
+  ).toMatch(/instead of 5\d ms/);
+});

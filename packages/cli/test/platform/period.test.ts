@@ -20,3 +20,7 @@ test.each([
 test.each(['25:00', 'yesterday', '0d'])('%s is refused', (from) => {
   expect(() => periodQuery({ from }, NOW_MS)).toThrow('neither a day nor a time');
 });
+
+test('a period that ends before it begins is refused', () => {
+  expect(() => periodQuery({ from: '1h', to: '2h' }, NOW_MS)).toThrow('is later than --to 2h');
+});

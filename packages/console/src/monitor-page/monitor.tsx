@@ -74,7 +74,7 @@ function Shown(props: Omit<PageData, 'period' | 'shown'>) {
             </Link>
           ))}
         </nav>
-        <PeriodControl period={period} />
+        {current?.name !== 'settings' && <PeriodControl period={period} />}
       </div>
       <LoadState of={read} />
       <div className="tab-content" aria-busy={read.isOutdated && read.error === null}>

@@ -11,7 +11,7 @@ const COLOURS = ['--plot-1', '--plot-2', '--plot-3', '--plot-4', '--plot-5', '--
 const HEIGHT = 200;
 /** The style sheet's `--axis-end` is the same. */
 const ALIGNED: Partial<UPlot.Options> = {
-  padding: [8, 16, 0, 0],
+  padding: [8, 24, 0, 0],
   cursor: { drag: { x: false, y: false } },
 };
 const MOMENT = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });

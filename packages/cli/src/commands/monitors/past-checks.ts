@@ -66,7 +66,10 @@ const COLUMNS: Column<PastCheck>[] = [
     cell: ({ phases }) => formatTime(phases?.[phase]),
   })),
   { title: 'TOTAL', cell: ({ latencyUs }) => formatTime(latencyUs) },
-  { title: 'REASON', cell: ({ reason }) => reason ?? '' },
+  {
+    title: 'REASON',
+    cell: ({ reason, latencyUs }) => reason ?? (latencyUs === null ? 'not timed' : ''),
+  },
 ];
 
 export async function printChecks(

@@ -52,6 +52,10 @@ export function periodQuery(
   const endMs = readFixed(to, '--to', nowMs);
   const fromMs = readFixed(from, '--from', nowMs) ?? findClock(from ?? '', endMs ?? nowMs, -1);
   const toMs = endMs ?? findClock(to ?? '', fromMs ?? nowMs, fromMs === null ? -1 : 1);
+  if (fromMs !== null && toMs !== null && fromMs > toMs)
+    throw new TrustMonitorError('config.invalid', `--from ${from} is later than --to ${to}`, {
+      hint: 'give the earlier time first, as in --from 2h --to 1h',
+    });
   return {
     ...(fromMs !== null && { from: formatTimestamp(fromMs) }),
     ...(toMs !== null && { to: formatTimestamp(toMs) }),

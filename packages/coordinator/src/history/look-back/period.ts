@@ -17,6 +17,7 @@ import type { Retention } from '../../platform/retention-periods.ts';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import { awaitSlice, mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Database } from '../../platform/store/database.ts';
+import { selectShortestIntervalMs } from '../../platform/store/revisions.ts';
 import { WIDTH_MS } from '../../platform/store/rollups/index.ts';
 import { selectFirstRoundMs } from '../../platform/store/rounds/index.ts';
 import { firstKeptMs } from '../retention/drop-expired.ts';
@@ -67,7 +68,7 @@ async function findKept(db: Database, subject: Subject): Promise<Subject> {
   return before.length === 0 ? subject : { ...subject, fromMs };
 }
 
-/** The finest step that holds whole `unitMs`, and at least one check. */
+/** The finest step that holds whole `unitMs`, and at least one check at the period's shortest interval. */
 function chooseStep({ fromMs, toMs }: Span, unitMs: number, intervalMs: number): number {
   const leastMs = Math.max((toMs - fromMs) / MAX_BUCKETS, Math.min(intervalMs, HOUR_MS));
   const dayMs = Math.max(unitMs, DAY_MS);
@@ -82,7 +83,7 @@ export async function readPeriod(
   query: PeriodQuery,
 ): Promise<MonitorPeriod> {
   const { nowMs, retention, service, cause } = query;
-  const { id, intervalMs } = monitor.definition;
+  const { id } = monitor.definition;
   const toMs = Math.min(query.toMs, nowMs);
   const span = {
     fromMs: Math.min(toMs, Math.max(query.fromMs, monitor.createdAt.getTime())),
@@ -95,15 +96,16 @@ export async function readPeriod(
     span.fromMs >= firstKeptMs(nowMs, retention.hourDays) && toMs - span.fromMs <= MAX_HOURLY_MS;
   const level = isHourly ? 'hour' : 'day';
   const before = { fromMs: span.fromMs - JUST_BEFORE_MS, toMs };
-  const [hours, usual, events] = await Promise.all([
+  const [hours, usual, events, intervalMs] = await Promise.all([
     readRegionRows(db, id, 'hour', kept),
     readUsual(db, subject, kept.fromMs < toMs ? kept : subject),
     readEvents(db, { id, service }, before),
+    selectShortestIntervalMs(db, id, { from: new Date(span.fromMs), to: new Date(toMs) }),
   ]);
   const { hoursMs, oneIn } = chooseHours(hours, kept);
   const isWhole = oneIn === 1 && !hasExpired;
   const unitMs = isWhole ? 1 : Math.max(oneIn * HOUR_MS, WIDTH_MS[level]);
-  const stepMs = chooseStep(span, unitMs, intervalMs);
+  const stepMs = chooseStep(span, unitMs, intervalMs ?? monitor.definition.intervalMs);
   const startsMs = listStarts(span, stepMs);
   const [read, measure, around] = await Promise.all([
     readChecks(db, id, hoursMs, kept),

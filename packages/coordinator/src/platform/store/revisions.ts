@@ -123,6 +123,22 @@ export async function selectRevisionTimes(
   return rows.map(({ at }) => at);
 }
 
+/** The shortest interval that a monitor had in [`from`, `to`); null when it has no revision. */
+export async function selectShortestIntervalMs(
+  db: Queryable,
+  monitor: string,
+  { from, to }: { readonly from: Date; readonly to: Date },
+): Promise<number | null> {
+  const { rows } = await db.query<{ ms: number | null }>(
+    `select min((definition->>'intervalMs')::float8) as ms
+       from (select definition, revision, created_at, lead(created_at) over (order by revision) as replaced_at
+               from monitor_revision where monitor = $1) r
+      where (revision = 1 or created_at < $3) and (replaced_at is null or replaced_at > $2)`,
+    [monitor, from, to],
+  );
+  return rows[0]?.ms ?? null;
+}
+
 /** The definition of one revision; null when there is none. */
 export async function selectRevision(
   db: Queryable,

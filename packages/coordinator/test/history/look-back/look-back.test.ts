@@ -85,6 +85,21 @@ test('a young monitor shows a lasting slowdown, and has no usual before it', asy
   expect((await explain(fromMs + HOUR_MS)).detail).toContain('too few earlier checks');
 });
 
+test('a longer interval leaves the steps of the past as they were', async () => {
+  await api.create('slowed', { enabled: false, interval: '1m' });
+  await sql.rows("update monitor set created_at = $1 where id = 'slowed'", [new Date(FAILED_MS)]);
+  const edit = { body: { interval: '30m' }, headers: { 'if-match': '*' } };
+  expect((await api.call('PATCH', '/v1/monitors/slowed', edit)).status).toBe(200);
+  await sql.rows(
+    "update monitor_revision set created_at = $1 where monitor = 'slowed' and revision = 2",
+    [new Date(NIGHT_MS + HOUR_MS)],
+  );
+  const readStepMs = async (query: string) =>
+    (await api.get<MonitorPeriod>(`/v1/monitors/slowed/period?${query}`)).stepMs;
+  expect(await readStepMs(NIGHT)).toBe(MINUTE_MS);
+  expect(await readStepMs(between(NOW_MS - HOUR_MS, NOW_MS))).toBe(30 * MINUTE_MS);
+});
+
 test('a token that may not read deployments learns of none', async () => {
   const shown = await readPeriod(NIGHT, await api.withScopes('monitors:read'));
   expect(shown.explanation.standsOut).toBe(true);

@@ -53,9 +53,13 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
       const toMs = Math.min(instantOf(query.to)?.getTime() ?? nowMs, nowMs);
       const fromMs = instantOf(query.from)?.getTime() ?? toMs - DAY_MS;
       if (fromMs >= toMs) {
-        throw new TrustMonitorError('input.invalid', aboutField('/from', 'must be before to'), {
-          where: '/from',
-        });
+        throw new TrustMonitorError(
+          'input.invalid',
+          aboutField('/from', 'must be before to, and in the past'),
+          {
+            where: '/from',
+          },
+        );
       }
       const span = { fromMs, toMs };
       const { rows, ...counts } = await selectPage(request, { database, listing }, span, nowMs);
