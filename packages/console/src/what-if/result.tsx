@@ -8,7 +8,7 @@ import { paths } from '../routes.ts';
 
 const LISTS = [
   ['spared', 'would not have paged'],
-  ['uncertain', 'may not have paged: nobody checked at the deciding moment'],
+  ['uncertain', 'may not have paged, depending on timing'],
   ['added', 'did not page, and now may'],
 ] as const;
 const MAX_BARS = 60;

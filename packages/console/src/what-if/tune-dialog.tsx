@@ -100,7 +100,7 @@ function Proof({ tuning }: { readonly tuning: Tuning }) {
       {isFiled(tuning) && yaml !== null && (
         <>
           <p>
-            It comes from a file of <bdi>{owner}</bdi>. Write there, in the monitor:
+            It comes from a file of the owner <bdi>{owner}</bdi>. Write there, in the monitor:
           </p>
           <Copyable text={yaml} label="lines for the monitor" />
         </>

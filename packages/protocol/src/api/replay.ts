@@ -22,8 +22,8 @@ export const ReplayedOutage = Strict({
   durationMs: Millis,
   outcome: Type.Enum(['paged', 'spared', 'uncertain', 'added', 'quiet'], {
     description:
-      '`paged`: it paged, and still would. `spared`: it paged, and would not. `uncertain`: it paged, and the ' +
-      'stored checks allow both. `added`: it did not page, and may. `quiet`: it pages in neither case.',
+      '`paged`: it paged, and still would. `spared`: it paged, and would not. `uncertain`: it paged, and may ' +
+      'or may not. `added`: it did not page, and may. `quiet`: it pages in neither case.',
   }),
 });
 export type ReplayedOutage = Static<typeof ReplayedOutage>;

@@ -5,7 +5,7 @@ import { instant } from './words.ts';
 
 const LISTS = [
   ['spared', 'These outages would not have paged:'],
-  ['uncertain', 'These may not have paged. Nobody checked at the moment that decides it:'],
+  ['uncertain', 'These may not have paged. That depends on timing that a replay cannot know:'],
   ['added', 'These did not page, and may with this change:'],
 ] as const;
 

@@ -73,12 +73,17 @@ export function tallyPart(
       counted.includes(alerts.flatMap((one) => cases.get(one) ?? [])[0] as Case),
     ).length;
   const counts = pages.after.map(count);
+  // An unedited monitor loses a page only by how its alert fell among others, so it may page the next time.
+  const judge = (one: Case): Outcome[] =>
+    judgeCase(one, around, pages, nowMs).map((found) =>
+      found.outcome === 'spared' && !isEdited(one) ? { ...found, outcome: 'uncertain' } : found,
+    );
   return {
     before: count(pages.before),
     least: Math.min(...counts),
     most: Math.max(...counts),
     delaysMs: counted.flatMap((one) => measureDelayMs(one, pages) ?? []),
-    outcomes: counted.flatMap((one) => judgeCase(one, around, pages, nowMs)),
+    outcomes: counted.flatMap(judge),
     counted: counted.length,
     unreproduced: affected.filter((one) => own.includes(one) && !counted.includes(one)),
   };

@@ -128,7 +128,10 @@ export async function replayPast(
       : []),
   ];
   if (tallies.length === 0 && notes.length > 0)
-    return writeRefusal('There was too much to replay at once. Try fewer edits.', nowMs);
+    return writeRefusal(
+      'There was too much to replay in time. Try again when the server is less busy, or with fewer edits.',
+      nowMs,
+    );
   if (reroute !== null && settings.slos.length + settings.sources.length > 0)
     notes.push('The alerts of SLOs and of sources are not replayed.');
   return writeReplay(addTallies(tallies), { fromMs, toMs: nowMs }, notes);

@@ -109,3 +109,12 @@ test('a dependency that no longer pages leaves the page to its dependent', () =>
   const rules = { notify: ['kim'] };
   expect(tally(cases, [rules, rules])).toEqual([1, 1, 1, 'shop added', 'db spared']);
 });
+
+test('the outage of a monitor that is not edited is never called spared', () => {
+  const cases = [
+    { ...keepAlert(outage('db', 0, 2)), real: [] },
+    keepAlert(outage('shop', 0.05, 2)),
+  ];
+  const rules = { notify: ['kim'] };
+  expect(tally(cases, [rules, rules])).toEqual([1, 1, 1, 'db added', 'shop uncertain']);
+});
