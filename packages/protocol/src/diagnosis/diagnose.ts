@@ -14,7 +14,7 @@ import { warn, type Finding } from './finding.ts';
 import { gapFindings } from './gaps.ts';
 import { jobFindings } from './jobs.ts';
 import { linkFindings } from './links.ts';
-import { examineNetwork, type NetworkSnapshot } from './network.ts';
+import { examineNetwork, isCutOff, type NetworkSnapshot } from './network.ts';
 import { unknownFindings } from './unknown-monitors.ts';
 import { versionFindings } from './versions.ts';
 import { examineWatching } from './watching.ts';
@@ -33,14 +33,16 @@ interface Answers extends NetworkSnapshot {
 }
 
 export function diagnose(answers: Answers): Finding[] {
-  const { system, agents, borrowed, witnesses, sharing } = answers;
+  const { system, agents, borrowed, sharing } = answers;
+  const notices = answers.openNotices ?? [];
+  const witnesses = isCutOff(system) ? null : answers.witnesses;
+  const isLogRefused = notices.some(({ topic }) => topic === 'log.refused');
   return [
-    ...examineWatching(system.health, answers.openNotices ?? []),
+    ...examineWatching(system.health, notices),
     ...gapFindings(answers.gaps ?? []),
     ...unknownFindings((answers.unknownMonitors ?? []).filter(({ enabled }) => enabled)),
     ...examineNetwork(answers),
-    // Without the broker, every agent looks lost.
-    ...witnessFindings(system.broker.connected ? witnesses : null),
+    ...witnessFindings(witnesses, isLogRefused),
     ...joinTokenFindings(answers.joinTokens ?? []),
     ...linkFindings(sharing?.publicUrl),
     ...(answers.mail?.shortfalls ?? []).map(({ detail, advice }) =>

@@ -49,6 +49,11 @@ export function examineNetwork(seen: NetworkSnapshot): Finding[] {
   ];
 }
 
+/** Whether this coordinator's own link to the agents is at fault. Every agent then looks lost. */
+export function isCutOff({ broker, health }: SystemResource): boolean {
+  return !broker.connected || health.checks.some((one) => one.name === 'broker' && !one.ok);
+}
+
 function databaseFinding({ health, stored }: SystemResource): Finding {
   const check = health.checks.find(({ name }) => name === 'database');
   if (stored === null || check?.ok === false) {
@@ -109,8 +114,9 @@ function agentFindings({ agents, system }: NetworkSnapshot): Finding[] {
       fail('agents', 'none is enrolled', 'add one: `trustmonitor agents add --region REGION`'),
     ];
   }
-  if (!system.broker.connected) {
-    return [warn('agents', 'unknown while the broker is unreachable', 'fix the broker first')];
+  if (isCutOff(system)) {
+    const why = system.broker.connected ? 'cut off from them' : 'unreachable';
+    return [warn('agents', `unknown while the broker is ${why}`, 'fix the broker first')];
   }
   const problems = agents.flatMap((agent) => [
     ...drainFindings(agent),

@@ -4,11 +4,15 @@ import type { WitnessesResource } from '../api/log.ts';
 import { plural } from '../values/amounts.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
 
-export function witnessFindings(witnesses: WitnessesResource | null): Finding[] {
+export function witnessFindings(witnesses: WitnessesResource | null, isRefused = false): Finding[] {
   const words = witnesses && describeWitnesses(witnesses);
   if (witnesses === null || words === null) return [];
   if (words.advice === null) {
     const { alive, spare } = witnesses;
+    if (isRefused) {
+      const seen = `${plural(alive.length, 'agent')} can be reached, but the log is refused`;
+      return [warn('witnesses', seen, 'see the finding "log.refused"')];
+    }
     return [
       ok(
         'witnesses',

@@ -1,8 +1,5 @@
 import type { AgentResource, SystemResource } from '@trustmonitor/protocol';
-import { closedPort } from '@trustmonitor/testkit/targets';
-import { beforeEach, describe, expect, test, vi } from 'vitest';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
 import {
   credentialFindings,
   fail,
@@ -12,67 +9,15 @@ import {
 } from '@trustmonitor/protocol/diagnosis';
 import { examineConnection } from '../../../src/commands/server/doctor/connection.ts';
 import { diskFinding, nodeFinding } from '../../../src/commands/server/doctor/machine.ts';
-import { EXIT } from '../../../src/platform/exit.ts';
-import { fakeApi, problem, type FakeResponse } from '../../support/fake-api.ts';
-import { scratchFolder, tm } from '../../support/harness.ts';
-
-const CLOSED_PORT = await closedPort();
-
-const NOW = '2026-01-31T12:00:00.000Z';
-const IN_A_YEAR = '2027-01-31T12:00:00.000Z';
-
-type Stored = NonNullable<SystemResource['stored']>;
-const STORED: Stored = {
-  database: { version: '99.2', bytes: 12_345_678, skewMs: 3 },
-  coordinators: 1,
-  outbox: { waiting: 0, oldestSeconds: 0, givenUp: 0 },
-  log: { size: 40, witnesses: 3, checkpoint: { size: 40, ageSeconds: 2.4, cosignatures: 3 } },
-};
-
-const SYSTEM: SystemResource = {
-  network: 'local',
-  at: NOW,
-  coordinator: { version: '0.0.0-test', node: '99.0.0', startedAt: NOW, lagMs: 0 },
-  health: {
-    status: 'ok',
-    checks: [
-      { name: 'database', ok: true, detail: 'reachable' },
-      { name: 'lease', ok: true, detail: 'decides about 16 of 16 shards' },
-    ],
-  },
-  broker: { connected: true, rttMs: 1 },
-  keyring: {
-    version: 3,
-    expiresAt: IN_A_YEAR,
-    root: { threshold: 1, keys: 1 },
-    delegationExpiresAt: IN_A_YEAR,
-  },
-  stored: STORED,
-};
-
-const agent = (name: string, changes: Partial<AgentResource> = {}): AgentResource => ({
-  agent: name,
-  region: name.slice(0, 2),
-  group: 'g',
-  state: 'alive',
-  version: '0.0.0-test',
-  lastSeenAt: NOW,
-  skewMs: 1,
-  spooledBatches: 0,
-  agreement: 1,
-  abstention: 0,
-  refused: 0,
-  forged: 0,
-  replayed: 0,
-  flaggedAt: null,
-  flagged: false,
-  doubtfulMonitors: [],
-  quarantined: false,
-  drain: null,
-  regionDrained: false,
-  ...changes,
-});
-const AGENTS = [agent('eu-1'), agent('eu-2'), agent('us-1')];
+import {
+  agent,
+  AGENTS,
+  IN_A_YEAR,
+  NOW,
+  STORED,
+  SYSTEM,
+  type Stored,
+} from '../../support/healthy-network.ts';
 
 interface Changes {
   readonly system?: Partial<SystemResource>;
@@ -271,82 +216,6 @@ test('an old Node version fails, and one past its end of life warns', () => {
   const atMs = Date.parse('2027-01-01');
   const levels = ['20.19.0', '22.1.0', '20.18.3', '18.20.1'].map((v) => nodeFinding(v, atMs).level);
   expect(levels).toEqual(['warn', 'ok', 'fail', 'fail']);
-});
-
-describe('the command', () => {
-  // With the real clock, a slow response looks like skew and the key ring eventually expires.
-  beforeEach(() => {
-    vi.setSystemTime(NOW);
-    return () => vi.useRealTimers();
-  });
-
-  const witnesses = { alive: ['a', 'b', 'c'], lost: [], revoked: [], spare: 1, blockedBy: null };
-  const answers = (system: SystemResource) => (asked: { url: string }) => {
-    if (asked.url === '/v1/system') return { body: { ...system, at: new Date().toISOString() } };
-    const data = /notices|gaps|join-tokens/.test(asked.url) ? [] : AGENTS;
-    return { body: asked.url === '/v1/log/witnesses' ? witnesses : { data, nextCursor: null } };
-  };
-  const ask = async (answer: (asked: { url: string }) => FakeResponse, ...args: string[]) =>
-    tm(['doctor', ...args], { env: { TM_URL: (await fakeApi(answer)).url, TM_TOKEN: 't' } });
-
-  test('lists each gap with its remedy, except that of unknown monitors, which have their own line', async () => {
-    const gap = {
-      id: 'nobody',
-      kind: 'nobody',
-      summary: '1 monitor notifies nobody',
-      remedy: 'Fix or pause it.',
-      from: null,
-      monitors: ['shop'],
-      slos: [],
-      sources: [],
-    };
-    const ran = await ask((asked) =>
-      asked.url.startsWith('/v1/gaps')
-        ? { body: { data: [gap, { ...gap, kind: 'no_verdict' }], nextCursor: null } }
-        : answers(SYSTEM)(asked),
-    );
-    expect(ran.stdout).toMatch(
-      /warn +paging +1 monitor notifies nobody \(shop\)\n +try: Fix or pause it/,
-    );
-    expect(ran.stdout.match(/warn +paging/g)).toHaveLength(1);
-  });
-
-  test('reports a healthy network as text and as JSON', async () => {
-    const ran = await ask(answers(SYSTEM));
-    expect(ran).toMatchObject({ code: EXIT.ok, stderr: '' });
-    expect(ran.stdout).toMatch(/^ok {4}api +http:\S+ answers for the network local in \d+ms\n/);
-    expect(ran.stdout).toContain('3 agents can sign the log; 1 can still be lost');
-    expect(ran.stdout).not.toMatch(/key ring|witness|vouch|judgement/);
-    expect(ran.stdout).toMatch(/\nno problems found\n$/);
-    const json = JSON.parse((await ask(answers(SYSTEM), '--json')).stdout) as { level: string };
-    expect(json.level).toBe('ok');
-  });
-
-  test('exits with 1 on a failure, and prints advice', async () => {
-    const ran = await ask(answers({ ...SYSTEM, broker: { connected: false, rttMs: null } }));
-    expect(ran.code).toBe(EXIT.failed);
-    expect(ran.stdout).toMatch(/fail {2}broker +the coordinator is not connected\n +try: start/);
-    expect(ran.stdout).toMatch(/1 thing wrong, 1 warning\n$/);
-  });
-
-  test('exits with 5 when nothing responds, and still reports on this machine', async () => {
-    const data = await scratchFolder();
-    const url = `http://127.0.0.1:${CLOSED_PORT}`;
-    // No process has this id: Linux ends at 2^22.
-    const pids = { coordinator: 2 ** 22 + 1 };
-    const stack = { apiUrl: url, coordinators: [{ url, pid: 1 }], natsUrl: '', pids, demo: null };
-    await writeFile(join(data, 'stack.json'), JSON.stringify(stack));
-    await writeFile(join(data, 'admin.token'), 'local-token');
-    const ran = await tm(['doctor', '--data', data]);
-    expect(ran.code).toBe(EXIT.unreachable);
-    expect(ran.stdout).toMatch(/^fail {2}api .*refused \(api\.unreachable\)\n +try: /);
-    expect(ran.stdout).toMatch(/\nfail {2}processes +not running: coordinator\n/);
-    expect(ran.stdout).toMatch(/\n(?:ok|warn) +disk +[\d.]+ [MG]B free for /);
-  });
-
-  test('exits with 4 if the token lacks permission', async () => {
-    expect((await ask(() => problem(403, 'auth.forbidden'))).code).toBe(EXIT.notAllowed);
-  });
 });
 
 test('leaf credentials and API tokens are reported 30 days before they expire', () => {
