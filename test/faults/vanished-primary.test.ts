@@ -6,6 +6,7 @@
 // @module-tag timed
 import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '@trustmonitor/testkit/until';
+import { within } from '@trustmonitor/timeouts';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { startReceiver } from '../../packages/coordinator/test/support/receiver.ts';
 import { isLongRun } from '../support/long-run.ts';
@@ -58,7 +59,13 @@ test.for(CASES.slice(0, isLongRun ? undefined : 2))(
     await world.losePrimary();
     targets.during.fail('all');
     const paged = heard('during', 'down', USUAL_MS + 10_000).then(() => performance.now() - lostAt);
-    if (promoted === 'late') await paged;
+    if (promoted === 'late') {
+      await paged;
+      const read = network.api.call('GET', '/v1/monitors/steady');
+      expect(await within(promisedMs(5_000), read, () => 'no answer')).toMatchObject({
+        status: 503,
+      });
+    }
     const promotedAt = performance.now();
     await Promise.all([paged, world.promoteAndReload()]);
     const reloadMs = Math.round(performance.now() - promotedAt);
@@ -69,10 +76,11 @@ test.for(CASES.slice(0, isLongRun ? undefined : 2))(
     await soon('the lost recovery to be stored again', async () =>
       (await network.api.incidents('ended')).data.every(({ state }) => state === 'resolved'),
     );
-    const { refused, pauseMs } = await stopWatching();
+    const { refused, unready, pauseMs } = await stopWatching();
     const figures = { pagedMs: Math.round(await paged), reloadMs, pauseMs, refused };
     say('failover', JSON.stringify({ way, loss, promoted, ...figures }));
 
+    await soon('the program to hear of the new incident', () => listTypes('begun').length >= 2);
     // A repeated page would leave before its recovery.
     for (const name of ['begun', 'during'] as const) targets[name].fail([]);
     await Promise.all([heard('begun', 'up'), heard('during', 'up')]);
@@ -84,7 +92,7 @@ test.for(CASES.slice(0, isLongRun ? undefined : 2))(
       'incident.opened',
       'incident.opened',
     ]);
-    expect(refused).toBe(0);
+    expect({ refused, unready }).toEqual({ refused: 0, unready: 0 });
     expect(pauseMs).toBeLessThan(promisedMs(10_000));
   },
 );
@@ -130,9 +138,12 @@ async function setUp({ network: { api }, onStandby }: FailoverWorld) {
   return { targets, count, listTypes };
 }
 
-/** Returns a function that ends the watch, with the requests that an API did not answer, and the longest time without a check. */
+/**
+ * Returns a function that ends the watch. That gives the requests that an API did not answer, how often a load balancer
+ * found no coordinator ready, and the longest time without a check.
+ */
 function watchService({ apis }: FailoverWorld, target: Target) {
-  const watch = { isOn: true, refused: 0, pauseMs: 0 };
+  const watch = { isOn: true, refused: 0, unready: 0, pauseMs: 0 };
   onTestFinished(() => void (watch.isOn = false));
   const countChecks = (): number => [...target.requests.values()].reduce((a, b) => a + b, 0);
   const ended = (async () => {
@@ -147,9 +158,18 @@ function watchService({ apis }: FailoverWorld, target: Target) {
       await sleep(100);
     }
   })();
+  const balanced = (async () => {
+    while (watch.isOn) {
+      const answers = await Promise.all(apis.map((api) => api.call('GET', '/readyz?scope=api')));
+      if (answers.every(({ status }) => status !== 200)) watch.unready += 1;
+      await sleep(100);
+    }
+  })();
+  // A test that fails earlier ends the coordinators first.
+  balanced.catch(() => undefined);
   return async () => {
     watch.isOn = false;
-    await ended;
+    await Promise.all([ended, balanced]);
     return watch;
   };
 }

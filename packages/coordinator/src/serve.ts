@@ -11,6 +11,9 @@ import { Metrics } from './publishing/metrics/metrics.ts';
 import type { NewestResults } from './publishing/metrics/newest-results.ts';
 import type { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.ts';
 import { openReader } from './platform/store/read-replica.ts';
+import type { Database } from './platform/store/database.ts';
+import type { Lane } from './platform/store/lanes.ts';
+import { whileAnswering } from './platform/store/while-answering.ts';
 import type { Alerting, Lasting } from './alerting-wiring.ts';
 import type { Fleet } from './fleet-wiring.ts';
 import { launch } from './foundations.ts';
@@ -47,7 +50,6 @@ export async function serve(
   const metrics = createMetrics(common, config, running, gateStats);
   remoteWrite.start(() => metrics.probes(), closing);
 
-  const [requests, writes] = [pool.inLane('requests'), pool.inLane('writes')];
   const urgentDatabase = pool.inLane('receiving');
   const intake = new PingIntake({
     database: urgentDatabase,
@@ -57,15 +59,17 @@ export async function serve(
     clock,
     log,
   });
+  let isBeingReplaced = false;
+  closing.add(() => void (isBeingReplaced = true));
   const api = await createApi({
-    database: { ...writes, query: requests.query.bind(requests) },
-    reader: openReader(config.replicaUrl, { ...common, database: pool.inLane('history') }, serving),
+    ...openForRequests(common, config, run, loop),
     urgentDatabase,
     backgroundDatabase: database,
     countWaiting: pool.countWaiting,
     findConnectionFault: pool.findConnectionFault,
     bus,
     brokerLink: common.brokerLink,
+    isBeingReplaced: () => isBeingReplaced,
     me,
     keyRings,
     reportKey,
@@ -101,6 +105,20 @@ export async function serve(
   intake.wake();
   log.info({ url }, 'ready');
   return url;
+}
+
+function openForRequests(
+  common: Common,
+  { replicaUrl }: CoordinatorConfig,
+  { serving }: Run,
+  loop: DecisionLoop,
+): { database: Database; reader: Database } {
+  const inLane = (lane: Lane): Database => whileAnswering(common.pool.inLane(lane), loop);
+  const requests = inLane('requests');
+  return {
+    database: { ...inLane('writes'), query: requests.query.bind(requests) },
+    reader: openReader(replicaUrl, { ...common, database: inLane('history') }, serving),
+  };
 }
 
 function createMetrics(

@@ -41,6 +41,8 @@ export interface ApiContext extends CalmDeps {
   readonly countWaiting: Pool['countWaiting'];
   readonly bus: Bus;
   readonly brokerLink: { readonly isDeaf: boolean };
+  /** True in the last seconds of a reload, when the parts behind this API have stopped and their successors start. */
+  readonly isBeingReplaced: () => boolean;
   readonly loop: DecisionLoop;
   readonly roster: AgentRoster;
   readonly borrowed: BorrowedPlaces;

@@ -36,10 +36,12 @@ export function healthRoutes(app: Router, context: ApiContext): void {
 
 /**
  * The API needs no broker. Without the database it still serves status pages, holds pings, and leads agents to the
- * broker, unless a peer that has the database does all that better.
+ * broker, unless a peer that has the database does all that better. After a failover all coordinators reload at once,
+ * so a reload takes none out of the load balancer.
  */
-async function isUseful({ loop, bus, pingIntake, directory }: ApiContext): Promise<boolean> {
-  if (loop.canWrite) return true;
+async function isUseful(context: ApiContext): Promise<boolean> {
+  const { loop, bus, pingIntake, directory, isBeingReplaced } = context;
+  if (loop.canWrite || isBeingReplaced()) return true;
   return bus.connected ? !(await pingIntake.hasWritingPeer()) : directory.pages.size > 0;
 }
 
