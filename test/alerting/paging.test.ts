@@ -178,7 +178,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
     await review(page, 'paging-depends-on');
     await button('Save changes').click();
     await page.waitForURL('**/monitors/cart');
-    await page.getByText('check*; Checkout', { exact: true }).waitFor({ state: 'attached' });
+    await page.goto('/monitors/cart?tab=settings');
+    await page.getByText('check*; Checkout', { exact: true }).waitFor();
     await api.call('DELETE', '/v1/monitors/cart');
   });
 

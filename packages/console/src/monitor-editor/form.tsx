@@ -85,9 +85,12 @@ export function EditorForm({ isNew, isBlank, ...props }: EditorFormProps) {
 }
 
 function Sections({ of, kind, ...props }: FormProps & KindProps) {
-  const { steps, request } = kind.editor ?? {};
+  const { steps, request, fields = {} } = kind.editor ?? {};
   const Steps = steps && STEP_EDITORS[steps];
   const isProbed = kind.isPushed !== true;
+  // A form shows at most seven fields before anything is unfolded.
+  const isCrowded = Object.keys(fields).length + (Steps ? 1 : 0) >= 2;
+  const pageAfter = usesField(kind, 'confirm') && <PageAfter of={of} kind={kind} />;
   return (
     <>
       {'components' in kind.input ? (
@@ -100,7 +103,7 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
       <div className="pair">
         {isProbed && <Interval {...props} />}
         <MonitorNotify {...of} />
-        {usesField(kind, 'confirm') && <PageAfter of={of} kind={kind} />}
+        {!isCrowded && pageAfter}
       </div>
       <MeantSilent {...of} />
       {Steps && <Steps {...of} />}
@@ -109,7 +112,8 @@ function Sections({ of, kind, ...props }: FormProps & KindProps) {
         {request !== undefined && <HttpOptions of={of} block={request} />}
         {usesField(kind, 'quorum') && <VotingFields {...props} kind={kind} />}
         {usesField(kind, 'confirm') && (
-          <Confirmation of={of} kind={kind}>
+          <Confirmation of={of} kind={kind} places={isCrowded ? ['/confirm/after'] : []}>
+            {isCrowded && pageAfter}
             {isProbed && <Field label="Timeout" {...bind(props, 'timeout')} hint="such as 10s" />}
           </Confirmation>
         )}

@@ -99,14 +99,20 @@ const PARTIAL = [
   ['incident', 'open an incident'],
 ] as const;
 
-export function Confirmation({ children, ...props }: KindProps & { readonly children: ReactNode }) {
+interface ConfirmationProps extends KindProps {
+  readonly children: ReactNode;
+  /** Further places that its children edit. */
+  readonly places: readonly string[];
+}
+
+export function Confirmation({ children, places, ...props }: ConfirmationProps) {
   const { of, kind } = props;
   const isProbed = kind.isPushed !== true;
   return (
     <Fold
       of={of}
       title="Timeout, retries and confirmation"
-      places={['/timeout', '/retries', '/confirm/rounds', '/recover', '/partial']}
+      places={[...places, '/timeout', '/retries', '/confirm/rounds', '/recover', '/partial']}
     >
       <div className="pair">
         {children}
