@@ -70,13 +70,13 @@ describe.skipIf(because(why ?? '', why !== null))('looking back at a slow target
   let [from, to] = ['', ''];
 
   /** A busy agent leaves a time out, so only timed checks count. */
-  async function awaitChecks(since: string): Promise<string> {
+  async function awaitChecks(since: string, least = CHECKS): Promise<string> {
     for (const id of IDS) {
       await until(`checks of ${id}`, async () => {
         const { data } = await read<{ data: PastCheck[] }>(`${id}/results?limit=200&from=${since}`);
         const timed = data.filter(({ phases, reason }) => phases !== null && reason === null);
         const count = (name: string) => timed.filter(({ region }) => region === name).length;
-        if (REGIONS.every((name) => count(name) >= CHECKS)) return true;
+        if (REGIONS.every((name) => count(name) >= least)) return true;
         throw new Error(`${timed.length} of ${data.length} are timed: ${JSON.stringify(data[0])}`);
       });
     }
@@ -96,8 +96,10 @@ describe.skipIf(because(why ?? '', why !== null))('looking back at a slow target
       });
       expect(status, JSON.stringify(body)).toBe(200);
     }
-    from = await awaitChecks(start);
+    await awaitChecks(start);
     await api.call('POST', '/v1/deployments', { service: 'server', version: 'v2.14' });
+    // A check that began before the deployment must not be slowed.
+    from = await awaitChecks(new Date().toISOString(), 1);
     lab.write('slow', '');
     // Every other attempt to connect is lost, so each region's is repeated a second later.
     for (const region of REGIONS) {
