@@ -49,7 +49,7 @@ export function ReviewTable({ by, rows }: TableProps) {
   const columns = [
     head('name', by === 'monitor' ? 'Monitor' : 'Person'),
     ...FIGURES.map((figure) => head(figure, FIGURE_NAMES[figure])),
-    ...(by === 'monitor' ? [''] : []),
+    ...(by === 'monitor' ? [{ title: <span className="spoken">Actions</span> }] : []),
   ];
   const shown = sortRows(rows, sorted, isDescending).slice(0, showsAll ? undefined : FIRST_ROWS);
   return (
