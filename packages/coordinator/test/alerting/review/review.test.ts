@@ -188,7 +188,9 @@ test('deleted monitors, channels and people keep their pages', async () => {
 });
 
 test('answers as CSV, in which names stay text', async () => {
-  const { text } = await api.call('GET', '/v1/alert-review?format=csv');
+  // Ben's rotation is deleted, so his night is now that of the reader.
+  const query = `format=csv&timezone=${encodeURIComponent(BY_DAY)}`;
+  const { text } = await api.call('GET', `/v1/alert-review?${query}`);
   expect(text).toMatch(/name,kind,pages,at night,.*\r\nShop,deleted monitor,3,2,1,2,/);
   expect(text).toContain("\r\n'=Wiki,monitor,0,");
 });
