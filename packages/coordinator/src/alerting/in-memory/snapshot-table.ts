@@ -11,6 +11,15 @@ export async function selectAlertVersion(db: Queryable): Promise<string> {
   return rows[0]?.version ?? '0';
 }
 
+/** Whether the server is read-only, and lacks this version of the alerts. */
+export function isStandbyBehind(db: Queryable, version: number): Promise<boolean> {
+  return hasRows(
+    db,
+    "select from alert_turn where version < $1 and current_setting('transaction_read_only') = 'on'",
+    [version],
+  );
+}
+
 /** The events of the self-check have no message, and change nothing. */
 export function haveAlertsChanged(
   db: Queryable,

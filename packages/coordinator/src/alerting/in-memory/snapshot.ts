@@ -1,6 +1,7 @@
 /**
  * Keeps the router's last state and settings in memory, on every coordinator: any of them may be the one that is left.
- * A database that cannot be written often still answers, so the copy is kept current then too.
+ * A database that cannot be written often still answers, so the copy is kept current then too. It never goes back to
+ * what a standby has: memory would page again for the outages that the standby has missed.
  */
 import type { AlertChange, RoutingConfig } from '@trustmonitor/alerting';
 import type { RoutingState } from '@trustmonitor/alerting/routing';
@@ -32,6 +33,7 @@ import { selectWarningPage, type ListedWarning } from '../warnings/warnings-tabl
 import { hasRoutingChanged, markRead, type ReadMark } from './routing-changes-table.ts';
 import {
   haveAlertsChanged,
+  isStandbyBehind,
   selectAlertVersion,
   selectLastMessageNumber,
   selectQueued,
@@ -84,8 +86,6 @@ export async function readSnapshot(db: Queryable, nowMs: number): Promise<Snapsh
 export class SnapshotReader extends BackgroundJob<TaskDeps & CalmDeps> {
   protected readonly plan: JobPlan;
   current: Snapshot;
-  /** The same, unless `current` was read from a standby that is behind. */
-  furthest: Snapshot;
   readonly #tickMs: number;
   #lookedAt = performance.now();
   #settingsAt = -Infinity;
@@ -101,7 +101,6 @@ export class SnapshotReader extends BackgroundJob<TaskDeps & CalmDeps> {
       rest: deps.calm.rest(tickMs, ['alerts']),
     };
     this.current = first;
-    this.furthest = first;
     this.#tickMs = tickMs;
   }
 
@@ -152,13 +151,19 @@ export class SnapshotReader extends BackgroundJob<TaskDeps & CalmDeps> {
       this.#settingsAt = beganAt;
     }
     if (hasNewAlerts || events.length > 0 || (hasNewSettings && state.alerts.size > 0)) {
-      this.current = { ...this.current, ...(await readAlerts(database, clock())) };
+      await this.#keep(await readAlerts(database, clock()));
     } else if (queued.some(({ waiting }) => waiting !== null)) {
-      this.current = { ...this.current, queued: await readQueued(database, state, clock()) };
+      await this.#keep({ version, queued: await readQueued(database, state, clock()) });
     }
-    if (Number(this.current.version) >= Number(this.furthest.version)) this.furthest = this.current;
     const restMs = this.#isStorm ? REST_FACTOR * (performance.now() - beganAt) : 0;
     return Math.max(this.plan.everyMs, Math.min(LONGEST_REST_MS, restMs));
+  }
+
+  /** Asks after the reading, because a pooler may have turned to a standby in the middle of it. */
+  async #keep(read: Partial<Alerts> & Pick<Alerts, 'version'>): Promise<void> {
+    const newest = Math.max(Number(this.current.version), Number(read.version));
+    if (!(await isStandbyBehind(this.deps.database, newest)))
+      this.current = { ...this.current, ...read };
   }
 
   async #hasNewSettings(): Promise<boolean> {

@@ -193,7 +193,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     await this.#answers.stop();
     this.#peers.stop();
     await this.#end();
-    if (this.deps.guard.hasRewound) this.deps.unstored.noteRewind(this.#snapshots.furthest);
+    if (this.deps.guard.hasRewound) this.deps.unstored.noteRewind(this.#snapshots.current);
     const readers = [this.#snapshots.stop(), this.#copies.stop(), this.#downtime.stop()];
     const stored = this.#storing.stop().then(() => this.#store());
     await finishesWithin(STOP_MS, Promise.allSettled([...readers, stored]));

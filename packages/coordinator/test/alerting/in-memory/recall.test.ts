@@ -38,9 +38,30 @@ test('catching up copies what was just committed, or says that the database is l
   await until('a copy in time', async () => {
     const { id } = await insertStagedEvent(database);
     await reader.catchUp();
-    return reader.furthest.events.some((event) => event.id === Number(id));
+    return reader.current.events.some((event) => event.id === Number(id));
   });
   proxy.cut();
   const error = await until('the failure', () => reader.catchUp().catch((one: unknown) => one));
   expect(error).toMatchObject({ code: 'postgres.unavailable' });
+});
+
+test.for([
+  { server: 'a standby that is behind', isReadOnly: true, stored: 6, copied: '7' },
+  { server: 'a standby that is ahead', isReadOnly: true, stored: 8, copied: '8' },
+  { server: 'a primary that was restored', isReadOnly: false, stored: 6, copied: '6' },
+])('the copy of version 7 becomes $copied on $server', async ({ isReadOnly, stored, copied }) => {
+  await database.query('update alert_turn set version = 7');
+  const first = await readSnapshot(database, Date.now());
+  await database.query('update alert_turn set version = $1', [stored]);
+  const server = await store.open({ poolSize: 1 });
+  await server.query(`set default_transaction_read_only = ${isReadOnly}`);
+  const deps = {
+    calm: new Calm(),
+    database: server,
+    clock: Date.now,
+    log: pino({ level: 'silent' }),
+  };
+  const reader = new SnapshotReader(deps, first, 5_000);
+  await reader.run();
+  expect(reader.current.version).toBe(copied);
 });
