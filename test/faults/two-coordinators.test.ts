@@ -140,7 +140,7 @@ async function endsOnce(monitor: string, incident: string, api: Replica['api']):
 const overlapping = (monitor: string) =>
   sql.rows(
     `select * from (
-       select id, opened_at, lag(closed_at) over (order by opened_at) as before
+       select id, opened_at, lag(closed_at) over (order by opened_at, closed_at) as before
          from any_round where monitor = $1) r
       where opened_at < before`,
     [monitor],

@@ -216,13 +216,16 @@ async function expectHeard({ sql, truth }: World): Promise<void> {
   }
 }
 
-/** I6: a coordinator that outlived its lease would have produced overlapping rounds. An undecided round leaves its time to a repeated one. */
+/**
+ * I6: a coordinator that outlived its lease would have produced overlapping rounds. An undecided round leaves its time to a
+ * repeated one. A round that was asked ahead can open and close in the millisecond in which the next one opens.
+ */
 export async function expectFenced({ sql }: World): Promise<void> {
   const overlapping = await sql.rows(
-    `select * from (select monitor, id, opened_at,
-                           lag(closed_at) over (partition by monitor order by opened_at) as before
+    `select * from (select monitor, id, opened_at, closed_at, lag(id) over earlier as other, lag(closed_at) over earlier as before
                       from any_round one
-                     where verdict <> 'unknown' or monitor not in (select monitor from any_round where id::text like '%-7fff-bfff-%')) r
+                     where verdict <> 'unknown' or monitor not in (select monitor from any_round where id::text like '%-7fff-bfff-%')
+                    window earlier as (partition by monitor order by opened_at, closed_at)) r
       where opened_at < before`,
   );
   expect(overlapping, 'rounds of one monitor at once').toEqual([]);
