@@ -7,6 +7,7 @@ export class Progress {
   #advise;
   #vitest;
   #isCancelled = false;
+  #noteCancelled = () => void (this.#isCancelled = true);
 
   /** @param {(file: string) => string} [advise] what to print below a failure */
   constructor(advise = () => '') {
@@ -19,7 +20,11 @@ export class Progress {
 
   onTestRunStart(specifications) {
     this.#files = specifications.length;
-    this.#vitest.onCancel(() => (this.#isCancelled = true));
+  }
+
+  /** Vitest forgets its listeners after the run's start. Adding this one again changes nothing. */
+  onTestModuleQueued() {
+    this.#vitest.onCancel(this.#noteCancelled);
   }
 
   /** @param {import('vitest/node').TestCase} test */

@@ -51,6 +51,7 @@ test('a test that outlasts the time is abandoned, and an earlier failure still c
     soak(`test('fails', () => expect(1).toBe(2)); ${hangs}`),
   ]);
   expect(quiet.output).toContain('1 passed, 0 failed');
+  expect(quiet.output).not.toMatch(/FAILED|min] 1\/1/);
   expect(failed.output).toMatch(/To repeat it: [^\n]+\n0 passed, 1 failed/);
   expect([quiet.code, failed.code]).toEqual([0, 1]);
 });
