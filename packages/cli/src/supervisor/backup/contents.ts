@@ -8,7 +8,7 @@
  *     database/TABLE/NUMBER.gz    the table's rows, in pieces
  */
 import { lstat, readdir, readFile } from 'node:fs/promises';
-import { isAbsolute, join, relative, sep } from 'node:path';
+import { basename, isAbsolute, join, relative, sep } from 'node:path';
 import { pipeline } from 'node:stream';
 import { promisify } from 'node:util';
 import { createGunzip, gzip } from 'node:zlib';
@@ -42,42 +42,61 @@ const SAMPLE_BYTES = 128 << 10;
 /** A piece whose sample keeps more of its size than this is stored as it is. */
 const WORTH_COMPRESSING = 0.8;
 
-/** Files of the data folder. `note` gets a line for each that a backup cannot hold. */
+/**
+ * Files of the data folder. `note` gets a line for each that a backup cannot hold.
+ *
+ * A folder is listed again if a file was gone when its turn came. An agent renames its newest spool file with each batch,
+ * and a restored agent that lacked this file would use its numbers again, which forks its chain.
+ */
 export async function readDataFiles(
-  { places, paths }: Installation,
+  installation: Installation,
   note: (line: string) => void,
-  folder = paths.root,
+  folder = installation.paths.root,
 ): Promise<Entry[]> {
-  const entries: Entry[] = [];
-  for (const name of await readdir(folder).catch(ifGone([]))) {
-    const path = join(folder, name);
-    const inside = relative(paths.root, path);
-    // A server's root key belongs offline. `up` needs its own at every start.
-    if (LEFT_OUT.test(inside) || name === 'lost+found') continue;
-    if (places !== null && path === paths.rootKeyFile) continue;
-    const found = await lstat(path).catch(ifGone(null));
-    if (found === null || found.isSocket()) continue;
-    if (found.isDirectory()) {
-      entries.push(...(await readDataFiles({ places, paths, environment: {} }, note, path)));
-    } else if (found.isFile() && found.size <= MAX_FILE_BYTES) {
-      const body = await readFile(path).catch(ifGone(null));
-      if (body !== null) entries.push({ name: `data/${inside}`, body, mode: found.mode & 0o777 });
-    } else if (path === paths.keysFolder || path.startsWith(join(paths.keysFolder, sep))) {
-      throw new TrustMonitorError(
-        'backup.failed',
-        `${path} is a link, so the backup would lack keys`,
-        {
-          hint: 'put the keys themselves there',
-        },
-      );
-    } else {
-      note(`${path} is not in the backup: it is a link, or larger than 64 MB.`);
-    }
+  const read = new Map<string, Entry[] | null>();
+  for (;;) {
+    const names = await readdir(folder).catch(ifGone([]));
+    const unread = names.filter((name) => !read.has(name));
+    for (const name of unread)
+      read.set(name, await readEntries(installation, note, join(folder, name)));
+    if (unread.every((name) => read.get(name) !== null))
+      return names.flatMap((name) => read.get(name) ?? []);
   }
-  return entries;
 }
 
-/** Agents delete files while they are listed. */
+/** Of a file or a folder. Null if it is gone. */
+async function readEntries(
+  installation: Installation,
+  note: (line: string) => void,
+  path: string,
+): Promise<Entry[] | null> {
+  const { places, paths } = installation;
+  const inside = relative(paths.root, path);
+  if (LEFT_OUT.test(inside) || basename(path) === 'lost+found') return [];
+  // A server's root key belongs offline. `up` needs its own at every start.
+  if (places !== null && path === paths.rootKeyFile) return [];
+  const found = await lstat(path).catch(ifGone(null));
+  if (found === null) return null;
+  if (found.isSocket()) return [];
+  if (found.isDirectory()) return readDataFiles(installation, note, path);
+  if (found.isFile() && found.size <= MAX_FILE_BYTES) {
+    const body = await readFile(path).catch(ifGone(null));
+    return body && [{ name: `data/${inside}`, body, mode: found.mode & 0o777 }];
+  }
+  if (path === paths.keysFolder || path.startsWith(join(paths.keysFolder, sep))) {
+    throw new TrustMonitorError(
+      'backup.failed',
+      `${path} is a link, so the backup would lack keys`,
+      {
+        hint: 'put the keys themselves there',
+      },
+    );
+  }
+  note(`${path} is not in the backup: it is a link, or larger than 64 MB.`);
+  return [];
+}
+
+/** Agents delete and rename files while they are listed. */
 function ifGone<T>(value: T) {
   return (error: unknown): T => {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return value;
