@@ -6,12 +6,13 @@ import { lazyPart } from './parts/lazy.tsx';
 import { TEAM_PAGES, paths, type Route } from './routes.ts';
 import { OverviewPage } from './overview/overview.tsx';
 import { PrivatePage } from './status-pages/private.tsx';
-import { WallPage } from './overview/wall.tsx';
 import { useIsLimited } from './session.tsx';
 
 /** Only the overview and its neighbours are part of the first load. */
 const lazyPage = <P extends object>(load: () => Promise<ComponentType<P>>) =>
   lazyPart(load, <Loading />);
+
+const WallPage = lazyPage(async () => (await import('./overview/wall.tsx')).WallPage);
 
 const StatusPageEditor = lazyPage(
   async () => (await import('./status-pages/editor.tsx')).StatusPageEditor,

@@ -25,7 +25,7 @@ import { DEMO_SHOP, TourLeave, TourStart } from '../demo/tour.tsx';
 import { FilterBar } from './filter-bar.tsx';
 import { MonitorList } from './list.tsx';
 import { OpenNow } from './open-now.tsx';
-import { DeclareButton } from '../status-pages/declared-list.tsx';
+import { DeclareButton } from '../status-pages/declare-button.tsx';
 import { OpenAlerts } from '../api/alerts.ts';
 import { countFiring } from '../model/alert.ts';
 

@@ -1,8 +1,8 @@
 /** A chart with buttons that save it as PNG and its data as CSV. */
 import { useRef, type ReactNode } from 'react';
+import { loadPart } from '../api/part.ts';
 import { DATE_TIME } from '../model/words.ts';
 import { ActionButton } from './act.tsx';
-import { imageOf } from './chart-image.ts';
 import { Icon } from './icon.tsx';
 
 interface DownloadableProps {
@@ -16,6 +16,7 @@ export function Downloadable({ title, csv, children }: DownloadableProps) {
   const chart = useRef<HTMLDivElement>(null);
   const name = title.replaceAll(/[^\p{L}\p{N}]+/gu, '-');
   const saveImage = async (): Promise<void> => {
+    const { imageOf } = await loadPart(() => import('./chart-image.ts'));
     if (chart.current !== null)
       save(await imageOf(chart.current, `${title} · saved ${DATE_TIME.format()}`), `${name}.png`);
   };

@@ -7,20 +7,10 @@ import { Mark } from '../parts/mark.tsx';
 import { More, useList } from '../parts/more.tsx';
 import { Moment } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
-import { useMay } from '../session.tsx';
 import { IMPACTS, PHASES } from './labels.ts';
 import { useResource } from '../api/resource.ts';
 
 const PAGE_SIZE = 10;
-
-export function DeclareButton() {
-  const [mayWrite, mayRead] = [useMay('incidents:write'), useMay('pages:read')];
-  return mayWrite && mayRead ? (
-    <Link to={paths.declare} className="button">
-      Declare incident
-    </Link>
-  ) : null;
-}
 
 interface ListProps {
   readonly state: DeclaredIncident['state'] | undefined;
