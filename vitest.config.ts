@@ -56,8 +56,6 @@ const shared = {
     { name: 'alone' },
     { name: 'long', ...(isLongRun ? {} : { skip: true }) },
   ],
-  // V8 optimizes much that a test never calls again, for a fifth of a worker's CPU time. Only Node 20 has this flag.
-  execArgv: process.version.startsWith('v20.') ? ['--ticks-before-optimization=60'] : [],
 };
 
 /** Runs with the packages' tests, because it needs neither the bundled program nor a network. */
@@ -70,6 +68,8 @@ const INTEGRATION = [
 
 const project = (name: string, own: ProjectConfig) => ({
   ...built,
+  // It would otherwise inherit the global set-up, and start a PostgreSQL of its own.
+  extends: false,
   test: { name, server, ...patience, ...shared, ...own },
 });
 

@@ -12,25 +12,22 @@ permissions:
 jobs:
   # The steps of .ci/run, with the whole gate in shards.
   test:
-    name: ${{ matrix.run }} (Node.js ${{ matrix.node }})
+    name: ${{ matrix.run }}
     strategy:
       fail-fast: false
       matrix:
-        # The oldest and the newest that are supported.
-        node: ['20.19', '26']
         run:
           - npm run test:all -- --shard=1/4
           - npm run test:all -- --shard=2/4
           - npm run test:all -- --shard=3/4
           - npm run test:all -- --shard=4/4
-        include:
-          - { node: '26', run: npm run check && npm run site }
-          - { node: '26', run: npm test -- --coverage }
+          - npm run check && npm run site
+          - npm test -- --coverage
     runs-on: ubuntu-latest
     timeout-minutes: 60
     # As root on Debian, the tests install the programs that they need, and make network namespaces.
     container:
-      image: node:${{ matrix.node }}-bookworm
+      image: node:26-bookworm
       options: --init --privileged --shm-size 1g
     steps:
       - uses: actions/checkout@v5
@@ -61,13 +58,11 @@ jobs:
 
   # `npm start` and the packed command, from a bare clone as Git for Windows makes it, in a path with a space.
   first-try:
-    name: first try (${{ matrix.os }}, Node.js ${{ matrix.node }})
+    name: first try (${{ matrix.os }})
     strategy:
       fail-fast: false
       matrix:
         os: [macos-latest, windows-latest, ubuntu-latest]
-        # 20.19 comes with npm 10.
-        node: ['20.19', '26']
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
@@ -78,9 +73,8 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           package-manager-cache: false
-      - if: matrix.node == '26'
-        run: npm install -g npm@latest
+      - run: npm install -g npm@latest
       - run: npm run test:first-try
         working-directory: my clone

@@ -51,8 +51,7 @@ done
 source=$(cd "$(dirname "$0")/../.." && pwd)
 [ -f "$source/packages/cli/dist/main.js" ] || fail "$source is not built: run npm ci && npm run build"
 [ -x "$node" ] || fail "there is no $node: name the program with --node"
-"$node" -e 'const [a, b] = process.versions.node.split(".").map(Number);
-  process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' || fail "$node is older than Node 20.19"
+"$node" -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' || fail "$node is older than Node 26"
 if [ -z "$root" ] && [ "$(id -u)" != 0 ]; then fail 'this has to be run by root, or with --root'; fi
 
 # Copy the build output and its runtime dependencies.

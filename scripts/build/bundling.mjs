@@ -19,7 +19,7 @@ export const OPTIONS = {
   absWorkingDir: ROOT,
   bundle: true,
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   // Keep identifiers, so that users' stack traces are readable.
   minifySyntax: true,
   minifyWhitespace: true,

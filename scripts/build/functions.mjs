@@ -70,7 +70,8 @@ export async function buildFunctions() {
       write: false,
       platform: 'node',
       format: 'esm',
-      target: 'node20.19',
+      // The runtime that `agents function` asks Lambda for.
+      target: 'node24',
       conditions: ['@trustmonitor/source'],
       minifySyntax: true,
       minifyWhitespace: true,

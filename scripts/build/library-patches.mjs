@@ -3,7 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { relative, sep } from 'node:path';
 
-/** To find out whether it runs at Cloudflare, `pg` makes a `Response`, for which Node.js 20 loads all of `fetch`. */
+/** To find out whether it runs at Cloudflare, `pg` makes a `Response`, for which Node.js loads all of `fetch`. */
 export const postgresOnNode = patchLibrary('pg', {
   file: /lib\/stream\.js/,
   expects: ["typeof Response === 'function'"],

@@ -43,7 +43,7 @@ async function stripTypes(stems, source, built) {
     entryPoints: stems.map((stem) => join(source, `${stem}.ts`)),
     outbase: source,
     outdir: built,
-    target: 'es2023',
+    target: 'node26',
     charset: 'utf8',
     tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
     sourcemap: true,

@@ -58,7 +58,7 @@ async function bundle() {
     build: {
       ssr: ENTRY,
       write: false,
-      target: 'node20',
+      target: 'node26',
       minify: 'esbuild',
       rollupOptions: {
         external: [/^@noble\/(ed25519|hashes)/, 'canonicalize'],

@@ -14,7 +14,7 @@ import {
   withSeconds,
 } from '../steps.mjs';
 
-const OLDEST_NODE = [20, 19];
+const OLDEST_NODE = 26;
 
 /**
  * Installs and builds the repository. Returns quickly if both are up to date.
@@ -48,11 +48,9 @@ function requireNotKilled(what, { signal, output }) {
 }
 
 function checkNode(version) {
-  const [major, minor] = version.split('.').map(Number);
-  const [oldestMajor, oldestMinor] = OLDEST_NODE;
-  if (major > oldestMajor || (major === oldestMajor && minor >= oldestMinor)) return;
+  if (Number.parseInt(version, 10) >= OLDEST_NODE) return;
   throw new StepFailed(
-    `TrustMonitor needs Node ${OLDEST_NODE.join('.')} or newer, and this is Node ${version}.\n` +
+    `TrustMonitor needs Node ${OLDEST_NODE} or newer, and this is Node ${version}.\n` +
       'Install a newer one from nodejs.org or with your version manager, then try again.',
   );
 }

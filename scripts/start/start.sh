@@ -1,5 +1,4 @@
 # `npm start`: installs and builds if needed, and then becomes `trustmonitor up`, so that no process stays only to wait.
-# In shell, because Node.js 20 cannot replace its process.
 here=$(dirname "$0")
 for argument; do
   # Recorded from `trustmonitor up --help` by test/program/npm-start.test.ts, so that it needs no build.

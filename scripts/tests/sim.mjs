@@ -23,7 +23,7 @@ try {
     build: {
       ssr: join(ROOT, 'test/sim/main.ts'),
       outDir: folder,
-      target: 'node20',
+      target: 'node26',
       minify: false,
       rollupOptions: { output: { entryFileNames: 'main.mjs', inlineDynamicImports: true } },
     },

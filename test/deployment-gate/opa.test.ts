@@ -12,7 +12,7 @@ import {
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   judgeFacts,
@@ -153,31 +153,28 @@ describe.skipIf(because('OPA is not installed', spawnSync('opa', ['version']).er
       const opa = { url: `http://${address}/v1/data/trustmonitor/gate`, token: null };
       const outcomes = new Set<string>();
       await fc.assert(
-        fc.asyncProperty(
-          question,
-          async ({ rows, stage, gap, isDue, limits, facts, ...unsigned }) => {
-            const weighed = weighRequests(rows, {
-              ...limits,
-              stage,
-              gap,
-              watch: { isDue },
-              windowMs: 10_000,
-              toMs: 10_000,
-            });
-            const further = { users: { ...weighed, compared: weighed.traffic }, ...unsigned };
-            const ask = (by: typeof opa | null) =>
-              judgeFacts(
-                { ...HEALTHY, ...facts },
-                { ...DEFAULT_STAGES['canary']!, ...limits },
-                by,
-                further,
-              );
-            const [own, theirs] = [await ask(null), await ask(opa)];
-            fc.pre(theirs.fault !== 'timeout');
-            expect(summarise(theirs)).toEqual(summarise(own));
-            outcomes.add(own.judgement.outcome);
-          },
-        ),
+        fc.property(question, async ({ rows, stage, gap, isDue, limits, facts, ...unsigned }) => {
+          const weighed = weighRequests(rows, {
+            ...limits,
+            stage,
+            gap,
+            watch: { isDue },
+            windowMs: 10_000,
+            toMs: 10_000,
+          });
+          const further = { users: { ...weighed, compared: weighed.traffic }, ...unsigned };
+          const ask = (by: typeof opa | null) =>
+            judgeFacts(
+              { ...HEALTHY, ...facts },
+              { ...DEFAULT_STAGES['canary']!, ...limits },
+              by,
+              further,
+            );
+          const [own, theirs] = [await ask(null), await ask(opa)];
+          fc.pre(theirs.fault !== 'timeout');
+          expect(summarise(theirs)).toEqual(summarise(own));
+          outcomes.add(own.judgement.outcome);
+        }),
         { numRuns: isLongRun ? 5_000 : 600 },
       );
       expect(outcomes.size).toBe(3);

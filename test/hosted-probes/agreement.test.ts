@@ -15,7 +15,7 @@ import {
   type OwnView,
   type Result,
 } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { PLATFORMS } from '../../packages/cli/src/commands/agents/function/platforms.ts';
 import { Globalping } from '../../packages/coordinator/src/fleet/second-opinions/globalping.ts';
@@ -167,7 +167,7 @@ async function verdictsOn(one: Case) {
 }
 
 test('generated checks get the same verdict or an abstention everywhere', async () => {
-  const cases = fc.sample(targets.cases, CASES);
+  const cases = await fc.sample(targets.cases, CASES);
   const all: Awaited<ReturnType<typeof verdictsOn>>[] = [];
   const work = async (): Promise<void> => {
     for (let one = cases.pop(); one !== undefined; one = cases.pop())

@@ -1,6 +1,6 @@
 /** The statistical mode: its shortcuts are exact, and its counts agree with theory. */
 import { nextWake, step, type MonitorState } from '@trustmonitor/quorum';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Rng } from './kernel/rng.ts';
 import { runPlan } from './run.ts';
@@ -74,8 +74,8 @@ const fault: fc.Arbitrary<Fault> = fc.record({
   amount: fc.double({ min: 0, max: 0.999, noNaN: true }),
 });
 
-test('whatever the script of faults, every invariant holds', () => {
-  fc.assert(
+test('whatever the script of faults, every invariant holds', async () => {
+  await fc.assert(
     fc.property(fc.array(fault, { maxLength: 12 }), fc.nat({ max: 1_000 }), (faults, seed) => {
       const plan = SCENARIOS.chaos(seed);
       const short = { ...plan, faults, durationMs: 90_000, endsSteady: false };

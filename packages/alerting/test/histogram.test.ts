@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   EMPTY_HISTOGRAM,
@@ -14,8 +14,8 @@ const latencies = fc.array(
   { maxLength: 200 },
 );
 
-test('merging histograms equals the histogram of all their latencies', () => {
-  fc.assert(
+test('merging histograms equals the histogram of all their latencies', async () => {
+  await fc.assert(
     fc.property(fc.array(latencies, { maxLength: 5 }), (parts) => {
       const whole = histogramOf(parts.flat());
       expect(mergeHistograms(parts.map(histogramOf))).toEqual(whole);
@@ -24,9 +24,9 @@ test('merging histograms equals the histogram of all their latencies', () => {
   );
 });
 
-test('a quantile is within the error of the latency at its rank', () => {
+test('a quantile is within the error of the latency at its rank', async () => {
   const q = fc.constantFrom(0.01, 0.5, 0.95, 0.99, 1);
-  fc.assert(
+  await fc.assert(
     fc.property(latencies, q, (values, q) => {
       fc.pre(values.length > 0);
       const sorted = values.map((value) => Math.max(value, 1)).toSorted((a, b) => a - b);

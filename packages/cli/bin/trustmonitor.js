@@ -4,6 +4,13 @@
 const { existsSync } = require('node:fs');
 const { join } = require('node:path');
 
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  process.stderr.write(
+    `TrustMonitor needs Node 26 or newer, and this is Node ${process.versions.node}. Install a newer one from nodejs.org.\n`,
+  );
+  process.exit(1);
+}
+
 // A checkout has no bundle.
 const folder = join(__dirname, '../dist/client');
 const loader = join(folder, 'load.cjs');

@@ -1,6 +1,6 @@
 /**
  * Keeps the code that V8 compiled in one run for the next.
- * Node.js 20 has no compile cache, and that of later releases lacks the functions that a run calls.
+ * The compile cache of Node.js lacks the functions that a run calls.
  */
 // `import` would read every export of these modules, which loads streams and more.
 const fs = process.getBuiltinModule('node:fs');

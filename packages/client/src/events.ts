@@ -80,7 +80,7 @@ async function open(
 }
 
 async function* eventsIn(
-  body: ReadableStream<Uint8Array>,
+  body: NonNullable<Response['body']>,
   start: string,
 ): AsyncGenerator<StreamedEvent> {
   const messages = body

@@ -157,8 +157,7 @@ background_failed() {
 background_remove() { :; }
 
 is_new_enough() {
-  "$1" -e 'const [a, b] = process.versions.node.split(".").map(Number);
-    process.exit(a > 20 || (a === 20 && b >= 19) ? 0 : 1)' 2>/dev/null
+  "$1" -e 'process.exit(parseInt(process.versions.node) >= 26 ? 0 : 1)' 2>/dev/null
 }
 
 # The system's Node gets its updates. Services see no home folders, where version managers put theirs.
@@ -175,7 +174,7 @@ place_node() {
     fetch /node > "$1"
     chmod 755 "$1"
   elif [ -e "$base/current/node" ]; then cp -P "$base/current/node" "$1"; fi
-  is_new_enough "$1" || fail "install Node.js 20.19 or newer for $(uname -s) $(uname -m), then try again"
+  is_new_enough "$1" || fail "install Node.js 26 or newer for $(uname -s) $(uname -m), with libatomic on Linux, then try again"
 }
 
 # Beside the release that runs, and whole or not at all.

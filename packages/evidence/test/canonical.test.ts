@@ -1,5 +1,5 @@
 import canonicalize from 'canonicalize';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   canonicalBytes,
@@ -69,8 +69,8 @@ describe('canonicalText (RFC 8785)', () => {
 });
 
 describe('parseCanonical', () => {
-  it('gives back what was written', () => {
-    fc.assert(
+  it('gives back what was written', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => {
         const text = canonicalText(value);
         expect(canonicalText(parseCanonicalText(text))).toBe(text);
@@ -78,7 +78,7 @@ describe('parseCanonical', () => {
     );
   });
 
-  it('writes what the reference library writes, on the fast path and off it', () => {
+  it('writes what the reference library writes, on the fast path and off it', async () => {
     const key = fc.constantFrom(
       'a',
       'b',
@@ -97,7 +97,7 @@ describe('parseCanonical', () => {
       fc.constantFrom(undefined, -0, new Date(0), '\\ud800'),
     );
     const object = (item: fc.Arbitrary<unknown>) => fc.dictionary(key, item, { maxKeys: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(object(fc.oneof(leaf, fc.array(leaf), object(leaf))), (value) => {
         expect(canonicalText(value)).toBe(canonicalize(value));
       }),
@@ -105,13 +105,13 @@ describe('parseCanonical', () => {
     );
   });
 
-  it('accepts exactly the canonical spelling of any JSON text', () => {
+  it('accepts exactly the canonical spelling of any JSON text', async () => {
     const spelling = fc.tuple(
       fc.jsonValue({ maxDepth: 4 }),
       fc.constantFrom(undefined, 1),
       fc.boolean(),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(spelling, ([value, indent, canonical]) => {
         const text = canonical ? canonicalText(value) : JSON.stringify(value, null, indent);
         const isCanonical = text === canonicalText(JSON.parse(text));

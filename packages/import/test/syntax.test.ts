@@ -1,6 +1,6 @@
 /** Files that are not valid JSON or YAML. */
 import { parseJsonText } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { importGatus, importHar, importOpenApi, importPostman } from '../src/index.ts';
 
@@ -15,8 +15,8 @@ test.each([
   expect(() => importPostman([{ file: 'x', text }])).toThrow(`x is not JSON: ${words}`);
 });
 
-test('no mistake is found in the valid part', () => {
-  fc.assert(
+test('no mistake is found in the valid part', async () => {
+  await fc.assert(
     fc.property(fc.json({ maxDepth: 3 }), (json) => {
       expect(() => parseJsonText(`${json}\n?`)).toThrow('line 2, column 1: expected nothing');
     }),

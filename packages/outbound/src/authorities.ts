@@ -1,5 +1,5 @@
 /** Private certificate authorities for receivers and proxies. Probes do not trust them. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import tls from 'node:tls';
 import { errorCode, OutboundError } from './failure.ts';
 import type { Environment } from './proxy.ts';
@@ -13,7 +13,7 @@ export function trustedAuthorities(
   env: Environment = process.env,
 ): string | undefined {
   const file = env['TM_OUTBOUND_CA_FILE'] ?? '';
-  return file === '' ? ca : [readAuthorities(file), ca ?? defaults(env)].join('\n');
+  return file === '' ? ca : [readAuthorities(file), ca ?? defaults()].join('\n');
 }
 
 function readAuthorities(file: string): string {
@@ -29,10 +29,4 @@ function readAuthorities(file: string): string {
 }
 
 /** Node.js drops its defaults for a connection that names authorities. */
-function defaults(env: Environment): string {
-  // From Node.js 22.15 on; it includes the system's store where that is in use.
-  const { getCACertificates } = tls as { getCACertificates?: () => string[] };
-  if (getCACertificates !== undefined) return getCACertificates().join('\n');
-  const extra = env['NODE_EXTRA_CA_CERTS'] ?? '';
-  return [...tls.rootCertificates, existsSync(extra) ? readFileSync(extra, 'utf8') : ''].join('\n');
-}
+const defaults = (): string => tls.getCACertificates().join('\n');

@@ -96,7 +96,10 @@ export class OutboundClient {
       throw failureAt(host, error);
     });
     if (body === null) throw new OutboundError('EMSGSIZE', `${host}: the answer exceeds 4 MiB`);
-    const headers = Object.keys(reply.headers).map((name) => [name, reply.header(name) ?? '']);
+    const headers = Object.keys(reply.headers).map((name): [string, string] => [
+      name,
+      reply.header(name) ?? '',
+    ]);
     return new Response(body.length === 0 ? null : body, { status: reply.status, headers });
   };
 
@@ -141,7 +144,7 @@ export class OutboundClient {
       ...(length !== undefined && { 'content-length': String(length) }),
     };
     const path = url.pathname + url.search;
-    const common = { method, body, signal };
+    const common = { method, body, signal: signal ?? null };
     try {
       const { toOrigins, toProxies } = await (this.#pools ??= this.#openPools());
       // Proxies often allow tunnels only to port 443. Only a pinned address needs one.

@@ -1,5 +1,5 @@
 /** Invariants of the engine over generated runs. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isLongRun } from '../../../test/support/long-run.ts';
 import type { Effect, MonitorState } from '../src/index.ts';
@@ -7,8 +7,11 @@ import { step } from '../src/index.ts';
 import { requiredOf } from '../src/decide-round.ts';
 import { live, world, type Trace, type World } from './live.ts';
 
-function inEveryRun(check: (trace: Trace[], world: World) => void, numRuns = 150): void {
-  fc.assert(
+async function inEveryRun(
+  check: (trace: Trace[], world: World) => void,
+  numRuns = 150,
+): Promise<void> {
+  await fc.assert(
     fc.property(world, (one) => check(live(one), one)),
     { numRuns: isLongRun ? numRuns : Math.ceil(numRuns / 4) },
   );
@@ -26,17 +29,18 @@ function only<T extends Effect['type']>(
 }
 
 describe('in every run', () => {
-  it('the worlds reach every step of an incident', () => {
-    const steps = fc
-      .sample(world, { numRuns: 300, seed: 1 })
-      .flatMap((one) => only(effectsOf(live(one)), 'incident').map((effect) => effect.step));
+  it('the worlds reach every step of an incident', async () => {
+    const worlds = await fc.sample(world, { numRuns: 300, seed: 1 });
+    const steps = worlds.flatMap((one) =>
+      only(effectsOf(live(one)), 'incident').map((effect) => effect.step),
+    );
     expect(steps.filter((name) => name === 'open').length).toBeGreaterThan(50);
     expect(steps.filter((name) => name === 'update').length).toBeGreaterThan(20);
     expect(steps.filter((name) => name === 'resolve').length).toBeGreaterThan(20);
   });
 
-  it('the same events give the same states and effects, and frozen input is enough', () => {
-    inEveryRun((trace) => {
+  it('the same events give the same states and effects, and frozen input is enough', async () => {
+    await inEveryRun((trace) => {
       for (const { before, event, after, effects } of trace) {
         if (event === null) continue;
         expect(step(before, event)).toEqual({ state: after, effects });
@@ -44,8 +48,8 @@ describe('in every run', () => {
     }, 50);
   });
 
-  it('the state survives a JSON round trip, and the engine continues unchanged', () => {
-    inEveryRun((trace) => {
+  it('the state survives a JSON round trip, and the engine continues unchanged', async () => {
+    await inEveryRun((trace) => {
       for (const { before, event, after, effects } of trace) {
         const loaded = JSON.parse(JSON.stringify(before)) as MonitorState;
         expect(loaded).toEqual(before);
@@ -54,8 +58,8 @@ describe('in every run', () => {
     }, 50);
   });
 
-  it('at most one incident is open: steps come as open, updates, resolve, of one id', () => {
-    inEveryRun((trace) => {
+  it('at most one incident is open: steps come as open, updates, resolve, of one id', async () => {
+    await inEveryRun((trace) => {
       let open: string | null = null;
       for (const { step: name, incident } of only(effectsOf(trace), 'incident')) {
         if (name === 'open') expect(open).toBeNull();
@@ -66,8 +70,8 @@ describe('in every run', () => {
     });
   });
 
-  it('an incident is open exactly while the standing that opened it lasts', () => {
-    inEveryRun((trace, { config }) => {
+  it('an incident is open exactly while the standing that opened it lasts', async () => {
+    await inEveryRun((trace, { config }) => {
       for (const { after } of trace) {
         if (after.incident !== null) expect(after.standing).toBe(after.incident.kind);
         else if (after.standing === 'partial') expect(config.policy.partialOpens).toBe(false);
@@ -76,8 +80,8 @@ describe('in every run', () => {
     });
   });
 
-  it('an undecided round opens, updates and closes nothing', () => {
-    inEveryRun((trace) => {
+  it('an undecided round opens, updates and closes nothing', async () => {
+    await inEveryRun((trace) => {
       for (const { before, after, effects } of trace) {
         const closed = only(effects, 'round.closed');
         if (closed.length === 0 || closed.some(({ round }) => round.verdict !== 'unknown'))
@@ -90,8 +94,8 @@ describe('in every run', () => {
     });
   });
 
-  it('the monitoring is called unknown and restored in turn, once per episode', () => {
-    inEveryRun((trace) => {
+  it('the monitoring is called unknown and restored in turn, once per episode', async () => {
+    await inEveryRun((trace) => {
       const emitted = only(effectsOf(trace), 'monitoring.unknown', 'monitoring.restored');
       emitted.forEach(({ type }, i) => {
         expect(type).toBe(i % 2 === 0 ? 'monitoring.unknown' : 'monitoring.restored');
@@ -99,8 +103,8 @@ describe('in every run', () => {
     });
   });
 
-  it('k is that of the full membership in every round', () => {
-    inEveryRun((trace, { config, members }) => {
+  it('k is that of the full membership in every round', async () => {
+    await inEveryRun((trace, { config, members }) => {
       for (const { round } of only(effectsOf(trace), 'round.closed')) {
         expect(round.members).toHaveLength(members.length);
         expect(round.required).toBe(requiredOf(config.policy.quorum, members));
@@ -108,8 +112,8 @@ describe('in every run', () => {
     });
   });
 
-  it('an incident step rests on agreeing rounds, in number and in time', () => {
-    inEveryRun((trace, { config: { policy } }) => {
+  it('an incident step rests on agreeing rounds, in number and in time', async () => {
+    await inEveryRun((trace, { config: { policy } }) => {
       for (const effect of only(effectsOf(trace), 'incident')) {
         const needed = effect.step === 'open' ? policy.confirmRounds : 1;
         expect(effect.rounds.length).toBeGreaterThanOrEqual(needed);
@@ -125,8 +129,8 @@ describe('in every run', () => {
     });
   });
 
-  it('a refused vote changes nothing but the clock', () => {
-    inEveryRun((trace) => {
+  it('a refused vote changes nothing but the clock', async () => {
+    await inEveryRun((trace) => {
       for (const { before, after, effects } of trace) {
         if (effects.length !== 1 || effects[0]?.type !== 'vote.refused') continue;
         expect({ ...after, clock: 0 }).toEqual({ ...before, clock: 0 });
@@ -134,8 +138,8 @@ describe('in every run', () => {
     });
   });
 
-  it('a region has one vote in a round, and only those asked have any', () => {
-    inEveryRun((trace) => {
+  it('a region has one vote in a round, and only those asked have any', async () => {
+    await inEveryRun((trace) => {
       for (const { after } of trace) {
         const voters = (after.round?.votes ?? []).map(({ region }) => region);
         expect(new Set(voters).size).toBe(voters.length);
@@ -144,8 +148,8 @@ describe('in every run', () => {
     });
   });
 
-  it('time never runs backwards, and no sooner round is wanted for the past', () => {
-    inEveryRun((trace) => {
+  it('time never runs backwards, and no sooner round is wanted for the past', async () => {
+    await inEveryRun((trace) => {
       for (const { before, event, after, effects } of trace) {
         expect(after.clock).toBeGreaterThanOrEqual(before.clock);
         if (event === null || only(effects, 'round.closed').length === 0) continue;
@@ -156,8 +160,8 @@ describe('in every run', () => {
     });
   });
 
-  it('every visible change is emitted exactly once', () => {
-    inEveryRun((trace) => {
+  it('every visible change is emitted exactly once', async () => {
+    await inEveryRun((trace) => {
       for (const { before, event, after, effects } of trace) {
         if (event?.type === 'revised') continue;
         const changes = only(effects, 'verdict.changed');

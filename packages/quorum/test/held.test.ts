@@ -1,6 +1,6 @@
 /** While incidents are held back: one round more, opened afterwards, and the same records. */
 import type { Vote } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   initialState,
@@ -60,7 +60,7 @@ function run({
   return null;
 }
 
-test('a hold only delays an incident, requires a fresh last round, and yields a valid record', () => {
+test('a hold only delays an incident, requires a fresh last round, and yields a valid record', async () => {
   const vote = fc.constantFrom<Vote>('down', 'down', 'down', 'up', 'abstain');
   const worlds = fc.record({
     rounds: fc.integer({ min: 1, max: 4 }),
@@ -68,7 +68,7 @@ test('a hold only delays an incident, requires a fresh last round, and yields a 
     votes: fc.array(vote, { maxLength: 24 }),
     brakedSince: fc.integer({ min: 0, max: 8_500 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(worlds, (world) => {
       const free = run({ ...world, brakedSince: null });
       const held = run(world);

@@ -1,6 +1,6 @@
 /** A simulation around the engine: schedules, delivers, duplicates, restarts, revises. */
 import type { Member, Vote } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { initialState, nextWake, step, suspend } from '../src/index.ts';
 import type { Effect, EngineConfig, EngineEvent, MonitorState } from '../src/index.ts';
 

@@ -1,6 +1,6 @@
 /** Replay accepts exactly the steps that the live engine recorded. */
 import { requiredVotes } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isLongRun } from '../../../test/support/long-run.ts';
 import type { ClosedRound, Effect, ReplayClaim } from '../src/index.ts';
@@ -38,8 +38,8 @@ function recorded({ id, openedAt, closedAt, votes }: ClosedRound): ReplayClaim['
   return { round: id, openedAt, closedAt, votes };
 }
 
-function everyClaim(check: (claim: ReplayClaim) => void, numRuns = 150): void {
-  fc.assert(
+async function everyClaim(check: (claim: ReplayClaim) => void, numRuns = 150): Promise<void> {
+  await fc.assert(
     fc.property(world, (one) => claimsOf(one).forEach(check)),
     { numRuns: isLongRun ? numRuns : Math.ceil(numRuns / 4) },
   );
@@ -48,8 +48,8 @@ function everyClaim(check: (claim: ReplayClaim) => void, numRuns = 150): void {
 const follows = (claim: ReplayClaim): boolean => replay(claim).follows;
 
 describe('replay', () => {
-  it('confirms every incident step of a live run from its rounds', () => {
-    fc.assert(
+  it('confirms every incident step of a live run from its rounds', async () => {
+    await fc.assert(
       fc.property(world, (one) => {
         const verdicts = new Map<string, string>();
         for (const { effects } of live(one)) {
@@ -71,23 +71,23 @@ describe('replay', () => {
     );
   });
 
-  it('does not depend on the order of votes', () => {
-    everyClaim((claim) => {
+  it('does not depend on the order of votes', async () => {
+    await everyClaim((claim) => {
       const rounds = claim.rounds.map((one) => ({ ...one, votes: one.votes.toReversed() }));
       expect(follows({ ...claim, rounds })).toBe(true);
     });
   });
 
-  it('refuses a record with any one round taken away', () => {
-    everyClaim((claim) => {
+  it('refuses a record with any one round taken away', async () => {
+    await everyClaim((claim) => {
       claim.rounds.forEach((_, i) => {
         expect(follows({ ...claim, rounds: claim.rounds.toSpliced(i, 1) })).toBe(false);
       });
     });
   });
 
-  it('refuses a down record with one vote fewer than k needs', () => {
-    everyClaim((claim) => {
+  it('refuses a down record with one vote fewer than k needs', async () => {
+    await everyClaim((claim) => {
       if (claim.verdict !== 'down') return;
       const groupOf = new Map(claim.members.map(({ region, group }) => [region, group]));
       if (new Set(groupOf.values()).size !== groupOf.size) return;
@@ -101,8 +101,8 @@ describe('replay', () => {
     });
   });
 
-  it('refuses every other verdict, step and standing', () => {
-    everyClaim((claim) => {
+  it('refuses every other verdict, step and standing', async () => {
+    await everyClaim((claim) => {
       for (const verdict of ['up', 'degraded', 'partial', 'down', 'unknown'] as const) {
         expect(follows({ ...claim, verdict })).toBe(verdict === claim.verdict);
       }
@@ -115,8 +115,8 @@ describe('replay', () => {
     });
   });
 
-  it('refuses a stricter policy than was met', () => {
-    everyClaim((claim) => {
+  it('refuses a stricter policy than was met', async () => {
+    await everyClaim((claim) => {
       const { confirmRounds, recoverRounds } = claim.policy;
       const rounds = claim.rounds.length;
       const [first, last] = [claim.rounds[0]!, claim.rounds.at(-1)!];

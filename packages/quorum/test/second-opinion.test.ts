@@ -1,6 +1,6 @@
 /** Borrowed places: when they are asked, what they can hold back, and that every incident still replays. */
 import type { DecisionPolicy, Member, Vote } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { initialState, nextWake, replay, step } from '../src/index.ts';
 import type { Effect, EngineEvent, MonitorState } from '../src/index.ts';
@@ -194,7 +194,7 @@ test('with `partial: incident`, a failure of several own groups is not held back
   expect(machine.rounds(2, OWN_FAULT).of('incident')).toMatchObject([{ step: 'open' }]);
 });
 
-test('whatever the borrowed places say, each step follows from signed votes, and from the own region', () => {
+test('whatever the borrowed places say, each step follows from signed votes, and from the own region', async () => {
   const vote = fc.constantFrom<Vote>('up', 'down', 'down', 'abstain');
   const two = fc.array(vote, { minLength: 2, maxLength: 2 });
   const rare = fc.constantFrom(false, false, false, true);
@@ -217,7 +217,7 @@ test('whatever the borrowed places say, each step follows from signed votes, and
     maxLength: 20,
   });
   let steps = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat({ max: 2 }),
       fc.boolean(),

@@ -1,6 +1,6 @@
 import type { Member, Verdict, Vote } from '@trustmonitor/protocol';
 import { requiredVotes } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { CountedVote } from '../src/index.ts';
 import { decideRound } from '../src/index.ts';
@@ -94,8 +94,8 @@ function* completions(all: readonly Member[], votes: CountedVote[]): Generator<C
 }
 
 describe('a round', () => {
-  it('is decided by the closed form when it is over', () => {
-    fc.assert(
+  it('is decided by the closed form when it is over', async () => {
+    await fc.assert(
       fc.property(round, ({ members: all, votes, rule }) => {
         const k = requiredOf(rule, all);
         expect(decideRound(all, votes, k, { final: true })).toBe(closedForm(all, votes, k));
@@ -104,8 +104,8 @@ describe('a round', () => {
     );
   });
 
-  it('is decided early if and only if no outstanding vote can change it', () => {
-    fc.assert(
+  it('is decided early if and only if no outstanding vote can change it', async () => {
+    await fc.assert(
       fc.property(round, ({ members: all, votes, rule }) => {
         const k = requiredOf(rule, all);
         const outcomes = new Set<Verdict>();
@@ -118,8 +118,8 @@ describe('a round', () => {
     );
   });
 
-  it('does not depend on the order of votes or members', () => {
-    fc.assert(
+  it('does not depend on the order of votes or members', async () => {
+    await fc.assert(
       fc.property(round, fc.boolean(), ({ members: all, votes, rule }, final) => {
         const k = requiredOf(rule, all);
         const there = decideRound(all, votes, k, { final });
@@ -128,8 +128,8 @@ describe('a round', () => {
     );
   });
 
-  it('treats silence as an abstention, and neither as a failure', () => {
-    fc.assert(
+  it('treats silence as an abstention, and neither as a failure', async () => {
+    await fc.assert(
       fc.property(round, ({ members: all, votes, rule }) => {
         const k = requiredOf(rule, all);
         const silent = votes.filter(({ vote }) => vote !== 'abstain');
@@ -142,8 +142,8 @@ describe('a round', () => {
     );
   });
 
-  it('is never brought closer to down or up by an absence', () => {
-    fc.assert(
+  it('is never brought closer to down or up by an absence', async () => {
+    await fc.assert(
       fc.property(round, fc.nat(), ({ members: all, votes, rule }, pick) => {
         fc.pre(votes.length > 0 && new Set(all.map(({ group }) => group)).size === all.length);
         const k = requiredOf(rule, all);
@@ -167,8 +167,8 @@ describe('a round', () => {
 });
 
 describe('k', () => {
-  it('is that of the protocol for every quorum that can be reached', () => {
-    fc.assert(
+  it('is that of the protocol for every quorum that can be reached', async () => {
+    await fc.assert(
       fc.property(members, fc.constantFrom('majority', 'all', 'any', '2/3'), (all, rule) => {
         const groups = new Set(all.map(({ group }) => group)).size;
         expect(requiredOf(rule, all)).toBe(requiredVotes(rule, groups));

@@ -94,7 +94,7 @@ function issue(options: CertificateOptions, fromMs: number, untilMs: number): Id
   const certificate = sequence(toSign, ECDSA_WITH_SHA256, bitString(signature));
   return {
     certificate: new X509Certificate(certificate).toString(),
-    key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    key: privateKey.export({ type: 'pkcs8', format: 'pem' }),
     privateKey,
     commonName: options.commonName,
   };

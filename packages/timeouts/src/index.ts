@@ -50,8 +50,8 @@ export async function withTimeLimit<T>(
 const followers = new WeakMap<AbortSignal, Set<AbortController>>();
 
 /**
- * Aborts `child` with `parent`, until the returned function is called. On Node 20, `AbortSignal.any` leaves an entry
- * in its parent for ever, and a coordinator's parents live as long as it does.
+ * Aborts `child` with `parent`, until the returned function is called. `AbortSignal.any` cannot be released, and a
+ * coordinator's parents live as long as it does.
  */
 export function abortWith(parent: AbortSignal, child: AbortController): () => void {
   const children = followers.get(parent) ?? new Set();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SteadyClock } from '../src/steady-clock.ts';
 
@@ -39,12 +39,12 @@ test('follows the wall clock', () => {
   expect(clock()).toBe(wall());
 });
 
-test('never goes back, whatever the wall clock does', () => {
+test('never goes back, whatever the wall clock does', async () => {
   const move = fc.tuple(
     fc.constantFrom('pass', 'step' as const),
     fc.integer({ min: -900_000, max: 900_000 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(move), (moves) => {
       const { clock, pass, step } = clocks();
       let last = clock();

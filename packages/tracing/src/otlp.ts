@@ -1,23 +1,20 @@
 /**
  * Spans over OTLP/HTTP as JSON, by the SDK's batching: a bounded queue (2048 spans), whose surplus is
- * dropped, and a batch every five seconds. `OTEL_EXPORTER_OTLP_HEADERS`, `OTEL_BSP_*`,
+ * dropped, and a batch every five seconds. `OTEL_EXPORTER_OTLP_HEADERS`,
  * `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` are read by the SDK itself.
  */
 import { SpanKind, SpanStatusCode, TraceFlags, type HrTime } from '@opentelemetry/api';
-import { ExportResultCode } from '@opentelemetry/core';
+import { ExportResultCode, getNumberFromEnv } from '@opentelemetry/core';
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import {
   defaultResource,
   detectResources,
-  envDetector,
+  resourceAttributesEnvDetector,
   resourceFromAttributes,
+  serviceNameEnvDetector,
   type Resource,
 } from '@opentelemetry/resources';
-import {
-  BatchSpanProcessor,
-  type ReadableSpan,
-  type SpanExporter,
-} from '@opentelemetry/sdk-trace-base';
+import { BatchSpanProcessor, type ReadableSpan, type SpanExporter } from '@opentelemetry/sdk-trace';
 import { outbound } from '@trustmonitor/outbound';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { TraceLog, Tracing, TracingOptions } from './options.ts';
@@ -33,12 +30,20 @@ const KINDS = {
   client: SpanKind.CLIENT,
 } as const;
 
+/** The standard variables for the batching, which the SDK leaves to its caller. */
+const BATCHING = {
+  maxExportBatchSize: 'OTEL_BSP_MAX_EXPORT_BATCH_SIZE',
+  maxQueueSize: 'OTEL_BSP_MAX_QUEUE_SIZE',
+  scheduledDelayMillis: 'OTEL_BSP_SCHEDULE_DELAY',
+  exportTimeoutMillis: 'OTEL_BSP_EXPORT_TIMEOUT',
+} as const;
+
 export function openOtlp(options: TracingOptions & { readonly url: string }): Tracing {
   const { url, log } = options;
   const resource = resourceOf(options);
   const httpAgentOptions = (protocol: string) => outbound.nodeAgent(protocol);
   const exporter = withLogging(new OTLPTraceExporter({ url, httpAgentOptions }), log);
-  const processor = new BatchSpanProcessor(exporter);
+  const processor = new BatchSpanProcessor({ exporter, ...readBatching() });
   return {
     isOn: true,
     record(make) {
@@ -55,11 +60,20 @@ export function openOtlp(options: TracingOptions & { readonly url: string }): Tr
   };
 }
 
+function readBatching(): Partial<Record<keyof typeof BATCHING, number>> {
+  return Object.fromEntries(
+    Object.entries(BATCHING).flatMap(([option, variable]) => {
+      const value = getNumberFromEnv(variable);
+      return value === undefined ? [] : [[option, value]];
+    }),
+  );
+}
+
 function resourceOf({ service, version, attributes }: TracingOptions): Resource {
   const own = { 'service.name': service, 'service.version': version, ...attributes };
   return defaultResource()
     .merge(resourceFromAttributes(own))
-    .merge(detectResources({ detectors: [envDetector] }));
+    .merge(detectResources({ detectors: [resourceAttributesEnvDetector, serviceNameEnvDetector] }));
 }
 
 /** Logs once when exports start failing, and once when they recover. */

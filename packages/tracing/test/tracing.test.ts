@@ -1,6 +1,6 @@
 import { closedPort, startOtlpCollector } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import {
   TRACING_OFF,
   jobSpanId,
@@ -107,6 +107,18 @@ test('an export failure is logged once, and so is the recovery', async () => {
     return lines.length > 1;
   });
   expect(lines).toEqual([refused, 'trace export has recovered']);
+  await tracing.close();
+});
+
+test('the standard variables set the batching', async () => {
+  vi.stubEnv('OTEL_BSP_MAX_EXPORT_BATCH_SIZE', '2');
+  vi.stubEnv('OTEL_BSP_SCHEDULE_DELAY', '3600000');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const started = await collector();
+  const { tracing } = await tracingTo(tracesUrlIn({ OTEL_EXPORTER_OTLP_ENDPOINT: started.url }));
+  tracing.record(() => [span(), span(), span()]);
+  await until('a batch', () => started.spans.length > 0);
+  expect(started.spans).toHaveLength(2);
   await tracing.close();
 });
 

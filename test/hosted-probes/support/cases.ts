@@ -9,7 +9,7 @@ import {
   startHttpTarget,
   startRawTarget,
 } from '@trustmonitor/testkit/targets';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { startDnsServer } from '../../../packages/probes/test/support/dns-server.ts';
 
 export type Case = Omit<MonitorInput, 'name'>;

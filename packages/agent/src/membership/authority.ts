@@ -50,7 +50,5 @@ export async function readAuthorities(dataDirectory: string): Promise<string | u
 
 /** The API often has a public certificate where the broker has a private one. */
 export function withDefaults(pem: string): string {
-  // From Node.js 22.15 on; it includes the system's store where that is in use.
-  const { getCACertificates } = tls as { getCACertificates?: () => string[] };
-  return [pem, ...(getCACertificates?.() ?? tls.rootCertificates)].join('\n');
+  return [pem, ...tls.getCACertificates()].join('\n');
 }

@@ -1,7 +1,7 @@
 /** The agent's Prometheus metrics. They name no monitors or targets. */
 import type { Result } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
-import { Counter, Gauge, Registry, collectDefaultMetrics } from 'prom-client';
+import { Counter, Gauge, Registry, collectDefaultMetrics } from '@prometheus-io/client';
 import { serveHttp, type HttpAddress, type HttpServer } from '../http-server.ts';
 
 /** Sampled on each scrape. */

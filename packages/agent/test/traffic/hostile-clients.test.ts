@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { pathOf, type LoggedRequest } from '../../src/traffic/lines/request.ts';
 import { readerOf } from '../../src/traffic/settings.ts';
@@ -168,7 +168,7 @@ test.skipIf(because('nginx is not installed', lacksProxies('nginx')))(
     );
     const statuses = new Set<number>();
 
-    const property = fc.asyncProperty(requests, async (request) => {
+    const property = fc.property(requests, async (request) => {
       await send(port, request);
       const lines = await Promise.all(logs.map(lastLine));
       const [status = '', seconds, msec, line = '', agent = '', forwarded = ''] = lines.slice(

@@ -3,7 +3,7 @@ import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { INPUT_LIMITS } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { isLongRun } from '../../../../test/support/long-run.ts';
 import { Tail } from '../../src/traffic/follow/tail.ts';
@@ -73,8 +73,8 @@ describe.each([
 ])('%s', (_, format, source) => {
   const read = readerOf([source]);
 
-  test('a line is read as it was written', () => {
-    fc.assert(
+  test('a line is read as it was written', async () => {
+    await fc.assert(
       fc.property(drawn, (request) => {
         expect(readAll(read, writeLine(format, request))).toMatchObject({
           atMs: Date.parse('2026-12-21T07:20:04Z'),
@@ -87,8 +87,8 @@ describe.each([
     );
   });
 
-  test('a damaged line is a possible request, or none', () => {
-    fc.assert(
+  test('a damaged line is a possible request, or none', async () => {
+    await fc.assert(
       fc.property(drawn, fc.nat(), fc.nat(8), noise, (request, place, lost, added) => {
         const line = writeLine(format, request);
         const at = place % line.length;
@@ -121,7 +121,7 @@ test('a log gives the same lines however its writes are cut', async () => {
   onTestFinished(() => rm(folder, { recursive: true }));
   const [path, buffer] = [join(folder, 'log'), Buffer.alloc(16)];
   const line = fc.string({ unit: fc.constantFrom('a', 'é', '😀'), maxLength: 12 });
-  const property = fc.asyncProperty(fc.array(line), fc.nat(40), async (lines, size) => {
+  const property = fc.property(fc.array(line), fc.nat(40), async (lines, size) => {
     const bytes = Buffer.from(lines.map((one) => `${one}\n`).join(''));
     await writeFile(path, '');
     const tail = await Tail.open(path, 'start');

@@ -1,6 +1,6 @@
 /** The readers of a proxy's metrics, on drawn input. */
 import { INPUT_LIMITS } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLongRun } from '../../../../test/support/long-run.ts';
 import { readProtobuf } from '../../src/traffic/metrics/protobuf-format.ts';
@@ -23,8 +23,8 @@ const sample = fc.record({
 
 const escape = (text: string) => text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n');
 
-test('samples are read as they were written', () => {
-  fc.assert(
+test('samples are read as they were written', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(sample, { selector: ({ name }) => name }), (samples) => {
       const lines = samples.map(({ name, labels, value, after }) => {
         const pairs = Object.entries(labels).map(([key, text]) => `${key}="${escape(text)}"`);
@@ -40,8 +40,8 @@ test('samples are read as they were written', () => {
   );
 });
 
-test('no text changes the line after it', () => {
-  fc.assert(
+test('no text changes the line after it', async () => {
+  await fc.assert(
     fc.property(noise, (text) => {
       const found = readText(`${text}\nlast{b="c"} 7`).filter(({ name }) => name === 'last');
       expect(found).toMatchObject([{ labels: { b: 'c' }, value: 7 }]);
@@ -50,9 +50,9 @@ test('no text changes the line after it', () => {
   );
 });
 
-test('any bytes are protobuf, or a RangeError', () => {
+test('any bytes are protobuf, or a RangeError', async () => {
   const tag = fc.oneof(fc.nat(12), fc.constantFrom(0x22, 0x3a, 0x62, 0x6a), fc.nat(255));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(tag, { maxLength: 40 }), (bytes) => {
       try {
         readProtobuf(Uint8Array.of(bytes.length, ...bytes));

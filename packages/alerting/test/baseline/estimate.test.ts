@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { estimateOf, estimateOfHour, type HourOfDay } from '../../src/index.ts';
 
-test('a third of the values may be anything: centre and deviation stay near', () => {
+test('a third of the values may be anything: centre and deviation stay near', async () => {
   const even = Array.from({ length: 20 }, (_, i) => 10 + (i % 5) * 0.05);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.double({ min: 0, max: 40, noNaN: true }), { maxLength: 3 }), (bad) => {
       const estimate = estimateOf([...even, ...bad]);
       expect(estimate?.center).toBeGreaterThanOrEqual(10);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { outliersOf, summariesOf, withHourly } from '../../src/index.ts';
 import { RULES, START_MS, play, type Course } from './series.ts';
@@ -101,8 +101,8 @@ const topologies = fc.record({
 });
 
 describe('for any series', () => {
-  test('one region of several alone raises nothing', () => {
-    fc.assert(
+  test('one region of several alone raises nothing', async () => {
+    await fc.assert(
       fc.property(
         topologies.filter(({ regions }) => regions.length > 1),
         fc.double({ min: 2, max: 50, noNaN: true }),
@@ -120,8 +120,8 @@ describe('for any series', () => {
     );
   });
 
-  test('too few slow rounds raise nothing', () => {
-    fc.assert(
+  test('too few slow rounds raise nothing', async () => {
+    await fc.assert(
       fc.property(topologies, fc.integer({ min: 1, max: RULES.rounds - 1 }), (topology, rounds) => {
         const short = (round: number) => (round >= LEARNT && round < LEARNT + rounds ? 30 : 1);
         const course = { ...topology, sigma: topology.sigma / 3, factor: short };
@@ -131,8 +131,8 @@ describe('for any series', () => {
     );
   });
 
-  test('the state stays small and is deterministic', () => {
-    fc.assert(
+  test('the state stays small and is deterministic', async () => {
+    await fc.assert(
       fc.property(topologies, fc.double({ min: 0.5, max: 9, noNaN: true }), (topology, factor) => {
         const course = { ...topology, factor: slowFrom(LEARNT, factor) };
         const { state } = play(course, LEARNT + 100);

@@ -1,5 +1,5 @@
 /** DORA metrics: worked examples and properties. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { doraOf, type Deployed, type DoraInput, type Outage } from '../../src/index.ts';
 
@@ -179,14 +179,14 @@ describe('the metrics', () => {
     });
   });
 
-  test('each incident belongs to at most one deployment, within the window', () => {
+  test('each incident belongs to at most one deployment, within the window', async () => {
     const time = fc.integer({ min: 0, max: 3 * DAY });
     const outcome = fc.constantFrom(
       'succeeded' as const,
       'failed' as const,
       'rolled_back' as const,
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(time, outcome), { maxLength: 20 }),
         fc.array(fc.tuple(time, fc.option(fc.nat(HOUR))), { maxLength: 20 }),

@@ -1,6 +1,6 @@
 /** The gate's rules and its quantile. */
 import type { GateFacts, GateRule, GateThresholds } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   DEFAULT_STAGES,
@@ -215,7 +215,7 @@ describe('the rules', () => {
     expect(CANARY.maxP99Us!).toBeLessThan(PRODUCTION.maxP99Us!);
   });
 
-  test('worse facts are never allowed where better ones are not', () => {
+  test('worse facts are never allowed where better ones are not', async () => {
     const worse = fc.record({
       down: fc.boolean(),
       blind: fc.boolean(),
@@ -223,7 +223,7 @@ describe('the rules', () => {
       burn: fc.integer({ min: 0, max: 20_000 }),
       p99: fc.integer({ min: 0, max: 5_000_000 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(worse, worse, (a, b) => {
         const allowed = (f: typeof a) => {
           const facts: GateFacts = {
@@ -288,8 +288,8 @@ describe('the interpolated quantile', () => {
     expect(interpolatedQuantile(buckets, q)).toBe(expected);
   });
 
-  test('is off from the sample at its rank by no more than the width of the bucket', () => {
-    fc.assert(
+  test('is off from the sample at its rank by no more than the width of the bucket', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.double({ min: 1, max: 1e7, noNaN: true }), { minLength: 1, maxLength: 300 }),
         fc.double({ min: 0.01, max: 1, noNaN: true }),

@@ -1,6 +1,6 @@
 /** The steps of an escalation: whom they page, repeats, low severities, and escalating by hand. */
 import { completeRouting, type RoutingInput } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Callee, ChannelFacts, Severity } from '../../src/index.ts';
 import { Bench, HOUR, MINUTE, T0 } from './bench.ts';
@@ -105,10 +105,10 @@ describe('in every escalation,', () => {
     return [...pages].toSorted();
   }
 
-  test("an unacknowledged critical alert reaches each step's people at that step's time", () => {
+  test("an unacknowledged critical alert reaches each step's people at that step's time", async () => {
     // Neither reminders nor unrelated changes of the settings move, add or drop a page.
     const changes = fc.array(fc.integer({ min: 0, max: 30 }), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(plans, changes, fc.boolean(), (plan, waits, reminds) => {
         const bench = benchOf({ ...ruleOf(plan), ...(reminds && { remindEvery: '47m' }) });
         bench.open('x');
@@ -122,8 +122,8 @@ describe('in every escalation,', () => {
     );
   });
 
-  test('an acknowledgement stops every later page', () => {
-    fc.assert(
+  test('an acknowledgement stops every later page', async () => {
+    await fc.assert(
       fc.property(plans, fc.nat(90), (plan, minute) => {
         const bench = benchOf(ruleOf(plan));
         bench.open('x');
@@ -136,9 +136,9 @@ describe('in every escalation,', () => {
     );
   });
 
-  test('nothing below error reaches a second step, unless a route asks for it', () => {
+  test('nothing below error reaches a second step, unless a route asks for it', async () => {
     const low = fc.constantFrom<Severity>('warning', 'info');
-    fc.assert(
+    await fc.assert(
       fc.property(plans, low, (plan, severity) => {
         const inherits = { severity: [severity], groupBy: ['severity'] };
         for (const input of [ruleOf(plan), { ...ruleOf(plan), routes: [inherits] }]) {

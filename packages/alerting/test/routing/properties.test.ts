@@ -1,6 +1,6 @@
 /** Invariants over all sequences of incidents, silences, acknowledgements and delays. */
 import { completeRouting } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Silence } from '../../src/index.ts';
 import { Bench, HOUR, MINUTE, SECOND, T0, type Delivered } from './bench.ts';
@@ -143,8 +143,8 @@ function byTrack(delivered: readonly Delivered[]): Delivered[][] {
 const isFirst = ({ step }: Delivered): boolean => step === 'opened' || step === 'escalated';
 
 describe('in every sequence,', () => {
-  test('a channel gets the alert first and the recovery last, each once', () => {
-    fc.assert(
+  test('a channel gets the alert first and the recovery last, each once', async () => {
+    await fc.assert(
       fc.property(...stories, (tree, actions) => {
         const story = simulate(tree, actions);
         story.end();
@@ -166,8 +166,8 @@ describe('in every sequence,', () => {
     );
   });
 
-  test('an open incident is notified, or held with a visible reason', () => {
-    fc.assert(
+  test('an open incident is notified, or held with a visible reason', async () => {
+    await fc.assert(
       fc.property(...stories, (tree, actions) => {
         const { bench, open } = simulate(tree, actions);
         const pending = [...bench.state.groups.values()].flatMap((group) => group.pending);
@@ -189,8 +189,8 @@ describe('in every sequence,', () => {
     );
   });
 
-  test('an incident that stays open is notified once nothing holds it, unless it is acknowledged', () => {
-    fc.assert(
+  test('an incident that stays open is notified once nothing holds it, unless it is acknowledged', async () => {
+    await fc.assert(
       fc.property(...stories, (tree, actions) => {
         const story = simulate(tree, actions);
         story.calm();
@@ -224,9 +224,9 @@ describe('in every sequence,', () => {
     fc.integer({ min: SECOND, max: 70 * MINUTE }),
   );
 
-  test('outages under 90 s notify at most twelve times an hour', () => {
+  test('outages under 90 s notify at most twelve times an hour', async () => {
     const brief = fc.tuple(fc.integer({ min: SECOND, max: 90 * SECOND - 1 }), gap);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(brief, { maxLength: 30 }), (outages) => {
         const bench = heardBy(outages.flat());
         bench.wait(10 * HOUR);
@@ -244,9 +244,9 @@ describe('in every sequence,', () => {
     );
   });
 
-  test('the last message is true two minutes after the last change', () => {
+  test('the last message is true two minutes after the last change', async () => {
     const quick = fc.oneof(fc.integer({ min: SECOND, max: 3 * MINUTE }), gap);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(quick, { maxLength: 20 }), (gaps) => {
         const { verdict, step } = heardBy([...gaps, 2 * MINUTE]).delivered.at(-1)!;
         expect(verdict ?? (step === 'resolved' ? 'up' : 'down')).toBe(
@@ -257,8 +257,8 @@ describe('in every sequence,', () => {
     );
   });
 
-  test('every outage of five minutes is notified by then, and its recovery at once', () => {
-    fc.assert(
+  test('every outage of five minutes is notified by then, and its recovery at once', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(gap, gap), { maxLength: 30 }), (outages) => {
         const { delivered } = heardBy(outages.flat());
         let openedAtMs = T0;
@@ -276,8 +276,8 @@ describe('in every sequence,', () => {
     );
   });
 
-  test('the order of simultaneous events of different monitors does not matter', () => {
-    fc.assert(
+  test('the order of simultaneous events of different monitors does not matter', async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray([0, 1, 2, 3, 4, 5, 6, 7], { minLength: 8 }), (order) => {
         const bench = new Bench();
         bench.emit(...order.map((i) => ['opened', `m${i}`] as const));

@@ -1,5 +1,5 @@
 /** Burn alerts, minute by minute, against a reference that sums single rounds. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   BURN_PAIRS,
@@ -83,8 +83,8 @@ const regular = (count: number, intervalMs: number, kindOf: (i: number) => Kind)
   Array.from({ length: count }, (_, i) => ({ atMs: i * intervalMs, kind: kindOf(i) }));
 
 describe('a single bad round', () => {
-  test('never alerts, for any interval, target and window', () => {
-    fc.assert(
+  test('never alerts, for any interval, target and window', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1_000, max: DAY }),
         fc.double({ min: 50, max: 99.999, noNaN: true }),
@@ -121,8 +121,8 @@ const looks = fc.array(
 );
 const rank = (name: BurnPairName) => PAIRS.indexOf(name);
 
-test('notifies of the start, of each worsening, and of one recovery', () => {
-  fc.assert(
+test('notifies of the start, of each worsening, and of one recovery', async () => {
+  await fc.assert(
     fc.property(looks, (all) => {
       let state = NOT_BURNING;
       let open: BurnPairName | null = null;

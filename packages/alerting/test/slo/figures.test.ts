@@ -1,5 +1,5 @@
 /** Budgets, windows and incident spending, against naive reference implementations. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { lastsMs } from '../../src/slo/budget.ts';
 import {
@@ -57,8 +57,8 @@ describe('a budget', () => {
     );
   });
 
-  test('lasts the window at a rate of 1, and its remainder scales with the rate', () => {
-    fc.assert(
+  test('lasts the window at a rate of 1, and its remainder scales with the rate', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 90 }),
         fc.integer({ min: 50_000, max: 99_999 }),
@@ -82,9 +82,9 @@ test('there is no figure without data, and unknown time changes none', () => {
   expect(indicatorOf(addMeasured([{ good: 3, bad: 1, badRounds: 1 }]))).toBe(0.75);
 });
 
-test('windows over minute, hour and day rollups equal the sum of their minutes', () => {
+test('windows over minute, hour and day rollups equal the sum of their minutes', async () => {
   const minute = fc.record({ good: fc.nat(60_000), bad: fc.nat(60_000), badRounds: fc.nat(9) });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 0, max: (3 * DAY) / MINUTE }),
       fc.array(fc.tuple(fc.nat(12 * 1_440), minute), { maxLength: 200 }),
@@ -121,7 +121,7 @@ test('windows over minute, hour and day rollups equal the sum of their minutes',
 const ZERO: Measured = { good: 0, bad: 0, badRounds: 0 };
 const floor = (at: number, width: number) => Math.floor(at / width) * width;
 
-test('spending inside and outside of incidents adds up to the total', () => {
+test('spending inside and outside of incidents adds up to the total', async () => {
   const slice = fc.record({
     monitor: fc.constantFrom('a', 'b'),
     fromMs: fc.nat(200).map((n) => n * MINUTE),
@@ -132,7 +132,7 @@ test('spending inside and outside of incidents adds up to the total', () => {
     fromMs: fc.nat(200 * MINUTE),
     lastsMs: fc.oneof(fc.nat(60 * MINUTE), fc.constant(Infinity)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(slice), fc.array(incident, { maxLength: 8 }), (some, those) => {
       const slices = some.map((one) => ({ ...one, toMs: one.fromMs + MINUTE }));
       const incidents = those.map(({ monitor, fromMs, lastsMs }, i) => ({

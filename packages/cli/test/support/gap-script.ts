@@ -1,5 +1,5 @@
 /** What happens to one monitor around a gap, and the outages that follow from it. Times are seconds from the gap's start. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const GAP_S = 200;
 export const END_S = 290;

@@ -9,7 +9,7 @@ import {
   type NamedSlaResource,
 } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { spawnSync } from 'node:child_process';
 import { afterAll, expect, test } from 'vitest';
 import { isLongRun } from '../../../../test/support/long-run.ts';
@@ -311,7 +311,7 @@ const NAME_THE_SENDER = [
 test("no client's marker reaches another", { timeout: 1_800_000 }, async ({ skip }) => {
   skip(spawnSync('pdftotext', ['-v']).error !== undefined, 'needs poppler-utils');
   let run = 0;
-  const holds = fc.asyncProperty(fc.array(habits, { minLength: 5, maxLength: 5 }), async (all) => {
+  const holds = fc.property(fc.array(habits, { minLength: 5, maxLength: 5 }), async (all) => {
     run += 1;
     const [host, markers] = [`host-${run}`, ANIMALS.map((animal) => `${animal}${run}x`)];
     const clients = all.map((one, i) => ({

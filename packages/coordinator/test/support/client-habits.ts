@@ -1,5 +1,5 @@
 /** What a client of the property test has and does. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const habits = fc.record({
   dependsOn: fc.constantFrom('nothing', 'the host', 'a neighbour'),

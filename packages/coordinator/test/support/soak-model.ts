@@ -1,5 +1,5 @@
 /** User actions for the soak run, and a simple model of what `docs/reference/routing.md` specifies for them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export const MINUTE = 60_000;
 export const MONITORS = 8;

@@ -58,7 +58,7 @@ export function saveSigner(file: string, signer: NodeSigner, passphrase?: string
 
 function pemOf({ privateKey }: NodeSigner, passphrase?: string): string {
   return passphrase === undefined
-    ? privateKey.export({ type: 'pkcs8', format: 'pem' }).toString()
+    ? privateKey.export({ type: 'pkcs8', format: 'pem' })
     : encryptPrivateKey(privateKey, passphrase);
 }
 

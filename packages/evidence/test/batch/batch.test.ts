@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { BATCH_TYPE, PAYLOAD_TYPES, type Batch, type ResultV1 } from '@trustmonitor/protocol';
 import {
@@ -84,9 +84,9 @@ describe('a sealed batch', () => {
     );
   });
 
-  it('is refused with any byte changed', () => {
+  it('is refused with any byte changed', async () => {
     const changed = fc.tuple(fc.nat(sealed.message.length - 1), fc.integer({ min: 1, max: 255 }));
-    fc.assert(
+    await fc.assert(
       fc.property(changed, ([position, mask]) => {
         const message = sealed.message.slice();
         message[position]! ^= mask;
@@ -181,9 +181,9 @@ describe('openBatch refuses', () => {
     );
   });
 
-  it('anything else, without any other kind of error', () => {
+  it('anything else, without any other kind of error', async () => {
     const line = fc.oneof(fc.string(), fc.json(), fc.constant(lineOf()));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 4 }), (lines) => {
         const message = encodeUtf8(`${lines.join('\n')}\n`);
         expect(() => open(message)).toThrow(expect.objectContaining({ name: 'TrustMonitorError' }));

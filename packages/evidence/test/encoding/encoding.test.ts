@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   decodeBase64,
@@ -27,8 +27,8 @@ describe('base64', () => {
     expect(decodeBase64(encoded)).toEqual(encodeUtf8(text));
   });
 
-  it('agrees with Buffer in both alphabets', () => {
-    fc.assert(
+  it('agrees with Buffer in both alphabets', async () => {
+    await fc.assert(
       fc.property(bytes, (value) => {
         expect(encodeBase64(value)).toBe(Buffer.from(value).toString('base64'));
         expect(encodeBase64Url(value)).toBe(Buffer.from(value).toString('base64url'));
@@ -38,7 +38,7 @@ describe('base64', () => {
     );
   });
 
-  it('accepts only canonical encodings', () => {
+  it('accepts only canonical encodings', async () => {
     const alphabet = fc.constantFrom(
       'A',
       'B',
@@ -55,7 +55,7 @@ describe('base64', () => {
       ' ',
       '\n',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ unit: alphabet, maxLength: 12 }), (text) => {
         expect(outcome(() => encodeBase64(decodeBase64(text)))).toBeOneOf([text, null]);
         expect(outcome(() => encodeBase64Url(decodeBase64Url(text)))).toBeOneOf([text, null]);

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { deflateRawSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { zipSync } from 'fflate';
 import { describe, expect, test } from 'vitest';
 import { isLongRun } from '../../../../test/support/long-run.ts';
@@ -134,7 +134,7 @@ describe('fuzzing', () => {
     ['an archive', zipOf({ 'a.json': ONE, 'b.pdf': PDF })],
     ['a stored archive', zipOf({ 'a.json': ONE, 'b.pdf': RESAVED }, 0)],
     ['a ZIP64 archive', ZIP64],
-  ] as const)('%s that is changed anywhere is read, or refused with advice', ([, seed]) => {
+  ] as const)('%s that is changed anywhere is read, or refused with advice', async ([, seed]) => {
     // Most changes overwrite, since an insertion spoils all later offsets.
     const change = fc.tuple(
       fc.noBias(fc.nat(seed.length)),
@@ -151,6 +151,6 @@ describe('fuzzing', () => {
       for (const { reason } of refused) expect(reason).toMatch(/: (?:download|unpack|save|ask) /);
       for (const { name } of [...evidence, ...refused]) expect(name).not.toMatch(/\p{Cc}/u);
     });
-    fc.assert(property, { numRuns: isLongRun ? 5_000 : 300 });
+    await fc.assert(property, { numRuns: isLongRun ? 5_000 : 300 });
   });
 });

@@ -1,6 +1,6 @@
 /** The small form: its writer, its reader, and which files have it. */
 import { nodeVerifier } from '@trustmonitor/evidence/node';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   PAYLOAD_TYPES,
@@ -43,7 +43,7 @@ const wrap = (text: string): Envelope => ({
 });
 
 describe('differences', () => {
-  it('give back any texts', () => {
+  it('give back any texts', async () => {
     const text = fc.string({
       unit: fc.constantFrom('{', ',', ' ', '\\', 'a', 'b', 'é', '😀'),
       size: 'medium',
@@ -51,7 +51,7 @@ describe('differences', () => {
     const holds = fc.property(fc.array(text, { maxLength: 4 }), (texts) => {
       expect([...expandRings(shrinkRings(texts.map(wrap)))]).toEqual(texts.map(wrap));
     });
-    fc.assert(holds, RUNS);
+    await fc.assert(holds, RUNS);
   });
 
   it('hold only what was added, moved or changed', () => {
@@ -65,7 +65,7 @@ describe('differences', () => {
     expect(failed?.detail ?? '').toContain(detail);
   });
 
-  it('that are damaged in any way pass only if they give the signed bytes', () => {
+  it('that are damaged in any way pass only if they give the signed bytes', async () => {
     const edit = fc.oneof(fc.integer({ min: -9, max: 9 }), fc.maxSafeInteger(), fc.string());
     const holds = fc.property(
       fc.nat(),
@@ -81,7 +81,7 @@ describe('differences', () => {
         else expect(code).toBe('keyring.chain');
       },
     );
-    fc.assert(holds, RUNS);
+    await fc.assert(holds, RUNS);
   });
 
   it('that expand too far are refused before the first is rebuilt', () => {
@@ -95,7 +95,7 @@ describe('differences', () => {
     expect(() => open(2_048)).toThrow('the key rings expand to 2148532224 bytes');
   });
 
-  it('of any JSON escape no bound, also in the search for a fingerprint', () => {
+  it('of any JSON escape no bound, also in the search for a fingerprint', async () => {
     const hidden = [
       { edits: ['x'], signatures },
       { edits: [{} as never], signatures },
@@ -110,7 +110,7 @@ describe('differences', () => {
         detail: expect.not.stringContaining('could not be made'),
       });
     });
-    fc.assert(holds, { numRuns: RUNS.numRuns / 4 });
+    await fc.assert(holds, { numRuns: RUNS.numRuns / 4 });
   });
 
   it('give the root of a fingerprint that pins any version', () => {
@@ -158,7 +158,7 @@ describe('the reader that shares entries', () => {
     expect(new RingReader().read(canonicalBytes(empty))).toEqual(empty);
   });
 
-  it('agrees with the plain one on damaged key rings', () => {
+  it('agrees with the plain one on damaged key rings', async () => {
     const reader = new RingReader();
     const joint = fc.constantFrom(
       ...[...text.matchAll(/[[\]{}]|,"\w+":\[/g)].map(({ index }) => index),
@@ -176,7 +176,7 @@ describe('the reader that shares entries', () => {
         expect(attempt(() => reader.read(payload))).toEqual(attempt(() => readRing(payload)));
       },
     );
-    fc.assert(holds, RUNS);
+    await fc.assert(holds, RUNS);
   });
 
   it('keeps the limits of a list and of the payload', () => {

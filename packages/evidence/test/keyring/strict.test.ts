@@ -1,5 +1,5 @@
 /** The reader decides how strictly a file is checked: nothing that its writer chooses leads back to weaker rules. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RootFile, Envelope } from '@trustmonitor/protocol';
 import {
@@ -269,7 +269,7 @@ describe('leaving something out, or writing it the old way', () => {
     );
   }
 
-  it('never turns a refusal into a pass', () => {
+  it('never turns a refusal into a pass', async () => {
     const attempts = ATTEMPTS.filter(
       ({ refusedBy, isHonestWithout }) => refusedBy && !isHonestWithout,
     );
@@ -284,7 +284,7 @@ describe('leaving something out, or writing it the old way', () => {
       ).toEqual([]);
     };
     for (const file of refused) holds(file, { without: ['rules'], emptied: [], fewerRings: 0 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(refused.length - 1), weakening, (at, how) => {
         holds(refused[at]!, how);
       }),
@@ -292,14 +292,14 @@ describe('leaving something out, or writing it the old way', () => {
     );
   });
 
-  it('never raises the grade', () => {
+  it('never raises the grade', async () => {
     const vouched = new World();
     const accepted: File[] = [
       ...CASES.flatMap((one) => [files(...one).current, files(...one).older]),
       { name: 'of 0.2.0', bytes: honest(vouched, 'bundle'), root: vouched.root },
     ];
     const levels = accepted.map((file) => verify(file).grade!.level);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(accepted.length - 1), weakening, (at, how) => {
         const found = weakened(accepted[at]!, how).map(({ grade }) => grade?.level ?? 0);
         expect(Math.max(...found), accepted[at]!.name).toBeLessThanOrEqual(levels[at]!);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   addSignatureLines,
@@ -305,9 +305,9 @@ describe('log leaves and tiles', () => {
     expect(() => parseTilePath(path)).toThrow(malformed);
   });
 
-  it('entry bundles read back as written', () => {
+  it('entry bundles read back as written', async () => {
     const entries = fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(entries, (list) => {
         const bundle = formatEntries(list);
         expect(parseEntries(bundle)).toEqual(list);

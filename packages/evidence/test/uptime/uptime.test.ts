@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReportFile, UptimePredicate } from '@trustmonitor/protocol';
 import {
@@ -58,7 +58,7 @@ describe('time accounting', () => {
     });
   });
 
-  it('always adds up to the period', () => {
+  it('always adds up to the period', async () => {
     const edges = fc.uniqueArray(fc.integer({ min: -50, max: 150 }), { maxLength: 24 });
     const stretches = (points: readonly number[]): Span[] =>
       points
@@ -67,7 +67,7 @@ describe('time accounting', () => {
           i % 2 === 0 && i + 1 < all.length ? [{ fromMs, toMs: all[i + 1]! }] : [],
         );
     const verdicts = ['up', 'degraded', 'partial', 'down', 'unknown'] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(edges, edges, (rounds, incidents) => {
         const time = accountTime(
           { fromMs: 0, toMs: 100 },
@@ -271,8 +271,8 @@ describe('a report that was changed', () => {
     expect(failed(canonicalBytes(change(parsed())))).toBe(code);
   });
 
-  it('in one byte is refused', () => {
-    fc.assert(
+  it('in one byte is refused', async () => {
+    await fc.assert(
       fc.property(fc.nat(file.length - 2), fc.integer({ min: 1, max: 255 }), (position, mask) => {
         const changed = file.slice();
         changed[position]! ^= mask;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Bundle, KeyRing } from '@trustmonitor/protocol';
 import {
@@ -228,7 +228,7 @@ describe('a bundle of a network with a log', () => {
     expect(build).toThrow(expect.objectContaining({ code: 'gone' }));
   });
 
-  it('is refused with any byte of its log material changed', () => {
+  it('is refused with any byte of its log material changed', async () => {
     const net = loggedNetwork();
     const seen = seenCheckpoint(SEEN_TIMES);
     const bytes = bundleOf(net, story(net, seen.seen), {
@@ -243,7 +243,7 @@ describe('a bundle of a network with a log', () => {
       fc.integer({ min: from, max: to - 1 }),
       fc.integer({ min: 1, max: 255 }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(change, ([position, mask]) => {
         const changed = bytes.slice();
         changed[position]! ^= mask;

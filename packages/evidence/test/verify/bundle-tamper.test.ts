@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Bundle, BundledVote } from '@trustmonitor/protocol';
 import {
@@ -30,9 +30,9 @@ const bundle = () => JSON.parse(decodeUtf8(bytes)) as Bundle;
 const written = (value: Bundle) => canonicalBytes(value);
 
 describe('a bundle with one byte changed', () => {
-  it(`is refused (${CASES} cases)`, () => {
+  it(`is refused (${CASES} cases)`, async () => {
     const change = fc.tuple(fc.nat(bytes.length - 2), fc.integer({ min: 1, max: 255 }));
-    fc.assert(
+    await fc.assert(
       fc.property(change, ([position, mask]) => {
         const changed = bytes.slice();
         changed[position]! ^= mask;
@@ -42,9 +42,9 @@ describe('a bundle with one byte changed', () => {
     );
   });
 
-  it('is refused with a byte removed, doubled or inserted', () => {
+  it('is refused with a byte removed, doubled or inserted', async () => {
     const change = fc.tuple(fc.nat(bytes.length - 2), fc.constantFrom('remove', 'double', 'x'));
-    fc.assert(
+    await fc.assert(
       fc.property(change, ([position, how]) => {
         const kept = how === 'remove' ? 0 : 1;
         const more = how === 'double' ? [bytes[position]!] : how === 'x' ? [0x78] : [];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { canonicalBytes, decodeUtf8, encodeUtf8, verifyBundle } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
@@ -20,27 +20,27 @@ function refuses(file: Uint8Array): void {
 }
 
 describe('hostile input', () => {
-  it('of any bytes is refused', () => {
-    fc.assert(
+  it('of any bytes is refused', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (file) => refuses(file)),
       { numRuns: RUNS },
     );
   });
 
-  it('of any JSON is refused', () => {
-    fc.assert(
+  it('of any JSON is refused', async () => {
+    await fc.assert(
       fc.property(fc.json(), (text) => refuses(encodeUtf8(text))),
       { numRuns: RUNS },
     );
   });
 
-  it('with any part of a bundle replaced is refused', () => {
+  it('with any part of a bundle replaced is refused', async () => {
     const value = fc.oneof(
       fc.jsonValue({ maxDepth: 2 }),
       fc.constantFrom<unknown>(null, '', 0, -1, 2 ** 53, [], {}, '__proto__', { toJSON: 1 }),
       fc.constantFrom(...paths).map((path) => read(bundle, path)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...paths), value, (path, replacement) => {
         const file = canonicalBytes(replaced(bundle, path, replacement));
         fc.pre(decodeUtf8(file) !== decodeUtf8(bytes).trimEnd());

@@ -1,7 +1,7 @@
 /**
  * Whole tables of an SQLite file (https://sqlite.org/fileformat2.html, 1.6 and 2).
  *
- * Node.js 20 has no SQLite. SQLite for browsers needs WebAssembly, which the console's CSP forbids, or the whole file in
+ * The console reads such files too. SQLite for browsers needs WebAssembly, which the console's CSP forbids, or the whole file in
  * memory; a kuma.db is often gigabytes of history. This reads only the pages of the tables that are asked for.
  *
  * No page is read twice for a table, and the rows of a page must fit into it. So however damaged a file is, the work is

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener } from 'node:http';
-import { createServer as createHttp2Server } from 'node:http2';
+import { createServer as createHttp2Server, type ServerHttp2Stream } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import {
   lineServer,
@@ -95,7 +95,7 @@ function createWeb(either: Either) {
 
 /** grpc.health.v1: 1 is SERVING, and 2 NOT_SERVING. */
 const createGrpc = (either: Either) =>
-  createHttp2Server().on('stream', (stream) => {
+  createHttp2Server().on('stream', (stream: ServerHttp2Stream) => {
     stream.on('error', () => undefined).resume();
     stream.respond(
       { ':status': 200, 'content-type': 'application/grpc' },

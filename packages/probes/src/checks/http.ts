@@ -1,16 +1,11 @@
 /** `http`: a request, its redirects, and the response. */
-import {
-  allowsStatus,
-  isIdempotent,
-  MAX_SHAPED_BYTES,
-  type HttpCheck,
-} from '@trustmonitor/protocol';
+import { isIdempotent, MAX_SHAPED_BYTES, type HttpCheck } from '@trustmonitor/protocol';
 import { judgesContent, needsContent } from '../assertions/evaluate-all.ts';
 import { attempt } from '../attempt.ts';
 import { ProbeFailure } from '../failure.ts';
 import { AccessToken } from '../access-token.ts';
 import type { Cookies } from '../http/cookies.ts';
-import { codingsOf, lacksDecoder } from '../http/codings.ts';
+import { codingsOf } from '../http/codings.ts';
 import { noHttp2, speaksPlainHttp2 } from '../http/connection.ts';
 import { ContentCollector } from '../http/content.ts';
 import { Http1Required } from '../http/http2.ts';
@@ -157,7 +152,6 @@ export function collectorFor(
   head: ResponseHead,
 ): ContentCollector | null {
   const isJudged = judgesContent(check.assertions);
-  if (isJudged) requireDecoder(check, head);
   const isEndless = isStream(head);
   if (!isJudged && isEndless && !isMedia(head)) return null;
   const lines = isJudged && isEndless ? [...check.assertions, ...(run.context.warn ?? [])] : [];
@@ -170,17 +164,6 @@ export function collectorFor(
     warn: run.warn,
     ...(isEndless && { stream: { awaited: listAwaitedTexts(lines) } }),
   });
-}
-
-/** A wrong status is down, whatever the content is. */
-function requireDecoder({ assertions }: HttpCheck, head: ResponseHead): void {
-  if (!lacksDecoder(head)) return;
-  if (assertions.some((one) => one.subject === 'status' && !allowsStatus(one, head.status))) return;
-  throw new ProbeFailure(
-    'unsupported',
-    "the content is compressed with zstd, which this agent's Node.js cannot read: " +
-      'remove zstd from `accept-encoding`, or use Node.js 22.15 or newer',
-  );
 }
 
 /** The whole body for assertions and excerpts; a limited amount of other JSON and of error pages. */

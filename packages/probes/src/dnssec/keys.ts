@@ -1,5 +1,5 @@
 /** A zone's keys: their tags, their DS records and their signatures. */
-import { createHash, createPublicKey, type JsonWebKey, verify } from 'node:crypto';
+import { createHash, createPublicKey, verify, type webcrypto } from 'node:crypto';
 import type { DnskeyAnswer } from 'dns-packet';
 import type { TrustAnchor } from '@trustmonitor/protocol';
 import { rdataOf, type RecordSet, wireName } from './records.ts';
@@ -13,13 +13,13 @@ export interface Key {
 
 interface Algorithm {
   readonly hash: string | null;
-  readonly jwk: (key: Buffer) => JsonWebKey;
+  readonly jwk: (key: Buffer) => webcrypto.JsonWebKey;
 }
 
 const base64 = (bytes: Buffer): string => bytes.toString('base64url');
 
 /** RFC 3110 section 2: the exponent's length, the exponent, the modulus. */
-function rsa(key: Buffer): JsonWebKey {
+function rsa(key: Buffer): webcrypto.JsonWebKey {
   const [from, length] = key[0] === 0 ? [3, key.readUInt16BE(1)] : [1, key.readUInt8(0)];
   const end = from + length;
   return { kty: 'RSA', e: base64(key.subarray(from, end)), n: base64(key.subarray(end)) };

@@ -12,21 +12,16 @@ const SYNC_BYTES = 16_384;
 /** So are those that decode to no more than this, which takes about as long as a TLS handshake. */
 const SYNC_DECODED_BYTES = 524_288;
 
-type Decompress = (data: Buffer, options: ZlibOptions) => Promise<Buffer>;
+type Options = Pick<ZlibOptions, 'finishFlush' | 'maxOutputLength' | 'chunkSize'>;
+type Decompress = (data: Buffer, options: Options) => Promise<Buffer>;
 
 /** Decoders are tried in order. `oddity` is the warning if a lenient one was needed. */
 interface Decoder {
   readonly decompress: Decompress;
-  readonly options?: ZlibOptions;
+  readonly options?: Options;
   readonly startOf?: (data: Buffer) => number;
   readonly oddity?: string;
 }
-
-/** Missing in older Node releases. */
-const { zstdDecompress, zstdDecompressSync } = zlib as {
-  readonly zstdDecompress?: typeof zlib.gunzip;
-  readonly zstdDecompressSync?: typeof zlib.gunzipSync;
-};
 
 const gunzip = decompressWith(zlib.gunzip, zlib.gunzipSync);
 const inflate = decompressWith(zlib.inflate, zlib.inflateSync);
@@ -59,15 +54,10 @@ const DECODERS: ReadonlyMap<string, readonly Decoder[]> = new Map([
     ],
   ],
   ['br', [{ decompress: unbrotli }, { decompress: unbrotli, ...BROTLI_TRUNCATED }]],
-  ...(zstdDecompress === undefined || zstdDecompressSync === undefined
-    ? []
-    : [['zstd', [{ decompress: decompressWith(zstdDecompress, zstdDecompressSync) }]] as const]),
+  ['zstd', [{ decompress: decompressWith(zlib.zstdDecompress, zlib.zstdDecompressSync) }]],
 ]);
 
-/** The codings that this Node can decode. */
-export const ACCEPTED_CODINGS: readonly string[] = ['gzip', 'deflate', 'br', 'zstd'].filter(
-  (name) => DECODERS.has(name),
-);
+export const ACCEPTED_CODINGS: readonly string[] = ['gzip', 'deflate', 'br', 'zstd'];
 
 /** In decoding order. An unknown coding leaves the content undecoded (RFC 9110 section 8.4). */
 export function codingsOf({ headers, version }: ResponseHead): readonly string[] {
@@ -85,10 +75,6 @@ export function codingsOf({ headers, version }: ResponseHead): readonly string[]
   }
   return codings;
 }
-
-/** Whether browsers can read the content, and this release of Node.js cannot. */
-export const lacksDecoder = ({ headers }: ResponseHead): boolean =>
-  !DECODERS.has('zstd') && namesIn(headers.get('content-encoding')).includes('zstd');
 
 function namesIn(header: string | undefined): string[] {
   if (header === undefined) return [];
@@ -135,8 +121,11 @@ export async function decodedAtOnce(
   return (await strict?.decompress(compressed, options).catch(() => null)) ?? null;
 }
 
-function decompressWith(later: typeof zlib.gunzip, now: typeof zlib.gunzipSync): Decompress {
-  const inThread = promisify(later) as Decompress;
+function decompressWith(
+  later: (data: Buffer, options: Options, done: zlib.CompressCallback) => void,
+  now: (data: Buffer, options: Options) => Buffer,
+): Decompress {
+  const inThread = promisify(later);
   return async (data, options) => {
     const mostBytes = Math.max(data.length, options.maxOutputLength ?? Infinity);
     const isQuick = data.length <= SYNC_BYTES || mostBytes <= SYNC_DECODED_BYTES;

@@ -1,6 +1,5 @@
 /** The certificates that a check trusts, indexed to find a certificate's issuer. */
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import tls from 'node:tls';
 
 export interface TrustAnchors {
@@ -17,7 +16,8 @@ export interface TrustAnchors {
 export function trustAnchors(pem: string | null): TrustAnchors {
   let known: ReadonlyMap<string, readonly X509Certificate[]> | undefined;
   let intermediates: number | undefined;
-  const all = () => (known ??= bySubject(certificatesIn(pem ?? defaultBundle())));
+  const all = () =>
+    (known ??= bySubject(certificatesIn(pem ?? tls.getCACertificates().join('\n'))));
   const named = (subject: string): readonly X509Certificate[] => all().get(subject) ?? [];
   return {
     areNamed: pem !== null,
@@ -60,23 +60,4 @@ function bySubject(certificates: readonly X509Certificate[]): Map<string, X509Ce
 function certificatesIn(bundle: string): X509Certificate[] {
   const texts = bundle.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
   return texts.map((text) => new X509Certificate(text));
-}
-
-/** Node 22.15 and later expose their trust store; earlier it is the bundled roots plus the extra file. */
-function defaultBundle(): string {
-  if ('getCACertificates' in tls && typeof tls.getCACertificates === 'function') {
-    return (tls.getCACertificates as (type: 'default') => readonly string[])('default').join('\n');
-  }
-  return [...tls.rootCertificates, extraCertificates()].join('\n');
-}
-
-function extraCertificates(): string {
-  const path = process.env['NODE_EXTRA_CA_CERTS'];
-  if (path === undefined || path === '') return '';
-  try {
-    return readFileSync(path, 'utf8');
-  } catch {
-    // Node warned about it at startup, and ignores it too.
-    return '';
-  }
 }

@@ -7,7 +7,7 @@ import {
   parseAssertion,
   schemaFileOf,
 } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLongRun } from '../../../../test/support/long-run.ts';
 import { validateCheck } from '../../src/index.ts';
@@ -47,12 +47,12 @@ test.each(VALID)('%s is accepted', (text) => {
   expect(isAccepted(text)).toBe(true);
 });
 
-test('a damaged assertion is refused with a code, or is formatted as what it means', () => {
+test('a damaged assertion is refused with a code, or is formatted as what it means', async () => {
   const noise = fc.string({
     unit: fc.oneof(fc.constantFrom(...TOKENS), fc.string({ unit: 'binary', maxLength: 1 })),
     maxLength: 3,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...VALID),
       fc.nat(),

@@ -40,9 +40,7 @@ describe('a client key', () => {
       passphrase: 'x',
     } as const;
     const at = '/steps/0/request/tls/client/key';
-    expect(saving(String(createPrivateKey(known.key).export(locked)))).toThrow(
-      `${at} is encrypted`,
-    );
+    expect(saving(createPrivateKey(known.key).export(locked))).toThrow(`${at} is encrypted`);
     expect(saving(stranger.key)).toThrow(`${at} does not belong`);
     expect(saving('client.key')).toThrow(`${at} is not a private key`);
   });

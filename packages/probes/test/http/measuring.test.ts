@@ -3,7 +3,6 @@ import { createGzip } from 'node:zlib';
 import { makeAuthority, makeCertificate, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { abilitiesFor, formatAssertion, parseAssertion } from '@trustmonitor/protocol';
 import { describe, expect, it } from 'vitest';
-import { ACCEPTED_CODINGS } from '../../src/http/codings.ts';
 import { startDnsServer } from '../support/dns-server.ts';
 import { checkOf, probeAt, using, wordFor } from '../support/probing.ts';
 
@@ -114,7 +113,7 @@ describe('a reason', () => {
   });
 });
 
-it('zstd is read, or else the agent abstains', async () => {
+it('zstd is read', async () => {
   // One raw block that holds `ok` (RFC 8878 section 3.1.1).
   const body = Buffer.from('28b52ffd20021100006f6b', 'hex');
   const { url } = await using(
@@ -123,7 +122,7 @@ it('zstd is read, or else the agent abstains', async () => {
     ),
   );
   const attempt = await probeAt({ url, assertions: ['body == "ok"'] });
-  expect(attempt.outcome).toBe(ACCEPTED_CODINGS.includes('zstd') ? 'up' : 'abstain');
+  expect(attempt.outcome).toBe('up');
 });
 
 describe('a header as a number', () => {

@@ -1,6 +1,6 @@
 /** The reader of HTTP/1 responses, on drawn bytes that are cut in drawn places. */
 import { INPUT_LIMITS } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLongRun } from '../../../../test/support/long-run.ts';
 import { ProbeFailure } from '../../src/failure.ts';
@@ -78,8 +78,8 @@ const damaged = fc
     return text.slice(0, at) + added + text.slice(at + lost);
   });
 
-test('a valid response is read as it was written', () => {
-  fc.assert(
+test('a valid response is read as it was written', async () => {
+  await fc.assert(
     fc.property(valid, cuts, ({ text, status, headers, body }, sizes) => {
       const { head, ...rest } = read(text, sizes);
       expect(rest).toEqual({ outcome: 'complete', body, warnings: new Set() });
@@ -90,8 +90,8 @@ test('a valid response is read as it was written', () => {
   );
 });
 
-test('any bytes are read or refused, and alike however they are cut', () => {
-  fc.assert(
+test('any bytes are read or refused, and alike however they are cut', async () => {
+  await fc.assert(
     fc.property(fc.oneof(damaged, noise), cuts, (text, sizes) => {
       expect(read(text, sizes)).toEqual(read(text));
     }),

@@ -73,7 +73,7 @@ export async function startDnsServer(respond: Responder): Promise<DnsServer> {
   });
   tcp.on('connection', (socket) => {
     socket.on('error', () => undefined);
-    socket.once('data', (data) => {
+    socket.once('data', (data: Buffer) => {
       answer(data.subarray(2), 'tcp', (reply) => {
         const length = Buffer.alloc(2);
         length.writeUInt16BE(reply.length);

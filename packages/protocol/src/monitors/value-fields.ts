@@ -93,7 +93,7 @@ const ValueInput = Type.Union([
 ]);
 
 /** Has a name because, spelled out, the table of fields is more than the compiler can declare. */
-export interface ValueMap extends Type.TRecord<'^.*$', typeof ValueInput> {
+export interface ValueMap extends Type.TRecord<'^[\\s\\S]*$', typeof ValueInput> {
   readonly type: 'object';
 }
 

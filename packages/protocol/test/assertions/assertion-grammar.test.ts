@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Compile } from 'typebox/compile';
 import {
@@ -106,8 +106,8 @@ const anyAssertion = fc.oneof(
 ) as fc.Arbitrary<Assertion>;
 
 describe('the grammar', () => {
-  it('reads back what it writes', () => {
-    fc.assert(
+  it('reads back what it writes', async () => {
+    await fc.assert(
       fc.property(anyAssertion, (assertion) => {
         expect(assertions.Check(assertion)).toBe(true);
         expect(parseAssertion(formatAssertion(assertion))).toEqual(assertion);
@@ -115,7 +115,7 @@ describe('the grammar', () => {
     );
   });
 
-  it('parses any text or throws its own error', () => {
+  it('parses any text or throws its own error', async () => {
     const word = fc.constantFrom(
       'status',
       'latency',
@@ -138,7 +138,7 @@ describe('the grammar', () => {
       fc.string(),
       fc.array(word, { maxLength: 6 }).map((words) => words.join(' ')),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(texts, (text) => {
         try {
           expect(assertions.Check(parseAssertion(text))).toBe(true);

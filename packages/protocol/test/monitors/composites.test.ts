@@ -1,11 +1,11 @@
 /** A composite's verdict, against every way in which its undecided members could turn out. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MEMBER_STATES, tallyMembers } from '../../src/monitors/composites.ts';
 
-test('it is unknown exactly if the undecided members could change the answer', () => {
+test('it is unknown exactly if the undecided members could change the answer', async () => {
   const members = fc.array(fc.constantFrom(...MEMBER_STATES), { minLength: 1, maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(members, fc.integer({ min: 1, max: 100 }), (states, percent) => {
       let counts = [0];
       for (const state of states.filter((one) => one !== 'up' && one !== 'partial'))

@@ -1,5 +1,5 @@
 /** Each part of a written target reaches what the probe is given, or a refusal or a warning names it. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   CHECK_KINDS,
@@ -37,9 +37,9 @@ function tryCompleting(input: {
 
 const withField = (field: string) => CHECK_KINDS.filter(({ target }) => target?.field === field);
 
-test.each(withField('host'))('the host and the ports of $type', ({ type }) => {
+test.each(withField('host'))('the host and the ports of $type', async ({ type }) => {
   expect.hasAssertions();
-  fc.assert(
+  await fc.assert(
     fc.property(host, maybe(port), maybe(port), (name, inHost, beside) => {
       const done = tryCompleting({
         type,
@@ -57,41 +57,46 @@ test.each(withField('host'))('the host and the ports of $type', ({ type }) => {
   );
 });
 
-test.each(withField('url'))('the parts of an address of $type', ({ type, schemes, target }) => {
-  const parts = fc.record({
-    user: maybe(fc.constant('alice')),
-    first: host,
-    port: maybe(port),
-    second:
-      target?.example === undefined ? fc.constant(undefined) : maybe(fc.constant('other.example')),
-    path: maybe(fc.constantFrom('4711', '1.3.6.1')),
-    value: maybe(fc.constant('orange')),
-    beside: fc.oneof(fc.constant(undefined), maybe(port)),
-  });
-  const around = (before: string, part: string | number | undefined, after = '') =>
-    part === undefined ? '' : `${before}${part}${after}`;
-  fc.assert(
-    fc.property(
-      fc.constantFrom(...(schemes.length > 0 ? schemes : ['https'])),
-      parts,
-      (scheme, p) => {
-        const url = `${scheme}://${around('', p.user, '@')}${p.first}${around(':', p.port)}${around(',', p.second)}${around('/', p.path)}${around('?options=', p.value)}`;
-        const done = tryCompleting({ type, url, port: p.beside });
-        if (done === null) return;
-        const { check } = done.monitor;
-        const given = JSON.stringify([
-          checkKindOf(check).serviceOf?.(check) ?? check,
-          done.secrets,
-          done.named,
-        ]);
-        // A WebSocket keeps its login as a header, and a warning does not quote a query, which may be secret.
-        const text = given.replace(btoa('alice:'), 'alice').replace('the query', 'orange');
-        for (const part of Object.values(p))
-          expect(text).toContain(String(part ?? '').replace(/[[\]]/g, ''));
-      },
-    ),
-  );
-});
+test.each(withField('url'))(
+  'the parts of an address of $type',
+  async ({ type, schemes, target }) => {
+    const parts = fc.record({
+      user: maybe(fc.constant('alice')),
+      first: host,
+      port: maybe(port),
+      second:
+        target?.example === undefined
+          ? fc.constant(undefined)
+          : maybe(fc.constant('other.example')),
+      path: maybe(fc.constantFrom('4711', '1.3.6.1')),
+      value: maybe(fc.constant('orange')),
+      beside: fc.oneof(fc.constant(undefined), maybe(port)),
+    });
+    const around = (before: string, part: string | number | undefined, after = '') =>
+      part === undefined ? '' : `${before}${part}${after}`;
+    await fc.assert(
+      fc.property(
+        fc.constantFrom(...(schemes.length > 0 ? schemes : ['https'])),
+        parts,
+        (scheme, p) => {
+          const url = `${scheme}://${around('', p.user, '@')}${p.first}${around(':', p.port)}${around(',', p.second)}${around('/', p.path)}${around('?options=', p.value)}`;
+          const done = tryCompleting({ type, url, port: p.beside });
+          if (done === null) return;
+          const { check } = done.monitor;
+          const given = JSON.stringify([
+            checkKindOf(check).serviceOf?.(check) ?? check,
+            done.secrets,
+            done.named,
+          ]);
+          // A WebSocket keeps its login as a header, and a warning does not quote a query, which may be secret.
+          const text = given.replace(btoa('alice:'), 'alice').replace('the query', 'orange');
+          for (const part of Object.values(p))
+            expect(text).toContain(String(part ?? '').replace(/[[\]]/g, ''));
+        },
+      ),
+    );
+  },
+);
 
 test.each<[MonitorInput, target: string, warning: string | undefined]>([
   [{ type: 'tls', host: 'a:993' }, 'tls://a:993', undefined],

@@ -1,5 +1,5 @@
 /** Input is measured before it is cleaned or validated. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import Type from 'typebox';
 import { expect, test, vi } from 'vitest';
 import { cleanedBy, inputParserOf } from '../../src/parsing/text.ts';
@@ -28,10 +28,10 @@ test('a union takes what any of its forms takes', () => {
   expect(() => parser.parse({ type: 'short', text })).toThrow('more than 1 characters');
 });
 
-test.each(['NFC', 'NFD', 'NFKC', 'NFKD'] as const)('real text has its usual %s', (form) => {
+test.each(['NFC', 'NFD', 'NFKC', 'NFKD'] as const)('real text has its usual %s', async (form) => {
   const unit = fc.constantFrom('a', 'é', '\u0301', '\u0316', '\uFF9E', 'ᄒ', 'ᅡ', '😀');
   const words = fc.array(fc.string({ unit, maxLength: 30 }), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(words, (all) => {
       expect(normalizeText(all.join(' '), form)).toBe(all.join(' ').normalize(form));
     }),

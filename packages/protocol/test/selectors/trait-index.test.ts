@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   indexByTraits,
@@ -21,8 +21,8 @@ const selectors: fc.Arbitrary<Selector> = fc.record(
   { requiredKeys: [] },
 );
 
-test('the candidates include all that a selector matches, in their order', () => {
-  fc.assert(
+test('the candidates include all that a selector matches, in their order', async () => {
+  await fc.assert(
     fc.property(monitors, selectors, (all, selector) => {
       const candidates = indexByTraits(all, listTraits)(listWantedTraits([selector]));
       const select = (some: typeof all) => some.filter((one) => isSelected(one, selector));

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makeUuid7, uuid7Time } from '../../src/index.ts';
 
-test('an id gives back the time that it was made of', () => {
-  fc.assert(
+test('an id gives back the time that it was made of', async () => {
+  await fc.assert(
     fc.property(fc.nat(2 ** 48 - 1), (ms) => {
       expect(uuid7Time(makeUuid7(ms, new Uint8Array(10)))).toBe(ms);
     }),

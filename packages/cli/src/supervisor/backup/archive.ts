@@ -38,7 +38,7 @@ export async function* writeArchive(entries: AsyncIterable<Entry>, key: string):
   }
   pack.on('error', () => undefined);
   fill().catch((error: unknown) => pack.destroy(error as Error));
-  yield* encrypt(pack, key);
+  yield* encrypt(pack as Bytes, key);
 }
 
 /**
@@ -57,7 +57,8 @@ export async function* readArchive(
     for await (const entry of extract) {
       const { name, mode } = entry.header;
       yield { name, mode, isFirst: true, bytes: Buffer.alloc(0) };
-      for await (const chunk of entry) yield { name, mode, isFirst: false, bytes: chunk };
+      for await (const chunk of entry as AsyncIterable<Buffer>)
+        yield { name, mode, isFirst: false, bytes: chunk };
     }
     await fed;
   } catch (cause) {

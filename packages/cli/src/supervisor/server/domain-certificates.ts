@@ -75,7 +75,7 @@ async function ensureOne(
   const both = await readIfExists(file);
   if (both !== null && isFresh(both, domain)) return;
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const key = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
+  const key = privateKey.export({ type: 'pkcs8', format: 'pem' });
   await writeAtomically(file, `${key}\n${await orderChain(files, domain, key, acme)}`, 0o600);
 }
 

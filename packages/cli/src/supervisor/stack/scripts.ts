@@ -22,11 +22,8 @@ function mainBeside(url: string): string {
 
 const FORWARDED_SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
 
-/** From Node.js 22.15 on, and not on Windows. */
-type Replaceable = { execve?: (file: string, args: string[], env: NodeJS.ProcessEnv) => never };
-
 /**
- * Replaces this process, so that none stays only to wait. Where Node.js cannot, it resolves when a child process exits.
+ * Replaces this process, so that none stays only to wait. On Windows, it resolves when a child process exits.
  * Throws `internal` if that cannot be started.
  */
 export function runScript(
@@ -35,7 +32,7 @@ export function runScript(
   args: readonly string[] = [],
 ): Promise<ExitCode> {
   if (process.platform !== 'win32')
-    (process as Replaceable).execve?.(process.execPath, [process.execPath, script, ...args], env);
+    process.execve?.(process.execPath, [process.execPath, script, ...args], env);
   const child = spawn(process.execPath, [script, ...args], { env, stdio: 'inherit' });
   const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
   for (const signal of FORWARDED_SIGNALS) process.on(signal, forward);

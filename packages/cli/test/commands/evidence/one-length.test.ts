@@ -20,7 +20,7 @@ import {
   type SloResource,
 } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { tm } from '../../support/harness.ts';
 import { testNetwork, THREE } from '../../../../coordinator/test/support/network.ts';
@@ -97,9 +97,9 @@ const sum = (all: readonly number[]): number => all.reduce((a, b) => a + b, 0);
 
 describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
   'a server that is %s',
-  (fault) => {
+  async (fault) => {
     const all = isLongRun
-      ? [...EXAMPLES[fault], ...fc.sample(drawScript(fault === 'cut-off'), DRAWN)]
+      ? [...EXAMPLES[fault], ...(await fc.sample(drawScript(fault === 'cut-off'), DRAWN))]
       : QUICK;
     const scripts = new Map(all.map((one, i) => [`${fault}-${i}`, one]));
     const play = new Play(network, agents, fault, scripts);

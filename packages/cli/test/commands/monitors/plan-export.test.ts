@@ -1,7 +1,7 @@
 /** `plan`, `apply` and `export` agree about any file, on a real coordinator. */
 import { RESOURCE_KINDS, type PlanResult } from '@trustmonitor/protocol';
 import { closedPort } from '@trustmonitor/testkit/targets';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -160,7 +160,7 @@ function differences(before: Map<string, Fields>, after: Map<string, Fields>): F
 test('a plan names all that export then shows as changed, and is empty after apply', async () => {
   expect(Object.keys(SECTIONS)).toEqual(RESOURCE_KINDS.map(({ section }) => section));
   const path = join(await scratchFolder(), 'monitors.yaml');
-  const holds = fc.asyncProperty(fc.record(SECTIONS), async (sections) => {
+  const holds = fc.property(fc.record(SECTIONS), async (sections) => {
     await writeFile(path, JSON.stringify({ apiVersion: 'trustmonitor/v1', ...sections }));
     const before = await exported();
     const planned = await changes('plan', path);

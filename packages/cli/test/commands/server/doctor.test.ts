@@ -213,8 +213,8 @@ describe('the network', () => {
 });
 
 test('an old Node version fails, and one past its end of life warns', () => {
-  const atMs = Date.parse('2027-01-01');
-  const levels = ['20.19.0', '22.1.0', '20.18.3', '18.20.1'].map((v) => nodeFinding(v, atMs).level);
+  const atMs = Date.parse('2029-06-01');
+  const levels = ['26.0.0', '27.1.0', '25.9.0', '20.19.0'].map((v) => nodeFinding(v, atMs).level);
   expect(levels).toEqual(['warn', 'ok', 'fail', 'fail']);
 });
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { RESOURCE_KINDS } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
@@ -28,7 +28,7 @@ function read(text: string): readonly Fault[] {
 
 const lines = (text: string) => text.split('\n').length;
 
-test('no text crashes the parser, and every error position is inside the text', () => {
+test('no text crashes the parser, and every error position is inside the text', async () => {
   const fragment = fc.constantFrom(
     'a',
     ':',
@@ -49,7 +49,7 @@ test('no text crashes the parser, and every error position is inside the text', 
     fc.string(),
     fc.array(fragment, { maxLength: 30 }).map((all) => all.join('')),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(text, (written) => {
       for (const { line, column } of read(written)) {
         expect(line).toBeLessThanOrEqual(lines(written));
@@ -60,7 +60,7 @@ test('no text crashes the parser, and every error position is inside the text', 
   );
 });
 
-test('no value for a monitor, key or section crashes the parser', () => {
+test('no value for a monitor, key or section crashes the parser', async () => {
   const key = fc.constantFrom(
     'id',
     'name',
@@ -80,7 +80,7 @@ test('no value for a monitor, key or section crashes the parser', () => {
     notifications: fc.oneof(fc.jsonValue(), fc.array(monitor)),
     monitors: fc.oneof(fc.jsonValue(), fc.array(monitor)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(file, (value) => {
       for (const { line } of read(stringify(value))) expect(line).toBeGreaterThan(0);
     }),

@@ -3,7 +3,7 @@
  * times a second, which costs more than a small network's work, so it begins with the first scrape.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Counter, Registry } from 'prom-client';
+import type { Counter, Registry } from '@prometheus-io/client';
 import { awaitSlice } from '../../platform/runtime/yield.ts';
 
 /** Gauges with a counter's suffix. Each has an equivalent without the suffix, labelled by type. */
@@ -22,7 +22,7 @@ export async function exposeProcess(): Promise<string> {
 async function startCollecting(): Promise<Registry> {
   // Loading it is one long step.
   await awaitSlice();
-  const { default: client } = await import('prom-client');
+  const { default: client } = await import('@prometheus-io/client');
   const register = new client.Registry();
   client.collectDefaultMetrics({ register, eventLoopMonitoringPrecision: SAMPLE_EVERY_MS });
   for (const name of MISNAMED) register.removeSingleMetric(name);
@@ -31,7 +31,7 @@ async function startCollecting(): Promise<Registry> {
   return register;
 }
 
-/** prom-client counts from now on. */
+/** The client counts from now on. */
 function countEarlierCpu(register: Registry): void {
   const { user, system } = process.cpuUsage();
   const used = { user_: user, system_: system, '': user + system };

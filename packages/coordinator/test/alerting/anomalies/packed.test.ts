@@ -5,7 +5,7 @@ import {
   observeRound,
   withHourly,
 } from '@trustmonitor/alerting';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Bytes } from '../../../src/alerting/anomalies/bytes.ts';
 import { Packed, type Baselines } from '../../../src/alerting/anomalies/packed.ts';
@@ -49,7 +49,7 @@ test('baselines that are packed after each round equal those that never are', ()
   expect(neighbour.read()).toEqual(START);
 });
 
-test('numbers and strings round-trip', () => {
+test('numbers and strings round-trip', async () => {
   const numbers = fc.array(
     fc.oneof(
       fc.double().map((n) => n + 0),
@@ -57,7 +57,7 @@ test('numbers and strings round-trip', () => {
       fc.nat(300),
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, fc.string({ unit: 'binary' }), (values, start) => {
       const text = `${start.repeat(200)}\ud83d`;
       const { written } = new Bytes().putList(values, (to, n) => to.putNumber(n)).putText(text);

@@ -1,6 +1,6 @@
 /** No name and no answer of a target keeps an alert from being delivered. */
 import type { OpenedChannel, Result } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Errors } from 'typebox/value';
 import { expect, onTestFinished, test } from 'vitest';
 import { reasonIn } from '../../../src/alerting/messages/reason.ts';
@@ -28,7 +28,7 @@ async function send(channel: OpenedChannel, payload: Parameters<typeof messageOf
 }
 
 function sendAnyText(channel: OpenedChannel, check: () => void): Promise<void> {
-  const property = fc.asyncProperty(anyText, async (text) => {
+  const property = fc.property(anyText, async (text) => {
     const alert = writeAlert(text);
     // Receivers that track alerts get a request for each, like the single one.
     const length = 'routingKey' in channel || 'apiKey' in channel ? 2 : 20;

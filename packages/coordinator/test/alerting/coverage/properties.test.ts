@@ -1,7 +1,7 @@
 /** After any edits and deletions, an outage notifies those whom the forecast named, or a gap was announced. */
 import { NO_ALERTS, forecast, route, type Routed } from '@trustmonitor/alerting';
 import { DAY_MS, GAPS_HEADER, type PlanResult } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { selectRoutedMonitors } from '../../../src/alerting/coverage/coverage-table.ts';
@@ -152,33 +152,29 @@ test('an outage notifies exactly those who were named, and silence was announced
   const offset = fc.integer({ min: 0, max: 13 * DAY_MS });
   let paged = 0;
   await fc.assert(
-    fc.asyncProperty(
-      edits,
-      fc.array(offset, { minLength: 3, maxLength: 3 }),
-      async (all, offsets) => {
-        await restock();
-        let silent = await listSilent();
-        for (const one of all) {
-          const hasWarned = await send(one);
-          const before = silent;
-          silent = await listSilent();
-          if (silent.some((id) => !before.includes(id)))
-            expect([one, hasWarned]).toEqual([one, true]);
-        }
-        const gaps = await listGaps(api);
-        for (const [i, id] of MONITORS.entries()) {
-          const atMs = Date.now() + (offsets[i] ?? 0);
-          const notified = await fail(id, atMs);
-          expect(notified).toEqual(await foresee(id, atMs));
-          const channels = Object.keys(notified);
-          const isPersonal = channels.some((one) => one.startsWith('person-'));
-          if (channels.length === 0) expect(silent).toContain(id);
-          if (!isPersonal && (await canPage()))
-            expect(gaps.flatMap((gap) => gap.monitors)).toContain(id);
-          paged += Number(isPersonal);
-        }
-      },
-    ),
+    fc.property(edits, fc.array(offset, { minLength: 3, maxLength: 3 }), async (all, offsets) => {
+      await restock();
+      let silent = await listSilent();
+      for (const one of all) {
+        const hasWarned = await send(one);
+        const before = silent;
+        silent = await listSilent();
+        if (silent.some((id) => !before.includes(id)))
+          expect([one, hasWarned]).toEqual([one, true]);
+      }
+      const gaps = await listGaps(api);
+      for (const [i, id] of MONITORS.entries()) {
+        const atMs = Date.now() + (offsets[i] ?? 0);
+        const notified = await fail(id, atMs);
+        expect(notified).toEqual(await foresee(id, atMs));
+        const channels = Object.keys(notified);
+        const isPersonal = channels.some((one) => one.startsWith('person-'));
+        if (channels.length === 0) expect(silent).toContain(id);
+        if (!isPersonal && (await canPage()))
+          expect(gaps.flatMap((gap) => gap.monitors)).toContain(id);
+        paged += Number(isPersonal);
+      }
+    }),
     // Runs share the database, so a shrunk case would not start from the same state.
     { numRuns: isLongRun ? 200 : 12, endOnFailure: true },
   );

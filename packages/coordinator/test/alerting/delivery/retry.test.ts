@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { retryInSeconds } from '../../../src/alerting/channels/delivery-backoff.ts';
 
@@ -7,8 +7,8 @@ const failed = (
   retry: 'soon' | 'slowly' | 'unconfirmed' | 'never' = 'soon',
 ) => ({ ok: false, retry, retryAfterSeconds, error: 'x' }) as const;
 
-test('backs off exponentially with jitter, up to ten minutes', () => {
-  fc.assert(
+test('backs off exponentially with jitter, up to ten minutes', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 439 }), (attempts) => {
       const full = Math.min(600, 2 * 2 ** (attempts - 1));
       const seconds = retryInSeconds(attempts, failed())!;

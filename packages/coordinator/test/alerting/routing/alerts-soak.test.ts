@@ -4,7 +4,7 @@
  * `docs/reference/routing.md` predicts. The model shares no code with the router.
  */
 import type { Monitor, Uuid7 } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { pino } from 'pino';
 import { afterAll, expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
@@ -280,7 +280,7 @@ test.each(STORES)(
   'over %s, each inbox is what the table predicts',
   async (store) => {
     await fc.assert(
-      fc.asyncProperty(hour, async (all) => {
+      fc.property(hour, async (all) => {
         begun += 1;
         const world = new World(store, `soak${begun}`, Date.UTC(2026, 0, 10, 12));
         await world.begin();

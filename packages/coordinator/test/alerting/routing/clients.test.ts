@@ -3,7 +3,7 @@
  * channel. `test/sim/clients.test.ts` shows that the operator is paged as without those channels.
  */
 import { until } from '@trustmonitor/testkit/until';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { startCuttableNetwork } from '../../support/cuttable-network.ts';
@@ -76,7 +76,7 @@ const nights = fc.record({
 
 test('shared hosts, dependencies, composites, notices and corrections', async () => {
   let night = 0;
-  const property = fc.asyncProperty(nights, async (drawn) => {
+  const property = fc.property(nights, async (drawn) => {
     night += 1;
     const sites = [...drawn.owners, OPERATOR].map((owner) => ({ owner, id: `${owner}-${night}` }));
     const [first, second, third] = sites as [

@@ -1,6 +1,6 @@
 /** The readers of JSON and NDJSON bodies, held against `JSON.parse` however a body is damaged and cut into chunks. */
 import { isObject, isTrustMonitorError } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { JsonReader } from '../../../src/api/http/body/json-reader.ts';
@@ -66,9 +66,9 @@ const damage = (text: fc.Arbitrary<string>) =>
     .filter((one) => !/__proto__|prototype/.test(one));
 const cuts = fc.array(fc.nat(), { maxLength: 30 });
 
-test('a JSON body is read as JSON.parse reads it', () => {
+test('a JSON body is read as JSON.parse reads it', async () => {
   const texts = damage(fc.oneof(plan, plan, fc.json({ maxDepth: 3 })));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, cuts, (text, at) => {
       const whole = read(new JsonReader(PLAN_BODY, DEFAULT_LIMITS), text);
       expect(whole).toEqual(
@@ -80,13 +80,13 @@ test('a JSON body is read as JSON.parse reads it', () => {
   );
 });
 
-test('each line of NDJSON is read as JSON.parse reads it', () => {
+test('each line of NDJSON is read as JSON.parse reads it', async () => {
   const line = fc.oneof(
     plan.map((text) => text.replaceAll('\n', '')),
     blank,
   );
   const texts = damage(fc.array(line, { maxLength: 5 }).map((lines) => lines.join('\n')));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, cuts, (text, at) => {
       const lines = text.split('\n').filter((one) => one.trim() !== '');
       const values = lines.map((one) => parse(one)?.value);
@@ -108,9 +108,9 @@ const countValues = (one: unknown): number =>
     ? Object.values(one).reduce<number>((sum, inner) => sum + countValues(inner), 1)
     : 1;
 
-test('a body is refused if, and only if, it has more values than its limit', () => {
+test('a body is refused if, and only if, it has more values than its limit', async () => {
   const texts = fc.json({ maxDepth: 3 }).filter((one) => !/__proto__|prototype/.test(one));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, cuts, (text, at) => {
       const count = countValues(JSON.parse(text));
       const readWithin = (most: number) =>

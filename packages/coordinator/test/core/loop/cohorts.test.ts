@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Vote } from '@trustmonitor/protocol';
 import { suspend } from '@trustmonitor/quorum';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import pino from 'pino';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { IncidentAnnouncer } from '../../../src/alerting/incidents/announcer.ts';
@@ -353,27 +353,24 @@ const event = fc.record({
 });
 
 test('drawn histories read the same as without cohorts', async () => {
-  const property = fc.asyncProperty(
-    fc.array(event, { minLength: 8, maxLength: 8 }),
-    async (all) => {
-      const fleet = await new Fleet(2).warmUp();
-      for (const { is, steady, afterMs, tookMs } of all) {
-        const happen = {
-          abstain: () => fleet.check({ vote: 'abstain', only: [0] }),
-          late: () => fleet.check({ afterMs, tookMs }),
-          starve: () => fleet.check({ only: [1] }),
-          repeat: () => fleet.check({ isRepeated: true }),
-          settle: () => ((fleet.nowMs += afterMs), fleet.settle()),
-          takeOver: () => ((fleet.nowMs += afterMs), fleet.takeOver()),
-          pause: () => ((fleet.nowMs += afterMs), fleet.pause()),
-          settleAll: () => database.transaction(settleAllCohorts),
-        };
-        await happen[is]();
-        await fleet.expectLikeTwins();
-        for (let i = 0; i < steady; i += 1) await fleet.check({ afterMs: 25_000, tookMs });
-      }
+  const property = fc.property(fc.array(event, { minLength: 8, maxLength: 8 }), async (all) => {
+    const fleet = await new Fleet(2).warmUp();
+    for (const { is, steady, afterMs, tookMs } of all) {
+      const happen = {
+        abstain: () => fleet.check({ vote: 'abstain', only: [0] }),
+        late: () => fleet.check({ afterMs, tookMs }),
+        starve: () => fleet.check({ only: [1] }),
+        repeat: () => fleet.check({ isRepeated: true }),
+        settle: () => ((fleet.nowMs += afterMs), fleet.settle()),
+        takeOver: () => ((fleet.nowMs += afterMs), fleet.takeOver()),
+        pause: () => ((fleet.nowMs += afterMs), fleet.pause()),
+        settleAll: () => database.transaction(settleAllCohorts),
+      };
+      await happen[is]();
       await fleet.expectLikeTwins();
-    },
-  );
+      for (let i = 0; i < steady; i += 1) await fleet.check({ afterMs: 25_000, tookMs });
+    }
+    await fleet.expectLikeTwins();
+  });
   await fc.assert(property, { numRuns: isLongRun ? 100 : 3 });
 });

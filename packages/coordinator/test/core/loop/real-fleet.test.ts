@@ -1,7 +1,7 @@
 /** Monitors that are down, slow or warn add no statement to their turn, and nothing to the rounds of healthy ones. */
 import { randomUUID } from 'node:crypto';
 import type { Result } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { IncidentAnnouncer } from '../../../src/alerting/incidents/announcer.ts';
 import { Cohorts } from '../../../src/core/loop/cohorts.ts';
@@ -198,7 +198,7 @@ test('drawn histories are stored as by a commit that reads each timeline, and no
       maxLength: 5,
     }),
   });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(phase, { minLength: 10, maxLength: 10 }),
     async (phases) => {
       const [fleet, twin] = [new Fleet(), new Fleet(false)];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { measurePunctuality } from '../../../src/core/rounds/punctuality.ts';
 import { nextTick } from '../../../src/core/rounds/schedule.ts';
@@ -32,8 +32,8 @@ test('without rounds, every completed interval is missed, but not the current on
   expect([tick(3), tick(3) + 29_999, tick(4)].map(missed)).toEqual([3, 3, 4]);
 });
 
-test('each missed tick is counted once', () => {
-  fc.assert(
+test('each missed tick is counted once', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.boolean(), { minLength: 1, maxLength: 200 }),
       fc.nat({ max: 29_999 }),

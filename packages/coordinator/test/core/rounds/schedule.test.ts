@@ -1,5 +1,5 @@
 import { fnv1a } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { missedTicks, nextTick } from '../../../src/core/rounds/schedule.ts';
 
@@ -8,8 +8,8 @@ const time = fc.integer({ min: 0, max: 4_000_000_000_000 });
 const monitor = fc.stringMatching(/^[a-z][a-z0-9-]{0,20}$/);
 
 describe('nextTick', () => {
-  test('is at most one interval after the given time', () => {
-    fc.assert(
+  test('is at most one interval after the given time', async () => {
+    await fc.assert(
       fc.property(monitor, interval, time, (id, intervalMs, at) => {
         const next = nextTick(id, intervalMs, at);
         expect(next).toBeGreaterThan(at);
@@ -18,8 +18,8 @@ describe('nextTick', () => {
     );
   });
 
-  test('never drifts: however late each tick is taken, the grid stays the same', () => {
-    fc.assert(
+  test('never drifts: however late each tick is taken, the grid stays the same', async () => {
+    await fc.assert(
       fc.property(
         monitor,
         interval,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { TimerHeap } from '../../../src/core/rounds/timer-heap.ts';
 
@@ -32,8 +32,8 @@ const command = fc.oneof(
   fc.record({ type: fc.constant('take' as const), at, limit: fc.integer({ min: 0, max: 6 }) }),
 );
 
-test('behaves as a sorted list does', () => {
-  fc.assert(
+test('behaves as a sorted list does', async () => {
+  await fc.assert(
     fc.property(fc.array(command, { maxLength: 80 }), (commands) => {
       const heap = new TimerHeap();
       const list = new SortedList();

@@ -1,6 +1,6 @@
 /** Batch intake: receipts follow COMMIT, and unauthorised batches are rejected. */
 import { shardOf, type Receipt } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { isLongRun, SEED } from '../../../../../test/support/long-run.ts';
@@ -220,7 +220,7 @@ test(
     const beatSubject = `tm.v1.beat.eu.eu-1`;
     const publish = async (from: number, count: number): Promise<void> => {
       const options = { numRuns: count, seed: SEED + from };
-      for (const [i, message] of fc.sample(mutated([real, beat]), options).entries()) {
+      for (const [i, message] of (await fc.sample(mutated([real, beat]), options)).entries()) {
         eu.publishRaw(i % 3 === 0 ? beatSubject : eu.resultSubject, message);
       }
       // The real broker limits the data in flight.

@@ -1,5 +1,5 @@
 /** When the fleet brake starts and ends a hold. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { initialState, type MonitorState } from '@trustmonitor/quorum';
 import { countFlip, nextHold } from '../../../src/fleet/brake/flip.ts';
@@ -50,11 +50,11 @@ test('incidents of the last minute count, but a hold needs a pending one', () =>
   expect(holdOf(old, T0 - 50_000)).toBe(T0 - 50_000);
 });
 
-test('a hold starts only with pending incidents, keeps its start time, and ends', () => {
+test('a hold starts only with pending incidents, keeps its start time, and ends', async () => {
   const since = fc.integer({ min: T0 - 120_000, max: T0 });
   const state = fc.oneof(fc.constant(up), since.map(failingSince), since.map(openSince));
   const states = fc.array(state, { maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(states, fc.option(since), (some, before) => {
       const flip = countFlip(some, T0, before !== null);
       const hold = nextHold(before, flip, T0);

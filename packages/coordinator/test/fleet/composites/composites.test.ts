@@ -8,7 +8,7 @@ import {
   type RootFile,
 } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readFile } from 'node:fs/promises';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
@@ -304,7 +304,7 @@ test('state and uptime are those of a plain count, over random histories of the 
   const step = fc.tuple(fc.nat(2), fc.constantFrom<State>('down', 'down', 'down', 'paused'));
   let runs = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 10 }), (history) =>
+    fc.property(fc.array(step, { minLength: 8, maxLength: 10 }), (history) =>
       follow(`run${runs++}`, history),
     ),
     { numRuns: isLongRun ? 10 : 1, endOnFailure: true },

@@ -1,12 +1,12 @@
 import { HOUR_MS } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Budget } from '../../../src/fleet/second-opinions/budget.ts';
 import { readBorrowedSettings } from '../../../src/fleet/second-opinions/settings.ts';
 
-test('no hour takes the whole allowance, whatever is asked', () => {
+test('no hour takes the whole allowance, whatever is asked', async () => {
   const burst = fc.tuple(fc.nat({ max: 600_000 }), fc.nat({ max: 100 }), fc.boolean());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(burst, { maxLength: 60, size: 'max' }), (bursts) => {
       let nowMs = 0;
       const budget = new Budget(250, () => nowMs);

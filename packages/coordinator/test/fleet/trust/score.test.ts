@@ -1,5 +1,5 @@
 /** Observations from rounds, and the resulting trust scores. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import {
@@ -177,10 +177,10 @@ describe('a flag', () => {
   });
 });
 
-test('shares stay within 0 and 1, memory is bounded, and scores survive JSON', () => {
+test('shares stay within 0 and 1, memory is bounded, and scores survive JSON', async () => {
   const stance = fc.constantFrom<Stance[]>('agrees', 'disagrees', 'abstains');
   const step = fc.tuple(stance, fc.nat(3_000), fc.integer({ min: -HOUR, max: HOUR }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       let score = unknownScore(T0);
       let now = T0;

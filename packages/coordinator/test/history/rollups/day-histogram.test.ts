@@ -1,5 +1,5 @@
 import { histogramFrom, type Histogram } from '@trustmonitor/alerting';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readRows } from '../../../src/platform/store/rollups/index.ts';
 import { testStore } from '../../support/database.ts';
@@ -25,7 +25,7 @@ async function read() {
 test('a day’s histogram reads back as it was last written', async () => {
   const count = fc.oneof(fc.constantFrom(1, 254, 255, 256), fc.integer({ min: 1 }));
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(fc.nat(1_000), count)), async (entries) => {
+    fc.property(fc.array(fc.tuple(fc.nat(1_000), count)), async (entries) => {
       const histogram = histogramFrom(new Map(entries));
       expect(await store(histogram)).toBe(entries.length > 0);
       expect(await read()).toMatchObject([histogram]);

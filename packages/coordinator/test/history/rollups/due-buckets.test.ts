@@ -1,5 +1,5 @@
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readRows } from '../../../src/platform/store/rollups/index.ts';
 import { testStore } from '../../support/database.ts';
@@ -29,7 +29,7 @@ test('each due bucket is read from its parts, and every other from its own row',
   const hours = fc.subarray(startsOf(0, DAYS * DAY_MS, HOUR_MS));
   const end = fc.integer({ min: 0, max: DAYS * 1_440 }).map((minutes) => minutes * MINUTE_MS);
   await fc.assert(
-    fc.asyncProperty(days, hours, end, async (dueDays, dueHours, toMs) => {
+    fc.property(days, hours, end, async (dueDays, dueHours, toMs) => {
       await database.query('delete from rollup_due');
       for (const [level, starts] of Object.entries({ day: dueDays, hour: dueHours })) {
         await database.query(

@@ -1,7 +1,7 @@
 /** Drawn histories go through the quorum engine, the commit and PostgreSQL, and are measured as the oracle does. */
 import type { Uuid7, Vote } from '@trustmonitor/protocol';
 import type { ClosedRound } from '@trustmonitor/quorum';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Closings } from '../../../src/alerting/incidents/close-incidents.ts';
 import { commitTurn } from '../../../src/core/loop/commit.ts';
@@ -218,7 +218,7 @@ const history = fc.record({
 
 test('outages, pauses, windows, edits, restarts and late results are measured as the oracle does', async () => {
   const met = new Set<string>();
-  const property = fc.asyncProperty(history, async ({ events, windows, lookBackMs }) => {
+  const property = fc.property(history, async ({ events, windows, lookBackMs }) => {
     const life = await new Life().edit(30);
     for (const [startMs, lengthMs] of windows) {
       const [from, to] = [T0 + startMs, T0 + startMs + lengthMs];

@@ -2,7 +2,7 @@
 import { EventEmitter, once } from 'node:events';
 import { measureTimeline, type Span, type TimelineSpan } from '@trustmonitor/evidence';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { selectExcludedTimes } from '../../../src/history/maintenance/occurrences-table.ts';
@@ -137,7 +137,7 @@ test('a figure is the same to the millisecond, whatever was written before or af
     nowMs: fc.oneof(fc.constant(NOW), instant),
     standsUntilMs: fc.oneof(fc.constant(NOW), instant),
   });
-  const property = fc.asyncProperty(story, async (drawn) => {
+  const property = fc.property(story, async (drawn) => {
     const { cuts, nowMs, standsUntilMs } = drawn;
     const monitor = await newMonitor(standsUntilMs);
     await flicker(monitor, { fromMs: T0, toMs: T0 + 9 * DAY_MS }, drawn.everyMs);

@@ -2,7 +2,7 @@
 import { BURN_WINDOWS_MS, startOf, bucketOf } from '@trustmonitor/alerting';
 import { checkDigest } from '@trustmonitor/evidence';
 import { uuid7Time, type Result, type Verdict } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, expect, test } from 'vitest';
 import { packRollups } from '../../../src/history/rollups/pack-rollups.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
@@ -79,7 +79,7 @@ const compared = { good: 0, bad: 0, slow: 0 };
 
 test('rollups match the raw data at any time, with any maintenance', async () => {
   await fc.assert(
-    fc.asyncProperty(history, async ({ steps, looksAt, excluded }) => {
+    fc.property(history, async ({ steps, looksAt, excluded }) => {
       made += 1;
       const monitors = [`m${made}-a`, `m${made}-b`];
       const all = new Map<string, Seen[]>();

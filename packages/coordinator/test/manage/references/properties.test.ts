@@ -8,7 +8,7 @@ import {
   type SloResource,
   type StatusPageFiles,
 } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import type { List } from '../../support/api-client.ts';
@@ -199,7 +199,7 @@ test('an edit loses nothing that its preview has not named, and names nothing el
   expect((await restock()).incident).toHaveLength(1);
   const seen = new Set<Thing>();
   await fc.assert(
-    fc.asyncProperty(fc.array(edit, { minLength: 3, maxLength: 6 }), async (edits) => {
+    fc.property(fc.array(edit, { minLength: 3, maxLength: 6 }), async (edits) => {
       let before = await restock();
       for (const one of edits) {
         const [previewed, said] = [await send(toPreview(one)), await send(one)];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   AWAY_MS,
@@ -153,8 +153,8 @@ class World {
 const fleet = fc.subarray(['A', 'B', 'C', 'D', 'E'], { minLength: 1 });
 
 describe('a fleet that plans', () => {
-  test('converges to fair shares as coordinators join, leave and die', () => {
-    fc.assert(
+  test('converges to fair shares as coordinators join, leave and die', async () => {
+    await fc.assert(
       fc.property(fc.array(fleet, { minLength: 1, maxLength: 4 }), (fleets) => {
         const world = new World(16);
         for (const owners of fleets) {
@@ -171,14 +171,14 @@ describe('a fleet that plans', () => {
     );
   });
 
-  test('moves shards to connected coordinators, and none in a broker outage', () => {
+  test('moves shards to connected coordinators, and none in a broker outage', async () => {
     const states = fc.record({
       A: fc.constantFrom<BrokerState>('there', 'doubtful', 'away'),
       B: fc.constantFrom<BrokerState>('there', 'doubtful', 'away'),
       C: fc.constantFrom<BrokerState>('there', 'doubtful', 'away'),
     });
     const owners = ['A', 'B', 'C'];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(states, { minLength: 1, maxLength: 5 }), (phases) => {
         const world = new World(16);
         for (let step = 0; step < 30; step++) world.step(owners);
@@ -202,9 +202,9 @@ describe('a fleet that plans', () => {
     );
   });
 
-  test('converges from stale views, and raises the epoch with every change of owner', () => {
+  test('converges from stale views, and raises the epoch with every change of owner', async () => {
     const action = fc.record({ owner: fc.constantFrom('A', 'B', 'C'), old: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
         const world = new World(16);
         const views = new Map<string, ReturnType<typeof planLeases>>();

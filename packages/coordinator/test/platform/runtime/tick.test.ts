@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { untilTick } from '../../../src/platform/runtime/tick.ts';
 
-test('a wait of whole seconds ends on a whole second, and at most a timer’s error later than asked', () => {
+test('a wait of whole seconds ends on a whole second, and at most a timer’s error later than asked', async () => {
   const now = fc.integer({ min: 0, max: 1e9 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 3_600 }), now, (seconds, nowMs) => {
       const waitMs = untilTick(seconds * 1_000, nowMs);
       expect((nowMs + waitMs) % 1_000).toBe(0);

@@ -1,5 +1,5 @@
 /** Columns with coded numbers give back the texts that they were made of. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BitReader, BitWriter } from '../../../src/platform/store/blocks/bits.ts';
 import { fromColumns, toColumns } from '../../../src/platform/store/blocks/columns.ts';
@@ -37,8 +37,8 @@ const column = usual.chain((values) =>
   }),
 );
 
-test('any values come back as they were written', () => {
-  fc.assert(
+test('any values come back as they were written', async () => {
+  await fc.assert(
     fc.property(fc.array(column, { maxLength: 5 }), fc.nat(40), (columns, split) => {
       const texts = Array.from({ length: 40 }, (_, i) => {
         const values = columns.map((one) => one[i]).join();

@@ -1,5 +1,5 @@
 import type { PageComponent, Routing, TeamResource } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { reportProblems } from '../../../src/alerting/warnings/report.ts';
 import type { ApiClient, List } from '../../support/api-client.ts';
@@ -117,7 +117,7 @@ async function emptyBlog(): Promise<void> {
 test("nothing that one team's editor does changes what another sees, may edit or is notified of", async () => {
   const statuses: number[] = [];
   await fc.assert(
-    fc.asyncProperty(fc.array(drawEdit(), { maxLength: 14, size: 'max' }), async (edits) => {
+    fc.property(fc.array(drawEdit(), { maxLength: 14, size: 'max' }), async (edits) => {
       for (const [method, path, body] of edits) {
         const { status, text } = await blog.call(method, path, { body });
         expect(status < 429 ? '' : text).toBe('');

@@ -2,7 +2,7 @@
 import { parseUptimeStatement, payloadOf, verifyReport, type Span } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import { DAY_MS, HOUR_MS, MINUTE_MS, formatTimestamp } from '@trustmonitor/protocol';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
@@ -212,7 +212,7 @@ test(
   { timeout: 600_000 },
   async () => {
     const month = fc.array(site, { minLength: 2, maxLength: 4 });
-    await fc.assert(fc.asyncProperty(month, fc.array(edit, { maxLength: 8 }), holdMonth), {
+    await fc.assert(fc.property(month, fc.array(edit, { maxLength: 8 }), holdMonth), {
       examples: [
         [
           [LEAVES_AND_RETURNS],

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { COMPARISONS } from '../../../src/assertions/assertion.ts';
 import {
@@ -151,8 +151,8 @@ const CHECKS: Readonly<Record<string, fc.Arbitrary<Check>>> = {
 };
 
 describe.each(Object.entries(CHECKS))('any %s check', (_type, checks) => {
-  test('is signed as a valid definition, and comes back as it was', () => {
-    fc.assert(
+  test('is signed as a valid definition, and comes back as it was', async () => {
+    await fc.assert(
       fc.property(checks, (check) => {
         const definition = definitionParser.parseJson(JSON.stringify(encodeCheck(check)));
         expect(decodeCheck(definition)).toEqual(check);

@@ -11,7 +11,7 @@ import { readStackFile, type StackDescription } from '../../../platform/data-fol
 import { fail, NODE_ENDS, ok, warn, type Finding } from '@trustmonitor/protocol/diagnosis';
 import { hasOwnAgent } from '../../../supervisor/stack/own-agent.ts';
 
-const OLDEST_NODE = [20, 19] as const;
+const OLDEST_NODE = 26;
 /** With less room than both. The second is the rule of the notice `disk.filling`. */
 const DISK_WARN = { share: 0.2, bytes: 2 * 1024 ** 3 };
 const DISK_FAIL = { share: 0.05, bytes: 256 * 1024 ** 2 };
@@ -35,12 +35,10 @@ export async function examineMachine(
 }
 
 export function nodeFinding(version: string, nowMs = Date.now()): Finding {
-  const [major = 0, minor = 0] = version.split('.').map(Number);
-  const [oldest, oldestMinor] = OLDEST_NODE;
-  const isOld = major < oldest || (major === oldest && minor < oldestMinor);
+  const major = Number.parseInt(version, 10);
   const seen = `this command runs on ${version}`;
   const advice = 'install the current LTS release of Node';
-  if (isOld) return fail('node', seen, advice);
+  if (major < OLDEST_NODE) return fail('node', seen, advice);
   const end = NODE_ENDS[major];
   return end !== undefined && nowMs > Date.parse(end)
     ? warn('node', `${seen}, which has had no security fixes since ${end}`, advice)

@@ -34,15 +34,13 @@ const findAddresses = (text: string): string[] =>
   text.toLowerCase().match(/\w[\w.+'-]*@[\w-]+(?:\.[\w-]+)*/g) ?? [];
 
 function readGuests(event: Component): string[] {
-  return (
-    event
-      .all('ATTENDEE')
-      .filter(({ parameters }) => parameters['partstat']?.toUpperCase() !== 'DECLINED')
-      // Apple writes an id as the value.
-      .flatMap(({ value, parameters }) =>
-        findAddresses((parameters['email'] ?? value).slice(0, 300)),
-      )
-  );
+  return event
+    .all('ATTENDEE')
+    .filter(({ parameters }) => parameters['partstat']?.toUpperCase() !== 'DECLINED')
+    // Apple writes an id as the value.
+    .flatMap(({ value, parameters }) =>
+      findAddresses((parameters['email'] ?? value).slice(0, 300)),
+    );
 }
 
 function findNames(title: string, hasAccount: (who: string) => boolean): string[] {

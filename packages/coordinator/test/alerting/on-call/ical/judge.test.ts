@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline';
 import { instantOf } from '@trustmonitor/alerting';
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { readOccurrences } from '../../../../src/alerting/on-call/ical/occurrences.ts';
 
@@ -109,7 +109,7 @@ test.skipIf(because('python3-recurring-ical-events is not installed', isMissing)
     onTestFinished(() => void judge.kill());
     const answers = createInterface(judge.stdout)[Symbol.asyncIterator]();
     const seasons = fc.constantFrom(Date.UTC(2027, 1, 15), Date.UTC(2027, 8, 15));
-    const agrees = fc.asyncProperty(
+    const agrees = fc.property(
       seasons,
       fc.array(series, { minLength: 1, maxLength: 3 }),
       async (fromMs, all) => {

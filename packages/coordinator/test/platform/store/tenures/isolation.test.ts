@@ -4,7 +4,7 @@
  */
 import { formatTimestamp, type NamedSlaResource, type StatusPage } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { isLongRun } from '../../../../../../test/support/long-run.ts';
 import { openDatabase } from '../../../../src/platform/store/database.ts';
@@ -296,15 +296,12 @@ test(
   { timeout: 1_800_000 },
   async () => {
     let run = 0;
-    const holds = fc.asyncProperty(
-      fc.array(step, { minLength: 8, maxLength: 12 }),
-      async (steps) => {
-        const agency = new Agency(`run${(run += 1)}`);
-        await agency.open();
-        for (const one of steps) await agency.take(one);
-        await agency.close();
-      },
-    );
+    const holds = fc.property(fc.array(step, { minLength: 8, maxLength: 12 }), async (steps) => {
+      const agency = new Agency(`run${(run += 1)}`);
+      await agency.open();
+      for (const one of steps) await agency.take(one);
+      await agency.close();
+    });
     await fc.assert(holds, {
       examples: KNOWN.map((steps) => [steps]),
       numRuns: KNOWN.length + (isLongRun ? 20 : 2),
