@@ -40,6 +40,7 @@ const patience = {
 };
 
 const shared = {
+  maxWorkers: WORKERS,
   // What tests import is loaded once a worker, not once a file: half of their time else.
   isolate: false,
   setupFiles: [
@@ -79,7 +80,6 @@ export default defineConfig({
     // One PostgreSQL for the whole run.
     globalSetup: ['packages/testkit/src/servers/global-setup.ts'],
     server,
-    maxWorkers: WORKERS,
     // Of what runs in the tests' own processes. Source maps lead from the built files to their sources.
     coverage: {
       exclude: ['**/test/**', 'packages/testkit/**', 'scripts/**', 'bench/**', '.cache/**'],
