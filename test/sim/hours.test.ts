@@ -29,7 +29,10 @@ test.for(Object.entries(DAYS))('hours %s', ([, day]) => {
     ['down', 'up'],
   ]);
 
-  const seeds = listSeeds(isLongRun ? 1_000 : 30);
+  const seeds = listSeeds(
+    isLongRun ? 1_000 : 30,
+    [913_951_621, 913_951_656, 913_951_848, 913_952_055],
+  );
   const breaches = seeds.flatMap((seed) =>
     judge(playMix(seed, new World(router, { day }))).map((one) => `${one} with seed ${seed}`),
   );

@@ -22,7 +22,7 @@ const FAULTS: Fault[] = [
   ['a route does not inherit the time zone', 'routing/receivers/route-hours.ts', 'listTimed(one, timezone)', 'listTimed(one)', 'what was acknowledged by day grows at night', 'woken by day'],
   ['hours across midnight never apply', 'rota/hours.ts', 'endMs <= beginMs ? DAY_MS', 'endMs === beginMs ? DAY_MS', 'hours that began before midnight', 'woken by day'],
   ['the pager of the night misses an acknowledgement by day', 'routing/notifications/decide.ts', 'if (!receiver.isOffHours ||', 'if (receiver.isOffHours ||', 'an outage of the night is acknowledged by day', 'not stopped'],
-  ['an acknowledgement that ended by day pages nobody', 'routing/escalation/clock.ts', 'true && acknowledged === null', 'true && acknowledged !== null', 'an acknowledgement ends by day', 'woken late'],
+  ['an acknowledgement that ended by day pages nobody', 'routing/escalation/clock.ts', 'return wasAckNotified(receiver) ||', 'return', 'an acknowledgement ends by day', 'woken late'],
   ['a dependency holds a client’s message', 'routing/holds/stages.ts', 'inhibition, sparesResponders: true }', 'inhibition }', 'a client’s site needs the operator’s database', 'not told'],
   ['a client reads who acknowledged', 'routing/notifications/send.ts', 'if (isLimited(channel, config)) return items;', '', 'a client’s outage is acknowledged, and changes', 'paged'],
   ['a client is told of planned downtime', 'routing/holds/stages.ts', 'suppressInMaintenance }', 'suppressInMaintenance, sparesResponders: true }', 'a client’s site is in maintenance, and its budget burns', 'not quiet'],

@@ -184,7 +184,8 @@ export function* keepsSteps({ moments, stepMs, callMs }: Night) {
   for (const [i, moment] of moments.entries()) {
     const { atMs, targets, messages, onCall } = moment;
     const lastAtMs = moments[i - 1]?.atMs ?? atMs;
-    const episodes = targets.flatMap(({ down }) => down?.episode ?? []);
+    // The target with which a fault began may have recovered by now.
+    const episodes = targets.flatMap(({ down }) => (down ? [down.episode, ...down.faults] : []));
     const firstMs = Math.min(atMs, ...episodes.map((one) => startsMs.get(one) ?? Infinity));
     for (const { down, isMuted } of targets.filter((one) => one.down)) {
       const { episode, sinceMs } = down!;

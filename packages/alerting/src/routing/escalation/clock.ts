@@ -216,16 +216,22 @@ export function carryClock(
   known: Receiver,
   atMs: number,
 ): Receiver {
-  const nextMs = hasMissedAckEnd(alert, known)
+  const nextMs = hasMissedRestart(alert, known)
     ? atMs + firstDelayMs(receiver)
     : findPageToKeep(alert, known, atMs);
   const next = withNextPage(receiver, nextMs);
   return known.namedAtMs === undefined ? next : startClock(next, known.namedAtMs);
 }
 
-/** It takes the alert for acknowledged, because that ended outside its hours. */
-const hasMissedAckEnd = ({ acknowledged }: AlertState, receiver: Receiver): boolean =>
-  receiver.isOffHours === true && acknowledged === null && wasAckNotified(receiver);
+/** An acknowledgement or a silence ended outside its hours, so it lacks the page that follows. */
+function hasMissedRestart(
+  { acknowledged, repeatedStepMs }: AlertState,
+  receiver: Receiver,
+): boolean {
+  if (receiver.isOffHours !== true || acknowledged !== null) return false;
+  const isRestarted = (receiver.namedAtMs ?? 0) > (lastNotifiedAt(receiver) ?? Infinity);
+  return wasAckNotified(receiver) || (repeatedStepMs !== undefined && isRestarted);
+}
 
 /** A page that new settings do not replace: one that is due, or that an earlier release planned. */
 function findPageToKeep(alert: AlertState, receiver: Receiver, atMs: number): number | undefined {

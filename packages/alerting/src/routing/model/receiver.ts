@@ -58,7 +58,7 @@ interface Delivery {
   readonly namedAtMs?: number;
   /** No route names it any more, so it is notified only of the alert's end. */
   readonly isUnrouted?: boolean;
-  /** It left when a route's hours changed, so it is also notified of an acknowledgement. */
+  /** It left when a route's hours changed or its alert began only to warn. It may return, so it is also notified of an acknowledgement. */
   readonly isOffHours?: true;
   /** A route's hours brought it in after those who knew of the alert had acknowledged it. */
   readonly isAfterAck?: true;

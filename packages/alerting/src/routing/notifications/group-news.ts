@@ -1,6 +1,7 @@
 /** What messages say about the rest of an incident group. A channel learns only of members that are routed to it. */
 import { isOpen, type IncidentGroups } from '../grouping/incident-groups.ts';
 import type { RoutingContext } from '../holds/context.ts';
+import { CALM, findNotifiedVerdict } from '../holds/flapping.ts';
 import { describeEnd } from '../holds/group-end.ts';
 import { suppressInQuietHours } from '../holds/suppression.ts';
 import { findReceiver, type AlertState } from '../model/alert.ts';
@@ -71,8 +72,12 @@ function planSummary(
   const { config, atMs, groups } = context;
   const isChat = config.channels.get(channel)?.perGroup === 'summary';
   const open = listRouted(wave, channel, config).filter(({ alert }) => isOpen(alert));
+  // One more outage of a monitor is no growth to a reader who knows that it flaps.
+  const isRelapse = ({ facts }: AlertState): boolean =>
+    findNotifiedVerdict(context.memoryOf(facts.monitor?.id ?? '') ?? CALM, channel) !== undefined;
   const untoldMs = open
     .filter(({ alert }) => !alert.sight?.isLost && !hasRead(alert, channel, config))
+    .filter(({ alert }) => !isRelapse(alert))
     .map(({ alert }) => alert.openedAtMs)
     .toSorted((a, b) => a - b);
   // Whoever has become responsible since the acknowledgement does not follow the outage elsewhere.

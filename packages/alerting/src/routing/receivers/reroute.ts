@@ -8,6 +8,7 @@
  *     routed for another severity only --- continues without further steps, if it was notified
  *     no longer routed ------------------- notified of the end only, if it was notified
  *     outside its route's hours ---------- the same, and of an acknowledgement; it continues when they begin again
+ *     its alert only warns for now ------- the same
  *     changed or deleted ----------------- see `destinations.ts`
  */
 import { isWorse, SEVERITIES } from '../../severity.ts';
@@ -36,6 +37,7 @@ import {
   withLogOf,
   type Receiver,
 } from '../model/receiver.ts';
+import { findStandIn } from '../model/stand-in.ts';
 import { wasTold } from '../told/told.ts';
 import { currentChannel, isSameDestination, splitByDestination } from './destinations.ts';
 import { findReceivers } from './find-receivers.ts';
@@ -89,12 +91,13 @@ export function mergeReceivers(
     const awaitsRecovery = isFiring(receiver) && !isNamed(receiver) && !taken.has(receiver);
     return awaitsRecovery && channel !== null ? [cancelPages({ ...receiver, channel })] : [];
   });
+  const mayReturn = isHoursChange || findStandIn(facts, config) !== undefined;
   const receivers = [
     ...merged,
     ...others.map((receiver): Receiver => {
       if ((receiver.former ?? alert.continuedAs) !== undefined) return asUnrouted(receiver);
       const left = withoutSettings(receiver, facts, config);
-      return isHoursChange && !isUnrouted(receiver) ? { ...left, isOffHours: true } : left;
+      return mayReturn && !isUnrouted(receiver) ? { ...left, isOffHours: true } : left;
     }),
   ];
   return receivers.map((receiver) =>
