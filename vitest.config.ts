@@ -46,6 +46,7 @@ const shared = {
   setupFiles: [
     'test/support/cpu-time.ts',
     'test/support/property-seed.ts',
+    'test/support/skip-long.ts',
     'test/support/stop-on-interrupt.ts',
     'test/support/jitter.ts',
   ],
