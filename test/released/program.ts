@@ -106,7 +106,7 @@ async function build(version: Version, target: string): Promise<void> {
   await rename(folder, target);
 }
 
-/** Links the release's packages and this checkout's dependencies. */
+/** Links the release's packages and this checkout's dependencies. `prom-client` is among those only for the releases. */
 async function linkModules(folder: string): Promise<void> {
   const modules = join(folder, 'node_modules');
   await mkdir(join(modules, '@trustmonitor'), { recursive: true });
