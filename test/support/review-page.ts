@@ -45,6 +45,10 @@ export async function expectInFirstScreen(
   await expect.poll(listOutside, { message: `${width} wide` }).toEqual([]);
 }
 
+/** A tab is dimmed while its next period loads, and then fades back. Its contrast counts only afterwards. */
+const IS_DIMMED = `[...document.querySelectorAll('.tab-content')].some(
+  (one) => one.ariaBusy === 'true' || getComputedStyle(one).opacity !== '1')`;
+
 /** Asserts no accessibility violations or horizontal overflow, and saves screenshots. */
 export async function review(page: Page, name: string): Promise<void> {
   await page.locator('h1').first().waitFor();
@@ -60,6 +64,7 @@ export async function review(page: Page, name: string): Promise<void> {
         message: name,
       })
       .toBe(0);
+    await expect.poll(() => page.evaluate(IS_DIMMED), { message: name }).toBe(false);
     expect.soft(await violationsIn(page, true), `${name}, ${colorScheme}`).toEqual([]);
     if (SCREENSHOTS !== '')
       await page.screenshot({
