@@ -15,7 +15,7 @@ import { LastRequests } from './http/last-requests.ts';
 import { listenTls } from './http/listen-tls.ts';
 import { handleClientError } from './http/problems.ts';
 import type { TlsSettings } from './http/tls-settings.ts';
-import { asksForWebSocket, declineUpgrade } from './http/upgrades.ts';
+import { asksForWebSocket } from './http/upgrades.ts';
 import { listen } from './listen.ts';
 
 interface Addresses {
@@ -72,16 +72,17 @@ export class ApiPorts {
 
   async #open({ keepAliveTimeout, requestTimeout }: Server): Promise<string> {
     const { httpHost: host, httpPort: port, tls } = this.#addresses;
-    const server = Object.assign(createServer(), { keepAliveTimeout, requestTimeout });
+    const server = Object.assign(createServer({ shouldUpgradeCallback: asksForWebSocket }), {
+      keepAliveTimeout,
+      requestTimeout,
+    });
     server.on('request', (request, response) => {
       const newest = this.#served.at(-1);
       newest?.requests.add(response);
       newest?.api.server.emit('request', request, response);
     });
     server.on('upgrade', (request: IncomingMessage, socket: Socket, head: Buffer) => {
-      if (!asksForWebSocket(request)) declineUpgrade(server, { request, socket, head });
-      else if (!this.#served.at(-1)?.api.server.emit('upgrade', request, socket, head))
-        socket.destroy();
+      if (!this.#served.at(-1)?.api.server.emit('upgrade', request, socket, head)) socket.destroy();
     });
     server.on('clientError', handleClientError);
     this.#server = server;

@@ -1,5 +1,5 @@
 /** Leads requests for a WebSocket through the router, so that limits, bans and errors apply to them too. */
-import { ServerResponse, type IncomingMessage, type Server } from 'node:http';
+import { ServerResponse, type IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Upgrade } from '@trustmonitor/bus';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
@@ -28,19 +28,6 @@ export function routeUpgrades(app: FastifyInstance): void {
   });
 }
 
+/** Java's client and `curl --http2` offer HTTP/2 as an upgrade, and expect an ordinary answer. */
 export const asksForWebSocket = ({ method, headers }: IncomingMessage): boolean =>
   method === 'GET' && headers.upgrade?.toLowerCase() === 'websocket';
-
-/** Java's client and `curl --http2` offer HTTP/2 as an upgrade, and expect an ordinary answer. So `server` reads the request again. */
-export function declineUpgrade(server: Server, { request, socket, head }: Upgrade): void {
-  socket.unshift(Buffer.concat([withoutOffer(request), head]));
-  server.emit('connection', socket);
-}
-
-function withoutOffer({ method, url, httpVersion, rawHeaders }: IncomingMessage): Buffer {
-  const fields = rawHeaders.flatMap((name, at) =>
-    at % 2 === 1 || name.toLowerCase() === 'upgrade' ? [] : [`${name}: ${rawHeaders[at + 1]}`],
-  );
-  const lines = [`${method} ${url} HTTP/${httpVersion}`, ...fields, '', ''];
-  return Buffer.from(lines.join('\r\n'), 'latin1');
-}
