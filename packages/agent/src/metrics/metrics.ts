@@ -16,8 +16,13 @@ export interface AgentState {
   readonly witnessSize: number | null;
 }
 
-/** Gauges named like counters. Each also exists by type, without the suffix. */
-const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`);
+/** Their names break the rules of Prometheus. The gauges also exist by type, without the counter's suffix. */
+const MISNAMED = [
+  ...['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`),
+  ...['histogram', 'summary'].map((type) => `nodejs_eventloop_utilization_${type}`),
+];
+/** The client would wake the process ten times a second for the utilisation, which is left out. */
+const UNSAMPLED = { eventLoopUtilizationTimeout: 2 ** 31 - 1 };
 const MAX_CONNECTIONS = 16;
 
 export class AgentMetrics {
@@ -27,7 +32,7 @@ export class AgentMetrics {
 
   constructor(state: () => AgentState) {
     const registers = [this.#registry];
-    collectDefaultMetrics({ register: this.#registry });
+    collectDefaultMetrics({ register: this.#registry, ...UNSAMPLED });
     for (const name of MISNAMED) this.#registry.removeSingleMetric(name);
     this.#probes = new Counter({
       name: 'trustmonitor_agent_probes_total',

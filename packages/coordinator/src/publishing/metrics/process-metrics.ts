@@ -6,8 +6,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Counter, Registry } from '@prometheus-io/client';
 import { awaitSlice } from '../../platform/runtime/yield.ts';
 
-/** Gauges with a counter's suffix. Each has an equivalent without the suffix, labelled by type. */
-const MISNAMED = ['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`);
+/** Their names break the rules of Prometheus. The gauges also exist by type, without the counter's suffix. */
+const MISNAMED = [
+  ...['handles', 'requests', 'resources'].map((what) => `nodejs_active_${what}_total`),
+  ...['histogram', 'summary'].map((type) => `nodejs_eventloop_utilization_${type}`),
+];
+/** The client would wake the process ten times a second for the utilisation, which is left out. */
+const UNSAMPLED = { eventLoopUtilizationTimeout: 2 ** 31 - 1 };
 const SAMPLE_EVERY_MS = 10;
 /** A lag lies between two samples. Without one, its mean is no number and its minimum is 292 years. */
 const FIRST_SAMPLES = 3;
@@ -24,7 +29,11 @@ async function startCollecting(): Promise<Registry> {
   await awaitSlice();
   const { default: client } = await import('@prometheus-io/client');
   const register = new client.Registry();
-  client.collectDefaultMetrics({ register, eventLoopMonitoringPrecision: SAMPLE_EVERY_MS });
+  client.collectDefaultMetrics({
+    register,
+    eventLoopMonitoringPrecision: SAMPLE_EVERY_MS,
+    ...UNSAMPLED,
+  });
   for (const name of MISNAMED) register.removeSingleMetric(name);
   countEarlierCpu(register);
   for (let i = 0; i < FIRST_SAMPLES; i += 1) await sleep(SAMPLE_EVERY_MS + 1);
