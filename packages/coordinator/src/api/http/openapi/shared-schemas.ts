@@ -72,7 +72,7 @@ export class SharedSchemas {
   }
 
   #inside(value: object): Record<string, unknown> {
-    return Object.fromEntries(
+    const inside = Object.fromEntries(
       Object.entries(value).map(([key, member]) => [
         // Editors know this keyword, and OpenAPI does not.
         key === 'patternErrorMessage' ? 'x-pattern-message' : key,
@@ -80,6 +80,11 @@ export class SharedSchemas {
         key === 'example' || key === 'examples' ? member : this.refer(member),
       ]),
     );
+    // A union may have lost all its branches but one.
+    const { anyOf, ...others } = inside;
+    return Array.isArray(anyOf) && anyOf.length === 1
+      ? { ...(anyOf[0] as object), ...others }
+      : inside;
   }
 }
 
