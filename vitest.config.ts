@@ -43,6 +43,8 @@ const shared = {
   maxWorkers: WORKERS,
   // What tests import is loaded once a worker, not once a file: half of their time else.
   isolate: false,
+  // A spy that watches a file's network start must keep those calls for its tests.
+  clearMocks: false,
   setupFiles: [
     'test/support/cpu-time.ts',
     'test/support/property-seed.ts',

@@ -1,4 +1,5 @@
 // Runs vitest in this process, with its usual output and the summary of summary.mjs.
+import { subscribe } from 'node:diagnostics_channel';
 import { join, relative, resolve } from 'node:path';
 import { clearTimeout, setTimeout } from 'node:timers';
 import { IS_CI, ROOT } from '../steps.mjs';
@@ -8,6 +9,14 @@ import { TestSummary } from './summary.mjs';
 
 /** A longer delay would overflow a timer. */
 const LONGEST_LIMIT_MS = 2 ** 31 - 1;
+
+// When the runner ends, vitest's watchdog kills the workers before they have stopped their brokers and databases.
+// They end by themselves: see test/support/stop-on-interrupt.ts.
+subscribe('child_process', ({ process: child }) =>
+  child.once('spawn', () => {
+    if (child.spawnargs.at(-1).endsWith('watchdog.js')) child.kill('SIGKILL');
+  }),
+);
 
 /**
  * Runs each file once: a test that fails has failed, whatever a second try would do.
