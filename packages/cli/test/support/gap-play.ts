@@ -102,7 +102,8 @@ export class Play {
     for (const agent of this.#agents) await agent.deliver();
     await this.#reach(RESUME_S);
     for (const [id, { resumes }] of this.scripts) if (resumes) await this.#act(id, 'resume');
-    await this.#reach(END_S + 2);
+    // A report ends at least three seconds ago.
+    await this.#reach(END_S + 4);
     await this.passUntil('all to be over', async () => {
       const left = await Promise.all([
         sql.count('late_round'),

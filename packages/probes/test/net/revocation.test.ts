@@ -29,7 +29,9 @@ async function serve(name: string, staple: Buffer | null, list: Buffer | null, g
     downloads.push(url);
     response.writeHead(list === null ? 503 : 200).end(list);
   };
-  const server = createServer({ cert: await read(`${name}.pem`), key: await read(`${name}.key`) });
+  const [cert, key] = [await read(`${name}.pem`), await read(`${name}.key`)];
+  // A Node.js server loses its staple if it asks the client for another group.
+  const server = createServer({ cert, key, ecdhCurve: 'X25519' });
   server.on('OCSPRequest', (_certificate, _issuer, respond) =>
     respond(null, staple ?? Buffer.alloc(0)),
   );

@@ -37,7 +37,9 @@ interface Exported {
   readonly resourceSpans: readonly {
     readonly resource: { readonly attributes: readonly Attribute[] };
     readonly scopeSpans: readonly {
-      readonly spans: readonly (Omit<CollectedSpan, 'attributes' | 'resource'> & {
+      readonly spans: readonly (Omit<CollectedSpan, 'attributes' | 'resource' | 'events'> & {
+        /** OTLP's JSON leaves an empty list out. */
+        readonly events?: CollectedSpan['events'];
         readonly attributes: readonly Attribute[];
       })[];
     }[];
@@ -78,6 +80,7 @@ function spansOf({ resourceSpans }: Exported): CollectedSpan[] {
     scopeSpans.flatMap(({ spans }) =>
       spans.map((span) => ({
         ...span,
+        events: span.events ?? [],
         attributes: plain(span.attributes),
         resource: plain(resource.attributes),
       })),

@@ -62,6 +62,7 @@ const LEFT_OUT = [
   'platform/store/partitions.ts makePartition',
   'platform/store/partitions.ts rewrite',
   'platform/store/read-replica.ts',
+  'platform/store/while-answering.ts whileAnswering',
 ];
 
 /** These delete what they are asked to, and read `$now` for another purpose than a row's age. */
