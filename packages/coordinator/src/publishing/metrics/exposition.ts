@@ -1,7 +1,7 @@
 /**
  * Metrics as text (https://prometheus.io/docs/instrumenting/exposition_formats, version 0.0.4).
  *
- * Prometheus's client blocks decisions for 1.7 s to write 130,000 series (2,000 monitors in 5 regions). This
+ * Prometheus's client, measured as prom-client 15, blocks decisions for 1.7 s to write 130,000 series (2,000 monitors in 5 regions). This
  * takes a fifth of the time and runs in slices. The client supplies only the process
  * metrics.
  */
