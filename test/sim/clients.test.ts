@@ -7,7 +7,7 @@ import { judgeClients } from './holds/judge-clients.ts';
 import type { Night } from './holds/night.ts';
 import type { Router } from './holds/world.ts';
 
-const SEEDS = listSeeds(isLongRun ? 3_000 : 100);
+const SEEDS = listSeeds(isLongRun ? 3_000 : 100, [1_094, 1_192, 2_812]);
 
 const listPages = ({ moments }: Night): string[] =>
   moments

@@ -144,3 +144,11 @@ test('a page does not say that an unknown dependency is down', () => {
   expect(bench.delivered.at(-1)).toMatchObject({ alert: 'shop', others: { down: 0 } });
   expect(bench.delivered.at(-1)).not.toHaveProperty('dependency');
 });
+
+test('the page of a dependent is sent at the moment when the silence of a dependency without channels ends', () => {
+  const bench = start(silence('db'));
+  bench.open('db', { alerts: [] });
+  bench.open('shop', SHOP);
+  bench.wait(2 * HOUR);
+  expect(bench.delivered).toMatchObject([{ channel: 'ops', alert: 'shop', atMs: T0 + HOUR }]);
+});

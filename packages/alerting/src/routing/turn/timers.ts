@@ -1,15 +1,22 @@
 /** When an alert or a monitor needs the router again, without an event. */
 import { ackEndsAt } from '../escalation/acknowledgement.ts';
 import { reminderAt } from '../escalation/clock.ts';
+import type { Now } from '../holds/context.ts';
 import { calmAt, stableAt } from '../holds/flapping.ts';
+import { findMute } from '../holds/suppression.ts';
 import type { AlertState, MonitorMemory } from '../model/alert.ts';
 import type { RoutingConfig } from '../model/config.ts';
 import { isFiring, isUnrouted, type Receiver } from '../model/receiver.ts';
 import { wakeAt, type Turn } from '../turn-state.ts';
 
 export function setAlertTimers(turn: Turn, alert: AlertState): void {
-  for (const ms of [turn.groups.outlastsAt(alert), ...listTimers(alert, turn.config)])
-    wakeAt(turn, ms, alert);
+  const ofAlert = [turn.groups.outlastsAt(alert), muteEndsAt(alert, turn)];
+  for (const ms of [...ofAlert, ...listTimers(alert, turn.config)]) wakeAt(turn, ms, alert);
+}
+
+/** A muted outage holds the alerts that it covers, also if it has no receiver whose hold would set this timer. */
+function muteEndsAt({ facts: { monitor } }: AlertState, now: Now): number | null {
+  return monitor && (findMute(monitor, now)?.untilMs ?? null);
 }
 
 export function setMonitorTimers(turn: Turn, [, memory]: [string, MonitorMemory]): void {
