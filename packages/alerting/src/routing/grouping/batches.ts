@@ -16,7 +16,7 @@ export function withItem(
   group: GroupState | undefined,
   receiver: Receiver,
   item: Item,
-  atMs: number,
+  waitsUntilMs: number,
 ): GroupState {
   const { channel, groupWaitMs: waitMs, groupIntervalMs: intervalMs } = receiver;
   const before = group ?? {
@@ -28,7 +28,7 @@ export function withItem(
     pending: [],
   };
   const earliest = (before.sentAtMs ?? -Infinity) + intervalMs;
-  const readyAtMs = Math.min(before.readyAtMs ?? Infinity, Math.max(atMs + waitMs, earliest));
+  const readyAtMs = Math.min(before.readyAtMs ?? Infinity, Math.max(waitsUntilMs, earliest));
   return { ...before, waitMs, intervalMs, readyAtMs, pending: [...before.pending, item] };
 }
 

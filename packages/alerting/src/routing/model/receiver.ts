@@ -79,6 +79,8 @@ interface Log {
 
 interface Pending {
   readonly status: 'pending';
+  /** Its first page was withdrawn, and would have left its batch then. It does not wait for `groupWait` a second time. */
+  readonly readyAtMs?: number | undefined;
 }
 
 export interface Notified {

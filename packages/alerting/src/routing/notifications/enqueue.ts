@@ -11,15 +11,18 @@ import { isResponder, type Receiver } from '../model/receiver.ts';
 import { nameFormerly } from '../receivers/listeners.ts';
 import type { Turn } from '../turn-state.ts';
 
+interface Options extends Pick<Item, 'isSummary' | 'isFirst'> {
+  readonly isPagedAgain?: boolean;
+  /** When its `groupWait` ends, if that has begun before. */
+  readonly readyAtMs?: number | undefined;
+}
+
 export function enqueue(
   turn: Turn,
   alert: AlertState,
   receiver: Receiver,
   step: ItemStep,
-  {
-    isPagedAgain,
-    ...more
-  }: Pick<Item, 'isSummary' | 'isFirst'> & { readonly isPagedAgain?: boolean } = {},
+  { isPagedAgain, readyAtMs, ...more }: Options = {},
 ): void {
   const { atMs, config, batches } = turn;
   const { facts, newest, acknowledged, over } = alert;
@@ -39,7 +42,8 @@ export function enqueue(
     ...(acknowledged && { isAnswered: true as const }),
     ...more,
   };
-  const batch = withItem(batches.get(receiver.group), receiver, item, atMs);
+  const waitsUntilMs = Math.min(atMs + receiver.groupWaitMs, readyAtMs ?? Infinity);
+  const batch = withItem(batches.get(receiver.group), receiver, item, waitsUntilMs);
   batches.set(receiver.group, facts.source ? { ...batch, isInbound: true } : batch);
   noteVerdict(turn, facts, receiver, item.verdict ?? (over === null ? facts.verdict : 'up'));
 }

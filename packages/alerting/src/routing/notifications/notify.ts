@@ -4,7 +4,7 @@ import { followCover } from '../holds/cover-clock.ts';
 import { withRegionalCause } from '../holds/dependencies.ts';
 import { followPause } from '../holds/pause.ts';
 import { listResponders, withReceivers } from '../model/alert.ts';
-import { firstNotifiedAt, isPending, type Receiver } from '../model/receiver.ts';
+import { firstNotifiedAt, type Receiver } from '../model/receiver.ts';
 import { setAlert, type Turn } from '../turn-state.ts';
 import { decideAll } from './decide.ts';
 import { enqueue } from './enqueue.ts';
@@ -17,7 +17,11 @@ export function notify(turn: Turn, key: string): void {
   setAlert(turn, alert);
   const receivers = decideAll(alert, turn).map((decision, i) => {
     const { receiver, steps, isPagedAgain = false } = decision;
-    const first = isPending(alert.receivers[i] ?? receiver) && { isFirst: true as const };
+    const { state } = alert.receivers[i] ?? receiver;
+    const first = state.status === 'pending' && {
+      isFirst: true as const,
+      readyAtMs: state.readyAtMs,
+    };
     for (const step of steps) enqueue(turn, alert, receiver, step, { isPagedAgain, ...first });
     return receiver;
   });

@@ -107,11 +107,13 @@ function passOn(turn: Turn, heir: Addressed, { step, isFirst }: Item): void {
   change(turn, heir, withNotified(heir.receiver, { isDeduplicated: false }));
 }
 
-/** It is owed its first message again, unless it has left the route. */
+/** It is owed its first message again, unless it has left the route. The time that it has waited still counts. */
 function forget(turn: Turn, { alert, receiver }: Addressed): void {
   const answer = isAnswered(alert) ? ACKNOWLEDGED : null;
   const hold = turn.suppressAlert(alert, receiver) ?? answer;
-  const unheard = { ...cancelNextPage(receiver), ...NOT_NOTIFIED, hold };
+  const readyAtMs = turn.batches.get(receiver.group)?.readyAtMs ?? undefined;
+  const state = { ...NOT_NOTIFIED.state, readyAtMs };
+  const unheard = { ...cancelNextPage(receiver), ...NOT_NOTIFIED, state, hold };
   const receivers = alert.receivers.flatMap((one) =>
     one !== receiver ? one : isUnrouted(one) ? [] : unheard,
   );

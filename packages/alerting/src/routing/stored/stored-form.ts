@@ -4,13 +4,7 @@
  */
 import type { AlertState, MonitorMemory } from '../model/alert.ts';
 import type { GroupState } from '../model/message.ts';
-import {
-  isResponder,
-  NOT_NOTIFIED,
-  type Receiver,
-  type Responder,
-  type Suppression,
-} from '../model/receiver.ts';
+import { isResponder, type Receiver, type Responder, type Suppression } from '../model/receiver.ts';
 
 type Renamed = 'role' | 'state' | 'hold' | 'destination' | 'isUnrouted' | 'nextPageAtMs';
 
@@ -25,6 +19,8 @@ export interface StoredReceiver extends Omit<Responder, Renamed> {
   readonly wasAckNotified?: true | undefined;
   /** Ignored while it knows nothing. */
   readonly isCovered?: true | undefined;
+  /** Ignored unless it knows nothing. */
+  readonly readyAtMs?: number | undefined;
   readonly held: Suppression | null;
   readonly receiver?: string | undefined;
   readonly isLeft?: boolean | undefined;
@@ -81,10 +77,10 @@ export function toStoredAlert({ receivers, spared, standIn, ...alert }: AlertSta
 export function fromStoredReceiver(stored: StoredReceiver): Receiver {
   const { knows, told, firstToldAtMs, toldAtMs, knowsAck, wasAckNotified, isCovered, ...others } =
     stored;
-  const { isLimited, held, receiver, isLeft, againAtMs, ...same } = others;
+  const { isLimited, held, receiver, isLeft, againAtMs, readyAtMs, ...same } = others;
   const state: Receiver['state'] =
     knows === 'nothing'
-      ? NOT_NOTIFIED.state
+      ? { status: 'pending', readyAtMs }
       : {
           status: knows === 'open' ? 'firing' : 'resolved',
           eventId: told,
@@ -135,7 +131,7 @@ export function toStoredReceiver(given: Receiver): StoredReceiver {
   };
   if (state.status === 'pending') {
     const nothing = { told: null, firstToldAtMs: null, toldAtMs: null, wasAckNotified: undefined };
-    return { ...common, ...nothing, knows: 'nothing', knowsAck: false };
+    return { ...common, ...nothing, knows: 'nothing', knowsAck: false, readyAtMs: state.readyAtMs };
   }
   return {
     ...common,
