@@ -92,10 +92,8 @@ export class World {
     const isRelapse = [...this.#faultsMs.keys()].some((fault) => fault.startsWith(`${id}#`));
     if (isRelapse) this.#noteChange();
     this.#faultsMs.set(key, this.#atMs);
-    const isCounted = one.facts?.kind === undefined && one.planned !== true;
-    const episode = this.#episodes.fail(id, key, this.#atMs, isCounted);
-    if (episode === key) one.ack = undefined;
-    one.down = { key, episode, sinceMs: this.#atMs, faults: [...this.#findFaults(one), key] };
+    const faults = [...this.#findFaults(one), key];
+    one.down = { key, episode: key, sinceMs: this.#atMs, faults };
     one.isUnobserved = false;
     this.#emit('opened', one);
     for (const whole of this.#targets.values())
@@ -161,8 +159,6 @@ export class World {
     const { faults } = one.down;
     this.#noteChange();
     this.#emit('resolved', one);
-    this.#episodes.recover(id, this.#atMs);
-    if (!this.#episodes.isFlapping(id, this.#atMs)) one.ack = undefined;
     Object.assign(one, { down: undefined, isUnobserved: false });
     if (one.members.length > 0 && one.members.every((part) => this.get(part).down))
       this.fix(one.members.at(-1)!);
@@ -318,7 +314,22 @@ export class World {
     this.#news.push({ id: (this.#events += 1), step, facts });
   }
 
+  /** An outage begins or ends when the server sees that: not while it is away, and under the maintenance of that moment. */
+  #countChange({ step, facts: { key, kind, monitor } }: AlertChange): void {
+    const one = this.get(monitor!.id);
+    if (step === 'opened') {
+      const isCounted = kind === 'incident' && one.planned !== true;
+      const episode = this.#episodes.fail(one.id, key, this.#atMs, isCounted);
+      if (episode === key) one.ack = undefined;
+      if (one.down?.key === key) one.down = { ...one.down, episode };
+    } else if (step === 'resolved') {
+      this.#episodes.recover(one.id, this.#atMs);
+      if (!this.#episodes.isFlapping(one.id, this.#atMs)) one.ack = undefined;
+    }
+  }
+
   #turn(config: RoutingConfig): void {
+    for (const change of this.#news) this.#countChange(change);
     const routed = this.#router.route(
       this.#state,
       { atMs: this.#atMs, news: this.#news.splice(0) },
