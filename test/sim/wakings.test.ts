@@ -59,6 +59,20 @@ test.for<[string, Router, Name, string]>([
     'not quiet: ada-text for shop',
   ],
   [
+    'ignores silences for one message that waits',
+    {
+      ...router,
+      route: (state, moment, config) =>
+        router.route(
+          state,
+          moment,
+          moment.news[0]?.step === 'opened' ? { ...config, silences: [] } : config,
+        ),
+    },
+    'an outage begins with its silence, and messages wait',
+    'not quiet: chat for shop',
+  ],
+  [
     'ignores maintenance',
     ignoring({ mutesOf: () => [] }),
     'a silenced and a planned outage',

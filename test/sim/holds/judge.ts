@@ -11,7 +11,7 @@ import {
   wakesFirst,
   wakesSecond,
 } from './judge-owed.ts';
-import { find, isWaking, PATIENCE_MS, type Message, type Night } from './night.ts';
+import { find, findEarliestDue, isWaking, PATIENCE_MS, type Message, type Night } from './night.ts';
 
 export function judge(night: Night): string[] {
   const rules = [
@@ -77,17 +77,22 @@ function* keepsQuiet(night: Night) {
 }
 
 /** A chat still gets what happened before the silence, if that has waited for other messages. */
-export function* keepsSilences({ moments, batchMs }: Night) {
-  const mutedAtMs = new Map<string, number>();
-  for (const moment of moments) {
-    for (const { id, isMuted } of moment.targets) {
-      if (!isMuted) mutedAtMs.delete(id);
-      else if (!mutedAtMs.has(id)) mutedAtMs.set(id, moment.atMs);
+export function* keepsSilences(night: Night) {
+  const unmutedAtMs = new Map<string, number>();
+  /** The outages that have been muted from their beginning. */
+  const [seen, unheard] = [new Set<string>(), new Set<string>()];
+  for (const [i, moment] of night.moments.entries()) {
+    for (const { id, down, isMuted } of moment.targets) {
+      if (!isMuted) unmutedAtMs.set(id, moment.atMs);
+      if (!down) continue;
+      if (!isMuted) unheard.delete(down.key);
+      else if (!seen.has(down.key)) unheard.add(down.key);
+      seen.add(down.key);
     }
     for (const { inbox, by, says, key, names } of moment.messages) {
       const { id = '', isMuted } = find(moment, names[0]) ?? {};
-      const sinceMs = Math.max(mutedAtMs.get(id) ?? 0, moment.backAtMs);
-      const hasWaited = by === 'chat' && moment.atMs - sinceMs < batchMs;
+      const mayWait = by === 'chat' && night.batchMs > 0 && !unheard.has(key);
+      const hasWaited = mayWait && (unmutedAtMs.get(id) ?? -Infinity) >= findEarliestDue(night, i);
       if (says === 'down' && isMuted && !hasWaited) yield `not quiet: ${inbox} for ${key}`;
     }
   }

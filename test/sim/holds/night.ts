@@ -89,3 +89,10 @@ export const find = ({ targets }: Moment, id = '') => targets.find((one) => one.
 
 /** A pager shows each message about an open alert, but rings only for the first. */
 export const isWaking = ({ by, says }: Message): boolean => says === 'down' && by !== 'chat';
+
+/** The earliest time at which a message of this moment can have become due. It may have waited for its batch, and that for the server. */
+export function findEarliestDue({ moments, batchMs }: Night, i: number): number {
+  const { atMs, backAtMs } = moments[i]!;
+  const hasBeenAway = batchMs > 0 && atMs === backAtMs;
+  return (hasBeenAway ? (moments[i - 1]?.atMs ?? atMs) : atMs) - batchMs;
+}

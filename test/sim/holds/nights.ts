@@ -154,6 +154,12 @@ export const NIGHTS = {
     world.restart(4 * MINUTE);
     world.fix('shop');
   },
+  'an outage begins with its silence, and messages wait': inWorld(BATCHED, (world) => {
+    world.edit('shop', {});
+    world.wait(MINUTE);
+    world.silence('shop', 60 * MINUTE);
+    world.fail('shop');
+  }),
   'an outage ends while its page waits': inWorld(BATCHED, (world) => {
     world.fail('shop');
     world.wait(40_000);
