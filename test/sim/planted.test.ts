@@ -15,6 +15,7 @@ type Fault = [what: string, file: string, from: string, to: string, night: Name,
 const FAULTS: Fault[] = [
   ['every step is paged at once', 'routing/holds/suppression.ts', 'return atMs >= untilMs', 'return atMs >= untilMs - receiver.afterMs', 'nobody answers', 'woken early'],
   ['no reminder is sent', 'routing/escalation/clock.ts', 'lastNotifiedAtMs === null ||', 'lastNotifiedAtMs !== null ||', 'nobody answers', 'not reminded'],
+  ['each reminder comes a minute early', 'routing/escalation/clock.ts', 'lastNotifiedAtMs + remindEveryMs;', 'lastNotifiedAtMs + remindEveryMs - 60_000;', 'nobody answers for hours, and messages wait', 'woken too often'],
   ['a page waits 100 s for its dependency', 'routing/holds/dependencies.ts', 'UNHEARD_WAIT_MS = 10_000', 'UNHEARD_WAIT_MS = 100_000', 'a dependency that works', 'woken late'],
   ['a silence never expires', 'routing/holds/suppression.ts', '&& atMs < untilMs)', '&& fromMs < untilMs)', 'a silence expires', 'a time that is over'],
   ['a dependency that wakes nobody holds the page', 'routing/holds/inhibition.ts', "as === 'peer' || wakesInPlace(", "as !== 'next loss' || wakesInPlace(", 'a dependency that wakes nobody', 'nobody woken'],

@@ -35,9 +35,10 @@ export function judge(night: Night): string[] {
 }
 
 /** A fault wakes each phone once, and again only for a reminder or a change. A pager has an alert for each outage. */
-function* wakesOnce({ moments, remindEveryMs }: Night) {
-  const [counts, wokenAtMs] = [new Map<string, number>(), new Map<string, number>()];
-  for (const moment of moments) {
+function* wakesOnce(night: Night) {
+  // A reminder may wait less for its batch than the one before it, but such gains never add up.
+  const [counts, nextAtMs] = [new Map<string, number>(), new Map<string, number>()];
+  for (const [i, moment] of night.moments.entries()) {
     const { atMs, messages, changes } = moment;
     for (const { inbox, by, names, isSummary } of messages.filter(isWaking)) {
       const { down } = find(moment, names[0]) ?? {};
@@ -45,8 +46,12 @@ function* wakesOnce({ moments, remindEveryMs }: Night) {
       const name = `${inbox} for ${by === 'pager' ? down.key : down.faults[0]}`;
       // Outages that have been paged apart are reminded apart.
       const clocks = [name, `${inbox} about ${down.key}`];
-      const isReminder = clocks.some((one) => atMs - (wokenAtMs.get(one) ?? atMs) >= remindEveryMs);
-      for (const one of clocks) wokenAtMs.set(one, atMs);
+      const isDue = (clock: string): boolean => atMs >= (nextAtMs.get(clock) ?? Infinity);
+      const isReminder = clocks.some(isDue);
+      for (const one of clocks) {
+        const dueMs = Math.max(findEarliestDue(night, i), isDue(one) ? nextAtMs.get(one)! : 0);
+        nextAtMs.set(one, dueMs + night.remindEveryMs);
+      }
       counts.set(name, (counts.get(name) ?? 0) + Number(!isReminder));
       if (counts.get(name)! > 1 + changes) yield `woken too often: ${name}`;
     }

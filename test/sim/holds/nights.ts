@@ -160,6 +160,10 @@ export const NIGHTS = {
     world.silence('shop', 60 * MINUTE);
     world.fail('shop');
   }),
+  'nobody answers for hours, and messages wait': inWorld(BATCHED, (world) => {
+    world.fail('shop');
+    world.wait(180 * MINUTE);
+  }),
   'an outage ends while its page waits': inWorld(BATCHED, (world) => {
     world.fail('shop');
     world.wait(40_000);
