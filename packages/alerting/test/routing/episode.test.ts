@@ -23,7 +23,6 @@ import {
   store,
   to,
   unack,
-  update,
   wait,
   type Scenario,
 } from './transcript.ts';
@@ -287,72 +286,6 @@ describe('a cover', () => {
       wait(60),
       'chat updated db after 60 s',
       saying({ others: { down: 1 } }),
-    ],
-  ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
-});
-
-describe('a page that waits for its batch', () => {
-  const WAITS = notify('chat pd sms', { groupWaitMs: 2 * MINUTE });
-  const FIRST = given(WAITS, open('a'), wait(40));
-  test.each<Scenario>([
-    [
-      'is not sent after the recovery, but the chat gets what happened',
-      FIRST,
-      resolve('a'),
-      wait(),
-      'chat opened a after 80 s',
-      'chat resolved a after 80 s',
-    ],
-    [
-      'is not sent after an acknowledgement, but when that ends',
-      FIRST,
-      ack('a', 'cy'),
-      wait(600),
-      'chat acknowledged a after 80 s',
-      'chat opened a after 80 s',
-      unack('a'),
-      'pd opened a',
-      'sms opened a',
-      wait(),
-      'chat escalated a after 120 s',
-    ],
-    [
-      'waits only for the rest of its time after a recovery that did not last',
-      FIRST,
-      store((bench) => [{ ...read(bench, 'a'), recoveredAtMs: bench.atMs }]),
-      wait(20),
-      store((bench) => [{ ...read(bench, 'a'), recoveredAtMs: undefined }]),
-      wait(),
-      'chat opened a after 60 s',
-      'pd opened a after 60 s',
-      'sms opened a after 60 s',
-    ],
-    [
-      'does not wait again after a silence',
-      FIRST,
-      silence('a'),
-      wait(600),
-      'chat opened a after 80 s',
-      UNSILENCED,
-      'pd opened a',
-      'sms opened a',
-    ],
-    [
-      'is not sent during a silence, nor its recovery',
-      FIRST,
-      silence('a'),
-      wait(600),
-      'chat opened a after 80 s',
-      resolve('a'),
-      wait(),
-      'chat resolved a after 120 s',
-    ],
-    [
-      'is not sent to a channel that has left the route',
-      given(notify('sms', { groupWaitMs: 2 * MINUTE }), open('a'), update('a')),
-      notify('boss'),
-      'boss opened a',
-      wait(),
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
 });

@@ -35,6 +35,18 @@ describe('a handover', () => {
       wait(),
     ],
     [
+      'tells them after a silence that began while the message waited',
+      onDuty('sms'),
+      notify('rotation:ops', { groupWaitMs: 120_000 }),
+      given(open('a'), wait(600), ack('a'), wait(600)),
+      onDuty('boss'),
+      silence('a'),
+      wait(20),
+      silence('other'),
+      wait(),
+      'boss reminder a after 100 s',
+    ],
+    [
       'tells a person who returns',
       onDuty('sms'),
       notify('rotation:ops'),

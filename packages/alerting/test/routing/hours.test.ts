@@ -22,10 +22,10 @@ import {
 } from './transcript.ts';
 
 /** The chat has the day, and `night` the other hours. */
-function rules(night: string, more = {}) {
+function rules(night: string, more = {}, ofAll = {}) {
   const hours = [{ from: '08:00', to: '18:00' }];
   const routes = [{ hours, timezone: 'UTC', notify: ['chat'], ...more }];
-  const tree = { groupIntervalMs: 0, notify: [night], routes };
+  const tree = { groupIntervalMs: 0, notify: [night], routes, ...ofAll };
   const at =
     (atMs: number, channel = 'sms') =>
     (bench: Bench) => {
@@ -41,8 +41,17 @@ function rules(night: string, more = {}) {
 }
 const pager = rules('pd', later('rotation:ops', 600));
 const rotation = rules('rotation:ops');
+const batched = rules('sms', {}, { groupWaitMs: 120_000 });
 
 test.each<Scenario>([
+  [
+    'a page that still waited when the night ended is sent in the next',
+    given(batched.night(), open('a'), wait(600), ack('a'), wait(600), unack('a')),
+    given(batched.day(), batched.day('boss'), wait()),
+    batched.night(),
+    'sms escalated a',
+    wait(),
+  ],
   [
     'an acknowledged cause and its dependents page nobody until the acknowledgement ends',
     given(pager.day(), open('db'), open('a b', ON_DB), ackGroup('db a b')),

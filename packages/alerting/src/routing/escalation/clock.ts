@@ -18,6 +18,7 @@
  *     the end of a pause ------ `resumeClock`
  *     escalating by hand ------ `skipToStep`
  *     a notification ---------- `planNextPage`
+ *     a withdrawn page -------- `repeatPage`
  *     new settings ------------ `carryClock` and `joinClock`
  *     any other new start ----- `startClock`
  *
@@ -122,9 +123,15 @@ export const planNextPage = (alert: AlertState, receiver: Receiver, atMs: number
 
 export const cancelNextPage = (receiver: Receiver): Receiver => withNextPage(receiver, undefined);
 
-/** For a receiver that no step names any more. */
-export const cancelPages = (receiver: Receiver): Receiver =>
-  isResponder(receiver) ? { ...receiver, pages: [], nextPageAtMs: undefined } : receiver;
+/** Its last page was not sent, so one is due. The later ones are planned again when that is queued. */
+export const repeatPage = (alert: AlertState, receiver: Receiver, atMs: number): Receiver =>
+  alert.acknowledged === null ? withNextPage(receiver, atMs) : receiver;
+
+/** For a receiver that no step names any more. A page that was withdrawn when its hours ended waits for their return. */
+export function cancelPages(receiver: Receiver): Receiver {
+  if (isListener(receiver)) return receiver;
+  return { ...receiver, pages: [], nextPageAtMs: receiver.isOffHours && receiver.nextPageAtMs };
+}
 
 /** The receiver's delays count from `atMs`. */
 export const startClock = (receiver: Receiver, atMs: number): Receiver => ({
@@ -185,7 +192,8 @@ export function resumeClock(
       );
     const isTheirTurn = listPages(moved).some(({ afterMs }) => afterMs === turnMs);
     const laterMs = listPageTimes({ ...alert, escalated }, moved, atMs).find((ms) => ms >= atMs);
-    return withNextPage(moved, isTheirTurn ? atMs : laterMs);
+    const wasDue = (nextPageAt(receiver) ?? Infinity) <= pausedAtMs;
+    return withNextPage(moved, isTheirTurn || wasDue ? atMs : laterMs);
   });
   return repeatsStep && pages.length > 0
     ? { ...resumed, repeatedStepMs: Math.max(repeatedStepMs, ...turnsMs) }

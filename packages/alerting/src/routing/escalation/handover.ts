@@ -48,6 +48,12 @@ export function awaitsHandover(alert: AlertState, receiver: Receiver): boolean {
 export const endHandover = (receiver: Receiver): Receiver =>
   isResponder(receiver) ? { ...receiver, isHandedOver: undefined } : receiver;
 
+/** For a receiver whose message about an acknowledged alert was withdrawn. */
+export const repeatHandover = (receiver: Receiver): Receiver =>
+  isResponder(receiver) && receiver.rotation !== undefined
+    ? { ...receiver, isHandedOver: true }
+    : receiver;
+
 /** The holds of a whole alert. */
 const LONG_HOLDS: readonly unknown[] = ['silence', 'maintenance', 'inhibition', 'region'];
 

@@ -145,6 +145,7 @@ export function suppressUntilStep(
 }
 
 const FLAPPING = { kind: 'flapping', why: 'it is flapping', by: null } as const;
+export const BETWEEN_OUTAGES: Suppression = { ...FLAPPING, untilMs: null, ends: 'it fails again' };
 
 /** While its monitor flaps, suppresses an incident until it has lasted, and an update until the state is stable. */
 export function suppressWhileFlapping(
@@ -173,7 +174,7 @@ function suppressEpisode(
   { alerts, incidents, atMs }: RoutingContext,
 ): Suppression | null {
   const incident = alerts.get(incidents.get(alert.facts.monitor?.id ?? '')?.key ?? '');
-  if (incident === undefined) return { ...FLAPPING, untilMs: null, ends: 'it fails again' };
+  if (incident === undefined) return BETWEEN_OUTAGES;
   // An outage whose verdict keeps changing has been notified, but not that it flaps.
   const isAnnouncement =
     alert.openedAtMs > incident.openedAtMs &&

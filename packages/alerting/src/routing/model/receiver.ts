@@ -19,7 +19,7 @@ export interface Responder extends Address, Delivery, Log {
   readonly afterMs: number;
   /** Absent if one step pages it, at its beginning. Read it by `listPages`. */
   readonly pages?: readonly Page[] | undefined;
-  /** When it is paged again: by a later step, or because the acknowledgement has ended. See `escalation/clock.ts`. */
+  /** When it is paged again: by a later step, after an acknowledgement, or for a withdrawn page. See `escalation/clock.ts`. */
   readonly nextPageAtMs?: number | undefined;
   readonly remindEveryMs: number | null;
   readonly quietHours: QuietHours | null;
@@ -77,13 +77,16 @@ interface Log {
   readonly onlyTo?: readonly string[] | undefined;
 }
 
-interface Pending {
-  readonly status: 'pending';
-  /** Its first page was withdrawn, and would have left its batch then. It does not wait for `groupWait` a second time. */
+interface Waited {
+  /** Its page was withdrawn, and would have left its batch then. It does not wait for `groupWait` a second time. */
   readonly readyAtMs?: number | undefined;
 }
 
-export interface Notified {
+interface Pending extends Waited {
+  readonly status: 'pending';
+}
+
+export interface Notified extends Waited {
   /** What its last notification said about the alert. */
   readonly status: 'firing' | 'resolved';
   /** The latest event that opened or updated the alert, of those that it was notified of. Null makes an update due. */

@@ -99,7 +99,7 @@ function decideFollowUp(
       { ...next, hold: suppression },
       {
         eventId: suppression === null && isUpdated ? alert.newest : log.eventId,
-        lastAtMs: steps.length > 0 ? atMs : log.lastAtMs,
+        ...(steps.length > 0 && { lastAtMs: atMs, readyAtMs: undefined }),
         ack: isNewAck ? 'current' : isPagedAgain && log.ack === 'earlier' ? 'none' : log.ack,
       },
     ),

@@ -18,11 +18,12 @@ export function notify(turn: Turn, key: string): void {
   const receivers = decideAll(alert, turn).map((decision, i) => {
     const { receiver, steps, isPagedAgain = false } = decision;
     const { state } = alert.receivers[i] ?? receiver;
-    const first = state.status === 'pending' && {
-      isFirst: true as const,
-      readyAtMs: state.readyAtMs,
+    const options = {
+      isPagedAgain,
+      ...(state.status === 'pending' && { isFirst: true as const }),
+      ...(alert.over === null && { readyAtMs: state.readyAtMs }),
     };
-    for (const step of steps) enqueue(turn, alert, receiver, step, { isPagedAgain, ...first });
+    for (const step of steps) enqueue(turn, alert, receiver, step, options);
     return receiver;
   });
   const isSame = receivers.every((receiver, i) => receiver === alert.receivers[i]);

@@ -1,19 +1,23 @@
 /**
  * A page leaves its batch only if its alert is still down, unanswered and not silenced. Otherwise it is taken back, as if
- * it had never been due. That applies to phones and pagers. Other channels, and a client's, keep their messages as a record.
+ * it had never been queued: it is due again, and held like any other. That applies to phones and pagers. Other channels, and a
+ * client's, keep their messages as a record.
  */
-import { cancelNextPage } from '../escalation/clock.ts';
+import { cancelNextPage, repeatPage } from '../escalation/clock.ts';
+import { repeatHandover } from '../escalation/handover.ts';
 import { dropPending } from '../grouping/batches.ts';
 import type { RoutingContext } from '../holds/context.ts';
 import { isBetweenOutages } from '../holds/flapping.ts';
-import { ACKNOWLEDGED } from '../holds/suppression.ts';
+import { ACKNOWLEDGED, BETWEEN_OUTAGES } from '../holds/suppression.ts';
 import { findReceiver, mapReceivers, type AlertState } from '../model/alert.ts';
 import type { GroupState, Item } from '../model/message.ts';
 import {
   isDeduplicated,
   isFiring,
+  isPending,
   isUnrouted,
   NOT_NOTIFIED,
+  notifiedEvent,
   withNotified,
   type Receiver,
 } from '../model/receiver.ts';
@@ -61,13 +65,17 @@ function withdraw(turn: Turn, own: Addressed, items: readonly Item[]): readonly 
   const heir = findHeir(turn, own);
   if (heir !== undefined) passOn(turn, heir, page);
   if (page.isFirst) {
-    forget(turn, own);
+    putBack(turn, own, asUnheard(own.receiver), pages);
     if (heir === undefined) forgetPeers(turn, own);
     return items;
   }
   // The pager still holds the alert as acknowledged.
-  if (pages.some(({ reopens }) => reopens))
-    change(turn, own, withNotified(own.receiver, { ack: 'earlier' }));
+  const isReopening = pages.some(({ reopens }) => reopens);
+  const receiver = isReopening ? withNotified(own.receiver, { ack: 'earlier' }) : own.receiver;
+  const owed = heir === undefined ? pages.filter((one) => isStillOwed(one, own)) : [];
+  const due = owed.reduce((one, item) => asDue(one, item, own.alert, turn.atMs), receiver);
+  if (owed.length > 0) putBack(turn, own, due, owed);
+  else if (isReopening) change(turn, own, receiver);
   return pages;
 }
 
@@ -107,16 +115,47 @@ function passOn(turn: Turn, heir: Addressed, { step, isFirst }: Item): void {
   change(turn, heir, withNotified(heir.receiver, { isDeduplicated: false }));
 }
 
-/** It is owed its first message again, unless it has left the route. The time that it has waited still counts. */
-function forget(turn: Turn, { alert, receiver }: Addressed): void {
-  const answer = isAnswered(alert) ? ACKNOWLEDGED : null;
-  const hold = turn.suppressAlert(alert, receiver) ?? answer;
+/** An acknowledgement answers the pages before it, and its end starts the escalation again. A summary must not become a page. */
+function isStillOwed(page: Item, { alert, receiver }: Addressed): boolean {
+  if (alert.over !== null || page.isSummary || !isFiring(receiver)) return false;
+  if (isUnrouted(receiver) && !receiver.isOffHours) return false;
+  return !isAnswered(alert) || page.isAnswered === true;
+}
+
+const asUnheard = (receiver: Receiver): Receiver => ({
+  ...cancelNextPage(receiver),
+  ...NOT_NOTIFIED,
+});
+
+/** Undoes what a later page has noted: that the receiver has the latest event, or has had its turn. */
+function asDue(receiver: Receiver, { step }: Item, alert: AlertState, atMs: number): Receiver {
+  if (step === 'opened') return withNotified(receiver, { eventId: null });
+  if (step !== 'updated') return repeatPage(alert, receiver, atMs);
+  const eventId = notifiedEvent(receiver);
+  return eventId === alert.newest ? withNotified(receiver, { eventId: eventId - 1 }) : receiver;
+}
+
+/** Replaces the receiver by `due`, which is owed the pages again. The time that they have waited still counts. */
+function putBack(
+  turn: Turn,
+  { alert, receiver }: Addressed,
+  due: Receiver,
+  pages: readonly Item[] = [],
+): void {
+  const hold =
+    turn.suppressAlert(alert, receiver) ??
+    (isAnswered(alert) ? ACKNOWLEDGED : null) ??
+    (isBetweenOutages(alert.facts, turn) ? BETWEEN_OUTAGES : null);
   const readyAtMs = turn.batches.get(receiver.group)?.readyAtMs ?? undefined;
-  const state = { ...NOT_NOTIFIED.state, readyAtMs };
-  const unheard = { ...cancelNextPage(receiver), ...NOT_NOTIFIED, state, hold };
-  const receivers = alert.receivers.flatMap((one) =>
-    one !== receiver ? one : isUnrouted(one) ? [] : unheard,
-  );
+  const isBriefing = pages.some((page) => page.step === 'reminder' && page.isAnswered);
+  const next = {
+    ...(isBriefing ? repeatHandover(due) : due),
+    state: { ...due.state, readyAtMs },
+    hold,
+  };
+  // One that has left the route without a message awaits no recovery.
+  const kept = isUnrouted(next) && isPending(next) ? [] : next;
+  const receivers = alert.receivers.flatMap((one) => (one === receiver ? kept : one));
   setAlert(turn, { ...alert, receivers });
 }
 
@@ -124,7 +163,7 @@ function forget(turn: Turn, { alert, receiver }: Addressed): void {
 function forgetPeers(turn: Turn, { alert, receiver: { channel } }: Addressed): void {
   const peers = turn.groups.listWave(alert).flatMap((peer) => findAddressed(peer, channel) ?? []);
   if (peers.some(({ receiver }) => hadMessage(receiver))) return;
-  for (const peer of peers) forget(turn, peer);
+  for (const peer of peers) putBack(turn, peer, asUnheard(peer.receiver));
 }
 
 function change(turn: Turn, { alert, receiver }: Addressed, next: Receiver): void {

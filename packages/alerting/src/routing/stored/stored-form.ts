@@ -19,7 +19,7 @@ export interface StoredReceiver extends Omit<Responder, Renamed> {
   readonly wasAckNotified?: true | undefined;
   /** Ignored while it knows nothing. */
   readonly isCovered?: true | undefined;
-  /** Ignored unless it knows nothing. */
+  /** It only shortens a wait, because an earlier release may leave it behind after the page. */
   readonly readyAtMs?: number | undefined;
   readonly held: Suppression | null;
   readonly receiver?: string | undefined;
@@ -88,6 +88,7 @@ export function fromStoredReceiver(stored: StoredReceiver): Receiver {
           lastAtMs: toldAtMs,
           ack: knowsAck ? 'current' : wasAckNotified ? 'earlier' : 'none',
           isDeduplicated: isCovered === true,
+          readyAtMs,
         };
   const common = {
     ...same,
@@ -127,11 +128,12 @@ export function toStoredReceiver(given: Receiver): StoredReceiver {
     ...(destination !== undefined && { receiver: destination }),
     ...(isUnrouted !== undefined && { isLeft: isUnrouted }),
     ...(nextPageAtMs !== undefined && { againAtMs: nextPageAtMs }),
+    ...(state.readyAtMs !== undefined && { readyAtMs: state.readyAtMs }),
     held: hold,
   };
   if (state.status === 'pending') {
     const nothing = { told: null, firstToldAtMs: null, toldAtMs: null, wasAckNotified: undefined };
-    return { ...common, ...nothing, knows: 'nothing', knowsAck: false, readyAtMs: state.readyAtMs };
+    return { ...common, ...nothing, knows: 'nothing', knowsAck: false };
   }
   return {
     ...common,
