@@ -4,6 +4,7 @@
 //   -- --after-npm-test   leaves out the files that `npm test` runs whole
 import { bootstrap } from '../start/bootstrap.mjs';
 import { installJudges } from '../judges/main.mjs';
+import { withAdmission } from './admission.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
 import { runMain } from '../steps.mjs';
 import { Progress } from './progress.mjs';
@@ -21,10 +22,12 @@ await runMain(async () => {
   // The soak's settings, left over in a shell, would change the cases.
   for (const name of ['TM_LONG', 'TM_SEED', 'TM_JITTER']) delete process.env[name];
   await Promise.all([bootstrap(), installJudges()]);
-  const tests = await runVitest([...options, ...files], {
-    isOrdered: true,
-    defaults: { reporter: 'minimal' },
-    observers: [new Progress()],
-  });
+  const tests = await withAdmission((workers) =>
+    runVitest([...options, ...files], {
+      isOrdered: true,
+      defaults: { reporter: 'minimal', ...workers },
+      observers: [new Progress()],
+    }),
+  );
   return conclude(tests, { remark: `It took ${(process.uptime() / 60).toFixed(1)} minutes.` });
 });
