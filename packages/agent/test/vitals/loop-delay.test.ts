@@ -1,5 +1,5 @@
-import { expect, test } from 'vitest';
-import { watchLoopDelay } from '../../src/vitals/loop-delay.ts';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { RESOLUTION_MS, watchLoopDelay } from '../../src/vitals/loop-delay.ts';
 
 function stall(): Promise<void> {
   const end = performance.now() + 200;
@@ -15,13 +15,22 @@ test('a stall during a probe counts at once, before any timer has run', async ()
 });
 
 test('an earlier stall counts for a probe that was running then', async () => {
-  const loopDelay = watchLoopDelay();
-  const beganAt = performance.now();
-  await loopDelay.during(stall);
-  await expect.poll(() => loopDelay.worstUs()).toBeGreaterThan(150_000);
-  await expect.poll(() => loopDelay.worstUs()).toBeLessThan(150_000);
-  expect(loopDelay.worstUs(beganAt)).toBeGreaterThan(150_000);
-  expect(loopDelay.worstUs(performance.now())).toBeLessThan(150_000);
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  let nowMs = 0;
+  const loopDelay = watchLoopDelay({ monotonic: () => nowMs, wall: () => nowMs });
+  const sampleAt = (atMs: number): void => {
+    nowMs = atMs;
+    vi.advanceTimersToNextTimer();
+  };
+  await loopDelay.during(() => Promise.resolve());
+  sampleAt(RESOLUTION_MS + 200);
+  expect(loopDelay.worstUs()).toBe(200_000);
+  // Between probes, a sample is due each second.
+  for (let i = 0; i < 3; i += 1) sampleAt(nowMs + 1_000);
+  expect(loopDelay.worstUs()).toBe(0);
+  expect(loopDelay.worstUs(0)).toBe(200_000);
+  expect(loopDelay.worstUs(nowMs)).toBe(0);
   loopDelay.stop();
 });
 

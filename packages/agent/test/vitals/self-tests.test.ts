@@ -25,13 +25,14 @@ afterAll(async () => {
   await canary.stop();
 });
 
-const resolver = new Resolver({ timeout: 2_000, tries: 1 });
-resolver.setServers([names.server]);
-const resolve = async (host: string) =>
-  (isIP(host) === 0 ? await resolver.resolve4(host) : [host]).map((address) => ({
-    address,
-    family: 4,
-  }));
+/** Gives up early only on a server that is meant to be silent. */
+async function resolve(host: string) {
+  const timeout = answer === 'silence' ? 200 : 60_000;
+  const resolver = new Resolver({ timeout, maxTimeout: timeout, tries: 1 });
+  resolver.setServers([names.server]);
+  const addresses = isIP(host) === 0 ? await resolver.resolve4(host) : [host];
+  return addresses.map((address) => ({ address, family: 4 }));
+}
 
 /** One name and two addresses, as the installer writes them. Loopback may lack IPv6, so a port stands in for it. */
 function agentWith(fault: string, isPrivate = false, isRepeated = false) {

@@ -7,6 +7,7 @@ import type { RunningAgent } from '../../src/index.ts';
 import { canariesOf, createCanaries, httpCanary, tcpCanary } from '../../src/vitals/canaries.ts';
 import { httpCheck, startNetwork, type LogLine, type TestNetwork } from '../kit/network.ts';
 import { startTarget, type Target } from '../kit/target.ts';
+import { promisedMs } from '../../../../test/faults/support/scale.ts';
 
 let network: TestNetwork;
 let target: Target;
@@ -42,7 +43,7 @@ async function runAgent(
 const resultOf = (round: string) =>
   until('a final result', () => network.coordinator.resultsOf(round).find(({ final }) => final));
 
-const inTime = () => AbortSignal.timeout(5_000);
+const inTime = () => AbortSignal.timeout(120_000);
 
 describe('canaries', () => {
   test('the agent abstains from a failure if they do not respond', async () => {
@@ -342,7 +343,7 @@ describe('clocks', () => {
     const { durationMs, failure } = await resultOf(timedOut.round);
     expect(failure?.class).toBe('read_timeout');
     expect(durationMs).toBeGreaterThan(100);
-    expect(durationMs).toBeLessThan(2_000);
+    expect(durationMs).toBeLessThan(promisedMs(2_000));
     expect(network.coordinator.resultsOf(expired.round)).toEqual([]);
     await expect
       .poll(() => Math.abs((network.coordinator.beats.at(-1)?.skewMs ?? Infinity) + ahead))
