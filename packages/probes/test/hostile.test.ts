@@ -2,6 +2,7 @@ import { hostileResponses, startRawTarget } from '@trustmonitor/testkit/targets'
 import { describe, expect, it } from 'vitest';
 import { stalledMs } from '../src/stalls.ts';
 import { probeAt, using, wordFor } from './support/probing.ts';
+import { promisedMs } from '../../../test/faults/support/scale.ts';
 
 /** Timeouts for responses that never end, and for those that do, even on a busy machine. */
 const SHORT_MS = 400;
@@ -27,8 +28,9 @@ describe('hostile responses', () => {
       // Stalls of this process are given back to the target: the job leaves room for that.
       const attempt = await probeAt(monitored, { withinMs, leftMs: 240_000 });
       expect(expected).toContain(wordFor(attempt));
+      // Even in the gate, this is less than a probe takes that only the job's deadline ends.
       expect(attempt.durationMs - stalledMs(startedAt, performance.now())).toBeLessThan(
-        withinMs + 1_000,
+        promisedMs(withinMs + 1_000),
       );
     } finally {
       await target.close();

@@ -65,10 +65,10 @@ describe('retries', () => {
     expect(attempts.map(wordFor)).toEqual(['server_error', 'up']);
     expect(times[1]! - times[0]!).toBeGreaterThanOrEqual(990);
 
-    target.handler = (_request, response) => response.writeHead(503, { 'retry-after': '60' }).end();
-    const startedAt = performance.now();
-    expect(await runCheck(asked, contextOf({ secrets, withinMs: 20_000 }))).toHaveLength(1);
-    expect(performance.now() - startedAt).toBeLessThan(19_000);
+    // A wait for the target's hour, or for the job's two, would outlast the test.
+    target.handler = (_request, response) =>
+      response.writeHead(503, { 'retry-after': '3600' }).end();
+    expect(await runCheck(asked, contextOf({ secrets, leftMs: 7_200_000 }))).toHaveLength(1);
   });
 
   it('waits for the full backoff after an error response', async () => {

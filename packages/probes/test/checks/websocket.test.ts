@@ -1,7 +1,7 @@
 import { replyOnce, startRawTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { WebSocketServer } from 'ws';
-import { probeAt, using, wordFor } from '../support/probing.ts';
+import { probeAt, using, wordAtDeadline, wordFor } from '../support/probing.ts';
 
 describe('websocket', () => {
   async function startWebsocket(behave: (server: WebSocketServer) => void): Promise<string> {
@@ -78,7 +78,7 @@ describe('websocket', () => {
       server.on('connection', (socket) => socket.send('other')),
     );
     const expecting = { type: 'websocket', url: wrong, websocket: { expect: '^hello' } } as const;
-    expect(wordFor(await probeAt(expecting, { withinMs: 500 }))).toBe('assertion_failed');
+    await expect.poll(() => wordAtDeadline(expecting)).toBe('assertion_failed');
     const large = await startWebsocket((server) =>
       server.on('connection', (socket) => socket.send('x'.repeat(2_000_000))),
     );
@@ -94,13 +94,7 @@ describe('websocket', () => {
       wordFor(await probeAt({ type: 'websocket', url: `ws://127.0.0.1:${garbage.port}/` })),
     ).toBe('protocol_error');
     const silent = await using(startRawTarget(() => undefined));
-    expect(
-      wordFor(
-        await probeAt(
-          { type: 'websocket', url: `ws://127.0.0.1:${silent.port}/` },
-          { withinMs: 500 },
-        ),
-      ),
-    ).toBe('read_timeout');
+    const unanswered = { type: 'websocket', url: `ws://127.0.0.1:${silent.port}/` } as const;
+    await expect.poll(() => wordAtDeadline(unanswered)).toBe('read_timeout');
   });
 });

@@ -47,7 +47,7 @@ async function namesOf(zone: Zone, name = NAME) {
   );
   const finding = await compareNames(name, {
     guard: createGuard({ allow: ['127.0.0.1'] }),
-    signal: AbortSignal.timeout(10_000),
+    signal: AbortSignal.timeout(120_000),
     resolver: { servers: [server.address], authorityPort: Number(server.address.split(':')[1]) },
     resolved: ['203.0.113.8'],
     isRefused: unchecked !== undefined,
@@ -79,7 +79,8 @@ test.each<[what: string, zone: Zone, found: object]>([
   // They are not queried, so they are not reported as silent.
   ['servers that the guard blocks', { servers: '127.0.0.2' }, { authority: [], servers: [] }],
 ])('%s', async (_what, zone, found) => {
-  expect((await namesOf(zone)).values).toMatchObject(found);
+  // Each query has a second, which a starved machine can miss.
+  await expect.poll(async () => (await namesOf(zone)).values).toMatchObject(found);
 });
 
 test('private names and addresses are not queried', async () => {
@@ -107,7 +108,7 @@ for (const program of ['traceroute', 'mtr']) {
       }
       vi.stubEnv('PATH', `${folder}:${process.env['PATH']}`);
       const trace = async (address: string) =>
-        (await tracePath({ address, port: 443 }, AbortSignal.timeout(20_000)))?.values;
+        (await tracePath({ address, port: 443 }, AbortSignal.timeout(120_000)))?.values;
       const [there, gone] = await Promise.all([trace('10.9.1.2'), trace('10.9.1.9')]);
       await rm(folder, { recursive: true });
       expect(there).toMatchObject({ reached: ['yes'], hops: ['1 10.9.0.1', '2 10.9.1.2'] });

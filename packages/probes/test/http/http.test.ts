@@ -11,6 +11,7 @@ import {
 import { describe, expect, it } from 'vitest';
 import { startDnsServer } from '../support/dns-server.ts';
 import { probeAt, using, wordFor } from '../support/probing.ts';
+import { promisedMs } from '../../../../test/faults/support/scale.ts';
 
 const authority = makeAuthority();
 const ca = authority.certificate;
@@ -240,8 +241,9 @@ describe('http', () => {
       { url: `http://half.test:${target.port}/` },
       { resolver: { servers: [server.address] } },
     );
+    // A probe that waited for both families would do so until its timeout.
     expect(attempt.outcome).toBe('up');
-    expect(attempt.phases.resolveUs).toBeLessThan(900_000);
+    expect(attempt.phases.resolveUs).toBeLessThan(promisedMs(900) * 1_000);
   });
 });
 

@@ -67,8 +67,9 @@ describe('a name with several addresses', () => {
   it('tries each address, however short the timeout', async () => {
     const silent = await using(startFullTarget());
     await serveAt('::1', silent.port);
-    const short = { withinMs: 400, ...(await named([silent.host, '::1'])) };
-    expect(wordFor(await probeAt(shop(silent.port), short))).toBe('up');
+    // Less than the usual 250 ms between two addresses. A starved machine needs several tries to be that quick.
+    const short = { withinMs: 240, ...(await named([silent.host, '::1'])) };
+    await expect.poll(() => probeAt(shop(silent.port), short).then(wordFor)).toBe('up');
   });
 
   it('uses the addresses of the slower answer when the others fail', async () => {

@@ -72,3 +72,11 @@ export async function using<T extends { close(): Promise<void> }>(
 export function wordFor(attempt: Attempt): string {
   return attempt.failure?.class ?? attempt.outcome;
 }
+
+/**
+ * The same for a probe that may have to wait out its timeout, which is therefore short. Poll it: on a starved machine,
+ * the timeout can end before the target has had its turn.
+ */
+export async function wordAtDeadline(monitored: Monitored): Promise<string> {
+  return wordFor(await probeAt(monitored, { withinMs: 500 }));
+}

@@ -133,7 +133,7 @@ function sorted(answers: readonly string[]): string[] {
 }
 
 async function askCares(server: string, name: string, type: Type): Promise<object> {
-  const resolver = new Resolver({ timeout: 1_000, tries: 2 });
+  const resolver = new Resolver({ timeout: 60_000, maxTimeout: 60_000, tries: 2 });
   resolver.setServers([server]);
   try {
     const records = (await resolver.resolve(name, type)) as readonly unknown[];
