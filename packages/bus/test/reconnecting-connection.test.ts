@@ -6,6 +6,9 @@ import { connectBus, type Bus, type BusStatus, type Delivery } from '@trustmonit
 import { testBroker } from './broker.ts';
 import { agentClient, coordinatorClient, type TestClient } from './clients.ts';
 
+/** Longer than a test may take, so a request that waits for this timeout fails its test. */
+const ENDLESS_MS = 3_600_000;
+
 const agent = agentClient('eu-1', 'eu');
 const coordinator = coordinatorClient('coordinator-1');
 const stranger = agentClient('stranger', 'eu');
@@ -88,11 +91,8 @@ describe('a lost broker', () => {
     await broker.kill();
     await expect.poll(() => coordinatorBus.connected || agentBus.connected).toBe(false);
     expect(coordinatorBus.publish('tm.v1.job.eu', bytes('stale'))).toBe(false);
-    const startedAt = performance.now();
-    const request = agentBus.request('tm.v1.beat.eu.eu-1', bytes('{}'), 60_000);
+    const request = agentBus.request('tm.v1.beat.eu.eu-1', bytes('{}'), ENDLESS_MS);
     await expect(request).rejects.toMatchObject({ code: 'nats.unavailable' });
-    // Fails without waiting for the timeout.
-    expect(performance.now() - startedAt).toBeLessThan(50_000);
 
     await broker.restart();
     await expect.poll(() => agentBus.connected && coordinatorBus.connected).toBe(true);
@@ -225,7 +225,9 @@ describe('requests', () => {
     const coordinatorBus = await connectAs(coordinator);
     coordinatorBus.subscribe('tm.v1.beat.*.*', (delivery) => delivery.respond(bytes('pong')));
     await coordinatorBus.flush();
-    expect(text(await agentBus.request('tm.v1.beat.eu.eu-1', bytes('ping'), 5_000))).toBe('pong');
+    expect(text(await agentBus.request('tm.v1.beat.eu.eu-1', bytes('ping'), ENDLESS_MS))).toBe(
+      'pong',
+    );
   });
 
   test('time out if the subscriber does not reply', async () => {
@@ -240,10 +242,8 @@ describe('requests', () => {
 
   test('fail at once without a subscriber', async () => {
     const agentBus = await connectAs(agent);
-    const startedAt = performance.now();
     await expect(
-      agentBus.request('tm.v1.beat.eu.eu-1', bytes('ping'), 60_000),
+      agentBus.request('tm.v1.beat.eu.eu-1', bytes('ping'), ENDLESS_MS),
     ).rejects.toMatchObject({ code: 'nats.unavailable' });
-    expect(performance.now() - startedAt).toBeLessThan(50_000);
   });
 });

@@ -24,7 +24,6 @@ const names = await startNames();
 const speakers = await startSpeakers();
 afterAll(() => Promise.all([names.close(), speakers.close()]));
 
-const LIMIT = { timeout: 60_000 };
 let compared = 0;
 
 /** `1` for up, as the tables have it. */
@@ -66,7 +65,7 @@ const gatus = (endpoints: readonly object[]): Imported => {
 /** From the fifth response on, the body is no object: verdicts differ, and a note says so. */
 const sameFor = (condition: string): number => (/\[BODY\](?:\.|\[)/.test(condition) ? 4 : 6);
 
-test('Gatus', LIMIT, async () => {
+test('Gatus', async () => {
   const target = await startTarget(GATUS_ANSWERS);
   const http = await judged(GATUS_VERDICTS, ([condition]) =>
     gatus(
@@ -104,7 +103,7 @@ const kuma = (monitors: readonly object[]): Imported => {
   return importKuma({ ...nothing, timezone: null, monitors: rows }, 0);
 };
 
-test('Uptime Kuma', LIMIT, async () => {
+test('Uptime Kuma', async () => {
   const target = await startTarget(KUMA_ANSWERS);
   const http = await judged(KUMA_VERDICTS, ([type, settings]) =>
     kuma(KUMA_ANSWERS.map((_, i) => ({ type, url: target.urlOf(i), ...settings }))),
@@ -129,7 +128,7 @@ test('Uptime Kuma', LIMIT, async () => {
   expect(sockets).toEqual(ports);
 });
 
-test('blackbox_exporter', LIMIT, async () => {
+test('blackbox_exporter', async () => {
   const blackbox = (prober: string, settings: object, targets: readonly string[]): Imported => {
     const modules = { m: { prober, timeout: '1s', [prober]: settings } };
     const job = { job_name: 'x', metrics_path: '/probe', params: { module: ['m'] } };

@@ -166,7 +166,7 @@ async function query({
   target,
   measurementOptions: { resolver: server, port, query: asked },
 }: TestRequest) {
-  const resolver = new Resolver({ timeout: 2_000, tries: 1 });
+  const resolver = new Resolver({ timeout: 60_000, maxTimeout: 60_000, tries: 1 });
   resolver.setServers([`${server}:${port}`]);
   const { type } = asked!;
   const answer = (

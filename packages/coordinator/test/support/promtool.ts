@@ -6,7 +6,6 @@ export function promtoolCheck(exposition: string): string | null {
   const { error, status, stdout, stderr } = spawnSync('promtool', ['check', 'metrics'], {
     input: exposition,
     encoding: 'utf8',
-    timeout: 30_000,
   });
   if (error !== undefined && 'code' in error && error.code === 'ENOENT') return null;
   if (error !== undefined) throw error;

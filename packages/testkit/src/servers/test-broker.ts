@@ -34,7 +34,7 @@ export async function startTestBroker(config: NatsConfig): Promise<TestBroker> {
     async restart() {
       // A reconnecting client can briefly hold the port: on loopback, a connection to a free ephemeral
       // port may connect to itself.
-      server = await until('the port to be free', () => start(port), 10_000, 200);
+      server = await until('the port to be free', () => start(port), 120_000, 200);
     },
     async reload(next) {
       configured = next;

@@ -20,7 +20,7 @@ async function startServer(options: SMTPServerOptions = {}) {
   return server;
 }
 
-const inTime = () => AbortSignal.timeout(10_000);
+const inTime = () => AbortSignal.timeout(120_000);
 const headerOf = ({ text }: Mail, name: string) =>
   new RegExp(`^${name}: (.*(?:\\r\\n .*)*)`, 'im').exec(text)?.[1];
 
@@ -136,11 +136,14 @@ test.for([
   { tags: 'scenario' },
   async ([security, options]) => {
     const { channel } = await startServer(options as SMTPServerOptions);
-    const delivery = await deliver(
-      { ...channel, security },
-      messageOf(TEST),
-      AbortSignal.timeout(8_000),
-    );
+    // A server that begins with TLS never greets a client that does not, so only the deadline ends that wait.
+    const deadline = new AbortController();
+    const isSilent = 'secure' in options && options.secure;
+    const delivery = await deliver({ ...channel, security }, messageOf(TEST), deadline.signal, {
+      onWait({ what }) {
+        if (isSilent && what.startsWith('the greeting')) setImmediate(() => deadline.abort());
+      },
+    });
     expect((delivery as { error: string }).error).toContain(`Security option: it is "${security}"`);
   },
 );

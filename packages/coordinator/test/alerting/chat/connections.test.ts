@@ -41,7 +41,7 @@ test('a lost connection is a notice until it is back, and ends with its channel'
   await callOk(api, 'PUT', '/v1/routing', { notify: ['a'], groupInterval: '0s' });
   for (const chat of chats) chat.block(true);
   await expect
-    .poll(() => network.fastForward(5_000).then(listNotices), { interval: 10, timeout: 60_000 })
+    .poll(() => network.fastForward(5_000).then(listNotices), { interval: 10 })
     .toEqual([
       expect.stringMatching(/^The buttons of the channel a do not work: .*invalid_auth/),
       expect.stringMatching(/^The buttons of the channel b do not work: .*webhook is active/),

@@ -1,6 +1,6 @@
 /** Pages that have waited, for a failing service or for an absent coordinator. */
 import { until } from '@trustmonitor/testkit/until';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { selectFailingChannels } from '../../../src/alerting/channels/deliveries-table.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
 import { findPost, linkUser } from '../../support/chats.ts';
@@ -123,9 +123,10 @@ test.each([
   const monitor = `lasts-${number}`;
   await fail(monitor);
   await beAway(() => network.behave(monitor, () => vote));
-  const startMs = Date.now();
-  await soon('the page', () => texts(number).length);
-  expect(Date.now() - startMs).toBeLessThan(20_000);
+  // The clock moves by a second after each look. The time that a slow machine adds is not counted.
+  const look = vi.fn(() => texts(number).length);
+  await soon('the page', look);
+  expect(look.mock.calls.length).toBeLessThanOrEqual(20);
 });
 
 test('after a start, a click and a reply from the gap stop the next step', async () => {

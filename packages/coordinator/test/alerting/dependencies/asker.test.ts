@@ -32,16 +32,12 @@ await callOk(api, 'PUT', '/v1/channels/ops', {
 });
 await network.start({}, OPTIONS);
 await beat();
-const halves = await until(
-  'both to have half of the shards',
-  async () => {
-    const rows = await sql.rows<{ ids: number[] }>(
-      'select array_agg(id) as ids from shard where owner is not null group by owner having count(*) = 8 order by min(id)',
-    );
-    return rows.length === 2 && rows;
-  },
-  60_000,
-);
+const halves = await until('both to have half of the shards', async () => {
+  const rows = await sql.rows<{ ids: number[] }>(
+    'select array_agg(id) as ids from shard where owner is not null group by owner having count(*) = 8 order by min(id)',
+  );
+  return rows.length === 2 && rows;
+});
 beforeEach(() => network.showLogsOnFailure());
 afterEach(async () => {
   proxy.restore();
