@@ -16,6 +16,7 @@ import { afterAll, expect, test } from 'vitest';
 import { leakSearch } from '../support/leak-search.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
+import { promisedMs } from '../faults/support/scale.ts';
 
 const REGIONS = ['eu-west', 'us-east'];
 
@@ -185,10 +186,19 @@ function tm(...args: readonly string[]): Promise<void> {
     TM_TOKEN_FILE: network.adminTokenFile,
     TM_DATA_DIR: '/nonexistent',
   };
-  return new Promise((done) => {
-    execFile(process.execPath, [CLI, ...args], { env, timeout: 20_000 }, (_error, out, err) => {
-      say(`trustmonitor ${args.join(' ')}`, out + err);
-      done();
+  const command = `trustmonitor ${args.join(' ')}`;
+  const options = { env, timeout: promisedMs(20_000), maxBuffer: Infinity };
+  return new Promise((done, fail) => {
+    execFile(process.execPath, [CLI, ...args], options, (error, out, err) => {
+      say(command, out + err);
+      // Any exit code will do, but a command that was cut short or said nothing proves nothing about leaks.
+      const isCutShort =
+        error !== null && (error.killed === true || typeof error.code !== 'number');
+      if (isCutShort || out + err === '')
+        fail(
+          new Error(`${command} did not print its whole answer: ${out}${err}`, { cause: error }),
+        );
+      else done();
     });
   });
 }
