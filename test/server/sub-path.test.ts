@@ -11,6 +11,7 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { lacksProxies, startCaddy, startNginx } from '../support/proxies.ts';
 import { startTarget } from '../support/target.ts';
+import { promisedMs } from '../faults/support/scale.ts';
 
 const chromium = findChromium();
 const isMissing = chromium === null || lacksProxies('nginx', 'caddy');
@@ -72,11 +73,16 @@ describe.skipIf(because('it needs chromium, nginx and caddy', isMissing))('/upti
     const links = await page.evaluate<string[]>('[...document.links].map(({ href }) => href)');
     expect(links.filter((href) => !href.startsWith(`${base}/`))).toEqual([]);
 
-    // Only the event stream can bring this.
+    // Without the overview's polls, only the event stream can bring this.
+    await page.addInitScript(`if (location.href === '${base}/') window.setInterval = () => 0`);
     await page.goto(`${base}/`);
+    await page.locator('[class="live live"]').first().waitFor({ state: 'attached' });
     await page.getByRole('link', { name }).first().waitFor();
     await api.call('POST', '/v1/monitors', { name: `${name} later`, url: target.url });
-    await page.getByText(`${name} later`).first().waitFor({ timeout: 10_000 });
+    await page
+      .getByText(`${name} later`)
+      .first()
+      .waitFor({ timeout: promisedMs(10_000) });
     expect(await page.getByText('Disconnected').count()).toBe(0);
 
     const locked = {
