@@ -1,9 +1,9 @@
-/** The event stream: failures leak no slots, and resuming loses nothing. */
+/** The event stream: failures leak no slots, resuming loses nothing, and proxies never see it idle. */
 import Fastify from 'fastify';
 import { pino } from 'pino';
 import type { TSchema } from 'typebox';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { ApiContext } from '../../../src/api/http/context.ts';
 import { readLimits } from '../../../src/api/http/rate-and-size-limits.ts';
 import { EventFeed } from '../../../src/publishing/events/feed.ts';
@@ -26,6 +26,34 @@ async function listen(): Promise<number> {
   return response.status;
 }
 
+const insert = (rows: number, type: string) =>
+  database.query('insert into event (events) select $1 from generate_series(1, $2)', [
+    JSON.stringify([{ type, padding: 'x'.repeat(4_000) }]),
+    rows,
+  ]);
+
+// It comes first, so that no other stream has a timer.
+test('a quiet stream sends a comment in each half minute, until it is closed', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const reader = (await fetch(url)).body!.pipeThrough(new TextDecoderStream()).getReader();
+  await until('the keepalive to be scheduled', () => vi.getTimerCount());
+  for (const marker of ['first', 'second']) {
+    // By default, nginx ends a response that is silent for a minute.
+    vi.advanceTimersByTime(30_000);
+    await insert(1, marker);
+    let text = '';
+    while (!text.includes(`event: ${marker}\n`)) {
+      const { done, value = '' } = await reader.read();
+      expect(done).toBe(false);
+      text += value;
+    }
+    expect(text).toMatch(/^: still here\n\n/m);
+  }
+  await reader.cancel();
+  await until('the keepalive to end', () => vi.getTimerCount() === 0);
+});
+
 test('failed requests do not use up stream slots', async () => {
   await database.query('alter table event rename to event_away');
   const statuses = new Set<number>();
@@ -37,12 +65,6 @@ test('failed requests do not use up stream slots', async () => {
   await database.query('alter table event_away rename to event');
   expect(await listen()).toBe(200);
 });
-
-const insert = (rows: number, type: string) =>
-  database.query('insert into event (events) select $1 from generate_series(1, $2)', [
-    JSON.stringify([{ type, padding: 'x'.repeat(4_000) }]),
-    rows,
-  ]);
 
 test('a stream lost before its first event replays megabytes while more is written', async () => {
   await insert(1, 'before');
