@@ -161,10 +161,6 @@ test.each(
   },
 );
 
-test(
-  'a flaky monitor that is aimed at the canary still stops wrong content',
-  { tags: 'long' },
-  async () => {
-    expect(await countStopped('10s', 0.5, 0.01)).toBeGreaterThanOrEqual(95);
-  },
-);
+test('a flaky monitor that is aimed at the canary still stops wrong content', async () => {
+  expect(await countStopped('10s', 0.5, 0.01)).toBeGreaterThanOrEqual(95);
+});

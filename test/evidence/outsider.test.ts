@@ -205,34 +205,32 @@ test('an SLA is set from the command line, and needs an email channel to be sent
   expect([status, body.detail]).toEqual([422, 'there is no email channel none']);
 });
 
-test(
-  'litewitness cosigns the log, and a report verifies with its cosignature',
-  { tags: 'long' },
-  async ({ skip }) => {
-    skip(!hasLitewitness() || authority === null, 'needs litewitness, witnessctl and ssh-agent');
-    const [logVkey = ''] = /^trustmonitor\S+\+\S+$/m.exec(await asAdmin('keys witness list')) ?? [];
-    const { url, vkey } = await startLitewitness(cwd, logVkey);
-    expect(await asAdmin(`keys witness add ${vkey} --address ${url} --root-key root.pem`)).toMatch(
-      /^0/,
-    );
-    target.fail([]);
-    await marked(2);
-    const [from, to] = [Date.now() - 3_600_000, Date.now()].map((ms) => new Date(ms).toISOString());
-    const report = await served<object>(
-      `/v1/monitors/shop/report?from=${from}&to=${to}`,
-      (file) => 'timestamps' in file,
-    );
-    await writeFile(join(cwd, 'report.json'), JSON.stringify(report));
-    const verified = await tm(
-      'verify report.json --root root.json --require-rule --authority',
-      authority!.path('root.pem'),
-    );
-    expect(verified).toMatch(
-      /^0\n.*witness.policy +2 witness cosignatures: eu-1, witness.example\/lite/s,
-    );
-    expect(await asAdmin('log audit --root root.json')).toMatch(/^0\n.*rules logged: 1; /s);
-  },
-);
+test('litewitness cosigns the log, and a report verifies with its cosignature', async ({
+  skip,
+}) => {
+  skip(!hasLitewitness() || authority === null, 'needs litewitness, witnessctl and ssh-agent');
+  const [logVkey = ''] = /^trustmonitor\S+\+\S+$/m.exec(await asAdmin('keys witness list')) ?? [];
+  const { url, vkey } = await startLitewitness(cwd, logVkey);
+  expect(await asAdmin(`keys witness add ${vkey} --address ${url} --root-key root.pem`)).toMatch(
+    /^0/,
+  );
+  target.fail([]);
+  await marked(2);
+  const [from, to] = [Date.now() - 3_600_000, Date.now()].map((ms) => new Date(ms).toISOString());
+  const report = await served<object>(
+    `/v1/monitors/shop/report?from=${from}&to=${to}`,
+    (file) => 'timestamps' in file,
+  );
+  await writeFile(join(cwd, 'report.json'), JSON.stringify(report));
+  const verified = await tm(
+    'verify report.json --root root.json --require-rule --authority',
+    authority!.path('root.pem'),
+  );
+  expect(verified).toMatch(
+    /^0\n.*witness.policy +2 witness cosignatures: eu-1, witness.example\/lite/s,
+  );
+  expect(await asAdmin('log audit --root root.json')).toMatch(/^0\n.*rules logged: 1; /s);
+});
 
 test('a report shows the outage whatever the database says, under its logged rule', async () => {
   const from = new Date().toISOString();

@@ -232,7 +232,7 @@ test(`they agree on ${REPORTS} seeded mutations of reports`, { timeout: 10_800_0
   expect(wanted.filter((code) => !reached.has(code))).toEqual([]);
 });
 
-test(`they agree on ${CASES} seeded mutations`, { tags: 'long', timeout: 10_800_000 }, async () => {
+test(`they agree on ${CASES} seeded mutations`, { timeout: 10_800_000 }, async () => {
   const { differences, reached } = await compare('bundle', CASES);
   expect(differences).toBe('');
   // The mutations get past the signatures: each check refuses some.
@@ -240,5 +240,6 @@ test(`they agree on ${CASES} seeded mutations`, { tags: 'long', timeout: 10_800_
   const all = ['ok', ...Object.keys({ ...CHECKS, ...FURTHER_CHECKS })].filter(
     (code) => !['keyring.strict', 'time.future', 'time.bounds'].includes(code),
   );
-  expect(all.filter((code) => !reached.has(code))).toEqual([]);
+  const wanted = isLongRun ? all : ['ok', 'votes.signature', 'quorum.verdict'];
+  expect(wanted.filter((code) => !reached.has(code))).toEqual([]);
 });

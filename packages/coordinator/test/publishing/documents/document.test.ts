@@ -1,4 +1,4 @@
-/** Checks PDFs with Poppler, and with veraPDF in `npm run soak`. */
+/** Checks PDFs with Poppler, and with veraPDF where it is installed. */
 import {
   decodeUtf8,
   parseUptimeStatement,
@@ -222,7 +222,7 @@ test('a report from before its monitor existed says so', async () => {
   expect(text).toContain('Checked: never: the monitor was created later');
 });
 
-test('all conform to PDF/A-3b', { tags: ['scenario', 'long'] }, ({ skip }) => {
+test('all conform to PDF/A-3b', { tags: 'scenario' }, ({ skip }) => {
   skip(lacks('verapdf'), 'needs verapdf');
   const files = Object.keys(DOCUMENTS).map((name) => `${name}.pdf`);
   const { stdout } = spawnSync('verapdf', ['--flavour', '3b', '--format', 'text', '-v', ...files], {
