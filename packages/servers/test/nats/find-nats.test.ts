@@ -1,7 +1,17 @@
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { chmod, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import {
+  chmod,
+  mkdir,
+  mkdtemp,
+  readdir,
+  readFile,
+  rename,
+  rm,
+  symlink,
+  writeFile,
+} from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -10,8 +20,10 @@ import { promisify } from 'node:util';
 import { because } from '@trustmonitor/testkit';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { findExposedNatsServer, findNatsServer, PINNED_NATS_SERVER } from '../../src/index.ts';
+import { isLongRun } from '../../../../test/support/long-run.ts';
 import { cached } from '../../src/nats/cache.ts';
 import { firstOf } from '../../src/nats/find.ts';
+import { fromDebian } from '../../src/nats/from-debian.ts';
 import { fromHomebrew } from '../../src/nats/from-homebrew.ts';
 import { fromPath } from '../../src/nats/from-machine.ts';
 import { fetchRelease } from '../../src/nats/from-release.ts';
@@ -94,9 +106,9 @@ async function canDownloadPackage(): Promise<boolean> {
   return download.ok;
 }
 
-const haveMirror = await canDownloadPackage();
+const lacksMirror = isLongRun && !(await canDownloadPackage());
 
-describe.skipIf(because('needs apt and a mirror', !haveMirror))(
+describe.skipIf(because('needs apt and a mirror', lacksMirror))(
   'the Debian package (needs apt and a mirror in reach)',
   { tags: 'scenario' },
   () => {
@@ -131,6 +143,72 @@ describe.skipIf(because('needs apt and a mirror', !haveMirror))(
     );
   },
 );
+
+describe('the Debian package, from a stand-in for apt', () => {
+  /**
+   * `apt-get` knows the package only from its lists, which are in `systemLists` unless an option moves them. No download
+   * ends before `together` have begun. The package is a tarball, so that no real `dpkg` is needed.
+   */
+  async function standInForApt({ hasLists = true, together = 1 }) {
+    const [folder, systemLists, downloads] = [
+      await scratchFolder(),
+      await scratchFolder(),
+      await scratchFolder(),
+    ];
+    await mkdir(join(folder, 'usr'));
+    await rename(await pathWith('2.10.27'), join(folder, 'usr/sbin'));
+    if (hasLists) await writeFile(join(systemLists, 'Packages'), '');
+    const aptGet = `#!/bin/sh
+set -eC
+lists='${systemLists}'
+for word; do case "$word" in Dir::State::lists=*) lists="\${word#*=}" ;; esac; done
+case " $* " in *' update '*) touch "$lists/Packages"; exit ;; esac
+[ -e "$lists/Packages" ] || { echo 'E: Unable to locate package nats-server' >&2; exit 100; }
+case " $* " in
+  *' download --print-uris nats-server '*) echo "'file:/nats-server.deb' nats-server.deb 4200000 SHA256:0" ;;
+  *' download nats-server '*)
+    touch '${downloads}'/$$
+    while set -- '${downloads}'/* && [ -e "$1" ] && [ $# -lt ${together} ]; do sleep 0.05; done
+    tar -cf - -C '${folder}' usr > nats-server.deb ;;
+  *) exit 100 ;;
+esac
+`;
+    const dpkg = '#!/bin/sh\n[ "$1" = -x ] && mkdir -p "$3" && tar -xf "$2" -C "$3"\n';
+    await writeFile(join(folder, 'apt-get'), aptGet, { mode: 0o755 });
+    await writeFile(join(folder, 'dpkg'), dpkg, { mode: 0o755 });
+    const cacheDir = await scratchFolder();
+    return {
+      env: { PATH: `${folder}${delimiter}${process.env['PATH']}` },
+      cacheDir,
+      systemLists,
+      downloads,
+      fetched: { found: true, path: join(cacheDir, 'nats-server-debian'), version: '2.10.27' },
+    };
+  }
+
+  test('may be fetched twice at once, and is then in the cache', async () => {
+    const { env, cacheDir, downloads, fetched } = await standInForApt({ together: 2 });
+    const { lines, log } = lineLog();
+    const get = () => fromDebian.get({ env, cacheDir, log });
+    expect(await Promise.all([get(), get()])).toEqual([fetched, fetched]);
+    expect(await readdir(cacheDir)).toEqual(['nats-server-debian']);
+    expect(await get()).toEqual(fetched);
+    expect(await readdir(downloads)).toHaveLength(2);
+    expect(lines).not.toContainEqual(expect.stringContaining('apt-get update'));
+  });
+
+  test('is fetched without package lists, and leaves those of the system alone', async () => {
+    const { env, cacheDir, systemLists, fetched } = await standInForApt({ hasLists: false });
+    const { lines, log } = lineLog();
+    expect(await fromDebian.get({ env, cacheDir, log })).toEqual(fetched);
+    expect(lines).toEqual([
+      expect.stringContaining('apt-get update'),
+      expect.stringContaining('(4.2 MB)'),
+    ]);
+    expect(await readdir(systemLists)).toEqual([]);
+    expect(await readdir(cacheDir)).toEqual(['nats-server-debian']);
+  });
+});
 
 /** The environment with a PATH that has everything it had, except a nats-server. */
 async function withoutNatsServer(): Promise<NodeJS.ProcessEnv> {
