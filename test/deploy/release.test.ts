@@ -1,9 +1,9 @@
 /** What a tag would publish. Nothing is sent anywhere. */
 // @module-tag scenario
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { findHelm } from './support/helm.ts';
@@ -18,6 +18,13 @@ const env = {
   GITHUB_REF: 'refs/tags/v0.0.0',
   IMAGE_REGISTRY: 'registry.example',
 };
+
+interface Manifest {
+  readonly name: string;
+  readonly bin: Readonly<Record<string, string>>;
+  readonly repository: { readonly url: string };
+  readonly dependencies?: object;
+}
 
 async function run(program: string, ...args: string[]): Promise<string> {
   return (await promisify(execFile)(program, args, { cwd: ROOT, env })).stdout;
@@ -63,6 +70,36 @@ test('the chart runs an image that the release pushes', async ({ skip }) => {
   const dockerfile = await readFile(join(ROOT, 'deploy/Dockerfile'), 'utf8');
   const targets = builds.match(/(?<=--target=)\w+/g) ?? [];
   expect(targets.filter((target) => dockerfile.includes(` AS ${target}\n`))).toHaveLength(3);
+});
+
+test('the npm packages have the repository’s name, and run when unpacked', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'tm-release-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const files = (await release('npm')).match(/(?<=npm publish )\S+/g) ?? [];
+  const answers: Record<string, string> = {};
+  for (const [i, file] of files.entries()) {
+    const unpacked = join(folder, String(i));
+    await mkdir(unpacked);
+    await run('tar', '-xzf', file, '-C', unpacked, '--strip-components=1');
+    const manifest = JSON.parse(await readFile(join(unpacked, 'package.json'), 'utf8')) as Manifest;
+    expect(manifest).not.toHaveProperty('private');
+    // npm refuses a provenance that names another repository.
+    expect(manifest.repository.url).toMatch(/\/Acme\/Monitor\.git$/);
+    // In the place of an installation, which would need the registry.
+    for (const name of Object.keys(manifest.dependencies ?? {})) {
+      const link = join(unpacked, 'node_modules', name);
+      await mkdir(dirname(link), { recursive: true });
+      await symlink(join(ROOT, 'node_modules', name), link);
+    }
+    const isVerifier = manifest.name.endsWith('-verify');
+    const command = manifest.bin[isVerifier ? 'trustmonitor-verify' : 'trustmonitor']!;
+    const flag = isVerifier ? '--help' : '--version';
+    answers[manifest.name] = await run(process.execPath, join(unpacked, command), flag);
+  }
+  expect(answers).toEqual({
+    '@acme/monitor': expect.stringContaining(version),
+    '@acme/monitor-verify': expect.stringContaining('--root'),
+  });
 });
 
 test(
