@@ -112,9 +112,12 @@ describe('a body without assertions', () => {
       socket.once('data', () =>
         socket.write(`${OK}content-type: text/event-stream\r\n\r\ndata: 1\n\n`),
       );
-    const attempt = await probeBytes(events, {}, { withinMs: 30_000 });
-    expect(attempt.outcome).toBe('up');
-    expect(attempt.durationMs).toBeLessThan(15_000);
+    // A probe that waited for the end of this body would time out, or warn that it is unfinished.
+    expect(await probeBytes(events)).toMatchObject({
+      outcome: 'up',
+      response: { bodyBytes: null },
+      warnings: [],
+    });
   });
 
   it.each([

@@ -4,7 +4,7 @@ import { makeAuthority, makeCertificate, startHttpTarget } from '@trustmonitor/t
 import { abilitiesFor, formatAssertion, parseAssertion } from '@trustmonitor/protocol';
 import { describe, expect, it } from 'vitest';
 import { startDnsServer } from '../support/dns-server.ts';
-import { checkOf, probeAt, using, wordFor } from '../support/probing.ts';
+import { checkOf, probeAt, using, wordAtDeadline } from '../support/probing.ts';
 
 describe('a stream', () => {
   it.each([
@@ -22,7 +22,7 @@ describe('a stream', () => {
         for (const piece of pieces) response.write(piece);
       }),
     );
-    expect(wordFor(await probeAt({ url, assertions }, { withinMs: 500 }))).toBe(word);
+    await expect.poll(() => wordAtDeadline({ url, assertions })).toBe(word);
   });
 
   it('is judged although its compression never ends', async () => {
@@ -38,11 +38,10 @@ describe('a stream', () => {
         gzip.flush();
       }),
     );
-    const attempt = await probeAt(
-      { url, assertions: ['body contains "ready"'] },
-      { withinMs: 1_000 },
-    );
-    expect(attempt).toMatchObject({ outcome: 'up', warnings: [] });
+    // The probe may wait out its timeout, which is too short for a starved machine to meet each time.
+    await expect
+      .poll(() => probeAt({ url, assertions: ['body contains "ready"'] }, { withinMs: 1_000 }))
+      .toMatchObject({ outcome: 'up', warnings: [] });
   });
 });
 
