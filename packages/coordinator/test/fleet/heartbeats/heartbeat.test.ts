@@ -278,11 +278,8 @@ describe('a restart', () => {
     await network.stop();
     await sql.rows(`update listening set heard_until = heard_until - $1 * interval '1 ms'`, [ms]);
   };
-  const moveDue = (id: string, byMs: number) =>
-    sql.rows(`update heartbeat set due_at = now() + $2 * interval '1 ms' where monitor = $1`, [
-      id,
-      byMs,
-    ]);
+  const MOVE_DUE = `update heartbeat set due_at = now() + $2 * interval '1 ms' where monitor = $1`;
+  const moveDue = (id: string, byMs: number) => sql.rows(MOVE_DUE, [id, byMs]);
 
   test('keeps a failure and its incident', async () => {
     const path = pathOf(await write('kept', { ...DAILY, interval: '1s' }));
@@ -308,6 +305,7 @@ describe('a restart', () => {
     await stopFor(30_000);
     await moveDue('lucky', -10_000);
     const [due, lost] = [await dueAt('not-due'), await dueAt('lucky')];
+    const [heard] = await sql.rows<{ at: Date }>('select heard_until as at from listening');
     await network.start();
     // The round that is open while the coordinator starts may run out of time.
     expect(await nextVerdicts('lucky', 1)).not.toContain('down');
@@ -315,7 +313,7 @@ describe('a restart', () => {
     expect(await dueAt('lucky')).toBeGreaterThan(lost + 3_600_000);
     const gained = (await dueAt('not-due')) - due;
     expect(gained).toBeGreaterThanOrEqual(30_000);
-    expect(gained).toBeLessThan(60_000);
+    expect(gained).toBeLessThanOrEqual(Date.now() - heard!.at.getTime());
     expect(await nextVerdicts('late-before', 1)).not.toContain('up');
     expect(new Set(await nextVerdicts('late-before', 2))).toEqual(new Set(['down']));
     expect((await network.api.incident(incident.id)).state).toBe('open');
