@@ -21,6 +21,9 @@ export const QUICK = [
   example([20, GAP_S + 70], { action: 'pause-late', resumes: true }),
 ];
 
+/** The one script whose PDFs and console the short run looks at. The start of one of its incidents is unsigned. */
+export const SHOWN = QUICK.find(({ action }) => action === 'pause-late')!;
+
 export const EXAMPLES: Record<Fault, Script[]> = {
   stopped: [
     ...QUICK,

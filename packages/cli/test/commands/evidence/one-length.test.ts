@@ -28,7 +28,7 @@ import { startReceiver } from '../../../../coordinator/test/support/receiver.ts'
 import { StandingAgent } from '../../../../coordinator/test/support/standing-agent.ts';
 import { findChromium, startChromium } from '../../../../../test/support/chromium.ts';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
-import { EXAMPLES, QUICK } from '../../support/gap-examples.ts';
+import { EXAMPLES, QUICK, SHOWN } from '../../support/gap-examples.ts';
 import { INTERVAL_MS, Play, REASON, type Fault } from '../../support/gap-play.ts';
 import { ACTION_S, CLOSING_S, drawScript, GAP_S, listOutages } from '../../support/gap-script.ts';
 import { readLengths, readPdf } from '../../support/printed-lengths.ts';
@@ -38,7 +38,7 @@ const DRAWN = 24;
 const SAME_MS = 1_500;
 
 const hasPoppler = spawnSync('pdftotext', ['-v']).error === undefined;
-const chromium = isLongRun ? findChromium() : null;
+const chromium = findChromium();
 const network = await testNetwork(THREE, { movesClock: true, hasLog: true });
 const receiver = await startReceiver();
 afterAll(() => receiver.close());
@@ -238,7 +238,7 @@ describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
       if (EXAMPLES[fault].includes(script))
         test.skipIf(because('needs poppler-utils', !hasPoppler))(
           'the PDFs print those times',
-          { tags: 'long' },
+          { tags: script === SHOWN ? 'scenario' : 'long' },
           async () => {
             const report = readPdf(
               await download(`/v1/monitors/${id}/report?${play.period}&format=pdf`),
@@ -355,9 +355,9 @@ describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
       });
     });
 
-    test.skipIf(because('Chromium is not installed', isLongRun && chromium === null))(
+    test.skipIf(because('Chromium is not installed', chromium === null))(
       'the console shows each length, and what is unsigned',
-      { tags: 'long' },
+      { tags: 'scenario' },
       async () => {
         const browser = await startChromium(chromium!);
         onTestFinished(() => browser.close());
@@ -368,7 +368,8 @@ describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
           data,
         });
         // The examples have each kind of incident.
-        for (const id of [...scripts.keys()].slice(0, EXAMPLES[fault].length)) {
+        const shown = isLongRun ? EXAMPLES[fault] : [SHOWN];
+        for (const [id] of [...scripts].filter(([, script]) => shown.includes(script))) {
           for (const one of await listIncidents(id)) {
             await page.goto(`/incidents/${one.id}`);
             const head = await page.locator('.incident-head').innerText();
