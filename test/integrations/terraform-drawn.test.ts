@@ -15,7 +15,8 @@ import { Dice, drawInput, writeResource } from '../support/drawn-resources.ts';
 import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
-import { hasTofu, startWorkspace } from '../support/tofu.ts';
+import { hasTofu } from '../support/tofu.ts';
+import { hostProviders } from './support/workspaces.ts';
 
 const SEEDS = listSeeds(isLongRun ? 20 : 1);
 /** Its runs of tofu only compute, so a starved machine takes several times as long. */
@@ -36,6 +37,7 @@ describe('tofu', async () => {
     return;
   }
   const { api } = await startNetwork({ members: [{ region: 'eu', group: 'eu' }] });
+  const initialise = await hostProviders(api);
   const target = await startTarget();
   afterAll(() => target.close());
   const { url } = target;
@@ -139,7 +141,7 @@ describe('tofu', async () => {
   test.each(SEEDS)('seed %i: applies, changes, imports and destroys', LIMIT, async (seed) => {
     const dice = new Dice(seed);
     const before = await listShown();
-    const first = await startWorkspace(api, PROVIDER);
+    const first = await initialise(PROVIDER);
     let all: Drawn[] = [];
     for (const outcome of [/ added, 0 changed/, /[1-9]\d* changed/]) {
       all = await drawAll(dice);
@@ -155,7 +157,7 @@ describe('tofu', async () => {
       const key = type.kind.key === null ? '' : `${type.kind.key} = "${id}"`;
       return `import {\nto = ${type.name}.${name}\nid = "${id}"\n}\ndata "${type.name}" "${name}" {\n${key}\n}\n`;
     });
-    const second = await startWorkspace(api, PROVIDER + blocks.join(''));
+    const second = await initialise(PROVIDER + blocks.join(''));
     const planned = await second.tofu('plan', '-generate-config-out=generated.tf');
     expect(planned).toContain(`${all.length} to import, 0 to add, 0 to change, 0 to destroy`);
     expect(await second.apply()).toContain(`${all.length} imported, 0 added, 0 changed`);

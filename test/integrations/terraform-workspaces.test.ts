@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
-import { hasTofu, startWorkspace } from '../support/tofu.ts';
+import { hasTofu } from '../support/tofu.ts';
+import { hostProviders } from './support/workspaces.ts';
 
 describe('tofu', async () => {
   if (!hasTofu) {
@@ -14,6 +15,7 @@ describe('tofu', async () => {
     return;
   }
   const { api } = await startNetwork({ members: [{ region: 'eu', group: 'eu' }] });
+  const initialise = await hostProviders(api);
   const target = await startTarget();
   afterAll(() => target.close());
   const { url } = target;
@@ -31,7 +33,7 @@ describe('tofu', async () => {
       }
       ${monitor('keyed', `for_each = toset(["${key}"])\n name = "Key ${key}"\n depends_on = [terraform_data.deploy]`)}`;
     const at = (key: string) => `trustmonitor_monitor.keyed["${key}"]`;
-    const { write, tofu, apply } = await startWorkspace(api, keyed('a'));
+    const { write, tofu, apply } = await initialise(keyed('a'));
     await apply();
     // The successor would never be created.
     await write('main.tf', keyed('b', 'exit 1'));
@@ -53,11 +55,11 @@ describe('tofu', async () => {
   });
 
   test('two workspaces without an owner leave each other alone, and an earlier state works', async () => {
-    const first = await startWorkspace(api, monitor('shared'));
+    const first = await initialise(monitor('shared'));
     await first.apply();
     await first.tofu('taint', 'trustmonitor_monitor.shared');
     expect(await first.apply()).toContain('1 added, 0 changed, 1 destroyed');
-    const second = await startWorkspace(api, monitor('shared', 'name = "Second"'));
+    const second = await initialise(monitor('shared', 'name = "Second"'));
     expect(await second.run(1, 'tofu', 'plan')).toContain('monitor shared already exists');
     await second.tofu('import', 'trustmonitor_monitor.shared', 'shared');
     expect(await second.apply(1)).toContain('belongs to the owner "terraform/');
@@ -93,9 +95,9 @@ describe('tofu', async () => {
     }\n`;
     const listRules = async () =>
       (await api.call<RoutingResource>('GET', '/v1/routing')).body.routes?.map(({ name }) => name);
-    const team = await startWorkspace(api, pager + escalation('db'));
+    const team = await initialise(pager + escalation('db'));
     await team.apply();
-    const platform = await startWorkspace(api, pager + routing + escalation('web'));
+    const platform = await initialise(pager + routing + escalation('web'));
     await platform.apply();
     expect(await listRules()).toEqual(['Team web', 'Team db', 'Rest']);
     await team.write('main.tf', pager + escalation('db') + routing);
@@ -115,10 +117,7 @@ describe('tofu', async () => {
     const before = monitor('typed', 'alerts = [{ notify = "pager" }]');
     const typed = 'alerts = tolist([{ notify = tostring(terraform_data.channel.output) }])';
     const exact = journey('[9007199254740991, 1 / 3]');
-    const { write, run, apply, expectEmptyPlan } = await startWorkspace(
-      api,
-      channel(1) + before + exact,
-    );
+    const { write, run, apply, expectEmptyPlan } = await initialise(channel(1) + before + exact);
     await apply();
     await write('main.tf', channel(2) + monitor('typed', typed) + exact);
     await apply();
@@ -133,8 +132,7 @@ describe('tofu', async () => {
     const http = { headers: { 'x-tier': 'gold' }, auth: { bearer: 'a-secret' } };
     await api.call('PUT', '/v1/monitors/manual', { url, http });
     const { revision } = await api.monitor('manual');
-    const { folder, write, tofu, apply } = await startWorkspace(
-      api,
+    const { folder, write, tofu, apply } = await initialise(
       'import {\n to = trustmonitor_monitor.manual\n id = "manual"\n}\n',
     );
     await tofu('plan', '-generate-config-out=generated.tf');
@@ -150,8 +148,7 @@ describe('tofu', async () => {
   });
 
   test('500 monitors apply at the default parallelism', { tags: 'long' }, async () => {
-    const { apply, expectEmptyPlan } = await startWorkspace(
-      api,
+    const { apply, expectEmptyPlan } = await initialise(
       monitor('many-${count.index}', 'count = 500\n interval = "1h"\n group = "Many"', 'many'),
     );
     expect(await apply()).toContain('500 added');

@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';
 import { startTarget } from '../support/target.ts';
 import { hasTofu, openWorkspace, startWorkspace } from '../support/tofu.ts';
+import { hostProviders } from './support/workspaces.ts';
 
 const ROOT = new URL('../../', import.meta.url);
 const EXAMPLE = await readFile(new URL('deploy/terraform/main.tf', ROOT), 'utf8');
@@ -26,7 +27,7 @@ describe('tofu', async () => {
     return answer.body;
   }
 
-  const initialise = (main: string) => startWorkspace(api, main);
+  const initialise = await hostProviders(api);
 
   const monitor = (id: string, more = '') =>
     `resource "trustmonitor_monitor" "${id}" {\n id = "${id}"\n url = "${target.url}"\n${more}\n}\n`;
@@ -159,7 +160,10 @@ describe('tofu', async () => {
   });
 
   test('takes computed and free-form values, and sees a replaced secret', async () => {
-    const { apply, expectEmptyPlan } = await initialise(`
+    // In the gate too, this provider is the program that `terraform install` names.
+    const { apply, expectEmptyPlan } = await startWorkspace(
+      api,
+      `
       resource "terraform_data" "later" { input = "Known later" }
       resource "trustmonitor_monitor" "journey" {
         name    = terraform_data.later.output
@@ -187,7 +191,8 @@ describe('tofu', async () => {
         password = "${SECRET}"
         groups   = tolist([{ name = terraform_data.later.output }])
       }
-      ${monitor('keyed', `http {\n headers = { X-Key = { secret = "${SECRET}" } }\n}`)}`);
+      ${monitor('keyed', `http {\n headers = { X-Key = { secret = "${SECRET}" } }\n}`)}`,
+    );
     const created = await apply();
     expect(created).toContain('past is in the past');
     expect(created).not.toContain(SECRET);
