@@ -16,7 +16,7 @@ import {
 import { because } from '@trustmonitor/testkit';
 import { makeAuthority, makeCertificate, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { startDnsServer } from '../../packages/probes/test/support/dns-server.ts';
 import { makeRevokingAuthority } from '../../packages/probes/test/support/revoking-authority.ts';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
@@ -90,6 +90,9 @@ function serveTls(lifeDays: number, leftDays: number) {
   return serveWith(issue(lifeDays, leftDays), () => issue(90, 89), authority.certificate);
 }
 
+/** For a monitor that needs no quick rounds. A short timeout may pass on a busy machine, which is a warning of its own. */
+const CALM = { interval: '10s', timeout: '10s', mode: 'all' };
+
 async function watch(id: string, settings: object): Promise<void> {
   const quick = { interval: '1s', timeout: '1s', alerts: [{ notify: 'warned' }] };
   const warnings = { slow: '2s', moved: '0s', warn: '0s', region: '0s' };
@@ -103,6 +106,12 @@ async function watch(id: string, settings: object): Promise<void> {
   expect(answer.body).toMatchObject({ id });
   created.push(id);
   await until(`${id} to be up`, async () => (await api.monitor(id)).verdict === 'up' || null);
+}
+
+/** Ends the rounds of a monitor whose test is over, and keeps its uptime. */
+async function pause(id: string): Promise<void> {
+  const path = `/v1/monitors/${id}`;
+  expect((await api.call('PATCH', path, { enabled: false }, { 'if-match': '*' })).status).toBe(200);
 }
 
 const messagesOf = (...ids: string[]) =>
@@ -123,9 +132,15 @@ async function expectNoDowntime(id: string): Promise<void> {
 
 async function expectOneWarning(id: string, kind: string): Promise<void> {
   await notified('warning.resolved', id);
-  expect(messagesOf(id).map(({ type }) => type)).toEqual(['warning.opened', 'warning.resolved']);
+  expect(
+    messagesOf(id).map((one) => ({ type: one.type, kind: 'kind' in one && one.kind })),
+  ).toEqual([
+    { type: 'warning.opened', kind },
+    { type: 'warning.resolved', kind },
+  ]);
   expect(await warningsOf(id)).toMatchObject([{ kind, state: 'resolved', monitors: [id] }]);
   await expectNoDowntime(id);
+  await pause(id);
 }
 
 async function tm(...args: string[]): Promise<string> {
@@ -150,9 +165,9 @@ async function curl(url: string, format: string): Promise<string> {
 }
 
 // These stay silent through all tests below. Their certificates are due for renewal, and no more.
-await watch('warned-healthy', { url: (await serve()).url });
-await watch('warned-45-days', (await serveTls(45, 15)).settings);
-await watch('warned-6-days', (await serveTls(6, 2)).settings);
+await watch('warned-healthy', { url: (await serve()).url, ...CALM });
+await watch('warned-45-days', { ...(await serveTls(45, 15)).settings, ...CALM });
+await watch('warned-6-days', { ...(await serveTls(6, 2)).settings, ...CALM });
 
 const elsewhere = (await serve()).url.replace('127.0.0.1', 'localhost');
 
@@ -290,6 +305,7 @@ test.concurrent('a certificate that two monitors see is one warning, which can b
     'warning.resolved',
   ]);
   for (const id of ids) await expectNoDowntime(id);
+  for (const id of ids) await pause(id);
 });
 
 test('a domain that ends, beside one whose registry has no RDAP', async () => {
@@ -297,7 +313,7 @@ test('a domain that ends, beside one whose registry has no RDAP', async () => {
     answers: [{ type: 'A', name, data: '127.0.0.1' }],
   }));
   closers.push(() => names.close());
-  const settings = { type: 'dns', dns: { server: names.address } };
+  const settings = { type: 'dns', dns: { server: names.address }, interval: '1h', timeout: '60s' };
   await watch('warned-domain', { ...settings, host: 'www.warned-shop.com' });
   await watch('warned-no-rdap', { ...settings, host: 'warned-shop.de' });
   // A coordinator looks up what is due when it starts.
@@ -325,10 +341,10 @@ const chromium = findChromium();
 test.skipIf(because('there is no chromium here', chromium === null))(
   'the console leads from a monitor to its warning, and acknowledges it',
   async () => {
-    await watch('warned-shown', (await serveTls(90, 2.5)).settings);
+    await watch('warned-shown', { ...(await serveTls(90, 2.5)).settings, ...CALM });
     await notified('warning.opened', 'warned-shown');
     const browser = await startChromium(chromium!);
-    closers.push(() => browser.close());
+    onTestFinished(() => browser.close());
     const page = await browser.newPage();
     const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
     await page.goto(`${api.url}/monitors/warned-shown#sign-in=${body.code}`);
