@@ -9,11 +9,12 @@ import { afterAll, expect, test } from 'vitest';
 import { startReceiver } from '../../packages/coordinator/test/support/receiver.ts';
 import { startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
 import { ApiClient } from '../support/api-client.ts';
+import { isLongRun } from '../support/long-run.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
-import { follow, shell } from './tutorial.ts';
+import { filesIn, follow, pageOf, shell } from './tutorial.ts';
 
 const readPage = (path: string): string =>
   readFileSync(resolve(import.meta.dirname, '../../docs', path), 'utf8');
@@ -128,10 +129,18 @@ test('1. the first monitor and alert, and the end of the demo', async () => {
     'the start',
     () => stack.process.log.includes('is running.') && stack.process.log,
   );
-  await follow('first-monitor', {
-    ...reader,
-    instead: (line) => (line === 'trustmonitor up' ? started : undefined),
-  });
+  if (isLongRun) {
+    await follow('first-monitor', {
+      ...reader,
+      instead: (line) => (line === 'trustmonitor up' ? started : undefined),
+    });
+  } else {
+    // tutorials.test.ts runs this page's commands. The next pages need only its monitor and channel.
+    await started;
+    for (const [name, text] of filesIn(pageOf('first-monitor')))
+      await writeFile(stack.at(name), text);
+    await run('trustmonitor apply monitors.yaml');
+  }
   expect(await run('trustmonitor demo end')).toContain('My shop is paused');
 });
 
