@@ -3,12 +3,12 @@
  * witnesses and is revoked. First through the CLI, then through the console.
  */
 // @module-tag scenario
-import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, expect, onTestFailed, test } from 'vitest';
 import type { SignInCode } from '@trustmonitor/protocol';
+import { runProgram, runQuickly } from '../program/support/quick-command.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { TestProcess } from '../support/process.ts';
@@ -21,13 +21,11 @@ const joined: TestProcess[] = [];
 const executablePath = findChromium();
 const at = (...names: readonly string[]) => stack.at(...names);
 
-function tm(...args: readonly string[]): Promise<{ code: number; out: string; err: string }> {
-  const env = { PATH: process.env['PATH'], TM_DATA_DIR: at('stack') };
-  return new Promise((done) => {
-    execFile(process.execPath, [CLI, ...args], { env }, (error, out, err) => {
-      done({ code: error === null ? 0 : Number(error.code ?? -1), out, err });
-    });
-  });
+async function tm(...args: readonly string[]) {
+  // These two run on other machines than the server's.
+  const run = ['agent', 'verify'].includes(args[0] ?? '') ? runProgram : runQuickly;
+  const { code, stdout, stderr } = await run(args, { TM_DATA_DIR: at('stack') });
+  return { code, out: stdout, err: stderr };
 }
 
 async function ok(...args: readonly string[]): Promise<string> {

@@ -7,10 +7,11 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { promisify } from 'node:util';
-import type { JoinTokenResource, SignInCode } from '@trustmonitor/protocol';
+import type { Envelope, JoinTokenResource, KeyRing, SignInCode } from '@trustmonitor/protocol';
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
+import { runQuickly } from '../program/support/quick-command.ts';
 import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
@@ -29,7 +30,6 @@ const api = new ApiClient(
 );
 const [billing, printer] = [await startTarget(), await startTarget()];
 const DATA = ['--data', stack.at('stack')];
-const command = async (...words: string[]) => (await succeed([...words, ...DATA])).said;
 const agents = new Map<string, TestProcess>();
 
 /** What the server has sent to the office, by connection. */
@@ -48,6 +48,15 @@ afterAll(async () => {
   line.close();
   await Promise.all([stack.end(), billing.close(), printer.close()]);
 });
+
+async function command(...words: string[]): Promise<string> {
+  // Adding a region may start the process that vouches for its agent.
+  if (words[1] === 'add' && !words.includes('--dry-run'))
+    return (await succeed([...words, ...DATA])).said;
+  const { code, stdout, stderr } = await runQuickly([...words, ...DATA]);
+  expect(code, stderr).toBe(0);
+  return stderr + stdout;
+}
 
 async function startAgent(region: string, url: string): Promise<void> {
   const { body } = await api.call('POST', '/v1/agents/join-tokens', { region });
@@ -178,17 +187,19 @@ test('its traffic and disk hold nothing of another monitor, whose evidence does 
 test('one of two witnesses becomes private and is removed, and evidence goes on', async () => {
   await command('regions', 'add', 'branch');
   await startAgent('branch', stack.url);
-  await until('its witness key', async () =>
-    /agent-witness.*branch-1|branch-1.*agent-witness/.test(await command('keys', 'list')),
-  );
+  await until('its witness key', async () => {
+    const { body } = await api.call<Envelope[]>('GET', '/.well-known/trustmonitor/keyring.json');
+    const { keys } = JSON.parse(atob(body.at(-1)!.payload)) as KeyRing;
+    return keys.some(({ agent, role }) => agent === 'branch-1' && role === 'agent-witness');
+  });
+  expect(await command('keys', 'list')).toMatch(/agent-witness.*branch-1|branch-1.*agent-witness/);
   await command('keys', 'vouch', '--voters', 'any');
   expect(await command('regions', 'set', 'branch', '--private')).toContain('The witnesses change');
   await until('its own network to open', () =>
     agents.get('branch')!.log.includes('may check its own network'),
   );
-  expect((await trustmonitor(['regions', 'remove', 'branch', ...DATA])).said).toMatch(
-    /agents are revoked: branch-1[^]*--yes/,
-  );
+  const asked = await runQuickly(['regions', 'remove', 'branch', ...DATA]);
+  expect(asked.stderr + asked.stdout).toMatch(/agents are revoked: branch-1[^]*--yes/);
   await command('regions', 'remove', 'branch', '--yes');
   await watch('last', billing.url);
   await prove('last', CLI, []);

@@ -1,25 +1,27 @@
 /** The transparency log under audit, direct database tampering and rollback. */
 // @module-tag scenario
-import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import type { StatusPageFiles } from '@trustmonitor/protocol';
 import { testPostgres } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
+import { runProgram, runQuickly } from '../program/support/quick-command.ts';
 import { TAMPERINGS } from '../support/log-tamperings.ts';
+import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
-import { CLI } from '../support/program.ts';
+import { canShiftClocks, shiftedMachines } from '../support/shifted-clock.ts';
 import { startTarget } from '../support/target.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
-const run = promisify(execFile);
 
+/** The soak waits out the witnesses' grace, and the gate moves the clock. */
+const world = canShiftClocks && !isLongRun ? shiftedMachines()('world') : null;
 const network = await startNetwork({
   members: REGIONS.map((region) => ({ region, group: `provider-${region}` })),
+  env: () => world?.env ?? {},
 });
 const { api } = network;
 const sql = new Sql(network.databaseUrl);
@@ -54,20 +56,20 @@ interface Ran {
 const trustmonitor = (...args: string[]): Promise<Ran> => tm(...args, '--root', network.rootFile);
 
 const tm = (...args: string[]): Promise<Ran> =>
-  run(process.execPath, [CLI, ...args, '--url', api.url], {
-    env: { PATH: process.env['PATH'], TM_DATA_DIR: scratch },
-  }).then(
-    (ran) => ({ code: 0, ...ran }),
-    (error: unknown) => error as Ran,
-  );
+  runQuickly([...args, '--url', api.url], { TM_DATA_DIR: scratch });
 
-const audit = (...flags: string[]): Promise<Ran> =>
-  trustmonitor('log', 'audit', '--token-file', network.adminTokenFile, ...flags);
+const AUDIT = ['log', 'audit', '--token-file', network.adminTokenFile, '--root', network.rootFile];
 
-async function auditReport(): Promise<
-  Audit & { code: number; failed: string[]; findings: string }
-> {
-  const { code, stdout, stderr } = await audit('--json');
+const audit = (...flags: string[]): Promise<Ran> => tm(...AUDIT, ...flags);
+
+/** By the bundled program, with the clock of the network. */
+const auditByProgram = (...flags: string[]): Promise<Ran> =>
+  runProgram([...AUDIT, ...flags, '--url', api.url], { TM_DATA_DIR: scratch, ...world?.env });
+
+async function auditReport(
+  run = audit,
+): Promise<Audit & { code: number; failed: string[]; findings: string }> {
+  const { code, stdout, stderr } = await run('--json');
   if (stdout === '') throw new Error(stderr);
   const report = JSON.parse(stdout) as Audit;
   const failed = report.checks.filter(({ ok }) => !ok);
@@ -173,7 +175,7 @@ const earlyFile = await (async () => {
 describe('an honest log', () => {
   test('passes its audit while it grows', async () => {
     showLogsOnFailure(network, REGIONS);
-    const { code, stdout } = await audit();
+    const { code, stdout } = await auditByProgram();
     expect(stdout).toMatch(/^ok {4}keyring\.chain +e2e: version 1 from the pinned root$/m);
     expect(stdout).toMatch(/^ok {4}witness\.policy +cosigned by \S+-1, \S+-1/m);
     expect(stdout).toMatch(/^ok {4}batch\.chain +\d+ batches of 3 agents$/m);
@@ -189,8 +191,13 @@ describe('an honest log', () => {
       const { status, body } = await api.call('GET', `/v1/monitors/shop/report?${period}`);
       return status === 200 ? saved('report', JSON.stringify(body)) : null;
     });
-    const args = [CLI, 'verify', file, '--root', network.rootFile];
-    const { stdout } = await run(process.execPath, args);
+    const { stdout, code: verified } = await runProgram([
+      'verify',
+      file,
+      '--root',
+      network.rootFile,
+    ]);
+    expect(verified).toBe(0);
     expect(stdout).toMatch(/^Down +\S+, 1 signed incident in this file$/m);
     const { code, stdout: audited } = await audit();
     expect(audited).toMatch(/^ok {4}report\.complete +1 report, each/m);
@@ -325,6 +332,7 @@ describe('a log that is rolled back', () => {
     showLogsOnFailure(network, REGIONS);
     await network.coordinator.end('SIGTERM');
     await copyDatabase(BACKUP, DATABASE);
+    world?.age(61_000);
     await network.startCoordinator();
     const grown = await until('the witnesses to agree again', async () => {
       const note = await checkpoint();
@@ -336,7 +344,8 @@ describe('a log that is rolled back', () => {
     const gaps = 'select from batch group by agent having count(*) < max(seq)';
     await until('the gaps to close', async () => (await sql.rows(gaps)).length === 0 || null);
     let findings = '';
-    const whole = async () => ((findings = (await auditReport()).findings) === '' ? true : null);
+    const whole = async () =>
+      (findings = (await auditReport(auditByProgram)).findings) === '' ? true : null;
     await until('no batch to be missing', whole, undefined, 3_000).catch(() => undefined);
     expect(findings).toBe('');
   });
