@@ -54,8 +54,10 @@ async function startSite(host: string) {
   return site;
 }
 
-test('`demo end` keeps what the user made, and evidence from before and after it verifies', async () => {
-  const { stack, api, run, monitors, regions, restart } = await startDemo();
+/** Adds monitors of the user, and saves evidence. The function that it returns checks both after the demo's end. */
+async function prepareEnd(demo: Awaited<ReturnType<typeof startDemo>>) {
+  const { stack, api, run, regions, restart } = demo;
+  const monitors = async () => (await demo.monitors()).filter(({ id }) => id !== 'office');
   const site = await startSite('127.0.0.1');
   const shop = JSON.parse((await run('demo', 'status', '--json')).stdout.toString()) as typeof site;
   const own = [
@@ -81,32 +83,44 @@ test('`demo end` keeps what the user made, and evidence from before and after it
   const saved = await api.evidence(before);
   const root = await readFile(stack.at('stack/root.json'), 'utf8');
 
-  const { said } = await run('demo', 'end');
-  expect(said).toContain('copy is paused, because it checked the shop');
-  expect(said).toContain('site is now checked from local, and has the default quorum');
-  expect(await regions()).toEqual(['local']);
-  expect(await monitors()).toMatchObject([
-    { id: 'copy', enabled: false },
-    { id: 'site', enabled: true, owner: 'mine' },
-  ]);
-  await expect(fetch(shop.url)).rejects.toThrow('fetch failed');
-  expect(stack.process.log).not.toContain('is started again');
+  return async (said: string) => {
+    expect(said).toContain('copy is paused, because it checked the shop');
+    expect(said).toContain('site is now checked from local, and has the default quorum');
+    expect(await regions()).toEqual(['local']);
+    expect(await monitors()).toMatchObject([
+      { id: 'copy', enabled: false },
+      { id: 'site', enabled: true, owner: 'mine' },
+    ]);
+    await expect(fetch(shop.url)).rejects.toThrow('fetch failed');
+    expect(stack.process.log).not.toContain('is started again');
 
-  site.status = 503;
-  const after = await findIncident('site');
-  expect(await readFile(stack.at('stack/root.json'), 'utf8')).toBe(root);
-  for (const file of [saved, await api.evidence(before), await api.evidence(after)]) {
-    await writeFile(stack.at('evidence.json'), file);
-    await succeed(['verify', stack.at('evidence.json'), '--root', stack.at('stack/root.json')]);
-  }
+    site.status = 503;
+    const after = await findIncident('site');
+    expect(await readFile(stack.at('stack/root.json'), 'utf8')).toBe(root);
+    for (const file of [saved, await api.evidence(before), await api.evidence(after)]) {
+      await writeFile(stack.at('evidence.json'), file);
+      await succeed(['verify', stack.at('evidence.json'), '--root', stack.at('stack/root.json')]);
+    }
 
-  await stack.process.end('SIGINT');
-  const next = await restart();
-  expect(next.log).toMatch(/1 of 1 region alive \(local\).*192\.168\.0\.0\/16/);
-  expect((await monitors()).map(({ id }) => id)).toEqual(['copy', 'site']);
-  expect((await run('demo', 'end')).said).toContain('The demo has ended.');
-  await next.end('SIGINT');
-});
+    await stack.process.end('SIGINT');
+    const next = await restart();
+    expect(next.log).toMatch(/1 of 1 region alive \(local\).*192\.168\.0\.0\/16/);
+    expect((await monitors()).map(({ id }) => id)).toEqual(['copy', 'site']);
+    expect((await run('demo', 'end')).said).toContain('The demo has ended.');
+    await next.end('SIGINT');
+  };
+}
+
+// The last test checks the same after the console's button, and test/docs/first-pages.test.ts ends a demo by the command.
+test(
+  '`demo end` keeps what the user made, and evidence from before and after it verifies',
+  { tags: chromium === null ? [] : ['long'] },
+  async () => {
+    const demo = await startDemo();
+    const expectKept = await prepareEnd(demo);
+    await expectKept((await demo.run('demo', 'end')).said);
+  },
+);
 
 test('`--no-demo` ends it too, and a region that an agent of the user has joined stays', async () => {
   const { stack, data, run, monitors, regions, restart } = await startDemo();
@@ -126,11 +140,10 @@ test('`--no-demo` ends it too, and a region that an agent of the user has joined
 });
 
 test.skipIf(because('it needs chromium', chromium === null))(
-  'a monitor that the demo may not check offers to end it',
+  'a monitor that the demo may not check offers to end it, which keeps what the user made',
   async () => {
-    const { stack, api, data, run, regions } = await startDemo({
-      TM_ALLOW_TARGETS: '127.0.0.1/32',
-    });
+    const demo = await startDemo({ TM_ALLOW_TARGETS: '127.0.0.1/32' });
+    const { stack, api, data, run, regions } = demo;
     const office = await startSite('127.0.0.2');
     const browser = await startChromium(chromium ?? '');
     onTestFinished(() => browser.close());
@@ -143,7 +156,7 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await page.getByRole('button', { name: 'Create monitor' }).click();
     await page.getByRole('button', { name: 'Create anyway' }).waitFor();
     await review(page, 'demo-overview');
-    await run('demo', 'break', '--wait');
+    const expectKept = await prepareEnd(demo);
     await page.goto('/');
     const bar = page.getByRole('complementary', { name: 'Demo' });
     await bar.getByRole('button', { name: 'Restore the shop' }).waitFor();
@@ -171,9 +184,11 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await dialog.getByText(/^The demo has/).waitFor();
     expect(await dialog.innerText()).toContain('The demo has ended.');
     await dialog.getByRole('link', { name: 'Show monitors' }).click();
-    await page.getByText('1 monitor').first().waitFor();
+    await page.getByText('3 monitors').first().waitFor();
     expect(await page.getByRole('button', button).count()).toBe(0);
     expect(await regions()).toEqual(['local']);
     expect((await api.call<DemoResource>('GET', '/v1/demo')).body.state).toBe('ended');
+    await page.close();
+    await expectKept((await run('demo', 'end')).said);
   },
 );
