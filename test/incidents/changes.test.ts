@@ -8,6 +8,7 @@ import { parseUptimeStatement, payloadOf } from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, type ReportFile, type UptimePredicate } from '@trustmonitor/protocol';
 import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
+import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget } from '../support/target.ts';
@@ -32,13 +33,16 @@ const channel = (id: string, url: string): Promise<void> =>
 /** Notifies immediately, with reminders at the minimum interval. */
 const to = (notify: string) => ({ alerts: [{ notify, remindEvery: '1m' }] });
 
+const QUICK = { interval: '3s', timeout: '1s' };
+/** A write checks at once, and reminders follow the clock, so most rows need few rounds. */
+const CALM = { interval: '20s', timeout: '10s' };
+
 async function write(id: string, settings: Record<string, unknown> = {}): Promise<void> {
   await ok('PUT', `/v1/monitors/${id}`, {
     id,
     name: id,
     url: `${target.url}${id}`,
-    interval: '3s',
-    timeout: '1s',
+    ...(isLongRun ? QUICK : CALM),
     confirm: { rounds: 2, after: '1s' },
     ...to('ops'),
     ...settings,
@@ -110,7 +114,8 @@ test('each change affects an open incident as documented', async () => {
   const partial = await startTarget();
   partial.fail(['us-east']);
   for (const name of CHANGE_NAMES) {
-    if (name === 'drain-region') await write(name, { url: partial.url, partial: 'incident' });
+    if (name === 'drain-region')
+      await write(name, { url: partial.url, partial: 'incident', ...QUICK });
     else await write(name, name === 'rename-channel' ? to('old-name') : {});
   }
   await Promise.all(CHANGE_NAMES.map((name) => notified(name, 'incident.opened')));
