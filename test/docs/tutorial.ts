@@ -19,6 +19,8 @@ export interface Reader {
   readonly env: Record<string, string>;
   /** Runs a command in another way, and returns its output; undefined for the usual way. */
   readonly instead?: (line: string) => Promise<string> | undefined;
+  /** Waits for what a command is to show, which costs less than repeating the command. */
+  readonly before?: (line: string) => Promise<unknown> | undefined;
   readonly after?: (line: string, output: string) => Promise<unknown> | undefined;
 }
 
@@ -67,6 +69,7 @@ async function followPage(page: string, reader: Reader): Promise<number> {
   for (const [file, text] of filesIn(page)) await writeFile(join(reader.folder, file), text);
   const commands = commandsIn(page);
   for (const command of commands) {
+    await reader.before?.(command.line);
     const output = await run(command, reader);
     await reader.after?.(command.line, output);
   }

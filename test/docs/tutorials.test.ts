@@ -12,7 +12,9 @@ import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { DATABASE } from '../../packages/cli/test/support/kuma-samples.ts';
+import { ApiClient } from '../support/api-client.ts';
 import { findChromium, SCREENSHOTS, startChromium } from '../support/chromium.ts';
+import { Outages } from '../support/outages.ts';
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';
 import { startStack, type Stack } from '../support/stack.ts';
@@ -92,13 +94,23 @@ describe('on one machine', () => {
       );
     const alerted = (pattern: RegExp) =>
       until(`a message with ${pattern}`, () => messages.some((one) => pattern.test(one)) || null);
+    const api = new ApiClient(
+      stack.url,
+      (await readFile(stack.at('stack/admin.token'), 'utf8')).trim(),
+    );
+    const outages = new Outages({ api, rootFile: '' });
+    const before: Reader['before'] = (line) => {
+      if (line === 'trustmonitor monitors') return outages.verdictOf('my-shop', 'up');
+      if (!/^trustmonitor incidents( --open)?$/.test(line)) return undefined;
+      return outages.incidentOf('my-shop', line.endsWith('--open') ? 'open' : 'resolved');
+    };
     const after: Reader['after'] = async (line) => {
       // The demo's monitors are in the same group, whose one page names the first that failed.
       if (line === 'trustmonitor incidents --open') await alerted(/(My shop|demo).*503/is);
     };
     const instead = (line: string) => (line === 'trustmonitor up' ? running() : undefined);
 
-    expect(await follow('first-monitor', { ...reader, instead, after })).toBeGreaterThan(9);
+    expect(await follow('first-monitor', { ...reader, instead, before, after })).toBeGreaterThan(9);
     await alerted(/(My shop|demo).*(recovered|is up|resolved)/is);
   });
 
