@@ -13,6 +13,7 @@ import { startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
 import { fillPages, pagesOf } from '../support/console-pages.ts';
+import { isLongRun } from '../support/long-run.ts';
 import { startHosts } from '../support/many-hosts.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
@@ -22,8 +23,12 @@ import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
 import { unfold } from '../support/first-sight.ts';
+import { visit } from './support/visit.ts';
 
-const executablePath = findChromium({ fullBrowser: true });
+const executablePath = findChromium();
+/** The gate imports only the monitors that later tests use. */
+const IMPORTED = isLongRun ? 40 : 3;
+const SHRINK = `delete from monitor where name not in ('Shop', 'Checkout', 'Cart', 'Internal', 'Wiki')`;
 
 describe('tasks in the console', async () => {
   if (executablePath === null) {
@@ -36,7 +41,12 @@ describe('tasks in the console', async () => {
     stack.url,
     (await readFile(stack.at('stack', 'admin.token'), 'utf8')).trim(),
   );
-  const servers = await Promise.all([startTarget(), startTarget(), startReceiver(), startSmtp()]);
+  const servers = await Promise.all([
+    startTarget('fine', 300),
+    startTarget(),
+    startReceiver(),
+    startSmtp(),
+  ]);
   const [healthy, checkout, receiver, smtp] = servers;
   const browser = await startChromium(executablePath);
   const meter = new TaskMeter();
@@ -87,6 +97,7 @@ describe('tasks in the console', async () => {
 
   test('import from Uptime Kuma', async () => {
     writeKumaDatabase(stack.at('kuma.db'), healthy.url, checkout.url);
+    if (!isLongRun) await promisify(execFile)('sqlite3', [stack.at('kuma.db'), SHRINK]);
     const choose = async (): Promise<void> => {
       await page.getByRole('link', { name: 'Import' }).click();
       const [chooser] = await Promise.all([
@@ -97,15 +108,18 @@ describe('tasks in the console', async () => {
       await shows('Up from 3 regions');
       await page.getByText('Testing…').first().waitFor({ state: 'detached' });
     };
-    await page.goto('/');
+    await visit(page, '/');
     await choose();
     await review(page, 'import-review');
-    await page.goto('/');
-    const clicks = await meter.measure('test and import 40 monitors of Uptime Kuma', async () => {
-      await choose();
-      await button('Import 40 monitors').click();
-      await shows('41 monitors');
-    });
+    await visit(page, '/');
+    const clicks = await meter.measure(
+      `test and import ${IMPORTED} monitors of Uptime Kuma`,
+      async () => {
+        await choose();
+        await button(`Import ${IMPORTED} monitors`).click();
+        await shows(`${IMPORTED + 1} monitors`);
+      },
+    );
     expect(clicks).toBe(3);
     await inventPast(
       database.url,
@@ -154,7 +168,7 @@ describe('tasks in the console', async () => {
 
   test('proof for a customer', async () => {
     await api.evidence(incident);
-    await page.goto(`/incidents/${incident}`);
+    await visit(page, `/incidents/${incident}`);
     const clicks = await meter.measure(
       'share the evidence, and the customer sees it verified',
       async () => {
@@ -170,6 +184,7 @@ describe('tasks in the console', async () => {
       },
     );
     expect(clicks).toBe(2);
+    await visitor.goto('about:blank');
   });
 
   test('charts as PNG and CSV', async () => {
@@ -179,7 +194,7 @@ describe('tasks in the console', async () => {
       ['/monitors/cart?tab=regions', 'history', /Z,up,up,up,up\r\n/],
       [`/incidents/${incident}`, 'incident', /Z,eu-west,up,[\d.]*\r\n/],
     ] as const) {
-      await page.goto(path);
+      await visit(page, path);
       if (chart === 'response time') await page.locator('.chart canvas').waitFor();
       if (chart === 'history') await page.getByRole('img', { name: /^Quorum: .*up in/ }).waitFor();
       const download = async (name: string): Promise<Buffer> => {
@@ -197,7 +212,7 @@ describe('tasks in the console', async () => {
 
   test('a private status page, by password and by sign-in', async () => {
     await api.call('POST', '/v1/channels', smtp.channel);
-    await page.goto('/status-pages/new');
+    await visit(page, '/status-pages/new');
     await page.getByLabel('Visible to').selectOption('password');
     await page.getByLabel('Password', { exact: true }).fill('correct horse');
     await unfold(page, 'Subscriptions');
@@ -217,7 +232,7 @@ describe('tasks in the console', async () => {
     await review(visitor, 'status-subscribe');
     await visitor.getByRole('button', { name: 'Subscribe by email' }).click();
     await visitor.getByText('One more step').waitFor();
-    await page.goto('/status-pages/system-status');
+    await visit(page, '/status-pages/system-status');
     await shows('ada@example.com');
     await page.getByLabel('Visible to').selectOption('sign-in');
     await button('Save page').click();
@@ -230,7 +245,7 @@ describe('tasks in the console', async () => {
   });
 
   test('the weekly digest', async () => {
-    await page.goto('/notifications');
+    await visit(page, '/notifications');
     await page.getByLabel('Recipients').fill('team@example.com');
     await button('Save digest').click();
     const { text } = await until('the digest', () =>
@@ -269,7 +284,7 @@ describe('tasks in the console', async () => {
       reason: 'Upgrade',
       ...times,
     });
-    await page.goto('/maintenance');
+    await visit(page, '/maintenance');
     await shows(/^Ends .*\d [A-Z]{3}/);
     await button('Add silence').click();
     const form = page.getByRole('dialog', { name: 'Add silence' });
@@ -295,7 +310,7 @@ describe('tasks in the console', async () => {
     checkout.fail([]);
     await until('the recovery', async () => (await api.incident(incident)).resolvedAt);
     await api.evidence(incident);
-    await page.goto(`/incidents/${incident}/evidence`);
+    await visit(page, `/incidents/${incident}/evidence`);
     await shows(/ was down for \d/);
   });
 

@@ -17,8 +17,10 @@ import { CLI } from '../support/program.ts';
 import { DESKTOP, PHONE, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
+import { ON_TRIGGER } from '../support/triggered-outages.ts';
+import { visit } from './support/visit.ts';
 
-const chromium = findChromium({ fullBrowser: true });
+const chromium = findChromium();
 
 describe.skipIf(because('it needs chromium', chromium === null))('people', async () => {
   if (chromium === null) return;
@@ -90,7 +92,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
   });
 
   test('an admin adds a team, and invites a colleague, who signs in with a passkey', async () => {
-    await ada.goto('/people');
+    await visit(ada, '/people');
     await press(ada, 'Add team');
     await ada.getByLabel('Name').fill('Payments');
     await ada.getByLabel('Groups').fill('Payments');
@@ -141,9 +143,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
       name: 'Refunds',
       group: 'Payments',
       url: `http://127.0.0.1:${await closedPort()}/`,
-      interval: '2s',
-      timeout: '1s',
-      confirm: { rounds: 2, after: '0s' },
+      ...ON_TRIGGER,
     };
     const made = await api.call('POST', '/v1/monitors', failing);
     expect([made.status, made.body.detail]).toEqual([201, undefined]);
@@ -170,7 +170,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
       'monitors/new',
       '',
     ]) {
-      await ben.goto(`/${path}`);
+      await visit(ben, `/${path}`);
       await ben.locator('h1').waitFor();
       await expect.poll(() => ben.locator('.loading').count()).toBe(0);
       expect([path, await ben.locator('.fault, :text("Wiki")').allInnerTexts()]).toEqual([
@@ -183,7 +183,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
   });
 
   test('who changed this monitor, and undo it', async () => {
-    await ben.goto('/monitors/checkout');
+    await visit(ben, '/monitors/checkout');
     await press(ben, 'Pause');
     await ben.getByRole('button', { name: 'Resume' }).waitFor();
     await ada.goto('/');
