@@ -10,6 +10,8 @@ import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { unfold } from '../support/first-sight.ts';
+import { ON_TRIGGER } from '../support/triggered-outages.ts';
+import { visit } from './support/visit.ts';
 
 const chromium = findChromium();
 
@@ -50,7 +52,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
   const stored = () => page.evaluate<string>('JSON.stringify([sessionStorage, localStorage])');
 
   test('a channel of any name is tested before it is saved', async () => {
-    await page.goto('/notifications');
+    await visit(page, '/notifications');
     await field('Type').selectOption('slack');
     await field('Name').fill('Ops Slack');
     await field('URL').fill(`${nowhere}/hunter2`);
@@ -70,7 +72,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
   });
 
   test('a wording is previewed, refused if it is wrong, and saved', async () => {
-    await page.goto('/notifications');
+    await visit(page, '/notifications');
     await page.getByTitle('ops-slack (slack)').click();
     await press('Edit');
     await page.getByText('More options').first().click();
@@ -107,7 +109,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
         to: ['b@x.example'],
       }),
     });
-    await page.goto('/notifications');
+    await visit(page, '/notifications');
     await press('Approve channel');
     await press('Yes');
     await press('mail');
@@ -115,7 +117,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
   });
 
   test('a monitor begins with its address, and outlasts a reload and an expired session', async () => {
-    await page.goto('/monitors/new');
+    await visit(page, '/monitors/new');
     await page.getByRole('button', { name: 'Composite' }).waitFor();
     await review(page, 'forms-monitor-blank');
     await field('URL or host').fill(nowhere.replace('http://', ''));
@@ -216,7 +218,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
   });
 
   test('an SLO and recurring maintenance take neither YAML nor cron', async () => {
-    await page.goto('/slos');
+    await visit(page, '/slos');
     await page.getByRole('link', { name: 'Add SLO' }).click();
     await field('Name').fill('Paying customers');
     await field('Groups').fill('Payments');
@@ -236,7 +238,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
       level: { target: 99.05 },
     });
 
-    await page.goto('/maintenance');
+    await visit(page, '/maintenance');
     await press('Add maintenance');
     await field('Public description').fill('Database upgrade');
     await field('Monitors').click();
@@ -274,7 +276,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
   });
 
   test('the month of a report fits its field', async () => {
-    await page.goto('/reports');
+    await visit(page, '/reports');
     for (const viewport of [PHONE, DESKTOP]) {
       await page.setViewportSize(viewport);
       const { width } = (await field('Month').boundingBox())!;
@@ -297,11 +299,11 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await api.call('POST', '/v1/monitors', {
       name: 'Till',
       url: nowhere,
-      interval: '1s',
+      ...ON_TRIGGER,
       labels: { service: 'till' },
       alerts: [{ notify: 'ops-slack' }, { notify: 'void' }],
     });
-    await page.goto('/deployments');
+    await visit(page, '/deployments');
     await page.locator('.releases > li:first-child', { hasText: 'Till has been down' }).waitFor();
     const release = (version: string) => page.locator('.releases > li', { hasText: version });
     await expectInFirstScreen(page, [
@@ -314,7 +316,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
     await page.reload();
     await release('v3').getByText('Gate refused production').waitFor();
     await review(page, 'forms-deployments');
-    await page.goto('/notifications');
+    await visit(page, '/notifications');
     await expectInFirstScreen(page, [page.getByText('Messages do not reach void.')]);
     await page.setViewportSize(PHONE);
     await expectInFirstScreen(page, [
@@ -330,7 +332,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('everyday forms
       .first()
       .waitFor();
 
-    await page.goto('/incidents');
+    await visit(page, '/incidents');
     await field('Search incidents').fill('warehouse');
     await shows('No incidents match “warehouse”');
     await field('Search incidents').fill('TILL');

@@ -7,10 +7,12 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { unfold } from '../support/first-sight.ts';
+import { isLongRun } from '../support/long-run.ts';
 import { startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
+import { visit } from './support/visit.ts';
 
 const chromium = findChromium();
 const BROKEN = ['cart', 'checkout', 'search'];
@@ -36,6 +38,12 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
   const create = async (path: string, body: object): Promise<void> => {
     const answer = await api.call('POST', `/v1/${path}`, body);
     expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300);
+  };
+  /** An open page reads again after each round, so monitors are quick only while a test waits for them. */
+  const slowDown = async (id: string): Promise<void> => {
+    const path = `/v1/monitors/${id}`;
+    const { status } = await api.call('PATCH', path, { interval: '5m' }, { 'if-match': '*' });
+    expect(status).toBe(200);
   };
   const bottomOf = async (part: Locator): Promise<number> => {
     const { y, height } = await until('its place', () => part.boundingBox());
@@ -100,7 +108,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
   test('the list of alerts sorts them by who knows, and takes an answer back', async () => {
     const row = (section: string) =>
       page.getByRole('region', { name: section }).getByRole('article', { name: 'checkout' });
-    await page.goto('/alerts');
+    await visit(page, '/alerts');
     await row('Somebody knows').getByText('Acknowledged by').waitFor();
     await review(page, 'first-screen-alerts');
     await row('Somebody knows').getByRole('button', { name: 'Unacknowledge' }).click();
@@ -124,6 +132,13 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await create('deployments', { service: 'shop', version: 'v2.14' });
     for (const one of broken) one.fail([]);
     await until('the recovery', async () => (await api.incidents('checkout')).data[0]?.resolvedAt);
+    for (const id of ['cart', 'search']) {
+      await until(
+        `the recovery of ${id}`,
+        async () => (await api.incidents(id)).data[0]?.resolvedAt,
+      );
+      await slowDown(id);
+    }
     await api.untilTimed('checkout', ['eu-west']);
     await page.goto('/monitors/checkout');
     const summary = page.getByRole('region', { name: 'Summary' });
@@ -150,11 +165,14 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
       await tabs.getByRole('link', { name }).click();
       await tabs.locator('[aria-current]', { hasText: name }).waitFor();
       if (name === 'Values') await page.getByText('(the latest average)').waitFor();
-      await review(page, `first-screen-monitor-${name.toLowerCase()}`);
+      // The test before has reviewed the first tab.
+      if (isLongRun || name !== 'Overview')
+        await review(page, `first-screen-monitor-${name.toLowerCase()}`);
       expect
         .soft(await page.locator('main').innerText(), name)
         .not.toMatch(/region|quorum|location|second opinion|eu-west/i);
     }
+    await slowDown('checkout');
   });
 
   test('an address is enough: it is checked as it is typed, and the answer offers assertions', async () => {
@@ -183,7 +201,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
   });
 
   test('a word is no assertion, and a name that is taken gets a free id', async () => {
-    await page.goto('/monitors/new');
+    await visit(page, '/monitors/new');
     await field('URL or host').fill(healthy.url);
     await field('Name').fill('Cart');
     await unfold(page, 'Assertions and regions');
@@ -215,7 +233,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await button('Create monitor').click();
     await page.getByText('at 30 2 * * * (Europe/Berlin)').first().waitFor();
 
-    await page.goto('/monitors/backup/edit');
+    await visit(page, '/monitors/backup/edit');
     expect(await field('Cron expression').inputValue()).toBe('30 2 * * *');
     await field('Schedule').selectOption('period');
     await field('Expected every').fill('45m');
@@ -224,7 +242,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
   });
 
   test('diagnostics has the warnings of doctor', async () => {
-    await page.goto('/diagnostics');
+    await visit(page, '/diagnostics');
     const status = page.getByRole('region', { name: 'System status' });
     await status.getByText('nobody is notified if the server dies').waitFor();
     await status.getByText(/\d+ warnings/).waitFor();
@@ -236,7 +254,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
     await page.getByRole('combobox', { name: 'Command' }).fill('add rotation');
     await page.getByRole('option', { name: 'Add rotation' }).click();
     await page.locator('form input:focus').waitFor();
-    await page.goto('/reports?monitor=cart');
+    await visit(page, '/reports?monitor=cart');
     await page.getByText('With an SLA').waitFor();
   });
 });
