@@ -18,6 +18,8 @@ import { startNetwork } from '../support/network.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
+import { ON_TRIGGER, TriggeredOutages } from '../support/triggered-outages.ts';
+import { visit } from '../console/support/visit.ts';
 
 const chromium = findChromium();
 const PASSWORD = 'a long enough password';
@@ -27,10 +29,11 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
   // Links are made before the coordinator's port is known.
   const publicPort = await freePort();
   const base = `http://127.0.0.1:${publicPort}`;
-  const { api } = await startNetwork({
+  const network = await startNetwork({
     members: [{ region: 'eu-west', group: 'one' }],
     env: (name) => (name === 'coordinator' ? { TM_PUBLIC_URL: base } : {}),
   });
+  const { api } = network;
   const front = new Server((socket) => {
     pipeline(socket, connect(Number(new URL(api.url).port), '127.0.0.1'), socket, () => undefined);
   });
@@ -106,7 +109,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
     await button('Test and add').click();
     await button('Done').click();
     expect(JSON.stringify(pushed)).not.toContain('person-');
-    await page.goto('/account');
+    await visit(page, '/account');
     await button('Send test').waitFor();
     await review(page, 'paging-account');
   });
@@ -132,8 +135,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
       people: ['ada@example.com'],
       start: '2024-01-01T09:00',
     });
-    await api.call('POST', '/v1/monitors', { name: 'Checkout', url: target.url, interval: '5s' });
-    await page.goto('/on-call');
+    await api.call('POST', '/v1/monitors', { name: 'Checkout', url: target.url, ...ON_TRIGGER });
+    await visit(page, '/on-call');
     await button('Add escalation').click();
     await field('Name').fill('Shop at night');
     await pick('Notify at once', 'Primary (on call)');
@@ -150,7 +153,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
     await shows('Everybody after 20 min');
     await review(page, 'paging-escalations');
 
-    await page.goto('/monitors/checkout/edit');
+    await visit(page, '/monitors/checkout/edit');
     await field('Notify').selectOption('own');
     await pick('Recipients', 'Primary (on call)');
     await paged(/Ada.*No longer notified: boss, chat/);
@@ -172,13 +175,13 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
       interval: '1h',
       dependsOn: [selector],
     });
-    await page.goto('/monitors/cart/edit');
+    await visit(page, '/monitors/cart/edit');
     await unfold(page, 'Dependencies');
     await pick('Depends on', 'Checkout');
     await review(page, 'paging-depends-on');
     await button('Save changes').click();
     await page.waitForURL('**/monitors/cart');
-    await page.goto('/monitors/cart?tab=settings');
+    await visit(page, '/monitors/cart?tab=settings');
     await page.getByText('check*; Checkout', { exact: true }).waitFor();
     await api.call('DELETE', '/v1/monitors/cart');
   });
@@ -190,7 +193,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
       (await api.call<MonitorResource>('GET', '/v1/monitors/wiki')).body.alerts?.map(
         ({ notify }) => notify,
       );
-    await page.goto('/monitors/wiki/edit');
+    await visit(page, '/monitors/wiki/edit');
     await field('Notify').selectOption('nobody');
     await button('Save changes').click();
     await shows('1 monitor notifies nobody (wiki).');
@@ -221,9 +224,10 @@ describe.skipIf(because('it needs chromium', chromium === null))('paging', async
       groups: [{ name: 'All', select: {} }],
     });
     target.fail('all');
+    await new TriggeredOutages(network).incidentOf('checkout', 'open');
     await link();
     const { body } = await api.call<{ data: { id: string }[] }>('GET', '/v1/incidents');
-    await page.goto(`/incidents/${body.data[0]?.id}`);
+    await visit(page, `/incidents/${body.data[0]?.id}`);
     const rows = page.getByRole('region', { name: 'Notifications' }).getByRole('listitem');
     await rows.filter({ hasText: /chat.*Not delivered/ }).waitFor();
     await rows.filter({ hasText: /Ada.*Delivered/ }).waitFor();

@@ -10,7 +10,7 @@ import {
 import { because } from '@trustmonitor/testkit';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, expect, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { startDnsServer } from '../../packages/probes/test/support/dns-server.ts';
 import { startNames, whyNoOwnNames } from '../faults/support/names.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
@@ -73,6 +73,12 @@ const listMessages = (id: string): string[] =>
   (receiver.notifications as readonly (Notification & { reason: string })[])
     .filter(({ monitor }) => monitor?.id === id)
     .map(({ summary, reason }) => `${summary}: ${reason}`);
+
+/** Ends the rounds of a monitor whose test is over. */
+async function pause(id: string): Promise<void> {
+  const path = `/v1/monitors/${id}`;
+  expect((await api.call('PATCH', path, { enabled: false }, { 'if-match': '*' })).status).toBe(200);
+}
 
 const untilNotified = (id: string, count: number) =>
   until(`message ${count} of ${id}`, () => listMessages(id).length >= count);
@@ -144,6 +150,7 @@ test.concurrent('a notice that appears is a change, a limit warns, and so does a
     'price of vendor is beyond its limit: expected price below 999.5 €, but it was 1015 €',
     'typo of vendor is not read: css(h2) finds nothing in "Router 1.015 €"',
   ]);
+  await pause('vendor');
 });
 
 test.concurrent('round-robin DNS is no change, but another address is', async () => {
@@ -160,6 +167,7 @@ test.concurrent('round-robin DNS is no change, but another address is', async ()
   await untilSteady('pool', '192.0.2.1, 192.0.2.3');
   const message = 'records of pool changed: "192.0.2.1, 192.0.2.2" → "192.0.2.1, 192.0.2.3"';
   await expectOnly('pool', ['change'], [message]);
+  await pause('pool');
 });
 
 test.concurrent('a page with a clock is reported once, and its heading is still watched', async () => {
@@ -182,6 +190,7 @@ test.concurrent('a page with a clock is reported once, and its heading is still 
       'heading of clock changed: "Open" → "Closed"',
     ],
   );
+  await pause('clock');
 });
 
 test
@@ -198,6 +207,7 @@ test
       const message =
         'Regions see different values for address of bank: eu-west sees "127.0.0.66"; ap-south, us-east see "127.0.0.1"';
       await expectOnly('bank', ['values'], [message, expect.stringMatching(/^Resolved: Regions/)]);
+      await pause('bank');
     },
   );
 
@@ -206,6 +216,7 @@ test("a query's result is a number", async () => {
   await watch('orders', { ...check, interval: '10s', values: { unsent: 'json($.value)' } });
   const [report] = await untilReported(api, 'orders', ({ length }) => length > 0);
   expect(showValues(report!, ['unsent'])).toEqual([{ name: 'unsent', text: '42' }]);
+  await pause('orders');
 });
 
 const chromium = findChromium();
@@ -214,7 +225,7 @@ test.skipIf(because('there is no chromium here', chromium === null))(
   'the console makes a field a value, lists a change beside its deployment, and charts a number',
   async () => {
     const browser = await startChromium(chromium!);
-    closers.push(() => browser.close());
+    onTestFinished(() => browser.close());
     const page = await browser.newPage();
     const { body } = await api.call<SignInCode>('POST', '/v1/session/codes');
     const url = await serve((_request, response) =>
