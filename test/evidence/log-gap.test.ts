@@ -12,7 +12,7 @@ import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { CLI } from '../support/program.ts';
 import { canShiftClocks, shiftedMachines } from '../support/shifted-clock.ts';
-import { startTarget } from '../support/target.ts';
+import { AskedOutages } from './support/asked-outages.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 const HOUR_MS = 3_600_000;
@@ -25,7 +25,8 @@ const network = await startNetwork({
 });
 const { api } = network;
 const scratch = await mkdtemp(join(tmpdir(), 'tm-e2e-gap-'));
-const target = await startTarget();
+const outages = new AskedOutages(network);
+const target = await outages.watch('shop');
 /** The customer's copy, from the first day. */
 const ROOT_FILE = join(scratch, 'root.json');
 const ROOT_KEY = join(dirname(network.rootFile), 'root.pem');
@@ -84,14 +85,14 @@ const wait = (ms: number) => whileStopped(() => world?.age(ms));
 /** An outage from its start to its end. Returns the incident's id. */
 async function outage(): Promise<string> {
   const newest = async () => (await api.incidents('shop')).data[0];
-  await until('a fresh check', async () => (await api.monitor('shop')).verdict === 'up' || null);
+  await outages.verdictOf('shop', 'up');
   target.fail('all');
-  const { id } = await until('an incident', async () => {
+  const { id } = await outages.until('shop', 'to have an incident', async () => {
     const incident = await newest();
-    return incident?.state === 'open' ? incident : null;
+    return incident?.state === 'open' && incident;
   });
   target.fail([]);
-  await until('its end', async () => (await newest())?.state === 'resolved' || null);
+  await outages.until('shop', 'to recover', async () => (await newest())?.state === 'resolved');
   return id;
 }
 
@@ -114,14 +115,6 @@ let before = '';
 
 test('a log that lacks nothing gets no gap', async () => {
   showLogsOnFailure(network, REGIONS);
-  const monitor = {
-    id: 'shop',
-    url: target.url,
-    interval: '1s',
-    timeout: '1s',
-    confirm: { rounds: 2, after: '1s' },
-  };
-  expect((await api.call('POST', '/v1/monitors', monitor)).status).toBe(201);
   await said(tm('keys', 'vouch', '--root-key', ROOT_KEY));
   before = await outage();
   await evidenceOf(before);

@@ -4,8 +4,9 @@ import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';
-import { Outages } from '../support/outages.ts';
 import { startTarget } from '../support/target.ts';
+import { AskedOutages } from './support/asked-outages.ts';
+import { untilWitnessKey } from './support/witness-key.ts';
 
 test('a pinned key ring brings evidence back', { timeout: 900_000 }, async () => {
   const canary = await startTarget();
@@ -15,7 +16,7 @@ test('a pinned key ring brings evidence back', { timeout: 900_000 }, async () =>
   const { api, at, data } = network;
   const [oldRoot, newRoot] = [at('root.json'), data('second', 'root.json')];
   const withRoot = ['--root-key', at('root.key')];
-  const outages = new Outages({ api, rootFile: newRoot });
+  const outages = new AskedOutages({ api, rootFile: newRoot });
 
   let machine = 'first';
   const server = (...args: string[]) => succeed(['server', ...args, '--root', at(machine)]);
@@ -24,7 +25,7 @@ test('a pinned key ring brings evidence back', { timeout: 900_000 }, async () =>
 
   /** Returns a function that starts the monitor's outage, and gives its incident. */
   async function watch(monitor: string): Promise<() => Promise<string>> {
-    const target = await outages.watch(monitor, { interval: '3s', timeout: '3s' });
+    const target = await outages.watch(monitor);
     onTestFinished(() => target.close());
     await outages.verdictOf(monitor, 'up');
     return async () => {
@@ -77,9 +78,7 @@ test('a pinned key ring brings evidence back', { timeout: 900_000 }, async () =>
   await copyFile(data('first', 'root.json'), oldRoot);
   await command('regions', 'add', 'eu-west', ...withRoot);
   await network.addAgent('first', 'eu-west', 'outside', canary.url);
-  await until('its witness key', async () =>
-    /agent-witness.*outside|outside.*agent-witness/.exec((await command('keys', 'list')).said),
-  );
+  await untilWitnessKey(api, 'outside');
   await command('keys', 'vouch', ...withRoot);
   await until('its cosignature', async () => /\/outside /.exec(await checkpoint()));
   const [failEarlier, failBetween, failVouched, failLater] = await Promise.all([
@@ -88,7 +87,7 @@ test('a pinned key ring brings evidence back', { timeout: 900_000 }, async () =>
     watch('vouched'),
     watch('later'),
   ]);
-  const recovering = await outages.watch('ended', { interval: '3s', timeout: '3s' });
+  const recovering = await outages.watch('ended');
   onTestFinished(() => recovering.close());
   recovering.fail('all');
   await api.evidence((await outages.incidentOf('ended', 'open')).id);

@@ -6,8 +6,9 @@ import { createTestDatabase } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
+import { AskedOutages } from '../evidence/support/asked-outages.ts';
+import { untilWitnessKey } from '../evidence/support/witness-key.ts';
 import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';
-import { Outages } from '../support/outages.ts';
 import { startTarget, type Target } from '../support/target.ts';
 
 const canary = await startTarget();
@@ -23,7 +24,7 @@ const [KEY, ROOT_KEY, ROOT_FILE] = [at('backup.key'), at('root.key'), at('root.j
 await copyFile(at('first/etc/trustmonitor/offline/backup.key'), KEY);
 await copyFile(at('first/etc/trustmonitor/offline/root.key'), ROOT_KEY);
 await copyFile(data('first', 'root.json'), ROOT_FILE);
-const outages = new Outages({ api, rootFile: ROOT_FILE });
+const outages = new AskedOutages({ api, rootFile: ROOT_FILE });
 
 const UNKNOWN = 'together with a witness, so it is not known how far it had grown';
 const CONTINUED = 'Evidence is available again';
@@ -43,7 +44,7 @@ async function loseMachine(next: string): Promise<void> {
 }
 
 async function watch(monitor: string): Promise<void> {
-  targets.set(monitor, await outages.watch(monitor, { interval: '3s', timeout: '3s' }));
+  targets.set(monitor, await outages.watch(monitor));
   await outages.verdictOf(monitor, 'up');
 }
 
@@ -128,9 +129,7 @@ test('an agent that joined after the backup returns through the gateway, with wh
   await server('backup', at('before.age'));
   await command('regions', 'add', 'eu-west', '--root-key', ROOT_KEY);
   await network.addAgent(machine, 'eu-west', 'outside', canary.url);
-  await until('its witness key', async () =>
-    /agent-witness.*outside|outside.*agent-witness/.exec((await command('keys', 'list')).said),
-  );
+  await untilWitnessKey(api, 'outside');
   await command('keys', 'vouch', '--voters', 'any', '--root-key', ROOT_KEY);
   await until('its cosignature', async () => /\/outside /.exec(await checkpoint()));
   const rings = await api.call<Envelope[]>('GET', '/.well-known/trustmonitor/keyring.json');

@@ -17,8 +17,8 @@ import type {
 } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
+import { AskedOutages } from '../evidence/support/asked-outages.ts';
 import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';
-import { Outages } from '../support/outages.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { startTarget, type Target } from '../support/target.ts';
@@ -32,7 +32,7 @@ afterAll(() => Promise.all([network.remove(), receiver.close(), canary.close()])
 
 /** What the operator and a customer keep elsewhere. */
 const [KEY, ROOT_KEY, ROOT_FILE] = [at('backup.key'), at('root.key'), at('root.json')];
-const outages = new Outages({ api, rootFile: ROOT_FILE });
+const outages = new AskedOutages({ api, rootFile: ROOT_FILE });
 const targets = new Map<string, Target>();
 afterAll(() => Promise.all([...targets.values()].map((target) => target.close())));
 
@@ -60,6 +60,11 @@ async function outage(monitor = 'shop'): Promise<string> {
   const { id } = await outages.incidentOf(monitor, 'open');
   await notified('incident.opened');
   target.fail([]);
+  await outages.until(
+    monitor,
+    'to recover',
+    async () => (await api.incident(id)).state === 'resolved',
+  );
   await notified('incident.resolved');
   return id;
 }
