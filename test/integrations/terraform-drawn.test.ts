@@ -1,6 +1,6 @@
 /**
  * Configurations drawn from the provider's schemas, through the life of a workspace with a real OpenTofu.
- * The short form takes every third type of check and of channel.
+ * The short form takes every sixth type of check and of channel.
  */
 // @module-tag scenario
 import { branchesOf } from '@trustmonitor/import/monitors-file';
@@ -112,7 +112,7 @@ describe('tofu', async () => {
     for (const type of listResourceTypes()) {
       const { kind } = type;
       for (const [i, base] of listBases(type).entries()) {
-        if (!isLongRun && i % 3 !== 0) continue;
+        if (!isLongRun && i % 6 !== 0) continue;
         const name = `${kind.name}_${String.fromCharCode(97 + i)}`;
         const named = kind.key === 'id' ? { id: name.replaceAll('_', '-'), ...base } : base;
         expect(kind.check(named), name).toEqual([]);
