@@ -13,22 +13,19 @@ import { startSmtp } from '../../packages/coordinator/test/support/smtp.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
 import { fillPages, pagesOf } from '../support/console-pages.ts';
-import { isLongRun } from '../support/long-run.ts';
 import { startHosts } from '../support/many-hosts.ts';
 import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
-import { inventPast, writeKumaDatabase } from '../support/showcase.ts';
+import { inventPast } from '../support/showcase.ts';
 import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
 import { unfold } from '../support/first-sight.ts';
+import { IMPORTED, decodeQuotedPrintable, writeImport } from './support/tasks.ts';
 import { visit } from './support/visit.ts';
 
 const executablePath = findChromium();
-/** The gate imports only the monitors that later tests use. */
-const IMPORTED = isLongRun ? 40 : 3;
-const SHRINK = `delete from monitor where name not in ('Shop', 'Checkout', 'Cart', 'Internal', 'Wiki')`;
 
 describe('tasks in the console', async () => {
   if (executablePath === null) {
@@ -41,13 +38,9 @@ describe('tasks in the console', async () => {
     stack.url,
     (await readFile(stack.at('stack', 'admin.token'), 'utf8')).trim(),
   );
-  const servers = await Promise.all([
-    startTarget('fine', 300),
-    startTarget(),
-    startReceiver(),
-    startSmtp(),
-  ]);
-  const [healthy, checkout, receiver, smtp] = servers;
+  const healthy = await startTarget('fine', 300);
+  const servers = await Promise.all([startTarget(), startReceiver(), startSmtp()]);
+  const [checkout, receiver, smtp] = servers;
   const browser = await startChromium(executablePath);
   const meter = new TaskMeter();
   const open = async (): Promise<Page> => {
@@ -69,7 +62,7 @@ describe('tasks in the console', async () => {
     process.stdout.write(meter.table);
     await browser.close();
     await stack.end();
-    for (const server of servers) await server.close();
+    for (const server of [healthy, ...servers]) await server.close();
   });
 
   test('first monitor, and a tested channel; the demo does not hide them', async () => {
@@ -96,8 +89,7 @@ describe('tasks in the console', async () => {
   });
 
   test('import from Uptime Kuma', async () => {
-    writeKumaDatabase(stack.at('kuma.db'), healthy.url, checkout.url);
-    if (!isLongRun) await promisify(execFile)('sqlite3', [stack.at('kuma.db'), SHRINK]);
+    writeImport(stack.at('kuma.db'), healthy.url, checkout.url);
     const choose = async (): Promise<void> => {
       await page.getByRole('link', { name: 'Import' }).click();
       const [chooser] = await Promise.all([
@@ -112,14 +104,12 @@ describe('tasks in the console', async () => {
     await choose();
     await review(page, 'import-review');
     await visit(page, '/');
-    const clicks = await meter.measure(
-      `test and import ${IMPORTED} monitors of Uptime Kuma`,
-      async () => {
-        await choose();
-        await button(`Import ${IMPORTED} monitors`).click();
-        await shows(`${IMPORTED + 1} monitors`);
-      },
-    );
+    const task = `test and import ${IMPORTED} monitors of Uptime Kuma`;
+    const clicks = await meter.measure(task, async () => {
+      await choose();
+      await button(`Import ${IMPORTED} monitors`).click();
+      await shows(`${IMPORTED + 1} monitors`);
+    });
     expect(clicks).toBe(3);
     await inventPast(
       database.url,
@@ -251,14 +241,8 @@ describe('tasks in the console', async () => {
     const { text } = await until('the digest', () =>
       smtp.mails.find(({ to }) => to.includes('team@example.com')),
     );
-    const decoded = decodeURIComponent(
-      text
-        .replaceAll('=\r\n', '')
-        .replaceAll('%', '%25')
-        .replaceAll(/=(?=[\dA-F]{2})/g, '%'),
-    );
     await visitor.goto('about:blank');
-    await visitor.setContent(/<!doctype[^]*<\/html>/.exec(decoded)![0]);
+    await visitor.setContent(/<!doctype[^]*<\/html>/.exec(decodeQuotedPrintable(text))![0]);
     await review(visitor, 'digest');
   });
 

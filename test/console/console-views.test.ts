@@ -1,20 +1,20 @@
-/** The everyday views of the console, in a real browser on a real stack with an invented past. */
+/** The everyday views of the console, in a real browser on a real network with an invented past. */
 // @module-tag scenario
 import { readFile } from 'node:fs/promises';
 import type { MonitorResource, SignInCode, StatusPage } from '@trustmonitor/protocol';
-import { createTestDatabase } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
-import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
-import { CLI } from '../support/program.ts';
+import { sampleFirst } from '../support/long-run.ts';
+import { startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
 import { inventPast } from '../support/showcase.ts';
-import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
+import { visit } from './support/visit.ts';
 
 const executablePath = findChromium();
+const REGIONS = sampleFirst(['eu-west', 'us-east', 'ap-south']);
 
 /** The checkout was down for 18 of the last 60 minutes, and its users' requests failed meanwhile. */
 const PAST = [
@@ -40,10 +40,9 @@ describe('every day in the console', async () => {
     test('in a browser', (context) => context.skip('there is no chromium here'));
     return;
   }
-  const database = await createTestDatabase();
-  const stack = await startStack('views', CLI, { DATABASE_URL: database.url });
-  const token = (await readFile(stack.at('stack', 'admin.token'), 'utf8')).trim();
-  const api = new ApiClient(stack.url, token);
+  const { api, databaseUrl } = await startNetwork({
+    members: REGIONS.map((region) => ({ region, group: region })),
+  });
   const [target, receiver] = await Promise.all([startTarget(), startReceiver()]);
   const browser = await startChromium(executablePath);
   const page = await (await browser.newContext({ baseURL: api.url, viewport: DESKTOP })).newPage();
@@ -58,13 +57,11 @@ describe('every day in the console', async () => {
   };
   afterAll(async () => {
     await browser.close();
-    await stack.end();
     for (const server of [target, receiver]) await server.close();
   });
 
   test('the overview marks flapping and silenced monitors, and low coverage only of old ones', async () => {
     const { url } = target;
-    for (const id of ['demo-order', 'demo-shop']) await send('DELETE', `/v1/monitors/${id}`);
     await send('POST', '/v1/channels', { id: 'ops', type: 'webhook', url: receiver.url });
     await send('POST', '/v1/monitors', {
       name: 'Checkout',
@@ -77,12 +74,9 @@ describe('every day in the console', async () => {
     });
     await send('POST', '/v1/monitors', { name: 'Cart', group: 'Shop', url });
     await send('POST', '/v1/apply', { owner: 'infra', monitors: [{ name: 'Wiki', url }] });
-    await inventPast(
-      database.url,
-      (await api.agents()).data.map(({ region }) => region),
-    );
+    await inventPast(databaseUrl, REGIONS);
     await send('POST', '/v1/monitors', { name: 'Young', url });
-    const sql = new Sql(database.url);
+    const sql = new Sql(databaseUrl);
     for (const statement of PAST) await sql.rows(statement);
     await sql.close();
     const until = new Date(Date.now() + 3_600_000).toISOString();
@@ -108,7 +102,7 @@ describe('every day in the console', async () => {
   });
 
   test('a monitor has a chart, assertions, traffic and a budget', async () => {
-    await page.goto('/monitors/checkout?range=1h');
+    await visit(page, '/monitors/checkout?range=1h');
     await page.getByRole('region', { name: 'Summary' }).locator('.chart canvas').waitFor();
     await review(page, 'views-monitor');
     const open = (name: string) =>
@@ -123,13 +117,13 @@ describe('every day in the console', async () => {
     await review(page, 'views-monitor-traffic');
     await open('SLOs');
     await page.getByRole('region', { name: 'SLOs' }).waitFor();
-    await page.goto('/slos/monitor:checkout');
+    await visit(page, '/slos/monitor:checkout');
     // Once the alert fires, the rate is that of its window.
     const rate = /[23]\d\d×\s*over 1 h|[45]\d(\.\d)?×\s*over 6 h/;
     await page.locator('.budget-of', { hasText: rate }).waitFor();
     await page.locator('.chart canvas').waitFor();
     await review(page, 'views-slo');
-    await page.goto('/traffic');
+    await visit(page, '/traffic');
     await page.waitForURL('**/traffic?service=shop');
     await page.locator('.small-charts canvas').nth(3).waitFor();
     await review(page, 'views-traffic');
@@ -167,14 +161,14 @@ describe('every day in the console', async () => {
       type: 'heartbeat',
       heartbeat: { period: '5m', grace: '1m' },
     });
-    await page.goto('/monitors/backup');
+    await visit(page, '/monitors/backup');
     await page.getByRole('heading', { name: 'Backup pending' }).waitFor();
     await shows('Expected every 5 min, 1 min grace');
     await review(page, 'views-heartbeat');
   });
 
   test('the palette pauses a monitor', async () => {
-    await page.goto('/monitors/young');
+    await visit(page, '/monitors/young');
     await button('Pause').waitFor();
     await page.keyboard.press('Control+k');
     await page.getByRole('option', { name: 'Silence Young for 1 hour' }).waitFor();
@@ -187,7 +181,7 @@ describe('every day in the console', async () => {
   test('a version of a status page is restored, after a question if that publishes it', async () => {
     const stored = async () => (await api.call<StatusPage>('GET', '/v1/status-pages/shop')).body;
     await send('PUT', '/v1/status-pages/shop', { ...(await stored()), title: 'Typo', draft: true });
-    await page.goto('/status-pages/shop');
+    await visit(page, '/status-pages/shop');
     await button('Restore this version').click();
     await shows('This version is published. Publish it?');
     await review(page, 'views-page-changes');
@@ -198,10 +192,10 @@ describe('every day in the console', async () => {
   });
 
   test('settings, diagnostics, and the audit log at its earlier address', async () => {
-    await page.goto('/settings');
+    await visit(page, '/settings');
     await shows('Retention of raw results');
     await review(page, 'views-settings');
-    await page.goto('/diagnostics');
+    await visit(page, '/diagnostics');
     await page.getByText(/^\d+ checks pass$/).click();
     await shows('PostgreSQL');
     await review(page, 'views-diagnostics');

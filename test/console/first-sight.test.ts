@@ -12,6 +12,8 @@ import { startNetwork } from '../support/network.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { DESKTOP, PHONE, expectInFirstScreen, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
+import { ON_TRIGGER, TriggeredOutages } from '../support/triggered-outages.ts';
+import { visit } from './support/visit.ts';
 
 const MAX_FIELDS = 7;
 const [UP, DOWN] = ['raw-id-1', 'raw-id-2'];
@@ -19,11 +21,10 @@ const chromium = findChromium();
 
 describe.skipIf(because('it needs chromium', chromium === null))('at first sight', async () => {
   if (chromium === null) return;
-  const { api, adminTokenFile } = await startNetwork({
-    members: [{ region: 'eu-west', group: 'one' }],
-  });
+  const network = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
+  const { api, adminTokenFile } = network;
   const servers = await Promise.all([
-    startTarget(),
+    startTarget('fine', 300),
     startTarget(),
     startReceiver(),
     startChromium(chromium),
@@ -37,7 +38,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   });
 
   broken.fail('all');
-  const shop = { group: 'Shop', labels: { team: 'web' }, interval: '5s' };
+  const shop = { group: 'Shop', labels: { team: 'web' }, ...ON_TRIGGER };
   await api.call('POST', '/v1/monitors', { id: DOWN, name: 'Checkout', url: broken.url, ...shop });
   await fillPages(api, DOWN, receiver.url);
   await api.call('POST', '/v1/users', { email: 'ada@example.com', roles: [{ role: 'admin' }] });
@@ -75,10 +76,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
     title: 'Refunds are late',
     text: 'We are on it.',
   });
-  const { id: incident } = await until(
-    'an incident',
-    async () => (await api.incidents(DOWN)).data[0],
-  );
+  const { id: incident } = await new TriggeredOutages(network).incidentOf(DOWN, 'open');
   await api.evidence(incident);
 
   const field = (label: string) => page.getByLabel(label, { exact: true });
@@ -128,17 +126,17 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
       [UP, /^[\d.]+ m?s$/],
       [DOWN, 'HTTP 503 Service Unavailable'],
     ] as const) {
-      await page.goto(paths.monitor(id));
+      await visit(page, paths.monitor(id));
       await expectInFirstScreen(page, [page.getByText(text).first()]);
     }
-    await page.goto(paths.overview);
+    await visit(page, paths.overview);
     await expect
       .poll(() => page.locator(`[data-monitor=${UP}] .latency`).textContent())
       .toMatch(/\d m?s/);
   });
 
   test('a source says whom it pages, and its alert is seen like an outage', async () => {
-    await page.goto(paths.sources);
+    await visit(page, paths.sources);
     await press('Edit infra');
     await page.getByRole('group', { name: 'Who is paged' }).getByText('ops').waitFor();
     await review(page, 'first-sight-source');
@@ -165,12 +163,12 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   });
 
   test('a vendor is picked, and an SLO says whom it pages', async () => {
-    await page.goto(`/monitors/${DOWN}/edit`);
+    await visit(page, `/monitors/${DOWN}/edit`);
     await unfold(page, 'Group, labels and SLO');
     await expect
       .poll(() => field("Vendor's status").locator('option').allInnerTexts())
       .toEqual(['None', 'Payments status']);
-    await page.goto(paths.newSlo);
+    await visit(page, paths.newSlo);
     await page.getByRole('group', { name: 'Who is paged' }).getByText('ops').waitFor();
   });
 
@@ -184,7 +182,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   ]);
 
   test.each([...addresses])('%s, and what its buttons open', async (path) => {
-    await page.goto(path.replace('INCIDENT', incident).replace('DECLARED', declared.body.id));
+    const address = path.replace('INCIDENT', incident).replace('DECLARED', declared.body.id);
+    await (path.startsWith('/status/') ? page.goto(address) : visit(page, address));
     await judge(path);
     // So that any button can be pressed.
     await page.route('**/v1/**', (route) =>
@@ -202,28 +201,28 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   });
 
   test('every type of monitor, channel and maintenance, a declaration and an import', async () => {
-    await page.goto(paths.newMonitor);
+    await visit(page, paths.newMonitor);
     await field('URL or host').fill(healthy.url);
     for (const label of await field('Type').locator('option').allInnerTexts()) {
       await field('Type').selectOption({ label });
       await judge(label);
     }
-    await page.goto(paths.newChannel);
+    await visit(page, paths.newChannel);
     await field('Type').waitFor();
     for (const label of await field('Type').locator('option').allInnerTexts()) {
       await field('Type').selectOption({ label });
       await judge(label);
     }
-    await page.goto(paths.maintenance);
+    await visit(page, paths.maintenance);
     await press('Add maintenance');
     for (const schedule of ['daily', 'weekly', 'monthly', 'cron']) {
       await field('Repeats').selectOption(schedule);
       await judge(schedule);
     }
-    await page.goto(paths.declare);
+    await visit(page, paths.declare);
     await field('Status page').selectOption('shop');
     await judge('a declaration');
-    await page.goto(paths.import);
+    await visit(page, paths.import);
     await page.getByLabel('Or paste').fill(healthy.url);
     await press('Review list');
     await page.getByRole('table').waitFor();
@@ -231,7 +230,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   });
 
   test('mail asks for an ordinary account, and for OAuth only when it is chosen', async () => {
-    await page.goto(paths.newChannel);
+    await visit(page, paths.newChannel);
     await field('Type').selectOption('email');
     expect(await fieldsIn(page)).toContainEqual([
       'Type',
@@ -260,7 +259,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   });
 
   test('a nested webhook body takes no JSON', async () => {
-    await page.goto(paths.newChannel);
+    await visit(page, paths.newChannel);
     await field('Type').selectOption('template');
     await field('URL').fill(receiver.url);
     await press('Add field');
@@ -279,7 +278,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('at first sight
   });
 
   test('monitors and labels are picked, by pointer or keyboard', async () => {
-    await page.goto(paths.maintenance);
+    await visit(page, paths.maintenance);
     await press('Add silence');
     const form = page.getByRole('dialog', { name: 'Add silence' });
     await form.getByLabel('Monitors', { exact: true }).pressSequentially('check');
