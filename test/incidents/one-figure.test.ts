@@ -23,7 +23,7 @@ import {
   type UptimeOverview,
 } from '@trustmonitor/protocol';
 import { testPostgres } from '@trustmonitor/testkit';
-import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { startNetwork } from '../support/network.ts';
@@ -51,6 +51,8 @@ await assistant.connect(
 const DATABASE = new URL(network.databaseUrl).pathname.slice(1);
 const ROOT_KEY = join(dirname(network.rootFile), 'root.pem');
 const FROM = formatTimestamp(Date.now());
+/** Up to nine polls run at once, and wait for a cosignature or for a cache to expire. */
+const POLL_MS = 2_000;
 const SLO = '/v1/slos/monitor:shop';
 
 async function call<T>(path: string, body?: object, method = body ? 'POST' : 'GET'): Promise<T> {
@@ -86,7 +88,7 @@ async function readReport(to: string) {
       return response.ok ? body : null;
     },
     undefined,
-    2 * IN_VAIN_MS,
+    POLL_MS,
   );
   const root = JSON.parse(await readFile(network.rootFile, 'utf8')) as RootFile;
   const { statement, checks, uncountedMs } = verifyReport(bytes, root, { verifier: nodeVerifier });
@@ -155,14 +157,20 @@ async function expectOneFigure(): Promise<number> {
   });
   // A fresh share lies between those of the moments before and after it.
   const cached = CACHED.map(([path, pattern, whole]) =>
-    until(`the figure of ${path}`, async () => {
-      const before = (await readOverview()).uptime!;
-      const shown = Number(pattern.exec(await (await request(path)).text())?.[1]) / whole;
-      const after = (await readOverview()).uptime!;
-      return (
-        (shown >= Math.min(before, after) - 1e-5 && shown <= Math.max(before, after) + 1e-5) || null
-      );
-    }),
+    until(
+      `the figure of ${path}`,
+      async () => {
+        const before = (await readOverview()).uptime!;
+        const shown = Number(pattern.exec(await (await request(path)).text())?.[1]) / whole;
+        const after = (await readOverview()).uptime!;
+        return (
+          (shown >= Math.min(before, after) - 1e-5 && shown <= Math.max(before, after) + 1e-5) ||
+          null
+        );
+      },
+      undefined,
+      POLL_MS,
+    ),
   );
   await Promise.all([...dated, ...cached, expectGateFigure()]);
   return (await readOverview()).downMs;

@@ -33,6 +33,8 @@ const ADDRESSES = Object.fromEntries(
 );
 /** Of each region. With fewer before a period, the period itself would count towards the usual. */
 const CHECKS = 9;
+/** Half of the monitors' interval. */
+const POLL_MS = 2_000;
 
 const why = whyNoLab();
 
@@ -72,13 +74,14 @@ describe.skipIf(because(why ?? '', why !== null))('looking back at a slow target
   /** A busy agent leaves a time out, so only timed checks count. */
   async function awaitChecks(since: string, least = CHECKS): Promise<string> {
     for (const id of IDS) {
-      await until(`checks of ${id}`, async () => {
+      const areEnough = async (): Promise<true> => {
         const { data } = await read<{ data: PastCheck[] }>(`${id}/results?limit=200&from=${since}`);
         const timed = data.filter(({ phases, reason }) => phases !== null && reason === null);
         const count = (name: string) => timed.filter(({ region }) => region === name).length;
         if (REGIONS.every((name) => count(name) >= least)) return true;
         throw new Error(`${timed.length} of ${data.length} are timed: ${JSON.stringify(data[0])}`);
-      });
+      };
+      await until(`checks of ${id}`, areEnough, undefined, POLL_MS);
     }
     return new Date().toISOString();
   }
@@ -107,6 +110,12 @@ describe.skipIf(because(why ?? '', why !== null))('looking back at a slow target
       lab.filter(`isp-${region}`, ADDRESSES['connect']![0]!, rule);
     }
     to = await awaitChecks(from);
+    // All tests look back, and only the console's needs a monitor that still runs.
+    for (const id of IDS.filter((one) => one !== 'server')) {
+      const path = `/v1/monitors/${id}`;
+      const { status } = await api.call('PATCH', path, { enabled: false }, { 'if-match': '*' });
+      expect(status).toBe(200);
+    }
   });
 
   test.each(Object.entries(WAYS))('%s', async (id, blamed) => {
