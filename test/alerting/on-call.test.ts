@@ -19,6 +19,7 @@ import { CLI } from '../support/program.ts';
 import { DESKTOP, PHONE, review } from '../support/review-page.ts';
 import { startTarget } from '../support/target.ts';
 import { TaskMeter } from '../support/task-meter.ts';
+import { ON_TRIGGER } from '../support/triggered-outages.ts';
 
 const chromium = findChromium();
 
@@ -81,7 +82,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     const target = await startTarget();
     targets.push(target);
     target.fail('all');
-    await api.call('POST', '/v1/monitors', { name, url: target.url, interval: '5s' });
+    await api.call('POST', '/v1/monitors', { name, url: target.url, ...ON_TRIGGER });
     const alert = await until(`an alert of ${name}`, () =>
       published.find(({ title }) => title.includes(name)),
     );
@@ -139,6 +140,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
   test("a scanner's browser acknowledges nothing; the recipient's does, signed out, with the tap on the link", async () => {
     const link = pathOf((await alertOf('Checkout')).url);
     const scanner = await device();
+    onTestFinished(() => scanner.context().close());
     const refused = scanner.waitForResponse((one) => one.url().endsWith('/session'));
     await scanner.goto(link);
     expect((await refused).status()).toBe(401);
@@ -180,6 +182,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     const invitation = { email: 'di@example.com', roles: [{ role: 'editor', team: 'pay' }] };
     const { url } = (await api.call<UserLink>('POST', '/v1/users', invitation)).body;
     const di = await device();
+    onTestFinished(() => di.context().close());
     const data = { link: url.split('#join=')[1], password: 'a long enough password' };
     const headers = { 'x-trustmonitor-console': '1', origin: api.url };
     await di.request.post('/v1/session/join', { data, headers });
