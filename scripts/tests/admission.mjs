@@ -1,65 +1,67 @@
-// How many files of the gate run at once: one more than there are cores, and further ones while the machine idles.
+// How many files of the gate run at once: as few as keep the cores busy.
 //
-// No fixed number suits both kinds of file. Few workers leave the cores idle while networks wait out a deadline.
+// No fixed number suits both kinds of file. Few leave the cores idle while networks wait out a deadline.
 // Many starve those networks, which then need more CPU time in all, because they go on checking while they wait.
 import { availableParallelism, cpus } from 'node:os';
 import { clearInterval, setInterval } from 'node:timers';
 
-const FEWEST_FILES = availableParallelism() + 1;
+const FEWEST_FILES = availableParallelism();
 /** Bounded, because files that wait together may all start to compute. */
-const MOST_FILES = 2 * FEWEST_FILES;
+const MOST_FILES = FEWEST_FILES + 5;
 /** Long enough for the newest file to show its load. */
 const SAMPLE_MS = 2_000;
-/** About what a network takes while it waits. */
-const SPARE_CORES = 0.3;
+/** There is room for another file above the first number of idle cores, and one too many runs below the second. */
+const [ROOMY_CORES, CROWDED_CORES] = [0.3, 0.05];
 
 /** A queue of files that have a worker and wait for their start. */
 export class Admission {
-  #running = 0;
-  #waiting = [];
+  #running = new Set();
+  #waiting = new Set();
   #fewest;
+  #limit;
 
   /** @param {number} fewest so many run however busy the machine is */
   constructor(fewest) {
     this.#fewest = fewest;
+    this.#limit = fewest;
   }
 
   /** Calls `start` in its turn. Returns a function to call when the file ends or is abandoned. */
   enter(start) {
-    let hasLeft = false;
-    const entry = { start };
-    this.#waiting.push(entry);
+    this.#waiting.add(start);
     this.#fill();
     return () => {
-      if (hasLeft) return;
-      hasLeft = true;
-      if (this.#waiting.includes(entry)) this.#waiting.splice(this.#waiting.indexOf(entry), 1);
-      else this.#running -= 1;
+      this.#waiting.delete(start);
+      this.#running.delete(start);
       this.#fill();
     };
   }
 
-  /** Starts the next file, if one waits. */
-  admitOne() {
-    const next = this.#waiting.shift();
-    if (next === undefined) return;
-    this.#running += 1;
-    next.start();
+  /** Takes the latest sample. A lower limit stops no file: the next one that ends is not replaced. */
+  adapt(idleCores) {
+    const step = Number(idleCores > ROOMY_CORES) - Number(idleCores < CROWDED_CORES);
+    this.#limit = Math.max(this.#fewest, this.#running.size + step);
+    this.#fill();
   }
 
   #fill() {
-    while (this.#running < this.#fewest && this.#waiting.length > 0) this.admitOne();
+    for (const start of this.#waiting) {
+      if (this.#running.size >= this.#limit) return;
+      this.#waiting.delete(start);
+      this.#running.add(start);
+      start();
+    }
   }
 }
 
 const readIdleMs = () => cpus().reduce((sum, { times }) => sum + times.idle, 0);
 
-/** Calls `onIdle` after each sample in which the machine had room. Returns a function that stops it. */
-function watchIdleTime(onIdle) {
+/** Reports how many cores have idled in each sample. Returns a function that stops it. */
+function watchIdleCores(report) {
   let last = { idleMs: readIdleMs(), atMs: performance.now() };
   const timer = setInterval(() => {
     const now = { idleMs: readIdleMs(), atMs: performance.now() };
-    if (now.idleMs - last.idleMs > SPARE_CORES * (now.atMs - last.atMs)) onIdle();
+    report((now.idleMs - last.idleMs) / (now.atMs - last.atMs));
     last = now;
   }, SAMPLE_MS);
   return () => clearInterval(timer);
@@ -86,6 +88,6 @@ export async function withAdmission(run) {
     }
   }
   const pool = { name: 'admitted', createPoolWorker: (options) => new AdmittedWorker(options) };
-  const stopWatching = watchIdleTime(() => admission.admitOne());
+  const stopWatching = watchIdleCores((cores) => admission.adapt(cores));
   return run({ pool, maxWorkers: MOST_FILES }).finally(stopWatching);
 }
