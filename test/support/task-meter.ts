@@ -7,7 +7,10 @@ export class TaskMeter {
 
   async watch(context: BrowserContext): Promise<void> {
     await context.exposeFunction('countClick', () => this.#clicks++);
-    await context.addInitScript(`addEventListener('pointerdown', () => countClick(), true)`);
+    // Playwright stops a click on a moving element at the window, and tries it again. Only the second reaches the document.
+    await context.addInitScript(
+      `document.addEventListener('pointerdown', () => countClick(), true)`,
+    );
   }
 
   /** Returns the click count. The duration is reported but never asserted. */
