@@ -1,6 +1,6 @@
 // Bundles `trustmonitor verify` into a separate package, packages/cli/dist/verifier: one file that
 // depends only on the cryptography and canonical JSON libraries. Run `npm pack` there.
-import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildPage, PAGE_FILE } from './page.mjs';
@@ -35,9 +35,9 @@ async function buildVerifier() {
   await writeWhole('package.json', await packageFile());
   await writeWhole('bin.js', BIN);
   await writeWhole('THIRD-PARTY.txt', await licences(modules));
-  await copyFile(PAGE_FILE, join(OUTPUT, 'verify.html'));
-  await copyFile(join(CLI, 'verifier/README.md'), join(OUTPUT, 'README.md'));
-  await copyFile(join(ROOT, 'LICENSE'), join(OUTPUT, 'LICENSE'));
+  await writeWhole('verify.html', await readFile(PAGE_FILE));
+  await writeWhole('README.md', await readFile(join(CLI, 'verifier/README.md')));
+  await writeWhole('LICENSE', await readFile(join(ROOT, 'LICENSE')));
   // Written last, because its timestamp marks the package as up to date.
   await writeWhole(BUNDLE, code);
 }
