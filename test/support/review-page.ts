@@ -4,6 +4,7 @@ import type { Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
 import { violationsIn } from './axe.ts';
 import { SCREENSHOTS } from './chromium.ts';
+import { isLongRun } from './long-run.ts';
 
 export const DESKTOP = { width: 1440, height: 900 };
 export const PHONE = { width: 390, height: 844 };
@@ -49,7 +50,10 @@ export async function expectInFirstScreen(
 const IS_DIMMED = `[...document.querySelectorAll('.tab-content')].some(
   (one) => one.ariaBusy === 'true' || getComputedStyle(one).opacity !== '1')`;
 
-/** Asserts no accessibility violations or horizontal overflow, and saves screenshots. */
+/**
+ * Asserts no accessibility violations or horizontal overflow, and saves screenshots. The search for violations costs more
+ * than the page, so the gate makes it only on the desktop. console.test.ts has its pages in dark mode.
+ */
 export async function review(page: Page, name: string): Promise<void> {
   await page.locator('h1').first().waitFor();
   await expect.poll(() => page.locator('.loading').count()).toBe(0);
@@ -65,7 +69,8 @@ export async function review(page: Page, name: string): Promise<void> {
       })
       .toBe(0);
     await expect.poll(() => page.evaluate(IS_DIMMED), { message: name }).toBe(false);
-    expect.soft(await violationsIn(page, true), `${name}, ${colorScheme}`).toEqual([]);
+    if (isLongRun || viewport === DESKTOP)
+      expect.soft(await violationsIn(page, true), `${name}, ${colorScheme}`).toEqual([]);
     if (SCREENSHOTS !== '')
       await page.screenshot({
         path: join(SCREENSHOTS, `${name}-${viewport.width}.png`),
