@@ -8,7 +8,7 @@ import { afterAll, beforeEach, expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
-import { limitFor, say, scaled, promisedMs } from './support/scale.ts';
+import { limitFor, sampleLoss, say, scaled, promisedMs } from './support/scale.ts';
 import { fragileBroker, type FragileServer } from './support/servers.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch } from './support/world.ts';
@@ -145,7 +145,7 @@ async function expectUsual(healedMs: number): Promise<void> {
 }
 
 const GONE = { full: 600, fast: 8, unit: 'seconds' };
-test.each(LOSSES)(
+test.each(sampleLoss('dropped'))(
   'fault 4: the broker is down while a target fails, and packets are %s',
   async (loss) => {
     const hasUsual = isLongRun && loss === 'refused';
@@ -207,7 +207,7 @@ test(
 );
 
 const FLAPPING = { full: 600, fast: 6, unit: 'seconds' };
-test.each(LOSSES)(
+test.each(sampleLoss('refused'))(
   'fault 15: links flap every 3 s, and packets are %s',
   async (loss) => {
     const seconds = scaled('fault 15', FLAPPING);

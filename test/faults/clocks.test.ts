@@ -4,7 +4,7 @@
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
-import { isLongRun } from '../support/long-run.ts';
+import { sampleFirst } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { canShiftClocks } from '../support/shifted-clock.ts';
@@ -72,7 +72,7 @@ describe.skipIf(because('needs Linux and gcc', !canShiftClocks))('wrong clocks',
       notice: /of agent eu-west-1 and agent us-east-1 are 1 hour ahead/,
     },
   ];
-  test.each(isLongRun ? STEPS : STEPS.slice(0, 2))(
+  test.each(sampleFirst(STEPS, 2))(
     '$names step by $offsetMs ms: outages are noticed, also after a restart',
     async ({ names, offsetMs, notice }) => {
       const [first, second, third] = await Promise.all([1, 2, 3].map(() => world.prepareOutage()));

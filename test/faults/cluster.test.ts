@@ -2,14 +2,13 @@
 // @module-tag scenario
 // @module-tag timed
 import { shardOf, type HealthResource } from '@trustmonitor/protocol';
-import { LOSSES, startFaultProxy, type FaultProxy, type Loss } from '@trustmonitor/testkit/faults';
+import { startFaultProxy, type FaultProxy, type Loss } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { tm } from '../../packages/cli/test/support/harness.ts';
-import { isLongRun } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { startCluster, type Cluster } from './support/cluster.ts';
-import { promisedMs, say } from './support/scale.ts';
+import { promisedMs, sampleLoss, say } from './support/scale.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, startWorld, verdict, watch } from './support/world.ts';
 
@@ -85,7 +84,7 @@ async function expectPage(what: string, links: readonly FaultProxy[], loss: Loss
   expect(listPages()).toHaveLength(1);
 }
 
-test.each(LOSSES)(
+test.each(sampleLoss('dropped'))(
   'a coordinator whose broker is lost goes on over another, with packets %s',
   async (loss) => {
     for (const way of toOthers) way.up();
@@ -94,7 +93,7 @@ test.each(LOSSES)(
   2 * LIMIT_MS,
 );
 
-test.each(LOSSES)(
+test.each(sampleLoss('refused'))(
   'a coordinator leaves a broker that has lost its routes, with packets %s',
   async (loss) => {
     for (const way of toOthers) way.up();
@@ -105,7 +104,7 @@ test.each(LOSSES)(
   2 * LIMIT_MS,
 );
 
-test.each<Loss>(isLongRun ? LOSSES : ['dropped'])(
+test.each(sampleLoss('dropped'))(
   'one that has no other broker hands its monitors over, and the link is named, with packets %s',
   async (loss) => {
     await expectPage('only routes', cluster.routes, loss, 45_000);

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { verifyBundle } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type { RootFile } from '@trustmonitor/protocol';
-import { LOSSES, type Loss } from '@trustmonitor/testkit/faults';
+import { type Loss } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { Rng } from '../sim/kernel/rng.ts';
@@ -19,11 +19,11 @@ import { startReceiver, type Receiver } from '../support/receiver.ts';
 import { hasPooler } from '../support/standby.ts';
 import { startTarget, type Target } from '../support/target.ts';
 import { startFailoverWorld, type FailoverWorld } from './support/failover.ts';
-import { promisedMs, say, scaled } from './support/scale.ts';
+import { promisedMs, sampleLoss, say, scaled } from './support/scale.ts';
 
 /** A seed draws the outages, how much is lost, and how long within `readOnlyMs` the standby waits for its promotion. */
 const KINDS = [
-  { kind: 'that is quick', readOnlyMs: [0, 3_000] },
+  { kind: 'that is quick', readOnlyMs: [0, 3_000], isAudited: true },
   {
     kind: 'that is so slow that pages come from memory',
     readOnlyMs: [20_000, 25_000],
@@ -37,12 +37,11 @@ const KINDS = [
   },
 ] as const;
 const SEEDS = listSeeds(scaled('failover', { full: 3, fast: 1, unit: 'seeds' }));
-const USUAL = { signsGapEarly: false, isPooled: false, losesLeader: false };
+/** An audit can wait a minute for the agents, so the gate has one. */
+const USUAL = { signsGapEarly: false, isPooled: false, losesLeader: false, isAudited: isLongRun };
 /** vanished-primary.test.ts has the smallest twins in which packets are dropped. */
 const CASES = SEEDS.flatMap((seed) =>
-  LOSSES.slice(0, isLongRun ? undefined : 1).flatMap((loss) =>
-    KINDS.map((one) => ({ seed, loss, ...USUAL, ...one })),
-  ),
+  sampleLoss('refused').flatMap((loss) => KINDS.map((one) => ({ seed, loss, ...USUAL, ...one }))),
 );
 const INTERVAL_MS = 2_000;
 /** When the replication stops, and how much is lost at most. */
@@ -72,7 +71,7 @@ test.for(CASES)(
   'every outage is paged, escalates and resolves across an asynchronous failover $kind, with packets $loss, seed $seed',
   { timeout: 1_200_000 },
   async (
-    { seed, loss, readOnlyMs: [least, most], signsGapEarly, isPooled, losesLeader },
+    { seed, loss, readOnlyMs: [least, most], signsGapEarly, isPooled, losesLeader, isAudited },
     { skip },
   ) => {
     if (isPooled && !hasPooler()) skip('pgbouncer is not installed');
@@ -96,6 +95,7 @@ test.for(CASES)(
 
     const hasGap = early ?? (await signGap(scene));
     await expectEvidence(scene);
+    if (isAudited) await expectAudit(scene);
     expect([...network.running.values()].filter(({ isRunning }) => !isRunning)).toEqual([]);
     const seconds = Math.round((performance.now() - startedAt) / 1_000);
     say('failover', JSON.stringify({ seed, lostMs, readOnlyMs, isPooled, hasGap, seconds }));
@@ -255,7 +255,10 @@ async function expectEvidence(scene: Scene): Promise<void> {
     const { checks } = verifyBundle(await api.evidence(id), root, { verifier: nodeVerifier });
     expect(checks.filter(({ ok }) => !ok)).toEqual([]);
   }
-  const audit = () => scene.run('log', 'audit', '--root', rootFile);
+}
+
+async function expectAudit(scene: Scene): Promise<void> {
+  const audit = () => scene.run('log', 'audit', '--root', scene.network.rootFile);
   // What agents checked without the server arrives behind their live results.
   // Without a gap, agents send the lost batches again once they have been unproven for a minute.
   expect(await soon('the audit', audit, AUDIT_EVERY_MS)).toContain('PASSED');

@@ -7,21 +7,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { testNatsBinary } from '@trustmonitor/testkit';
-import { LOSSES, startFaultProxy } from '@trustmonitor/testkit/faults';
+import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { freePort } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
-import { isLongRun } from '../support/long-run.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { hasPooler, startPair, startPooler } from '../support/standby.ts';
+import { sampleLoss } from './support/scale.ts';
 
 const run = promisify(execFile);
 
 /** coordinator-failover.test.ts has the gate's failover behind PgBouncer in which packets are refused. */
-const CASES = isLongRun ? LOSSES : (['dropped'] as const);
+const CASES = sampleLoss('dropped');
 
 test.for(CASES)(
   'an incident opens before a failover and resolves after it, with the log intact, and packets %s',

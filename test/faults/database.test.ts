@@ -6,7 +6,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import pg from 'pg';
 import type { Uptime } from '@trustmonitor/protocol';
-import { LOSSES, startFaultProxy } from '@trustmonitor/testkit/faults';
+import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { Rng } from '../sim/kernel/rng.ts';
@@ -15,7 +15,7 @@ import { showLogsOnFailure } from '../support/network.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { startFlood } from './support/flood.ts';
 import { metricsOf } from './support/metrics.ts';
-import { limitFor, promisedMs, say, scaled } from './support/scale.ts';
+import { limitFor, promisedMs, sampleLoss, say, scaled } from './support/scale.ts';
 import { fragileBroker, fragilePostgres, type FragileServer } from './support/servers.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, startWorld, verdict, watch } from './support/world.ts';
@@ -45,7 +45,7 @@ beforeEach(async () => {
 });
 
 const KILLS = { full: 20, fast: 2, unit: 'kills' };
-test.each(LOSSES)(
+test.each(sampleLoss('refused'))(
   'fault 19: PostgreSQL is killed -9 repeatedly, and packets are %s',
   async (loss) => {
     const count = scaled('fault 19', KILLS);
@@ -104,7 +104,7 @@ test(
   limitFor(STALL, 3_000),
 );
 
-test.each(LOSSES)(
+test.each(sampleLoss('dropped'))(
   'an outage that begins and ends without the database counts as downtime, with packets %s',
   async (loss) => {
     const id = `unrecorded-${loss}`;

@@ -9,7 +9,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { within } from '@trustmonitor/timeouts';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { startReceiver } from '../../packages/coordinator/test/support/receiver.ts';
-import { isLongRun } from '../support/long-run.ts';
+import { isLongRun, sampleFirst } from '../support/long-run.ts';
 import { hasPooler } from '../support/standby.ts';
 import { startTarget, type Target } from '../support/target.ts';
 import { startFailoverWorld, type FailoverWorld } from './support/failover.ts';
@@ -33,7 +33,7 @@ type Name = (typeof NAMES)[number];
 const soon = <T>(what: string, look: Parameters<typeof until<T>>[1], limitMs = 60_000) =>
   until(what, look, promisedMs(limitMs), 100);
 
-test.for(CASES.slice(0, isLongRun ? undefined : 2))(
+test.for(sampleFirst(CASES, 2))(
   'each outage pages once when packets to the primary are $loss, by $way, promoted $promoted',
   { timeout: 900_000 },
   async ({ way, loss, promoted }, { skip }) => {

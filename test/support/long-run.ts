@@ -9,3 +9,7 @@ export const listSeeds = (count: number, found: readonly number[] = []): number[
   ...Array.from({ length: count }, (_, i) => SEED + i),
   ...found,
 ];
+
+/** For variants of one scenario: all of them in the soak, or else the first `count`. */
+export const sampleFirst = <T>(variants: readonly T[], count = 1): readonly T[] =>
+  isLongRun ? variants : variants.slice(0, count);

@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
 import { SELF_CHECK_CHANNEL } from '../../../packages/coordinator/src/alerting/channels/outbox-table.ts';
+import { isLongRun } from '../../support/long-run.ts';
 import { CLI } from '../../support/program.ts';
 import { say, promisedMs } from './scale.ts';
 import type { World } from './world.ts';
@@ -18,7 +19,7 @@ const run = promisify(execFile);
 
 const STEADY_LIMIT_MS = promisedMs(60_000);
 /** Each CLI run takes half a second, so larger sets of incidents are sampled evenly. */
-const VERIFIED_AT_MOST = 8;
+const VERIFIED_AT_MOST = isLongRun ? 8 : 2;
 const MEMORY_MB_AT_MOST = 100;
 /** In its first half hour the coordinator learns a baseline for each monitor and region. */
 const MEMORY_MB_OF_MONITOR = 0.01;

@@ -1,4 +1,5 @@
 /** Scales the scenarios down, except in the soak. The scale is printed so that the two are not confused. */
+import { LOSSES, type Loss } from '@trustmonitor/testkit/faults';
 import { isLongRun } from '../../support/long-run.ts';
 
 /**
@@ -6,6 +7,9 @@ import { isLongRun } from '../../support/long-run.ts';
  * wait for the condition.
  */
 export const promisedMs = (ms: number): number => (isLongRun ? ms : ms + 180_000);
+
+/** Both ways to lose a link in the soak, or else this one. Each link has a test of either way in the gate. */
+export const sampleLoss = (loss: Loss): readonly Loss[] => (isLongRun ? LOSSES : [loss]);
 
 export interface Scale {
   readonly full: number;

@@ -364,7 +364,8 @@ test("no client's marker reaches another", { timeout: 1_800_000 }, async ({ skip
   });
   await fc.assert(holds, {
     examples: [[EVERYTHING]],
-    numRuns: isLongRun ? 12 : 2,
+    // The example counts as a run.
+    numRuns: isLongRun ? 12 : 1,
     endOnFailure: true,
   });
 });
