@@ -38,6 +38,7 @@ const FAULTS: Fault[] = [
   ['flapping has no steps', 'routing/receivers/find-receivers.ts', 'routed.map(asEpisode)', 'asImmediate(routed)', 'a crash loop', 'not escalated'],
   ['each outage of an episode needs an answer', 'routing/turn/episode.ts', 'return { ...outage, acknowledged };', 'return outage;', 'a crash loop is acknowledged once', 'woken again'],
   ['a composite takes its members’ steps away', 'routing/receivers/find-receivers.ts', '...listStepsOfSpares(facts, config),', '', 'a composite without an escalation', 'not escalated'],
+  ['a composite takes a member out of another’s group', 'routing/grouping/incident-groups.ts', 'isOpen(one) && !keys.has(one.facts.key)', 'false', 'the first of two composites that share a member is acknowledged', 'acknowledgement left out: chat for shared'],
   ['a page is sent after the recovery', 'routing/notifications/withdraw.ts', 'if (over !== null ||', 'if (', 'an outage ends while its page waits', 'woken for what is over'],
   ['a group’s page ends with its first member', 'routing/notifications/withdraw.ts', 'if (heir !== undefined) passOn(turn, heir, page);', '', 'one of two outages ends while their page waits', 'woken late'],
   ['deploys count towards flapping', 'routing/turn/flapping-alerts.ts', 'isAnnounced ? {', 'false ? {', 'an outage after three deploys', 'not flapping'],

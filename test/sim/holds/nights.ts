@@ -18,6 +18,16 @@ function failWith(world: World, ...ids: string[]): void {
   for (const id of ids) world.fail(id);
 }
 
+function failComposites(world: World): void {
+  world.edit('site', { members: ['left', 'shared'] });
+  world.edit('api', { members: ['shared', 'right'] });
+  for (const id of ['left', 'shared', 'right']) world.edit(id, {});
+  for (const id of ['site', 'api']) {
+    world.fail(id);
+    world.wait(15_000);
+  }
+}
+
 type Story = (world: World) => void;
 const inWorld = (setup: Setup, story: Story) => Object.assign(story, { setup });
 
@@ -58,6 +68,14 @@ export const NIGHTS = {
   'a composite without an escalation'(world) {
     world.edit('site', { route: 'rings', members: ['left', 'right'] });
     world.fail('site');
+  },
+  'the first of two composites that share a member is acknowledged'(world) {
+    failComposites(world);
+    world.acknowledge('site');
+  },
+  'the second of two composites that share a member is acknowledged'(world) {
+    failComposites(world);
+    world.acknowledge('api');
   },
   'the database fails three minutes after the blog'(world) {
     for (const id of ['blog', 'shop', 'checkout']) world.edit(id, { needs: ['db'] });
