@@ -9,6 +9,7 @@ import {
   open,
   PARTIAL,
   play,
+  resolve,
   set,
   silence,
   update,
@@ -21,6 +22,7 @@ const NOBODY: Callee = { onCall: [], fallback: [], members: [] };
 const on = (channel: string): Callee => ({ ...NOBODY, onCall: [person(channel)] });
 const callees = (all: Record<string, Callee>) => set({ callees: new Map(Object.entries(all)) });
 const onDuty = (channel: string) => callees({ 'rotation:ops': on(channel) });
+const FLAPS = given(open('a#1'), resolve('a#1'), open('a#2'), resolve('a#2'), open('a#3'));
 
 describe('a handover', () => {
   test.each<Scenario>([
@@ -69,6 +71,24 @@ describe('a handover', () => {
       given(open('a'), wait(60), ack('a')),
       onDuty('dm'),
       'dm reminder a',
+    ],
+    [
+      'is one message for a flapping monitor, also if its outage lasts',
+      onDuty('sms'),
+      notify('rotation:ops'),
+      FLAPS,
+      onDuty('boss'),
+      'boss opened flapping/a',
+      given(ack('a#3', 'bo')),
+      wait(600),
+    ],
+    [
+      'tells a person who returns during the lasting outage of a flapping monitor',
+      onDuty('sms'),
+      notify('rotation:ops'),
+      given(FLAPS, ack('a#3'), onDuty('boss'), wait(600)),
+      onDuty('sms'),
+      'sms reminder a#3',
     ],
     [
       'spares a later step that was not reached',

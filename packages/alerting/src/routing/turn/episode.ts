@@ -9,6 +9,7 @@
 import { isWorse } from '../../severity.ts';
 import { endAck } from '../escalation/acknowledgement.ts';
 import { escalationStart, planNextPage, skipToStep, stopClock } from '../escalation/clock.ts';
+import { awaitsHandover, endHandover } from '../escalation/handover.ts';
 import { followPause } from '../holds/pause.ts';
 import {
   CALM,
@@ -114,7 +115,8 @@ function withClockOf(other: AlertState, alert: AlertState): AlertState {
 
 /**
  * A channel that knows from the flapping alert that the monitor is down is not called again when the outage lasts. Once somebody has
- * answered, no chat or phone gets it again. They all get its further steps and its recovery.
+ * answered, no chat or phone gets it again. They all get its further steps and its recovery. A person who has taken over needs only
+ * one message about the two.
  */
 function withKnowledgeOf(episode: AlertState, outage: AlertState, turn: Turn): AlertState {
   const { atMs, config } = turn;
@@ -132,11 +134,8 @@ function withKnowledgeOf(episode: AlertState, outage: AlertState, turn: Turn): A
     const isAnswered = outage.acknowledged !== null && findPerGroup(receiver, config) !== undefined;
     if (!isAnswered && config.channels.get(channel)?.isCall !== true) return receiver;
     const firing = asFiring({ ...receiver, hold: null }, outage.newest, lastNotifiedAt(theirs));
-    return planNextPage(
-      outage,
-      withNotified(firing, { ack: isAnswered ? 'current' : 'none' }),
-      atMs,
-    );
+    const told = withNotified(firing, { ack: isAnswered ? 'current' : 'none' });
+    return planNextPage(outage, awaitsHandover(episode, theirs) ? told : endHandover(told), atMs);
   });
   return next.receivers.every((one, i) => one === outage.receivers[i]) ? outage : next;
 }
