@@ -76,6 +76,12 @@ describe('splitting and merging', () => {
       wait(),
     ],
     [
+      'a monitor that has recovered twice is not half of three',
+      given(open('a b c#1', SAME), resolve('c#1'), open('c#2', SAME), ackGroup('a b c#2')),
+      resolve('c#2'),
+      wait(),
+    ],
+    [
       'a split does not restart the steps of the others',
       notify('sms', later('boss', 100)),
       given(open('a b c', SAME)),

@@ -9,7 +9,7 @@
  *     member -- a person splits it off ---------------------------------> apart    only a person merges it again
  *
  * The fault has ended when the members that others depend on have recovered, or else its composites. Without
- * either, half of all must have. The members of one wave are each other's peers: see `holds/deduplicate.ts`.
+ * either, half of its monitors must have. The members of one wave are each other's peers: see `holds/deduplicate.ts`.
  */
 import { isMemberOf, listTraits, listWantedTraits, TraitIndex } from '@trustmonitor/protocol';
 import {
@@ -323,15 +323,24 @@ function asOutage(alert: AlertState): Outage | null {
   );
 }
 
+/** When each monitor recovered from the last of these outages. Infinity while it is down. */
+function listMonitorEnds(outages: readonly AlertState[]): number[] {
+  const endsMs = new Map<string, number>();
+  for (const { facts, over, recoveredAtMs } of outages) {
+    const id = facts.monitor?.id ?? facts.key;
+    endsMs.set(id, Math.max(endsMs.get(id) ?? 0, over?.atMs ?? recoveredAtMs ?? Infinity));
+  }
+  return [...endsMs.values()];
+}
+
 function findFaultEnd(wave: readonly AlertState[]): number | null {
   const lead = wave.some(({ member }) => member?.reason === 'cause') ? 'cause' : 'composite';
   const causes = wave.filter(
     (one) => one.member?.reason === lead && (lead === 'cause' || listResponders(one).length > 0),
   );
-  const ends = (causes.length > 0 ? causes : wave).flatMap(
-    (one) => one.over?.atMs ?? one.recoveredAtMs ?? [],
-  );
-  const needed = causes.length > 0 ? causes.length : Math.max(1, wave.length / 2);
+  const all = listMonitorEnds(causes.length > 0 ? causes : wave);
+  const ends = all.filter((ms) => ms < Infinity);
+  const needed = causes.length > 0 ? all.length : Math.max(1, all.length / 2);
   if (ends.length >= needed) return ends.reduce((a, b) => Math.max(a, b));
   return wave.flatMap(({ member }) => member?.faultEndedAtMs ?? [])[0] ?? null;
 }
