@@ -1,10 +1,11 @@
 /** Asks for each receiver of an alert what it is owed (`decide.ts`), and queues that. */
-import { restartAfterHandover } from '../escalation/handover.ts';
+import { firstDelayMs } from '../escalation/clock.ts';
+import { awaitsHandover, restartAfterHandover } from '../escalation/handover.ts';
 import { followCover } from '../holds/cover-clock.ts';
 import { withRegionalCause } from '../holds/dependencies.ts';
 import { followPause } from '../holds/pause.ts';
-import { listResponders, withReceivers } from '../model/alert.ts';
-import { firstNotifiedAt, type Receiver } from '../model/receiver.ts';
+import { listResponders, withReceivers, type AlertState } from '../model/alert.ts';
+import { firstNotifiedAt, isPending, type Receiver } from '../model/receiver.ts';
 import { setAlert, type Turn } from '../turn-state.ts';
 import { decideAll } from './decide.ts';
 import { enqueue } from './enqueue.ts';
@@ -17,11 +18,11 @@ export function notify(turn: Turn, key: string): void {
   setAlert(turn, alert);
   const receivers = decideAll(alert, turn).map((decision, i) => {
     const { receiver, steps, isPagedAgain = false } = decision;
-    const { state } = alert.receivers[i] ?? receiver;
+    const before = alert.receivers[i] ?? receiver;
     const options = {
       isPagedAgain,
-      ...(state.status === 'pending' && { isFirst: true as const }),
-      ...(alert.over === null && { readyAtMs: state.readyAtMs }),
+      ...(isPending(before) && { isFirst: true as const }),
+      ...(alert.over === null && { readyAtMs: findWaitEnd(alert, before) }),
     };
     for (const step of steps) enqueue(turn, alert, receiver, step, options);
     return receiver;
@@ -34,6 +35,13 @@ export function notify(turn: Turn, key: string): void {
   const [before, after] = [listResponders(alert), listResponders(next)];
   const isStart = !before.some(wasNotified) && after.some(wasNotified);
   if (isStart && !after.every(wasNotified)) notify(turn, key);
+}
+
+/** A page waits for `groupWait` once, even if it is withdrawn or goes to a person who has taken over. Undefined if it has not begun to. */
+function findWaitEnd(alert: AlertState, receiver: Receiver): number | undefined {
+  return alert.acknowledged === null && awaitsHandover(alert, receiver)
+    ? alert.openedAtMs + firstDelayMs(receiver) + receiver.groupWaitMs
+    : receiver.state.readyAtMs;
 }
 
 const wasNotified = (receiver: Receiver): boolean => firstNotifiedAt(receiver) !== null;
