@@ -83,6 +83,8 @@ const describeRefusal = (test, module) =>
 /** A test gives its reason to `skip` or by the tag `long`, or its file does with testkit's `because`. */
 function explainSkip(test, module) {
   if (isForLongRun(test)) return 'runs in npm run soak';
+  if (readOutcome(test).state === 'pending')
+    return `did not end, because the run or the process of ${module.relativeModuleId} was stopped`;
   const ofFile = [...new Set(module.meta().skipReasons)].join(', or ');
   return readOutcome(test).note ?? (ofFile || `no reason given in ${module.relativeModuleId}`);
 }

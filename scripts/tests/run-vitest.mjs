@@ -45,6 +45,7 @@ export async function runVitest(args, how = {}) {
   const reporters = [...[reporter].flat(), summary, ...observers, stopAfter(limitMs, summary)];
   const order = isOrdered && { sequence: { sequencer: keepOrder(BaseSequencer, filter) } };
   await (await startVitest('test', filter, { root: ROOT, ...order, ...others, reporters })).close();
+  summary.close();
   return summary;
 }
 

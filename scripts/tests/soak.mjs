@@ -7,8 +7,9 @@ import { hash, randomInt } from 'node:crypto';
 import { bootstrap } from '../start/bootstrap.mjs';
 import { installJudges } from '../judges/main.mjs';
 import { conclude, runVitest } from './run-vitest.mjs';
-import { runMain, StepFailed } from '../steps.mjs';
+import { runMain } from '../steps.mjs';
 import { startsServer } from './files.mjs';
+import { readOptions, SHARD, takeShard } from './options.mjs';
 import { Progress, say } from './progress.mjs';
 import { EVERYTHING, hasTag, NO_SCENARIOS, selectFiles } from './selection.mjs';
 import { TestSummary } from './summary.mjs';
@@ -16,7 +17,7 @@ import { TestSummary } from './summary.mjs';
 const OPTIONS = {
   minutes: /^\d+(?:\.\d+)?$/,
   seed: /^[1-9]\d{0,8}$/,
-  shard: /^[1-9]\d*\/[1-9]\d*$/,
+  shard: SHARD,
 };
 
 /**
@@ -100,20 +101,13 @@ function shuffle(files, seed) {
 }
 
 function readArguments(args) {
-  const values = {};
-  for (const option of args.filter((one) => one.startsWith('-'))) {
-    const [, name, value] = /^--(minutes|seed|shard)=(.*)/.exec(option) ?? [];
-    if (name === undefined || !OPTIONS[name].test(value)) {
-      throw new StepFailed(
-        `The soak does not take "${option}". Write, for example, --minutes=60, --seed=4711 or --shard=1/4.`,
-      );
-    }
-    values[name] = value;
-  }
-  const [index, count] = (values.shard ?? '1/1').split('/').map(Number);
-  const paths = args.filter((one) => !one.startsWith('-'));
-  const files = selectFiles(EVERYTHING, paths).filter((_, i) => i % count === index - 1);
-  if (files.length === 0) throw new StepFailed(`The shard ${values.shard} has no test file.`);
+  const { values, paths } = readOptions(
+    args,
+    OPTIONS,
+    (option) =>
+      `The soak does not take "${option}". Write, for example, --minutes=60, --seed=4711 or --shard=1/4.`,
+  );
+  const files = takeShard(selectFiles(EVERYTHING, paths), values.shard);
   const toNumber = (text) => (text === undefined ? undefined : Number(text));
   return { minutes: toNumber(values.minutes), seed: toNumber(values.seed), files };
 }

@@ -15,6 +15,7 @@ export class TestSummary {
   #rules;
   #mayBeEmpty;
   #isCutShort = false;
+  #hasEnded = false;
 
   /**
    * @param {object} [how]
@@ -35,6 +36,7 @@ export class TestSummary {
    * @param {import('vitest/node').TestRunEndReason} reason
    */
   onTestRunEnd(modules, errors, reason) {
+    this.#hasEnded = true;
     if (this.#isCutShort) return;
     this.#read(modules);
     this.isInterrupted = reason === 'interrupted';
@@ -43,6 +45,11 @@ export class TestSummary {
     if (errors.length > 0) this.otherFailures.push(describeUnhandled(errors[0]));
     else if (this.isInterrupted) this.otherFailures.push('it was interrupted');
     else if (isUnexplained) this.otherFailures.push('no test ran; any reason is further up');
+  }
+
+  /** Call once vitest has closed. It reports no end of a run that it could not start. */
+  close() {
+    if (!this.#hasEnded) this.otherFailures.push('it did not start; the reason is further up');
   }
 
   /** Takes the results so far as final, because an abandoned test may fail while it is cleaned up. */

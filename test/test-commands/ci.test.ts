@@ -47,6 +47,32 @@ test('the shards, and `npm test` with the rest, each run every file', async () =
   ]);
 });
 
+test.each([
+  ['tests/all --shrad=1/4', 'The gate does not take "--shrad=1/4"'],
+  ['tests/all --shard=5/4', 'The shard 5/4 has no test file. Write one from 1/4 to 1/4.'],
+  ['tests/all --shard=3/4', 'The shard 3/4 has no test file.'],
+  ['tests/main --shard=3/4', 'FAILED the run\n  it did not start'],
+])('`%s` fails, and says why', async (command, why) => {
+  const { code, output } = await plant({ 'packages/a/test/a.test.ts': testFile(PASSES) }).run(
+    command,
+  );
+  expect(output).toContain(why);
+  expect(code).toBe(1);
+});
+
+test('a file whose process dies fails the gate and is named, and the others run', async () => {
+  const dies = testFile(`test('dies', () => process.kill(process.pid, 'SIGKILL'));`, 'scenario');
+  const { run } = plant({
+    'test/sim/dies-1.test.ts': dies,
+    'test/sim/dies-2.test.ts': dies,
+    'packages/a/test/a.test.ts': testFile(PASSES),
+  });
+  const { code, output } = await run('tests/all');
+  expect(output).toContain('the process of test/sim/dies-1.test.ts was stopped');
+  expect(output).toContain('\n1 passed, 1 failed');
+  expect(code).toBe(1);
+});
+
 describe('a skip', () => {
   const SKIPS = {
     condition: `${BECAUSE} test.skipIf(because('nginx is not installed', true))('x', () => {});`,
