@@ -85,8 +85,11 @@ export const hasUnsettledPosts = (db: Queryable): Promise<boolean> =>
 
 export interface ChangedPost extends StoredPost {
   readonly stamp: string;
-  readonly partsDigest: string;
 }
+
+/** A digest of the news and the alerts of the post `p`. */
+const STAMP = `select md5(concat(p.parts, string_agg(concat(a.state, a.ended_at is null), '' order by a.key)))
+                 from alert a where a.key = any(p.watched)`;
 
 /**
  * Those whose alerts or news have changed since they were compared. Edits count towards a chat's rate limit, so they
@@ -97,11 +100,9 @@ export async function selectChangedPosts(
   perChannel: number,
 ): Promise<ChangedPost[]> {
   const { rows } = await db.query<ChangedPost>(
-    `select message, channel, place, reference, keys, parts, look, present as stamp, md5(parts::text) as "partsDigest"
+    `select message, channel, place, reference, keys, parts, look, present as stamp
        from (select p.*, s.present, row_number() over (partition by channel order by is_first desc, message desc) as rank
-               from chat_post p,
-                    lateral (select md5(concat(p.parts, string_agg(concat(a.state, a.ended_at is null), '' order by a.key)))
-                               from alert a where a.key = any(p.watched)) as s (present)
+               from chat_post p, lateral (${STAMP}) as s (present)
               where not is_settled and p.stamp is distinct from s.present and (retry_at is null or retry_at <= $now)
                 and not exists (select from outbox o
                                  where o.channel = p.channel and delivered_at is null and given_up_at is null
@@ -112,16 +113,16 @@ export async function selectChangedPosts(
   return rows;
 }
 
-/** It is not settled if news has arrived meanwhile. */
+/** It is not settled if its news or alerts have changed meanwhile: the message about their end may still be on its way. */
 export async function markCompared(
   db: Queryable,
-  { message, stamp, partsDigest }: ChangedPost,
+  { message, stamp }: ChangedPost,
   { look, isSettled }: { readonly look: string; readonly isSettled: boolean },
 ): Promise<void> {
   await db.query(
-    `update chat_post set stamp = $2, look = $3, is_settled = $4 and md5(parts::text) = $5, retry_at = null
+    `update chat_post p set stamp = $2, look = $3, is_settled = $4 and $2 = (${STAMP}), retry_at = null
       where message = $1`,
-    [message, stamp, look, isSettled, partsDigest],
+    [message, stamp, look, isSettled],
   );
 }
 
