@@ -8,11 +8,10 @@ import { NOTICE_TOPICS } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
-import { isLongRun } from '../support/long-run.ts';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { TestProcess } from '../support/process.ts';
-import { NOT_IN_CLONE, PREVIOUS, releasedProgram, VERSIONS } from './program.ts';
+import { NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
 
 const network = await startNetwork({ members: [{ region: 'eu-west', group: 'provider' }] });
 const { api } = network;
@@ -61,10 +60,7 @@ beforeAll(async () => {
   await sql.close();
 });
 
-/** The first two refuse unknown fields, and each is answered in its own shapes. The later ones read alike. */
-const SAMPLED = isLongRun ? VERSIONS : (['0.1.0', '0.2.0', '0.3.0', PREVIOUS] as const);
-
-describe.each(SAMPLED)('the command line of %s', async (version) => {
+describe.each(VERSIONS)('the command line of %s', async (version) => {
   const released = await releasedProgram(version);
   const run = (args: readonly string[]) =>
     new Promise<{ code: unknown; said: string }>((done) => {

@@ -165,12 +165,9 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     });
   });
 
-  /** For slow tests of the release's command line, and not of its data. */
-  const AT_THE_ENDS = { tags: sampleEnds(VERSIONS).includes(version) ? [] : 'long' };
-
   test.skipIf(because(NOT_IN_CLONE, released === null))(
     'released commands work with the current server',
-    AT_THE_ENDS,
+    { tags: sampleEnds(VERSIONS).includes(version) ? [] : 'long' },
     async () => {
       const commands = [
         'agents',
@@ -211,7 +208,6 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
 
   test.skipIf(because(NOT_IN_CLONE, released === null))(
     'its auditor passes a new report, or is told to update',
-    AT_THE_ENDS,
     async () => {
       const [from, to] = [Date.now() - 60_000, Date.now()].map((ms) => new Date(ms).toISOString());
       const report = async () =>
