@@ -124,13 +124,10 @@ export class DependencyChecker {
     const known = this.#checked.get(id) ?? { askedAtMs: 0, requestedAtMs: 0, checkedAtMs: 0 };
     this.#checked.set(id, known);
     known.askedAtMs = nowMs;
-    if (isRecheck && scheduled.state.streak?.towards === 'up')
+    if (isRecheck && hasPassed(scheduled, sinceMs))
       return { checkedAtMs: sinceMs, failing, isRecovering: true };
-    const last = scheduled.state.pastRounds[0];
     // An outage gets its confirming checks anyway.
-    const isKnown = isRecheck
-      ? last !== undefined && uuid7Time(last) >= sinceMs && scheduled.state.unknown === null
-      : failing[0]?.regions === null;
+    const isKnown = isRecheck ? isDecidedSince(scheduled, sinceMs) : failing[0]?.regions === null;
     // A composite has a verdict again once its members have been checked.
     const isAwaited = isRecheck && scheduled.state.config.isDerived === true;
     if (isKnown || !(isAwaited || canBeChecked(scheduled, nowMs)))
@@ -143,6 +140,19 @@ export class DependencyChecker {
     // A recheck counts once the monitor's state has its result.
     return { checkedAtMs: isRecheck ? 0 : known.checkedAtMs, failing };
   }
+}
+
+const isDecidedSince = ({ state }: ScheduledMonitor, sinceMs: number): boolean =>
+  state.pastRounds[0] !== undefined &&
+  uuid7Time(state.pastRounds[0]) >= sinceMs &&
+  state.unknown === null;
+
+/** A confirmed recovery counts too: whoever asks may have read the alert before it ended. */
+function hasPassed(scheduled: ScheduledMonitor, sinceMs: number): boolean {
+  const { streak, verdict } = scheduled.state;
+  if (streak !== null) return streak.towards === 'up';
+  const isUp = verdict === 'up' && listFailures(scheduled).length === 0;
+  return isUp && isDecidedSince(scheduled, sinceMs);
 }
 
 /** Not a heartbeat, a monitor without a verdict, or one whose target must be left alone for now. */

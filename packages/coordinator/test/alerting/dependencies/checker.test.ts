@@ -1,4 +1,4 @@
-/** What is answered for a dependency that has lost votes, as it may when the database goes away. */
+/** What is answered for a dependency that has lost votes, and for an outage whose page waits for a check. */
 import type { MonitorState } from '@trustmonitor/quorum';
 import { expect, test } from 'vitest';
 import { DependencyChecker } from '../../../src/alerting/dependencies/checker.ts';
@@ -16,8 +16,10 @@ function watch(state: Partial<MonitorState>) {
     clock: () => T0,
   });
   return {
-    ask: () =>
-      checker.reply([{ key: 'gateway', dependency: 'gateway', teams: [], sinceMs: T0 }])[0]!,
+    ask: (more = {}) =>
+      checker.reply([
+        { key: 'gateway', dependency: 'gateway', teams: [], sinceMs: T0, ...more },
+      ])[0]!,
     close: (verdict: 'up' | 'unknown') =>
       checker.observe({
         rounds: [{ scheduled, effect: { round: roundOf({}, { verdict }) } }],
@@ -44,4 +46,15 @@ test('an unknown monitor holds its dependents only while its outage is being con
   expect(watch(confirming).ask().failing).toEqual([{ monitor: 'gateway', regions: null }]);
   const unknown = { since: T0, rounds: 2, alerted: true };
   expect(watch({ ...confirming, unknown }).ask()).toMatchObject({ failing: [], checkedAtMs: T0 });
+});
+
+test('a page waits also when the recovery was confirmed after its alert was read', () => {
+  const pastRounds = [roundOf({}).id];
+  const recheck = (state: Partial<MonitorState>, sinceMs = T0) =>
+    watch({ verdict: 'up', pastRounds, ...state }).ask({ isRecheck: true, sinceMs }).isRecovering;
+  expect(recheck({})).toBe(true);
+  // The verdict is from before an outage that only memory has seen.
+  expect(recheck({}, T0 + 60_000)).toBeUndefined();
+  expect(recheck({ streak: { towards: 'down', firstAt: T0, rounds: [] } })).toBeUndefined();
+  expect(recheck({ verdict: 'degraded' })).toBeUndefined();
 });
