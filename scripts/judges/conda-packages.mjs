@@ -29,6 +29,9 @@ export const CONDA_CLIENTS = {
 /** A Kubernetes API. It is a large download, so it has a folder and a time limit of its own. */
 export const CONDA_KUBERNETES = { etcd: 'etcd', 'kubernetes-server': 'kube-apiserver' };
 
+/** The judge of PDF/A. It brings a Java runtime, so it has a folder and a time limit of its own. */
+export const CONDA_PDF = { verapdf: 'verapdf' };
+
 /** Current releases, where Debian has old ones or none. Tests name them by their folder, because PATH has Debian's first. */
 export const CONDA_CURRENT = {
   caddy: 'caddy',

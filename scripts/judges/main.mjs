@@ -6,6 +6,7 @@ import {
   CONDA_CURRENT,
   CONDA_JUDGES,
   CONDA_KUBERNETES,
+  CONDA_PDF,
   installCondaPackages,
 } from './conda-packages.mjs';
 import {
@@ -25,6 +26,7 @@ export async function installJudges({ isLongRun = false } = {}) {
   await installCondaPackages(CONDA_JUDGES);
   await installCondaPackages(CONDA_CLIENTS, '.cache/conda-clients');
   await installCondaPackages(CONDA_KUBERNETES, '.cache/conda-kubernetes');
+  await installCondaPackages(CONDA_PDF, '.cache/conda-pdf');
   await installCondaPackages(CONDA_CURRENT, '.cache/conda-current');
   await installNpmPackage(WORKERD);
 }

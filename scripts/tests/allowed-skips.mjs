@@ -7,7 +7,6 @@
  */
 export const ALLOWED_SKIPS = {
   // Neither Debian 12 nor conda-forge has these programs.
-  'packages/coordinator/test/publishing/documents/document.test.ts': ['needs verapdf'],
   'test/evidence/outsider.test.ts': ['needs litewitness, witnessctl and ssh-agent'],
 
   // The machine decides these, and no installation changes them.

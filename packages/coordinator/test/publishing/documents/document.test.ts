@@ -1,4 +1,4 @@
-/** Checks PDFs with Poppler, and with veraPDF where it is installed. */
+/** Checks PDFs with Poppler and veraPDF. */
 import {
   decodeUtf8,
   parseUptimeStatement,
