@@ -1,7 +1,8 @@
 /** What a tag would publish. Nothing is sent anywhere. */
 // @module-tag scenario
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
@@ -52,6 +53,36 @@ test('the .deb of a preview sorts between the releases around it', async ({ skip
   for (const [i, later] of written.slice(1).entries()) {
     await run('dpkg', '--compare-versions', written[i]!, 'lt', later);
   }
+});
+
+// With this machine's Node.js, and unpacked. test/systemd-install installs the real package.
+test('the .deb has a command that runs, and the programs that its units start', async ({
+  skip,
+}) => {
+  if (spawnSync('dpkg', ['--version']).error !== undefined) skip('dpkg is not installed');
+  const { packDebian } = (await import(join(ROOT, 'scripts/release/debian-package.mjs'))) as {
+    packDebian: (folder: string, output: string, details: object) => Promise<string>;
+  };
+  const { LAUNCHER } = (await import(join(ROOT, 'scripts/release/launchers.mjs'))) as {
+    LAUNCHER: string;
+  };
+  const scratch = await mkdtemp(join(tmpdir(), 'tm-release-'));
+  onTestFinished(() => rm(scratch, { recursive: true }));
+  const [folder, machine] = [join(scratch, 'archive'), join(scratch, 'machine')];
+  await cp(join(ROOT, 'dist/program'), folder, { recursive: true });
+  await writeFile(join(folder, 'trustmonitor'), LAUNCHER, { mode: 0o755 });
+  await writeFile(join(folder, 'node'), `#!/bin/sh\nexec '${process.execPath}' "$@"`, {
+    mode: 0o755,
+  });
+  const file = await packDebian(folder, scratch, { version, architecture: 'amd64', epoch: '1' });
+
+  expect(await run('dpkg-deb', '--show', file)).toBe(`trustmonitor\t${version}\n`);
+  await run('dpkg-deb', '--extract', file, machine);
+  expect(await run(join(machine, 'usr/bin/tm'), '--version')).toContain(version);
+  const starts = await run('grep', '-rh', '^ExecStart=', join(machine, 'usr/lib/systemd/system'));
+  expect(starts.trim().split('\n')).toHaveLength(3);
+  const programs = starts.replaceAll('/usr/bin/env ', '/usr/bin/').match(/\/(?:usr|opt)\/\S+/g)!;
+  expect(programs.filter((path) => !existsSync(join(machine, path)))).toEqual([]);
 });
 
 test('the tag of another version is refused', async () => {
