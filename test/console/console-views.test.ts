@@ -32,6 +32,8 @@ const PAST = [
           array[latency_bucket(80000 + n * 100)], array[requests], 400000 + n * 500
      from generate_series(1, 330) n, (values ('stable', 900), ('canary', 100)) s (stage, most),
           lateral (select (most * (0.8 + 0.2 * sin(n / 40.0)))::int as requests) r`,
+  `insert into traffic_ban (id, report, agent, service, client, reason, offence, dry_run, started_at, notified_at)
+   values (uuid7(), uuid7(), 'a', 'shop', '203.0.113.9', '6,000 requests in a minute', 1, false, now(), now())`,
   `insert into traffic_due select distinct service, date_bin('1 hour', at, 'epoch') from traffic_step`,
 ];
 
@@ -127,6 +129,17 @@ describe('every day in the console', async () => {
     await page.waitForURL('**/traffic?service=shop');
     await page.locator('.small-charts canvas').nth(3).waitFor();
     await review(page, 'views-traffic');
+  });
+
+  test('a ban is lifted from its service’s page', async () => {
+    await visit(page, '/traffic?service=shop');
+    const ban = page.getByRole('listitem').filter({ hasText: '203.0.113.9' });
+    await ban.getByText('Blocked').waitFor();
+    await button('Lift ban').click();
+    await ban.getByText('Lifting').waitFor();
+    expect((await api.call('GET', '/v1/traffic-bans')).body).toMatchObject({
+      data: [{ client: '203.0.113.9', state: 'lifting' }],
+    });
   });
 
   test('select all, move and set channels: a file’s monitor stays, and publishing is announced', async () => {

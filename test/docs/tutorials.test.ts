@@ -137,7 +137,7 @@ describe('on one machine', () => {
 });
 
 // Folders stand for the four machines. test/systemd-install installs on real ones.
-test('from one machine to three regions', { tags: 'long' }, async () => {
+test('from one machine to three regions', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'tm-tutorial-'));
   reapAtExit(folder);
   await chmod(folder, 0o755);

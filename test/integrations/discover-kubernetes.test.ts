@@ -1,6 +1,5 @@
 /** `discover kubernetes` with the chart's rights, between a real kube-apiserver and a real network. */
 // @module-tag scenario
-// @module-tag long
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { because } from '@trustmonitor/testkit';
@@ -10,14 +9,12 @@ import { parse } from 'yaml';
 import { helm, render } from '../deploy/support/chart.ts';
 import { monitorsOf, startDiscoverer } from '../support/discoverer.ts';
 import { KubeCluster, pathOf, type Manifest } from '../support/kube-cluster.ts';
-import { isLongRun } from '../support/long-run.ts';
 import { CLI } from '../support/program.ts';
 import { sharedNetwork } from '../support/shared.ts';
 import { startTarget } from '../support/target.ts';
 
 const owner = 'kubernetes/test';
 const isSkipped =
-  !isLongRun ||
   because('helm is not installed', 'missing' in helm) ||
   because(
     'kube-apiserver is not installed',
@@ -66,6 +63,14 @@ async function installChart(cluster: KubeCluster) {
   return cluster.envOf({ token: status.token });
 }
 
+const readStatus = async (cluster: KubeCluster, one: Manifest) =>
+  (await cluster.call<Manifest>('GET', pathOf(one))).status;
+
+async function listEvents(cluster: KubeCluster, name: string): Promise<unknown[]> {
+  const path = `/api/v1/events?fieldSelector=involvedObject.name=${name}`;
+  return (await cluster.call<{ items: unknown[] }>('GET', path)).items;
+}
+
 /** With a plugin for credentials, as hosted clusters have. */
 async function printedUrls(cluster: KubeCluster, ...args: string[]): Promise<string[]> {
   const credential = JSON.stringify({ status: { token: cluster.adminToken } });
@@ -77,8 +82,34 @@ async function printedUrls(cluster: KubeCluster, ...args: string[]): Promise<str
 }
 
 test.skipIf(isSkipped)(
+  'the chart’s rights suffice to follow objects and to report on them',
+  async () => {
+    const { api } = network!;
+    const cluster = await KubeCluster.start();
+    const target = await startTarget();
+    onTestFinished(async () => {
+      for (const id of Object.keys(await monitorsOf(api, owner)))
+        await api.call('DELETE', `/v1/monitors/${id}`);
+      await target.close();
+    });
+    const args = ['kubernetes', `--owner=${owner}`, '--interval=2s'];
+    const discoverer = await startDiscoverer(api, await installChart(cluster), args);
+    await discoverer.said('following');
+    const spec = { url: target.url, interval: '1h' };
+    const shop = monitor('shop', spec);
+    await cluster.apply(shop, ingress('web', spec), ingress('typo', { ...spec, intervall: '1m' }));
+    await discoverer.said('created default-web');
+    await expect
+      .poll(() => readStatus(cluster, shop))
+      .toMatchObject({ id: 'default-shop', verdict: 'up' });
+    await expect.poll(() => listEvents(cluster, 'typo')).toMatchObject([{ type: 'Warning' }]);
+    expect(await discoverer.end('SIGTERM')).toBe(0);
+  },
+);
+
+test.skipIf(isSkipped)(
   'follows a cluster through restarts and expired watches',
-  { timeout: 900_000 },
+  { tags: 'long', timeout: 900_000 },
   async () => {
     const { api } = network!;
     const cluster = await KubeCluster.start();
@@ -118,12 +149,7 @@ test.skipIf(isSkipped)(
     expect(await ids()).toEqual(['default-crashed', 'default-db-5432', 'default-moved']);
 
     // Problems and verdicts are on their objects.
-    const status = async (one: Manifest) =>
-      (await cluster.call<Manifest>('GET', pathOf(one))).status;
-    const events = async (name: string) => {
-      const path = `/api/v1/events?fieldSelector=involvedObject.name=${name}`;
-      return (await cluster.call<{ items: unknown[] }>('GET', path)).items;
-    };
+    const status = (one: Manifest) => readStatus(cluster, one);
     expect(await status(wrong)).toMatchObject({
       verdict: 'unknown',
       conditions: [
@@ -137,7 +163,7 @@ test.skipIf(isSkipped)(
     await expect
       .poll(() => status(crashed))
       .toMatchObject({ verdict: 'down', incident: expect.any(String) });
-    expect(await events('bad')).toMatchObject([
+    expect(await listEvents(cluster, 'bad')).toMatchObject([
       {
         type: 'Warning',
         message: expect.stringContaining('trustmonitor/intervall: is not a known'),
