@@ -22,7 +22,7 @@ import {
 import { NOW } from '../../packages/coordinator/test/support/public-page.ts';
 import { violationsIn } from '../support/axe.ts';
 import { SCREENSHOTS, findChromium, startChromium } from '../support/chromium.ts';
-import { isLongRun } from '../support/long-run.ts';
+import { sampleFirst } from '../support/long-run.ts';
 
 const executablePath = findChromium();
 const LOOKS = [
@@ -78,7 +78,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
     test.each(DOCUMENTS)('%s is accessible, and fits its window', async (name, make, path) => {
       site = make();
       await open(page, path);
-      for (const [size, width, colorScheme] of LOOKS.slice(0, isLongRun ? 4 : 2)) {
+      for (const [size, width, colorScheme] of sampleFirst(LOOKS, 2)) {
         const look = `${name}-${size}-${colorScheme}`;
         await page.setViewportSize({ width, height: 400 });
         await page.emulateMedia({ colorScheme });

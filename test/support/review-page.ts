@@ -52,7 +52,7 @@ const IS_DIMMED = `[...document.querySelectorAll('.tab-content')].some(
 
 /**
  * Asserts no accessibility violations or horizontal overflow, and saves screenshots. The search for violations costs more
- * than the page, so the gate makes it only on the desktop. console.test.ts has its pages in dark mode.
+ * than the page, so the gate makes it only on the desktop. console.test.ts searches a few pages in dark mode.
  */
 export async function review(page: Page, name: string): Promise<void> {
   await page.locator('h1').first().waitFor();

@@ -7,7 +7,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { because } from '@trustmonitor/testkit';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { promisedMs } from '../../../../test/faults/support/scale.ts';
-import { isLongRun } from '../../../../test/support/long-run.ts';
+import { sampleFirst } from '../../../../test/support/long-run.ts';
 import { Browsers } from '../../src/index.ts';
 import { sizeOf } from '../../src/plugins/process-tree.ts';
 import { browse, found, missing, openBrowsers, serve, vote } from '../support/browsing.ts';
@@ -43,7 +43,7 @@ async function renderers(): Promise<string[]> {
 }
 
 describe.skipIf(because(missing, missing !== ''))('a hostile page', () => {
-  test.each(isLongRun ? ENDLESS : ENDLESS.slice(0, 1))(
+  test.each(sampleFirst(ENDLESS))(
     'that %s ends in time, and leaves no browser',
     async (_what, page) => {
       const url = await serve({ '/': page });
