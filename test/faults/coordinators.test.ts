@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
 import { Rng } from '../sim/kernel/rng.ts';
-import { isLongRun, listSeeds } from '../support/long-run.ts';
+import { listSeeds } from '../support/long-run.ts';
 import { expectInvariants, footprint } from './support/invariants.ts';
 import { startPair, TAKEOVER_MS } from './support/pair.ts';
 import { promisedMs, say, scaled } from './support/scale.ts';
@@ -50,9 +50,6 @@ async function killDuring(wanted: 'down' | 'up', point: { at: number; after: boo
   await replace(holder);
 }
 
-const isInMemory = (log: string): boolean =>
-  log.lastIndexOf('go on in memory') > log.lastIndexOf('go on in the database');
-
 test('fault 18: coordinators are partitioned from each other', async () => {
   const before = await footprint(world);
   // They coordinate only through the database, so one that cannot reach it must stop deciding.
@@ -63,12 +60,6 @@ test('fault 18: coordinators are partitioned from each other', async () => {
   await verdict({ network: other }, 'failing', 'down', promisedMs(60_000));
   expect((await roles('failing')).holder.name).toBe(other.name);
   ways.get(holder.name)!.database.heal();
-  // Until it has left memory, it may notify of the recovery too. The soak searches that moment.
-  if (!isLongRun)
-    await until(
-      'it to rejoin',
-      async () => (await sharesOf(holder)) > 0 && !isInMemory(holder.process.log),
-    );
   truth.set('failing', UP);
   await verdict({ network: other }, 'failing', 'up', promisedMs(60_000));
   expect(holder.process.isRunning).toBe(true);

@@ -183,7 +183,7 @@ async function openListeners(
   { database, calm, clock, log }: Common,
   config: CoordinatorConfig,
   closing: Closing,
-  { router, dependencies, own, trust }: Alerting,
+  { router, dependencies, own, stores, trust }: Alerting,
   newest: NewestResults,
   loop: () => WiredLoop['loop'],
 ): Promise<LoopListeners> {
@@ -193,6 +193,7 @@ async function openListeners(
   const causes = await launch(analyser, closing);
   return {
     onAlert: () => router.wake(),
+    onShardTaken: () => stores?.tellShards(),
     onCommitted: (written) => {
       announceChanges(calm, written);
       newest.note(written.results, clock());

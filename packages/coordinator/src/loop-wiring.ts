@@ -63,6 +63,7 @@ interface LoopDeps {
 export interface LoopListeners {
   /** Called when there is an alert to be routed. */
   readonly onAlert: () => void;
+  readonly onShardTaken: () => void;
   /** Called after each commit. */
   readonly onCommitted: (written: Decisions) => void;
   /** Called with all applied decisions, whether or not they needed a write. */
@@ -127,7 +128,7 @@ interface Share {
 function createShare(
   { pool, leaseDatabase, sockets, bus, brokerLink, secretBox, me, calm, clock, log }: Common,
   { serverRequestsPerSecond }: CoordinatorConfig,
-  { leaderTasks, leaseTimes, roster }: LoopDeps,
+  { leaderTasks, leaseTimes, roster, listeners }: LoopDeps,
   loop: () => DecisionLoop,
 ): Share {
   const wake = (): void => loop().wake();
@@ -146,6 +147,7 @@ function createShare(
         loop().offer({ agent, shard, message, arrivedAtMs: clock() }),
       ),
     onChange: wake,
+    onTaken: listeners.onShardTaken,
     clock,
     log,
   });

@@ -32,6 +32,10 @@ export function planDuties(me: Member, peers: readonly Member[], shardCount: num
   };
 }
 
+/** Whether a peer routes the stored alerts over PostgreSQL, and so notifies of their recoveries. */
+export const isRoutedByPeer = (peers: readonly Member[]): boolean =>
+  peers.some((one) => one.isWritable && !one.isInMemory && one.shards.includes(DUTY_SHARD));
+
 /** Coordinators that lose the database together would each be first for a moment, and send the same overdue page. */
 export const expectsEarlierPeer = (myId: string, peers: readonly Member[]): boolean =>
   peers.some(({ id, isWritable, isInMemory }) => id < myId && !isWritable && !isInMemory);

@@ -26,7 +26,13 @@ import type { SentMessage, SentPages } from '../repair/sent-pages.ts';
 import { MemoryAlerts } from './memory-alerts.ts';
 import { MemoryQuestions } from './memory-questions.ts';
 import { DowntimeWriter } from './downtime.ts';
-import { expectsEarlierPeer, listCopiedShards, planDuties, type Duties } from './duties.ts';
+import {
+  expectsEarlierPeer,
+  isRoutedByPeer,
+  listCopiedShards,
+  planDuties,
+  type Duties,
+} from './duties.ts';
 import { noteEarlierStart, type EarlierStartDeps } from './earlier-start.ts';
 import { Episode, type EpisodeDeps, type Obstacle } from './episode.ts';
 import { MonitorCopies } from './monitor-copies.ts';
@@ -172,6 +178,11 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     this.#snapshots.hurry();
   }
 
+  /** Call when a shard was taken. A peer that is cut off stands in for it until it hears of that. */
+  tellShards(): void {
+    this.#peers.tell();
+  }
+
   tellSent(message: SentMessage): void {
     this.#peers.tell([{ type: 'sent', ...message }]);
   }
@@ -207,7 +218,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     // Stored alerts go back to the database as soon as it takes them, even if another obstacle is left.
     if (obstacle === null || (this.#episode?.store.hasStoredAlerts === true && isWritable())) {
       this.#blockedSince = null;
-      await this.#windDown(now);
+      await this.#windDown(peers, now);
     } else if (this.#hasWaitedEnough(now) || this.#episode !== null) {
       await this.#step(obstacle, peers, now);
     }
@@ -274,10 +285,11 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     return outbox.sendDue({ isFirst, waitMs: this.#silenceMs }, obstacle.why);
   }
 
-  async #windDown(now: number): Promise<void> {
+  async #windDown(peers: readonly Presence[], now: number): Promise<void> {
     const episode = this.#episode;
     if (episode === null) return;
     this.#endingSince ??= now;
+    if (isRoutedByPeer(peers)) episode.store.leaveStoredAlerts();
     await episode.flush();
     await this.#send(episode);
     if (episode.outbox.isSettled || now - this.#endingSince >= this.#silenceMs / 2)

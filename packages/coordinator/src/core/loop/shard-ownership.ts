@@ -30,6 +30,8 @@ export interface ShardOwnershipDeps extends TaskDeps {
   readonly subscribe: (shard: number) => { unsubscribe(): void };
   /** Called when a change is queued. */
   readonly onChange: () => void;
+  /** Called when `owned` has one more shard. */
+  readonly onTaken: () => void;
 }
 
 interface Handover {
@@ -167,6 +169,7 @@ export class ShardOwnership {
     this.#subscriptions.get(shard)?.unsubscribe();
     this.#subscriptions.set(shard, subscribe(shard));
     log.info({ shard, epoch, monitors: stored.length }, 'shard taken');
+    this.#deps.onTaken();
   }
 
   async #forget(shard: number): Promise<void> {

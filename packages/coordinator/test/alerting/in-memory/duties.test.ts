@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import {
   expectsEarlierPeer,
+  isRoutedByPeer,
   listCopiedShards,
   planDuties,
 } from '../../../src/alerting/in-memory/duties.ts';
@@ -27,6 +28,12 @@ test.each([
   ['the leader routes until it is replaced', away('a', 0), [writing('b', 1, 2)], [0], true],
 ])('%s', (_what, me, peers, shards, hasStoredAlerts) => {
   expect(planDuties(me, peers, 3)).toMatchObject({ shards: new Set(shards), hasStoredAlerts });
+});
+
+test('one that regains the database leaves the stored alerts only to a leader that routes them there', () => {
+  const returning = { ...writing('b', 0), isInMemory: true };
+  const peers = [writing('b', 0), writing('b', 1), away('b', 0), returning];
+  expect(peers.map((one) => isRoutedByPeer([one]))).toEqual([true, false, false, false]);
 });
 
 test('an earlier peer that has lost the database too is about to be first', () => {
