@@ -24,6 +24,7 @@ const SETTINGS = {
   confirm: { rounds: 2, after: '3s' },
 };
 const LEAD_S = 45;
+const BATCH_MS = 50_000;
 /** The results come after the first live incidents, and after some of their recoveries. */
 const DELIVERY_S = GAP_S + 35;
 
@@ -34,12 +35,13 @@ export class Play {
   readonly scripts: ReadonlyMap<string, Script>;
   /** By incident: what was downloaded before the results came. */
   readonly earlyEvidence = new Map<string, Uint8Array>();
-  /** The real time that the coordinator's start takes, in which the scripted agents check nothing. */
+  /** The real time that the coordinator's start takes. */
   lostMs = 0;
   readonly #agents: readonly StandingAgent[];
   readonly #fault: Fault;
   #startMs = Infinity;
   #isSilent = false;
+  #awaitsJob = false;
   /** The real time that it took to edit, pause and resolve. */
   #actingMs = 0;
 
@@ -128,6 +130,7 @@ export class Play {
       for (const agent of this.#agents) {
         agent.hand.behave(own, () => {
           if (this.#isSilent) return null;
+          if (this.#awaitsJob) this.#repeatDuringStart();
           // As a real one does, it says that it has results before it votes.
           if (agent.spool.length > 0) agent.beat().catch(() => undefined);
           return this.see(own, Date.now(), agent === this.#agents[0]);
@@ -152,13 +155,19 @@ export class Play {
   }
 
   /** From the standing jobs that the agents had when the gap began. */
-  #repeat(): void {
+  #repeat(fromMs = this.at(4), toMs = this.at(GAP_S)): void {
     for (const agent of this.#agents) {
       const see = (monitor: string, atMs: number): Vote =>
         this.see(monitor, atMs, agent === this.#agents[0]);
-      for (let fromS = 0; fromS < GAP_S; fromS += 50)
-        agent.repeat({ fromMs: this.at(Math.max(4, fromS)), toMs: this.at(fromS + 50) }, see);
+      for (let atMs = fromMs; atMs < toMs; atMs += BATCH_MS)
+        agent.repeat({ fromMs: atMs, toMs: Math.min(toMs, atMs + BATCH_MS) }, see);
     }
+  }
+
+  /** Real agents check until their first job. A slow start would otherwise leave a hole, which splits an outage. */
+  #repeatDuringStart(): void {
+    this.#awaitsJob = false;
+    this.#repeat(this.at(GAP_S), Date.now() - INTERVAL_MS / 2);
   }
 
   async #stop(): Promise<void> {
@@ -166,6 +175,7 @@ export class Play {
     await this.network.fastForwardUnstored(this.at(GAP_S) - Date.now());
     this.#repeat();
     this.lostMs = Infinity;
+    this.#awaitsJob = true;
     await this.network.start();
     this.lostMs = Date.now() - this.at(GAP_S);
   }
