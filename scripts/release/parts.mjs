@@ -122,6 +122,10 @@ function buildDocs() {
 export function runCommand([program, ...args]) {
   const { status, error } = spawnSync(program, args, { cwd: ROOT, stdio: 'inherit' });
   if (status === 0) return;
+  if (error?.code === 'ENOENT')
+    throw new StepFailed(
+      `This part needs ${program}, which is not on PATH. Install it, and try again.`,
+    );
   throw new StepFailed(`${program} ${args[0]} failed: ${error?.message ?? 'the reason is above'}`);
 }
 
