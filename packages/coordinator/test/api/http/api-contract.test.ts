@@ -154,6 +154,8 @@ function* wrongPlaces(path: string, base: Omit<Call, 'what'>): Generator<Call> {
   yield { ...base, what: 'a missing resource', path: absent };
 }
 
+const UNKNOWN_PARAMETER = 'an unknown parameter';
+
 function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>): Generator<Call> {
   const names = parameters.filter((parameter) => parameter.in === 'query');
   for (const { name } of names) {
@@ -164,10 +166,10 @@ function* wrongQueries({ parameters = [] }: Operation, base: Omit<Call, 'what'>)
   }
   // Other tools call these with parameters of their own, which every release has ignored.
   if (names.length === 0 || /^\/(?:readyz|ping\/|\.well-known\/)/.test(base.path)) return;
-  // Up to 0.7.0 these had no parameters, and so ignored any.
+  // In a release these had no parameters, and so ignored any.
   if (names.some(({ name }) => name === 'dryRun')) return;
-  if (/^\/v1\/(?:teams|incidents\/.*\/(?:ack|escalate))$/.test(base.path)) return;
-  yield { ...base, what: 'an unknown parameter', path: `${base.path}?nonsense=1`, status: 422 };
+  if (/^\/v1\/(?:plan|teams|incidents\/.*\/(?:ack|escalate))$/.test(base.path)) return;
+  yield { ...base, what: UNKNOWN_PARAMETER, path: `${base.path}?nonsense=1`, status: 422 };
 }
 
 function* wrongBodies({ schema, example }: Media, base: Omit<Call, 'what'>): Generator<Call> {
@@ -257,9 +259,10 @@ async function ask({ method, path, raw, headers, token = admin }: Call) {
   return { status: response.status, type, body: await response.json() };
 }
 
-/** The short form makes the calls that lack a permission, and one in so many of the others. */
+/** The short form makes the calls that lack a permission or have an unknown parameter, and one in so many of the others. */
 const ONE_IN = isLongRun ? 1 : 7;
-const isOfAccess = ({ status }: Call): boolean => status === 401 || status === 403;
+const isAlwaysMade = ({ status, what }: Call): boolean =>
+  status === 401 || status === 403 || what === UNKNOWN_PARAMETER;
 
 let [generated, called] = [0, 0];
 describe('invalid calls', () => {
@@ -269,7 +272,7 @@ describe('invalid calls', () => {
     let before = await stored();
     for (const call of callsOf(operation)) {
       generated += 1;
-      if (!isOfAccess(call) && generated % ONE_IN !== 0) continue;
+      if (!isAlwaysMade(call) && generated % ONE_IN !== 0) continue;
       called += 1;
       const { status, type, body } = await ask(call);
       const label = `${call.what}: ${JSON.stringify(body)}`;
