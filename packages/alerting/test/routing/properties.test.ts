@@ -224,8 +224,10 @@ describe('in every sequence,', () => {
     fc.integer({ min: SECOND, max: 70 * MINUTE }),
   );
 
-  test('outages under 90 s notify at most twelve times an hour', async () => {
+  // Two episodes fit into an hour. Each has two outages and their recoveries, and the beginning, an update and the end of its flapping.
+  test('outages under 90 s notify at most fourteen times an hour', async () => {
     const brief = fc.tuple(fc.integer({ min: SECOND, max: 90 * SECOND - 1 }), gap);
+    const episode = [SECOND, SECOND, 30 * MINUTE].map((upMs): [number, number] => [SECOND, upMs]);
     await fc.assert(
       fc.property(fc.array(brief, { maxLength: 30 }), (outages) => {
         const bench = heardBy(outages.flat());
@@ -233,14 +235,14 @@ describe('in every sequence,', () => {
         const { delivered } = bench;
         for (const { atMs: since } of delivered) {
           const withinHour = delivered.filter(({ atMs }) => atMs >= since && atMs < since + HOUR);
-          expect(withinHour.length).toBeLessThanOrEqual(12);
+          expect(withinHour.length).toBeLessThanOrEqual(14);
         }
         const notices = delivered.filter(({ alert }) => alert === 'flapping/m');
         expect(notices.map(({ step }) => `${step};`).join('')).toMatch(
           /^(opened;(updated;)?resolved;)*$/,
         );
       }),
-      { numRuns: 150 },
+      { numRuns: 150, examples: [[[...episode, ...episode, ...episode]]] },
     );
   });
 
