@@ -40,6 +40,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
   page.on('console', (one) => {
     // The proof's page asks again until the witnesses have cosigned the recovery.
     if (one.text().includes('409') && one.location().url.endsWith('/evidence')) return;
+    // A starved server says so.
+    if (one.text().includes('503') && one.location().url.endsWith('/readyz')) return;
     if (one.type() === 'error') errors.push(`${one.text()} ${one.location().url}`);
   });
   afterEach(() => expect(errors.splice(0)).toEqual([]));
@@ -183,8 +185,8 @@ describe.skipIf(because('it needs chromium', chromium === null))('responding', a
     await page.waitForURL(/\/incidents\/[\w-]+$/);
     incident = page.url();
     const steps = page.getByRole('list', { name: 'Steps since' }).getByRole('listitem');
-    // The group's page may have left before this member failed.
-    for (const name of [/^Notified[+−]/, /^Evidence sealed\+/])
+    // Which of the demo's two monitors pages for both is a race.
+    for (const name of [/^Notified(?:[+−]|covered)/, /^Evidence sealed\+/])
       await steps.filter({ hasText: name }).waitFor();
     await button('Acknowledge all 2').click();
     await page.getByText('Not needed: acknowledged').waitFor();

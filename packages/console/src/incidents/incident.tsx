@@ -115,11 +115,10 @@ interface MilestonesProps {
 
 /** The time to each milestone. */
 function Milestones({ events, incident: { alerts, state, unsigned }, isPast }: MilestonesProps) {
-  const waiting = alerts.some(isFailing) ? 'not delivered' : state === 'open' ? 'pending' : 'no';
   const missing = {
     failed: null,
     record: null,
-    notified: alerts.length === 0 && !isPast ? 'no channel' : waiting,
+    notified: alerts.length === 0 && !isPast ? 'no channel' : describeUnnotified(alerts, state),
     witnessed: unsigned === 'all' ? null : 'pending',
     acknowledged: state === 'open' ? 'not yet' : null,
     resolved: 'not yet',
@@ -142,6 +141,17 @@ function Milestones({ events, incident: { alerts, state, unsigned }, isPast }: M
       })}
     </ol>
   );
+}
+
+/** An incident that another alert covers, such as its group's, has no message of its own to wait for. */
+function describeUnnotified(
+  alerts: IncidentDetail['alerts'],
+  state: IncidentDetail['state'],
+): string {
+  if (alerts.some(isFailing)) return 'not delivered';
+  const isQueued = alerts.some(({ firstToldAt }) => firstToldAt !== null);
+  if (!isQueued && alerts.some(({ held }) => held?.kind === 'inhibition')) return 'covered';
+  return state === 'open' ? 'pending' : 'no';
 }
 
 const clockOf = ({ at }: TimelineEvent): string => EXACT_TIME.format(new Date(at));
