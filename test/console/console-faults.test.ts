@@ -249,9 +249,11 @@ describe('the console', async () => {
       ]);
     const bar = page.getByRole('img', { name: /^eu: / });
     const { width = 0 } = (await bar.boundingBox()) ?? {};
-    await bar.click({ position: { x: width - 2, y: 5 } });
-    await said.getByText('eu: no data').waitFor();
-    expect(await slider.inputValue()).toBe('59');
+    const readLast = async () => {
+      await bar.click({ position: { x: width - 2, y: 5 } });
+      return [await said.innerText(), await slider.inputValue()];
+    };
+    await expect.poll(readLast).toEqual([expect.stringContaining('eu: no data'), '59']);
   });
 
   test('reconnects automatically after a server outage', async () => {

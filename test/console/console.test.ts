@@ -89,9 +89,9 @@ describe('the console', async () => {
 
   beforeAll(async () => {
     if (SCREENSHOTS !== '') await mkdir(SCREENSHOTS, { recursive: true });
-    // Evidence that is not sealed yet, an id that is taken, reads that signing out overtakes, and a starved server.
+    // Evidence that is not sealed yet, an id that is taken, reads that signing out or a deletion overtakes, and a starved server.
     const expected =
-      /of 409 .*\/evidence|of 412 .*\/status-pages\/|of 401 .*\/v1\/(?!session)|of 503/;
+      /of 409 .*\/evidence|of 412 .*\/status-pages\/|of 401 .*\/v1\/(?!session)|of 404 .*\/monitors\/shop-the-other|of 503/;
     browser = await startChromium(executablePath, { isStrict: true, expected });
     context = await browser.newContext({ viewport: DESKTOP });
     page = await context.newPage();
@@ -125,8 +125,10 @@ describe('the console', async () => {
     await page.goto(`${api.url}/incidents`);
     await page.getByRole('heading', { name: 'Sign in' }).waitFor();
     await page.getByRole('link', { name: 'Sign in with Acme' }).waitFor();
-    figures['first-contentful-paint'] = await page.evaluate<number>(
-      `performance.getEntriesByName('first-contentful-paint')[0].startTime`,
+    figures['first-contentful-paint'] = await until('the first paint', () =>
+      page.evaluate<number | undefined>(
+        `performance.getEntriesByName('first-contentful-paint')[0]?.startTime`,
+      ),
     );
     await picture(page, 'sign-in-1440-light');
     expect(await violationsIn(page)).toEqual([]);
@@ -209,7 +211,7 @@ describe('the console', async () => {
     await page.getByRole('button', { name: 'Add note' }).click();
     await page.getByLabel('Note').fill('We are on it');
     await page.locator('form').getByRole('button', { name: 'Add note' }).click();
-    await page.getByText('We are on it').waitFor();
+    await page.locator('.timeline').getByText('We are on it').waitFor();
   });
 
   test('silences a monitor in two clicks, and undoes it in one', async () => {

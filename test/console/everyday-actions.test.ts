@@ -121,6 +121,8 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       await button('Add maintenance').click();
       await button('Start maintenance').click();
       await dialog.getByRole('alert').getByText('Choose some monitors').waitFor();
+      await field('Monitors').click();
+      await dialog.getByRole('option', { name: 'Wiki' }).waitFor();
       await field('Monitors').fill('Wiki');
       await field('Starts').selectOption('later');
       await field('For').selectOption('until');

@@ -154,7 +154,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('first screens'
       explanation.getByText('HTTP 503 Service Unavailable'),
     ])
       await isInSight(part);
-    expect(await page.locator('.u-legend').innerText()).toMatch(/wait\s*[\d.]+ ms/);
+    await expect.poll(() => page.locator('.u-legend').innerText()).toMatch(/wait\s*[\d.]+ ms/);
     await incident.waitFor();
     await review(page, 'first-screen-monitor');
   });

@@ -173,10 +173,9 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
       await visit(ben, `/${path}`);
       await ben.locator('h1').waitFor();
       await expect.poll(() => ben.locator('.loading').count()).toBe(0);
-      expect([path, await ben.locator('.fault, :text("Wiki")').allInnerTexts()]).toEqual([
-        path,
-        [],
-      ]);
+      // A starved server says so to everybody.
+      const unwanted = ben.locator('.fault:not(.own-problems), :text("Wiki")');
+      expect([path, await unwanted.allInnerTexts()]).toEqual([path, []]);
     }
     await review(ben, 'people-limited');
     expect(faults).toEqual([]);

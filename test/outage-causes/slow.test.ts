@@ -154,8 +154,9 @@ describe.skipIf(because(why ?? '', why !== null))('looking back at a slow target
     await review(page, 'look-back');
     const [picker, track] = [page.getByRole('slider'), page.locator('.time-track')];
     const chosen = /[?&]from=.*&to=/;
-    const { x, y, width } = (await track.boundingBox())!;
-    await page.mouse.move((await deployment.boundingBox())!.x, y + 80);
+    // Each new check draws the chart again, and a mark that is being replaced has no place.
+    const { x, y, width } = await until('the track', () => track.boundingBox());
+    await page.mouse.move((await until('the mark', () => deployment.boundingBox())).x, y + 80);
     await page.mouse.down();
     await page.mouse.move(x + width, y + 80);
     await page.mouse.up();

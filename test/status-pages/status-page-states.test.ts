@@ -96,7 +96,9 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       const read = () => plain.locator('[aria-current], .uptime').allTextContents();
       expect((await read()).slice(0, 3)).toEqual(['30 days', '100 % uptime', '99.928 % uptime']);
       await plain.getByRole('link', { name: '1 year' }).click();
-      expect((await read()).slice(0, 3)).toEqual(['1 year', '99.999 % uptime', '99.994 % uptime']);
+      await expect
+        .poll(async () => (await read()).slice(0, 3))
+        .toEqual(['1 year', '99.999 % uptime', '99.994 % uptime']);
     });
 
     test('applies its own CSS, which reaches no other site even if it was stored unchecked', async () => {

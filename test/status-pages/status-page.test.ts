@@ -148,7 +148,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
           });
         }
         await page.getByRole('link', { name: 'Checkout is down' }).first().click();
-        expect(await page.locator('#verify').isVisible()).toBe(true);
+        await expect.poll(() => page.locator('#verify').isVisible()).toBe(true);
         await page.close();
       }
     });
