@@ -25,7 +25,7 @@ import { linkPeriod, surround } from '../model/period.ts';
 import { useNow } from '../model/now.ts';
 import { channelNameOf } from '../model/channel-name.ts';
 import { groupOf, labelAcknowledge, nameGroup } from '../model/incident-group.ts';
-import { isFailing } from '../parts/notified.tsx';
+import { isFailing } from '../model/delivery.ts';
 import { Lasted, Planned, Unobserved, toneOf } from './outage.tsx';
 import { SendProof, SharedProof } from '../evidence/send-proof.tsx';
 import { CorrectionForm, MarkedAs } from './correction.tsx';

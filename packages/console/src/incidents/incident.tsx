@@ -23,7 +23,7 @@ import { IncidentCaptures } from './captures.tsx';
 import { IncidentCause } from './cause.tsx';
 import { IncidentHead, ShareWhileOpen } from './head.tsx';
 import { IncidentNotifications } from './notifications.tsx';
-import { isFailing } from '../parts/notified.tsx';
+import { describeUnnotified } from '../model/delivery.ts';
 import { IncidentPicture } from './picture.tsx';
 import { MAX_ROUNDS, useRounds } from './rounds.ts';
 import { RelayedVotes, SecondOpinion } from './second-opinion.tsx';
@@ -141,17 +141,6 @@ function Milestones({ events, incident: { alerts, state, unsigned }, isPast }: M
       })}
     </ol>
   );
-}
-
-/** An incident that another alert covers, such as its group's, has no message of its own to wait for. */
-function describeUnnotified(
-  alerts: IncidentDetail['alerts'],
-  state: IncidentDetail['state'],
-): string {
-  if (alerts.some(isFailing)) return 'not delivered';
-  const isQueued = alerts.some(({ firstToldAt }) => firstToldAt !== null);
-  if (!isQueued && alerts.some(({ held }) => held?.kind === 'inhibition')) return 'covered';
-  return state === 'open' ? 'pending' : 'no';
 }
 
 const clockOf = ({ at }: TimelineEvent): string => EXACT_TIME.format(new Date(at));

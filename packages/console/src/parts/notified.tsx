@@ -1,15 +1,11 @@
 /** Whom an alert is routed to, and whether it has arrived. */
 import { describeHold, type IncidentAlert } from '@trustmonitor/protocol';
 import { channelNameOf } from '../model/channel-name.ts';
+import { isFailing } from '../model/delivery.ts';
 import { capitalised, plural } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { Moment } from './time.tsx';
 import { paths } from '../routes.ts';
-
-/** The error of a channel outside the reader's teams is withheld, so attempts count too. */
-export const isFailing = ({ delivery }: IncidentAlert): boolean =>
-  delivery?.state === 'given_up' ||
-  (delivery?.state === 'pending' && (delivery.lastError !== null || delivery.attempts > 1));
 
 export function Notified({ alerts }: { readonly alerts: readonly IncidentAlert[] }) {
   if (alerts.length === 0) {

@@ -147,7 +147,7 @@ const isDecidedSince = ({ state }: ScheduledMonitor, sinceMs: number): boolean =
   uuid7Time(state.pastRounds[0]) >= sinceMs &&
   state.unknown === null;
 
-/** A confirmed recovery counts too: whoever asks may have read the alert before it ended. */
+/** A confirmed recovery counts too, because the caller may have read the alert before it was resolved. */
 function hasPassed(scheduled: ScheduledMonitor, sinceMs: number): boolean {
   const { streak, verdict } = scheduled.state;
   if (streak !== null) return streak.towards === 'up';

@@ -178,7 +178,7 @@ export class StoreSwitch extends BackgroundJob<StoreSwitchDeps> {
     this.#snapshots.hurry();
   }
 
-  /** Call when a shard was taken. A peer that is cut off stands in for it until it hears of that. */
+  /** Call after acquiring a shard. A partitioned peer keeps serving that shard until it is notified. */
   tellShards(): void {
     this.#peers.tell();
   }
