@@ -216,8 +216,19 @@ async function restoreAll({ sites, channels, onStandby }: Scene): Promise<void> 
   );
   await soon('every page to get its recovery', () =>
     channels.every((one) => listFiring(one).size === 0),
-  );
+  ).catch((cause: unknown) => {
+    throw new Error(`no recovery after ${channels.flatMap(listUnrecovered).join('; ')}`, { cause });
+  });
 }
+
+/** The channel's messages about each outage that still fires. */
+const listUnrecovered = (channel: Receiver, step: number): string[] =>
+  [...listFiring(channel)].map(([key, monitor]) => {
+    const own = channel.notifications.filter(
+      ({ incident, subjects }) => incident === key || subjects?.includes(key) === true,
+    );
+    return `${own.map(({ type }) => type).join(', ')} of ${monitor} in step ${step}`;
+  });
 
 /** Returns a function that judges the requests since now. A round asks each region once at most. */
 function countChecks(sites: readonly Site[]): () => void {

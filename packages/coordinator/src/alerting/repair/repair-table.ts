@@ -4,6 +4,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import type { Doubt } from '../../platform/store/doubted-incidents.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import type { NewMessage } from '../channels/outbox-table.ts';
+import type { Message } from '../messages/story.ts';
 import { ALERT, ALERT_A } from '../../platform/store/alert-state.ts';
 
 const IS_FIRING = `a.ended_at is null and ${ALERT_A.isFiring}`;
@@ -84,6 +85,26 @@ export async function upsertPages(tx: Queryable, pages: readonly DoubtedPage[]):
       where known.sent_at_ms <= excluded.sent_at_ms`,
     [JSON.stringify(pages)],
   );
+}
+
+export interface LaterMessage extends Pick<DeliveredRow, 'id' | 'channel' | 'sentAtMs'> {
+  readonly payload: Message;
+}
+
+/** The messages about a doubted incident that follow its recovery on a channel. One that waits counts as sent now. */
+export async function selectAfterRecovery(
+  db: Queryable,
+  incident: Uuid7,
+  nowMs: number,
+): Promise<LaterMessage[]> {
+  const { rows } = await db.query<LaterMessage>(
+    `select o.id, channel, o.payload, coalesce(${epochMs('o.delivered_at')}, $2) as "sentAtMs"
+       from doubted_page p join outbox o using (channel)
+      where p.incident = $1 and p.is_recovery and (o.incident = $1 or o.incidents @> array[$1::uuid])
+        and o.given_up_at is null and coalesce(${epochMs('o.delivered_at')}, $2) > p.sent_at_ms`,
+    [incident, nowMs],
+  );
+  return rows;
 }
 
 type LastPage = Pick<DoubtedPage, 'channel' | 'isRecovery'>;

@@ -54,6 +54,7 @@ import {
   upsertPages,
   type JudgedDoubt,
 } from './repair-table.ts';
+import { noteRepeatedPages } from './sent-pages.ts';
 
 const COMPARE_EVERY_MS = 60_000;
 /** An early check is requested for so long, because the monitor's coordinator may still be reloading. */
@@ -135,6 +136,7 @@ async function endAlertSilently(tx: Queryable, { incident }: Doubt, atMs: number
 /** The router notifies the channels that it knows of, or the first step if nothing is known. The rest is sent here. */
 async function sendRecoveries(tx: Queryable, doubt: Doubt, { apiUrl, clock }: RepairDeps) {
   await lockAlertTurn(tx);
+  await noteRepeatedPages(tx, doubt.incident, clock());
   const pages = await deleteDoubt(tx, doubt.incident);
   if (pages === null) return;
   await dropCarried(tx, doubt.incident);

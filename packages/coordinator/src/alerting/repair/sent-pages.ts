@@ -3,7 +3,7 @@
  * they outlast the reload. Those that it has lost return to the outbox as delivered, and their incidents are doubted.
  */
 import { asRecovered } from '@trustmonitor/alerting/routing';
-import { HOUR_MS } from '@trustmonitor/protocol';
+import { HOUR_MS, type Uuid7 } from '@trustmonitor/protocol';
 import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertDoubts } from '../../platform/store/doubted-incidents.ts';
@@ -18,7 +18,13 @@ import {
   upsertAlerts,
 } from '../messages/alerts-table.ts';
 import { isIncident, type IncidentMessage } from '../messages/kinds/incident.ts';
-import { insertDelivered, markDelivered, upsertPages, type DoubtedPage } from './repair-table.ts';
+import {
+  insertDelivered,
+  markDelivered,
+  selectAfterRecovery,
+  upsertPages,
+  type DoubtedPage,
+} from './repair-table.ts';
 
 /** Shorter than any retention of deliveries, so a message that the outbox lacks was lost. */
 const KEEP_MS = 12 * HOUR_MS;
@@ -136,6 +142,23 @@ export async function doubtLostIncidents(
   const lost = pages.filter(({ incident }) => !ids.has(incident));
   await insertDoubts(tx, lost, nowMs);
   await upsertPages(tx, lost);
+}
+
+/**
+ * A coordinator that starts after a failover can repeat a page before a peer has restored its recovery.
+ * The page is then the channel's last message, so the recovery is owed again.
+ */
+export async function noteRepeatedPages(
+  tx: Queryable,
+  incident: Uuid7,
+  nowMs: number,
+): Promise<void> {
+  const messages = await selectAfterRecovery(tx, incident, nowMs);
+  const pages = messages.flatMap((one) => listPages({ ...one, outcome: 'delivered' }));
+  await upsertPages(
+    tx,
+    pages.filter((page) => page.incident === incident),
+  );
 }
 
 async function restoreLost(tx: Queryable, messages: readonly SentMessage[], nowMs: number) {
