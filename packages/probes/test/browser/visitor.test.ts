@@ -121,6 +121,10 @@ describe.skipIf(because(missing, missing !== ''))('as for a visitor', () => {
       timer: 'setTimeout(() => go.addEventListener("click", buy), 1000)',
       delegated: 'setTimeout(() => document.addEventListener("click", buy), 1000)',
       chained: 'setTimeout(() => fetch("/slow").then(() => (go.onclick = buy)), 500)',
+      // The page is busy from the first look at its button until the timer is overdue.
+      overdue: `setTimeout(() => fetch("/slow").then(() => (go.onclick = buy)), 1000);
+        const busyUntil = performance.now() + 1100;
+        go.closest = () => { while (performance.now() < busyUntil); }`,
       silent: 'document.onclick = () => setTimeout(buy, 500); setInterval(() => {}, 50)',
     };
     const orders: string[] = [];

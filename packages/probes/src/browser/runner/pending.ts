@@ -13,6 +13,7 @@ export const WATCH_PAGE = `(() => {
   const CONTROLS = 'a, button, input, select, textarea, summary, label';
   const NATIVE = 'a[href]:not([href=""], [href="#"], [href^="javascript:"]), summary';
   const now = performance.now.bind(performance);
+  const later = setTimeout.bind(window);
   const [handled, timers] = [new WeakSet(), new Map()];
   let wasUsed = false;
   addEventListener('pointerdown', () => { wasUsed = true; }, true);
@@ -36,7 +37,10 @@ export const WATCH_PAGE = `(() => {
       const ms = Number(delay) || 0;
       // After a click, a long timer rather takes something away, such as a toast with its button.
       if (ms > (wasUsed ? 1000 : 10000)) return;
-      timers.set(id, { dueAt: now() + ms, pollMs: kind === 'Interval' && ms <= 500 ? ms : 0 });
+      const timer = { dueAt: now() + ms, pollMs: kind === 'Interval' && ms <= 500 ? ms : 0 };
+      timers.set(id, timer);
+      // A busy page runs its timers late, but in order.
+      later(() => { timer.hasRun = true; }, ms);
     });
   }
 
@@ -55,7 +59,7 @@ export const WATCH_PAGE = `(() => {
     value(element, withinMs) {
       if (element && isReady(element)) return null;
       return [...timers.values()]
-        .map(({ dueAt, pollMs }) => (element && pollMs) || dueAt - now())
+        .map(({ dueAt, pollMs, hasRun }) => (element && pollMs) || (hasRun ? 0 : Math.max(1, dueAt - now())))
         .reduce((last, ms) => (ms < withinMs ? Math.max(last, ms) : last), 0);
     },
   });
