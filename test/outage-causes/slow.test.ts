@@ -35,6 +35,8 @@ const ADDRESSES = Object.fromEntries(
 const CHECKS = 9;
 /** Half of the monitors' interval. */
 const POLL_MS = 2_000;
+/** If they waited for a core beside other tests, the site would be slow, and the agents would time few of their checks. */
+const FAVOURED = ['nice', '-n', '-15'];
 
 const why = whyNoLab();
 
@@ -47,7 +49,7 @@ async function startLab() {
   lab.write('slow.pem', `${certificate}\n${key}`);
   const script = join(import.meta.dirname, 'support/slow-site.mjs');
   const site = [script, NAME_SERVER, agentOf('us-east'), JSON.stringify(ADDRESSES)];
-  lab.start('servers', process.execPath, ...site);
+  lab.start('servers', ...FAVOURED, process.execPath, ...site);
   let brokerUrl = '';
   const network = await startNetwork({
     members: REGIONS.map((region) => ({ region, group: region })),
@@ -59,7 +61,9 @@ async function startLab() {
     env: (name) =>
       name === 'coordinator' ? {} : { TM_NATS_URL: brokerUrl, TM_ALLOW_TARGETS: SERVERS },
     wrapper: (name) =>
-      REGIONS.flatMap((region) => (region === name ? lab.wrapper(region, NAME_SERVER) : [])),
+      REGIONS.flatMap((region) =>
+        region === name ? [...FAVOURED, ...lab.wrapper(region, NAME_SERVER)] : [],
+      ),
   });
   return { lab, ...network };
 }
