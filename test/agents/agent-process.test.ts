@@ -42,6 +42,9 @@ interface AgentProcess {
   said(message: string): Promise<void>;
 }
 
+const collectDigests = (batches: readonly { digest: unknown }[]) =>
+  new Set(batches.map(({ digest }) => digest));
+
 function run(env: Record<string, string>): AgentProcess {
   const child = spawn(process.execPath, [AGENT], { env, stdio: ['ignore', 'pipe', 'pipe'] });
   const lines: LogLine[] = [];
@@ -125,12 +128,14 @@ describe('the process', () => {
     agent.child.kill('SIGTERM');
     expect(await agent.exited).toEqual({ code: 0, signal: null });
     expect(agent.lines.at(-1)).toMatchObject({ msg: 'agent stopped' });
-    const sealed = network.coordinator.batches.length;
+    const sealed = collectDigests(network.coordinator.batches);
 
     const delivered = network.coordinator.deliveries.length;
     network.coordinator.policy = () => 'committed';
     run(env);
-    await expect.poll(() => network.coordinator.deliveries.length).toBe(delivered + sealed);
+    await expect
+      .poll(() => collectDigests(network.coordinator.deliveries.slice(delivered)))
+      .toEqual(sealed);
     await firstResult();
     expectOneChain(network.coordinator.batches);
   });

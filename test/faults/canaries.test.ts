@@ -28,7 +28,6 @@ afterAll(async () => {
   await outside.close();
 });
 const { network, truth, receiver, sql } = world;
-const { api } = network;
 
 await watch(world, 'steady', { mode: 'all' });
 await watch(world, 'failing');
@@ -46,7 +45,7 @@ test('fault 7: outbound traffic of one region is black-holed', async () => {
     (await votesOf(world, 'steady', 'eu-west', since)).includes('abstain') ? true : null,
   );
   expect(await votesOf(world, 'steady', 'eu-west', since)).not.toContain('down');
-  expect((await api.monitor('steady')).verdict).toBe('up');
+  await verdict(world, 'steady', 'up');
   // The other two regions still reach a quorum.
   truth.set('failing', DOWN);
   const incident = await incidentOf(world, 'failing', 'open');

@@ -74,7 +74,7 @@ test.skipIf(because('needs namespaces and nftables', there === null))(
     await until('it to abstain', async () =>
       (await votesOf(world, 'steady', 'eu-west', since)).includes('abstain') ? true : null,
     );
-    expect((await network.api.monitor('steady')).verdict).toBe('up');
+    await verdict(world, 'steady', 'up');
     truth.set('failing', DOWN);
     const incident = await incidentOf(world, 'failing', 'open');
     expect(incident.regionsDown).toEqual(['ap-south', 'us-east']);

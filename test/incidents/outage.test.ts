@@ -40,11 +40,11 @@ describe('a healthy target', () => {
     // Two of three decide; the third vote may come after the round was closed.
     expect(first?.votes.length).toBeGreaterThanOrEqual(2);
 
-    const turns = await outages.until('healthy', 'to have four rotating rounds', async () => {
+    const turns = await outages.until('healthy', 'to be checked by each region alone', async () => {
       const rotating = (await listDecided()).filter(({ votes }) => votes.length === 1);
-      return rotating.length >= 4 && rotating;
+      const regions = new Set(rotating.map(({ votes }) => votes[0]?.region));
+      return rotating.length >= 4 && regions.size === REGIONS.length && rotating;
     });
-    expect(new Set(turns.map(({ votes }) => votes[0]?.region)).size).toBe(3);
     expect(turns.every(({ verdict }) => verdict === 'up')).toBe(true);
     expect((await api.incidents('healthy')).data).toEqual([]);
     expect([...target.requests.keys()].toSorted()).toEqual(REGIONS);

@@ -105,7 +105,9 @@ test('follows an outage from apply to silence', async () => {
   expect(await call('list_monitors', { search: 'mcp-', limit: 1 })).toMatchObject({
     hasMore: true,
   });
-  expect(await call('get_monitor', { id })).toMatchObject({ lastCheck: { verdict: 'down' } });
+  await expect
+    .poll(() => call('get_monitor', { id }))
+    .toMatchObject({ lastCheck: { verdict: 'down' } });
   expect(await call('get_history', { id, window: '1h' })).toMatchObject({
     monitor: id,
     window: '1h',

@@ -25,7 +25,9 @@ test.skipIf(because(NOT_IN_CLONE, network === null))(
     const sql = new Sql(databaseUrl);
     onTestFinished(() => sql.close());
     const script = await installOlder(released!);
-    await using _ = await new Outages(network!).watch('shop', { interval: '2s', timeout: '2s' });
+    // Agents would repeat a GET without the server, and their rounds would fill the gap.
+    const settings = { interval: '2s', timeout: '2s', http: { method: 'POST' } };
+    await using _ = await new Outages(network!).watch('shop', settings);
     const isBehind = `monitor = 'shop' and steady_round = cohort_round and stands_until < now()
       and exists (select from sign_of_life l
                    where l.cohort = monitor_state.cohort and to_timestamp(expires_ms / 1000) > now())`;

@@ -13,6 +13,7 @@ import { afterAll, expect, test } from 'vitest';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { startReceiver } from '../support/receiver.ts';
+import { TriggeredOutages } from '../support/triggered-outages.ts';
 import { NOT_IN_CLONE, releasedProgram } from './program.ts';
 
 const released = await releasedProgram('0.2.0');
@@ -37,10 +38,12 @@ afterAll(() => server.close().closeAllConnections());
 test.skipIf(because(NOT_IN_CLONE, released === null))(
   'the verifier of 0.2.0 accepts overlapping rounds',
   async () => {
-    await using _ = await outages.watch('shop', { url, interval: '8s', timeout: '8s' });
-    await outages.verdictOf('shop', 'up');
+    // A scheduled round asks nothing ahead if the report of an overdue probe comes late.
+    const triggered = new TriggeredOutages(network);
+    await using _ = await triggered.watch('shop', { url, timeout: '8s' });
+    await triggered.verdictOf('shop', 'up');
     hangs = true;
-    const { id } = await outages.incidentOf('shop', 'open');
+    const { id } = await triggered.incidentOf('shop', 'open');
     hangs = false;
     const second = (await api.rounds('shop')).data.find((round) => round.id === id);
     expect(arrivals[3]).toBeLessThan(Date.parse(second!.openedAt));

@@ -74,10 +74,11 @@ const verify = async (id: string) => outages.verify(await api.evidence(id));
 async function killWhen(what: string, args: string[], look: () => unknown): Promise<void> {
   const env = { PATH: process.env['PATH'], ...BUNDLED };
   const child = spawn(process.execPath, [CLI, ...args], { env, stdio: 'ignore' });
+  const exited = once(child, 'exit');
   // Without a pause, since a backup this small is written in a fraction of a second.
   while (!(await look())) expect([what, child.exitCode]).toEqual([what, await setImmediate(null)]);
   child.kill('SIGKILL');
-  expect(await once(child, 'exit')).toEqual([null, 'SIGKILL']);
+  expect(await exited).toEqual([null, 'SIGKILL']);
 }
 
 async function destroy(machine: string): Promise<void> {
@@ -130,9 +131,14 @@ test('a failing daily backup is a notice until one is made', async () => {
 });
 
 test('a backup that is killed leaves nothing that looks like one', async () => {
-  const before = await readdir(at('elsewhere'));
+  let before: string[] = [];
   const drafts = async () => (await readdir(at('elsewhere'))).filter((n) => !before.includes(n));
-  await killWhen('a draft', server('first', 'backup'), async () => (await drafts()).length);
+  // A backup can finish while this process waits for the CPU.
+  await until('a backup that is killed while it writes', async () => {
+    before = await readdir(at('elsewhere'));
+    await killWhen('a draft', server('first', 'backup'), async () => (await drafts()).length);
+    return (await drafts()).some((name) => name.endsWith('.partial'));
+  });
   expect(await drafts()).toEqual([expect.stringMatching(/\.partial$/)]);
   await succeed(server('first', 'backup'));
   expect(await drafts()).toEqual([expect.stringMatching(/\.tar\.age$/)]);

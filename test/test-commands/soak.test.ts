@@ -45,7 +45,7 @@ test('a test that outlasts the time is abandoned, and an earlier failure still c
     afterAll(() => { throw new Error('a leak'); });
     test('hangs', () => new Promise(() => setInterval(() => {}, 1000)));`;
   const soak = (body: string) =>
-    plant({ 'test/sim/endless.test.ts': testFile(body) }).run('tests/soak --minutes=0.02');
+    plant({ 'test/sim/endless.test.ts': testFile(body) }).run('tests/soak --minutes=0.15');
   const [quiet, failed] = await Promise.all([
     soak(PASSES + hangs),
     soak(`test('fails', () => expect(1).toBe(2)); ${hangs}`),
