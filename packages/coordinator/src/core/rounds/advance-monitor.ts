@@ -34,8 +34,10 @@ export function advanceMonitor(
   const isDue = nextTickAt <= nowMs;
   // The engine wants a round before the tick to confirm a change.
   const isWanted = state.wantsRoundAt !== null && state.wantsRoundAt <= nowMs;
+  // A tick is skipped while a round is open. A request waits for its end, because that round's probes may be older.
+  const mustFollow = isDue && state.round !== null && !isTick(scheduled.definition, nextTickAt);
   if (isDue && isHolding(state)) decisions.apply(scheduled, { type: 'hurry', at: nowMs });
-  else if (isDue || isWanted) openWhenAdmitted(decisions, scheduled, nowMs, deps);
+  else if ((isDue && !mustFollow) || isWanted) openWhenAdmitted(decisions, scheduled, nowMs, deps);
   else deps.scheduler.pacer.cancel(id);
 }
 

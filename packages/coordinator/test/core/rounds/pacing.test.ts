@@ -199,6 +199,20 @@ describe.each([
     fleet.run(500);
     expect(fleet.closed.map(({ monitor }) => monitor)).toContain(waiting.definition.id);
   });
+
+  test('a check that is requested during a slow round follows that round', () => {
+    let answer: Reply = 'up';
+    const fleet = new PacedFleet({ regions, reply: () => answer });
+    fleet.add(1, () => ({ interval: '1d' }));
+    fleet.run(MINUTE_MS);
+    answer = 'silent';
+    fleet.scheduler.hasten('site0', fleet.nowMs);
+    fleet.run(100);
+    answer = 'up';
+    fleet.scheduler.hasten('site0', fleet.nowMs);
+    fleet.run(MINUTE_MS);
+    expect(fleet.closed).toHaveLength(3);
+  });
 });
 
 test.each([
