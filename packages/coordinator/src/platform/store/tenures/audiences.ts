@@ -3,7 +3,7 @@
  * let the update for one team's or one client's customers reach those of another.
  */
 import { areApart, type Uuid7 } from '@trustmonitor/protocol';
-import { isPageKey } from '../clients.ts';
+import { isEndedKey, isPageKey, type ClientKey } from '../clients.ts';
 import type { Queryable } from '../database.ts';
 import { epochMs } from '../sql-time.ts';
 import { Tenures, clampToOutage, type Tenure } from './tenures.ts';
@@ -22,8 +22,12 @@ export function explains(audience: Audience, tenure: Tenure, isDependent: boolea
   return has(audience.outages) || (isDependent && has(audience.dependents));
 }
 
+/** A monitor that joins a group after its clients were deleted is theirs, like the monitors that they left there. */
+const listOwners = ({ clients, formerClients }: Tenure): readonly ClientKey[] =>
+  clients.length > 0 ? clients : formerClients.filter(isEndedKey);
+
 const isForAll = (tenures: Tenures, own: Tenure): boolean =>
-  own.teams.length === 0 && (own.clients.length === 0 || tenures.isShared(own));
+  own.teams.length === 0 && (listOwners(own).length === 0 || tenures.isShared(own));
 
 /** The audience among the candidates of an update that is written now, in the tenure `own`. */
 export function decideAudience(
@@ -32,17 +36,18 @@ export function decideAudience(
   candidates: readonly Tenure[],
 ): Audience {
   if (isForAll(tenures, own)) return { outages: null, dependents: null };
+  const owners = listOwners(own);
   const [outages, dependents] = [new Set<string>(), new Set<string>()];
   for (const other of candidates) {
     const isApart = tenures.isApart(own, other);
-    const lacking = isApart ? own.clients.filter((key) => !other.clients.includes(key)) : [];
+    const lacking = isApart ? owners.filter((key) => !other.clients.includes(key)) : [];
     if (lacking.length === 0 && !areApart(own, other)) outages.add(keyOf(other));
     // One company may have a page for each product, and post once on what they depend on.
     else if (lacking.every(isPageKey)) dependents.add(keyOf(other));
   }
   return {
     outages: [...outages],
-    dependents: own.clients.every(isPageKey) ? null : [...dependents],
+    dependents: owners.every(isPageKey) ? null : [...dependents],
   };
 }
 

@@ -27,6 +27,8 @@ export interface StoredTenure extends TenureRow, TeamMonitor {
   readonly createdAtMs: number;
   /** The monitor has another group or other labels today. */
   readonly isHandedOn: boolean;
+  /** The clients that have stopped naming its group. */
+  readonly formerClients: readonly ClientKey[];
 }
 
 /** Each monitor's oldest first. The condition is on `tenure t`, `monitor m` and its `monitor_revision r`. */
@@ -37,6 +39,7 @@ async function selectWhere(db: Queryable, condition: string, values: unknown[]) 
             ${epochMs('m.created_at')} as "createdAtMs", t.teams as "formerTeams",
             r.definition ->> 'name' as name, case when g.ended_at is null then g.name end as "group",
             coalesce(r.definition -> 'labels', '{}') as labels, coalesce(t.teams, m.teams, '{}') as teams,
+            coalesce(g.former_clients, '{}') as "formerClients",
             t.ended_at is not null and exists (
               select from tenure later join monitor_revision first using (monitor, revision)
                where monitor = m.id and revision > t.revision

@@ -270,7 +270,10 @@ class Agency {
 
 const step = fc.tuple(fc.constantFrom(...ACTIONS), fc.nat(5), fc.nat(5));
 
-/** A client leaves and its name is used again; a site is handed on before and after; a group with a deleted site is renamed, and a move is undone. */
+/**
+ * A client leaves and its name is used again; a site is handed on before and after; a group with a deleted site is renamed,
+ * and a move is undone; sites join the group of a client that has left.
+ */
 const KNOWN: Step[][] = [
   [
     ['leave', 0, 0],
@@ -288,6 +291,12 @@ const KNOWN: Step[][] = [
     ['rename', 1, 0],
     ['hand a site on', 0, 0],
     ['hand a site on', 1, 2],
+  ],
+  [
+    ['leave its sites behind', 2, 0],
+    ['hand a site on', 0, 1],
+    ['add a site', 2, 0],
+    ['outage', 0, 0],
   ],
 ];
 
