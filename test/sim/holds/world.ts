@@ -49,6 +49,8 @@ export class World {
   readonly #faultsMs = new Map<string, number>();
   readonly #episodes = new Episodes();
   readonly #answered = new Set<string>();
+  /** By episode: whether it was down in all regions when a person last acknowledged it. */
+  readonly #isAnsweredInFull = new Map<string, boolean>();
   readonly #ackEndsMs = new Map<string, number>();
 
   constructor(router: Router, setup: Setup = {}) {
@@ -134,11 +136,12 @@ export class World {
     this.#emit('updated', one);
   }
 
-  /** An outage in some regions becomes one in all, for which nobody has answered. */
+  /** An outage in some regions becomes one in all. Only an answer to an equally bad outage of its episode covers that. */
   worsen(id: string): void {
     const one = this.get(id);
     if (!one.down || one.facts !== PARTIAL) return;
-    this.edit(id, { facts: {}, ack: undefined });
+    const isCovered = this.#isAnsweredInFull.get(one.down.episode) === true;
+    this.edit(id, { facts: {}, ack: isCovered ? one.ack : undefined });
     this.#emit('updated', one);
   }
 
@@ -219,6 +222,7 @@ export class World {
 
   #answer(one: Watched, isInherited: boolean, by = findOnCall(this.#shift)): void {
     this.#answered.add(one.down!.key);
+    if (!isInherited) this.#isAnsweredInFull.set(one.down!.episode, one.facts !== PARTIAL);
     this.#ackEndsMs.delete(one.down!.key);
     const ack = { by, isForGroup: true, ...(isInherited && { isInherited }) };
     this.#emit('acknowledged', one, { ack });
