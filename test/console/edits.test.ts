@@ -3,7 +3,7 @@
 import { because } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { findChromium, startChromium } from '../support/chromium.ts';
-import { startNetwork } from '../support/network.ts';
+import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { DESKTOP, review } from '../support/review-page.ts';
 
@@ -13,6 +13,7 @@ const network = await startNetwork({ members: [{ region: 'eu-west', group: 'one'
 test.skipIf(because('it needs chromium', chromium === null))(
   'the console carries selectors and secrets along, and asks before a loss',
   async () => {
+    showLogsOnFailure(network, []);
     const { api } = network;
     const http = { auth: { bearer: { secret: 'open sesame' } } };
     await using _cards = await new Outages(network).watch('cards', {
@@ -85,6 +86,11 @@ test.skipIf(because('it needs chromium', chromium === null))(
     await press('Delete');
     await press('Yes');
     await press('Undo');
-    await expect.poll(async () => (await api.call('GET', '/v1/monitors/health')).status).toBe(200);
+    const readOutcome = async () => {
+      const { status } = await api.call('GET', '/v1/monitors/health');
+      const shown = await page.locator('.notice, dialog[open]').allInnerTexts();
+      return status === 200 ? 'restored' : `${status}, showing ${JSON.stringify(shown)}`;
+    };
+    await expect.poll(readOutcome).toBe('restored');
   },
 );
