@@ -58,7 +58,10 @@ export async function selectFirstPosts(
   return rows;
 }
 
-/** Gives first messages the news of their open alerts. A settled one takes only ends: other news is of a later alert. */
+/**
+ * Gives first messages the news of their open alerts. A settled one takes only ends, and none once a later alert with
+ * its key has a thread. An escalation can begin a second thread for the same alert, which `since` tells apart.
+ */
 export async function mergeParts(
   db: Queryable,
   { channel, place }: ChatPlace,
@@ -73,9 +76,10 @@ export async function mergeParts(
             is_settled = false
       where channel = $1 and place = $2 and is_first and keys && $4::text[] and open_keys && $4::text[]
         and (not is_settled or open_keys && $5::text[] and not exists (
-              select from chat_post later
+              select from chat_post later, unnest(p.open_keys) as key
                where later.channel = $1 and later.is_first and later.message > p.message
-                 and later.keys && p.open_keys))`,
+                 and later.keys && p.open_keys and key = any(later.keys)
+                 and (later.parts -> key -> 'since' = p.parts -> key -> 'since') is not true))`,
     [channel, place, parts, Object.keys(parts), endedKeys],
   );
 }
