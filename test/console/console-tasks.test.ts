@@ -254,7 +254,7 @@ describe('tasks in the console', async () => {
     });
     await page.keyboard.press('Control+k');
     await page.getByRole('combobox', { name: 'Command' }).fill('nightly');
-    await page.getByRole('option', { name: 'Nightly backup' }).click();
+    await page.getByRole('listbox').getByRole('option', { name: 'Nightly backup' }).click();
     await shows('Waiting for the first ping');
     await fetch(await page.locator('.heartbeat code').first().innerText());
     await shows('Last ping');
