@@ -201,6 +201,26 @@ test.each([
   },
 );
 
+test('a recovery that waited for its batch is shown in both threads of its outage', async () => {
+  const id = 'two-threads';
+  const chat = await startSlackApp();
+  chat.channel = { ...chat.channel, mention: ['@here'] };
+  await callOk(api, 'PUT', '/v1/routing', { groupInterval: '1m' });
+  onTestFinished(async () => {
+    await callOk(api, 'PUT', '/v1/routing', { groupInterval: '0s' });
+  });
+  const { first, incident } = await failIn(chat, id, { notify: id }, { notify: id, after: '1h' });
+  await callOk(api, 'POST', `/v1/incidents/${incident}/escalate`, {});
+  const second = await soon('the escalation', () => chat.posts[1]);
+  expect(second.parent).toBeNull();
+
+  await network.trigger(id, 'up');
+  await soon('the end without its recovery', () => first.text.includes(`Resolved: ${id} is down`));
+  await soon('the recovery in both', () =>
+    [first, second].every(({ text }) => text.includes('is up again')),
+  );
+});
+
 test('a click needs a link, from that service, to an account that may answer this alert', async () => {
   const { chat, first, incident } = await failIn(await startTelegram(), 'rights');
   await callOk(api, 'PUT', '/v1/teams/blog', { selector: { labels: { team: 'blog' } } });
