@@ -12,7 +12,6 @@ import { PHASE_NAMES, PHASE_WORDS } from '../changes/changes.ts';
 import {
   MIN_CHECKS,
   findStandingOut,
-  groupBy,
   hasPassed,
   isSlowerThanUsual,
   isTimed,
@@ -88,7 +87,7 @@ export function explainPeriod(scene: PeriodScene): PeriodExplanation {
 function findFailures({ checks, cause }: PeriodScene): Finding | null {
   const voted = checks.filter(({ result }) => result !== 'unknown');
   const failed = voted.filter(({ result }) => result === 'failed');
-  const [commonest] = [...groupBy(failed, ({ reason }) => reason ?? 'unknown')].toSorted(
+  const [commonest] = [...Map.groupBy(failed, ({ reason }) => reason ?? 'unknown')].toSorted(
     ([, a], [, b]) => b.length - a.length,
   );
   if (commonest === undefined) return null;
@@ -158,7 +157,7 @@ function findAffected(
   affected: ReadonlySet<Check>,
   nameOf: (check: Check) => string,
 ): string[] {
-  const shares = [...groupBy(all, nameOf)].map(
+  const shares = [...Map.groupBy(all, nameOf)].map(
     ([name, own]) => [name, own.filter((one) => affected.has(one)).length / own.length] as const,
   );
   const worst = shares.reduce((most, [, share]) => Math.max(most, share), 0);

@@ -42,15 +42,6 @@ export const hasPassed = ({ result }: Check): boolean => result === 'up' || resu
 
 export const isTimed = (check: Check): boolean => hasPassed(check) && check.latencyUs !== null;
 
-export function groupBy<T>(all: readonly T[], keyOf: (one: T) => string): Map<string, T[]> {
-  const groups = new Map<string, T[]>();
-  for (const one of all) {
-    const key = keyOf(one);
-    if (groups.get(key)?.push(one) === undefined) groups.set(key, [one]);
-  }
-  return groups;
-}
-
 export function measureTimes(checks: readonly Check[]): Times {
   const phases = PHASE_NAMES.map((phase) => [
     phase,
@@ -64,7 +55,7 @@ export function measureTimes(checks: readonly Check[]): Times {
 export function learnUsual(checks: readonly Check[]): Usual {
   const timed = checks.filter(isTimed);
   const regions = new Map(
-    [...groupBy(timed, ({ region }) => region)]
+    [...Map.groupBy(timed, ({ region }) => region)]
       .filter(([, own]) => own.length >= MIN_CHECKS)
       .map(([region, own]) => [region, measureTimes(own)]),
   );
@@ -79,7 +70,7 @@ export function learnUsual(checks: readonly Check[]): Usual {
  * `earliest` count instead if they were clearly faster. Both are oldest first.
  */
 export function learnStandIn(typical: readonly Check[], earliest: readonly Check[]): Usual {
-  const byRegion = groupBy(earliest.filter(isTimed), ({ region }) => region);
+  const byRegion = Map.groupBy(earliest.filter(isTimed), ({ region }) => region);
   const first = new Set([...byRegion.values()].flatMap((own) => own.slice(0, USUAL_MIN_CHECKS)));
   const [overall, atFirst] = [
     learnUsual(typical),
@@ -129,7 +120,7 @@ export function findStandingOut(timed: readonly Check[], usual: Usual): Check[] 
   const isLong = ({ length }: readonly Check[]): boolean =>
     length >= MIN_CHECKS && timed.length * usual.spellShare ** length < CHANCE;
   const inSpells = new Set(
-    [timed, ...groupBy(timed, ({ region }) => region).values()]
+    [timed, ...Map.groupBy(timed, ({ region }) => region).values()]
       .flatMap((some) => listSpells(some, (one) => slow.has(one)))
       .filter(isLong)
       .flat(),

@@ -1,7 +1,6 @@
 /** A page with one incident, as data. */
 import { layOut, measureTimeline, sortSpans } from '@trustmonitor/evidence';
 import { DAY_MS, type PagePeriod } from '@trustmonitor/protocol';
-import { grouped } from '../../src/platform/runtime/grouped.ts';
 import { measureDays } from '../../src/publishing/status-pages/view/day-view.ts';
 import type { PageParts } from '../../src/publishing/status-pages/view/parts.ts';
 
@@ -27,7 +26,7 @@ export const dayOf = (monitor: string, ago: number, times: Partial<typeof DAY> =
 });
 /** A page's `days`, from timelines that have these. */
 export function daysBy(days: readonly ReturnType<typeof dayOf>[], period?: PagePeriod) {
-  const timelines = [...grouped(days, ({ monitor }) => monitor)].map(
+  const timelines = [...Map.groupBy(days, ({ monitor }) => monitor)].map(
     ([id, own]) => [id, sortSpans(own.flatMap((day) => layOut(day, [], [])))] as const,
   );
   const measured = timelines.map(

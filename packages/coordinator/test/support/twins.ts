@@ -26,7 +26,6 @@ import { replayPast } from '../../src/alerting/what-if/try-edit.ts';
 import { buildEngineConfig } from '../../src/core/rounds/engine-config.ts';
 import { nextTick } from '../../src/core/rounds/schedule.ts';
 import { readVote } from '../../src/core/votes/read-vote.ts';
-import { grouped } from '../../src/platform/runtime/grouped.ts';
 import { Reach } from '../../src/platform/teams/index.ts';
 import { resultOf } from './rows.ts';
 
@@ -167,7 +166,7 @@ export function live(history: History, monitor: Monitor, rotation = 0): Life {
     run.advanceTo(at);
     run.openRound(at);
   }
-  const byRound = grouped(asked, ({ round }) => round);
+  const byRound = Map.groupBy(asked, ({ round }) => round);
   const closed = run.effects.flatMap((effect) =>
     effect.type === 'round.closed' ? effect.round : [],
   );

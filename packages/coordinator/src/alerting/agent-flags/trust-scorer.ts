@@ -13,7 +13,6 @@ import { lockTrust, upsertTrust, type StoredTrust } from '../../fleet/trust/trus
 import type { Observation } from '../../core/votes/agent-conduct.ts';
 import { writeFlags } from '../messages/kinds/agent-flags.ts';
 import { agreementOf, doubtfulMonitors, rescore, unknownScore } from '../../fleet/trust/score.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { auditFlags, isFlagged } from '../../fleet/trust/flags.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
@@ -98,7 +97,7 @@ export class TrustScorer extends BackgroundJob<TrustScorerDeps> {
     const { clock, apiUrl } = this.deps;
     const nowMs = clock();
     const known = await lockTrust(tx);
-    const changes = [...grouped(seen, ({ agent }) => agent)].map(([agent, of]): Change => {
+    const changes = [...Map.groupBy(seen, ({ agent }) => agent)].map(([agent, of]): Change => {
       const before = known.get(agent);
       const score = rescore(before?.score ?? unknownScore(nowMs), of, nowMs);
       const wasFlagged = before !== undefined && isFlagged(before);
@@ -117,7 +116,10 @@ export class TrustScorer extends BackgroundJob<TrustScorerDeps> {
     if (notified.length === 0) return [];
     const teams = await selectRegionTeams(tx);
     const { ring } = this.deps.keyRings;
-    const byTeam = grouped(notified, ({ agent }) => teams.get(ring.regionOf(agent) ?? '') ?? '');
+    const byTeam = Map.groupBy(
+      notified,
+      ({ agent }) => teams.get(ring.regionOf(agent) ?? '') ?? '',
+    );
     for (const [team, flagged] of byTeam) {
       const message = writeFlags(summariseFlags(flagged), nowMs, apiUrl);
       await raiseOneOff(tx, message, team);

@@ -8,7 +8,6 @@ import {
   type Suppression,
 } from '@trustmonitor/alerting';
 import { isFiring, listResponders } from '@trustmonitor/alerting/routing';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { isOpen, isWaiting, type Alert, type AlertQuery } from './alert.ts';
 import { listMonitors } from './rights.ts';
 import { describeAlert } from './kinds.ts';
@@ -38,7 +37,7 @@ export function foldAlerts(known: readonly Alert[], now: Now): Line[] {
   const nameLine = (alert: Alert): string =>
     `${alert.state?.member?.group ?? alert.id} ${alert.ack ? 'acknowledged' : findMuteOfAll(alert, now)?.by}`;
   const rooted = alerts.map((alert) => ({ alert, root: findRoot(alert, byKey) }));
-  return [...grouped(rooted, ({ root }) => nameLine(root)).values()].flatMap((all) => {
+  return [...Map.groupBy(rooted, ({ root }) => nameLine(root)).values()].flatMap((all) => {
     const own = all.flatMap(({ alert, root }) => (alert === root ? alert : []));
     const covered = all.flatMap(({ alert, root }) => (alert === root ? [] : alert));
     const [lead, ...members] = own.toSorted(

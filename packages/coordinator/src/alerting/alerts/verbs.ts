@@ -2,7 +2,6 @@
 import { findAckTimeoutMs, type InheritedAck } from '@trustmonitor/alerting';
 import { escalate as passOn, isFiring, listResponders } from '@trustmonitor/alerting/routing';
 import { formatTimestamp } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { SYSTEM } from '../../platform/store/audit.ts';
 import { isWaiting, type Alert, type AlertStore, type Answer } from './alert.ts';
 
@@ -38,7 +37,7 @@ export async function inheritAcks(
   all: readonly InheritedAck[],
   atMs: number,
 ): Promise<void> {
-  for (const [from, heirs] of grouped(all, (one) => one.from)) {
+  for (const [from, heirs] of Map.groupBy(all, (one) => one.from)) {
     const ack = (await store.find('key', [from]))[0]?.ack;
     if (!ack) continue;
     const keys = heirs.map(({ key }) => key);

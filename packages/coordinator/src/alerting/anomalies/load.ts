@@ -11,7 +11,6 @@ import {
 } from '@trustmonitor/alerting';
 import { anomalyPolicyOf, type Monitor } from '@trustmonitor/protocol';
 import type { Task } from '../../platform/offload/task.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { StoredAnomaly } from '../../platform/store/anomalies.ts';
 import { selectHourLatencies, selectMinuteLatencies } from './baselines-table.ts';
@@ -99,7 +98,7 @@ export async function loadHours(
     await mapInSlices(since.keys(), (monitor): [string, HoursByRegion] => [
       monitor,
       new Map(
-        [...grouped(rowsOf(monitor), ({ region }) => region)].map(([region, ofRegion]) => [
+        [...Map.groupBy(rowsOf(monitor), ({ region }) => region)].map(([region, ofRegion]) => [
           region,
           hours.flatMap((hour) => hourOf(ofRegion, hour)),
         ]),

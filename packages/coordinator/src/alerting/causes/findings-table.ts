@@ -1,6 +1,5 @@
 /** The regions' diagnostic findings, and the start of a failure. */
 import { DAY_MS, uuid7Time, type Result, type Uuid7 } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   selectResults,
@@ -88,6 +87,6 @@ export async function selectWithFindings(
   const results = (await selectResults(db, [...monitorOf.keys()])).flatMap(({ leaf, result }) =>
     result.monitor === monitorOf.get(result.round) && HAS_FINDINGS.test(leaf) ? result : [],
   );
-  const byMonitor = [...grouped(results, ({ monitor }) => monitor)];
+  const byMonitor = [...Map.groupBy(results, ({ monitor }) => monitor)];
   return new Map(byMonitor.map(([monitor, own]) => [monitor, own.slice(0, MAX_RESULTS)]));
 }

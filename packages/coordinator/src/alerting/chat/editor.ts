@@ -6,7 +6,6 @@ import type { Delivery } from '@trustmonitor/channels';
 import { timeLimit } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { isOpen } from '../alerts/alert.ts';
 import { findAlertId } from '../alerts/kinds.ts';
 import { keepWithin } from '../alerts/rights.ts';
@@ -50,7 +49,7 @@ export class ChatEditor extends BackgroundJob<Deps> {
     const { database } = this.deps;
     if (!(await hasUnsettledPosts(database))) return EVERY_MS;
     const changed = await selectChangedPosts(database, MAX_COMPARED);
-    const channels = [...grouped(changed, ({ channel }) => channel).values()];
+    const channels = [...Map.groupBy(changed, ({ channel }) => channel).values()];
     await Promise.all(channels.map((posts) => this.#editFirstOutdated(posts)));
     return changed.length === 0 ? EVERY_MS : PACE_MS;
   }

@@ -2,7 +2,6 @@
 import { isDependent } from '@trustmonitor/alerting';
 import { findSpares, wouldInhibit } from '@trustmonitor/alerting/routing';
 import { isMemberOf, type Monitor } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { ownRoutes } from '../messages/facts.ts';
@@ -66,7 +65,7 @@ export async function writePlanNotes(
       ];
     },
   );
-  return [...grouped(notes.flat(), ({ says }) => says)].map(
+  return [...Map.groupBy(notes.flat(), ({ says }) => says)].map(
     ([says, some]) => `${says}: ${listSome(some.map(({ id }) => id))}.`,
   );
 }

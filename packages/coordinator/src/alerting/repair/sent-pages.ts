@@ -4,7 +4,6 @@
  */
 import { asRecovered } from '@trustmonitor/alerting/routing';
 import { HOUR_MS, type Uuid7 } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { insertDoubts } from '../../platform/store/doubted-incidents.ts';
 import { selectIncidents } from '../../platform/store/incidents.ts';
@@ -193,7 +192,7 @@ async function holdRecovered(
 ): Promise<Set<string>> {
   if (recoveries.length === 0) return new Set();
   const { alerts } = await selectRoutingState(tx);
-  const held = [...grouped(recoveries, (one) => one.incident)].flatMap(([incident, pages]) => {
+  const held = [...Map.groupBy(recoveries, (one) => one.incident)].flatMap(([incident, pages]) => {
     const alert = alerts.get(incident);
     if (alert?.over !== null) return [];
     const reached = new Set(pages.flatMap((one) => (one.isRecovery ? one.channel : [])));

@@ -8,7 +8,6 @@ import {
   warningsOf,
   type Result,
 } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectClosedSince } from '../../platform/store/rounds/index.ts';
@@ -68,13 +67,13 @@ export async function findProblemTraces(
   nowMs: number,
 ): Promise<Map<string, string>> {
   const traces = new Map<string, string>();
-  const bySource = grouped([...questions].slice(0, MAX_QUESTIONS), ([, { source }]) => source);
+  const bySource = Map.groupBy([...questions].slice(0, MAX_QUESTIONS), ([, { source }]) => source);
   for (const [key, { service, shows, lookbackMs }] of bySource.get('traffic') ?? []) {
     const span = { service, fromMs: nowMs - lookbackMs, toMs: nowMs };
     const [found] = await selectExemplars(db, span, shows === 'failed' ? shows : 'slow', 1);
     if (found !== undefined) traces.set(key, found.traceId);
   }
-  const byLookback = grouped(bySource.get('checks') ?? [], ([, one]) => one.lookbackMs);
+  const byLookback = Map.groupBy(bySource.get('checks') ?? [], ([, one]) => one.lookbackMs);
   for (const [lookbackMs, alike] of byLookback) {
     for (const some of partsOf(alike, MONITORS_AT_ONCE)) {
       const monitors = [...new Set(some.map(([, { monitor }]) => monitor))];
@@ -82,7 +81,7 @@ export async function findProblemTraces(
       const attempts = rounds.flatMap(({ results }) =>
         results.map(({ leaf }) => JSON.parse(leaf) as Result),
       );
-      const byMonitor = grouped(attempts, ({ monitor }) => monitor);
+      const byMonitor = Map.groupBy(attempts, ({ monitor }) => monitor);
       for (const [key, { monitor, shows }] of some) {
         const found = CHOOSE[shows](byMonitor.get(monitor) ?? []);
         if (found !== undefined) traces.set(key, traceIdOf(found.round));

@@ -17,7 +17,6 @@ import {
   type SliStatus,
   type Qualifiers,
 } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   selectAnswerSums,
@@ -79,8 +78,8 @@ export class Measurement {
     this.grid = grid;
     this.#nowMs = nowMs;
     this.#timelines = timelines;
-    this.#verdicts = grouped(verdicts, ({ monitor }) => monitor);
-    this.#answers = grouped(answers, ({ monitor, bucket }) => `${bucket} ${monitor}`);
+    this.#verdicts = Map.groupBy(verdicts, ({ monitor }) => monitor);
+    this.#answers = Map.groupBy(answers, ({ monitor, bucket }) => `${bucket} ${monitor}`);
   }
 
   /** False if the read left out the past of a member. */

@@ -3,7 +3,6 @@ import { spendingOf, type BadSlice, type Grid } from '@trustmonitor/alerting';
 import { measuredOf } from '@trustmonitor/evidence';
 import { formatTimestamp, type SloDetail } from '@trustmonitor/protocol';
 import { firstKeptMs } from '../../history/retention/drop-expired.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { SumsOf } from '../../history/uptime/slo-sums.ts';
 import { selectBudgetIncidents } from './slos-table.ts';
@@ -41,7 +40,7 @@ export async function budgetSpending(
   };
   const window = [new Date(fromMs), new Date(nowMs)] as const;
   const incidents = await selectBudgetIncidents(db, monitors, window, MAX_INCIDENTS);
-  const byMonitor = grouped(incidents, ({ monitor }) => monitor);
+  const byMonitor = Map.groupBy(incidents, ({ monitor }) => monitor);
   const cutsMs = (monitor: string): number[] =>
     (byMonitor.get(monitor) ?? []).flatMap(({ from, resolvedAt }) => [
       from.getTime(),

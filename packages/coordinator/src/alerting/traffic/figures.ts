@@ -23,7 +23,6 @@ import {
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectTraffic, selectTrafficStages, type TrafficRow } from './traffic-table.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 
 type Resolution = Traffic['step'];
 
@@ -112,7 +111,7 @@ export async function trafficOf(
   // The running step holds only its first second, which would read as a drop in traffic.
   const untilMs = Math.min(toMs, reportedUntilMs(nowMs));
   const rows = await selectTraffic(db, { service, fromMs, toMs: untilMs, stepMs });
-  const byTime = grouped(rows, ({ at }) => at.getTime());
+  const byTime = Map.groupBy(rows, ({ at }) => at.getTime());
   return {
     service,
     step,
@@ -144,7 +143,7 @@ export async function trafficSources(db: Queryable, nowMs: number): Promise<Traf
 }
 
 function byStage(rows: readonly TrafficRow[]): Record<string, TrafficFigures> {
-  const stages = grouped(rows, ({ stage }) => stage);
+  const stages = Map.groupBy(rows, ({ stage }) => stage);
   return Object.fromEntries([...stages].map(([stage, some]) => [stage, figuresOf(some)]));
 }
 

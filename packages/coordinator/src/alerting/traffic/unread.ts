@@ -1,7 +1,6 @@
 /** Finds the stages whose requests are not counted. */
 import { CANARY_STAGE, DEFAULT_STAGE } from '@trustmonitor/alerting';
 import { STABLE_STAGE } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { StoredSource } from './sources-table.ts';
 
 /** Agents report every ten seconds. */
@@ -17,7 +16,7 @@ export interface UnreadStage {
 
 /** An agent that falls silent beside others that read the same stage may have been scaled in. */
 export function listUnread(sources: readonly StoredSource[], nowMs: number): UnreadStage[] {
-  const stages = grouped(sources, ({ service, stage }) => `${service} ${stage}`);
+  const stages = Map.groupBy(sources, ({ service, stage }) => `${service} ${stage}`);
   return [...stages.values()].flatMap((all) => {
     const reporting = all.filter(({ atMs }) => nowMs - atMs <= SILENT_AFTER_MS);
     const isSilent = reporting.length === 0;

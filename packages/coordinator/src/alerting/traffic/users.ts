@@ -7,7 +7,6 @@ import {
   TRAFFIC_STEP_MS,
   type Monitor,
 } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Explanation } from '../../platform/store/incidents.ts';
 import { selectFloods, selectReporting, selectTraffic, type TrafficRow } from './traffic-table.ts';
@@ -93,7 +92,7 @@ export function judgeOutage(
 ): UsersFound | null {
   // The newest step may hold only its first second.
   const completeMs = Math.min(reportedMs, rows.at(-1)?.at.getTime() ?? 0);
-  const steps = [...grouped(rows, ({ at }) => at.getTime())]
+  const steps = [...Map.groupBy(rows, ({ at }) => at.getTime())]
     .filter(([atMs]) => atMs < completeMs)
     .map(([atMs, stages]) => ({ ...sumTraffic(stages), atMs }));
   const noticedUntilMs = Math.min(Math.ceil(toMs / TRAFFIC_STEP_MS) * TRAFFIC_STEP_MS, reportedMs);

@@ -2,7 +2,6 @@
 import { routePast, type PastSettings, type RoutedPast } from '@trustmonitor/alerting';
 import type { Span } from '@trustmonitor/evidence';
 import { HOUR_MS } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { overlaps, type Case, type PastAlert } from './cases.ts';
 import type { SentRow } from './past-table.ts';
 import { listSent } from './sent.ts';
@@ -89,7 +88,7 @@ function readWakings({ pages }: Routed): Run {
     alerts: news.flatMap(({ event }) => event?.alert ?? []),
   }));
   const named = wakings.flatMap((waking) => waking.alerts.map((alert) => ({ alert, waking })));
-  return { wakings, byAlert: grouped(named, ({ alert }) => alert) };
+  return { wakings, byAlert: Map.groupBy(named, ({ alert }) => alert) };
 }
 
 /** Oldest first. */

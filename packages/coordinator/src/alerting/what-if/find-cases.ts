@@ -1,5 +1,4 @@
 /** The engine's half of a replay: which incidents the edited monitors would have had. */
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Budget } from './budget.ts';
 import { keepAlert, type Case } from './cases.ts';
 import type { ReplayableEdit } from './edits.ts';
@@ -14,8 +13,8 @@ export async function findCases(
   budget: Budget,
 ): Promise<{ cases: Case[]; fromMs: number }> {
   const deciding = edits.filter(({ changesIncidents }) => changesIncidents);
-  const trouble = grouped(past.trouble, ({ monitor }) => monitor);
-  const incidents = grouped(
+  const trouble = Map.groupBy(past.trouble, ({ monitor }) => monitor);
+  const incidents = Map.groupBy(
     past.alerts.filter(({ facts }) => facts.kind === 'incident'),
     ({ facts }) => facts.monitor?.id,
   );

@@ -5,7 +5,6 @@ import {
   type RoutedPast,
   type RoutingConfig,
 } from '@trustmonitor/alerting';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { PastAlert } from './cases.ts';
 import type { SentRow } from './past-table.ts';
 
@@ -39,7 +38,7 @@ export function compareSent(
   channels: readonly string[],
 ): (alert: PastAlert) => boolean {
   const [were, are] = [real, replayed].map((rows) =>
-    grouped(
+    Map.groupBy(
       rows.filter(({ channel }) => channels.includes(channel)),
       ({ id }) => id,
     ),

@@ -8,7 +8,6 @@
  */
 import { formatTimestamp, measureOutage, type Replay } from '@trustmonitor/protocol';
 import { addOutages } from '../../history/timeline/outages.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { Settings } from '../coverage/settings.ts';
@@ -40,7 +39,7 @@ export async function tryEdits(
   const refused = assessed.flatMap(({ id, found }) =>
     typeof found === 'string' ? { id, why: found } : [],
   );
-  const notes = [...grouped(refused, ({ why }) => why)].map(
+  const notes = [...Map.groupBy(refused, ({ why }) => why)].map(
     ([why, some]) =>
       `The edit of ${listSome(some.map(({ id }) => id))} cannot be tried on the past: ${why}.`,
   );

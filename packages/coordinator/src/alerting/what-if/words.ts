@@ -13,7 +13,6 @@ import {
   plural,
 } from '@trustmonitor/protocol';
 import type { Replay, ReplayedOutage } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import type { Case } from './cases.ts';
 import type { Outcome } from './compare.ts';
@@ -92,7 +91,7 @@ export function describePeriod({ fromMs, toMs }: Span): string {
 function describeUnreproduced({ unreproduced }: Tally): string[] {
   const isUndecided = ({ isUnknown, untilMs }: Case): boolean =>
     isUnknown === true && untilMs === Infinity;
-  return [...grouped(unreproduced, isUndecided)].map(([isOpen, cases]) => {
+  return [...Map.groupBy(unreproduced, isUndecided)].map(([isOpen, cases]) => {
     const count = cases.flatMap(({ real }) => real).length;
     const names = listSome([...new Set(cases.map(({ monitor }) => monitor ?? 'several monitors'))]);
     const why = isOpen

@@ -3,7 +3,6 @@
  * the journal. All others are rows.
  */
 import { uuid7Time, warningsOf, type Uuid7 } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { LONGEST_STEADY_MS, type ResultRow } from '../../platform/store/rounds/index.ts';
 import type { Decisions } from './decisions.ts';
 import { isSteady } from './scheduler.ts';
@@ -11,7 +10,7 @@ import { isSteady } from './scheduler.ts';
 /** Each with its counted results. A round is stored whole, so all its votes must have come in this turn. */
 export function findSteadyRounds(decisions: Decisions): Map<Uuid7, readonly ResultRow[]> {
   const counted = decisions.results.filter((row) => row.counted);
-  const resultsOf = grouped(counted, ({ result }) => result.round);
+  const resultsOf = Map.groupBy(counted, ({ result }) => result.round);
   const changed = new Set(decisions.incidents.map(({ scheduled }) => scheduled.definition.id));
   const steady = new Map<Uuid7, readonly ResultRow[]>();
   for (const {

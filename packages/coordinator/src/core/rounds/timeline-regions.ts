@@ -7,7 +7,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { uuid7Time } from '@trustmonitor/protocol';
 import type { RegionChange } from '@trustmonitor/quorum';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   selectMarkedChanges,
@@ -40,7 +39,7 @@ export async function markRegions(
     const fromMs = Math.min(...changed.map(({ round }) => uuid7Time(round)));
     return fromMs < toMs ? { monitor, fromMs, toMs } : [];
   });
-  const earlier = grouped(await selectMarkedChanges(tx, ranges), ({ monitor }) => monitor);
+  const earlier = Map.groupBy(await selectMarkedChanges(tx, ranges), ({ monitor }) => monitor);
   return all.flatMap((extension) => {
     const { open, changes } = extension;
     const states = listStates(extension, nowMs);

@@ -11,7 +11,6 @@
 import { UPTIME_POLICY } from '@trustmonitor/evidence';
 import { uuid7Time, type Monitor, type Verdict } from '@trustmonitor/protocol';
 import { isVetoed, type ClosedRound } from '@trustmonitor/quorum';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   confirmOpenSpans,
@@ -65,7 +64,7 @@ export async function extendTimelines(
   const steps = new Map(
     decisions.incidents.map(({ effect }) => [effect.rounds.at(-1)?.id, effect]),
   );
-  const regions = grouped(decisions.regions, ({ scheduled }) => scheduled.definition.id);
+  const regions = Map.groupBy(decisions.regions, ({ scheduled }) => scheduled.definition.id);
   const recalled = [...byMonitor].flatMap(([monitor, closed]) => {
     const changesPast =
       regions.has(monitor) || closed.rounds.some((one) => steps.has(one.id) || isRefuted(one));

@@ -1,7 +1,6 @@
 /** Turns each confirmed step of an incident (open, update, resolve) into its row, its signed record and its alert. */
 import type { Signer } from '@trustmonitor/evidence';
 import type { Clock } from '../../platform/runtime/clock.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   insertIncidents,
@@ -110,7 +109,7 @@ export async function recordPastIncident(
 /** A monitor's second step builds on its first, so a wave has at most one of each monitor. */
 function splitIntoWaves(steps: readonly IncidentStep[]): IncidentStep[][] {
   const waves: IncidentStep[][] = [];
-  for (const own of grouped(steps, ({ scheduled }) => scheduled.definition.id).values()) {
+  for (const own of Map.groupBy(steps, ({ scheduled }) => scheduled.definition.id).values()) {
     for (const [i, step] of own.entries()) (waves[i] ??= []).push(step);
   }
   return waves;
@@ -124,7 +123,7 @@ export async function loadSignedVotes(
   const rounds = steps.flatMap(({ effect }) => effect.rounds.map(({ id }) => id));
   const results = (await selectResults(tx, rounds)).filter(({ counted }) => counted);
   const batches = await selectBatches(tx, [...new Set(results.map(({ batch }) => batch))]);
-  const byRound = grouped(results, ({ result }) => result.round);
+  const byRound = Map.groupBy(results, ({ result }) => result.round);
   return steps.map((step) => ({
     step,
     results: step.effect.rounds.flatMap(({ id }) => byRound.get(id) ?? []),

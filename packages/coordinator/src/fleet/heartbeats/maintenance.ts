@@ -3,7 +3,6 @@
  * That happens once after each ping: otherwise a nightly window would hide a dead job permanently.
  */
 import type { Span } from '@trustmonitor/evidence';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { NEXT_PING_MS, dueAfter, type Expected } from './expected.ts';
 import {
@@ -59,5 +58,5 @@ export async function readMaintenance(
         Math.min(dueAtMs, runDueAtMs ?? Infinity, warnAtMs ?? Infinity) < nowMs,
     )
     .map(([monitor]) => monitor);
-  return grouped(await selectMaintenanceSince(db, overdue), ({ monitor }) => monitor);
+  return Map.groupBy(await selectMaintenanceSince(db, overdue), ({ monitor }) => monitor);
 }

@@ -1,7 +1,6 @@
 /** What a change of one region does to monitors. Pure. */
 import { matchRegions, type EnrolledRegion, type RegionPlan } from '@trustmonitor/protocol';
 import { requiredOf } from '@trustmonitor/quorum';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { countGroups } from '../drains/rule.ts';
 
@@ -59,7 +58,9 @@ export function findEffects(monitors: readonly AlikeMonitors[], change: Change):
     };
   });
   const changed = all.filter(({ before, after }) => before.of !== after.of);
-  const alike = grouped(changed, ({ before, after }) => [before, after].map(writeQuorum).join());
+  const alike = Map.groupBy(changed, ({ before, after }) =>
+    [before, after].map(writeQuorum).join(),
+  );
   const quorums = [...alike.values()].flatMap((same) =>
     same.slice(0, 1).map(({ before, after }) => ({ before, after, monitors: listIds(same) })),
   );

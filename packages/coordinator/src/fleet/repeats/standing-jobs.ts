@@ -28,7 +28,6 @@ import { planRepeats, type RepeatTimes } from '../../core/rounds/pacing/repeats.
 import type { ScheduledMonitor, Scheduler } from '../../core/rounds/scheduler.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Repeater, Repeaters } from './repeaters.ts';
@@ -180,7 +179,7 @@ function listCandidates(
   const names = new Set(online.map(({ agent }) => agent));
   const rank = (agent: string): number =>
     2 * Number(findUnvouched(ring).agents.has(agent)) + Number(isEphemeral({ agent }));
-  const byRegion = grouped(
+  const byRegion = Map.groupBy(
     voters.filter(({ agent }) => names.has(agent)),
     ({ region }) => region,
   );

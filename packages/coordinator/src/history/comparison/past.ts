@@ -7,7 +7,6 @@ import {
   type RegionComparison,
   type RegionHour,
 } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { startSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -68,7 +67,7 @@ export async function compareMonth(
   return { data: await tabulate(monitors, lookUpIn(figures)) };
 }
 
-const byRegion = (rows: readonly RegionRow[]) => grouped(rows, ({ region }) => region);
+const byRegion = (rows: readonly RegionRow[]) => Map.groupBy(rows, ({ region }) => region);
 
 const lookUpIn =
   (figures: ReadonlyMap<string, Figures>) =>
@@ -103,7 +102,7 @@ async function* readLast(
 
 /** `rows` are those of one monitor. */
 function addToHours(hours: Map<string, RegionHour>, rows: readonly RegionRow[]): void {
-  for (const [hourMs, own] of grouped(rows, ({ atMs }) => atMs - (atMs % HOUR_MS))) {
+  for (const [hourMs, own] of Map.groupBy(rows, ({ atMs }) => atMs - (atMs % HOUR_MS))) {
     const seen = [...byRegion(own)].map(([region, some]) => ({ ...addRegions(some), region }));
     const upElsewhere = Math.max(0, ...seen.map(({ up, down }) => (down === 0 ? up : 0)));
     for (const { region, up, down, abstain } of seen) {

@@ -52,7 +52,6 @@ import { selectNotes } from '../../platform/store/checkpoints.ts';
 import { selectRevision } from '../../platform/store/revisions.ts';
 import { selectBatches } from '../../platform/store/batches.ts';
 import { selectResults } from '../../platform/store/rounds/index.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 
 const envelopeParser = parserOf(Envelope, 'internal');
 
@@ -314,7 +313,7 @@ async function votesOf(
 ): Promise<BundledVote[]> {
   const rounds = new Set(predicates.flatMap((p) => p.rounds.map(({ round }) => round)));
   const results = (await selectResults(db, [...rounds])).filter(({ counted }) => counted);
-  const byBatch = grouped(results, ({ batch }) => batch);
+  const byBatch = Map.groupBy(results, ({ batch }) => batch);
   const batches = await selectBatches(db, [...byBatch.keys()]);
   return [...byBatch].flatMap(([digest, members]) => {
     const batch = batches.get(digest);

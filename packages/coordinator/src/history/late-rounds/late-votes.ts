@@ -3,7 +3,6 @@ import { isCutShort, isCutShortInV1, isFresh, type TrustedKeyRing } from '@trust
 import { parseTimestamp, type Batch, type Envelope, type Result } from '@trustmonitor/protocol';
 import { findUnvouched } from '../../core/agents/unvouched.ts';
 import { readVote } from '../../core/votes/read-vote.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { selectBatches } from '../../platform/store/batches.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -28,7 +27,7 @@ export class LateVotes {
       rounds.map(({ id }) => id),
     );
     await this.#readBatches(rows.map(({ batch }) => batch));
-    const byRound = grouped(rows, ({ result }) => result.round);
+    const byRound = Map.groupBy(rows, ({ result }) => result.round);
     return mapInSlices(rounds, (round) => {
       const { id, members, openedAtMs, rule } = round;
       const valid = (byRound.get(id) ?? [])

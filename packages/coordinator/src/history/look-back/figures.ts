@@ -1,7 +1,6 @@
 /** Response times of a period or a part of it, from single checks or from rollups. */
 import { PHASE_NAMES } from '@trustmonitor/alerting';
 import type { LatencySummary, PeriodBucket } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { countTimeouts } from '../../platform/store/latency.ts';
 import type { RegionRow } from '../../platform/store/rollups/index.ts';
 import { latencyOf } from '../rollups/summary.ts';
@@ -55,7 +54,7 @@ export function meansBy<T>(
   meanUs: (some: readonly T[]) => number | null,
 ): Record<string, number> {
   return Object.fromEntries(
-    [...grouped(all, nameOf)].flatMap(([name, own]) => {
+    [...Map.groupBy(all, nameOf)].flatMap(([name, own]) => {
       const us = meanUs(own);
       return us === null ? [] : [[name, us]];
     }),
@@ -64,7 +63,7 @@ export function meansBy<T>(
 
 /** Those that were checked most often, after those that the explanation names. */
 export function chooseAddresses(checks: readonly ReadCheck[], named: readonly string[]): string[] {
-  const counts = [...grouped(checks, ({ address }) => address)].toSorted(
+  const counts = [...Map.groupBy(checks, ({ address }) => address)].toSorted(
     ([, a], [, b]) => b.length - a.length,
   );
   const all = new Set([...named, ...counts.flatMap(([address]) => address ?? [])]);

@@ -10,7 +10,6 @@ import {
 } from '@trustmonitor/alerting';
 import type { Span } from '@trustmonitor/evidence';
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   WIDTH_MS,
@@ -53,7 +52,7 @@ export function meanOf(rows: readonly RegionRow[]): number | null {
 
 /** One for each region and step. */
 export function sumRegions(rows: readonly RegionRow[], stepMs: number): RegionSum[] {
-  const groups = grouped(rows, ({ atMs, region }) => `${floorTo(atMs, stepMs)} ${region}`);
+  const groups = Map.groupBy(rows, ({ atMs, region }) => `${floorTo(atMs, stepMs)} ${region}`);
   return [...groups.values()].map((own) => ({
     atMs: floorTo(own[0]?.atMs ?? 0, stepMs),
     region: own[0]?.region ?? '',
@@ -71,7 +70,7 @@ interface Hour {
 }
 
 function listHours(rows: readonly RegionRow[]): Hour[] {
-  return [...grouped(rows, ({ atMs }) => floorTo(atMs, HOUR_MS))].map(([atMs, own]) => ({
+  return [...Map.groupBy(rows, ({ atMs }) => floorTo(atMs, HOUR_MS))].map(([atMs, own]) => ({
     atMs,
     count: sum(own, ({ up, down, abstain }) => up + down + abstain),
     down: sum(own, ({ down }) => down),
@@ -92,7 +91,7 @@ export function chooseHours(rows: readonly RegionRow[], span: Span): Sample {
   if (all.length <= FEW_HOURS || isQuick) return { hoursMs: all, oneIn: 1 };
   const needed = Math.max(sum(hours, ({ count }) => count) / MAX_CHECKS, all.length / MAX_HOURS);
   const oneIn = [2, 3, 4, 6, 12].find((one) => one >= needed) ?? Math.ceil(needed / 24) * 24;
-  const parts = grouped(hours, ({ atMs }) => floorTo(atMs, oneIn * HOUR_MS));
+  const parts = Map.groupBy(hours, ({ atMs }) => floorTo(atMs, oneIn * HOUR_MS));
   const hoursMs = [...parts.values()].flatMap(
     (own) => own.toSorted((a, b) => b.down - a.down || b.meanUs - a.meanUs)[0]?.atMs ?? [],
   );

@@ -2,7 +2,6 @@
 import { leastSlowUs, quantile, type Usual } from '@trustmonitor/alerting';
 import type { Span } from '@trustmonitor/evidence';
 import { HOUR_MS, type PastCheck } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { RegionRow } from '../../platform/store/rollups/index.ts';
 import {
@@ -84,7 +83,7 @@ async function findHours(
     toMs: floorTo(Math.min(span.toMs, subject.toMs - SETTLED_MS), HOUR_MS),
   };
   const rows = await readRegionRows(db, subject.id, 'hour', settled);
-  const byHour = grouped(rows, ({ atMs }) => floorTo(atMs, HOUR_MS));
+  const byHour = Map.groupBy(rows, ({ atMs }) => floorTo(atMs, HOUR_MS));
   const maySlow = (row: RegionRow): boolean =>
     row.slow > 0 ||
     (quantile(row, 1) ?? 0) * HISTOGRAM_ERROR >=

@@ -14,7 +14,6 @@ import {
   type MonitorPeriod,
 } from '@trustmonitor/protocol';
 import type { Retention } from '../../platform/retention-periods.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { awaitSlice, mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Database } from '../../platform/store/database.ts';
 import { selectShortestIntervalMs } from '../../platform/store/revisions.ts';
@@ -172,7 +171,7 @@ async function sumUp<T extends { readonly atMs: number; readonly region: string 
   { span, stepMs, startsMs, measure, checks, addresses }: Parts,
 ): Promise<Pick<MonitorPeriod, 'latency' | 'regions' | 'buckets'>> {
   const startOf = ({ atMs }: { readonly atMs: number }): number => floorTo(atMs, stepMs);
-  const [byStart, checksByStart] = [grouped(all, startOf), grouped(checks, startOf)];
+  const [byStart, checksByStart] = [Map.groupBy(all, startOf), Map.groupBy(checks, startOf)];
   const buckets = await mapInSlices(startsMs, (atMs) => {
     const [own, single] = [byStart.get(atMs) ?? [], checksByStart.get(atMs) ?? []];
     const part = { fromMs: Math.max(atMs, span.fromMs), toMs: Math.min(atMs + stepMs, span.toMs) };
@@ -185,7 +184,7 @@ async function sumUp<T extends { readonly atMs: number; readonly region: string 
       ...splitChecks(single, addresses),
     };
   });
-  const byRegion = [...grouped(all, ({ region }) => region)].toSorted(([a], [b]) =>
+  const byRegion = [...Map.groupBy(all, ({ region }) => region)].toSorted(([a], [b]) =>
     a < b ? -1 : 1,
   );
   const regions = await mapInSlices(byRegion, ([region, own]) => {

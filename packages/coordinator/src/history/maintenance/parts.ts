@@ -4,7 +4,6 @@
  */
 import { makeUuid7, type Uuid7 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { isPageKey, listClientsOf, selectClients } from '../../platform/store/clients.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import type { TeamMonitor } from '../../platform/store/selectable-table.ts';
@@ -19,7 +18,7 @@ export async function divideMonitors(
 ): Promise<string[][]> {
   if (monitors.length < 2) return [];
   const clients = (await selectClients(db)).filter(({ key }) => !isPageKey(key));
-  const parts = grouped(monitors, (one) =>
+  const parts = Map.groupBy(monitors, (one) =>
     JSON.stringify([one.group, listClientsOf(clients, one)]),
   );
   return parts.size < 2
@@ -59,7 +58,7 @@ export async function selectParts(
       where occurrence = any($1::uuid[]) and ($2::text is null or $2 = any(monitors)) order by id`,
     [occurrences.map(({ id }) => id), monitor],
   );
-  const parts = grouped(rows, ({ whole }) => whole);
+  const parts = Map.groupBy(rows, ({ whole }) => whole);
   return occurrences.flatMap((whole) =>
     (parts.get(whole.id) ?? []).map((part) => ({
       ...whole,

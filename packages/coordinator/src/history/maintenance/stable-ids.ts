@@ -11,7 +11,6 @@ import {
   type PlanInput,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { attempt, mayWrite, type Ownership } from '../../platform/resources/index.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectNumberedWindows } from './maintenance-table.ts';
@@ -43,14 +42,14 @@ export async function withStableIds(
   if (!maintenance.some((window) => positionOf(window) !== null)) return plan.body;
   const rows = await selectNumberedWindows(db);
   const writable = rows.filter(({ owner }) => mayWrite(plan, MAINTENANCE_KIND, owner));
-  const stored = grouped(
+  const stored = Map.groupBy(
     writable.map(({ definition }) => definition),
     monitorOf,
   );
   const listed = new Set(maintenance.map(({ id }) => id));
   const used = new Set([...listed, ...rows.map(({ definition }) => definition.id)]);
   const ids = new Map<string, string>();
-  for (const [monitor, inputs] of grouped(maintenance, monitorOf)) {
+  for (const [monitor, inputs] of Map.groupBy(maintenance, monitorOf)) {
     if (monitor === null) continue;
     const written = inputs
       // A higher number is no position, but was chosen by the author.
@@ -91,7 +90,7 @@ function matchesOf(
       matches.set(window.id, found.id);
     };
     for (const window of unmatched()) match(window, left.get(window.id));
-    const alike = grouped([...left.values()], keyOf);
+    const alike = Map.groupBy([...left.values()], keyOf);
     for (const window of unmatched()) match(window, alike.get(keyOf(window))?.shift());
   }
   return matches;

@@ -19,7 +19,6 @@
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { FULL_SPEED, type Pace } from '../../platform/offload/task.ts';
 import type { Retention } from '../../platform/retention-periods.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { selectWholeSince } from '../../platform/store/partitions.ts';
@@ -119,7 +118,7 @@ async function rollMinutes(tx: Queryable, minutes: readonly MonitorBucket[]): Pr
   const monitors = minutes.map(({ monitor }) => monitor);
   await lockMonitors(tx, monitors);
   const rounds = await selectMinuteRounds(tx, minutes);
-  const roundsOf = grouped(rounds, ({ round }) => bucketKeyOf(round, MINUTE_MS));
+  const roundsOf = Map.groupBy(rounds, ({ round }) => bucketKeyOf(round, MINUTE_MS));
   const sums = await mapInSlices(minutes, (minute) => {
     const own = roundsOf.get(bucketKey(minute));
     return own === undefined ? [] : { monitor: minute.monitor, at: minute.at, ...sumMinute(own) };

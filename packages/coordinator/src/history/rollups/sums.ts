@@ -8,7 +8,6 @@ import {
   type Result,
   type Verdict,
 } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { failureClassOf, hasLatency } from '../../platform/store/latency.ts';
 import {
   buildVerdictRow,
@@ -43,7 +42,7 @@ export function sumMinute(rounds: readonly WholeRound[]): MinuteSums {
   }
   return {
     verdicts: byVerdict((verdict) => count(rounds, ({ round }) => round.verdict === verdict)),
-    regions: [...grouped(seen, ({ result }) => result.region)].map(([region, own]) =>
+    regions: [...Map.groupBy(seen, ({ result }) => result.region)].map(([region, own]) =>
       sumRegion(region, own),
     ),
   };
@@ -91,7 +90,7 @@ function sumMeasurements(all: readonly Measurement[]): Record<string, StoredFigu
 /** A bucket's own rows from those of its parts. */
 export function sumParts({ monitor, at, regions, verdicts }: FilledBucket): FilledBucket {
   const atMs = at.getTime();
-  const byRegion = [...grouped(regions, ({ region }) => region)];
+  const byRegion = [...Map.groupBy(regions, ({ region }) => region)];
   const rounds = buildVerdictRow(atMs, (column) => sum(verdicts, (row) => row[column]));
   return {
     monitor,
@@ -129,7 +128,7 @@ function addByName<T>(
   if (!all.some(Boolean)) return null;
   const entries = all.flatMap((one) => (one ? Object.entries(one) : []));
   if (entries.length === 0) return null;
-  const byName = [...grouped(entries, ([name]) => name)];
+  const byName = [...Map.groupBy(entries, ([name]) => name)];
   return Object.fromEntries(
     byName.map(([name, own]) => [name, own.map(([, one]) => one).reduce(add)]),
   );

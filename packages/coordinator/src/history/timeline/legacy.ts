@@ -17,7 +17,6 @@ import { DAY_MS, PAYLOAD_TYPES } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectFirstRoundMs } from '../../platform/store/rounds/index.ts';
 import { selectExcludedTimes } from '../maintenance/occurrences-table.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { selectLongestIntervalMs, selectVerdictSpans } from './legacy-rounds-table.ts';
 import { selectKeptDays, selectPastIncidents, selectTotals } from './legacy-table.ts';
 
@@ -48,8 +47,8 @@ async function readDays(
 ): Promise<VerdictSpan[]> {
   const byDay = ({ fromMs }: Span): number => floorToDay(fromMs);
   const kept = await selectKeptDays(db, monitor, period);
-  const days = grouped(await selectTotals(db, monitor, 'day', period), byDay);
-  const hours = grouped(await selectTotals(db, monitor, 'hour', period), byDay);
+  const days = Map.groupBy(await selectTotals(db, monitor, 'day', period), byDay);
+  const hours = Map.groupBy(await selectTotals(db, monitor, 'hour', period), byDay);
   const excluded = await selectExcludedTimes(db, [monitor], period);
   const roundsFromMs = floorToDay((await selectFirstRoundMs(db, monitor)) ?? period.toMs);
 

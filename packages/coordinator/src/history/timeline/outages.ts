@@ -17,7 +17,6 @@ import {
   type Timeline,
 } from '@trustmonitor/evidence';
 import type { Uuid7, Correction, CorrectionResource } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectMaintenanceDuring, type MaintenanceSpan } from '../maintenance/occurrences-table.ts';
 import { selectOutagePeriods, type OutagePeriod } from './timeline-table.ts';
@@ -51,7 +50,7 @@ export async function addOutages<T extends { readonly id: Uuid7 }>(
   const whole = periods.map((one) => ({ ...one, toMs: one.resolvedAtMs ?? nowMs }));
   const ended = whole.filter(({ resolvedAtMs }) => resolvedAtMs !== null);
   const { spans, incomplete } = await readSpans(db, ended, Number.MAX_SAFE_INTEGER, QUICK);
-  const windows = grouped(await selectMaintenanceDuring(db, whole), ({ id }) => id);
+  const windows = Map.groupBy(await selectMaintenanceDuring(db, whole), ({ id }) => id);
   const outages = new Map(
     periods.map((period) => {
       const timeline = incomplete.has(period.monitor) ? [] : spans(period.monitor);

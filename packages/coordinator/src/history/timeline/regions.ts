@@ -1,7 +1,6 @@
 /** Time by region: a monitor's own time in each state, corrected by the spans in which regions differ from it. */
 import { intersection, type Availability, type Span } from '@trustmonitor/evidence';
 import type { Verdict } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { endOpenSpan, type OpenSpan, type RegionMarks } from '../../platform/store/timeline.ts';
 import { selectMarkedSpans } from './regions-table.ts';
@@ -29,7 +28,7 @@ export async function readDifferences(
     const range = { monitor: open.monitor, fromMs, toMs };
     const stored = await selectMarkedSpans(db, range, SPANS_AT_ONCE);
     const spans = stored.map((span) => ({ ...span, ...intersection(span, range) }));
-    for (const [key, same] of grouped(spans, ({ regions }) => JSON.stringify(regions))) {
+    for (const [key, same] of Map.groupBy(spans, ({ regions }) => JSON.stringify(regions))) {
       const marks = new Map(Object.entries(same[0]?.regions ?? {}));
       const difference = found.get(key) ?? { marks, tally: new Tally(period, cutsMs) };
       found.set(key, difference);

@@ -16,7 +16,6 @@ import {
   type TimelineSpan,
 } from '@trustmonitor/evidence';
 import { DAY_MS, pickQualifiers, type Qualifiers } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
@@ -89,9 +88,9 @@ export async function readTimelines(
   const accounts = new Map<string, Account>();
   for (const some of partsOf([...new Set(monitors)], MONITORS_AT_ONCE)) {
     const times = countsMaintenance ? [] : await selectExcludedTimes(db, some, period);
-    const windows = grouped(times, ({ monitor }) => monitor);
+    const windows = Map.groupBy(times, ({ monitor }) => monitor);
     const outages = ignoresCorrections ? [] : await selectCorrectedTimes(db, some, period);
-    const corrected = grouped(outages, ({ monitor }) => monitor);
+    const corrected = Map.groupBy(outages, ({ monitor }) => monitor);
     const opened = await mapInSlices(some, (monitor) =>
       openAccount(
         monitor,
@@ -190,7 +189,7 @@ export async function readSpans(
   nowMs: number,
   { mostDerived = Infinity }: Effort = {},
 ): Promise<Spans> {
-  const byMonitor = grouped(ranges, ({ monitor }) => monitor);
+  const byMonitor = Map.groupBy(ranges, ({ monitor }) => monitor);
   const past = { fromMs: 0, toMs: nowMs };
   const merged = [...byMonitor].flatMap(([monitor, own]) =>
     outsideOf(past, outsideOf(past, own)).map((span) => ({ monitor, ...span })),

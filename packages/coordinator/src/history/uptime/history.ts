@@ -16,7 +16,6 @@ import {
   type RegionRow,
   type Rollups,
 } from '../../platform/store/rollups/index.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { byVerdict } from '../rollups/sums.ts';
 import type { HistorySubject } from './subject-table.ts';
@@ -138,11 +137,11 @@ function bucketsOf(
   measure: Measure,
 ): Promise<History['buckets']> {
   const bucketOf = ({ atMs }: { readonly atMs: number }) => floorTo(atMs, width);
-  const verdicts = grouped(rows.verdicts, bucketOf);
-  const results = grouped(rows.regions, bucketOf);
+  const verdicts = Map.groupBy(rows.verdicts, bucketOf);
+  const results = Map.groupBy(rows.regions, bucketOf);
   return mapInSlices(startsMs, (at) => {
     const here = { verdicts: verdicts.get(at) ?? [], regions: results.get(at) ?? [] };
-    const byRegion = grouped(here.regions, ({ region }) => region);
+    const byRegion = Map.groupBy(here.regions, ({ region }) => region);
     const part = { fromMs: at, toMs: Math.min(at + width, toMs) };
     return {
       at: formatTimestamp(at),
@@ -179,7 +178,7 @@ export async function uptimeOf(
     readRows(database, { monitor: id, level, fromMs: floorTo(fromMs, WIDTH_MS[level]), toMs }),
     readTimes(database, monitor, { fromMs, toMs }, nowMs),
   ]);
-  const byRegion = grouped(regions, ({ region }) => region);
+  const byRegion = Map.groupBy(regions, ({ region }) => region);
   return {
     monitor: id,
     window,

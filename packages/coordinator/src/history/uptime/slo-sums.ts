@@ -5,7 +5,6 @@
 import type { Grid } from '@trustmonitor/alerting';
 import { intersection } from '@trustmonitor/evidence';
 import { MINUTE_MS, type Verdict } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { readStored, replaceDue, sumLatencies } from '../../platform/store/rollups/index.ts';
 import type { ExcludedTime } from '../maintenance/occurrences-table.ts';
@@ -63,7 +62,7 @@ export async function selectAnswerSums(
   limits: readonly LatencyLimit[],
   of: SumsOf,
 ): Promise<AnswerSums[]> {
-  const limitsOf = grouped(limits, ({ monitor }) => monitor);
+  const limitsOf = Map.groupBy(limits, ({ monitor }) => monitor);
   const stretches = (await listStretches(db, [...limitsOf.keys()], of)).flatMap((stretch) => {
     const buckets = new Set(limitsOf.get(stretch.monitor)?.map(({ bucket }) => bucket));
     return [...buckets].map((bucket) => ({ bucket, ...stretch }));
@@ -126,7 +125,7 @@ function listStretches(db: Queryable, monitors: readonly string[], { grid, exclu
   return replaceDue(
     db,
     stretches,
-    grouped(minutes, ({ monitor }) => monitor),
+    Map.groupBy(minutes, ({ monitor }) => monitor),
   );
 }
 

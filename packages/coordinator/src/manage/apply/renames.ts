@@ -2,7 +2,6 @@
 import { takesPings, type Monitor } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import type { PlanRun } from '../../platform/resources/index.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -64,7 +63,7 @@ export async function pairRenames<Old extends Monitor>(
   added: readonly Monitor[],
   isPruned: boolean,
 ): Promise<{ old: Old; next: Monitor }[]> {
-  const byTarget = grouped(omitted, ({ check }) => identifyTarget(check));
+  const byTarget = Map.groupBy(omitted, ({ check }) => identifyTarget(check));
   const candidates = await mapInSlices(omitted.length === 0 ? [] : added, (next) => {
     const alike = byTarget.get(identifyTarget(next.check)) ?? [];
     return (alike.length > MAX_ALIKE ? [] : alike).flatMap((old) => {

@@ -1,7 +1,6 @@
 /** Says in a plan which messages a `title` or `text` at the top of a wording is for. */
 import { CHANNEL_KIND, ROUTING_KIND, type Channel, type Routing } from '@trustmonitor/protocol';
 import { describeScopes } from '../../alerting/messages/wording/scope.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import type { Planned } from './foresee.ts';
 
@@ -14,14 +13,15 @@ export function noteWordings(plan: Planned): string[] {
   const fields = worded.flatMap(({ id, wording }) =>
     Object.entries(describeScopes(wording)).map(([field, scope]) => ({ id, field, scope })),
   );
-  const notes = [...grouped(fields, ({ field, scope }) => `${field} ${scope}`).values()].flatMap(
-    (same) =>
-      same
-        .slice(0, 1)
-        .map(
-          ({ field, scope }) =>
-            `wording.${field} of ${listSome(same.map(({ id }) => id))} is for ${scope}.`,
-        ),
+  const notes = [
+    ...Map.groupBy(fields, ({ field, scope }) => `${field} ${scope}`).values(),
+  ].flatMap((same) =>
+    same
+      .slice(0, 1)
+      .map(
+        ({ field, scope }) =>
+          `wording.${field} of ${listSome(same.map(({ id }) => id))} is for ${scope}.`,
+      ),
   );
   if (fields.every(({ scope }) => scope === 'all messages')) return notes;
   return [`${notes.join(' ')} To choose the messages, write it under down, up or warning.`];

@@ -12,7 +12,6 @@ import {
   type StatusPage,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { isHandover } from '../../platform/store/tenures/index.ts';
@@ -235,7 +234,7 @@ async function compareDependencies(before: Setup, after: Setup): Promise<Found[]
   const pairs = listPairs(before, after, ({ dependsOn }) =>
     dependsOn.some((one) => typeof one !== 'string'),
   );
-  const alike = grouped(pairs, ({ was, is }) =>
+  const alike = Map.groupBy(pairs, ({ was, is }) =>
     JSON.stringify([was.dependsOn, was.teams, is.dependsOn, is.teams]),
   );
   const found = await mapInSlices(alike.values(), (some) =>

@@ -22,7 +22,6 @@ import {
 } from '@trustmonitor/protocol';
 import { reasonIn } from '../../alerting/messages/reason.ts';
 import { selectDeploymentsWithin } from '../../history/deployments/deployments-table.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {
   selectResults,
@@ -85,7 +84,7 @@ export async function collectChecks(
     if (found !== null) failures.push(found);
   }
   const changed: ChangedMonitor[] = [];
-  for (const [monitor, own] of grouped(revisions, (one) => one.monitor)) {
+  for (const [monitor, own] of Map.groupBy(revisions, (one) => one.monitor)) {
     const change = findChange(own, period);
     if (change !== null && !wasDownAt(await selectOutages(db, monitor, from, start), startMs))
       changed.push(change);
@@ -138,7 +137,7 @@ async function readChecks(
 ): Promise<PastCheck[]> {
   const ids = rounds.filter(hasFailed).map(({ id }) => id);
   const results = ids.length === 0 ? [] : await selectResults(db, ids);
-  const votes = grouped(
+  const votes = Map.groupBy(
     results.filter(({ counted, result }) => counted && result.outcome === 'down'),
     ({ result }) => result.round,
   );

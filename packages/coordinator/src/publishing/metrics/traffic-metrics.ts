@@ -2,7 +2,6 @@
 import { MINUTE_MS, TRAFFIC_STEP_MS, type TrafficFigures } from '@trustmonitor/protocol';
 import { figuresOf, reportedUntilMs, sumTraffic } from '../../alerting/traffic/figures.ts';
 import { selectTraffic, selectTrafficStages } from '../../alerting/traffic/traffic-table.ts';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { CachedGauges, type GaugesDeps } from './cached-gauges.ts';
 import { gauge, sampleOf, type Family, type Labels } from './exposition.ts';
 
@@ -25,7 +24,7 @@ export function trafficGauges(deps: GaugesDeps): CachedGauges<Signals> {
     const all: Signals[] = [];
     for (const service of [...new Set(stages.map((one) => one.service))].slice(0, MAX_SERVICES)) {
       const rows = await selectTraffic(database, { service, ...span });
-      for (const [stage, own] of grouped(rows, (row) => row.stage)) {
+      for (const [stage, own] of Map.groupBy(rows, (row) => row.stage)) {
         const seconds = sumTraffic(own).spanMs / 1_000;
         all.push({ ...figuresOf(own), labels: { service, stage }, seconds });
       }

@@ -10,7 +10,6 @@ import {
   type ShownState,
   type StateCounts,
 } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { startSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -132,7 +131,7 @@ function countStates(byState: ByState): StateCounts {
 function sortByGroup(byState: ByState) {
   const byGroup = new Map<string | null, Map<ShownState, readonly Entry[]>>();
   for (const [state, entries] of byState) {
-    for (const [group, own] of grouped(entries, (entry) => entry.group))
+    for (const [group, own] of Map.groupBy(entries, (entry) => entry.group))
       byGroup.set(group, (byGroup.get(group) ?? new Map<ShownState, Entry[]>()).set(state, own));
   }
   const sorted = [...byGroup].sort(([a], [b]) => compareGroups(a, b));

@@ -7,7 +7,6 @@ import {
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
 import { formatTimestamp, isMemberOf, type CompositeLogResource } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectRevisionSpans, type RevisionSpan } from './history-table.ts';
 import { historyOfPeriod, ruleEvidence } from './history.ts';
@@ -37,7 +36,10 @@ export async function readCompositeLog(
 ): Promise<CompositeLogResource> {
   const own = await selectRevisionSpans(db, [id], period);
   const members: CompositeLogResource['members'] = [];
-  for (const [monitor, spans] of grouped(await findMemberSpans(db, own, period), (one) => one.id)) {
+  for (const [monitor, spans] of Map.groupBy(
+    await findMemberSpans(db, own, period),
+    (one) => one.id,
+  )) {
     const { history } = await historyOfPeriod(db, monitor, period, ring);
     members.push({
       monitor,

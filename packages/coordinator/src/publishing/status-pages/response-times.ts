@@ -1,7 +1,6 @@
 /** The response times that a page shows: medians over all regions. */
 import { countOf, mergeHistograms, quantile, type Histogram } from '@trustmonitor/alerting';
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
-import { grouped } from '../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { readRows, readStored, replaceDue } from '../../platform/store/rollups/index.ts';
 
@@ -34,7 +33,7 @@ export async function selectResponseTimes(
   for await (const { monitor, regions } of readStored(db, stretches, 'regions')) {
     const firstMs = roundUp(startsMs.get(monitor) ?? 0, HOUR_MS);
     const answered = regions.filter((row) => countOf(row) > 0 && row.atMs >= firstMs);
-    for (const [hourMs, rows] of grouped(answered, ({ atMs }) => atMs - (atMs % HOUR_MS))) {
+    for (const [hourMs, rows] of Map.groupBy(answered, ({ atMs }) => atMs - (atMs % HOUR_MS))) {
       const hours = hoursOf.get(monitor) ?? new Map<number, Histogram>();
       hoursOf.set(monitor, hours.set(hourMs, mergeHistograms(rows)));
     }

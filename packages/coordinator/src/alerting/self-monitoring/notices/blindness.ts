@@ -7,7 +7,6 @@ import { isMuted } from '@trustmonitor/alerting';
 import { isPush, matchRegions, type EnrolledRegion } from '@trustmonitor/protocol';
 import { selectDrains } from '../../../fleet/drains/drains-table.ts';
 import { undecidedWithout } from '../../../fleet/drains/rule.ts';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { insertAlertEvents } from '../../messages/alerts-table.ts';
 import {
@@ -45,7 +44,7 @@ export class Blindness {
       ({ facts }) => isPaging({ facts }) || causes.includes(facts.key),
     );
     const blind = candidates.length === 0 ? [] : await findBlind(deps, nowMs);
-    const byAlert = grouped(blind, (one) => findCause(one, candidates, keyRings.members));
+    const byAlert = Map.groupBy(blind, (one) => findCause(one, candidates, keyRings.members));
     for (const alert of alerts) await assign(database, alert, byAlert.get(alert.facts.key) ?? []);
     this.#paging = [...byAlert.keys()].filter((key) => key !== '');
   }
@@ -91,7 +90,7 @@ async function findBlind({ database, keyRings }: Deps, nowMs: number): Promise<B
   const config = await readRoutingConfig(database, nowMs);
   const drains = await selectDrains(database);
   const drained = new Set(drains.region.keys());
-  for (const [region, voters] of grouped(
+  for (const [region, voters] of Map.groupBy(
     keyRings.voters.filter((one) => !isPush(one)),
     (one) => one.region,
   ))

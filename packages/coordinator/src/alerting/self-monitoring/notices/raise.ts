@@ -9,7 +9,6 @@
  *     replaced, or ended by 0.8.0 --------------> its alert is resolved without a message
  */
 import type { Voter } from '@trustmonitor/evidence';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectRegionTeams } from '../../../platform/store/private-regions.ts';
 import { enqueue } from '../../delivery/enqueue.ts';
@@ -108,7 +107,7 @@ type DirectNotice = FiringNotice & { readonly channels: readonly string[] };
 
 /** The subjects of a topic share a message, as they do in the router. */
 async function enqueuePastRouter(tx: Queryable, all: readonly DirectNotice[], scene: Scene) {
-  const alike = grouped(all, (one) => [one.topic, one.subject === '', ...one.channels].join());
+  const alike = Map.groupBy(all, (one) => [one.topic, one.subject === '', ...one.channels].join());
   for (const some of alike.values()) {
     const messages = some.map((one) => writeStart(one, scene));
     await enqueue(tx, some[0]?.channels ?? [], groupMessages(messages, scene.nowMs));

@@ -1,6 +1,5 @@
 /** The words for a value that changed, never settles, or differs between regions. */
 import type { Monitor } from '@trustmonitor/protocol';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { WarningDetails, WarningEvent } from '../kind.ts';
 import { compareTexts, quote } from './differences.ts';
 import type { Finding, Text } from './track-value.ts';
@@ -31,7 +30,7 @@ export function describeDisagreement(
   monitor: Monitor,
 ): WarningDetails {
   // The smallest camp first: it is the news, and a title may be cut.
-  const camps = [...grouped(seen, ({ digest }) => digest).values()].toSorted(
+  const camps = [...Map.groupBy(seen, ({ digest }) => digest).values()].toSorted(
     (a, b) => a.length - b.length,
   );
   const texts = camps.map(([first]) => first?.text ?? '');

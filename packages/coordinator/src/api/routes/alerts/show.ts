@@ -24,7 +24,6 @@ import { listPaged } from '../../../alerting/alerts/verbs.ts';
 import { isIncident } from '../../../alerting/messages/kinds/incident.ts';
 import { hasWarning } from '../../../alerting/messages/kinds/warning.ts';
 import { isColleague } from '../../../alerting/on-call/unreached.ts';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { Memberships, Reach } from '../../../platform/teams/index.ts';
 import { keeping, paginate, type Page } from '../../http/pagination.ts';
 import { redactHold, redactReceiver } from '../incidents/limits.ts';
@@ -109,7 +108,7 @@ async function loadReader(store: AlertStore, lines: readonly Line[], scene: Scen
   const all = await store.listDeliveries(
     lines.flatMap(({ alert, members }) => [alert, ...members]),
   );
-  const byKey = grouped(
+  const byKey = Map.groupBy(
     all.flatMap((sent) => sent.keys.map((key) => ({ key, sent }))),
     ({ key }) => key,
   );

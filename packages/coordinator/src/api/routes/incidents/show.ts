@@ -46,7 +46,6 @@ import { usersSentence } from '../../../alerting/messages/incident-details.ts';
 import { usersFindings } from '../../../alerting/traffic/users.ts';
 import { addOutages, type Outage } from '../../../history/timeline/outages.ts';
 import { loadGroupMembers } from '../../../alerting/incidents/group-members.ts';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { GroupMember } from '../../../platform/store/incident-groups.ts';
 import type { Reach } from '../../../platform/teams/index.ts';
 import { loadMemberIncidents } from '../../../alerting/incidents/member-incidents.ts';
@@ -119,7 +118,7 @@ export async function loadIncidents(
 
 function showGroups(all: readonly GroupMember[]): Map<Uuid7, Pick<IncidentResource, 'group'>> {
   const shown = new Map<Uuid7, Pick<IncidentResource, 'group'>>();
-  for (const [id, members] of grouped(all, ({ group }) => group)) {
+  for (const [id, members] of Map.groupBy(all, ({ group }) => group)) {
     const [first, second] = members;
     if (first === undefined || second === undefined) continue;
     const lead = { id: first.incident, monitorName: first.monitorName };

@@ -3,7 +3,6 @@
  * So the monitors of a server that this would bring near its rate get evenly spaced ticks, and a longer interval if need be.
  */
 import type { Monitor } from '@trustmonitor/protocol';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import { nextTick } from '../schedule.ts';
 import type { Pacer } from './pacer.ts';
 
@@ -33,7 +32,7 @@ export function planRepeats(
     return limit === null ? [] : { ...one, ...limit };
   });
   const planned = new Map<string, RepeatTimes>();
-  for (const monitors of grouped(limited, ({ server }) => server).values()) {
+  for (const monitors of Map.groupBy(limited, ({ server }) => server).values()) {
     const share = monitors.reduce(
       (sum, { definition, regions, requests, perSecond }) =>
         sum + (regions * requests * 1_000) / definition.intervalMs / perSecond,
@@ -41,7 +40,10 @@ export function planRepeats(
     );
     if (share <= CROWDED.share || monitors.length < CROWDED.monitors) continue;
     const stretch = Math.min(Math.max(1, share), LONGEST_STRETCH);
-    for (const [intervalMs, same] of grouped(monitors, ({ definition }) => definition.intervalMs)) {
+    for (const [intervalMs, same] of Map.groupBy(
+      monitors,
+      ({ definition }) => definition.intervalMs,
+    )) {
       const everyMs = Math.round(intervalMs * stretch);
       const ids = same.map(({ definition }) => definition.id).toSorted();
       for (const [place, id] of ids.entries())

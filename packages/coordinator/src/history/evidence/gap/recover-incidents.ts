@@ -20,7 +20,6 @@ import {
   insertIncidentNote,
   selectIncidentNotes,
 } from '../../../platform/store/incident-notes-table.ts';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import { lock } from '../../../platform/store/advisory-locks.ts';
 import { SYSTEM } from '../../../platform/store/audit.ts';
 import type { Database, Queryable } from '../../../platform/store/database.ts';
@@ -55,12 +54,15 @@ export async function recoverIncidents(database: Database, records: readonly Giv
       witnessedUntilMs,
     }))
     .toSorted((a, b) => recordedAtMs(a) - recordedAtMs(b));
-  for (const [monitor, steps] of grouped(all, ({ statement }) => statement.predicate.monitor)) {
+  for (const [monitor, steps] of Map.groupBy(all, ({ statement }) => statement.predicate.monitor)) {
     await database.transaction(async (tx) => {
       await lock(tx, 'history');
       const definition = (await selectMonitor(tx, monitor))?.definition;
       if (definition === undefined) return;
-      for (const own of grouped(steps, ({ statement }) => statement.predicate.incident).values()) {
+      for (const own of Map.groupBy(
+        steps,
+        ({ statement }) => statement.predicate.incident,
+      ).values()) {
         // A second beginning replaces the records before it.
         const start = own.findLastIndex(({ statement }) => statement.predicate.step === 'open');
         const measured = own

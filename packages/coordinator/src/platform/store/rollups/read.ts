@@ -5,7 +5,6 @@
  * A due bucket is read from its parts. So the current hour comes from minutes, and the current day from hours and minutes.
  */
 import { outsideOf, type Span } from '@trustmonitor/evidence';
-import { grouped } from '../../runtime/grouped.ts';
 import { partsOf } from '../../runtime/parts.ts';
 import { startSlices } from '../../runtime/yield.ts';
 import type { Queryable } from '../database.ts';
@@ -54,7 +53,10 @@ export async function replaceDue<T extends Stretch>(
   gaps: ReadonlyMap<string, readonly Span[]> = new Map(),
 ): Promise<T[]> {
   const coarse = stretches.filter(({ level }) => level !== 'minute');
-  const due = grouped(await selectDue(db, coarse), ({ level, monitor }) => `${level} ${monitor}`);
+  const due = Map.groupBy(
+    await selectDue(db, coarse),
+    ({ level, monitor }) => `${level} ${monitor}`,
+  );
   const cover = (stretch: T): T[] => {
     const { monitor, level } = stretch;
     const widthMs = WIDTH_MS[level];
@@ -114,7 +116,7 @@ export async function sumLatencies<T extends LimitedStretch>(
 function* listBatches<T extends Stretch>(
   stretches: readonly T[],
 ): Generator<[Level, readonly T[]]> {
-  for (const [level, all] of grouped(stretches, (one) => one.level)) {
+  for (const [level, all] of Map.groupBy(stretches, (one) => one.level)) {
     const totalMs = all.reduce((sum, { fromMs, toMs }) => sum + Math.max(0, toMs - fromMs), 0);
     const fitting = Math.ceil((all.length * BUCKETS_AT_ONCE * WIDTH_MS[level]) / totalMs);
     for (const some of partsOf(all, Math.min(fitting, STRETCHES_AT_ONCE))) yield [level, some];

@@ -1,6 +1,5 @@
 /** Writes hours and days, and packs their parts. Callers have locked the monitors. */
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
-import { grouped } from '../../runtime/grouped.ts';
 import { mapInSlices } from '../../runtime/yield.ts';
 import type { Queryable } from '../database.ts';
 import type { MonitorBucket } from '../rounds/index.ts';
@@ -59,7 +58,7 @@ async function deleteRows(
   buckets: readonly FilledBucket[],
   widthMs: number,
 ) {
-  for (const [atMs, some] of grouped(buckets, ({ at }) => at.getTime())) {
+  for (const [atMs, some] of Map.groupBy(buckets, ({ at }) => at.getTime())) {
     const having = (rows: keyof Rollups) =>
       some.flatMap((one) => (one[rows].length > 0 ? one.monitor : []));
     const span = [new Date(atMs), new Date(atMs + widthMs)];
@@ -90,7 +89,7 @@ export async function deleteParts(
   buckets: readonly FilledBucket[],
 ): Promise<void> {
   await deleteRows(tx, PARTS[level], buckets, WIDTH_MS[level]);
-  for (const [atMs, some] of grouped(buckets, ({ at }) => at.getTime())) {
+  for (const [atMs, some] of Map.groupBy(buckets, ({ at }) => at.getTime())) {
     await tx.query('delete from rollup_block where level = $1 and at = $2 and monitor = any ($3)', [
       level,
       new Date(atMs),

@@ -1,6 +1,5 @@
 /** Queries that write, read and delete the minutes of open hours (`minute-sheet.ts`). */
 import type { Uuid7 } from '@trustmonitor/protocol';
-import { grouped } from '../../runtime/grouped.ts';
 import { plainArray, textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
 import type { MonitorBucket } from '../rounds/index.ts';
@@ -21,13 +20,14 @@ export async function upsertSheets(
   minutes: readonly SummedMinute[],
   sheets: ReadonlyMap<string, Uuid7>,
 ): Promise<void> {
-  const rows = [...grouped(minutes, ({ monitor }) => sheets.get(monitor))].flatMap(([sheet, own]) =>
-    [...grouped(own, ({ at }) => at.getTime())].flatMap(([atMs, together]) => {
-      const texts = together.map(
-        (one) => `${JSON.stringify(one.monitor)}:${JSON.stringify(formatMinute(one))}`,
-      );
-      return sheet === undefined ? [] : { sheet, atMs, sums: `{${texts.join()}}` };
-    }),
+  const rows = [...Map.groupBy(minutes, ({ monitor }) => sheets.get(monitor))].flatMap(
+    ([sheet, own]) =>
+      [...Map.groupBy(own, ({ at }) => at.getTime())].flatMap(([atMs, together]) => {
+        const texts = together.map(
+          (one) => `${JSON.stringify(one.monitor)}:${JSON.stringify(formatMinute(one))}`,
+        );
+        return sheet === undefined ? [] : { sheet, atMs, sums: `{${texts.join()}}` };
+      }),
   );
   if (rows.length === 0) return;
   // The minutes' notes are deleted later, so what a crash undoes is summed again.

@@ -1,7 +1,6 @@
 /** Writes summed minutes on sheets, and queues their hours and days. */
 import { randomBytes } from 'node:crypto';
 import { makeUuid7, type Uuid7 } from '@trustmonitor/protocol';
-import { grouped } from '../../runtime/grouped.ts';
 import type { Queryable } from '../database.ts';
 import { hourOf, insertDueHours } from '../rounds/index.ts';
 import { insertDue, selectSheets } from './queue-table.ts';
@@ -14,7 +13,7 @@ const MONITORS_ON_SHEET = 25;
 
 /** The monitors must be locked. */
 export async function storeMinutes(tx: Queryable, all: readonly SummedMinute[]): Promise<void> {
-  for (const [hourMs, minutes] of grouped(all, ({ at }) => hourOf(at.getTime()).getTime())) {
+  for (const [hourMs, minutes] of Map.groupBy(all, ({ at }) => hourOf(at.getTime()).getTime())) {
     const hour = new Date(hourMs);
     const monitors = [...new Set(minutes.map(({ monitor }) => monitor))];
     const sheets = await selectSheets(tx, hour, monitors);

@@ -1,6 +1,5 @@
 /** Blocks of packed rounds: written and deleted whole, read by monitor and time or by round. */
 import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
-import { grouped } from '../../runtime/grouped.ts';
 import type { Queryable } from '../database.ts';
 import type { ReportedRound, StoredRound, UnpackedResult, WholeRound } from './stored-round.ts';
 import { unpackResults, unpackRounds, type PackedHour, type PackedResult } from './block.ts';
@@ -113,7 +112,7 @@ export async function* readReported(
 ): AsyncGenerator<ReportedRound[]> {
   for (const block of await selectBlocks(db, hours)) {
     const rounds = await unpackRounds(block.monitor, block.rounds);
-    const resultsOf = grouped(await unpackResults(rounds, block.results), ({ round }) => round);
+    const resultsOf = Map.groupBy(await unpackResults(rounds, block.results), ({ round }) => round);
     yield rounds.map((round) => ({ round, results: resultsOf.get(round.id) ?? [] }));
   }
 }
@@ -121,7 +120,7 @@ export async function* readReported(
 export async function unpackBlock(db: Queryable, block: Block): Promise<WholeRound[]> {
   const rounds = await unpackRounds(block.monitor, block.rounds);
   const results = await withDigests(db, await unpackResults(rounds, block.results));
-  const resultsOf = grouped(results, ({ round }) => round);
+  const resultsOf = Map.groupBy(results, ({ round }) => round);
   return rounds.map((round) => ({ round, results: resultsOf.get(round.id) ?? [] }));
 }
 

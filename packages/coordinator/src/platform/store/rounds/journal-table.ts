@@ -5,7 +5,6 @@
  * A round is here with all its counted results. Others, which came late or twice, are rows of `result`.
  */
 import { fnv1a, HOUR_MS, MINUTE_MS, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
-import { grouped } from '../../runtime/grouped.ts';
 import { partsOf } from '../../runtime/parts.ts';
 import { startSlices } from '../../runtime/yield.ts';
 import { bytesArray, plainArray, textArray, timeArray } from '../arrays.ts';
@@ -89,7 +88,7 @@ function splitIntoRows(all: readonly WholeRound[]): NewRow[] {
     .map(({ round, results }) => ({ round, results, key: keyOf(round.monitor) }))
     .toSorted((a, b) => a.key - b.key);
   const rows: NewRow[] = [];
-  for (const [minuteMs, ofMinute] of grouped(sorted, ({ round }) => minuteOf(round.id))) {
+  for (const [minuteMs, ofMinute] of Map.groupBy(sorted, ({ round }) => minuteOf(round.id))) {
     for (let at = 0; at < ofMinute.length; at += ROUNDS_IN_ROW) {
       const rounds = ofMinute.slice(at, at + ROUNDS_IN_ROW);
       const id = rounds.map(({ round }) => round.id).reduce((a, b) => (a > b ? a : b));
@@ -198,7 +197,7 @@ export async function* readListedRows(
   const places = [...monitors].flatMap((monitor) =>
     listRows(monitor).map((id) => ({ id, monitor })),
   );
-  const byRow = grouped(places, ({ id }) => id);
+  const byRow = Map.groupBy(places, ({ id }) => id);
   const listWanted = (id: Uuid7): string[] =>
     (byRow.get(id) ?? []).flatMap(({ monitor }) => (monitors.has(monitor) ? monitor : []));
   for (const some of partsOf([...byRow.keys()].toSorted().toReversed(), ROWS_AT_ONCE)) {

@@ -1,6 +1,5 @@
 /** Moves rounds and results into blocks. */
 import { HOUR_MS } from '@trustmonitor/protocol';
-import { grouped } from '../../runtime/grouped.ts';
 import { partsOf } from '../../runtime/parts.ts';
 import type { Queryable } from '../database.ts';
 import { isOwn, type Shards } from '../shards.ts';
@@ -67,7 +66,7 @@ export async function packDueHours(
   const buckets = hours.map(({ monitor, hour }) => ({ monitor, at: hour }));
   // Read together, because neighbours share the journal's rows. Written in parts, so that the transaction is never idle for long.
   const loose = await selectLooseRounds(tx, buckets, HOUR_MS);
-  const looseOf = grouped(loose, ({ round }) => bucketKeyOf(round, HOUR_MS));
+  const looseOf = Map.groupBy(loose, ({ round }) => bucketKeyOf(round, HOUR_MS));
   for (const some of partsOf(buckets, BLOCKS_AT_ONCE)) {
     const own = some.flatMap((bucket) => looseOf.get(bucketKey(bucket)) ?? []);
     await writeBlocks(tx, some, own);
@@ -87,7 +86,7 @@ async function writeBlocks(
   const all = mergeRounds(found, await takeRows(tx, found));
   const digests = new Set(all.flatMap(({ results }) => results.map(({ batch }) => batch)));
   const places = await selectBatchPlaces(tx, [...digests]);
-  const roundsOf = grouped(all, ({ round }) => bucketKeyOf(round, HOUR_MS));
+  const roundsOf = Map.groupBy(all, ({ round }) => bucketKeyOf(round, HOUR_MS));
   const blocks: NewBlock[] = [];
   for (const bucket of buckets) {
     const own = roundsOf.get(bucketKey(bucket));

@@ -1,6 +1,5 @@
 /** Closed rounds. A round that was open when a coordinator stopped is not stored: it decided nothing. */
 import { uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
-import { grouped } from '../../runtime/grouped.ts';
 import { plainArray, textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
 import { performFunction } from '../functions.ts';
@@ -125,7 +124,7 @@ class Page implements TimeRange {
 type Pages = ReadonlyMap<string, Page>;
 
 function addToPages(pages: Pages, rounds: readonly StoredRound[]): void {
-  for (const [id, own] of grouped(rounds, ({ monitor }) => monitor)) pages.get(id)?.add(own);
+  for (const [id, own] of Map.groupBy(rounds, ({ monitor }) => monitor)) pages.get(id)?.add(own);
 }
 
 async function addJournalled(db: Queryable, pages: Pages): Promise<void> {

@@ -4,7 +4,6 @@
  * Data only moves into blocks, so a reader that takes those last misses nothing. It may see a round twice.
  */
 import { HOUR_MS, MINUTE_MS, uuid7Time, type Result } from '@trustmonitor/protocol';
-import { grouped } from '../../runtime/grouped.ts';
 import { plainArray, textArray, timeArray } from '../arrays.ts';
 import type { Queryable } from '../database.ts';
 import { hourOf, readBlocks, readReported } from './blocks-table.ts';
@@ -97,7 +96,7 @@ export async function selectLooseRounds(
   buckets: readonly MonitorBucket[],
   widthMs: number,
 ): Promise<WholeRound[]> {
-  const byTime = grouped(buckets, ({ at }) => at.getTime());
+  const byTime = Map.groupBy(buckets, ({ at }) => at.getTime());
   const startsMs = [...byTime.keys()];
   // `offset 0` enforces index lookups.
   const { rows } = await db.query<StoredRound>(
@@ -153,7 +152,7 @@ export function mergeRounds(
   for (const { round, results } of copies) {
     byId.set(round.id, { round, results: byId.get(round.id)?.results.concat(results) ?? results });
   }
-  const rowsOf = grouped(rows, ({ round }) => round);
+  const rowsOf = Map.groupBy(rows, ({ round }) => round);
   return [...byId.values()]
     .toSorted((a, b) => (a.round.id < b.round.id ? -1 : 1))
     .map(({ round, results }) => ({

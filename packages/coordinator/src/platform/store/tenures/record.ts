@@ -1,5 +1,4 @@
 /** Begins and ends tenures as monitors are written and deleted. */
-import { grouped } from '../../runtime/grouped.ts';
 import { isEndedKey, listClientsOf, selectClients, type ClientKey } from '../clients.ts';
 import type { Queryable } from '../database.ts';
 import { SELECTABLE, type TeamMonitor } from '../selectable-table.ts';
@@ -40,7 +39,7 @@ export async function recordRevisions(tx: Queryable, ids: readonly string[]): Pr
   if (revised.length === 0) return;
   const known = revised.flatMap(({ id, before }) => (before === null ? [] : id));
   const earlier = known.length === 0 ? [] : await selectTenures(tx, known);
-  const byMonitor = grouped(earlier, ({ id }) => id);
+  const byMonitor = Map.groupBy(earlier, ({ id }) => id);
   const clients = earlier.length === 0 ? [] : await selectClients(tx);
   const findGroupId = await joinGroups(
     tx,

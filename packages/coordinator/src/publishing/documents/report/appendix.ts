@@ -8,7 +8,6 @@ import {
   type Span,
 } from '@trustmonitor/evidence';
 import { formatSpan, type RootFile } from '@trustmonitor/protocol';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import { listOf, moment, verifierRows, type Row, type Section } from '../content.ts';
 import type { Service } from './service.ts';
@@ -80,13 +79,13 @@ export async function writeAppendix(
 function findCommonRows(sections: readonly Section[]): Row[] {
   if (sections.length < 2) return [];
   const all = sections.flatMap(({ rows }) => rows);
-  const labelled = grouped(all, ([label]) => label);
+  const labelled = Map.groupBy(all, ([label]) => label);
   return [...labelled.values()].flatMap((rows) => {
     const label = rows[0]?.[0];
     const isEverywhere = sections.every(
       (one) => one.rows.filter((row) => row[0] === label).length === 1,
     );
-    const same = [...grouped(rows, ([, text]) => text).values()].find(
+    const same = [...Map.groupBy(rows, ([, text]) => text).values()].find(
       ({ length }) => length > sections.length / 2,
     );
     return isEverywhere ? (same?.slice(0, 1) ?? []) : [];

@@ -1,7 +1,6 @@
 /** The list of a report's outages. Its times add up to each service's downtime. */
 import type { Span } from '@trustmonitor/evidence';
 import { describeUnsigned } from '@trustmonitor/protocol';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { Calendar } from './calendar.ts';
 import type { Outage } from './measure.ts';
 import type { OutageRow } from './model.ts';
@@ -30,7 +29,7 @@ export function joinOutages(services: readonly Service[]): JointOutage[] {
     .flatMap((service) => service.outages.map((outage) => ({ ...outage, service })))
     .sort((a, b) => a.fromMs - b.fromMs);
   const turns = new Map<string, number>();
-  const rows = grouped(all, ({ service, incident, isPartial }) => {
+  const rows = Map.groupBy(all, ({ service, incident, isPartial }) => {
     const key = `${isPartial} ${service.causes.get(incident)?.group ?? incident}`;
     // A row has one length for a service, so its second outage begins another row.
     const own = `${key} ${service.signed.predicate.monitor}`;

@@ -1,6 +1,5 @@
 /** What the reader of a document may get of its monitors, given that some were or include those of other clients. */
 import type { Span } from '@trustmonitor/evidence';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { Tenures, type Part } from '../../../platform/store/tenures/index.ts';
 import { findInherited } from '../../reports/inherited.ts';
@@ -116,7 +115,7 @@ export async function noteCoverage(
   const findName = await readNames(db, readership, [...partial, ...withheld]);
   const late = await findLateStarts(db, readership, partial);
   const others = partial.filter((part) => !late.has(part));
-  const notes = [...grouped(others, describeTime)].map(([time, parts]) => {
+  const notes = [...Map.groupBy(others, describeTime)].map(([time, parts]) => {
     const [is, it] = parts.length === 1 ? ['is', 'it was'] : ['are', 'they were'];
     return `${listNames(parts.map(findName))} ${is} covered${time}: the time that ${it} among these services.`;
   });

@@ -1,7 +1,6 @@
 /** The main page: current status, each component over a period, and the last two weeks. */
 import { DAY_MS } from '@trustmonitor/protocol';
 import { bytesOf, firstWithin, markup, type Markup } from '../../../platform/runtime/markup.ts';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import { MAX_BYTES, document } from './document.ts';
 import { renderHeadline, renderOpenItem } from './headline.ts';
 import { incidentItem, plannedItem } from './items.ts';
@@ -36,7 +35,10 @@ export async function indexPage(view: PageView): Promise<string> {
 
 async function listItems(view: PageView, { others }: Headline): Promise<Lists> {
   const stories = storiesOf(view);
-  const series = grouped(view.maintenance, ({ id, stage, reason }) => `${id} ${stage} ${reason}`);
+  const series = Map.groupBy(
+    view.maintenance,
+    ({ id, stage, reason }) => `${id} ${stage} ${reason}`,
+  );
   const announcements = stories.filter((one) => one.resolvedAtMs === null && one.impact === 'none');
   const past = stories.filter(
     ({ resolvedAtMs, source, outages }) =>

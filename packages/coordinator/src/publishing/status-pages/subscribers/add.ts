@@ -1,6 +1,5 @@
 /** An operator adds subscribers. No mail is sent here: the mail queue asks them to confirm. */
 import type { AddedSubscribers, NewSubscribers, PageComponent } from '@trustmonitor/protocol';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import { invalidInput } from '../../../platform/runtime/input-errors.ts';
 import { newSecret } from '../../../platform/runtime/token.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
@@ -66,7 +65,9 @@ const fold = (name: string): string => name.trim().toLowerCase();
 function entryReader(all: readonly PageComponent[]) {
   // Of equal words, an id counts before a name, and a name before a group.
   const byWord = new Map(
-    (['group', 'name', 'id'] as const).flatMap((key) => [...grouped(all, (one) => fold(one[key]))]),
+    (['group', 'name', 'id'] as const).flatMap((key) => [
+      ...Map.groupBy(all, (one) => fold(one[key])),
+    ]),
   );
   const seen = new Set<string>();
   return ({

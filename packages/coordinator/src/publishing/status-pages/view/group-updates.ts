@@ -1,6 +1,5 @@
 /** Which status updates explain an outage: its own, and those of its incident group that have it in their audience. */
 import type { StatusUpdate, Uuid7 } from '@trustmonitor/protocol';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectWithUpdated, type GroupPlace } from '../tables/groups-table.ts';
 import { selectAudiences, selectUpdates } from '../tables/updates-table.ts';
@@ -28,7 +27,7 @@ export async function readGroupUpdates(
   if (outages.length === 0) return { groups: new Map(), updates: new Map() };
   const all = await selectWithUpdated(db, outages);
   const [asked, places] = [new Set(outages), new Map(all.map((one) => [one.id, one]))];
-  const own = grouped(
+  const own = Map.groupBy(
     all.filter(({ id }) => asked.has(id)),
     ({ group }) => group,
   );
@@ -54,7 +53,10 @@ export async function readGroupUpdates(
     });
   };
   const updates = written.filter(isWanted);
-  return { groups, updates: grouped(updates, ({ incident }) => groups.get(incident) ?? incident) };
+  return {
+    groups,
+    updates: Map.groupBy(updates, ({ incident }) => groups.get(incident) ?? incident),
+  };
 }
 
 /** Whether an update on `incident`, written now, would explain one of these outages on the page. */

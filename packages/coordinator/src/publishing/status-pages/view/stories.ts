@@ -1,6 +1,5 @@
 /** An incident group or a declared incident as visitors, feeds and subscribers get it. Pure. */
 import { findMark, measureOutage, type Impact, type UpdatePhase } from '@trustmonitor/protocol';
-import { grouped } from '../../../platform/runtime/grouped.ts';
 import {
   byAppearance,
   hasOutages,
@@ -60,7 +59,7 @@ function listStories({ incidents, declared, words }: PageView): Story[] {
   // A marked outage has an entry of its own, which its row leads to.
   const findEntry = (one: IncidentView): string =>
     one.isPlanned || findMark(one) !== null ? `alone ${one.id}` : groupOf(one);
-  const measured = [...grouped(others, findEntry).values()].flatMap((members) => {
+  const measured = [...Map.groupBy(others, findEntry).values()].flatMap((members) => {
     const outages = members.toSorted(byAppearance);
     return hasOutages(outages) ? measuredStory(outages, words) : [];
   });
