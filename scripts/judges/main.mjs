@@ -17,6 +17,7 @@ import {
   unpackDebianPackages,
 } from './debian-packages.mjs';
 import { installNpmPackage, WORKERD } from './npm-packages.mjs';
+import { installPreviousRelease } from './releases.mjs';
 import { runMain } from '../steps.mjs';
 
 /** Each installer says what it will install before it starts. A judge that stays missing fails CI; elsewhere its tests are skipped. */
@@ -29,6 +30,7 @@ export async function installJudges({ isLongRun = false } = {}) {
   await installCondaPackages(CONDA_PDF, '.cache/conda-pdf');
   await installCondaPackages(CONDA_CURRENT, '.cache/conda-current');
   await installNpmPackage(WORKERD);
+  await installPreviousRelease();
 }
 
 if (import.meta.url === pathToFileURL(process.argv[1] ?? '').href) await runMain(installJudges);

@@ -1,4 +1,4 @@
-import { cp, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
@@ -7,11 +7,10 @@ import type { Released } from './program.ts';
 const MIGRATIONS = 'packages/coordinator/migrations';
 
 /** A copy that accepts the newer schema, as `upgrade` leaves it after a rollback. */
-export async function installOlder({ folder: from, coordinator }: Released) {
+export async function installOlder({ program: from, coordinator }: Released) {
   const folder = await mkdtemp(join(tmpdir(), 'tm-older-'));
   onTestFinished(() => rm(folder, { recursive: true }));
   await cp(join(from, 'packages'), join(folder, 'packages'), { recursive: true });
-  await symlink(join(from, 'node_modules'), join(folder, 'node_modules'));
   const names = await readdir(join(import.meta.dirname, '../..', MIGRATIONS));
   await writeFile(join(folder, MIGRATIONS, 'tolerated.txt'), names.join('\n'));
   return coordinator.replace(from, folder);

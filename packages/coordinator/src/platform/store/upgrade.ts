@@ -13,8 +13,8 @@ import type { Logger } from 'pino';
 import type { Queryable } from './database.ts';
 import { MIGRATIONS } from './migrate.ts';
 
-/** 11 is release 0.11.0. */
-export const COORDINATOR_VERSION = 11;
+/** 12 is release 0.12.0. */
+export const COORDINATOR_VERSION = 12;
 const OLDEST_PEER = COORDINATOR_VERSION - 1;
 
 const POLL_MS = 1_000;

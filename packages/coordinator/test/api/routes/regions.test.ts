@@ -73,7 +73,7 @@ test('a plan says how quorums change, and what would be refused', async () => {
   await api.pauseAll();
   await sql.rows('update coordinator set version = 7');
   expect(await send('PATCH', 'regions/office', { private: true })).toMatch('older than 0.8.0');
-  await sql.rows('update coordinator set version = 10');
+  await sql.rows('update coordinator set version = 11');
 });
 
 test('a private region gets only the monitors that name it, and keeps 0.7.0 from starting', async () => {

@@ -30,11 +30,11 @@ const registerAs070 = () =>
 const registerPrevious = () =>
   database.query(
     `insert into coordinator (id, name, expires_at, version)
-     values ('previous', 'previous', clock_timestamp() + interval '55 seconds', 10)
+     values ('previous', 'previous', clock_timestamp() + interval '55 seconds', 11)
      on conflict (id) do update set expires_at = excluded.expires_at`,
   );
 
-test('a coordinator waits for those older than 0.10.0 that run, and names them', async () => {
+test('a coordinator waits for those older than 0.11.0 that run, and names them', async () => {
   await renew(database, { id: 'recent', name: 'recent' }, 'there', 55);
   await registerPrevious();
   await registerOlder('dead', '-1 second');
@@ -44,7 +44,7 @@ test('a coordinator waits for those older than 0.10.0 that run, and names them',
   const log = pino({}, { write: (line: string) => void said.push(line) });
   let hasStarted = false;
   const waiting = waitForOlderCoordinators(database, log).then(() => (hasStarted = true));
-  expect(await until('a warning', () => said[0])).toContain('older than 0.10.0 to end: old:7070"');
+  expect(await until('a warning', () => said[0])).toContain('older than 0.11.0 to end: old:7070"');
   expect(hasStarted).toBe(false);
   await database.query("delete from coordinator where name = 'old:7070'");
   await waiting;
@@ -61,8 +61,8 @@ test('once older coordinators are refused, only the previous release renews besi
     'select name, version from coordinator where version >= 7 order by name',
   );
   expect(rows).toEqual([
-    { name: 'previous', version: 10 },
-    { name: 'recent', version: 11 },
+    { name: 'previous', version: 11 },
+    { name: 'recent', version: 12 },
   ]);
 });
 
