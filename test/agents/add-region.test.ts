@@ -5,7 +5,6 @@ import type { JoinTokenResource, SignInCode, SystemResource } from '@trustmonito
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { tm } from '../../packages/cli/test/support/harness.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { review } from '../support/review-page.ts';
@@ -103,9 +102,6 @@ test('the root signs nothing beside an agent that it has not invited, and the st
   expect((await trustmonitor(['regions', 'wait', 'depot', ...DATA])).said).toMatch(
     /has not vouched[^]*keys vouch/,
   );
-  expect(
-    (await tm(['regions', 'add', 'east', ...DATA], { stdoutIsTerminal: true })).stderr,
-  ).toMatch(/nothing was signed.*stranger/);
   expect((await listUnvouched()).toSorted()).toEqual(['depot-1', 'stranger']);
   expect(await command('evidence', 'printer', '-o', stack.at('proof.json'))).toMatch(
     /stranger.*keys vouch/,
@@ -153,7 +149,13 @@ test.skipIf(because('it needs chromium', chromium === null))(
   },
 );
 
-test('a script adds its region as in 0.8.0, and is told for whom that vouches', async () => {
-  expect(await command('regions', 'add', 'east')).toMatch(/Warning: .* vouches for .*stranger/);
+test('a script adds its region only after `keys vouch`', async () => {
+  expect(await trustmonitor(['regions', 'add', 'east', ...DATA])).toMatchObject({
+    code: 1,
+    said: expect.stringMatching(/nothing was signed.*stranger[^]*keys vouch/) as string,
+  });
+  expect((await listUnvouched()).toSorted()).toEqual(['depot-1', 'stranger']);
+  await command('keys', 'vouch');
+  await command('regions', 'add', 'east');
   expect(await listUnvouched()).toEqual([]);
 });

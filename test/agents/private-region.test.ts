@@ -188,7 +188,10 @@ test('one of two witnesses becomes private and is removed, and evidence goes on'
   await command('regions', 'add', 'branch');
   await startAgent('branch', stack.url);
   await until('its witness key', async () => {
-    const { body } = await api.call<Envelope[]>('GET', '/.well-known/trustmonitor/keyring.json');
+    const { body } = await api.call<Envelope[]>(
+      'GET',
+      '/.well-known/trustmonitor/keyring.json?newest=true',
+    );
     const { keys } = JSON.parse(atob(body.at(-1)!.payload)) as KeyRing;
     return keys.some(({ agent, role }) => agent === 'branch-1' && role === 'agent-witness');
   });

@@ -1,6 +1,6 @@
 /**
  * A real coordinator and its witnesses live through years of changes to the fleet. Each outage verifies by the first
- * day's fingerprint, and with 0.8.0's verifier for as long as the released form holds it.
+ * day's fingerprint.
  */
 // @module-tag scenario
 import { execFile } from 'node:child_process';
@@ -25,7 +25,6 @@ import { THREE, testNetwork } from '../../packages/coordinator/test/support/netw
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { isLongRun } from '../support/long-run.ts';
 import { CLI } from '../support/program.ts';
-import { NOT_IN_CLONE, releasedProgram } from './program.ts';
 
 const SITES = isLongRun ? 200 : 10;
 /** The versions of the key ring under which the shop fails. */
@@ -39,8 +38,6 @@ const ageing = new Ageing(network);
 const fingerprint = rootFingerprint(ageing.root);
 const memory = new KeyRingMemory();
 const incidents: string[] = [];
-/** The newest outage's file, by the version at which it was downloaded. */
-const saved = new Map<number, string>();
 
 const run = promisify(execFile);
 const verifyBy = (cli: string, file: string) =>
@@ -90,31 +87,12 @@ test('each outage verifies by the fingerprint of the first day, then and later',
       async () => (await sql.count('log_marker')) === 2 * incidents.length,
     );
     for (const earlier of incidents.slice(0, -1)) await downloadVerified(earlier);
-    const [usual, small] = [
-      await downloadVerified(path),
-      await downloadVerified(`${path}?small=true`),
-    ];
-    expect(small.length < usual.length).toBe(version <= 256);
-    expect(small.length).toBeLessThan(50_000 + version * 2_500);
-    saved.set(version, await save(`${version}.json`, usual));
-    note(
-      `version ${version}, ${ageing.ring.document.keys.length} keys: ${usual.length} bytes, or ${small.length}`,
-    );
+    const file = await downloadVerified(path);
+    expect(file.length).toBeLessThan(50_000 + version * 2_500);
+    expect(await downloadVerified(`${path}?small=true`)).toEqual(file);
+    note(`version ${version}, ${ageing.ring.document.keys.length} keys: ${file.length} bytes`);
   }
   expect(warnOfRingLimits(ageing.ring)).toEqual([]);
-});
-
-test('0.8.0 verifies up to version 256, and then asks to be updated', SLOW, async ({ skip }) => {
-  const released = await releasedProgram('0.8.0');
-  if (released === null) return skip(NOT_IN_CLONE);
-  for (const [version, file] of saved) {
-    const verified = verifyBy(released.cli, file);
-    if (version <= 256) await verified;
-    else
-      expect(JSON.stringify(await verified.catch((error: unknown) => error))).toContain(
-        'reads up to 5: update it',
-      );
-  }
 });
 
 test(
@@ -145,25 +123,16 @@ test(
     await timed('download', () => network.api.get(incidents[0]!));
     const list = (query: string) =>
       network.api.get<SignedRing[]>(`/.well-known/trustmonitor/keyring.json?${query}`);
-    expect(verifyKeyRings(await list('small=true'), ageing.root, nodeVerifier).digest).toBe(digest);
+    expect(verifyKeyRings(await list(''), ageing.root, nodeVerifier).digest).toBe(digest);
     expect(await list('newest=true')).toEqual([ageing.ring.toEnvelope()]);
-    expect((await list('')).every((one) => 'payload' in one)).toBe(!isLongRun);
+    expect((await list('')).filter((one) => 'payload' in one)).toHaveLength(1);
   },
 );
 
 test('the command and the page verify the newest file', SLOW, async ({ skip }) => {
   const file = join(keys.folder, 'newest.json');
   const api = ['--url', network.api.url, '--token-file', network.config.adminTokenFile];
-  const { stderr } = await run(process.execPath, [
-    CLI,
-    'evidence',
-    'latest',
-    '--small',
-    '-o',
-    file,
-    ...api,
-  ]);
-  expect(stderr).toContain('needs trustmonitor 0.9.0 or later');
+  await run(process.execPath, [CLI, 'evidence', 'latest', '--small', '-o', file, ...api]);
   await network.stop();
   await timed('command', () => verifyBy(CLI, file));
   const chromium = findChromium();

@@ -204,11 +204,11 @@ describe.skipIf(because('it needs root, chromium, nginx and tinyproxy', isMissin
         said: expect.stringMatching(/eu-west votes\n$/) as string,
       });
       await until('its witness key', async () => {
-        // Adding a region vouches for the agents that are there.
         const rings = await command('keys', 'list');
         return /agent-witness.*eu-west-1|eu-west-1.*agent-witness/.test(rings.said) || null;
       });
-      const added = await command('regions', 'add', 'us-east', '--group', 'aws');
+      await command('keys', 'vouch');
+      const added = await command('regions', 'add', 'us-east', '--voting-group', 'aws');
       expect(added.stdout.toString()).toMatch(/^\(curl .* \| sudo sh\n$/);
       const { regions, details } = await provenOutage('together');
       expect(regions.toSorted()).toEqual(['eu-west', 'local']);

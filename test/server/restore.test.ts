@@ -8,9 +8,9 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { appendFile, copyFile, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { setImmediate } from 'node:timers/promises';
+import { readNewestRing } from '@trustmonitor/evidence';
 import type {
-  Envelope,
-  KeyRing,
+  SignedRing,
   LogGapResource,
   NoticeResource,
   SystemResource,
@@ -163,14 +163,14 @@ test('after a restore that was killed, the same command brings everything back',
 });
 
 const keyRings = async () =>
-  (await api.call<Envelope[]>('GET', '/.well-known/trustmonitor/keyring.json')).body;
+  (await api.call<SignedRing[]>('GET', '/.well-known/trustmonitor/keyring.json')).body;
 const withRoot = (machine: string, ...args: string[]) =>
   succeed([...args, '--root-key', ROOT_KEY, '--data', data(machine)]);
 const treeOf = async (agent: string) =>
   (JSON.parse(await readFile(at(agent, 'witness.json'), 'utf8')) as { root: string }).root;
 
-const findStolenKey = (rings: readonly Envelope[]) =>
-  (JSON.parse(atob(rings.at(-1)!.payload)) as KeyRing).keys.find(
+const findStolenKey = (rings: readonly SignedRing[]) =>
+  readNewestRing(rings).keys.find(
     ({ agent, role }) => agent === 'stolen' && role === 'agent-vote',
   )!;
 
@@ -185,7 +185,9 @@ test('without the root key, alerts work, and agents and key rings since the back
   await succeed(['agents', 'revoke', 'stolen', '--data', data('second')]);
   await network.addAgent('second', 'us-east', 'late', canary.url);
   await until('its witness key', async () =>
-    atob((await keyRings()).at(-1)?.payload ?? '').match(/"agent":"late"[^}]*agent-witness/),
+    readNewestRing(await keyRings()).keys.some(
+      ({ agent, role }) => agent === 'late' && role === 'agent-witness',
+    ),
   );
   await withRoot('second', 'keys', 'rotate', 'enrolment');
   lostIncident = await outage('cart');

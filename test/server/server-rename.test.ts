@@ -70,7 +70,9 @@ async function runNewLine(region: string) {
 }
 
 async function newestRing(): Promise<KeyRing> {
-  const served = await fetch(`http://127.0.0.1:${api}/.well-known/trustmonitor/keyring.json`);
+  const served = await fetch(
+    `http://127.0.0.1:${api}/.well-known/trustmonitor/keyring.json?newest=true`,
+  );
   const { payload = '' } = ((await served.json()) as { payload: string }[]).at(-1) ?? {};
   return JSON.parse(Buffer.from(payload, 'base64').toString()) as KeyRing;
 }

@@ -50,7 +50,7 @@ export function historyTasks(
     new CohortSettler({ database, clock, log }),
     new TrafficRoller({ database, calm, clock, log }),
     ...logTasks(common, config, roster),
-    ...(checksItself ? [new EvidenceChecker({ database, keyRings, roster, clock, log })] : []),
+    ...(checksItself ? [new EvidenceChecker({ database, keyRings, clock, log })] : []),
     new Releaser({ database, keyRings, reportKey, isLogged, time, clock, log }),
     new MonthlyReporter({
       database,

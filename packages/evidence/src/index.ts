@@ -73,15 +73,14 @@ export {
   walkKeyRings,
 } from './keyring/verify.ts';
 export { requireRingRoom, warnOfRingLimits } from './keyring/capacity.ts';
-export { expandRings, measureWhole, openRings } from './keyring/expand.ts';
+export { openRings } from './keyring/expand.ts';
 export { RingReader, readFirstRing, readNewestRing } from './keyring/read.ts';
-export { chooseRingForm, shrinkRings } from './keyring/shrink.ts';
+export { shrinkRings } from './keyring/shrink.ts';
 export { finishWithPauses } from './steps.ts';
 export type { KeyRingOutcome } from './verify/checklist.ts';
 export { KeyRingMemory } from './verify/keyring-memory.ts';
 export { BrowserReader } from './reading/browser-reader.ts';
 export { requireWithinLimits } from './bundle/read.ts';
-export type { FileForm } from './bundle/write.ts';
 export type { LeafContent } from './log/leaf.ts';
 export { MAX_NOTE_SIGNATURES } from './log/note.ts';
 export { TrustedKeyRing, type Voter } from './keyring/ring.ts';

@@ -23,7 +23,7 @@ import { decodeUtf8, encodeUtf8 } from '../encoding/text.ts';
 import { mayBeLost } from '../keyring/continuity.ts';
 import { voteName, votesInOrder } from './order.ts';
 import { parseStatement } from '../record/statement.ts';
-import { writeEvidenceFile, type FileForm } from './write.ts';
+import { writeEvidenceFile } from './write.ts';
 
 const batchParser = parserOf(Batch, 'message.malformed');
 
@@ -62,7 +62,7 @@ export interface BundleParts extends EvidenceParts {
  * bytes. Throws `internal` when a vote that a record names is not among the parts, and `gone`
  * when a checkpoint that a vote names is not.
  */
-export function buildBundle(parts: BundleParts, form?: FileForm): Uint8Array {
+export function buildBundle(parts: BundleParts): Uint8Array {
   const { keyrings, keyringProofs, older } = parts;
   const content = {
     ...incidentEvidence(parts),
@@ -70,7 +70,7 @@ export function buildBundle(parts: BundleParts, form?: FileForm): Uint8Array {
     ...(keyringProofs === undefined ? {} : { keyringProofs: [...keyringProofs] }),
     ...(older === undefined ? {} : { older }),
   };
-  return writeEvidenceFile(BUNDLE_MEDIA_TYPES, content, form);
+  return writeEvidenceFile(BUNDLE_MEDIA_TYPES, content);
 }
 
 /** A bundle's fields without the key rings, for files with several incidents. */

@@ -54,7 +54,7 @@ export type FileContent = Omit<ReportFile, 'mediaType'> | Omit<Bundle, 'mediaTyp
 export type MediaTypes = readonly [string, string, string, string, string, string];
 
 /** Whether a list is longer than verifiers of format 5 accept. */
-export function outgrowsFormat5(file: FileContent): boolean {
+function outgrowsFormat5(file: FileContent): boolean {
   const incidents: readonly IncidentEvidence[] = 'report' in file ? file.incidents : [file];
   return (
     file.keyrings.length > 256 ||

@@ -1,33 +1,11 @@
-/** Writes a bundle or a report in the form that the most readers can read. */
+/** Writes a bundle or a report, in the oldest format that holds its content. */
 import { canonicalBytes } from '../canonical.ts';
 import { concat } from '../encoding/bytes.ts';
 import { encodeUtf8 } from '../encoding/text.ts';
-import { expandRings, measureWhole } from '../keyring/expand.ts';
-import { shrinkRings } from '../keyring/shrink.ts';
-import { MAX_BUNDLE_BYTES } from '../limits.ts';
-import { mediaTypeFor, outgrowsFormat5, type FileContent, type MediaTypes } from './media-type.ts';
-
-export interface FileForm {
-  /** Key rings as differences, even if verifiers before 0.9.0 could read them whole. */
-  readonly small?: boolean | undefined;
-}
+import { mediaTypeFor, type FileContent, type MediaTypes } from './media-type.ts';
 
 /** Canonical JSON and a line break. */
-export function writeEvidenceFile(
-  mediaTypes: MediaTypes,
-  content: FileContent,
-  { small = false }: FileForm = {},
-): Uint8Array {
-  const write = (keyrings: FileContent['keyrings']): Uint8Array => {
-    const file = { ...content, keyrings };
-    return concat(
-      canonicalBytes({ ...file, mediaType: mediaTypeFor(mediaTypes, file) }),
-      encodeUtf8('\n'),
-    );
-  };
-  if (!small && !outgrowsFormat5(content) && measureWhole(content.keyrings) < MAX_BUNDLE_BYTES) {
-    const whole = write([...expandRings(content.keyrings)]);
-    if (whole.length <= MAX_BUNDLE_BYTES) return whole;
-  }
-  return write(shrinkRings(content.keyrings));
+export function writeEvidenceFile(mediaTypes: MediaTypes, content: FileContent): Uint8Array {
+  const mediaType = mediaTypeFor(mediaTypes, content);
+  return concat(canonicalBytes({ ...content, mediaType }), encodeUtf8('\n'));
 }

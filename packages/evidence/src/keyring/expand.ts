@@ -77,15 +77,3 @@ export const toEnvelope = ({ signed: { signatures }, payload }: OpenedRing): Env
   payload: encodeBase64(payload),
   signatures,
 });
-
-/** The form that every release reads. */
-export function* expandRings(rings: readonly SignedRing[]): Generator<Envelope, void> {
-  for (const opened of openRings(rings)) yield toEnvelope(opened);
-}
-
-/** The bytes of that form as a JSON list. */
-export const measureWhole = (rings: readonly SignedRing[]): number =>
-  rings.reduce((sum, signed) => {
-    const frame = JSON.stringify(toEnvelope({ signed, payload: new Uint8Array() }));
-    return sum + frame.length + Math.ceil(measurePayload(signed) / 3) * 4 + 1;
-  }, 1);

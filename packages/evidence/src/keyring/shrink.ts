@@ -1,8 +1,7 @@
 /** Writes each key ring as its difference from the one before. */
 import type { RingDifference, SignedRing } from '@trustmonitor/protocol';
 import { decodeUtf8, encodeUtf8 } from '../encoding/text.ts';
-import { MAX_BUNDLE_BYTES } from '../limits.ts';
-import { expandRings, isDifference, measureWhole, openRings } from './expand.ts';
+import { isDifference, openRings } from './expand.ts';
 
 type Edits = RingDifference['edits'];
 
@@ -28,14 +27,6 @@ export function shrinkRings(rings: readonly SignedRing[], before?: Uint8Array): 
     previous = payload;
   }
   return small;
-}
-
-/** For `keyring.json` and its like: whole envelopes for as long as earlier releases read that many bytes. */
-export function chooseRingForm(
-  rings: readonly SignedRing[],
-  maxBytes = MAX_BUNDLE_BYTES,
-): Iterable<SignedRing> {
-  return measureWhole(rings) < maxBytes ? expandRings(rings) : shrinkRings(rings);
 }
 
 function compare(before: string, after: string, level: number, edits: Edits): void {

@@ -6,16 +6,15 @@ import {
   PAYLOAD_TYPES,
   type Bundle,
   type Envelope,
+  type SignedRing,
   BUNDLE_MEDIA_TYPES,
 } from '@trustmonitor/protocol';
 import {
   RingReader,
   canonicalBytes,
   canonicalText,
-  chooseRingForm,
   encodeBase64,
   encodeUtf8,
-  expandRings,
   findKey,
   mediaTypeIn,
   openRings,
@@ -27,6 +26,7 @@ import {
 } from '@trustmonitor/evidence';
 import { isLongRun } from '../../../../test/support/long-run.ts';
 import { writeEvidenceFile } from '../../src/bundle/write.ts';
+import { toEnvelope } from '../../src/keyring/expand.ts';
 import { readRing } from '../../src/keyring/read.ts';
 import { DIFFERENCE_CASES, whole, withEdits, world } from '../fixture/differences.ts';
 import { failedCheck, verifyAny } from '../fixture/failed.ts';
@@ -41,6 +41,8 @@ const wrap = (text: string): Envelope => ({
   payload: encodeBase64(encodeUtf8(text)),
   signatures,
 });
+
+const expandRings = (rings: readonly SignedRing[]) => openRings(rings).map(toEnvelope);
 
 describe('differences', () => {
   it('give back any texts', async () => {
@@ -205,13 +207,14 @@ describe('the reader that shares entries', () => {
 
 describe('a file', () => {
   const file = parsed(whole) as Bundle;
-  const write = (change: Partial<Bundle>, small = false) =>
-    writeEvidenceFile(BUNDLE_MEDIA_TYPES, { ...file, ...change }, { small });
+  const write = (change: Partial<Bundle>) =>
+    writeEvidenceFile(BUNDLE_MEDIA_TYPES, { ...file, ...change });
   const many = <T>(length: number, item: T): T[] => Array.from({ length }, () => item);
 
-  it('keeps the bytes of the released form, unless the small one is asked for', () => {
-    expect(decodeUtf8(write({ keyrings: shrinkRings(file.keyrings) }))).toBe(decodeUtf8(whole));
-    expect(parsed(write({}, true))).toEqual(parsed(withEdits((edits) => edits).bytes));
+  it('is of format 6 if a key ring is a difference', () => {
+    expect(decodeUtf8(write({}))).toBe(decodeUtf8(whole));
+    const small = write({ keyrings: shrinkRings(file.keyrings) });
+    expect(parsed(small)).toEqual(parsed(withEdits((edits) => edits).bytes));
     expect(failedCheck(withEdits((edits) => edits, 5).bytes, world.root)).toBe('bundle.format');
   });
 
@@ -223,17 +226,9 @@ describe('a file', () => {
       'older statements',
       (count) => ({ older: { tlogProof: '', places: many(count, { index: 0, path: [] }) } }),
     ],
-  ])('has the released form up to %i %s', (most, _, change) => {
+  ])('is of format 5 up to %i %s', (most, _, change) => {
     expect([most, most + 1].map((count) => mediaTypeIn(write(change(count))))).toEqual(
       BUNDLE_MEDIA_TYPES.slice(4),
     );
-  });
-
-  it('is small where whole key rings would be too large', () => {
-    const keyrings = [wrap(' '.repeat(2 ** 18)), ...many(200, { edits: [2 ** 18], signatures })];
-    expect(parsed(write({ keyrings })).keyrings).toEqual(keyrings);
-    const { length } = `${JSON.stringify(world.envelopes)}\n`;
-    expect([...chooseRingForm(world.envelopes, length)]).toEqual(world.envelopes);
-    expect(chooseRingForm(world.envelopes, length - 1)).toEqual(shrinkRings(world.envelopes));
   });
 });

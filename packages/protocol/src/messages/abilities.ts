@@ -40,7 +40,7 @@ export const TAIL_ABILITY = 'log-tail';
 export const RINGS_ABILITY = 'log-rings';
 
 /** To cross a gap, it takes key rings as differences, and their places in several messages. */
-export const RING_DIFFERENCES_ABILITY = 'ring-differences';
+const RING_DIFFERENCES_ABILITY = 'ring-differences';
 
 /** It follows a server that was renamed; see `ServerMove`. */
 export const MOVE_ABILITY = 'move';

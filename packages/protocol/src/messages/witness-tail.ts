@@ -68,7 +68,7 @@ const TAIL_REQUESTS = {
   keep: Strict({ v, kind: Type.Literal('keep'), records }),
   members: Strict({ v, kind: Type.Literal('members'), sealed: SealedMembers }),
   give: Strict({ v, kind: Type.Literal('give'), offset: Count }),
-  /** Key rings from version `offset` + 1 on. Differences and `places` need `RING_DIFFERENCES_ABILITY`. */
+  /** Key rings from version `offset` + 1 on. */
   rings: Strict({
     v,
     kind: Type.Literal('rings'),

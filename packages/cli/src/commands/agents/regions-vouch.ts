@@ -20,22 +20,12 @@ import type { ChangeOptions } from '../evidence/keys/options.ts';
 
 const POLL_MS = 1_000;
 
-/** Throws `conflict` on a terminal. A script only gets a warning, because those of 0.8.0 rely on the signature. */
-export async function checkStrangers(
-  { ring, paths }: Chain,
-  api: ApiClient,
-  { terminal }: Context,
-): Promise<void> {
+/** Throws `conflict` if the root's signature would vouch for an agent that nobody invited from here. */
+export async function checkStrangers({ ring, paths }: Chain, api: ApiClient): Promise<void> {
   if (!ring.isWitnessed || listStrangers(ring, []).length === 0) return;
   const joins = await pollJoins(api, await new Invitations(paths).list()).catch(nullIfWithheld);
   const strangers = listStrangers(ring, joins ?? []);
   if (strangers.length === 0) return;
-  if (!terminal.stdoutIsTerminal) {
-    terminal.say(
-      `Warning: the root’s signature also vouches for ${strangers.join(', ')}. If you do not know one, run \`trustmonitor agents delete AGENT\`.`,
-    );
-    return;
-  }
   const message = `nothing was signed, because the root’s signature would also vouch for ${strangers.join(', ')}`;
   throw new TrustMonitorError('conflict', message, {
     hint: 'run `trustmonitor keys vouch` if you know these agents, or else `trustmonitor agents delete AGENT`; then add the region',

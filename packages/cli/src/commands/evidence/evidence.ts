@@ -1,6 +1,6 @@
 /** `trustmonitor evidence ID` */
 import { isTrustMonitorError, describeUnvouched, VOUCH_ADVICE } from '@trustmonitor/protocol';
-import { Command, Option, InvalidArgumentError } from 'commander';
+import { Command, Option } from 'commander';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { ApiOptions } from '../../platform/api/locate.ts';
 import type { Context } from '../../platform/context.ts';
@@ -12,10 +12,10 @@ import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/inciden
 
 const FORMATS = ['json', 'pdf', 'cosign', 'sigstore', 'tlog-proof'] as const;
 
-export const SMALL_HELP = 'write a smaller file, which needs a verifier of 0.9.0 or later';
+/** Every file is small now. The manual of 0.11.0 teaches this flag, so scripts may pass it. */
+export const smallOption = (): Option => new Option('--small').hideHelp();
 
 interface Options extends ApiOptions {
-  readonly small?: boolean;
   readonly output?: string;
   readonly format: (typeof FORMATS)[number];
 }
@@ -29,10 +29,9 @@ export function command(context: Context): Command {
         'the evidence file, a PDF with it attached, or the newest record for other tools',
       )
         .choices(FORMATS)
-        .argParser(readFormat)
         .default('json'),
     )
-    .option('--small', SMALL_HELP)
+    .addOption(smallOption())
     .option('-o, --output <file>', 'write to a file ("-" is stdout, a terminal too)')
     .action(async (id: string, options: Options) => {
       refuseTerminal(options.output, `${context.settings.commandName} evidence ${id}`, context);
@@ -40,25 +39,12 @@ export function command(context: Context): Command {
       const incident = await resolveIncident(api, id);
       const format = options.format === 'json' ? 'bundle' : options.format;
       const file = await whenWitnessed(
-        () => api.evidence(incident, format, warnOn(context), options.small),
+        () => api.evidence(incident, format, warnOn(context)),
         context,
       );
       await writeOutput(options.output, file, context);
-      noteSmallForm(file, context);
       await warnOfUnvouched(api, context);
     });
-}
-
-/** `bundle` is the released name of `json`. */
-function readFormat(text: string): Options['format'] {
-  const format = text === 'bundle' ? 'json' : FORMATS.find((one) => one === text);
-  if (format !== undefined) return format;
-  throw new InvalidArgumentError(`Allowed choices are ${FORMATS.join(', ')}.`);
-}
-
-export function noteSmallForm(file: Uint8Array, { terminal }: Context): void {
-  if (!/"mediaType":"[^"]+\.v6\+json"/.test(Buffer.from(file).toString('latin1'))) return;
-  terminal.say('Its reader needs trustmonitor 0.9.0 or later, or this server’s page /verify.');
 }
 
 /** Silent if the token may not list the agents. */

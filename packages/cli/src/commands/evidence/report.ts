@@ -8,7 +8,7 @@ import type { Context } from '../../platform/context.ts';
 import { withApi } from '../../platform/input/options.ts';
 import { timeOf } from '../../platform/input/times.ts';
 import { refuseTerminal, writeOutput } from '../../platform/output/write-output.ts';
-import { warnOn, whenWitnessed, warnOfUnvouched, SMALL_HELP, noteSmallForm } from './evidence.ts';
+import { warnOn, whenWitnessed, warnOfUnvouched, smallOption } from './evidence.ts';
 
 interface Options extends ApiOptions {
   readonly monitor?: string;
@@ -19,7 +19,6 @@ interface Options extends ApiOptions {
   readonly timezone?: string;
   readonly statusPage?: string;
   readonly format?: 'json' | 'pdf' | 'cosign';
-  readonly small?: boolean;
   readonly out?: string;
 }
 
@@ -38,7 +37,7 @@ export function command(context: Context): Command {
         'the signed file (default for a monitor), a PDF with it attached, or a Sigstore bundle',
       ).choices(['json', 'pdf', 'cosign']),
     )
-    .option('--small', SMALL_HELP)
+    .addOption(smallOption())
     .option('-o, --out <file>', 'write to a file ("-" is stdout, a terminal too)')
     .addHelpText(
       'after',
@@ -62,13 +61,7 @@ export function command(context: Context): Command {
               context,
             )
           : asked;
-      const query = {
-        from: period.from,
-        to: period.to,
-        timezone,
-        statusPage,
-        small: options.small,
-      };
+      const query = { from: period.from, to: period.to, timezone, statusPage };
       const format = options.format === 'json' ? undefined : options.format;
       const path =
         monitor === undefined
@@ -76,7 +69,6 @@ export function command(context: Context): Command {
           : route('/v1/monitors/{id}/report', { id: monitor, ...query, format });
       const file = await whenWitnessed(() => api.bytes(path, warnOn(context)), context);
       await writeOutput(out, file, context);
-      noteSmallForm(file, context);
       await warnOfUnvouched(api, context);
     });
 }

@@ -214,9 +214,8 @@ export class ApiClient {
     id: string,
     format: QueryOf<'/v1/incidents/{id}/evidence'>['format'],
     onWarning?: ApiRequest['onWarning'],
-    small?: boolean,
   ): Promise<Uint8Array> {
-    return this.bytes(route('/v1/incidents/{id}/evidence', { id, format, small }), onWarning);
+    return this.bytes(route('/v1/incidents/{id}/evidence', { id, format }), onWarning);
   }
 
   agents(): Promise<AgentResource[]> {

@@ -2,9 +2,9 @@
 import {
   decodeUtf8,
   payloadOf,
-  chooseRingForm,
   readFirstRing,
   readNewestRing,
+  shrinkRings,
 } from '@trustmonitor/evidence';
 import {
   KeyRing,
@@ -55,7 +55,7 @@ export function writeEnvelopes(
   { keyringFile }: StackPaths,
   rings: readonly SignedRing[],
 ): Promise<void> {
-  return writeAtomically(keyringFile, `${JSON.stringify([...chooseRingForm(rings)])}\n`, 0o644);
+  return writeAtomically(keyringFile, `${JSON.stringify(shrinkRings(rings))}\n`, 0o644);
 }
 
 function damaged(file: string, cause?: unknown): TrustMonitorError {

@@ -16,7 +16,7 @@ test('the piped evidence of a composite names its members, and no regions or hea
   await ping(`${pathOf(job)}/fail`);
   await api.incidentOf('site', 'open');
   const file = join(await scratchFolder(), 'evidence.json');
-  await tm(['evidence', 'site', '--format', 'bundle', '-o', file], { env });
+  await tm(['evidence', 'site', '-o', file], { env });
   const { code, stdout, stderr } = await tm(['verify', file, '--root', network.config.rootFile]);
   expect(code, stderr).toBe(0);
   expect(stdout).toContain("decided according to the operator's rule");

@@ -2,7 +2,7 @@
  * Polls for new key ring versions in the database, and for a new report key on disk. Keeps the key
  * ring file current if it is writable.
  */
-import { chooseRingForm, type TrustedKeyRing } from '@trustmonitor/evidence';
+import { shrinkRings, type TrustedKeyRing } from '@trustmonitor/evidence';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { rename, writeFile } from 'node:fs/promises';
 import type { ReportKey } from './report-key.ts';
@@ -85,7 +85,7 @@ export class KeyRingPoller extends BackgroundJob<KeyRingPollerDeps> {
     const { file, log } = this.deps;
     const draft = `${file}.${process.pid}.tmp`;
     try {
-      await writeFile(draft, writeRingList(chooseRingForm(ring.signedVersions)), { mode: 0o644 });
+      await writeFile(draft, writeRingList(shrinkRings(ring.signedVersions)), { mode: 0o644 });
       await rename(draft, file);
     } catch (error) {
       log.warn({ err: error, file }, 'cannot update the key ring file');

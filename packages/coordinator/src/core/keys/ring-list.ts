@@ -2,7 +2,7 @@
 import type { SignedRing } from '@trustmonitor/protocol';
 import { startSlices } from '../../platform/runtime/yield.ts';
 
-/** Its text in pieces, because whole envelopes add up to many megabytes. */
+/** Its text in pieces, because thousands of versions add up to megabytes. */
 export async function* writeRingList(rings: Iterable<SignedRing>): AsyncGenerator<string> {
   const pause = startSlices();
   let separator = '[';

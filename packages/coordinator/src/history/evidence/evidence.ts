@@ -20,7 +20,7 @@ import {
   proveVotes,
   type EvidenceParts,
   type TrustedKeyRing,
-  type FileForm,
+  shrinkRings,
 } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
@@ -63,20 +63,16 @@ export async function bundleOf(
   db: Queryable,
   incident: Uuid7,
   keyRings: KeyRings,
-  form?: FileForm,
 ): Promise<Uint8Array | null> {
   const root = await keyRings.rereadRoot();
   const { current } = keyRings;
   const parts = await evidencePartsOf(db, await selectRecords(db, incident), current.ring, root);
   if (parts === null) return null;
-  return buildBundle(
-    {
-      ...parts,
-      ...(await olderProofOf(db, incidentEvidence(parts), current.ring, root)),
-      ...(await keyRingEvidenceOf(db, current, root)),
-    },
-    form,
-  );
+  return buildBundle({
+    ...parts,
+    ...(await olderProofOf(db, incidentEvidence(parts), current.ring, root)),
+    ...(await keyRingEvidenceOf(db, current, root)),
+  });
 }
 
 /** A version's proof never changes, and every file has them all. */
@@ -91,7 +87,7 @@ export async function keyRingEvidenceOf(
   { ring: newest }: Pick<KeyRingSnapshot, 'ring'>,
   root: RootFile,
 ): Promise<KeyRingEvidence> {
-  const keyrings = newest.signedVersions;
+  const keyrings = shrinkRings(newest.signedVersions);
   if (!newest.isWitnessed) return { keyrings };
   const recovered = await selectRecoveredProofs(db);
   const keyringProofs: (string | null)[] = [];

@@ -5,12 +5,11 @@
  * It verifies at its start, after a change of the key ring or the root file, and daily. With each look at the limits,
  * it also repeats a failed check, and verifies a newer incident.
  */
-import { warnOfRingLimits, measureWhole } from '@trustmonitor/evidence';
+import { warnOfRingLimits } from '@trustmonitor/evidence';
 import {
   DAY_MS,
   formatTimestamp,
   isTrustMonitorError,
-  RING_DIFFERENCES_ABILITY,
   type EvidenceCheck,
 } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
@@ -24,8 +23,6 @@ import { errorText } from '../../platform/runtime/errors.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
 import { selectNewestReport, selectNewestSignedIncident } from './reports-table.ts';
 import { reportFileOf } from './signed-report.ts';
-import type { AgentRoster } from '../../core/agents/roster.ts';
-import { listSome } from '../../platform/runtime/text.ts';
 
 const LOOK_MS = 600_000;
 /** Witnesses cosign within seconds. Evidence that waits this long has failed. */
@@ -33,12 +30,9 @@ const PENDING_MS = 600_000;
 /** While the fleet keeps changing, the check takes a tenth of the time at most. */
 const REST_FACTOR = 9;
 const MAX_LIMITS = 5;
-/** 60 % of what agents before 0.9.0 take: 64 MiB of whole key rings, and about 500 places in one message. */
-const OLDER_AGENTS = { bytes: 40_000_000, versions: 300 };
 
 interface Deps extends TaskDeps {
   readonly keyRings: KeyRings;
-  readonly roster: Pick<AgentRoster, 'announces'>;
 }
 
 type Verdict = Omit<EvidenceCheck, 'limits' | 'keyring'>;
@@ -54,7 +48,7 @@ export class EvidenceChecker extends BackgroundJob<Deps> {
   #pendingSinceMs: number | null = null;
 
   async run(): Promise<number | undefined> {
-    const { database, keyRings, roster, clock } = this.deps;
+    const { database, keyRings, clock } = this.deps;
     const { ring, root } = keyRings;
     const keys = JSON.stringify([ring.digest, root.keyring, root.before?.time]);
     const last = this.#last?.keys === keys ? this.#last : null;
@@ -68,11 +62,7 @@ export class EvidenceChecker extends BackgroundJob<Deps> {
     const verdict = holds ? last.verdict : await this.#verify(incident);
     if (verdict === null) return undefined;
     this.#pendingSinceMs = null;
-    const limits = [
-      ...warnOfRingLimits(ring),
-      ...warnOfOlderAgents(keyRings, roster),
-      ...(await warnOfRecordLimits(database, ring)),
-    ];
+    const limits = [...warnOfRingLimits(ring), ...(await warnOfRecordLimits(database, ring))];
     await upsertEvidenceCheck(database, {
       ...verdict,
       keyring: ring.version,
@@ -128,18 +118,4 @@ export class EvidenceChecker extends BackgroundJob<Deps> {
       );
     return checks;
   }
-}
-
-export function warnOfOlderAgents(
-  { ring, voters }: KeyRings,
-  roster: Deps['roster'],
-  near = OLDER_AGENTS,
-): string[] {
-  if (ring.version <= near.versions && measureWhole(ring.signedVersions) <= near.bytes) return [];
-  const older = voters
-    .map(({ agent }) => agent)
-    .filter((agent) => roster.announces(agent, RING_DIFFERENCES_ABILITY) === false);
-  return older.length === 0
-    ? []
-    : [`The key ring is outgrowing agents before 0.9.0. Upgrade ${listSome(older)}`];
 }

@@ -5,7 +5,6 @@ import {
   incidentEvidence,
   parseUptimeStatement,
   payloadOf,
-  type FileForm,
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
 import {
@@ -33,7 +32,6 @@ export async function reportFileOf(
   db: Queryable,
   { digest, envelope }: StoredReport,
   keyRings: Pick<KeyRings, 'current' | 'rereadRoot'>,
-  form?: FileForm,
 ): Promise<Uint8Array> {
   const root = await keyRings.rereadRoot();
   const { current } = keyRings;
@@ -52,7 +50,7 @@ export async function reportFileOf(
   };
   const older = await olderProofOf(db, file, ring, root);
   await awaitSlice();
-  return buildReportFile({ ...file, ...older }, form);
+  return buildReportFile({ ...file, ...older });
 }
 
 /** The evidence of all that a report lists. */
@@ -83,13 +81,11 @@ export async function reportFilesOf(
   db: Queryable,
   reports: readonly StoredReport[],
   keyRings: Pick<KeyRings, 'current' | 'rereadRoot'>,
-  form?: FileForm,
 ): Promise<Uint8Array[]> {
   const files: Uint8Array[] = [];
   for (const report of reports) {
-    files.push(await reportFileOf(db, report, keyRings, form));
+    files.push(await reportFileOf(db, report, keyRings));
     if (files.reduce((sum, { length }) => sum + length, 0) <= MAX_CONTAINER_BYTES) continue;
-    if (form?.small !== true) return reportFilesOf(db, reports, keyRings, { small: true });
     const message = `one document has room for the evidence of ${files.length - 1} of these ${reports.length} monitors`;
     throw tooLarge('/group', message, 'Request the report of a smaller group, or of each monitor.');
   }

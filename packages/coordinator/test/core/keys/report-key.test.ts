@@ -23,7 +23,7 @@ const reportKey = async () => (await api.get<SystemResource>('/v1/system')).keyr
 
 /** Publishes a version in which every report key ends, and `fresh` begins. */
 async function replaceReportKeys(fresh: Signer | null, overlapMs = 0, aheadMs = 0): Promise<void> {
-  const envelopes = await api.get<Envelope[]>('/.well-known/trustmonitor/keyring.json');
+  const envelopes = await api.get<Envelope[]>('/.well-known/trustmonitor/keyring.json?newest=true');
   const payload = payloadOf(envelopes.at(-1)!, PAYLOAD_TYPES.keyring);
   const ring = JSON.parse(Buffer.from(payload).toString()) as KeyRing;
   const now = formatTimestamp(Date.now() + aheadMs);

@@ -4,7 +4,8 @@ import {
   encodeBase64,
   encodeUtf8,
   joinMessage,
-  payloadOf,
+  openRings,
+  decodeUtf8,
   signJoin,
   signKeyRing,
   signerFromSeed,
@@ -12,7 +13,6 @@ import {
 } from '@trustmonitor/evidence';
 import {
   ONE_OFF,
-  PAYLOAD_TYPES,
   credentialRequestText,
   jobSubject,
   type Envelope,
@@ -20,6 +20,7 @@ import {
   type JoinedResource,
   type KeyRing,
   type Problem,
+  type SignedRing,
 } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { beforeEach, describe, expect, test } from 'vitest';
@@ -63,10 +64,8 @@ const join = (token: string, name: string, changes: { agent?: string; body?: obj
 };
 
 const rings = async (): Promise<KeyRing[]> => {
-  const envelopes = await network.api.get<Envelope[]>('/.well-known/trustmonitor/keyring.json');
-  return envelopes.map(
-    (one) => JSON.parse(Buffer.from(payloadOf(one, PAYLOAD_TYPES.keyring)).toString()) as KeyRing,
-  );
+  const signed = await network.api.get<SignedRing[]>('/.well-known/trustmonitor/keyring.json');
+  return Array.from(openRings(signed), ({ payload }) => JSON.parse(decodeUtf8(payload)) as KeyRing);
 };
 const revoke = (agent: string) => network.api.call('POST', `/v1/agents/${agent}/revoke`);
 

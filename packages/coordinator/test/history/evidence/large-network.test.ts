@@ -29,21 +29,12 @@ test('a gap after 2,000 versions is shown in messages that the broker takes', ()
   const messages = splitCrossing(
     crossing,
     crossing.places.map(() => small[1]!),
-    true,
   ).map((one) => JSON.stringify(one));
   expect(Math.max(...messages.map(({ length }) => length))).toBeLessThan(1_000_000);
   const places = messages
     .map((one) => toWitnessParser.parseJson(one))
     .flatMap((one) => ('places' in one ? one.places : []));
   expect(places.map(({ index }) => index)).toEqual([...crossing.places.keys()]);
-});
-
-test('an older agent gets whole key rings', () => {
-  const crossing = makeCrossing(small.length);
-  expect(splitCrossing(crossing, small, false)).toEqual([
-    { v: 1, kind: 'rings', offset: 0, envelopes },
-    crossing,
-  ]);
 });
 
 test('a checkpoint of 70 witnesses keeps 63 lines, with the outsider that came last', () => {

@@ -13,10 +13,7 @@ import { findSlowNotices } from '../../../src/alerting/self-monitoring/notices/s
 import { loadKeyRings } from '../../../src/core/keys/keyrings.ts';
 import { predicateOf } from '../../../src/history/evidence/evidence.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
-import {
-  EvidenceChecker,
-  warnOfOlderAgents,
-} from '../../../src/publishing/reports/evidence-checker.ts';
+import { EvidenceChecker } from '../../../src/publishing/reports/evidence-checker.ts';
 import {
   requireReadableFile,
   requireReadableStatement,
@@ -35,9 +32,7 @@ const database = await openDatabase({ url: network.config.databaseUrl });
 afterAll(() => database.close());
 const keyRings = await loadKeyRings(database, network.keys, NETWORK);
 let aheadMs = 0;
-const roster = { announces: (agent: string) => agent !== 'eu-1' };
 const checker = new EvidenceChecker({
-  roster,
   database,
   keyRings,
   clock: () => Date.now() + aheadMs,
@@ -156,13 +151,4 @@ test('a monitor gets no more regions than a record holds', async () => {
   );
   await api.create('shop', { regions: ['ap', 'eu', 'us'] });
   await add(1);
-});
-
-test.each([
-  { bytes: 0, versions: 300 },
-  { bytes: 1e9, versions: 0 },
-])('older agents are named above %o', (near) => {
-  expect(warnOfOlderAgents(keyRings, roster, near)).toEqual([
-    expect.stringMatching(/Upgrade eu-1$/),
-  ]);
 });

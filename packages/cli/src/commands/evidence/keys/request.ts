@@ -4,7 +4,7 @@ import {
   encodeBase64,
   rootFileOf,
   signKeyRing,
-  chooseRingForm,
+  shrinkRings,
   readFirstRing,
   type Signer,
   type TrustedKeyRing,
@@ -25,8 +25,6 @@ import { ringOf } from '../../../supervisor/stack/key-ring-file.ts';
 import type { Chain } from './chain.ts';
 
 const REQUEST_TYPE = 'https://trustmonitor.dev/keyring-request/v1';
-/** `keys sign` reads 64 MiB, with the next version and the indentation. */
-const MAX_WHOLE_BYTES = 58 * 1024 * 1024;
 
 const parser = parserOf(
   Strict({
@@ -52,7 +50,7 @@ export async function writeRequest(
     newRoot === undefined
       ? { payload, payloadType: PAYLOAD_TYPES.keyring, signatures: [] }
       : signKeyRing(ring, [newRoot, ...others]);
-  const keyrings = [...chooseRingForm(chain.ring.signedVersions, MAX_WHOLE_BYTES)];
+  const keyrings = shrinkRings(chain.ring.signedVersions);
   const request = { _type: REQUEST_TYPE, keyrings, next };
   await writeAtomically(file, `${JSON.stringify(request, null, 2)}\n`, 0o644);
 }

@@ -3,12 +3,10 @@ import { Readable } from 'node:stream';
 import type { FastifyReply } from 'fastify';
 import { RootFile, SharingResource, SignedRings, type SignedRing } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { rootFingerprint, chooseRingForm, expandRings } from '@trustmonitor/evidence';
+import { rootFingerprint, shrinkRings } from '@trustmonitor/evidence';
 import { sigstoreOf } from '../../../history/evidence/sigstore/export.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { requireAuditable, RELEASED_RESPONSE_BYTES } from '../../http/released/auditors.ts';
-import { releaseOf } from '../../http/released/clients.ts';
 import { writeRingList } from '../../../core/keys/ring-list.ts';
 import { SMALL_QUERY } from './send-evidence.ts';
 
@@ -48,7 +46,7 @@ export function keyRoutes(app: Router, context: ApiContext): void {
   api.get('/.well-known/trustmonitor/keyring.json', {
     scope: 'public',
     summary: 'List all versions of the key ring, oldest first',
-    description: 'Above 128 MiB, the list is always in the small form.',
+    description: 'Each version after the first is its difference from the one before.',
     querystring: Type.Object({
       ...SMALL_QUERY,
       newest: Type.Optional(Type.Boolean({ description: 'Only the newest version, whole.' })),
@@ -57,12 +55,7 @@ export function keyRoutes(app: Router, context: ApiContext): void {
     handler: async (request, reply) => {
       const { ring } = keyRings;
       if (request.query.newest === true) return [ring.toEnvelope()];
-      const all = ring.signedVersions;
-      // Later releases read every ring.
-      if (releaseOf(request) !== null) requireAuditable(request, expandRings(all));
-      const rings =
-        request.query.small === true ? all : chooseRingForm(all, RELEASED_RESPONSE_BYTES);
-      return sendRings(reply, rings);
+      return sendRings(reply, shrinkRings(ring.signedVersions));
     },
   });
 }

@@ -1,5 +1,5 @@
 /** Signed reports of the uptime of a monitor or a group. */
-import type { Span, FileForm } from '@trustmonitor/evidence';
+import type { Span } from '@trustmonitor/evidence';
 import {
   formatTimestamp,
   REPORT_MEDIA_TYPES,
@@ -48,9 +48,6 @@ import { reachIn } from '../../http/access/teams.ts';
 import type { Actor } from '../../../platform/store/audit.ts';
 import type { Reach } from '../../../platform/teams/index.ts';
 import { requireOwnReports } from '../../../publishing/reports/teams.ts';
-
-/** The small form is the exception. */
-const USUAL_FIRST = [REPORT_MEDIA_TYPES[4], ...REPORT_MEDIA_TYPES.toSpliced(4, 1).toReversed()];
 
 const PERIOD = {
   month: Type.Optional(
@@ -129,14 +126,9 @@ export const documentParts = ({
   publicUrl: settings.publicUrl,
 });
 
-async function signDocument(
-  context: ApiContext,
-  selection: Selection,
-  actor: Actor,
-  form: FileForm,
-) {
+async function signDocument(context: ApiContext, selection: Selection, actor: Actor) {
   const reports = await signAll(selection, actor, reportingParts(context));
-  return loadReport(documentParts(context), selection, reports, form);
+  return loadReport(documentParts(context), selection, reports);
 }
 
 export function reportRoutes(app: Router, context: ApiContext): void {
@@ -156,7 +148,7 @@ export function reportRoutes(app: Router, context: ApiContext): void {
       ...SMALL_QUERY,
       format: Type.Optional(Type.Enum(['json', 'pdf', 'cosign'])),
     }),
-    response: { 200: evidenceResponse('The report file', USUAL_FIRST) },
+    response: { 200: evidenceResponse('The report file', REPORT_MEDIA_TYPES.toReversed()) },
     handler: async (request, reply) => {
       const {
         params: { id: monitor },
@@ -167,13 +159,13 @@ export function reportRoutes(app: Router, context: ApiContext): void {
       const selection = await selectionToSign(context, { ...query, monitor }, reachIn(request), {
         withVendor: isPdf,
       });
-      if (isPdf) return sendPdf(reply, await signDocument(context, selection, actor, query));
+      if (isPdf) return sendPdf(reply, await signDocument(context, selection, actor));
       const [signed = null] = await signAll(selection, actor, parts);
       const report = found(signed, `monitor ${monitor}`);
       if (query.format === 'cosign') {
         return sendSigstore(reply, await cosignBundleOf(report, context));
       }
-      const bytes = await reportFileOf(database, report, keyRings, query);
+      const bytes = await reportFileOf(database, report, keyRings);
       return sendBundle(reply, bytes, `uptime-${monitor}`, keyRings.root);
     },
   });
@@ -190,7 +182,7 @@ export function reportRoutes(app: Router, context: ApiContext): void {
     handler: async (request, reply) => {
       const { query, actor } = request;
       const selection = await selectionToSign(context, query, reachIn(request));
-      return sendPdf(reply, await signDocument(context, selection, actor, query));
+      return sendPdf(reply, await signDocument(context, selection, actor));
     },
   });
 }

@@ -11,7 +11,8 @@ const PDF_MEDIA_TYPE = 'application/pdf';
 export const SMALL_QUERY = {
   small: Type.Optional(
     Type.Boolean({
-      description: 'Carry key rings as differences, which needs a reader of 0.9.0 or later.',
+      description: 'Has no effect: key rings are always in the small form.',
+      deprecated: true,
     }),
   ),
 };

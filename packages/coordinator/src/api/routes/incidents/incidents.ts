@@ -133,7 +133,7 @@ export function incidentRoutes(app: Router, context: ApiContext): void {
       const { format = 'bundle' } = query;
       if (format !== 'bundle' && format !== 'pdf')
         return sendForeign(reply, params.id, format, context);
-      const bundle = await bundleOf(database, params.id, keyRings, query);
+      const bundle = await bundleOf(database, params.id, keyRings);
       if (bundle === null) throw await noEvidence(database, params.id);
       if (format === 'pdf') return sendDocument(reply, params.id, bundle, context);
       return sendBundle(reply, bundle, `incident-${params.id}`, keyRings.root);

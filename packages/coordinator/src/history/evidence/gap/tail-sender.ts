@@ -9,13 +9,7 @@ import {
   parseNote,
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
-import {
-  RINGS_ABILITY,
-  TAIL_ABILITY,
-  TAIL_PAGE,
-  RING_DIFFERENCES_ABILITY,
-  type GapCrossing,
-} from '@trustmonitor/protocol';
+import { RINGS_ABILITY, TAIL_ABILITY, TAIL_PAGE, type GapCrossing } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
 import { selectCheckpointPage, selectCosignedPlaces } from '../../../platform/store/checkpoints.ts';
 import { consistencyPath, placesOf } from '../log/proofs.ts';
@@ -120,8 +114,7 @@ export class TailSender {
     const crossing = await this.#crossing(witness, ring, note);
     if (crossing === null) return;
     this.#shownAtMs.set(key, clock());
-    const takesDifferences = roster.announces(agent, RING_DIFFERENCES_ABILITY) === true;
-    for (const request of splitCrossing(crossing, ring.signedVersions, takesDifferences))
+    for (const request of splitCrossing(crossing, ring.signedVersions))
       sendTailRequest(bus, agent, request);
   }
 

@@ -1,5 +1,5 @@
 /** Turns signed reports into the one model that a download, a link and an email show. */
-import { corrected, periodIn, type FileForm } from '@trustmonitor/evidence';
+import { corrected, periodIn } from '@trustmonitor/evidence';
 import {
   TrustMonitorError,
   isLoopbackUrl,
@@ -57,10 +57,9 @@ export async function loadReport(
   deps: DocumentDeps,
   choice: DocumentChoice,
   reports: readonly StoredReport[],
-  form?: FileForm,
 ): Promise<Report> {
   const kept = await keepShareable(deps.database, choice, reports);
-  const files = await reportFilesOf(deps.database, kept, deps.keyRings, form);
+  const files = await reportFilesOf(deps.database, kept, deps.keyRings);
   return composeReport(deps, choice, files, reports);
 }
 
