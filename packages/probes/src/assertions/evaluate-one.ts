@@ -198,7 +198,7 @@ function inspectHeaderNumber(
 ): Finding | null {
   const where = `header ${name}`;
   // A response that no cache has kept has no `age`, which counts as 0. Of several, the first counts (RFC 9111 sections 4.2.3 and 5.1).
-  const text = name === 'age' ? (actual ?? '0').replace(/\s*,.*/, '') : actual;
+  const text = name === 'age' ? (actual ?? '0').split(',', 1)[0]?.trimEnd() : actual;
   if (text === undefined) return op === '!=' ? null : { where, actual: 'missing' };
   if (!PLAIN_NUMBER.test(text)) return { where, actual: `not a number: ${show(text)}` };
   return compare(op, Number(text), Number(digits)) ? null : { where, actual: actual ?? 'missing' };

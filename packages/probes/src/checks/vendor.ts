@@ -11,6 +11,7 @@ import {
 import { attempt } from '../attempt.ts';
 import { excerpt, ProbeFailure, toFailure, toProbeFailure } from '../failure.ts';
 import type { Attempt, Probe } from '../probe.ts';
+import { withinTime } from '../time-limit.ts';
 import { boundsOf, timesWithin } from '../timing.ts';
 import type { Bulletin, Catalogue } from '../vendors/bulletin.ts';
 import { nameInGroup, type Feed } from '../vendors/feed.ts';
@@ -24,18 +25,21 @@ const MAX_LISTS = 16;
 const MAX_VALUES = 32;
 const MAX_CHARS = 300;
 
+const MAX_JUDGING_MS = 1_000;
+
 export const probeVendor: Probe<PluginCheck> = async (check, context) => {
   const { url, components, regions } = decodeAs('vendor', check).vendor;
   const startedAtMs = Date.now();
   const visit = new Visit(url, check.timeoutMs, context);
   const isListing = components.length === 1 && components[0] === LIST_COMPONENTS;
   const choice = { components: isListing ? [] : components, regions };
+  const judge = (feed: Feed | Bulletin) => ({
+    ...('impacts' in feed ? judgeBulletin(feed, choice) : judgeFeed(feed, choice)),
+    more: isListing ? listChoices(feed) : [],
+  });
   const reading = await visit
     .readFeed({ components, regions })
-    .then((feed) => ({
-      ...('impacts' in feed ? judgeBulletin(feed, choice) : judgeFeed(feed, choice)),
-      more: isListing ? listChoices(feed) : [],
-    }))
+    .then((feed) => withinTime('judging the feed', () => judge(feed), MAX_JUDGING_MS))
     .catch(toProbeFailure);
   const last = visit.last ?? (await attempt(check, context, () => Promise.resolve()));
   // The page's certificate is not ours to renew, so nothing may warn of it.

@@ -4,6 +4,8 @@ import type { ResponseHead } from './response-head.ts';
 
 /** Shorter values are flags or language codes, not credentials. */
 const MIN_SECRET_CHARS = 8;
+/** Of one response. Chromium keeps no more for a site, and each is searched for in all that is reported. */
+const MAX_COOKIES = 180;
 
 /** The cookie jar of a single attempt. */
 export class Cookies {
@@ -15,7 +17,7 @@ export class Cookies {
     if (cookies.length === 0) return;
     this.jar ??= new CookieJar(undefined, { looseMode: true });
     // Ignore cookies that browsers reject.
-    for (const cookie of cookies) {
+    for (const cookie of cookies.slice(-MAX_COOKIES)) {
       const value = this.jar.setCookieSync(cookie, url.href, { ignoreError: true })?.value ?? '';
       if (value.length >= MIN_SECRET_CHARS) this.secrets.push(value);
     }

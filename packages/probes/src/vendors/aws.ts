@@ -22,8 +22,8 @@ export const readAws =
     if (impacts === null) return null;
     const isWhole = components.length + regions.length === 0;
     const names = isWhole ? null : await get(catalogue, parseCatalogue, { isStable: true });
-    const withAliases = (service: Named): Named =>
-      names?.services.find(({ name }) => name === service.name) ?? service;
+    const known = new Map(names?.services.toReversed().map((one) => [one.name, one]));
+    const withAliases = (service: Named): Named => known.get(service.name) ?? service;
     return {
       name: 'AWS',
       isCloud: true,

@@ -73,8 +73,9 @@ export const readSalesforceTrust: Format = async (get) => {
   const instances = await get('v1/instances?products=Heroku', parseInstances, { isStable: true });
   const incidents = instances && (await get('v1/incidents/active', parseActive));
   if (instances === null || incidents === null) return null;
+  const regionOf = new Map(instances.map(({ key, region }) => [key, region]));
   const impacts = incidents.flatMap(({ keys, ...impact }) => {
-    const regions = instances.filter(({ key }) => keys.includes(key)).map(({ region }) => region);
+    const regions = [...new Set(keys)].flatMap((key) => regionOf.get(textAt(key)) ?? []);
     return regions.length === 0 ? [] : { ...impact, regions };
   });
   return {

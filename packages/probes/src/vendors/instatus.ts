@@ -6,10 +6,12 @@ export const readInstatus: Format = async (get, { components: chosen }) => {
   const summary = await get('summary.json', parseSummary);
   if (summary === null || chosen.length === 0) return summary;
   const components = (await get('v2/components.json', parseComponents)) ?? [];
-  const notices = summary.notices.map((notice) => ({
-    ...notice,
-    components: components.flatMap(({ id, titles }) => (titles.includes(notice.title) ? id : [])),
-  }));
+  const affected = Map.groupBy(
+    components.flatMap(({ id, titles }) => titles.map((title) => ({ id, title }))),
+    ({ title }) => title,
+  );
+  const ids = new Map(affected.entries().map(([title, all]) => [title, all.map(({ id }) => id)]));
+  const notices = summary.notices.map((one) => ({ ...one, components: ids.get(one.title) ?? [] }));
   return { ...summary, components, notices };
 };
 

@@ -92,7 +92,7 @@ function parseFeed(text: unknown) {
 /** Some feeds have an entry for each update of an incident. A link that all entries share names none. */
 function listLatest(entries: readonly Entry[]): Entry[] {
   const pageOf = ({ link }: Entry) => link.replace(/#.*/s, '');
-  const namesIncident = (page: string) => /\/\/[^/]+\/.*\d/.test(page);
+  const namesIncident = (page: string) => /^[^/]*\/\/[^/]+\/\D*\d/.test(page);
   const subjectOf = ({ title }: Entry) =>
     title.replace(/^.*: |\[resolved\]|\W/gi, '').toLowerCase();
   const seen = new Set<string>();

@@ -20,6 +20,7 @@ export interface XmlFeed {
 }
 
 const MAX_BODY = 20_000;
+const MAX_LINK = 2_000;
 /** These hold HTML, which many feeds do not escape. */
 const MARKUP = ['title', 'description', 'summary', 'content', 'encoded'];
 /** The parser accepts a feed that was cut off, which would then seem to have no incident. */
@@ -76,7 +77,7 @@ function parseEntry(node: unknown): Entry {
   return {
     title: toPlainText(readText(node, 'title')),
     body: readText(node, 'content', 'encoded', 'description', 'summary').slice(0, MAX_BODY),
-    link: readContent(page) || textAt(page, '@href'),
+    link: (readContent(page) || textAt(page, '@href')).slice(0, MAX_LINK),
     categories: listIn(node, 'category').map((one) => textAt(one, '@term') || readContent(one)),
     publishedMs: timeOf('published', 'pubDate', 'date', 'updated'),
     updatedMs: timeOf('updated', 'pubDate', 'date', 'published'),

@@ -125,3 +125,17 @@ test('a page whose API was missing for a while is read from that again within an
   onTestFinished(() => void vi.useRealTimers());
   expect(verdictOf(await read(page.url))).toBe('down');
 });
+
+test('a link of a megabyte is read', async () => {
+  const { url } = await serveFeed(rss(item('Errors', '', 1, '//a/'.repeat(250_000))));
+  expect(verdictOf(await read(url))).toBe('degraded');
+});
+
+test('a feed that takes too long to judge fails only its own check', async () => {
+  const entries = Array.from({ length: 300 }, (_, i) => item(`Errors ${i}`, 'é '.repeat(8_000)));
+  const { url } = await serveFeed(rss(...entries));
+  const components = Array.from({ length: 20 }, (_, i) => `service ${i}`);
+  const { outcome, failure } = await read(url, components, { withinMs: 60_000 });
+  expect(outcome).toBe('abstain');
+  expect(failure?.detail).toMatch(/the feed took over \d+ ms/);
+});
