@@ -30,9 +30,9 @@ import type {
 
 /** An overruled change is verified again after as long as it has lasted, within these limits. */
 const SHORTEST_PAUSE_MS = 30_000;
-const LONGEST_PAUSE_MS = 300_000;
-/** While nobody can be asked again, the last opinion applies this long. */
-const OPINION_VALID_MS = 900_000;
+const LONGEST_PAUSE_MS = 240_000;
+/** An opinion that cannot be renewed holds an outage back no longer. It leaves time to ask again after the longest pause. */
+const OPINION_VALID_MS = 300_000;
 /** A target may block borrowed places permanently, and its incident must still end. */
 const LONGEST_RECOVERY_VETO_MS = 300_000;
 
@@ -150,11 +150,14 @@ export function applyVeto(draft: Draft, round: ClosedRound, second: SecondOpinio
     second.outcome === 'own_link' || second.outvotesFunctions === true
       ? 0
       : Math.min(Math.max(clock - since, SHORTEST_PAUSE_MS), LONGEST_PAUSE_MS);
+  // A look that brought no new opinion is repeated soon, because the old one is about to end.
+  const heardAt = isNew ? clock : before.heardAt;
+  const retryAt = Math.min(clock + SHORTEST_PAUSE_MS, heardAt + OPINION_VALID_MS);
   const overruled: Overruled = {
     second,
     since,
-    heardAt: isNew ? clock : before.heardAt,
-    askAt: isNew || clock >= before.askAt ? clock + pauseMs : before.askAt,
+    heardAt,
+    askAt: isNew ? clock + pauseMs : clock >= before.askAt ? retryAt : before.askAt,
   };
   noteDecided(draft, round);
   change(draft, { overruled, streak: null, wantsRoundAt: null });

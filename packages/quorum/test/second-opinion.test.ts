@@ -125,17 +125,17 @@ test.each([
     );
     expect(machine.of('incident')).toEqual([]);
     expect(machine.state).toMatchObject({ verdict: 'partial', standing: 'up' });
-    expect(machine.of('borrow').length).toBeLessThanOrEqual(16);
-    // A real outage behind it is found at the next look, five minutes later at most.
-    machine.rounds(32, DOWN);
+    expect(machine.of('borrow').length).toBeLessThanOrEqual(19);
+    // A real outage behind it is found at the next look, four minutes later at most.
+    machine.rounds(26, DOWN);
     expect(outcomes(machine)).toEqual(['open confirmed']);
   },
 );
 
-test('an opinion stands for a quarter of an hour while nobody can be asked again', () => {
-  const machine = new OneMachine(0, true).rounds(2, OWN_FAULT).rounds(85, { own: 'down' });
+test('an opinion stands for five minutes while nobody can be asked again', () => {
+  const machine = new OneMachine(0, true).rounds(2, OWN_FAULT).rounds(27, { own: 'down' });
   expect(machine.of('incident')).toEqual([]);
-  expect(outcomes(machine.rounds(40, { own: 'down' }))).toEqual(['open unconfirmed']);
+  expect(outcomes(machine.rounds(5, { own: 'down' }))).toEqual(['open unconfirmed']);
 });
 
 test.each<Weather>([

@@ -160,7 +160,7 @@ describe('the veto of a failure', () => {
 
   test('is checked again after as long as it has lasted, and at least 30 s', () => {
     const monitor = veto();
-    for (const at of [29, 30, 59, 60, 119, 120]) monitor.look(at, 'down');
+    for (const at of [29, 30, 59, 60, 119, 120]) monitor.look(at, 'down', PASS);
     expect(monitor.borrowedAt).toEqual([0, 30, 60, 120]);
   });
 
@@ -168,9 +168,17 @@ describe('the veto of a failure', () => {
     expect(veto().look(10, 'abstain').look(20, 'down').outcome).toBe('partial overruled');
   });
 
-  test('holds for a quarter of an hour while no place answers', () => {
-    expect(veto().look(30, 'down').look(899.999, 'down').outcome).toBe('partial overruled');
-    expect(veto().look(30, 'down').look(900, 'down').outcome).toBe('down unconfirmed');
+  test('holds for five minutes while no place answers', () => {
+    expect(veto().look(30, 'down').look(299.999, 'down').outcome).toBe('partial overruled');
+    expect(veto().look(30, 'down').look(300, 'down').outcome).toBe('down unconfirmed');
+  });
+
+  test('is checked again before it ends, also after a look without an answer', () => {
+    const monitor = veto().look(400, 'down', PASS);
+    for (const at of [639, 640, 669, 670, 699]) monitor.look(at, 'down');
+    expect(monitor.outcome).toBe('partial overruled');
+    expect(monitor.look(700, 'down').outcome).toBe('down unconfirmed');
+    expect(monitor.borrowedAt).toEqual([0, 400, 640, 670, 700]);
   });
 
   test('does not hold if it came from an outvoted function', () => {

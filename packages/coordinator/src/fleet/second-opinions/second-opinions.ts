@@ -25,7 +25,7 @@ const LATELY_MS = 900_000;
 /** An outage takes a look for each confirming round. */
 const FIRST_LOOKS = 2;
 /** A link may fail for one target first, and for all later. Less than the time for which an opinion stands. */
-const ANSWERS_COUNT_MS = 600_000;
+const ANSWERS_COUNT_MS = 240_000;
 
 interface Deps extends TaskDeps {
   readonly places: BorrowedPlaces;
