@@ -1,6 +1,6 @@
 /** Composes what the coordinator knows of its agents, and the voters that are no agents. */
 import { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
-import { reportMissingPing } from './alerting/warnings/unclear-ping.ts';
+import { reportMissingPing } from './alerting/warnings/missing-ping.ts';
 import type { Common } from './common.ts';
 import type { CoordinatorConfig } from './config.ts';
 import type { KeepaliveDeps } from './core/agents/keepalives.ts';

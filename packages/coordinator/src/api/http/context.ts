@@ -56,7 +56,7 @@ export interface ApiContext extends CalmDeps {
   /** Null if the network has no transparency log. */
   readonly transparency: Transparency | null;
   readonly pings: PingAddresses;
-  readonly pingIntake: Pick<PingIntake, 'take' | 'hasWritingPeer'>;
+  readonly pingIntake: Pick<PingIntake, 'take' | 'hold' | 'hasWritingPeer'>;
   /** Knows callers during a database outage. */
   readonly tokens: TokenCache;
   readonly enrolment: Enrolment;

@@ -41,7 +41,7 @@ export function postpone(expected: Expected, deadline: Deadline, gap: Gap): numb
   if (dueAtMs <= fromMs) return dueAtMs;
   const laterMs = dueAtMs + toMs - fromMs;
   const getsNext =
-    restart ||
+    (restart && mayHavePingedIn(expected, deadline, gap)) ||
     (wasDueIn(expected, deadline, gap) && isNextSoon(expected, gap)) ||
     isExcused(expected, deadline, gap);
   return getsNext ? Math.max(laterMs, dueAfter(expected, toMs)) : laterMs;
@@ -69,6 +69,14 @@ export function isExcused(expected: Expected, deadline: Deadline, gap: Gap): boo
 
 const wasDueIn = ({ graceMs }: Expected, { dueAtMs }: Deadline, { fromMs, toMs }: Gap): boolean =>
   dueAtMs > fromMs && dueAtMs - graceMs <= toMs + AHEAD_MS;
+
+/** The runs of a job with a period differ in length, so its ping may come this share of the period early. */
+const EARLY_SHARE = 0.1;
+
+function mayHavePingedIn(expected: Expected, deadline: Deadline, gap: Gap): boolean {
+  const earlyMs = 'cron' in expected ? 0 : expected.periodMs * EARLY_SHARE;
+  return wasDueIn(expected, deadline, { ...gap, toMs: gap.toMs + earlyMs });
+}
 
 const isNextSoon = (expected: Expected, { toMs }: Gap): boolean =>
   dueAfter(expected, toMs) - expected.graceMs - toMs <= NEXT_PING_MS;

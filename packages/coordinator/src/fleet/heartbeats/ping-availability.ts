@@ -4,7 +4,7 @@
  *
  *     short gap --> deadlines are postponed by its length; a frequent job whose ping was due gets
  *                   until its next one, and so does a rare job if no coordinator ran
- *     long gap ---> deadlines restart with a full period
+ *     long gap ---> the same, and every job whose ping may have fallen into it gets a full period
  *
  * A rare job that misses its old deadline gets a warning, because it may not have run.
  */

@@ -3,6 +3,7 @@
  *
  *     stored ---------------------------> done
  *     the database is away or busy -----> held in memory: each monitor's latest start and latest end
+ *     a limit of the API refuses it ----> held too
  *     held, and the database is back ---> stored with its own time, unless a later ping has been
  *     held, and a peer can store it ----> the same, there
  */
@@ -69,7 +70,7 @@ export class PingIntake extends BackgroundJob<Deps> {
       if (stored?.changes === true) loop.hasten(ping.monitor);
       return stored !== null;
     } catch (error) {
-      if (isTransient(error)) this.#hold({ v: 1, ...ping, method });
+      if (isTransient(error)) this.hold(ping, method);
       throw error;
     }
   }
@@ -92,13 +93,14 @@ export class PingIntake extends BackgroundJob<Deps> {
     }
   }
 
-  #hold(ping: PassedPing): void {
+  /** For a ping that cannot be stored now. */
+  hold(ping: Ping, method: string): void {
     const { held } = this.deps;
     // A monitor may demand POST, so another method must not displace that.
-    const key = `${ping.monitor} ${ping.method} ${ping.kind === 'start' ? 'start' : 'end'}`;
+    const key = `${ping.monitor} ${method} ${ping.kind === 'start' ? 'start' : 'end'}`;
     if (ping.kind === 'log' || (held.get(key)?.atMs ?? 0) > ping.atMs) return;
     held.delete(key);
-    held.set(key, ping);
+    held.set(key, { v: 1, ...ping, method });
     this.wake();
   }
 

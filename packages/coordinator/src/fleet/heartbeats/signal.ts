@@ -38,29 +38,28 @@ const SUCCESS =
 const FAILURE =
   /^(?:down|false|no|fail(?:ed|ure)?|error|fatal|critical|unhealthy|time(?:d[ _-]?)?out)$/i;
 
-/** A `status` may be an exit code or an HTTP status, and `success` a truth value. `status=1` could mean either. */
+/** A `status` may be an exit status or an HTTP status, and `success` a truth value. Exit statuses go up to 255. */
 const NUMBERS = {
-  status: { ok: /^(?:0|2\d\d)$/, fail: /^[45]\d\d$/ },
+  status: { ok: /^(?:0|20[0-6])$/, fail: /^[45]\d\d$/ },
   success: { ok: /^1$/, fail: /^0$/ },
 };
 
 export interface Signal {
   readonly kind: PingKind;
-  /** Of a success: the parameter that says neither success nor failure, as `status=maybe`. */
-  readonly unclear: string | null;
+  /** Of a failure: the parameter that is neither a known success nor a known failure, as `status=aborted`. */
+  readonly unknown: string | null;
 }
 
-/** A failure in the query outweighs the path. */
+/** Only a known success is a success. A start or a log may say anything, such as `status=running`, but a known failure. */
 export function readSignal(ofPath: PingKind, query: PingQuery): Signal {
-  let unclear: string | null = null;
   for (const name of ['status', 'success'] as const) {
     const value = query[name]?.trim() ?? '';
+    if (SUCCESS.test(value) || NUMBERS[name].ok.test(value)) continue;
     if (FAILURE.test(value) || NUMBERS[name].fail.test(value))
-      return { kind: 'fail', unclear: null };
-    if (!SUCCESS.test(value) && !NUMBERS[name].ok.test(value))
-      unclear ??= `${name}=${value.slice(0, 64)}`;
+      return { kind: 'fail', unknown: null };
+    if (ofPath === 'ok') return { kind: 'fail', unknown: `${name}=${value.slice(0, 64)}` };
   }
-  return { kind: ofPath, unclear: ofPath === 'ok' ? unclear : null };
+  return { kind: ofPath, unknown: null };
 }
 
 /** By name: jobs such as certbot, and monitors such as UptimeRobot, have "bot" in theirs too. */

@@ -33,15 +33,9 @@ describe('a job that was written for another tool', () => {
     ]);
   });
 
-  test('is never refused for its query, and gets a warning while that is unclear', async () => {
+  test('is never refused for its query, in which only a known success is a success', async () => {
     const path = pathOf(await write('worded', DAILY));
     const send = async (query: string) => (await network.api.call('GET', `${path}?${query}`)).body;
-    const warned = () => sql.count('warning_monitor', "monitor = 'worded' and is_seen");
-    expect(await send('status=1%00')).toEqual({
-      recorded: 'ok',
-      warning: expect.stringContaining('status=1'),
-    });
-    expect(await warned()).toBe(1);
     for (const query of [
       'status=0',
       'status=200',
@@ -52,10 +46,19 @@ describe('a job that was written for another tool', () => {
     ]) {
       expect(await send(query)).toEqual({ recorded: 'ok' });
     }
-    expect(await warned()).toBe(0);
-    for (const query of ['status=503', 'success=0', 'status=maybe&success=no']) {
+    for (const value of ['1', '2', '127', '137', '226', '255', 'ko', 'aborted']) {
+      expect(await send(`status=${value}%00`)).toEqual({
+        recorded: 'fail',
+        warning: expect.stringContaining(`status=${value} is not a known success`),
+      });
+    }
+    const incident = await network.api.incidentOf('worded', 'open');
+    expect((await failureOf(incident)).detail).toMatch(/"status=\w+"/);
+    for (const query of ['status=503', 'success=0', 'status=up&success=no']) {
       expect(await send(query)).toEqual({ recorded: 'fail' });
     }
+    const started = await network.api.call('GET', `${path}/start?status=running`);
+    expect(started.body).toEqual({ recorded: 'start' });
   });
 
   test('logs without changing its state', async () => {

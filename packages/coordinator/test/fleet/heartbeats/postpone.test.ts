@@ -39,6 +39,20 @@ test.each([{ periodMs: DAY_MS }, { cron: '0 0 * * *', timezone: 'UTC' }])(
 );
 
 test.each([
+  ['is due in it', 0, true],
+  ['may have pinged two hours early', 2, true],
+  ['is due in three hours', 3, false],
+])('after a long gap, a daily job that %s', (_name, hours, getsAnotherDay) => {
+  const gap = { fromMs: 0, toMs: 300_000, restart: true, isUnattended: true };
+  const expected = { periodMs: DAY_MS, graceMs: 60_000 };
+  const dueAtMs = hours * 3_600_000 + 120_000;
+  const deadline = { dueAtMs, lastOkAtMs: dueAtMs - DAY_MS - 60_000 };
+  expect(postpone(expected, deadline, gap)).toBe(
+    gap.toMs + (getsAnotherDay ? DAY_MS + 60_000 : dueAtMs),
+  );
+});
+
+test.each([
   ['a daily job that was due in a restart', DAY_MS, 10_000, 30_000, 60_000],
   ['a daily job that is due an hour after a long gap', DAY_MS, 4_200_000, 600_000, 4_440_000],
   ['a daily job that gains only the gap', DAY_MS, 4_200_000, 30_000, null],

@@ -30,7 +30,7 @@ export const WARNING_KINDS: readonly WarningKind[] = [
   BLOCKED,
   RATE_LIMITED,
   SECRET,
-  // Reported by `unclear-ping.ts`.
+  // Reported by `missing-ping.ts`.
   { name: 'ping', appliesTo: ({ check }) => takesPings(check) },
   LOSS,
   SERVER,

@@ -1,5 +1,11 @@
 /** Heartbeat pings. No token is needed: the URL is the credential. */
-import { INPUT_LIMITS, PingResource, Strict, TrustMonitorError } from '@trustmonitor/protocol';
+import {
+  INPUT_LIMITS,
+  PingResource,
+  Strict,
+  TrustMonitorError,
+  isTrustMonitorError,
+} from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import type { IncomingMessage } from 'node:http';
 import Type, { type Static } from 'typebox';
@@ -11,10 +17,18 @@ import {
   readSignal,
   type PingKind,
 } from '../../../../fleet/heartbeats/signal.ts';
+import type { Ping } from '../../../../fleet/heartbeats/pings-table.ts';
 import type { ApiContext, Router } from '../../../http/context.ts';
 import { notFound } from '../../../../platform/runtime/input-errors.ts';
 import { endpoints } from '../../../http/endpoints.ts';
-import { explainUnclear, reportUnclearPing } from '../../../../alerting/warnings/unclear-ping.ts';
+import { resolveMissingPing } from '../../../../alerting/warnings/missing-ping.ts';
+
+declare module 'fastify' {
+  interface FastifyContextConfig {
+    /** What a ping to this route says, unless its exit code or its query says otherwise. */
+    pingKind?: PingKind;
+  }
+}
 
 /** Any text, so that an invalid id gets the same response as a wrong secret. */
 const Path = Strict({ monitor: Type.String(), secret: Type.String() });
@@ -56,6 +70,7 @@ export function pingRoutes(app: Router, context: ApiContext): void {
     request.query = readQuery(request.query as Record<string, string | string[]>);
     done();
   });
+  holdRefusedPings(app, context);
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', (_request: FastifyRequest, payload: IncomingMessage) =>
     endsOf(payload),
@@ -70,7 +85,8 @@ export function pingRoutes(app: Router, context: ApiContext): void {
         params: Path,
         querystring: PingQuery,
         response: { 200: Recorded },
-        handler: (request) => take(request, kind, null, context),
+        config: { pingKind: kind },
+        handler: (request) => take(request, context),
       });
     }
     api[method]('/ping/:monitor/:secret/:exitCode', {
@@ -80,43 +96,84 @@ export function pingRoutes(app: Router, context: ApiContext): void {
       params: ExitPath,
       querystring: PingQuery,
       response: { 200: Recorded },
-      handler: (request) => {
-        const { exitCode } = request.params;
-        return take(request, exitCode === 0 ? 'ok' : 'fail', exitCode, context);
-      },
+      config: { pingKind: 'ok' },
+      handler: (request) => take(request, context),
     });
   }
 }
 
 interface PingRequest extends Pick<FastifyRequest, 'method' | 'headers' | 'body'> {
-  readonly params: Static<typeof Path>;
+  readonly routeOptions: { readonly config: { readonly pingKind?: PingKind } };
+  /** The exit code is text until the request has been validated. */
+  readonly params: Static<typeof Path> & { readonly exitCode?: number | string };
   readonly query: PingQuery;
 }
 
 /** Stores the ping before responding, so that a job can retry on any other status than 200. */
 async function take(
-  { params: { monitor }, query, body, method, headers }: PingRequest,
-  ofPath: PingKind,
-  exitCode: number | null,
+  request: PingRequest,
   { database, clock, pingIntake, settings }: ApiContext,
 ): Promise<Static<typeof Recorded>> {
-  if (isPreview(method, headers)) {
+  if (isPreview(request.method, request.headers)) {
     throw new TrustMonitorError('auth.forbidden', 'a link preview is not recorded as a ping', {
       hint: 'If this is your job, send the ping by POST.',
     });
   }
-  const { kind, unclear } = readSignal(ofPath, query);
+  const { ping, unknown } = readPing(request, clock());
+  if (!(await pingIntake.take(ping, request.method))) throw unknownAddress();
+  if (ping.kind === 'ok') await resolveMissingPing(database, ping, settings.publicUrl);
+  const warning = `${unknown} is not a known success, and was counted as a failure`;
+  return { recorded: ping.kind, ...(unknown !== null && { warning }) };
+}
+
+/** A ping that a limit refuses before its handler runs still counts, without its body: many jobs do not retry. */
+function holdRefusedPings(app: Router, { pings, pingIntake, clock }: ApiContext): void {
+  const admitted = new WeakSet<object>();
+  app.addHook('preHandler', (request, _reply, done) => {
+    admitted.add(request);
+    done();
+  });
+  app.addHook<{ Params: PingRequest['params']; Querystring: Record<string, string | string[]> }>(
+    'onError',
+    (request, _reply, error, done) => {
+      const { method, headers, params, routeOptions } = request;
+      const isRefused =
+        isTrustMonitorError(error, 'rate.limited') || isTrustMonitorError(error, 'server.busy');
+      if (
+        isRefused &&
+        !admitted.has(request) &&
+        !isPreview(method, headers) &&
+        pings.isRight(params.monitor, params.secret)
+      ) {
+        const query = readQuery(request.query);
+        const unread = { method, headers, params, routeOptions, query, body: undefined };
+        pingIntake.hold(readPing(unread, clock()).ping, method);
+      }
+      done();
+    },
+  );
+}
+
+function readPing({ params, query, body, routeOptions }: PingRequest, atMs: number) {
+  const { pingKind = 'ok' } = routeOptions.config;
+  const code = params.exitCode === undefined ? null : Number(params.exitCode);
+  const { kind, unknown } = readSignal(code === null || code === 0 ? pingKind : 'fail', query);
+  const exitCode = code !== null && Number.isInteger(code) && code >= 0 && code < 256 ? code : null;
   const { first, last } = (body ?? { first: '', last: '' }) as Output;
   const said = [query.msg, query.error].join(' ').trim();
   // Except at `/fail`, the body is the job's output, which stays out of the signed result.
-  const reason = ofPath === 'fail' && exitCode === null ? first : '';
-  const message = kind === 'fail' ? (cleanMessage(said) ?? cleanMessage(reason)) : null;
-  const output = lastLinesOf(last) ?? lastLinesOf(said);
-  const rid = cleanMessage(query.rid ?? '');
-  const ping = { monitor, kind, atMs: clock(), rid, message, exitCode, output };
-  if (!(await pingIntake.take(ping, method))) throw unknownAddress();
-  if (kind === 'ok') await reportUnclearPing(database, { ...ping, unclear }, settings.publicUrl);
-  return { recorded: kind, ...(unclear !== null && { warning: explainUnclear(unclear) }) };
+  const reasons = [said, pingKind === 'fail' ? first : '', unknown ?? ''];
+  const message = reasons.map((one) => cleanMessage(one)).find((one) => one !== null);
+  const ping: Ping = {
+    monitor: params.monitor,
+    kind,
+    atMs,
+    rid: cleanMessage(query.rid ?? ''),
+    message: kind === 'fail' ? (message ?? null) : null,
+    exitCode,
+    output: lastLinesOf(last) ?? lastLinesOf(said),
+  };
+  return { ping, unknown };
 }
 
 /** The same error for a wrong secret, a missing monitor and a monitor of another type. */
