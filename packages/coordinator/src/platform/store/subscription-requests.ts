@@ -8,13 +8,12 @@ export type SubscriptionLimit = keyof typeof MAX_UNCONFIRMED;
 /** Those whom an operator has added take no visitor's place. */
 const IS_PENDING = `confirmed_at is null and added_by is null and asked_at > $now - interval '${PENDING_FOR}'`;
 const COUNTED_FOR = `interval '1 day'`;
-const IS_COUNTED = `asked_at > $now - ${COUNTED_FOR}`;
 
-/** Counts the request, or returns the limit that refuses it. */
+/** Counts the request, or returns the limit that refuses it. Without a client, only the page's limit applies. */
 export async function admitRequest(
   tx: Queryable,
   page: string,
-  client: string,
+  client: string | null,
   address: string,
 ): Promise<SubscriptionLimit | null> {
   await tx.query('select from status_page where id = $1 for no key update', [page]);
@@ -32,7 +31,7 @@ export async function admitRequest(
     [page, client, address],
   );
   const reached = rows[0]?.reached ?? null;
-  if (reached !== null) return reached;
+  if (reached !== null || client === null) return reached;
   await tx.query(
     `insert into subscription_request (page, client, address) values ($1, $2, md5($3))
      on conflict do nothing`,
@@ -50,21 +49,11 @@ export async function releaseRequest(db: Queryable, secret: string): Promise<voi
   );
 }
 
-/** A client in a private network may be a proxy, whose limit all visitors share. */
-const MAY_BE_PROXY = `client ~ '^((10|127|192[.]168|172[.](1[6-9]|2[0-9]|3[01]))[.]|f[cd]..:|0:0:0:0:)'`;
-
-/** One row for each page that refuses a possible proxy, or everybody (null). */
-export async function selectRefusingPages(
-  db: Queryable,
-): Promise<{ page: string; client: string | null }[]> {
-  const { rows } = await db.query<{ page: string; client: string | null }>(
-    `select distinct on (page) page, client
-       from (select page, null as client from status_page_subscriber where ${IS_PENDING}
-              group by page having count(*) >= ${MAX_UNCONFIRMED.page}
-             union all
-             select page, client from subscription_request where ${IS_COUNTED} and ${MAY_BE_PROXY}
-              group by page, client having count(*) >= ${MAX_UNCONFIRMED.client}) reached
-      order by page, client nulls first`,
+/** The pages that refuse everybody. */
+export async function selectRefusingPages(db: Queryable): Promise<string[]> {
+  const { rows } = await db.query<{ page: string }>(
+    `select page from status_page_subscriber where ${IS_PENDING}
+      group by page having count(*) >= ${MAX_UNCONFIRMED.page} order by page`,
   );
-  return rows;
+  return rows.map(({ page }) => page);
 }

@@ -13,9 +13,15 @@ const { api, sql } = network;
 const database = await openDatabase({ url: network.config.databaseUrl });
 afterAll(() => database.close());
 
-const post = (path: string, fields = {}) =>
-  fetch(`${api.url}/status/shop/${path}`, { method: 'POST', body: new URLSearchParams(fields) });
-const subscribe = (name: string) => post('subscribe', { email: `${name}@example.com` });
+/** Through a proxy on this machine, which is not among the trusted ones. */
+const post = (path: string, fields = {}, forwarded = '192.0.2.9, 198.51.100.7, 10.0.0.2') =>
+  fetch(`${api.url}/status/shop/${path}`, {
+    method: 'POST',
+    body: new URLSearchParams(fields),
+    headers: { 'x-forwarded-for': forwarded },
+  });
+const subscribe = (name: string, forwarded?: string) =>
+  post('subscribe', { email: `${name}@example.com` }, forwarded);
 const readNotices = async () =>
   (await findFailingPages(database)).map(({ detail }) => detail).join();
 
@@ -26,24 +32,25 @@ test('a visitor gets a link or a refusal, and the operator a notice', async () =
   await api.call('PUT', '/v1/status-pages/shop', { body });
 
   await sql.rows(
-    `insert into subscription_request select 'shop', '127.0.0.1', generate_series(1, 19)`,
+    `insert into subscription_request select 'shop', '198.51.100.7', generate_series(1, 19)`,
   );
-  const answers = await Promise.all(['a', 'b', 'c'].map(subscribe));
+  const answers = await Promise.all(['a', 'b', 'c'].map((name) => subscribe(name)));
   expect(answers.map(({ status }) => status).toSorted((a, b) => a - b)).toEqual([200, 429, 429]);
-  expect(await readNotices()).toContain('refuses subscriptions from 127.0.0.1');
 
   // A confirmation makes room, and other clients have their own limit.
   await expect.poll(() => smtp.mails.length).toBe(1);
   await post(/confirm\/[\w-]+/.exec(smtp.mails[0]!.text.replaceAll('=\r\n', ''))![0]);
   expect((await subscribe('d')).status).toBe(200);
-  await sql.rows(`update subscription_request set client = '192.0.2.1'`);
-  // A bot at its own limit keeps nobody else out.
+  expect((await subscribe('e')).status).toBe(429);
+  // A bot at its own limit keeps nobody else out, also not those whose addresses a gateway hides.
   expect(await readNotices()).toBe('');
-  expect((await subscribe('e')).status).toBe(200);
+  expect((await subscribe('e', '198.51.100.8')).status).toBe(200);
+  await sql.rows(`update subscription_request set client = '127.0.0.1'`);
+  expect((await subscribe('g', '')).status).toBe(200);
 
   await sql.rows(
     `insert into status_page_subscriber (secret, page, address, kind)
-     select n, 'shop', n, 'email' from generate_series(1, 498) n`,
+     select n, 'shop', n, 'email' from generate_series(1, 497) n`,
   );
   expect(await (await subscribe('f')).text()).toContain('No link was sent');
   expect(await readNotices()).toContain('refuses all new subscriptions');
@@ -52,5 +59,5 @@ test('a visitor gets a link or a refusal, and the operator a notice', async () =
     await sql.rows(`update ${table} set asked_at = now() - interval '3 days'`);
   expect(await readNotices()).toBe('');
   expect((await subscribe('f')).status).toBe(200);
-  await expect.poll(() => smtp.mails.length).toBe(4);
+  await expect.poll(() => smtp.mails.length).toBe(5);
 });

@@ -16,13 +16,9 @@ import type { Notice } from './notices.ts';
 
 export async function findFailingPages(db: Queryable): Promise<Notice[]> {
   const [pages, mail] = await Promise.all([selectRefusingPages(db), findFailingMail(db)]);
-  const refusing = pages.map(({ page, client }): Notice => {
-    const whom =
-      client === null
-        ? `all new subscriptions: ${MAX_UNCONFIRMED.page} are unconfirmed`
-        : `subscriptions from ${client}, which has ${MAX_UNCONFIRMED.client} unconfirmed ones. If that is your proxy, set TM_TRUSTED_PROXIES`;
-    const subject = `${page} (${client === null ? 'page' : 'client'} limit)`;
-    const detail = `The status page ${page} refuses ${whom}`;
+  const refusing = pages.map((page): Notice => {
+    const subject = `${page} (page limit)`;
+    const detail = `The status page ${page} refuses all new subscriptions: ${MAX_UNCONFIRMED.page} are unconfirmed`;
     return { topic: 'subscribers.failing', subject, detail, blinds: false };
   });
   return [...mail, ...refusing];

@@ -36,3 +36,20 @@ export function actorOf({ address, id }: FastifyRequest, name: string): Actor {
 export function mayBeBanned(address: string): boolean {
   return !LOOPBACK.test(address);
 }
+
+/** By `clientName`. Such a client may be a proxy or a container's gateway, with every visitor behind it. */
+const PRIVATE_CLIENT =
+  /^(?:(?:10|127|192\.168|172\.(?:1[6-9]|2\d|3[01])|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\.|f[cd]..:|0:0:0:0:)/;
+
+/**
+ * The nearest public address, also behind a private proxy that is not trusted; null if there is none. A caller in a private
+ * network can forge it, so it only suits a limit that has another behind it.
+ */
+export function guessPublicClient({
+  address,
+  headers,
+}: Pick<FastifyRequest, 'address' | 'headers'>): string | null {
+  const hops = [...(headers['x-forwarded-for']?.toString().split(',') ?? []), address];
+  const clients = hops.map((hop) => hop.trim()).filter((hop) => isIP(hop) !== 0);
+  return clients.map(clientName).findLast((client) => !PRIVATE_CLIENT.test(client)) ?? null;
+}

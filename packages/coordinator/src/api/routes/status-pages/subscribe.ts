@@ -1,5 +1,4 @@
 /** "Get updates": visitors subscribe, confirm and unsubscribe. */
-import { clientName } from '@trustmonitor/alerting';
 import { Strict, TrustMonitorError, type StatusPage } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
 import { readComponents } from '../../../publishing/status-pages/view/components.ts';
@@ -25,6 +24,7 @@ import {
 } from '../../../publishing/status-pages/tables/subscribers-table.ts';
 import { admit } from './access.ts';
 import { formOf, sendForm, type PagePath } from './visit.ts';
+import { guessPublicClient } from '../../http/defence/caller.ts';
 import { FORM_BODY } from '../../http/body/rules.ts';
 import { PUBLIC_PAGE } from '../../http/browser.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
@@ -55,7 +55,7 @@ export function subscribeRoutes(app: Router, context: ApiContext): void {
     const destination = readDestination(formOf(request), page, secretBox);
     if ('fault' in destination)
       return sendForm(reply.status(400), page, subscribeForm(page, destination.fault));
-    const limit = await askToConfirm(context, page, destination, clientName(request.address));
+    const limit = await askToConfirm(context, page, destination, guessPublicClient(request));
     if (limit !== null) return sendForm(reply.status(429), page, subscribeForm(page, 'tooMany'));
     return sendForm(reply, page, CONFIRMATION_SENT);
   });

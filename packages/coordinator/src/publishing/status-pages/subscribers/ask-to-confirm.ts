@@ -31,7 +31,7 @@ export async function askToConfirm(
   { database, secretBox, settings, log }: Deps,
   page: StatusPage,
   destination: Destination,
-  client: string,
+  client: string | null,
 ): Promise<SubscriptionLimit | null> {
   const { publicUrl, subscriberNetworks } = settings;
   const { limit, secret } = await database.transaction(async (tx) => {
