@@ -118,7 +118,6 @@ export {
   blame,
   forgiven,
   newCaller,
-  type CallerFault,
   type CallerPolicy,
   type CallerState,
 } from './flood/offences.ts';

@@ -1,10 +1,10 @@
 import Type, { type Static } from 'typebox';
 import { Nullable, Strict, Timestamp, Uuid7 } from '../schema.ts';
 
-/** A temporary ban of an address or token from the API. */
+/** A temporary ban of an address that guesses tokens or passwords. */
 export const BanResource = Strict({
   id: Uuid7,
-  /** `address:203.0.113.9` or `token:ID`. */
+  /** As in `address:203.0.113.9`. */
   subject: Type.String(),
   reason: Type.String(),
   /** Counts consecutive bans; each lasts twice as long. */

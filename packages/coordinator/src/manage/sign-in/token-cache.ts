@@ -3,11 +3,13 @@
  * answer, a token or session is accepted that was valid when they were last read. Only hashes are cached.
  */
 import { HOUR_MS } from '@trustmonitor/protocol';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { useToken, type UsedToken } from '../../platform/accounts/tokens-table.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { orRemembered } from '../../platform/store/or-remembered.ts';
+import { hashToken } from '../../platform/runtime/token.ts';
 import { selectValidCallers, useSession } from './sessions-table.ts';
 import { LONG_REST_MS, ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
@@ -15,6 +17,8 @@ import { LONG_REST_MS, ONLY_SETTINGS, type CalmDeps } from '../../platform/runti
 const TTL_MS = HOUR_MS;
 /** Prometheus allows a scrape only ten seconds. */
 const LOOKUP_TIMEOUT_MS = 2_000;
+/** How long unknown tokens wait, to share one reading of all valid ones. */
+const GATHER_MS = 1_000;
 
 export class TokenCache extends BackgroundJob<TaskDeps & CalmDeps> {
   protected readonly plan = {
@@ -25,6 +29,7 @@ export class TokenCache extends BackgroundJob<TaskDeps & CalmDeps> {
   } as const;
   /** By kind and hash. A session's token has the session's expiry. */
   readonly #valid = new Map<string, { token: UsedToken; validAtMs: number }>();
+  #nextReading: Promise<void> | null = null;
 
   /** Without this, a token that was revoked after its last use would work again in an outage. */
   async run(): Promise<void> {
@@ -33,6 +38,20 @@ export class TokenCache extends BackgroundJob<TaskDeps & CalmDeps> {
     for (const [key, seen] of this.#valid) if (seen.validAtMs < validAtMs) this.#valid.delete(key);
     for (const { kind, hash, token } of callers)
       this.#valid.set(`${kind} ${hash}`, { token, validAtMs });
+  }
+
+  /** For a caller who may be guessing: any number of guesses cost one query a second. */
+  async isValid(token: string): Promise<boolean> {
+    const key = `token ${hashToken(token)}`;
+    // It may have been created since the last reading.
+    if (this.#cached(key) === undefined) await (this.#nextReading ??= this.#readSoon());
+    return this.#cached(key) !== undefined;
+  }
+
+  async #readSoon(): Promise<void> {
+    await sleep(GATHER_MS);
+    this.#nextReading = null;
+    if (!this.isStopping) await this.run().catch((error: unknown) => this.fail(error));
   }
 
   /** Null for an invalid token. Throws `postgres.unavailable` only if it is not cached. */

@@ -5,10 +5,11 @@ import { until } from '@trustmonitor/testkit/until';
 import { describe, expect, test } from 'vitest';
 import { BanList } from '../../../src/manage/bans/ban-list.ts';
 import { Guard } from '../../../src/api/http/defence/guard.ts';
-import { POLICY } from '../../../src/api/http/defence/rate-limits.ts';
+import { POLICY } from '../../../src/api/http/defence/bans.ts';
 import { SharedCounts } from '../../../src/api/http/defence/shared-counts.ts';
 import type { ApiClient, List } from '../../support/api-client.ts';
 import { testStore } from '../../support/database.ts';
+import { DAILY, heartbeatsOf, pathOf } from '../../support/heartbeats.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy } from '../../support/postgres-proxy.ts';
 import { Calm } from '../../../src/platform/runtime/calm.ts';
@@ -20,14 +21,14 @@ const store = await testStore();
 const { database } = store;
 
 function guard(laterMs = 0): Guard {
-  const policy = { ...POLICY, refusalsToBan: 3 };
+  const policy = { ...POLICY, guessesToBan: 3 };
   const clock = () => Date.now() + laterMs;
   return new Guard({ calm: new Calm(), database, clock, log: pino({ level: 'silent' }), policy });
 }
 
-test('a caller that keeps exceeding the limit is banned at every replica, and audited', async () => {
+test('a caller that keeps guessing is banned at every replica, and audited', async () => {
   const [one, two] = [guard(), guard()];
-  for (let i = 0; i < 3; i += 1) one.blame('address:203.0.113.9', 'refusal');
+  for (let i = 0; i < 3; i += 1) one.blame('address:203.0.113.9');
   expect(one.bannedFor('address:203.0.113.9')).toBeGreaterThan(0);
   await until('the other to know', async () => {
     await two.run();
@@ -39,7 +40,7 @@ test('a caller that keeps exceeding the limit is banned at every replica, and au
 
 test('offences count across restarts and replicas, and lifting a ban resets them', async () => {
   const subject = 'address:198.51.100.7';
-  const overdo = (at: Guard) => Array.from({ length: 3 }, () => at.blame(subject, 'refusal'));
+  const overdo = (at: Guard) => Array.from({ length: 3 }, () => at.blame(subject));
   const offences = async () => {
     const { rows } = await database.query<{ offence: number }>(
       'select offence from ban where subject = $1 order by id',
@@ -109,35 +110,6 @@ test('request counts add up across coordinators', async () => {
   expect(one.count('token:b').current).toBe(1);
 });
 
-test('a ban is answered with 429, listed, and lifted', async () => {
-  const made = await api.call<{ id: string; token: string }>('POST', '/v1/tokens', {
-    body: { name: 'greedy', scopes: ['read'] },
-  });
-  const greedy = api.as(made.body.token);
-  const first = await greedy.call('GET', '/v1/agents');
-  expect(Number(first.headers.get('ratelimit-remaining'))).toBeLessThan(
-    Number(first.headers.get('ratelimit-limit')),
-  );
-  expect(first.headers.get('ratelimit-reset')).toMatch(/^\d+$/);
-  await sql.rows(
-    `insert into ban (subject, reason, offence, until)
-     values ($1, 'too much', 1, now() + interval '1 hour')`,
-    [`token:${made.body.id}`],
-  );
-  const refused = await until('the ban to hold', async () => {
-    const answer = await greedy.call('GET', '/v1/agents');
-    return answer.status === 429 ? answer : null;
-  });
-  expect(refused.body.code).toBe('rate.banned');
-  expect(Number(refused.headers.get('retry-after'))).toBeGreaterThan(3_000);
-  const { data } = await api.get<List<BanResource>>('/v1/bans');
-  expect(data).toMatchObject([{ subject: `token:${made.body.id}`, state: 'active' }]);
-  expect((await api.call('DELETE', `/v1/bans/${data[0]!.id}`)).status).toBe(204);
-  expect((await greedy.call('GET', '/v1/agents')).status).toBe(200);
-  const after = (await api.get<List<BanResource>>('/v1/bans')).data;
-  expect(after).toMatchObject([{ state: 'lifted', liftedBy: 'admin' }]);
-});
-
 let behindProxy: Promise<ApiClient> | null = null;
 /** The API of a coordinator that trusts a proxy on this machine. */
 const proxied = (): Promise<ApiClient> =>
@@ -180,11 +152,65 @@ describe('X-Forwarded-For', () => {
        values ('address:203.0.113.66', 'too much', 1, now() + interval '1 hour')`,
     );
     const ask = (forwarded: string) =>
-      behind.call('GET', '/v1/agents', { headers: { 'x-forwarded-for': forwarded } });
+      behind.as('wrong').call('GET', '/v1/agents', { headers: { 'x-forwarded-for': forwarded } });
     await until('the ban to hold', async () => (await ask('203.0.113.66')).status === 429);
-    expect((await ask('203.0.113.66, 203.0.113.7')).status).toBe(200);
-    expect((await api.call('GET', '/v1/agents')).status).toBe(200);
+    expect((await ask('203.0.113.66, 203.0.113.7')).status).toBe(401);
   });
+});
+
+test('a stale token gets its address banned, which refuses nothing but further guesses', async () => {
+  const admin = await proxied();
+  const headers = { 'x-forwarded-for': '172.17.0.1', 'x-trustmonitor-console': '1' };
+  const addToken = async (name: string) => {
+    const body = { name, scopes: ['read'] };
+    return (await admin.call<{ id: string; token: string }>('POST', '/v1/tokens', { body })).body;
+  };
+  const ask = (token: string | null, path = '/v1/agents', more = {}) =>
+    admin.as(token).call('GET', path, { headers: { ...headers, ...more } });
+  const signIn = (token: string) =>
+    admin.as(null).call('POST', '/v1/session', { body: { token }, headers });
+  const pingPath = pathOf(await heartbeatsOf(network).write('sync', DAILY));
+  const page = { id: 'all', title: 'All', groups: [{ name: 'All', select: {} }] };
+  await admin.call('PUT', '/v1/status-pages/all', { body: page });
+  const stale = await addToken('dashboard');
+  await admin.call('DELETE', `/v1/tokens/${stale.id}`);
+
+  await until('the ban', async () => {
+    const answers = await Promise.all(Array.from({ length: 60 }, () => ask(stale.token)));
+    return answers.every(({ body }) => body.code === 'rate.banned');
+  });
+  await until('the ban to be stored', async () => {
+    const longer = `update ban set until = now() + interval '1 hour' where subject = 'address:172.17.0.1'`;
+    await sql.rows(longer);
+    return Number((await ask(stale.token)).headers.get('retry-after')) > 3_000;
+  });
+
+  const { token } = await addToken('created during the ban');
+  const valid = await ask(token);
+  expect(valid.status).toBe(200);
+  expect(Number(valid.headers.get('ratelimit-remaining'))).toBeLessThan(
+    Number(valid.headers.get('ratelimit-limit')),
+  );
+  expect(valid.headers.get('ratelimit-reset')).toMatch(/^\d+$/);
+  const cookie = (await signIn(token)).headers.get('set-cookie')?.split(';')[0];
+  expect((await ask(null, '/v1/agents', { cookie })).status).toBe(200);
+  expect((await ask(null, '/v1/session')).status).toBe(401);
+  for (const path of [pingPath, '/status/all/api/v2/status.json', '/readyz'])
+    expect((await ask(stale.token, path)).status, path).toBe(200);
+
+  const guesses = await Promise.all(Array.from({ length: 30 }, () => signIn(stale.token)));
+  const checked = guesses.filter(({ body }) => body.code !== 'rate.banned');
+  // They may fall into two windows.
+  expect(checked.length).toBeLessThanOrEqual(10);
+
+  const { data } = await admin.get<List<BanResource>>('/v1/bans');
+  const ban = data.find(({ subject }) => subject === 'address:172.17.0.1');
+  expect(ban?.state).toBe('active');
+  expect((await admin.call('DELETE', `/v1/bans/${ban!.id}`)).status).toBe(204);
+  expect((await ask(stale.token)).status).toBe(401);
+  expect((await admin.get<List<BanResource>>('/v1/bans')).data).toContainEqual(
+    expect.objectContaining({ id: ban!.id, state: 'lifted', liftedBy: 'admin' }),
+  );
 });
 
 test('over https, a session cookie that another subdomain could plant is ignored; over http it works', async () => {

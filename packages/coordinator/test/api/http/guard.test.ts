@@ -5,28 +5,26 @@ import {
   newCaller,
   type Ban,
   type CallerState,
-  type CallerFault,
   type CallerPolicy,
 } from '@trustmonitor/alerting';
 import { describe, expect, test } from 'vitest';
 import { subjectOf } from '../../../src/api/http/defence/caller.ts';
-import { POLICY } from '../../../src/api/http/defence/rate-limits.ts';
+import { POLICY } from '../../../src/api/http/defence/bans.ts';
 
 const SMALL: CallerPolicy = {
   ...POLICY,
   windowMs: 1_000,
-  refusalsToBan: 10,
-  guessesToBan: 5,
+  guessesToBan: 10,
   banLengthsMs: doubling(1_000, 8_000),
   forgiveMs: 60_000,
 };
 
-/** `count` faults at one time. */
-function blamed(state: CallerState, at: number, count: number, fault: CallerFault = 'refusal') {
+/** `count` guesses at one time. */
+function blamed(state: CallerState, at: number, count: number) {
   const bans: Ban[] = [];
   let now = state;
   for (let i = 0; i < count; i += 1) {
-    const { state: next, ban } = blame(now, at, fault, SMALL);
+    const { state: next, ban } = blame(now, at, SMALL);
     now = next;
     if (ban !== null) bans.push(ban);
   }
@@ -50,12 +48,12 @@ describe('a caller', () => {
   });
 
   test('that guesses tokens is banned once', () => {
-    expect(blamed(newCaller(0), 5, 9, 'guess').bans).toEqual([
-      { offence: 1, until: 1_005, reason: '5 tokens that are not valid' },
+    expect(blamed(newCaller(0), 5, 19).bans).toEqual([
+      { offence: 1, until: 1_005, reason: '10 tokens that are not valid' },
     ]);
   });
 
-  test('with few faults in each window is left alone', () => {
+  test('with few guesses in each window is left alone', () => {
     let state = newCaller(0);
     for (let window = 0; window < 50; window += 1) {
       const { state: next, bans } = blamed(state, window * SMALL.windowMs, 9);

@@ -70,8 +70,7 @@ export function requireTokens(app: FastifyInstance, context: ApiContext): void {
     const { config } = request.routeOptions;
     const scope = scopeOf(request.method, config.scope);
     if (scope === 'public') return;
-    const bearer =
-      bearerOf(request) ?? (config.takesPassword === true ? passwordOf(request) : null);
+    const bearer = presentedToken(request);
     const database = databaseFor(request, context);
     const cache = config.outlivesDatabase === true ? tokens : null;
     const { token, session } = await (bearer === null
@@ -181,6 +180,12 @@ function lacking(token: StoredToken | null, scope: Scope): TrustMonitorError {
 
 export function bearerOf({ headers }: FastifyRequest): string | null {
   return /^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? null;
+}
+
+/** The bearer token, or the password on a route that takes a token as that. */
+export function presentedToken(request: FastifyRequest): string | null {
+  const { takesPassword } = request.routeOptions.config;
+  return bearerOf(request) ?? (takesPassword === true ? passwordOf(request) : null);
 }
 
 function passwordOf({ headers }: FastifyRequest): string | null {

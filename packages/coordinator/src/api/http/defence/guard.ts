@@ -6,7 +6,6 @@ import {
   newCaller,
   type Ban,
   type CallerState,
-  type CallerFault,
 } from '@trustmonitor/alerting';
 import type { Logger } from 'pino';
 import { BanList, type BanListDeps } from '../../../manage/bans/ban-list.ts';
@@ -50,10 +49,10 @@ export class Guard extends BackgroundJob<GuardDeps> {
     return left > 0 ? Math.ceil(left / 1_000) : null;
   }
 
-  /** Records a fault, and bans the subject after too many. */
-  blame(subject: string, fault: CallerFault): void {
+  /** Records a wrong guess, and bans the subject after too many. */
+  blame(subject: string): void {
     const { clock, policy } = this.deps;
-    const { state, ban } = blame(this.#of(subject), clock(), fault, policy);
+    const { state, ban } = blame(this.#of(subject), clock(), policy);
     this.#remember(subject, state);
     if (ban !== null) this.#ban(subject, ban);
   }
