@@ -86,7 +86,7 @@ test('the office’s outage has grade 2, and the log is audited by the fingerpri
   const { said } = await succeed(['verify', stack.at('proof.json'), '--root', fingerprint]);
   expect(said).toContain('Grade 2 of 3');
   await command('log', 'audit', '--monitor', 'printer', '--root', fingerprint);
-  await command('audit', '--verify', '--root', fingerprint.toLowerCase());
+  await command('gate', 'decisions', '--verify', '--root', fingerprint.toLowerCase());
   expect(await trustmonitor(['log', 'audit', '--root', '0'.repeat(32), ...DATA])).toMatchObject({
     code: 1,
     said: expect.stringContaining(`another key: its fingerprint is ${fingerprint}`) as string,
@@ -95,7 +95,7 @@ test('the office’s outage has grade 2, and the log is audited by the fingerpri
 
 test('the root signs nothing beside an agent that it has not invited, and the step that is left is named', async () => {
   const invited = await invite('regions', 'add', 'depot', '--private');
-  const other = await invite('agents', 'invite', '--region', 'depot');
+  const other = await invite('agents', 'add', '--region', 'depot');
   expect(await join('stranger', other)).toMatch(/One step is left.*stranger.*keys vouch/);
   await signerEnds();
   expect(await join('depot-1', invited)).toMatch(/One step is left.*depot-1.*keys vouch/);

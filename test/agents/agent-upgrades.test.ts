@@ -141,7 +141,7 @@ test('a second run upgrades both, and a rollback stays until its owner ends it',
 test('two signatures of the root at once both succeed, and a removal is told in plain words', async () => {
   const both = await Promise.all([onServer('keys', 'vouch'), onServer('keys', 'vouch')]);
   for (const said of both) expect(said).toMatch(/^0 /);
-  expect(await onServer('regions', 'remove', 'depot', '--yes')).toMatch(
+  expect(await onServer('regions', 'delete', 'depot', '--yes')).toMatch(
     /revoked: depot-1\.\nRemoved depot\.\n$/,
   );
 });

@@ -78,10 +78,19 @@ test('an agent joins a running network, votes and is revoked', async () => {
     240_000,
     500,
   );
-  const early = await tm('agents', 'invite', '--region', 'sa-east');
+  const early = await tm('agents', 'add', '--region', 'sa-east');
   expect([early.code, early.err]).toEqual([2, expect.stringContaining('regions add')]);
-  await ok('keys', 'region', 'add', 'sa-east', '--group', 'ovh', '--operator', 'contractor');
-  const invitation = await json<{ token: string }>('agents', 'invite', '--region', 'sa-east');
+  await ok(
+    'keys',
+    'region',
+    'allow',
+    'sa-east',
+    '--voting-group',
+    'ovh',
+    '--operator',
+    'contractor',
+  );
+  const invitation = await json<{ token: string }>('agents', 'add', '--region', 'sa-east');
 
   const join = ['agent', 'join', '--url', api.url, '--name', 'sa-1', '--data'];
   await writeFile(at('wrong'), `${invitation.token.slice(0, -1)}-\n`);
@@ -119,7 +128,7 @@ test('an agent joins a running network, votes and is revoked', async () => {
   // It becomes a witness only once the root vouches for it.
   expect(before.err).not.toMatch(/witness\.policy .*sa-1/);
 
-  await ok('agents', 'revoke', 'sa-1');
+  await ok('agents', 'delete', 'sa-1');
   await ok('demo', 'restore');
   const incident = await until('the end of the incident', async () =>
     (await api.incidents('demo-shop')).data.find(({ state }) => state === 'resolved'),
@@ -134,8 +143,8 @@ test('an agent joins a running network, votes and is revoked', async () => {
   expect((await tm('log', 'audit', '--root', at('root.json'))).code).toBe(0);
 
   // Two agents are replaced, one under its old name. Their earlier signatures still verify.
-  await ok('agents', 'revoke', 'us-east-1');
-  const again = await json<{ token: string }>('agents', 'invite', '--region', 'sa-east');
+  await ok('agents', 'delete', 'us-east-1');
+  const again = await json<{ token: string }>('agents', 'add', '--region', 'sa-east');
   await writeFile(at('token'), `${again.token}\n`);
   await ok(...join, at('agent-again'), '--token-file', at('token'));
   startAgent('sa-1', at('agent-again'));
@@ -164,7 +173,7 @@ test('the same commands work after the root vouches for the agents', async () =>
   const opened = await until('another incident', async () =>
     (await api.incidents('demo-shop')).data.find(({ id }) => !known.has(id)),
   );
-  await ok('agents', 'revoke', (await api.agents()).data.at(-1)?.agent ?? '');
+  await ok('agents', 'delete', (await api.agents()).data.at(-1)?.agent ?? '');
   await ok('demo', 'restore');
   const incident = await until('the end of the incident', async () => {
     const { data } = await api.incidents('demo-shop');

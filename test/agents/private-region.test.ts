@@ -197,13 +197,13 @@ test('one of two witnesses becomes private and is removed, and evidence goes on'
   });
   expect(await command('keys', 'list')).toMatch(/agent-witness.*branch-1|branch-1.*agent-witness/);
   await command('keys', 'vouch', '--voters', 'any');
-  expect(await command('regions', 'set', 'branch', '--private')).toContain('The witnesses change');
+  expect(await command('regions', 'edit', 'branch', '--private')).toContain('The witnesses change');
   await until('its own network to open', () =>
     agents.get('branch')!.log.includes('may check its own network'),
   );
-  const asked = await runQuickly(['regions', 'remove', 'branch', ...DATA]);
+  const asked = await runQuickly(['regions', 'delete', 'branch', ...DATA]);
   expect(asked.stderr + asked.stdout).toMatch(/agents are revoked: branch-1[^]*--yes/);
-  await command('regions', 'remove', 'branch', '--yes');
+  await command('regions', 'delete', 'branch', '--yes');
   await watch('last', billing.url);
   await prove('last', CLI, []);
   await command('log', 'audit');

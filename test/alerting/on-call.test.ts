@@ -213,7 +213,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('on call', asyn
     expect(exported).toContain('rotations:');
     await writeFile(file, exported);
     await cli('apply', file);
-    expect(await cli('on-call', 'schedule', 'primary')).toContain('cy@example.com');
+    expect(await cli('on-call', 'show', 'primary')).toContain('cy@example.com');
   });
 
   test('an acknowledgement gets an end and is taken back, and a calendar becomes turns', async () => {

@@ -25,9 +25,9 @@ test.skipIf(because(missing, missing !== ''))('`browser on` makes its region vot
   const manage = (...args: string[]) =>
     run(stack.at('machine/usr/local/bin/trustmonitor-agent'), args, machine);
 
-  await tm('keys', 'region', 'add', 'sa-east', '--group', 'ovh');
+  await tm('keys', 'region', 'allow', 'sa-east', '--voting-group', 'ovh');
   const { token } = JSON.parse(
-    (await tm('agents', 'invite', '--region', 'sa-east', '--json')).stdout,
+    (await tm('agents', 'add', '--region', 'sa-east', '--json')).stdout,
   ) as { token: string };
   // Its own settings, because the default canaries are on the internet.
   await mkdir(stack.at('machine/etc/trustmonitor'), { recursive: true });

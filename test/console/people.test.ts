@@ -222,10 +222,10 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     await press(ben, 'Sign in');
     await ben.getByRole('heading', { name: 'Your account' }).waitFor();
 
-    await cli('teams', 'set', 'office', '--group', 'Office');
+    await cli('teams', 'add', 'office', '--group', 'Office');
     const link = await cli(
       'users',
-      'invite',
+      'add',
       'cy@example.com',
       '--role',
       'viewer',
@@ -234,7 +234,7 @@ describe.skipIf(because('it needs chromium', chromium === null))('people', async
     );
     expect(link).toMatch(/\/#join=[\w-]{43}$/);
     expect(await cli('users')).toMatch(/cy@example.com .* viewer, editor:office +invited/);
-    await cli('users', 'remove', 'ben@example.com');
+    await cli('users', 'delete', 'ben@example.com');
     await ben.getByRole('heading', { name: 'Sign in' }).waitFor();
   });
 

@@ -28,7 +28,7 @@ http.createServer((request, response) => {
 }).listen(8080)`;
 
 const MONITORS = `apiVersion: trustmonitor/v1
-notifications:
+channels:
   - { id: hook, type: webhook, url: 'http://${SHOP}:8080/hook' }
 monitors:
   - { name: shop, url: 'http://${SHOP}:8080/', interval: 5s }

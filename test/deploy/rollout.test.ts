@@ -122,7 +122,7 @@ describe.skipIf(because('it needs chromium and nginx', isMissing))(
     test('each is one deployment in the audit, and the refused canary has failed none in DORA', async () => {
       const { body } = await api.call('GET', '/v1/dora?service=shop');
       expect(body).toMatchObject({ changeFailureRate: { value: null, n: 0 }, failures: [] });
-      const { stdout } = await tm('audit');
+      const { stdout } = await tm('gate', 'decisions');
       expect(stdout).toContain('| v2 | production allowed; canary allowed | succeeded |');
       expect(stdout).toContain('| broken | production allowed; canary refused | rolled back |');
     });

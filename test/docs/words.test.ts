@@ -58,7 +58,6 @@ const NO_PROSE = /```.*?```|`[^`]*`|\]\([^)]*\)|<[!a][^>]*>/gs;
 test('the manual', () => {
   const found = ['README.md', ...listFiles('docs', /\.md$/)].flatMap((file) => {
     const faults = findRetired(read(file).replaceAll(NO_PROSE, ''), RETIRED);
-    if (/^notifications:/m.test(read(file))) faults.push('write "channels:" in examples');
     return faults.map((fault) => `${file}: ${fault}`);
   });
   expect(found).toEqual([]);

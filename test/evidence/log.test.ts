@@ -208,7 +208,7 @@ describe('an honest log', () => {
     const { stdout } = await audit();
     expect(stdout).toMatch(/^ok {4}decision\.complete +\d+ decisions, each with all/m);
     const flags = ['--service', 'shop', '--verify', '--token-file', network.adminTokenFile];
-    const document = await trustmonitor('audit', ...flags);
+    const document = await trustmonitor('gate', 'decisions', ...flags);
     expect(document.stdout).toMatch(/^\d+ decisions: 1 allowed, 1 refused, \d+ indeterminate\./m);
     expect(document.stdout).toMatch(/ Signatures: \d+ verified, 0 not\.$/m);
     expect(document.stdout).toContain('- incidents.open: 1 incident open, 0 allowed: shop (down)');

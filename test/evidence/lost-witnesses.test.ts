@@ -103,7 +103,7 @@ test('a pinned key ring brings evidence back', { timeout: 900_000 }, async () =>
   const refused = await trustmonitor(['log', 'continue', ...withRoot, '--data', data(machine)]);
   expect(refused.said).toMatch(/bring outside online[^]*If witnesses are lost permanently/);
 
-  await command('agents', 'revoke', 'outside');
+  await command('agents', 'delete', 'outside');
   const between = await failBetween();
   recovering.fail([]);
   const ended = (await outages.incidentOf('ended', 'resolved')).id;

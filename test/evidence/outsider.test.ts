@@ -191,13 +191,13 @@ test('the installed program makes a PDF', async () => {
 });
 
 test('an SLA is set from the command line, and needs an email channel to be sent', async () => {
-  expect(await asAdmin('sla set shop --credit 99.9=10 99=25')).toMatch(
+  expect(await asAdmin('sla add shop --credit 99.9=10 99=25')).toMatch(
     /^0\nCredits +10 % below 99.9 %, 25 % below 99 %/,
   );
-  expect(await asAdmin('sla set shop --min-coverage 99.5 --agreed current')).toMatch(
+  expect(await asAdmin('sla edit shop --min-coverage 99.5 --agreed current')).toMatch(
     /^0\n.*Minimum coverage +99.5 %\nAgreed revisions +1\n/s,
   );
-  expect(await asAdmin('sla set shop --agreed 7')).toMatch(/^[^0].*shop has no revision 7/s);
+  expect(await asAdmin('sla edit shop --agreed 7')).toMatch(/^[^0].*shop has no revision 7/s);
   const { status, body } = await api.call('PUT', '/v1/monitors/shop/sla', {
     credits: [],
     email: { channel: 'none', to: ['a@example.com'] },

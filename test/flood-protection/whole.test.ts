@@ -99,7 +99,7 @@ test.skipIf(because(why?.trim() ?? '', why !== null))(
         .toContain(`Banned ${bot} for 10m`);
     expect(await tm('bans')).toMatch(/active +198\.18\.200\.7 +shop/);
 
-    await tm('bans', 'lift', BOTS[0]);
+    await tm('bans', 'delete', BOTS[0]);
     await expect.poll(() => site.statuses(...BOTS)).toEqual([200, 0]);
 
     const browser = await startChromium(chromium!);

@@ -47,8 +47,8 @@ const listPages = () =>
     .filter((type) => /^incident\.(opened|resolved)$/.test(type));
 
 test('an agent joins a new region', async () => {
-  await run('keys', 'region', 'add', 'sa-east', '--group', 'ovh', '--operator', 'me');
-  const invitation = await run('agents', 'invite', '--region', 'sa-east', '--json');
+  await run('keys', 'region', 'allow', 'sa-east', '--voting-group', 'ovh', '--operator', 'me');
+  const invitation = await run('agents', 'add', '--region', 'sa-east', '--json');
   await writeFile(stack.at('token'), (JSON.parse(invitation) as { token: string }).token);
   const data = ['--data', stack.at('agent')];
   await run(

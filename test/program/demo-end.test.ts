@@ -124,7 +124,7 @@ test(
 
 test('`--no-demo` ends it too, and a region that an agent of the user has joined stays', async () => {
   const { stack, data, run, monitors, regions, restart } = await startDemo();
-  const invited = await run('agents', 'invite', '--region', 'eu-west', '--json');
+  const invited = await run('agents', 'add', '--region', 'eu-west', '--json');
   const { token } = JSON.parse(invited.stdout.toString()) as { token: string };
   await writeFile(stack.at('token'), token);
   const flags = ['--token-file', stack.at('token'), '--data', stack.at('laptop')];

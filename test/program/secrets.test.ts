@@ -292,7 +292,7 @@ async function joinTwice(): Promise<void> {
 /** Callers with write access may see a channel's URL or a monitor's ping URL. */
 const FOR_OWNERS = [
   /^(?:deaf )?channel in admin: GET \/v1\/channels/,
-  /^(?:deaf )?channel in trustmonitor export --notifications$/,
+  /^(?:deaf )?channel in trustmonitor export --channels$/,
   /^ping address in admin: GET \/v1\/monitors/,
   /^ping address in trustmonitor monitors --json$/,
 ];
@@ -351,11 +351,11 @@ test('no planted secret leaks', async () => {
   await tm('evidence', incident);
   await tm('doctor');
   await tm('gate', '--service', 'planted');
-  await tm('audit', '--service', 'planted');
+  await tm('gate', 'decisions', '--service', 'planted');
   await tm('status', '--json');
   await tm('check', MONITOR.url, '--timing');
   await tm('log', 'audit', '--root', network.rootFile);
-  await tm('export', '--notifications');
+  await tm('export', '--channels');
   for (const listener of listeners) await listener.close();
   for (const name of [...network.running.keys()]) await network.running.get(name)?.end('SIGTERM');
   say('traces', collector.bodies.join('\n'));
@@ -367,7 +367,7 @@ test('no planted secret leaks', async () => {
   expect(said.get('traces')).toContain('"probe"');
   expect(said.get(`admin: GET /v1/incidents/${incident}/evidence`)).toContain('leaf');
   expect(said.get('reader: events')).toContain('incident.opened');
-  expect(said.get('trustmonitor export --notifications')).toContain('id: job');
+  expect(said.get('trustmonitor export --channels')).toContain('id: job');
   expect(said.get('admin: GET /v1/audit')).toContain('agent.enrolled');
   // Check that the search finds secrets where they are expected.
   const found = leaks();

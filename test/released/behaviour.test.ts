@@ -61,7 +61,7 @@ await writeFile(
   JSON.stringify({
     apiVersion: 'trustmonitor/v1',
     defaults: { interval: '4s', confirm: { rounds: 1, after: '0s' }, recover: { rounds: 1 } },
-    notifications: channels.map(({ id, receiver: { url } }) => ({
+    channels: channels.map(({ id, receiver: { url } }) => ({
       id,
       type: 'webhook',
       url,

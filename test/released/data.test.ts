@@ -118,7 +118,11 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     await run('tar', ['-xzf', join(DATA, 'stack.tar.gz'), '-C', folder]);
     await writeFile(
       join(folder, 'monitors.yaml'),
-      withOwnHook(await readFile(join(DATA, 'monitors.yaml'))),
+      // The upgrade step.
+      withOwnHook(await readFile(join(DATA, 'monitors.yaml'))).replace(
+        /^notifications:/m,
+        'channels:',
+      ),
     );
   }
 

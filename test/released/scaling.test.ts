@@ -62,7 +62,7 @@ const tmReleased = (...args: string[]) => run(released!.cli, [...args, '--root',
 
 async function invite(region: string, ...flags: string[]): Promise<JoinTokenResource> {
   return JSON.parse(
-    await tm('agents', 'invite', '--region', region, '--json', ...flags),
+    await tm('agents', 'add', '--region', region, '--json', ...flags),
   ) as JoinTokenResource;
 }
 
@@ -150,7 +150,7 @@ describe.skipIf(because(NOT_IN_CLONE, released === null))('the verifier of 0.7.0
     await soon('it to wait for a slot, with the token that it kept', () =>
       back.log.includes('at its limit'),
     );
-    await tm('agents', 'tokens', 'revoke', us.id!);
+    await tm('agents', 'tokens', 'delete', us.id!);
     await soon('the token’s agents to stop', () => !back.isRunning && !successor.isRunning);
     expect(successor.log).toContain('was revoked');
     await expectAccepted(first);
@@ -177,7 +177,7 @@ describe.skipIf(because(NOT_IN_CLONE, released === null))('the verifier of 0.7.0
 
     await scaleIn(added);
     await soon('the log to be blocked', async () => (await readWitnesses()).blockedBy);
-    expect(await tm('agents', 'revoke', 'w1')).toMatch(
+    expect(await tm('agents', 'delete', 'w1')).toMatch(
       /the log is blocked[^]*bring back w[23], w[23]/,
     );
     for (const name of ['w2', 'w3']) await api.call('POST', `/v1/agents/${name}/revoke`);

@@ -146,7 +146,7 @@ for (const name of ['nginx', ...CADDIES, 'traefik'] as const) {
     });
 
     test('an agent joins', async () => {
-      const invitation = await run('regions', 'add', name, '--group', name, '--json');
+      const invitation = await run('regions', 'add', name, '--voting-group', name, '--json');
       await writeFile(stack.at('token'), (JSON.parse(invitation) as { token: string }).token);
       const data = ['--data', stack.at(name, 'agent')];
       await run('agent', 'join', '--name', name, '--token-file', stack.at('token'), ...data);

@@ -232,7 +232,7 @@ describe.skipIf(because('it needs root, chromium, nginx and tinyproxy', isMissin
         (await api.agents()).data
           .filter(({ state }) => state === 'alive')
           .map(({ agent }) => agent);
-      await command('agents', 'revoke', 'local-1');
+      await command('agents', 'delete', 'local-1');
       await server(['restart']);
       await expect.poll(alive).toEqual(['eu-west-1']);
       const stack = await readFile(join(data, 'stack.json'), 'utf8');

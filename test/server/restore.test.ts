@@ -182,7 +182,7 @@ test('without the root key, alerts work, and agents and key rings since the back
   await network.enrol('second', 'eu-west', 'stolen');
   await succeed(server('second', 'backup', at('second.tar.age')));
   network.startAgent('stolen', canary.url);
-  await succeed(['agents', 'revoke', 'stolen', '--data', data('second')]);
+  await succeed(['agents', 'delete', 'stolen', '--data', data('second')]);
   await network.addAgent('second', 'us-east', 'late', canary.url);
   await until('its witness key', async () =>
     readNewestRing(await keyRings()).keys.some(

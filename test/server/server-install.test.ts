@@ -135,7 +135,7 @@ test('an install command works only once', async () => {
 });
 
 test('a token alone is enough to join, and revocation ends the connection to the broker', async () => {
-  const { said } = await trustmonitor('agents', 'invite', '--region', 'eu-west');
+  const { said } = await trustmonitor('agents', 'add', '--region', 'eu-west');
   const data = ['--data', at('by-token')];
   const join = [CLI, 'agent', 'join', '--name', 'by-token', ...data];
   expect(await run(process.execPath, join, {}, `${/tmj_\S+/.exec(said)?.[0]}\n`)).toEqual(
@@ -146,7 +146,7 @@ test('a token alone is enough to join, and revocation ends the connection to the
     await joined.end('SIGTERM');
   });
   await until('a connection', () => joined.log.includes('connected to the broker') || null);
-  expect(await trustmonitor('agents', 'revoke', 'by-token')).toMatchObject({ code: 0 });
+  expect(await trustmonitor('agents', 'delete', 'by-token')).toMatchObject({ code: 0 });
   await until(
     'its end',
     () => /Authentication Revoked|Authorization Violation/i.test(joined.log) || null,

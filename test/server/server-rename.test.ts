@@ -64,7 +64,7 @@ afterAll(async () => {
 });
 
 async function runNewLine(region: string) {
-  const { said } = await trustmonitor('agents', 'invite', '--region', region);
+  const { said } = await trustmonitor('agents', 'add', '--region', region);
   const line = /(\(curl .*)sudo sh/.exec(said)?.[1];
   return run('sh', ['-s'], { TM_ROOT: at(region), TM_AGENT: `${region}-1` }, `${line}sh\n`);
 }
@@ -89,7 +89,7 @@ test('the root key is encrypted, and still vouches for the first agents as witne
 });
 
 test('an agent that has joined and never connected is no witness', async () => {
-  const { said } = await trustmonitor('agents', 'invite', '--region', 'us-east');
+  const { said } = await trustmonitor('agents', 'add', '--region', 'us-east');
   const join = [CLI, 'agent', 'join', '--name', 'idle', '--data', at('idle')];
   expect(await run(process.execPath, join, {}, `${/tmj_\S+/.exec(said)?.[0]}\n`)).toMatchObject({
     code: 0,
@@ -99,7 +99,7 @@ test('an agent that has joined and never connected is no witness', async () => {
     keys.filter((key) => key.agent === name).map(({ role }) => role);
   expect(rolesOf('idle')).toEqual(['agent-vote']);
   expect(rolesOf('us-east-1')).toEqual(['agent-vote', 'agent-witness']);
-  expect(await trustmonitor('agents', 'revoke', 'idle')).toMatchObject({ code: 0 });
+  expect(await trustmonitor('agents', 'delete', 'idle')).toMatchObject({ code: 0 });
 });
 
 test('the server is renamed, and agents move to its new name', async () => {
@@ -153,7 +153,7 @@ test('an agent joins again without a purge: with its keys, or with new ones once
   const key = await agentFile('us-east', 'keys/vote.pem');
   expect(await runNewLine('us-east')).toEqual(ended(0, /keeps its keys[^]*us-east votes/));
   expect(await agentFile('us-east', 'keys/vote.pem')).toBe(key);
-  expect(await trustmonitor('agents', 'revoke', 'us-east-1')).toMatchObject({ code: 0 });
+  expect(await trustmonitor('agents', 'delete', 'us-east-1')).toMatchObject({ code: 0 });
   expect(await runNewLine('us-east')).toEqual(ended(0, /us-east votes/));
   expect(await agentFile('us-east', 'keys/vote.pem')).not.toBe(key);
   expect(await agentFile('us-east', 'former/keys/vote.pem')).toBe(key);

@@ -59,14 +59,7 @@ export async function installNetwork(regions: readonly string[], env = {}) {
   const agents: TestProcess[] = [];
   /** The agent joins the server on `machine`, and asks `canary` whether it has a network. */
   async function enrol(machine: string, region: string, name: string) {
-    const invited = await succeed([
-      'agents',
-      'invite',
-      '--region',
-      region,
-      '--data',
-      data(machine),
-    ]);
+    const invited = await succeed(['agents', 'add', '--region', region, '--data', data(machine)]);
     const line = `${/tmj_\S+/.exec(invited.said)?.[0]}\n`;
     await succeed(['agent', 'join', '--name', name, '--data', at(name)], {}, line);
   }

@@ -37,7 +37,7 @@ const AGENT_SETTINGS = 'TM_ALLOW_TARGETS=10.77.0.0/24\nTM_CANARIES=tcp://hub.exa
 const SHOP = `apiVersion: trustmonitor/v1
 monitors: [{ name: Shop, url: 'http://hub.example:8222/varz', interval: 5s, mode: all }]`;
 const MONITORS = `${SHOP}
-notifications: [{ id: ops, type: webhook, url: 'http://hub.example:8333/' }]`;
+channels: [{ id: ops, type: webhook, url: 'http://hub.example:8333/' }]`;
 
 const whyNot = whyNoMachines();
 const clock = whyNot === null ? sharedClock() : null;
@@ -189,7 +189,9 @@ test('a second coordinator, from the unit of the package, takes a share', async 
 });
 
 test('a new region joins, without root', async () => {
-  await server.sh('trustmonitor keys region add sa-east --group vultr --root-key offline/root.key');
+  await server.sh(
+    'trustmonitor keys region allow sa-east --voting-group vultr --root-key offline/root.key',
+  );
   const install = await invitation(server, 'sa-east');
   const machine = await add('sa-east', 14);
   await machine.put('/etc/skel/.config/trustmonitor/agent.env', AGENT_SETTINGS);

@@ -62,7 +62,7 @@ export async function startReceiver(hub: Machine): Promise<void> {
 
 /** The line that installs an agent. */
 export async function invitation(server: Machine, region: string): Promise<string> {
-  const invited = await server.sh(`trustmonitor agents invite --region ${region} --json`);
+  const invited = await server.sh(`trustmonitor agents add --region ${region} --json`);
   return (JSON.parse(invited) as { install: string }).install;
 }
 

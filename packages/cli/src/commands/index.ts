@@ -160,7 +160,6 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
     ],
     ['gate', 'check whether a deployment may proceed', () => import('./deployments/gate/gate.ts')],
     ['dora', 'show the DORA metrics of a service', () => import('./deployments/dora.ts')],
-    ['audit', 'export gate decisions as Markdown', () => import('./deployments/gate/decisions.ts')],
   ],
   'Prove:': [
     ['evidence', 'download the evidence of an incident', () => import('./evidence/evidence.ts')],
@@ -175,9 +174,6 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   ],
   'Help:': [['completion', 'print a shell completion script', () => import('./completion.ts')]],
 };
-
-/** Released spellings, which no help shows. */
-const HIDDEN = new Set(['audit']);
 
 /** Loads only the command that `args` select, or all commands without `args`. */
 export async function programOf(context: Context, args?: readonly string[]): Promise<Command> {
@@ -199,7 +195,7 @@ export async function programOf(context: Context, args?: readonly string[]): Pro
     for (const [name, description, load] of registered) {
       const isWanted = wanted === null || wanted === name;
       const command = isWanted ? (await load()).command(context, name) : new Command(name);
-      program.addCommand(command.description(description), { hidden: HIDDEN.has(name) });
+      program.addCommand(command.description(description));
     }
   }
   return program.addCommand(helpCommand(context, program));

@@ -35,7 +35,7 @@ export async function runProgram(
 ): Promise<ExitCode> {
   forEachCommand(program, (command) => {
     command.exitOverride();
-    command.configureHelp({ ...command.configureHelp(), ...WITHOUT_ALIASES });
+    command.configureHelp({ ...command.configureHelp(), subcommandTerm });
     command.configureOutput({
       writeOut: (text) => context.terminal.print(text.trimEnd()),
       writeErr: (text) => context.terminal.say(text.trimEnd()),
@@ -60,13 +60,8 @@ export async function runProgram(
   }
 }
 
-/** An alias is a released spelling, which no help shows. */
-const WITHOUT_ALIASES = {
-  subcommandTerm: (command: Command) =>
-    new Help().subcommandTerm(command).replace(/\|\S+| \[options\]/g, ''),
-  commandUsage: (command: Command) =>
-    new Help().commandUsage(command).replace(`|${command.alias()}`, ''),
-};
+const subcommandTerm = (command: Command): string =>
+  new Help().subcommandTerm(command).replace(' [options]', '');
 
 /** The words from the first that should name a command. Commander would take it for an argument of `list`. */
 function findUnknown(
@@ -76,8 +71,7 @@ function findUnknown(
   const [word, ...rest] = args;
   if (word === undefined || word.startsWith('-') || parent.commands.length === 0) return null;
   if (word === 'help') return rest[0] === 'all' ? null : findUnknown(parent, rest);
-  const find = (name: string) =>
-    parent.commands.find((one) => [one.name(), ...one.aliases()].includes(name));
+  const find = (name: string) => parent.commands.find((one) => one.name() === name);
   const command = find(word);
   if (command !== undefined) return findUnknown(command, rest);
   // As in `history shop`.

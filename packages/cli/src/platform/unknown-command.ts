@@ -7,9 +7,11 @@ import { printable } from './output/printable.ts';
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
   list: ['ls'],
   show: ['get', 'describe', 'view', 'info', 'inspect'],
-  add: ['create', 'new'],
+  add: ['create', 'new', 'invite', 'declare'],
   edit: ['update', 'set', 'change', 'patch', 'rename'],
-  delete: ['remove', 'rm', 'del', 'cancel'],
+  delete: ['remove', 'rm', 'del', 'cancel', 'revoke', 'lift', 'retract', 'end'],
+  allow: ['add'],
+  disallow: ['remove', 'delete'],
   ack: ['acknowledge'],
   pause: ['disable'],
   resume: ['enable', 'unpause'],
@@ -57,20 +59,17 @@ export function describeUnknownCommand(
 }
 
 function findMeant(offered: readonly Command[], word: string): string | undefined {
-  const names = new Map(
-    offered.flatMap((one) =>
-      [one.name(), ...one.aliases()].map((name) => [name, one.name()] as const),
-    ),
+  const names = offered.map((one) => one.name());
+  return (
+    names.find((name) => name === word || SYNONYMS[name]?.includes(word)) ??
+    nearest(word, names) ??
+    names.find((name) => word.length > 2 && name.startsWith(word))
   );
-  const known = [...names.keys()];
-  const near =
-    nearest(word, known) ?? known.find((name) => word.length > 2 && name.startsWith(word));
-  return names.get(findSynonym(word) ?? '') ?? names.get(near ?? '');
 }
 
 /** `get monitors`, as in kubectl, is `monitors list`. */
 function findNounFirst(nouns: readonly Command[], word: string, next: string): string | undefined {
   const verb = word === 'get' ? 'list' : (findSynonym(word) ?? '');
-  if (!/^(?:list|show|add|edit|delete)$/.test(verb)) return NOUNS.get(word);
+  if (NOUNS.has(word) || !/^(?:list|show|add|edit|delete)$/.test(verb)) return NOUNS.get(word);
   return `${findMeant(nouns, next) ?? 'monitors'} ${verb}`;
 }

@@ -24,7 +24,7 @@ test('the first help fits one screen, and leads to all other commands', async ()
   expect((await run('help')).stdout).toBe(stdout);
   const all = (await run('help all')).stdout;
   expect(commands.map((one) => one.name()).filter((name) => !all.includes(`\n  ${name} `))).toEqual(
-    ['audit'],
+    [],
   );
   expect((await run('help channels add')).stdout).toMatch(/type=slack +.*url\*/);
 });
@@ -48,7 +48,7 @@ test.each([
   ['monitors lst', 'Did you mean list?'],
   ['monitors shop', 'list, show, add, edit, delete, pause, resume'],
   ['channels rm ops', 'Did you mean delete?'],
-  ['tokens revok ci', 'Did you mean delete?'],
+  ['tokens delet ci', 'Did you mean delete?'],
   ['agents function lamda', 'Did you mean lambda?'],
   ['history restor shop 1', 'Did you mean restore?'],
   ['gate decision', 'Did you mean decisions?'],
@@ -68,9 +68,50 @@ test.each([
   expect(stderr).toContain(advice);
 });
 
-test('released spellings are in no help and no completion', async () => {
-  expect((await run('tokens --help')).stdout).not.toMatch(/\||^ {2}edit/m);
-  expect((await run('tokens create --help')).stdout).toContain('trustmonitor tokens add [options]');
+test.each([
+  ['agents invite --region eu', "unknown command 'invite'\n(Did you mean add?)"],
+  ['agents revoke eu-1', "unknown command 'revoke'\n(Did you mean delete?)"],
+  ['agents tokens invite --region eu', "unknown command 'invite'"],
+  ['agents tokens revoke a', "unknown command 'revoke'"],
+  ['agents function lambda --group aws', "unknown option '--group'"],
+  ['alerts ack a --no-group', "unknown option '--no-group'"],
+  ['audit', "unknown command 'audit'"],
+  ['bans lift 192.0.2.1', "unknown command 'lift'\n(Did you mean delete?)"],
+  ['demo mend', "unknown command 'mend'"],
+  ['evidence latest --format bundle', 'Allowed choices are json'],
+  ['export --notifications', "unknown option '--notifications'"],
+  ['incidents ack a --group', "'--group"],
+  ['incidents declare Slow', "unknown command 'declare'\n(Did you mean add?)"],
+  ['incidents retract a', "unknown command 'retract'\n(Did you mean delete?)"],
+  ['keys init --strict', "unknown option '--strict'"],
+  ['keys region add eu', "unknown command 'add'\n(Did you mean allow?)"],
+  ['keys region allow eu --voting-group a --group b', "unknown option '--group'"],
+  ['keys region remove eu', "unknown command 'remove'\n(Did you mean disallow?)"],
+  ['keys witness remove a', "unknown command 'remove'\n(Did you mean delete?)"],
+  ['maintenance end db --remove', "unknown option '--remove'"],
+  ['on-call now', "unknown command 'now'"],
+  ['on-call schedule primary', "unknown command 'schedule'"],
+  ['regions add eu --group a', "unknown option '--group'"],
+  ['regions remove eu', "unknown command 'remove'"],
+  ['regions set eu', "unknown command 'set'\n(Did you mean edit?)"],
+  ['silences end a', "unknown command 'end'\n(Did you mean delete?)"],
+  ['sla remove shop', "unknown command 'remove'"],
+  ['sla set shop', "unknown command 'set'"],
+  ['status-pages write page.yaml', "unknown command 'write'"],
+  ['teams set ops', "unknown command 'set'"],
+  ['tokens create ci', "unknown command 'create'\n(Did you mean add?)"],
+  ['tokens revoke ci', "unknown command 'revoke'"],
+  ['users invite a@example.com', "unknown command 'invite'"],
+  ['users remove a@example.com', "unknown command 'remove'"],
+  ['users roles a@example.com', "unknown command 'roles'"],
+])('%s is refused, and never ignored', async (line, refusal) => {
+  const { code, stdout, stderr } = await run(line);
+  expect([code, stdout], stderr).toEqual([EXIT.usage, '']);
+  expect(stderr).toContain(refusal);
+});
+
+test('a verb that only refuses is in no help and no completion', async () => {
+  expect((await run('tokens --help')).stdout).not.toMatch(/^ {2}edit/m);
   const { stdout } = await run('completion bash');
   expect(stdout).toContain('"teams") echo "list show add edit delete move --help"');
   expect(/"regions add"\).*/.exec(stdout)?.[0].match(/\S+group/g)).toEqual(['--voting-group']);

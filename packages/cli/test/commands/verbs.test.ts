@@ -111,8 +111,7 @@ test('the other nouns take the same verbs', async () => {
   expect(await json('regions show eu')).toMatchObject({ region: 'eu' });
   for (const noun of ['regions', 'agents', 'agents tokens', 'incidents', 'monitors'])
     for (const line of [noun, `${noun} list`]) expect(await json(line)).toBeInstanceOf(Array);
-  for (const line of ['gate decisions', 'audit'])
-    expect(await ok(`${line} --service till`)).toContain('till');
+  expect(await ok('gate decisions --service till')).toContain('till');
 });
 
 test('an edit keeps secrets, and never prints one', async () => {
@@ -227,15 +226,4 @@ test('an edit does not overwrite a change that is made meanwhile', async () => {
   expect((await run('sources edit raced group=mine')).stderr).toContain('run the command again');
   expect(await json('sources show raced')).toMatchObject({ group: 'theirs' });
   expect(await json('sources edit raced --group ""')).not.toHaveProperty('group');
-});
-
-test('the released `set` still replaces', async () => {
-  await ok('teams set old --label a=b --name Old');
-  expect(await ok('teams set old --group g')).toBe('Team old has 0 monitors.\n');
-  expect(await json('teams show old --fields')).toEqual({
-    id: 'old',
-    name: 'Old',
-    selector: { groups: ['g'] },
-    channels: [],
-  });
 });

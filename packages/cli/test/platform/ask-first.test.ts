@@ -8,7 +8,7 @@ test('a script’s change goes through, and prints the gaps that it has opened',
   const headers = { [GAPS_HEADER]: 'The rotation B%C3%BCro names ben@example.com.' };
   const { url, asked } = await fakeApi(() => ({ status: 204, headers, body: '' }));
   const env = { TM_URL: url, TM_TOKEN: 't' };
-  expect(await tm(['users', 'remove', 'ben@example.com'], { env })).toEqual({
+  expect(await tm(['users', 'delete', 'ben@example.com'], { env })).toEqual({
     code: EXIT.ok,
     stdout: 'Removed ben@example.com.\n',
     stderr: 'Warning: The rotation Büro names ben@example.com.\n',

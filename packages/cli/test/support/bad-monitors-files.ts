@@ -288,28 +288,28 @@ export const BAD_FILES: readonly [name: string, text: string, messages: readonly
   ],
   [
     'an unknown channel type',
-    `${SHOP}notifications:\n  - id: ops\n    type: pigeon\n    url: x\n`,
-    [`m.yaml:7:11 notifications[0].type: must be one of ${CHANNEL_TYPES}, not "pigeon"`],
+    `${SHOP}channels:\n  - id: ops\n    type: pigeon\n    url: x\n`,
+    [`m.yaml:7:11 channels[0].type: must be one of ${CHANNEL_TYPES}, not "pigeon"`],
   ],
   [
     'a channel with the keys of another kind, whose secret is not repeated',
-    `${SHOP}notifications:\n  - id: ops\n    type: slack\n    url: hooks.slack.com/T0\n    routingKey: abc\n`,
+    `${SHOP}channels:\n  - id: ops\n    type: slack\n    url: hooks.slack.com/T0\n    routingKey: abc\n`,
     [
-      'm.yaml:8:10 notifications[0].url: must start with http:// or https://',
-      'm.yaml:9:5 notifications[0].routingKey: is not a known field; known here: id, lastResort, mention, only, timezone, type, url, wording',
+      'm.yaml:8:10 channels[0].url: must start with http:// or https://',
+      'm.yaml:9:5 channels[0].routingKey: is not a known field; known here: id, lastResort, mention, only, timezone, type, url, wording',
     ],
   ],
   [
     'a token that is too short',
-    `${SHOP}notifications:\n  - id: ops\n    type: slackapp\n    channelId: C0123ABCD\n    botToken: xoxb-1-2-abc\n    appToken: xapp-1-A1-2-notARealToken\n`,
+    `${SHOP}channels:\n  - id: ops\n    type: slackapp\n    channelId: C0123ABCD\n    botToken: xoxb-1-2-abc\n    appToken: xapp-1-A1-2-notARealToken\n`,
     [
-      'm.yaml:9:15 notifications[0].botToken: must be the whole Bot User OAuth Token: xoxb-, then 10 to 250 letters, digits and dashes',
+      'm.yaml:9:15 channels[0].botToken: must be the whole Bot User OAuth Token: xoxb-, then 10 to 250 letters, digits and dashes',
     ],
   ],
   [
     'a channel whose fields do not go together',
-    `${SHOP}notifications:\n  - id: ops\n    type: email\n    host: mail.example\n    from: a@b.example\n    to: [c@d.example]\n    username: me\n`,
-    ['m.yaml:6:5 notifications[0].password: is required: username and password go together'],
+    `${SHOP}channels:\n  - id: ops\n    type: email\n    host: mail.example\n    from: a@b.example\n    to: [c@d.example]\n    username: me\n`,
+    ['m.yaml:6:5 channels[0].password: is required: username and password go together'],
   ],
   [
     'invalid defaults',

@@ -11,7 +11,7 @@ import { findInvisible } from './invisible.ts';
 import { readPageFiles } from './page-files.ts';
 import { fieldName, pathOf } from './pointer.ts';
 import { coerceTypes } from './types-wanted.ts';
-import { fileSchema } from './published-schema.ts';
+import { publishedSchema } from './published-schema.ts';
 import { readSchemaFiles } from './schema-files.ts';
 import { dropOtherSections } from './only-monitors.ts';
 
@@ -40,10 +40,10 @@ export function parseSource(
     }));
   };
   if (host.onlyMonitors === true) dropOtherSections(document);
-  const invisible = findInvisible(document, fileSchema);
+  const invisible = findInvisible(document, publishedSchema);
   if (invisible.length > 0) return locate(invisible);
   const { faults: unset, ...substituted } = substituteEnvironment(document, host);
-  coerceTypes(document, fileSchema);
+  coerceTypes(document, publishedSchema);
   // A logo whose variable is unset has no path to read.
   const logos = unset.length > 0 ? [] : readPageFiles(document, file, host.readFile);
   const unresolved = [...unset, ...readSchemaFiles(document, file, host.readFile), ...logos];

@@ -5,7 +5,6 @@ import {
   MONITOR_KIND,
   MonitorDefaults,
   monitorInputParser,
-  nearest,
   OwnerName,
   parserOf,
   RESOURCE_KINDS,
@@ -21,7 +20,6 @@ import { copyDeeply } from '../values.ts';
 import { at, type Path } from './pointer.ts';
 import { findViolations, type Violation } from './violations.ts';
 import { branchesOf, type SchemaNode } from './schema-node.ts';
-import { findKindUnder, listSectionNames } from './section-names.ts';
 import { findUnknownKeys, unknown, type UnknownKey } from './unknown-keys.ts';
 
 export const API_VERSION = 'trustmonitor/v1';
@@ -35,8 +33,6 @@ const SECTIONS = [
   ...RESOURCE_KINDS.map(({ section }) => section),
 ];
 
-const FORMER_SECTIONS = RESOURCE_KINDS.flatMap(({ formerSection }) => formerSection ?? []);
-
 const ownerParser = parserOf(OwnerName);
 const defaultsParser = parserOf(MonitorDefaults);
 
@@ -48,7 +44,7 @@ export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean 
     return false;
   }
   for (const key of Object.keys(value)) {
-    const what = checkKey(key, value);
+    const what = checkKey(key);
     if (what !== null) faults.push(source.keyFault([key], what));
   }
   const path = ['apiVersion'];
@@ -61,16 +57,11 @@ export function checkTopLevel(source: SourceDocument, faults: Fault[]): boolean 
   return true;
 }
 
-function checkKey(key: string, file: object): string | null {
+function checkKey(key: string): string | null {
   if (SECTIONS.includes(key)) return null;
-  const section = findKindUnder(key)?.section;
-  if (section === undefined) {
-    const meant = findKindUnder(nearest(key, FORMER_SECTIONS));
-    return unknown(meant?.section ?? key, SECTIONS);
-  }
-  return section in file
-    ? `is another name for "${section}", which this file also has; move its items there`
-    : null;
+  return key === 'notifications'
+    ? 'is not a known field; rename it to "channels"'
+    : unknown(key, SECTIONS);
 }
 
 export function readOwner(source: SourceDocument, faults: Fault[]): OwnerName | null {
@@ -121,7 +112,7 @@ export function readSection(
   faults: Fault[],
   checks: Checks,
 ): Placed<unknown>[] {
-  const items = listSectionNames(kind).flatMap((name) => readItems(kind, name, source, faults));
+  const items = readItems(kind, source, faults);
   if (items.length === 0) return items;
   const check = checkOf(kind, defaults, checks);
   const inherited = kind === MONITOR_KIND ? defaults : {};
@@ -132,8 +123,7 @@ export function readSection(
 }
 
 function readItems(
-  { isSingle }: ResourceKind,
-  section: string,
+  { isSingle, section }: ResourceKind,
   source: SourceDocument,
   faults: Fault[],
 ): Placed<unknown>[] {

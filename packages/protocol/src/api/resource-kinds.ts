@@ -51,8 +51,6 @@ export interface ResourceKind<Definition = unknown, Shown extends TSchema = TSch
   readonly plural: string;
   /** Its key in a monitors file. */
   readonly section: string;
-  /** The only key that releases up to 0.8.0 read. A file may have either. */
-  readonly formerSection?: string;
   /** Its key in the body of a plan. */
   readonly planKey: Exclude<
     keyof PlanInput,
@@ -122,7 +120,6 @@ export const CHANNEL_KIND: ResourceKind<Channel, typeof Channel> = {
   singular: 'channel',
   plural: 'channels',
   section: 'channels',
-  formerSection: 'notifications',
   planKey: 'channels',
   isImplied: true,
   ownership: 'shared',

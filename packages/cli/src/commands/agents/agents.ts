@@ -47,7 +47,6 @@ export function command(context: Context): Command {
 
 function revokeCommand(context: Context): Command {
   return withApi(new Command('delete'))
-    .alias('revoke')
     .description('revoke an agent')
     .argument('<agent>', 'its name')
     .action(async (agent: string, _own: unknown, command: Command) => {

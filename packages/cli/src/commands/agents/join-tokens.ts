@@ -33,7 +33,6 @@ interface InviteOptions extends ApiDataOptions {
 export function inviteCommand(context: Context): Command {
   const { defaultLimit, defaultDays } = REUSABLE_TOKEN;
   return withApiData(new Command('add'))
-    .alias('invite')
     .description('create a token with which an agent joins a region')
     .requiredOption('--region <name>', 'region to join')
     .option('--agent <name>', 'the agent’s name; replaces an existing agent of that name')
@@ -100,7 +99,6 @@ function printInvitation(created: JoinTokenResource, { terminal }: Context): voi
 export function tokensCommand(context: Context): Command {
   const { terminal, settings } = context;
   const revoke = withApi(new Command('delete'))
-    .alias('revoke')
     .description('revoke a join token, and the ephemeral agents that joined with it')
     .argument('<id>', 'its ID in the list')
     .action(async (id: string, _own: unknown, command: Command) => {

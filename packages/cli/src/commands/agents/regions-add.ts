@@ -15,12 +15,7 @@ import { connectApi } from '../../platform/api/client.ts';
 import { announcePlan } from '../../platform/api/region-plan.ts';
 import type { Context } from '../../platform/context.ts';
 import { dryRunOption, findRootKey, withSigning, type RegionOptions } from './regions-options.ts';
-import {
-  jsonOption,
-  withApi,
-  votingGroupOption,
-  withRenamed,
-} from '../../platform/input/options.ts';
+import { jsonOption, withApi, votingGroupOption } from '../../platform/input/options.ts';
 
 interface Options extends RegionOptions {
   readonly votingGroup?: string;
@@ -32,11 +27,8 @@ interface Options extends RegionOptions {
 }
 
 export function addRegionCommand(context: Context): Command {
-  return withRenamed(
-    withSigning(new Command('add')),
-    votingGroupOption(' (default: its name)'),
-    '--group <name>',
-  )
+  return withSigning(new Command('add'))
+    .addOption(votingGroupOption(' (default: its name)'))
     .description(
       'add a region, print the command that joins its first agent, and vouch for that agent',
     )

@@ -21,7 +21,6 @@ interface RemoveOptions extends RegionOptions {
 
 export function setRegionCommand(context: Context): Command {
   return withRoot(new Command('edit'))
-    .alias('set')
     .description('make a region private or public, or give it to a team')
     .argument('<region>', 'its name')
     .option('--private', 'check only the monitors that name it, also in its own network')
@@ -43,7 +42,6 @@ export function setRegionCommand(context: Context): Command {
 
 export function removeRegionCommand(context: Context): Command {
   return withSigning(new Command('delete'))
-    .alias('remove')
     .description('remove a region, and revoke its agents')
     .argument('<region>', 'its name')
     .option('--yes', 'confirm the removal')

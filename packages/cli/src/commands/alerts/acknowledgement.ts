@@ -1,9 +1,9 @@
 /** `ack`, `unack` and `escalate`, which `alerts`, `incidents` and `warnings` share. */
 import type { AlertResource, Escalated } from '@trustmonitor/protocol';
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
-import { withApiData, type ApiDataOptions, withRenamed } from '../../platform/input/options.ts';
+import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { instant } from '../../platform/output/words.ts';
 
 export const describeAck = (by: string, until: string | undefined): string =>
@@ -49,12 +49,7 @@ type Verb = (
 export function answerCommands({ terminal, settings }: Context, of: Answerable): Command[] {
   const define = (name: string, description: string, verb: Verb): Command => {
     const command = withApiData(new Command(name)).description(description);
-    if (of.groupOption)
-      withRenamed(
-        command,
-        new Option(...of.groupOption),
-        of.groupOption[0].replace('incident-', ''),
-      );
+    if (of.groupOption) command.option(...of.groupOption);
     return command.argument('<id>', of.argument).action(async (given: string) => {
       // The parent may have options of the same names, and consumes them.
       const options = command.optsWithGlobals<Options>();

@@ -196,15 +196,9 @@ function endCommand(context: Context): Command {
   return withApiData(new Command('end'))
     .description('end running maintenance now')
     .argument('<maintenance>', 'the window')
-    .addOption(new Option('--remove').hideHelp())
-    .action(async (id: string, options: ApiDataOptions & { remove?: boolean }) => {
+    .action(async (id: string, options: ApiDataOptions) => {
       const { terminal, settings } = context;
       const api = await connectApi(options, settings);
-      if (options.remove === true) {
-        await api.delete(route('/v1/maintenance/{id}', { id }));
-        terminal.say(`${id} is removed.`);
-        return;
-      }
       const window = await api.post(route('/v1/maintenance/{id}/end', { id }), MaintenanceResource);
       if (options.json === true) terminal.json(window);
       else

@@ -50,7 +50,6 @@ async function readRotations(options: ApiDataOptions, { settings }: Context) {
 function nowCommand(context: Context): Command {
   const { terminal } = context;
   return withApiData(new Command('list'))
-    .alias('now')
     .description('show who is on call now and next')
     .action(async (options: ApiDataOptions) => {
       const all = await readRotations(options, context);
@@ -72,7 +71,6 @@ function nowCommand(context: Context): Command {
 function scheduleCommand(context: Context): Command {
   const { terminal } = context;
   return withApiData(new Command('show'))
-    .alias('schedule')
     .description("list a rotation's shifts and overrides of the next five weeks")
     .argument('<rotation>', 'its id or name')
     .action(async (id: string, options: ApiDataOptions) => {

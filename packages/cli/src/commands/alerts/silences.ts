@@ -95,7 +95,6 @@ Example:
 
 function endCommand(context: Context): Command {
   return withApiData(new Command('delete'))
-    .alias('end')
     .description('end a silence; notifications of open incidents are sent then')
     .argument('<id>', 'the silence')
     .action(async (id: string, options: ApiDataOptions) => {

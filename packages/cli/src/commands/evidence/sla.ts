@@ -12,7 +12,7 @@ import { type Command, InvalidArgumentError } from 'commander';
 import type { ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { megabytes } from '../../platform/output/words.ts';
-import { resourceCommand, setCommand } from '../../platform/verbs/resource.ts';
+import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, Fields, View } from '../../platform/verbs/view.ts';
 import {
   listSlaFacts,
@@ -53,9 +53,7 @@ const VIEW: View<SlaResource, Flags> = {
 export function command(context: Context): Command {
   const list =
     'this SLA belongs to a monitor: run `trustmonitor sla show MONITOR`, or `trustmonitor slas` for those of groups';
-  const sla = resourceCommand(VIEW, context, { list });
-  sla.commands.find((verb) => verb.name() === 'delete')?.alias('remove');
-  return sla.addCommand(setCommand(VIEW, context), { hidden: true });
+  return resourceCommand(VIEW, context, { list });
 }
 
 async function readFlags(

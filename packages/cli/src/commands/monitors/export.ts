@@ -14,7 +14,7 @@ import {
   type MonitorResource,
   type ResourceKind,
 } from '@trustmonitor/protocol';
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { ownerName, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
@@ -35,14 +35,11 @@ A secret is exported as the name of a variable, { secret: "\${SHOP_HTTP_AUTH_TOK
 on stderr. Set them, or NAME_FILE, to plan or apply the file. With --keep-secrets the file says
 instead that the stored value stays: only the server that it came from can apply such a file.
 The secrets of channels are always exported in that way.
-
-Without --channels, --all lists channels under "notifications:", which every release can apply.
 `;
 
 interface ExportCommandOptions extends ApiDataOptions {
   readonly owner?: string;
   readonly channels?: boolean;
-  readonly notifications?: boolean;
   readonly maintenance?: boolean;
   readonly statusPages?: boolean;
   readonly all?: boolean;
@@ -55,7 +52,6 @@ export function command(context: Context): Command {
     .argument('[monitors...]', 'their ids or names (all of them)')
     .option('--owner <name>', 'only what this owner has applied', ownerName)
     .option('--channels', 'include channels, with their URLs, and the routing')
-    .addOption(new Option('--notifications').hideHelp())
     .option('--maintenance', 'include current and future maintenance windows')
     .option('--status-pages', 'include status pages, without their passwords')
     .option('--all', 'include every section of a monitors file')
@@ -72,7 +68,6 @@ export function command(context: Context): Command {
         keepOwners,
         owner: options.owner ?? null,
         keepsSecrets: options.keepSecrets === true,
-        usesFormerNames: options.channels !== true,
       });
       const { document } = exported;
       const text = options.json === true ? JSON.stringify(document, null, 2) : yamlOf(document);
@@ -85,9 +80,7 @@ export function command(context: Context): Command {
 function kindsOf(ids: readonly string[], options: ExportCommandOptions): ResourceKind[] {
   if (options.all === true) return RESOURCE_KINDS.filter((kind) => kind !== MONITOR_KIND);
   return [
-    ...((options.channels ?? options.notifications) === true
-      ? [CHANNEL_KIND, ROTATION_KIND, ROUTING_KIND]
-      : []),
+    ...(options.channels === true ? [CHANNEL_KIND, ROTATION_KIND, ROUTING_KIND] : []),
     ...(options.maintenance === true ? [MAINTENANCE_KIND] : []),
     ...(options.statusPages === true ? [STATUS_PAGE_KIND] : []),
     ...(ids.length === 0 ? [SLO_KIND] : []),
@@ -135,7 +128,7 @@ function printNextSteps(
 ): void {
   terminal.say(`Exported ${plural(monitors.length, 'monitor')}.`);
   printSecretNames('Set these', secrets, terminal);
-  const channels = [document['channels'] ?? document['notifications'] ?? []].flat();
+  const channels = [document['channels'] ?? []].flat();
   if (channels.some((channel) => at(channel, ['type']) === 'webhook')) {
     terminal.say('Anyone who knows the URL of a webhook can post to it: keep the file private.');
   }

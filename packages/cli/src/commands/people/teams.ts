@@ -19,8 +19,8 @@ import {
 } from '../../platform/input/selector.ts';
 import type { Column } from '../../platform/output/table.ts';
 import { plural } from '../../platform/output/words.ts';
-import { resourceCommand, setCommand } from '../../platform/verbs/resource.ts';
-import type { Fields, View } from '../../platform/verbs/view.ts';
+import { resourceCommand } from '../../platform/verbs/resource.ts';
+import type { View } from '../../platform/verbs/view.ts';
 
 interface Flags extends SelectorOptions {
   readonly name?: string;
@@ -61,10 +61,7 @@ export function command(context: Context): Command {
       else terminal.print(`Team ${team.id} has ${plural(team.monitors, 'monitor')}.`);
     },
   };
-  const complete = (fields: Fields) => ({ selector: {}, channels: [], ...fields });
-  return resourceCommand(view, context)
-    .addCommand(setCommand({ ...view, complete }, context), { hidden: true })
-    .addCommand(moveCommand(context));
+  return resourceCommand(view, context).addCommand(moveCommand(context));
 }
 
 function moveCommand({ settings, terminal }: Context): Command {

@@ -50,7 +50,6 @@ function listCommand({ settings, terminal }: Context): Command {
 
 function createCommand({ settings, terminal }: Context): Command {
   return withApiData(new Command('add'))
-    .alias('create')
     .description('create an API token, and print it once')
     .argument('<name>', 'what it is for')
     .option(
@@ -91,7 +90,6 @@ const readEnd = (text: string): string =>
 
 function revokeCommand({ settings, terminal }: Context): Command {
   return withApiData(new Command('delete'))
-    .alias('revoke')
     .description('revoke an API token')
     .argument('<token>', 'its id or its name')
     .action(async (given: string, options: ApiDataOptions) => {

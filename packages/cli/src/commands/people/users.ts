@@ -69,7 +69,6 @@ async function findUser(api: ApiClient, given: string): Promise<UserResource> {
 
 function inviteCommand({ settings, terminal }: Context): Command {
   return withApiData(new Command('add'))
-    .alias('invite')
     .description('invite a person: print the link, and mail it if an email channel is approved')
     .argument('<email>', 'their email address')
     .requiredOption('--role <role>', ROLE_HELP, addRole)
@@ -92,7 +91,6 @@ Examples:
 
 function rolesCommand({ settings, terminal }: Context): Command {
   return withApiData(new Command('edit'))
-    .alias('roles')
     .description("replace a person's roles")
     .argument('<user>', WHO)
     .requiredOption('--role <role>', ROLE_HELP, addRole)
@@ -121,7 +119,6 @@ function resetCommand({ settings, terminal }: Context): Command {
 
 function removeCommand({ settings, terminal }: Context): Command {
   return withApiData(new Command('delete'))
-    .alias('remove')
     .description('remove a person, with their sessions and the API tokens that they created')
     .argument('<user>', WHO)
     .action(async (id: string, options: ApiDataOptions) => {

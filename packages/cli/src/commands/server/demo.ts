@@ -53,7 +53,7 @@ export function command(context: Context): Command {
     'make it limit the rate of checks, which is a warning and no outage',
     'limited',
   ).option(...region);
-  add('restore', 'restore normal responses', 'ok').alias('mend');
+  add('restore', 'restore normal responses', 'ok');
   add('status', 'show the state of the demo target');
   demo
     .command('end')

@@ -46,9 +46,9 @@ type Run = (api: ApiClient, options: Options, args: readonly string[]) => Promis
 
 /** Only declared incidents can be added, edited and deleted. */
 export const declaringVerbs = (context: Context): Pick<Verbs, 'add' | 'edit' | 'delete'> => ({
-  add: declare(context).alias('declare'),
+  add: declare(context),
   edit: edit(context),
-  delete: retract(context).alias('retract'),
+  delete: retract(context),
 });
 
 export const publicCommands = (context: Context): Command[] =>

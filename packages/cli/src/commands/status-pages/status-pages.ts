@@ -1,13 +1,12 @@
 /** `trustmonitor status-pages`, with `add-subscribers`, `withdraw` and `export` */
 import { route } from '@trustmonitor/client';
 import {
-  StatusPage,
+  type StatusPage,
   StatusPageFiles,
   TrustMonitorError,
   FormerMonitorList,
   PageComponentList,
   STATUS_PAGE_KIND,
-  inputParserOf,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi } from '../../platform/api/client.ts';
@@ -37,7 +36,6 @@ export function command(context: Context): Command {
     printAdded,
   };
   return resourceCommand(view, context)
-    .addCommand(writeCommand(context), { hidden: true })
     .addCommand(addSubscribersCommand(context))
     .addCommand(withdrawCommand(context))
     .addCommand(exportPageCommand(context));
@@ -124,29 +122,6 @@ function withdrawCommand({ terminal, settings }: Context): Command {
       const api = await connectApi(options, settings);
       await api.delete(route('/v1/status-pages/{id}/former-monitors/{monitor}', { id, monitor }));
       terminal.say(`Withdrew ${monitor} from ${id}. Links to its incidents there stop working.`);
-    });
-}
-
-function writeCommand(context: Context): Command {
-  return withApiData(new Command('write'))
-    .description('create or replace a page')
-    .argument('<file>', 'the page as YAML or JSON')
-    .action(async (file: string, options: ApiDataOptions) => {
-      const { readResourceFile } = await import('../../platform/verbs/read-file.ts');
-      const page = await readResourceFile(file, StatusPage, (value) =>
-        inputParserOf(StatusPage).parse(value, file),
-      );
-      const api = await connectApi(options, context.settings);
-      const { foreseeEdit } = await import('../../platform/verbs/effects.ts');
-      const notes =
-        page.css === undefined ? [] : await foreseeEdit(api, STATUS_PAGE_KIND, page.id, page);
-      const written = await api.put(
-        route('/v1/status-pages/{id}', { id: page.id }),
-        StatusPage,
-        page,
-      );
-      for (const note of notes) context.terminal.say(note);
-      printAddress(written, { ...context, api, options, id: page.id });
     });
 }
 

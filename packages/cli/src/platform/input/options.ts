@@ -18,20 +18,6 @@ export function withApiData(command: Command): Command {
   return withApi(command.option(...jsonOption));
 }
 
-/** Adds an option, and hides its released name, which goes on working. */
-export function withRenamed(command: Command, option: Option, released: string): Command {
-  const former = new Option(released).hideHelp();
-  return command
-    .addOption(option)
-    .addOption(former)
-    .on(`option:${former.name()}`, () => {
-      command.setOptionValue(
-        option.attributeName(),
-        command.getOptionValue(former.attributeName()),
-      );
-    });
-}
-
 export const votingGroupOption = (more = ''): Option =>
   new Option('--voting-group <name>', `its hosting company or network; each has one vote${more}`);
 

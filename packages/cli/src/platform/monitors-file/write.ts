@@ -21,8 +21,6 @@ export interface ExportOptions {
   readonly keepOwners?: boolean;
   /** Keeps references to stored secrets, so only the same server can apply the file. */
   readonly keepsSecrets: boolean;
-  /** Names the sections as released programs expect them. */
-  readonly usesFormerNames?: boolean;
 }
 
 export interface Exported {
@@ -33,7 +31,7 @@ export interface Exported {
 /** `shown`: what the API lists of each kind. Empty sections are left out, except the monitors. */
 export function exportFile(
   shown: ReadonlyMap<ResourceKind, readonly unknown[]>,
-  { owner, keepOwners = false, keepsSecrets, usesFormerNames = false }: ExportOptions,
+  { owner, keepOwners = false, keepsSecrets }: ExportOptions,
 ): Exported {
   const names = new SecretNames();
   const withVariables = (monitor: { readonly id?: string }) =>
@@ -48,8 +46,7 @@ export function exportFile(
     if (kind === MONITOR_KIND) return [[kind.section, written.map(withVariables)]];
     if (written.length === 0) return [];
     const ordered = written.map((one) => inSchemaOrder(one, kind.input));
-    const name = usesFormerNames ? (kind.formerSection ?? kind.section) : kind.section;
-    return [[name, escaped(kind.isSingle ? ordered[0] : ordered)]];
+    return [[kind.section, escaped(kind.isSingle ? ordered[0] : ordered)]];
   });
   const document = {
     apiVersion: API_VERSION,

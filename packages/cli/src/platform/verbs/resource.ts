@@ -40,20 +40,6 @@ export function resourceCommand<Shown, Flags>(
   });
 }
 
-/** The released `set`, which adds one or replaces it whole. */
-export function setCommand<Shown, Flags>(typed: View<Shown, Flags>, context: Context): Command {
-  const view = typed as View;
-  // The id may be a new one, so it is never taken for a name.
-  const named = view.kind.isSingle
-    ? commandOfOne('set', view)
-    : new Command('set').argument('<id>', `id of the ${view.kind.singular}`);
-  const set = named.description(`add or replace ${oneOf(view)}`);
-  return withApiData(view.withFlags?.(set) ?? set).action(
-    async (id: string, options: VerbOptions) =>
-      (await loadWrites()).add(view, { words: [id], options, replaces: true }, context),
-  );
-}
-
 function oneOf({ kind }: View): string {
   if (!takesId(kind)) return `the ${kind.singular}`;
   return `${/^(?:[aeiou]|SL)/.test(kind.singular) ? 'an' : 'a'} ${kind.singular}`;

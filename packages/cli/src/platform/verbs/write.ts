@@ -38,8 +38,6 @@ import { foreseeEdit, foreseeUndoing } from './effects.ts';
 interface Line {
   readonly words: readonly string[];
   readonly options: VerbOptions;
-  /** For `add`: one of that id may exist. */
-  readonly replaces?: true;
 }
 
 type Verb = (view: View, line: Line, context: Context) => Promise<void>;
@@ -48,15 +46,14 @@ const DRY = 'This was a dry run: nothing was changed.';
 const queryOf = ({ dryRun }: VerbOptions) => ({ dryRun: dryRun === true ? 'true' : undefined });
 
 export const add = advising('add', async (view, line, context) => {
-  const [{ kind }, { options, replaces }, { terminal }] = [view, line, context];
+  const [{ kind }, { options }, { terminal }] = [view, line, context];
   const body = await readNew(view, line, context);
   const [first = ''] = line.words;
   const api = await connectToChange(options, context);
   await view.requireAddable?.(body, api);
-  const request =
-    kind.isSingle || replaces
-      ? ({ method: 'PUT', path: pathOf(kind, first), isNew: !replaces } as const)
-      : ({ method: 'POST', path: kind.path } as const);
+  const request = kind.isSingle
+    ? ({ method: 'PUT', path: pathOf(kind, first), isNew: true } as const)
+    : ({ method: 'POST', path: kind.path } as const);
   const added = await api
     .described({ ...request, body, query: queryOf(options) }, view.answers?.write ?? kind.shown)
     .catch((error: unknown) => {

@@ -1,4 +1,4 @@
-/** `bans` and `bans lift`, against a coordinator whose agent reports bans. */
+/** `bans` and `bans delete`, against a coordinator whose agent reports bans. */
 import { randomBytes } from 'node:crypto';
 import { requestTraffic } from '@trustmonitor/bus';
 import { sealTraffic } from '@trustmonitor/evidence';
@@ -63,13 +63,13 @@ test('bans are listed, and lifted by their client or their id', async () => {
     'active 203.0.113.8 shop',
   ]);
 
-  expect((await bans('lift', '203.0.113.7')).code).toBe(EXIT.ok);
+  expect((await bans('delete', '203.0.113.7')).code).toBe(EXIT.ok);
   expect(await report([])).toEqual([shop.id, blog.id].toSorted());
   await report([], [shop.id, blog.id]);
   expect(await list()).toEqual(['active 203.0.113.8 shop']);
-  expect((await bans('lift', '203.0.113.7')).stderr).toContain('no open ban matches 203.0.113.7');
+  expect((await bans('delete', '203.0.113.7')).stderr).toContain('no open ban matches 203.0.113.7');
 
-  expect((await bans('lift', other.id)).code).toBe(EXIT.ok);
+  expect((await bans('delete', other.id)).code).toBe(EXIT.ok);
   expect(await list('--all')).toEqual([
     'lifted 203.0.113.7 blog',
     'lifted 203.0.113.7 shop',

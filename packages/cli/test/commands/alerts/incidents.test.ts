@@ -160,9 +160,9 @@ describe('incidents', () => {
 });
 
 test.each([
-  [['ack', ID, '--group'], 'ack', { group: true }],
-  [['unack', ID, '--group'], 'ack?group=true', undefined],
-  [['escalate', ID, '--group'], 'escalate?group=true', undefined],
+  [['ack', ID, '--incident-group'], 'ack', { group: true }],
+  [['unack', ID, '--incident-group'], 'ack?group=true', undefined],
+  [['escalate', ID, '--incident-group'], 'escalate?group=true', undefined],
   [['merge', ID, ID, ID], 'merge', { incidents: [ID, ID] }],
   [['split', ID], 'split', undefined],
 ])('incidents %j acts on the group', async (words, path, body) => {

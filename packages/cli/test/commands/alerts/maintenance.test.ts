@@ -31,7 +31,7 @@ const WINDOW = {
   },
 };
 
-test('windows are listed, added, ended and removed', async () => {
+test('windows are listed, added and ended', async () => {
   const { url, asked } = await fakeApi(({ method, url: path }) => {
     if (method === 'GET') return { body: { data: [WINDOW], nextCursor: null } };
     if (path.endsWith('/preview'))
@@ -48,7 +48,6 @@ test('windows are listed, added, ended and removed', async () => {
   const cron = ['--cron', '0 3 * * 0', '--for', '1h', '--timezone', 'Europe/Berlin', '--counted'];
   expect((await tm([...add, ...cron], { env })).code).toBe(EXIT.ok);
   expect((await tm(['maintenance', 'end', 'db'], { env })).stderr).toContain('db has ended');
-  expect((await tm(['maintenance', 'end', 'db', '--remove'], { env })).code).toBe(EXIT.ok);
   expect(asked.map(({ method, url: path }) => `${method} ${path.split('?')[0]}`)).toEqual([
     'GET /v1/maintenance',
     'POST /v1/maintenance',
@@ -56,7 +55,6 @@ test('windows are listed, added, ended and removed', async () => {
     'POST /v1/maintenance',
     'POST /v1/silences/preview',
     'POST /v1/maintenance/db/end',
-    'DELETE /v1/maintenance/db',
   ]);
   const about = { id: 'db', selector: { labels: { team: 'shop' } }, reason: 'upgrade' };
   expect([asked[1]?.body, asked[3]?.body]).toEqual([

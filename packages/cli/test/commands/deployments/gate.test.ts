@@ -1,4 +1,4 @@
-/** `gate`, `audit`, and the log audit of gate decisions. */
+/** `gate`, `gate decisions`, and the log audit of gate decisions. */
 import { canonicalBytes } from '@trustmonitor/evidence';
 import type { GatePredicate, IncidentPredicate } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
@@ -72,7 +72,16 @@ test('exports signed decisions as Markdown, with their requesters', async () => 
     if (!url.startsWith('/v1/gate')) return problem(403, 'auth.forbidden');
     return { body: { data: [decisionOf(), lied, unreadable], nextCursor: null } };
   };
-  const args = ['audit', '-s', 'checkout', '--from', '2026-01-01', '--to', '2026-02-01'];
+  const args = [
+    'gate',
+    'decisions',
+    '-s',
+    'checkout',
+    '--from',
+    '2026-01-01',
+    '--to',
+    '2026-02-01',
+  ];
   const ran = await tmWith(args, answer);
   expect(ran.stdout).toContain(
     '# Decisions of the gate\n\nService checkout, 2026-01-01 00:00:00Z to 2026-02-01 00:00:00Z, network local.\n',

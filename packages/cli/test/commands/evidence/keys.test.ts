@@ -37,11 +37,6 @@ async function made(...args: readonly string[]): Promise<Network> {
 }
 
 describe('keys init', () => {
-  test('still accepts --strict', async () => {
-    const { ring } = await made('--no-passphrase', '--strict');
-    expect((await ring()).ring.strict).toBe(true);
-  });
-
   test('creates an encrypted root, a ring without agents, and joinable regions', async () => {
     const { ring, path, keys } = await made(...REGIONS);
     const { ring: first, policy } = await ring();
@@ -90,7 +85,7 @@ describe('keys init', () => {
 describe('the root', () => {
   test('needs its passphrase to sign, and writes nothing without it', async () => {
     const { keys, ring, path } = await made();
-    const add = ['region', 'add', 'ap', '--group', 'gcp'];
+    const add = ['region', 'allow', 'ap', '--voting-group', 'gcp'];
     const unasked = await keys(...add);
     expect([unasked.code, unasked.stderr]).toEqual([2, expect.stringContaining('passphrase')]);
     await writeFile(path('wrong'), 'battery staple\n');
@@ -105,7 +100,7 @@ describe('the root', () => {
     ]);
     const twice = await keys(...add, '--passphrase-file', path('passphrase'));
     expect([twice.code, twice.stderr]).toEqual([2, expect.stringContaining('already')]);
-    const gone = await keys('region', 'remove', 'ap', '--passphrase-file', path('passphrase'));
+    const gone = await keys('region', 'disallow', 'ap', '--passphrase-file', path('passphrase'));
     expect(gone.code).toBe(0);
     const before = (await ring()).ring;
     expect(before.delegation?.regions).toEqual([]);
@@ -120,7 +115,7 @@ describe('the root', () => {
     const { keys, ring, path } = await made('--roots', '3', '--threshold', '2', '--no-passphrase');
     const [one, two] = [path('data', 'keys', 'root.key'), path('data', 'keys', 'root-2.key')];
     const draft = path('draft.json');
-    const change = ['region', 'add', 'eu', '--group', 'hetzner', '--root-key', one];
+    const change = ['region', 'allow', 'eu', '--voting-group', 'hetzner', '--root-key', one];
     const alone = await keys(...change);
     expect([alone.code, alone.stderr]).toEqual([
       1,
@@ -204,7 +199,7 @@ describe('keys rotate and revoke', () => {
     expect((await keys('rotate', 'root')).code).toBe(0);
     await rm(path('data', 'keys', 'root.key'));
     await copyFile(path('old-root.key'), path('data', 'keys', 'root.key'));
-    const late = await keys('region', 'add', 'eu', '--group', 'g');
+    const late = await keys('region', 'allow', 'eu', '--voting-group', 'g');
     expect([late.code, late.stderr]).toEqual([
       1,
       expect.stringContaining('not a current root key of this'),

@@ -144,7 +144,7 @@ const SECRETS = {
 test('the export validates without secrets, and round-trips with them', async () => {
   const folder = await scratchFolder();
   const file = join(folder, 'trustmonitor.yaml');
-  const ran = await tmWith(['export', '--notifications', '-o', file], answer);
+  const ran = await tmWith(['export', '--channels', '-o', file], answer);
   expect([ran.code, ran.stdout]).toEqual([EXIT.ok, '']);
   for (const name of Object.keys(SECRETS)) expect(ran.stderr).toContain(`  ${name}  `);
   expect(ran.stderr).toContain('belong to acme/shop');
@@ -188,7 +188,7 @@ test('filters by id and owner, prints JSON, and keeps stored secrets', async () 
     owner: 'acme/shop',
     monitors: [{ id: 'shop', http: { auth: { bearer: { secretRef: 'http.auth.token' } } } }],
   });
-  expect(JSON.parse(stdout)).not.toHaveProperty('notifications');
+  expect(JSON.parse(stdout)).not.toHaveProperty('channels');
   const missing = await tmWith(['export', 'ping', '--owner', 'acme/shop'], answer);
   expect(missing).toMatchObject({ code: EXIT.notFound, stdout: '' });
 });
@@ -209,11 +209,11 @@ test('an export of everything keeps the owners, and its plan shows nothing taken
 
 test('keys are in the order in which people write them', async () => {
   const { stdout } = await tmWith(
-    ['export', '--notifications', '--json'],
+    ['export', '--channels', '--json'],
     (asked) => JSON.parse(JSON.stringify(answer(asked), reversed)) as FakeResponse,
   );
-  const { monitors, notifications } = JSON.parse(stdout) as Record<string, object[]>;
-  expect(Object.keys(notifications![0]!)).toEqual(['id', 'type', 'url']);
+  const { monitors, channels } = JSON.parse(stdout) as Record<string, object[]>;
+  expect(Object.keys(channels![0]!)).toEqual(['id', 'type', 'url']);
   expect(Object.keys(monitors![1]!)).toEqual(['id', 'name', 'type', 'host', 'port', 'tcp']);
   for (const one of monitors!) expect(Object.keys(one).slice(0, 2)).toEqual(['id', 'name']);
 });

@@ -206,8 +206,7 @@ test('fails with --strict for one setting that is left out or works differently,
 test('prints JSON', async () => {
   const { stdout } = await tm(['import', 'gatus', FILE, '--json']);
   const { document, notes } = JSON.parse(stdout) as { document: object; notes: object[] };
-  const { channels, ...rest } = parse((await tm(['import', 'gatus', FILE])).stdout);
-  expect(document).toEqual({ ...rest, notifications: channels });
+  expect(document).toEqual(parse((await tm(['import', 'gatus', FILE])).stdout));
   expect(notes).toContainEqual({
     where: expect.stringContaining('Front page'),
     what: expect.stringContaining('client.dns-resolver was left out'),

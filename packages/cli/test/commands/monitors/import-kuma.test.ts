@@ -71,7 +71,7 @@ test.skipIf(because('sqlite3 is not installed', !hasSqlite))(
         },
       ]);
       expect(document).toMatchObject({
-        notifications: [
+        channels: [
           {
             id: 'mail',
             type: 'email',

@@ -179,7 +179,7 @@ test('a plan prints each changed field below its resource', async () => {
     writeFile(
       path,
       `apiVersion: trustmonitor/v1
-notifications: [{ id: hook, type: webhook, url: '${HERE}/${n}' }]
+channels: [{ id: hook, type: webhook, url: '${HERE}/${n}' }]
 statusPages:
   - { id: own, title: v${n}, groups: [{ name: All, select: {} }], access: password, password: '\${PIN}' }
 monitors: [{ name: cart, url: '${HERE}', enabled: false, interval: ${n}m }]

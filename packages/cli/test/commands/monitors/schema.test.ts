@@ -24,7 +24,6 @@ test('the published schema equals the printed one, and accepts only valid files'
   const channels = [{ id: 'ops', type: 'webhook', url: 'https://hooks.example/' }];
   const parseWith = (sections: object) => () => parser.parse({ ...withMonitor(shop), ...sections });
   expect(parseWith({ channels })).not.toThrow();
-  expect(parseWith({ notifications: channels })).not.toThrow();
-  expect(parseWith({ notifications: [{ id: 'ops' }] })).toThrow();
-  expect(parseWith({ channels, notifications: channels })).toThrow();
+  expect(parseWith({ notifications: channels })).toThrow();
+  expect(parseWith({ channels: [{ id: 'ops' }] })).toThrow();
 });

@@ -73,12 +73,12 @@ test('a monitor is added, paused, resumed and deleted', async () => {
 });
 
 test('a token only reads by default, and ends when it is revoked', async () => {
-  const reader = api.as((await run('tokens', 'create', 'ci', '--expires', '90d')).stdout.trim());
+  const reader = api.as((await run('tokens', 'add', 'ci', '--expires', '90d')).stdout.trim());
   expect((await reader.call('GET', '/v1/monitors')).status).toBe(200);
   expect((await reader.call('DELETE', '/v1/monitors/any')).status).toBe(403);
-  await run('tokens', 'revoke', 'ci');
+  await run('tokens', 'delete', 'ci');
   expect((await reader.call('GET', '/v1/monitors')).status).toBe(401);
-  for (const _ of [1, 2]) await run('tokens', 'create', 'twin', '--scope', 'gate:ask,checks:run');
-  expect((await run('tokens', 'revoke', 'twin')).stderr).toContain('2 tokens have that name');
+  for (const _ of [1, 2]) await run('tokens', 'add', 'twin', '--scope', 'gate:ask,checks:run');
+  expect((await run('tokens', 'delete', 'twin')).stderr).toContain('2 tokens have that name');
   expect((await run('tokens')).stdout.match(/twin +active +gate:ask, checks:run/g)).toHaveLength(2);
 });

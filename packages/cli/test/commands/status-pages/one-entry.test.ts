@@ -69,7 +69,7 @@ test('an update on a gateway that no page shows reaches the one entry of its dep
 
   const mail = await fail('mail', { group: 'Behind' });
   const { id } = await json(
-    'declare',
+    'add',
     'Release',
     '--page',
     'behind',

@@ -50,7 +50,7 @@ test('an incident is declared, corrected, resolved and explained, and is never d
   await put('shop');
   expect(await visit('shop/')).not.toContain('now s-down');
   const declare = [
-    'declare',
+    'add',
     'Refunds are lat',
     '--page',
     'shop',
@@ -105,7 +105,7 @@ test('an incident is declared, corrected, resolved and explained, and is never d
   expect(draft).toContain('## Cause');
   expect(await details()).not.toMatch(/Cause|What we are changing/);
   expect(await json('declared', id)).toMatchObject({ state: 'resolved', phase: 'resolved' });
-  await incidents('retract', id);
+  await incidents('delete', id);
   expect(await visit('shop/feed.atom')).not.toContain('Refunds');
 });
 
@@ -134,7 +134,7 @@ test('the phase of an update is a field, whatever its text', async () => {
 
 test('measured incidents are shown as one, and again alone if they outlast it', async () => {
   await put('merged', WITH_API);
-  const merge = ['declare', 'Database outage', '--incident', outage, '--page'];
+  const merge = ['add', 'Database outage', '--incident', outage, '--page'];
   expect((await incidents(...merge, 'shop')).stderr).toContain('does not show the monitor');
   const { id } = await json(...merge, 'merged');
   expect((await incidents(...merge, 'merged')).stderr).toContain('already');
@@ -212,7 +212,7 @@ test('subscribers get their components and maintenance, in the language of the p
     expect(await (await post(link, { component })).text()).toContain('Abonniert');
   }
   await json(
-    'declare',
+    'add',
     'Erstattungen dauern',
     '--page',
     'laden',
@@ -223,7 +223,7 @@ test('subscribers get their components and maintenance, in the language of the p
     '--began',
     hours(-2),
   );
-  await json('declare', 'Vorbei', '--page', 'laden', '--began', hours(-2), '--ended', hours(0));
+  await json('add', 'Vorbei', '--page', 'laden', '--began', hours(-2), '--ended', hours(0));
   const window = {
     id: 'disks',
     selector: { monitors: ['web'] },
@@ -282,7 +282,7 @@ const listItems = async (page: string) =>
 
 test('an incident is declared for a time in the past', async () => {
   await put('past', { groups: [PAYMENTS] });
-  const declare = ['declare', 'Refunds were late', '--page', 'past'];
+  const declare = ['add', 'Refunds were late', '--page', 'past'];
   const [openedAt, resolvedAt] = [hours(-30), hours(-28)];
   for (const [why, ...flags] of [
     ['in the future', '--began', hours(1)],
@@ -315,7 +315,7 @@ test('a feed has a new item for a resolution, for maintenance and for its cancel
     reason: 'Racks',
   };
   await api.call('POST', '/v1/maintenance', { body: window });
-  const { id } = await json('declare', 'Slow', '--page', 'fed');
+  const { id } = await json('add', 'Slow', '--page', 'fed');
   const before = await listItems('fed');
   expect(before).toMatchObject([
     { title: 'Slow', guid: id },

@@ -24,7 +24,7 @@ const PNG = Buffer.from('89504e470d0a1a0a', 'hex');
 
 /** An example shows a whole file, a list of channels, or fields of a rotation, a status page or a monitor. */
 function fileOf(page: string, example: object): object {
-  if (Array.isArray(example)) return { notifications: example };
+  if (Array.isArray(example)) return { channels: example };
   if (page === 'reference/rotations' && 'hours' in example)
     return { rotations: [{ ...ROTATION, ...example }] };
   if (basename(page) === 'status-pages') return { statusPages: [{ ...PAGE, ...example }] };

@@ -77,7 +77,7 @@ test('no value for a monitor, key or section crashes the parser', async () => {
   const file = fc.record({
     apiVersion: fc.constant('trustmonitor/v1'),
     defaults: fc.oneof(fc.jsonValue(), fc.dictionary(key, fc.jsonValue())),
-    notifications: fc.oneof(fc.jsonValue(), fc.array(monitor)),
+    channels: fc.oneof(fc.jsonValue(), fc.array(monitor)),
     monitors: fc.oneof(fc.jsonValue(), fc.array(monitor)),
   });
   await fc.assert(

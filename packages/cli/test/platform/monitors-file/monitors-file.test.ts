@@ -60,11 +60,11 @@ describe('a bad file is refused with every fault at its place:', () => {
   test('a duplicate id refers to its first use', async () => {
     const [first, second, ...others] = await faultsOf(
       `${SHOP}  - id: shop\n    name: Other\n    url: http://b\n` +
-        'notifications:\n  - {id: ops, type: webhook, url: "http://a"}\n' +
+        'channels:\n  - {id: ops, type: webhook, url: "http://a"}\n' +
         '  - {id: ops, type: webhook, url: "http://b"}\n',
     );
     expect(first).toMatch(/^m\.yaml:5:9 monitors\[1\]\.id: makes a second monitor "shop"; .*:3$/);
-    expect(second).toMatch(/^m\.yaml:10:10 notifications\[1\]\.id: makes a second channel "ops"/);
+    expect(second).toMatch(/^m\.yaml:10:10 channels\[1\]\.id: makes a second channel "ops"/);
     expect(others).toEqual([]);
   });
 
@@ -267,10 +267,10 @@ describe('an API validation error', () => {
 
   test('is reported at the channel', async () => {
     const monitors = await loaded(
-      `${SHOP}notifications:\n  - {id: ops, type: webhook, url: "http://a"}\n`,
+      `${SHOP}channels:\n  - {id: ops, type: webhook, url: "http://a"}\n`,
     );
     expect(faultsOfRefusal(refusal('/channels/0/url'), monitors)).toMatchObject([
-      { line: 6, column: 35, field: 'notifications[0].url' },
+      { line: 6, column: 35, field: 'channels[0].url' },
     ]);
   });
 

@@ -1,4 +1,4 @@
-/** A file lists its channels under `channels`, or under `notifications`. */
+/** A file lists its channels under `channels`. */
 import {
   faultsOfRefusal,
   formatFault,
@@ -32,7 +32,9 @@ function load(...texts: string[]) {
   return result.loaded;
 }
 
-describe.each(['channels', 'notifications'])('%s', (key) => {
+describe('channels', () => {
+  const key = 'channels';
+
   test('holds channels, whose numbers may be text and whose variables are secrets', () => {
     const { body, unmarked } = load(list(key, '24'));
     expect(body.channels).toEqual([{ id: '24', type: 'slack', url: HOST.env.HOOK }]);
@@ -57,16 +59,16 @@ describe.each(['channels', 'notifications'])('%s', (key) => {
   });
 });
 
-test('one file cannot have both', () => {
-  expect(listFaults(list('channels') + list('notifications', 'dev'))).toEqual([
-    '0.yaml:4:1 notifications: is another name for "channels", which this file also has; move its items there',
+test.each(['', list('channels')])('`notifications` is refused, and never ignored', (before) => {
+  expect(listFaults(before + list('notifications', 'dev'))).toEqual([
+    expect.stringMatching(/:1 notifications: is not a known field; rename it to "channels"$/),
   ]);
 });
 
-test('the files of a folder may differ, and share their ids', () => {
-  const { body } = load(list('channels'), list('notifications', 'dev'));
+test('the files of a folder share their ids', () => {
+  const { body } = load(list('channels'), list('channels', 'dev'));
   expect(body.channels.map(({ id }) => id)).toEqual(['ops', 'dev']);
-  expect(listFaults(list('channels'), list('notifications'))).toEqual([
-    '1.yaml:3:11 notifications[0].id: makes a second channel "ops"; the first is at 0.yaml:3',
+  expect(listFaults(list('channels'), list('channels'))).toEqual([
+    '1.yaml:3:11 channels[0].id: makes a second channel "ops"; the first is at 0.yaml:3',
   ]);
 });

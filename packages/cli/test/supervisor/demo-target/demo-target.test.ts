@@ -62,7 +62,7 @@ describe('the demo target', () => {
     await tm(['demo', 'break', '--hard', '--data', data]);
     await expect(fetch(url)).rejects.toMatchObject({ cause: { code: 'ECONNREFUSED' } });
 
-    const restored = await tm(['demo', 'mend', '--data', data]);
+    const restored = await tm(['demo', 'restore', '--data', data]);
     expect(restored).toMatchObject({
       code: 0,
       stdout: `The demo target ${url} answers as it should.\n`,

@@ -62,7 +62,6 @@ function listCommand(context: Context): Command {
 
 function liftCommand(context: Context): Command {
   return withApiData(new Command('delete'))
-    .alias('lift')
     .description('lift a ban, or all bans of a client')
     .argument('<ban>', 'a ban or a client, as listed')
     .action(async (ban: string, options: ApiDataOptions) => {

@@ -24,7 +24,7 @@ import { openChain } from '../../evidence/keys/chain.ts';
 import { changeRing } from '../../evidence/keys/change.ts';
 import { withRoot, type ChangeOptions } from '../../evidence/keys/options.ts';
 import { PLATFORMS } from './platforms.ts';
-import { votingGroupOption, withRenamed } from '../../../platform/input/options.ts';
+import { votingGroupOption } from '../../../platform/input/options.ts';
 
 const KEY_FILE = 'vote.key';
 /** A Worker's name has at most 63 characters, with our prefix. */
@@ -42,11 +42,8 @@ interface Options extends ChangeOptions {
 
 export function createCommand(context: Context, platform: PlatformName): Command {
   const { title, group, placeHelp } = PLATFORMS[platform];
-  return withRenamed(
-    withRoot(new Command(platform)),
-    votingGroupOption().default(group),
-    '--group <name>',
-  )
+  return withRoot(new Command(platform))
+    .addOption(votingGroupOption().default(group))
     .description(`write a function agent for ${title}; run it again to update the code`)
     .option('--name <name>', 'its name as an agent and as a region', platform)
     .option('--place <name>', placeHelp)

@@ -1,11 +1,11 @@
-/** `trustmonitor gate decisions`, which was released as `trustmonitor audit`. */
+/** `trustmonitor gate decisions` */
 import { Command } from 'commander';
 import type { Context } from '../../../platform/context.ts';
 import { withApi, knownRootOption } from '../../../platform/input/options.ts';
 import type { Options } from './decisions-export.ts';
 
-export function command(context: Context, name: string): Command {
-  return withApi(new Command(name))
+export function command(context: Context): Command {
+  return withApi(new Command('decisions'))
     .description('export gate decisions as Markdown')
     .option('-s, --service <name>', 'filter by service')
     .option('--from <time>', 'a day, or a time in UTC (30 days before the end)')

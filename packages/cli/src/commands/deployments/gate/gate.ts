@@ -29,7 +29,7 @@ interface Options extends ApiDataOptions, GateOptions {
 
 export function command(context: Context): Command {
   const gate: Command = withApiData(new Command('gate'))
-    .addCommand(decisionsCommand(context, 'decisions'))
+    .addCommand(decisionsCommand(context))
     // Commander would require it of `decisions` too.
     .option('-s, --service <name>', 'the service to deploy; required')
     .option('--stage <stage>', 'the target stage (production)')

@@ -1,4 +1,4 @@
-/** Formats the facts of a gate decision for the terminal and for `audit`. */
+/** Formats the facts of a gate decision for the terminal and for `gate decisions`. */
 import {
   formatDuration,
   percentOf,

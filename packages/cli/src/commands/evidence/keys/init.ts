@@ -4,7 +4,7 @@ import { jwkOf, rootFileOf, signKeyRing } from '@trustmonitor/evidence';
 import { generateSigner, saveSigner, type NodeSigner } from '@trustmonitor/evidence/node';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { renderTrust } from '@trustmonitor/servers';
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { join } from 'node:path';
 import type { Context } from '../../../platform/context.ts';
 import {
@@ -47,7 +47,6 @@ export function initCommand(context: Context): Command {
     )
     .option('--roots <n>', 'root keys', positiveInteger, 1)
     .option('--threshold <n>', 'how many of them must sign (a majority)', positiveInteger)
-    .addOption(new Option('--strict', 'no effect: every new network is strict').hideHelp())
     .option('--passphrase-file <file>', 'file whose first line locks the root keys')
     .option('--no-passphrase', 'leave the root keys unlocked: for testing only')
     .addHelpText('after', NOTES)

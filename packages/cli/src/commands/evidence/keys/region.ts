@@ -16,7 +16,7 @@ import { changeRing } from './change.ts';
 import { withRoot, type ChangeOptions } from './options.ts';
 import { connectApi } from '../../../platform/api/client.ts';
 import { announcePlan } from '../../../platform/api/region-plan.ts';
-import { votingGroupOption, withRenamed } from '../../../platform/input/options.ts';
+import { votingGroupOption } from '../../../platform/input/options.ts';
 
 interface AddOptions extends ChangeOptions {
   readonly votingGroup: string;
@@ -32,12 +32,8 @@ export function regionCommand(context: Context): Command {
 }
 
 function addCommand(context: Context): Command {
-  return withRenamed(
-    withRoot(new Command('allow')),
-    votingGroupOption().makeOptionMandatory(),
-    '--group <name>',
-  )
-    .alias('add')
+  return withRoot(new Command('allow'))
+    .addOption(votingGroupOption().makeOptionMandatory())
     .description('only let agents join a region; `regions add` also invites one and vouches for it')
     .argument('<region>', 'its name')
     .option('--operator <name>', 'who runs agents there')
@@ -62,7 +58,6 @@ function addCommand(context: Context): Command {
 
 function removeCommand(context: Context): Command {
   return withRoot(new Command('disallow'))
-    .alias('remove')
     .description('stop agents from joining a region; existing ones stay')
     .argument('<region>', 'its name')
     .action((region: string, options: ChangeOptions) => removeRegion(region, options, context));

@@ -53,7 +53,6 @@ function addCommand(context: Context): Command {
 
 function removeCommand(context: Context): Command {
   return withRoot(new Command('delete'))
-    .alias('remove')
     .description('remove an external witness')
     .argument('<name>', 'as `keys witness list` shows it')
     .action(async (name: string, options: ChangeOptions) => {

@@ -128,9 +128,7 @@ async function write(
     return;
   }
   const summary = [...describeUnnotified(imported), ...summaryOf(imported)];
-  // Scripts read the channels under their released key.
-  const { channels: notifications, ...others } = document;
-  const data = { document: { ...others, notifications }, summary, notes, secrets, statusPages };
+  const data = { document, summary, notes, secrets, statusPages };
   const text = options.json === true ? JSON.stringify(data, null, 2) : yamlOf(document);
   await writeOutput(options.output, Buffer.from(`${text.trimEnd()}\n`), context);
   const left = notes.length === 0 ? '' : `; ${plural(notes.length, 'note')} above`;
