@@ -1,4 +1,5 @@
 // GET of a monitor's past from a coordinator.
+import { convertMinutes } from '../../packages/coordinator/dist/history/rollups/convert-minutes.js';
 import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
 import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { insertRevisions } from '../../packages/coordinator/dist/platform/store/revisions.js';
@@ -36,7 +37,8 @@ export function measureReads(server, folder) {
     for (const level of LEVELS) await fill(database, level, today);
     return withCoordinator(folder, url, async (coordinator) => {
       await createMonitors(database);
-      for (const level of ['hour', 'day']) await packRollups(database, Date.now(), { level });
+      await convertMinutes(database);
+      await packRollups(database, Date.now());
       await database.query('vacuum analyze');
       await timeReads(server, coordinator);
     });

@@ -1,4 +1,5 @@
 // What rollups take on disk, as rows and packed.
+import { convertMinutes } from '../../packages/coordinator/dist/history/rollups/convert-minutes.js';
 import { packRollups } from '../../packages/coordinator/dist/history/rollups/pack-rollups.js';
 import { ensurePartitionsBetween } from '../../packages/coordinator/dist/platform/store/partitions.js';
 import { REGIONS } from './checks.mjs';
@@ -57,6 +58,6 @@ async function measure(database, { level, days, perDay, regions, results }) {
   const aDay = async (tables) =>
     (total(await sizesOf(database, tables, { compact: false })) / days / SAMPLED) * MONITORS;
   const rows = await aDay([`rollup_${level}`, `verdict_${level}`]);
-  await packRollups(database, Date.now(), { level: level === 'minute' ? 'hour' : 'day' });
+  await (level === 'minute' ? convertMinutes(database) : packRollups(database, Date.now()));
   return { rows, packed: await aDay(['rollup_block']) };
 }

@@ -12,14 +12,16 @@ import { DESKTOP, review } from '../support/review-page.ts';
 import { inventPast } from '../support/showcase.ts';
 import { startTarget } from '../support/target.ts';
 import { visit } from './support/visit.ts';
+import { packMinutes } from '../../packages/coordinator/test/support/minutes.ts';
 
 const executablePath = findChromium();
 const REGIONS = sampleFirst(['eu-west', 'us-east', 'ap-south']);
 
 /** The checkout was down for 18 of the last 60 minutes, and its users' requests failed meanwhile. */
 const PAST = [
-  `update verdict_minute set up = 0, down = 2
-    where monitor = 'checkout' and at > now() - interval '38 minutes' and at <= now() - interval '20 minutes'`,
+  `insert into verdict_minute
+   select 'checkout', date_trunc('minute', now()) - n * interval '1 minute', 0, 0, 0, 2, 0, 0, 0, 0, 0, 0
+     from generate_series(20, 37) n`,
   `insert into timeline (monitor, at_ms, state)
    select monitor, (extract(epoch from now()) - minutes * 60) * 1000, state
      from (values ('checkout', 38, 'down'), ('checkout', 20, 'up'), ('wiki', 1440, 'unwatched'), ('wiki', 20, 'up'))
@@ -80,6 +82,7 @@ describe('every day in the console', async () => {
     await send('POST', '/v1/monitors', { name: 'Young', url });
     const sql = new Sql(databaseUrl);
     for (const statement of PAST) await sql.rows(statement);
+    await packMinutes(sql);
     await sql.close();
     const until = new Date(Date.now() + 3_600_000).toISOString();
     await send('POST', '/v1/silences', {

@@ -1,6 +1,7 @@
 /** A shop's monitors in Uptime Kuma's format, with synthetic history, for realistic pages. */
 import { execFileSync } from 'node:child_process';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
+import { packMinutes } from '../../packages/coordinator/test/support/minutes.ts';
 
 const GROUPS = {
   Shop: 'Checkout,Cart,Search,Product pages,Reviews,Wish list,Accounts,Gift cards',
@@ -45,6 +46,7 @@ export async function inventPast(databaseUrl: string, regions: readonly string[]
       [regions],
     );
   }
+  await packMinutes(sql);
   // One day in sixty begins with an outage of seven minutes.
   await sql.rows(
     `insert into timeline (monitor, at_ms, state)

@@ -144,8 +144,6 @@ export interface Attempt {
   readonly fromName?: string | undefined;
   /** Needed for Web Push only. */
   readonly vapid?: VapidKeys | undefined;
-  /** Whether a coordinator of the previous release runs, and may send an alert's next message. */
-  readonly isBesideOlder?: (() => Promise<boolean>) | undefined;
 }
 
 /** Delivers one message. Receiver failures are returned, not thrown. */

@@ -1,38 +1,27 @@
-/** The jobs that convert what earlier releases stored. Each records when it is done, and then never runs again. */
-import { MINUTE_MS } from '@trustmonitor/protocol';
+/**
+ * Converts what earlier releases stored, before anything is decided or served. So all other code knows only today's forms.
+ *
+ * Each conversion may be interrupted, and several coordinators may run it at the same time. Once it has ended, its
+ * name is stored, and it never runs again.
+ */
 import { sealStoredAddresses } from './alerting/channels/address-sealer.ts';
 import type { Common } from './common.ts';
-import { packMinuteRows } from './history/rollups/pack-rollups.ts';
-import type { Pace } from './platform/offload/task.ts';
-import { convertTimelines } from './history/timeline/backfill.ts';
+import { convertMinutes } from './history/rollups/convert-minutes.ts';
+import { convertTimelines } from './history/timeline/convert.ts';
 import { closePausedIncidents } from './manage/monitors/paused-incidents.ts';
-import { backgroundJob, DONE, type PlainJob } from './platform/runtime/background-job.ts';
-import { yieldToChecks } from './platform/runtime/yield.ts';
-import { convertOnce, refuseOlderCoordinators } from './platform/store/upgrade.ts';
+import { adoptEarlierWrites } from './platform/store/tenures/index.ts';
+import { convertOnce } from './platform/store/upgrade.ts';
+import { claimUnclaimed } from './platform/teams/review.ts';
 
-const TIMES = { everyMs: 5 * MINUTE_MS, retryMs: MINUTE_MS };
-const ON_TRIAL_MS = 5_000;
-const LONGEST_YIELD_MS = 500;
-
-export function conversionTasks(deps: Common, lagMs: () => number): PlainJob[] {
-  const { database, log, isOnTrial } = deps;
-  /** The name is stored. */
-  const once = (name: string, convert: (pace: Pace) => Promise<boolean>) => {
-    const failure = `cannot convert the ${name.replace('-', ' ')} of an earlier release; retrying`;
-    const pace = () => yieldToChecks(lagMs, LONGEST_YIELD_MS).then(() => !job.isStopping);
-    const plan = { ...TIMES, name: `convert-${name}`, failure };
-    const job: PlainJob = backgroundJob(log, plan, async () => {
-      if (isOnTrial()) return ON_TRIAL_MS;
-      // A start on trial has not done this.
-      await refuseOlderCoordinators(database);
-      return (await convertOnce(database, name, () => convert(pace))) ? DONE : undefined;
-    });
-    return job;
-  };
-  return [
-    once('timelines', (pace) => convertTimelines(database, pace)),
-    once('minutes', (pace) => packMinuteRows(database, deps.settled(), pace)),
-    once('paused-incidents', () => closePausedIncidents(deps)),
-    once('addresses', () => sealStoredAddresses(database, deps.secretBox).then(() => true)),
-  ];
+export async function convertStoredData(deps: Common): Promise<void> {
+  const { database, log } = deps;
+  await convertOnce(database, log, {
+    teams: () => claimUnclaimed(database),
+    tenures: () => adoptEarlierWrites(database),
+    minutes: () => convertMinutes(database),
+    // The name `timelines` is taken: releases that stored it could still write such spans afterwards.
+    'legacy-spans': () => convertTimelines(database, deps.clock()),
+    'paused-incidents': () => closePausedIncidents(deps),
+    addresses: () => sealStoredAddresses(database, deps.secretBox),
+  });
 }

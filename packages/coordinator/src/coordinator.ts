@@ -32,7 +32,7 @@ import {
 import type { SelfMonitoring } from './alerting/self-monitoring/self-monitoring.ts';
 import { Unstored } from './alerting/in-memory/unstored.ts';
 import { takeTraffic } from './alerting/traffic/intake.ts';
-import { conversionTasks } from './conversions.ts';
+import { convertStoredData } from './conversions.ts';
 import { openCommon, type Common } from './common.ts';
 import { MailQueue } from './alerting/channels/mail/queue.ts';
 import { historyTasks, notifyingTasks } from './leader-task-lists.ts';
@@ -104,10 +104,11 @@ async function start(
 ): Promise<Started> {
   const { closing } = run;
   const common = await openCommon(config, log, run, lasting.lastHost, statementTimeoutMs);
+  await convertStoredData(common);
   // What is left cannot wait: it begins with all that the previous parts knew.
   await run.previous?.stopWork();
   closing.add(await keepCitedNotes(common, lasting.citedNotes));
-  const { database, bus, keyRings, retention, isOnTrial, calm, clock, settled } = common;
+  const { database, bus, keyRings, retention, calm, clock, settled } = common;
   // The loop is built last, and earlier parts reach it through functions.
   const lagMs = (): number => loop.lagMs;
   const offer = (batch: ReceivedBatch): boolean => loop.offer(batch);
@@ -138,7 +139,6 @@ async function start(
     chats,
     alerting.chatEditor,
     new AgentUpgrader({ database, bus, keyRings, roster, clock, log }),
-    ...conversionTasks(common, lagMs),
     new CatchUp({ ...common, repeaters, lagMs }),
     ...notifyingTasks(common, config, { direct, onQueued, clocks, own, chats }, mail),
   ];
@@ -166,7 +166,7 @@ async function start(
   );
   await startLoop(closing);
   const rolling = { database, thread, retention, calm, ownedShards: () => loop.ownedShards };
-  await launch(new Roller({ ...rolling, lagMs, isOnTrial, clock, settled, log }), closing);
+  await launch(new Roller({ ...rolling, lagMs, clock, settled, log }), closing);
   await launch(alerting.dependencies, closing);
   if (stores !== null) await launch(stores, closing);
   own?.start(closing);

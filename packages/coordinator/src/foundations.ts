@@ -46,16 +46,9 @@ import type { Lane } from './platform/store/lanes.ts';
 import { onNetworkTime } from './platform/store/network-time.ts';
 import { ensurePartitions } from './platform/store/partitions.ts';
 import { RewindGuard, selectWalTimeline } from './platform/store/rewind-guard.ts';
-import { adoptEarlierWrites } from './platform/store/tenures/index.ts';
 import { migrate } from './platform/store/migrate.ts';
 import type { LeaderTask } from './platform/leases/leader-tasks.ts';
-import {
-  convertOnce,
-  refuseOlderCoordinators,
-  waitForOlderCoordinators,
-  watchTrial,
-} from './platform/store/upgrade.ts';
-import { claimUnclaimed } from './platform/teams/review.ts';
+import { refuseOlderCoordinators, waitForOlderCoordinators } from './platform/store/upgrade.ts';
 import { shareWhileCalm } from './platform/store/ask-together.ts';
 import { Calm, type CalmDeps } from './platform/runtime/calm.ts';
 
@@ -103,8 +96,6 @@ export interface Foundations extends CalmDeps {
   readonly leaseDatabase: Database;
   /** This coordinator's identity. */
   readonly me: Registration;
-  /** Whether `trustmonitor upgrade` may still go back to a release older than the previous one. */
-  readonly isOnTrial: () => boolean;
 }
 
 /** Starts a component, and registers it to be stopped at shutdown. */
@@ -123,7 +114,6 @@ export async function openFoundations(
 ): Promise<Foundations> {
   const { time, closing } = run;
   const { clock } = time;
-  const isOnTrial = watchTrial();
   const me = registrationOf(config);
   const storage = await openStorage(config, run, { me, lastHost, statementTimeoutMs }, log);
   const { database, calm } = storage;
@@ -153,9 +143,10 @@ export async function openFoundations(
   const expiries = new Expiries({ ...parts, leaves, settings: config, authoritiesFile });
   await launch(expiries, closing);
 
-  // Registering evicts an earlier process on this port, so it comes after everything that can fail.
+  // Registering evicts an earlier process on this port, and older ones are refused, so both come after everything that can fail.
   if (run.previous === null) await requireFreePort(config.httpHost, config.httpPort);
-  await takeOver(database, isOnTrial(), log);
+  await refuseOlderCoordinators(database);
+  await waitForOlderCoordinators(database, log);
   const pings = new PingAddresses(secretBox, config.publicUrl);
   return {
     ...storage,
@@ -171,18 +162,7 @@ export async function openFoundations(
     bus,
     brokerLink,
     me,
-    isOnTrial,
   };
-}
-
-/** Ends the work of coordinators that are too old, so call it only when this one is sure to start. */
-async function takeOver(database: Database, isOnTrial: boolean, log: Logger): Promise<void> {
-  if (!isOnTrial) await refuseOlderCoordinators(database);
-  await waitForOlderCoordinators(database, log);
-  // The API needs every row's teams from its first request.
-  const claim = () => claimUnclaimed(database).then(() => true);
-  await (isOnTrial ? claim() : convertOnce(database, 'teams', claim));
-  await adoptEarlierWrites(database);
 }
 
 async function openStorage(

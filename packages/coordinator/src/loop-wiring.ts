@@ -245,20 +245,7 @@ function createFeatures(
 }
 
 function createLoop(
-  {
-    pool,
-    guard,
-    bus,
-    keyRings,
-    reportKey,
-    network,
-    me,
-    isLogged,
-    isOnTrial,
-    time,
-    clock,
-    log,
-  }: Common,
+  { pool, guard, bus, keyRings, reportKey, network, me, isLogged, time, clock, log }: Common,
   config: CoordinatorConfig,
   { push: heartbeats, roster, listeners }: LoopDeps,
   share: Share,
@@ -277,7 +264,6 @@ function createLoop(
     journalIndex: scheduler.journalIndex,
     cohorts: new Cohorts(() => scheduler.size),
     isLogged,
-    isOnTrial,
     onStored(turn: number) {
       guard.expectTurn(turn);
       leases.noteCommitted();

@@ -38,9 +38,7 @@ export const deliverAlertmanager: Deliver<'alertmanager'> = async (channel, mess
   const send = (body: readonly object[]) =>
     post({ url, body, headers: credentials(channel), isIdempotent: true }, attempt);
   const name = ALERT_NAMES[message.payload.type.split('.')[0] ?? ''] ?? OTHER_NAME;
-  // 0.9.0 knows no severity, and could not resolve an alert that has one.
-  const hasSeverity = (await attempt.isBesideOlder?.()) !== true;
-  const alerts = listAlerts(message, channel, name, hasSeverity);
+  const alerts = listAlerts(message, channel, name);
   const firing = alerts.filter(({ story }) => story.alert !== 'close');
   const delivery =
     firing.length === 0 ? ({ ok: true } as const) : await send(firing.map((one) => render(one)));
@@ -77,18 +75,13 @@ export function readAlertmanagerKey(labels: Labels): string | null {
 }
 
 /** If a message has several updates of one alert, the last wins. A channel's own `severity` replaces the story's. */
-function listAlerts(
-  { stories }: Outgoing,
-  channel: Channel,
-  alertname: string,
-  hasSeverity: boolean,
-): Alert[] {
+function listAlerts({ stories }: Outgoing, channel: Channel, alertname: string): Alert[] {
   const isIncident = alertname === ALERT_NAMES['incident'];
   const alerts = stories.flatMap((story) =>
     story.keys.map((key): [string, Alert] => {
       const own = isIncident ? { monitor: story.subject, incident: key } : { topic: key };
       const labels = {
-        ...(hasSeverity && { severity: story.severity }),
+        severity: story.severity,
         ...channel.labels,
         alertname,
         ...own,

@@ -2,6 +2,7 @@
 import { histogramOf } from '@trustmonitor/alerting';
 import type { Database } from '../../src/platform/store/database.ts';
 import { THREE } from './network.ts';
+import { packMinutes } from './minutes.ts';
 
 export const MINUTE = 60_000;
 export const HOUR = 60 * MINUTE;
@@ -24,6 +25,7 @@ export async function rolledUp(
      select $1, region, $3, $4, 0, 0, 0, $5, $6, $7 from unnest($2::text[]) as region`,
     [monitor, REGIONS, new Date(at), latenciesUs.length, totalUs, buckets, counts],
   );
+  if (level === 'minute') await packMinutes(database);
 }
 
 /** Half an hour around 100 ms. */

@@ -1,7 +1,11 @@
 /**
- * For a `from` clause: every minute or hour, whether it is a row, on a sheet or in a block. It decodes them in SQL as 0.6.0
- * does, which must be able to read what is written, and so shares no code with the reader.
+ * For a `from` clause: every minute or hour, whether it is a row, on a sheet or in a block. It decodes them in SQL,
+ * and so shares no code with the reader.
  */
+import type { Queryable } from '../../src/platform/store/database.ts';
+import { packOldestMinuteRows } from '../../src/platform/store/rollups/index.ts';
+import type { Sql } from './database.ts';
+
 const VERDICTS = ['up', 'degraded', 'partial', 'down', 'unknown'];
 const COLUMNS = [...VERDICTS, ...VERDICTS.map((verdict) => `${verdict}_ms`)];
 const BLOCKS = { minute: 'hour', hour: 'day' };
@@ -47,3 +51,15 @@ export const everyVerdictRow = (level: Level): string => `(
 
 export const REGION_MINUTES = everyRegionRow('minute');
 export const VERDICT_MINUTES = everyVerdictRow('minute');
+
+/** SQL invents minutes most easily as rows. Readers find them after this. */
+export async function packMinutes(store: Queryable | Sql): Promise<void> {
+  const ask = (sql: Sql) => (text: string, values?: readonly unknown[]) =>
+    sql.rows(text, values).then((rows) => ({ rows, rowCount: rows.length }));
+  const db = 'rows' in store ? ({ query: ask(store) } as Queryable) : store;
+  const { rows } = await db.query<{ monitor: string }>(
+    'select monitor from rollup_minute union select monitor from verdict_minute',
+  );
+  const monitors = rows.map(({ monitor }) => monitor);
+  while (await packOldestMinuteRows(db, monitors));
+}

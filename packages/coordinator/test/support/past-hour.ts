@@ -51,13 +51,7 @@ export async function recordWrites(sql: Sql): Promise<void> {
       end if;
       return null;
     end $$`);
-  for (const table of [
-    'minute_sheet',
-    'rollup_minute',
-    'rollup_hour',
-    'round_block',
-    'rollup_block',
-  ]) {
+  for (const table of ['minute_sheet', 'rollup_hour', 'round_block', 'rollup_block']) {
     await sql.rows(`create trigger record_write after insert or update on ${table}
                       for each row execute function record_write('${table}')`);
   }

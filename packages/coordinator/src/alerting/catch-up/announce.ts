@@ -1,6 +1,6 @@
 /** Says once what the late rounds have shown. An outage that is over pages nobody. */
 import { MINUTE_MS } from '@trustmonitor/protocol';
-import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { raiseOneOff, writeOpening } from '../delivery/notice-event.ts';
 import { reachOfChannel } from '../delivery/team-message.ts';
@@ -64,7 +64,7 @@ async function countMeasured(
 ): Promise<Coverage> {
   const span = { fromMs: Date.parse(since), toMs: Date.parse(at) };
   const monitors = await selectWatchedSince(db, span.fromMs);
-  const { measure } = await readTimelines(db, monitors, span, nowMs, QUICK);
+  const { measure } = await readTimelines(db, monitors, span, nowMs);
   return {
     monitors: monitors.length,
     measured: monitors.filter((id) => measure(id).unmeasuredMs < NOTABLE_MS / 2).length,

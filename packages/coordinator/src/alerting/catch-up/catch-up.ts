@@ -49,7 +49,6 @@ import {
   type QueuedMonitor,
   type QueuedRounds,
 } from '../../platform/store/late-rounds.ts';
-import { watchTrial } from '../../platform/store/upgrade.ts';
 import { notify } from '../../platform/store/notifications.ts';
 import { IncidentAnnouncer } from '../incidents/announcer.ts';
 import { catchUpComposite } from './composite-incidents.ts';
@@ -89,7 +88,6 @@ export class CatchUp extends BackgroundJob<Deps> {
     string,
     { readonly atMs: number; readonly failingSinceMs?: number }
   >();
-  readonly #isOnTrial = watchTrial();
   #onDutyAtMs: number | null = null;
   #restoredAtMs = 0;
 
@@ -195,7 +193,6 @@ export class CatchUp extends BackgroundJob<Deps> {
         ...reportKey.forRecords,
         ring: { version, digest },
         announcerAt,
-        isOnTrial: this.#isOnTrial,
       });
     });
     return true;

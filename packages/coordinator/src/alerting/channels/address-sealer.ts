@@ -1,4 +1,4 @@
-/** Encrypts the passwords that releases before 0.7.0 stored in channels' addresses, once none of those can return. */
+/** Encrypts the passwords that releases before 0.7.0 stored in channels' addresses. */
 import { CONCEALED, listAddressSecrets } from '@trustmonitor/protocol';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import type { Queryable } from '../../platform/store/database.ts';

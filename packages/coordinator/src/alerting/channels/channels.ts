@@ -22,12 +22,10 @@ import {
   type OpenedChannel,
 } from '@trustmonitor/protocol';
 import { checkTemplate } from '@trustmonitor/channels';
-import { hasOlderPeer } from '../../core/signing/awaited-results.ts';
 import { ownerOf, sealAddresses, unsealAddresses } from './address-secrets.ts';
 import { checkWording } from '../messages/wording/check.ts';
 import { auditedFields, type View } from '../../platform/resources/index.ts';
 import { type SecretBox, isSealedValue } from '../../platform/runtime/secret-box.ts';
-import { invalidInput } from '../../platform/runtime/input-errors.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';
 import { isByAdmin } from '../../platform/accounts/tokens-table.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
@@ -62,7 +60,6 @@ export async function writeChannel(
   box: SecretBox,
   actor: Actor,
 ): Promise<StoredChannel> {
-  await requireKnownToPeers(tx, input, stored);
   const byAdmin = await isByAdmin(tx, actor);
   const channel = sealChannel(input, stored, box, byAdmin);
   const before = stored === null ? null : digestOfChannel(stored);
@@ -85,21 +82,6 @@ export async function writeChannel(
     }
   }
   return channel;
-}
-
-/** 0.9.0 would claim the messages of a type that it does not know, and fail to send them. */
-async function requireKnownToPeers(
-  tx: Queryable,
-  input: ChannelInput,
-  stored: StoredChannel | null,
-) {
-  const isNew = input.type === 'slackapp' && stored?.definition.type !== input.type;
-  if (!isNew || !(await hasOlderPeer(tx))) return;
-  throw invalidInput(
-    '/type',
-    'a coordinator of 0.9.0 cannot send to a Slack app',
-    'Upgrade all coordinators first.',
-  );
 }
 
 /** `stored` must be locked, and nothing may name it. */

@@ -18,10 +18,7 @@ export interface Message extends channels.Message<Payload> {
   readonly revise?: (story: channels.Story) => channels.Story;
 }
 
-export interface Sending extends Pick<
-  channels.Attempt,
-  'signal' | 'onWait' | 'isBesideOlder' | 'fromName'
-> {
+export interface Sending extends Pick<channels.Attempt, 'signal' | 'onWait' | 'fromName'> {
   readonly vapid: channels.VapidKeys;
   readonly nowMs?: number;
   readonly stored?: Pick<StoredChannel, 'isPublicOnly'>;

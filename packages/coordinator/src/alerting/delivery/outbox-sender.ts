@@ -42,7 +42,6 @@ import { failedDelivery, SLOW_MS, type Delivery, type VapidKeys } from '@trustmo
 import { insertReceipts } from '../channels/receipts-table.ts';
 import { ReceiptChecker } from './receipts.ts';
 import { deliver, type Message } from '../channels/registry.ts';
-import { hasOlderPeer } from '../../core/signing/awaited-results.ts';
 import { vapidKeysOf } from '../channels/vapid.ts';
 import { insertQuestions } from '../channels/questions-table.ts';
 import { findAddressee, type Addressee } from './addressee.ts';
@@ -347,10 +346,9 @@ export class OutboxSender extends BackgroundJob<OutboxSenderDeps> {
     const { signal, onWait } = claim;
     try {
       const sending = { signal, onWait, vapid: this.#vapid, nowMs: this.deps.clock(), stored };
-      const isBesideOlder = () => hasOlderPeer(this.deps.database).catch(() => false);
       const channel = unsealChannel(stored, this.deps.secretBox);
       const fromName = await findFromName(this.deps.database, stored);
-      return await deliver(channel, message, { ...sending, isBesideOlder, fromName });
+      return await deliver(channel, message, { ...sending, fromName });
     } catch (error) {
       // One message that cannot be sent must not keep the channel's others waiting.
       this.deps.log.error({ err: error, ...namesOf(row) }, 'message not sent');

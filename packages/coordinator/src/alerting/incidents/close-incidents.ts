@@ -145,9 +145,7 @@ export class Closings {
     const chainOf = await selectChains(tx, [incident.id]);
     const chain = chainOf(incident.id);
     const reason = reasonOf(why);
-    const note = (await this.#mayBeCutOff(incident))
-      ? await signAwaited(tx, chain.last, this.#deps)
-      : null;
+    const note = (await this.#mayBeCutOff(incident)) ? signAwaited(chain.last, this.#deps) : null;
     const record = signAmendment(note ?? chain.last, reason, this.#deps);
     const resolvedAtMs = record?.recordedAtMs ?? Math.max(this.#deps.clock(), incident.openedAtMs);
     const closed = { ...incident, resolvedAtMs };

@@ -9,7 +9,7 @@ import {
   type ReviewRow,
 } from '@trustmonitor/protocol';
 import { addOutages } from '../../history/timeline/outages.ts';
-import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import { ALERT_DAYS, type Retention } from '../../platform/retention-periods.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
@@ -101,7 +101,7 @@ async function listSubjects(
   const incidents = await countIncidents(db, asked);
   for (const [id, party] of monitors) if (incidents.has(id)) tallies.open(party);
   const ids = [...tallies.values()].flatMap(({ party }) => party.monitor ?? []);
-  const { measure } = await readTimelines(db, ids, asked, asked.nowMs, QUICK);
+  const { measure } = await readTimelines(db, ids, asked, asked.nowMs);
   return mapInSlices(tallies.values(), ({ party, figures }) => ({
     ...party,
     ...figures.read(),

@@ -1,6 +1,5 @@
 /** The line about a monitor's error budget in the messages of its incidents. */
 import { describeBudgetUse } from '@trustmonitor/alerting';
-import { QUICK } from '../../history/timeline/timelines.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { measure, type Measurable } from './measurement.ts';
 import { objectivesOf } from './objectives.ts';
@@ -17,11 +16,11 @@ export async function readBudgetUses(
   const objectives = await objectivesOf(await selectLevelledMonitors(db, monitors), []);
   if (objectives.length === 0) return uses;
   const all = objectives.map((objective): Measurable => ({ objective, slis: ['availability'] }));
-  const measurement = await measure(db, all, { nowMs, withBudgets: true, ...QUICK });
+  const measurement = await measure(db, all, { nowMs, withBudgets: true });
   for (const objective of objectives) {
     const { monitor, level } = objective;
     const { budget } = spentOf(objective, 'availability', measurement);
-    if (monitor !== null && budget.spentMs > 0 && measurement.isComplete(objective))
+    if (monitor !== null && budget.spentMs > 0)
       uses.set(monitor, describeBudgetUse(budget, level.windowMs));
   }
   return uses;

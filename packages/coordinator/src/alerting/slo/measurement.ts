@@ -26,7 +26,7 @@ import {
   type LatencyLimit,
   type VerdictSums,
 } from '../../history/uptime/slo-sums.ts';
-import { readTimelines, type Effort, type Timelines } from '../../history/timeline/timelines.ts';
+import { readTimelines, type Timelines } from '../../history/timeline/timelines.ts';
 import type { Objective } from './objectives.ts';
 import type { RequestSlice } from './requests-table.ts';
 import { countsRequests, readRequests, segmentOf, servicesOf, unitsOf } from './requests.ts';
@@ -47,7 +47,7 @@ export function slisOf({ latency }: ServiceLevel): Sli[] {
   return latency === null ? ['availability'] : ['availability', 'latency'];
 }
 
-export interface MeasureOptions extends Effort {
+export interface MeasureOptions {
   readonly nowMs: number;
   /** Whether to read the SLOs' full windows as well as the burn rate windows. */
   readonly withBudgets: boolean;
@@ -80,11 +80,6 @@ export class Measurement {
     this.#timelines = timelines;
     this.#verdicts = Map.groupBy(verdicts, ({ monitor }) => monitor);
     this.#answers = Map.groupBy(answers, ({ monitor, bucket }) => `${bucket} ${monitor}`);
-  }
-
-  /** False if the read left out the past of a member. */
-  isComplete({ members }: Objective): boolean {
-    return !members.some(({ id }) => this.#timelines.incomplete.has(id));
   }
 
   /** The window of this length. That of a timeline ends now, and that of counts is aligned to the rollups. */
@@ -211,7 +206,7 @@ export interface Measurable {
 export async function measure(
   db: Queryable,
   all: readonly Measurable[],
-  { nowMs, withBudgets, spansMs = [], ...effort }: MeasureOptions,
+  { nowMs, withBudgets, spansMs = [] }: MeasureOptions,
 ): Promise<Measurement> {
   const objectives = all.map(({ objective }) => objective);
   const limits = all.flatMap((one) =>
@@ -230,7 +225,6 @@ export async function measure(
   const edgesMs = [...windowsMs.map((spanMs) => nowMs - spanMs), ...grid.startsMs, grid.toMs];
   const cutsMs = (id: string) => [...edgesMs, born.get(id) ?? nowMs];
   const timelines = await readTimelines(db, monitors, period, nowMs, {
-    ...effort,
     cutsMs,
     byRegion: objectives.flatMap(listRegional),
   });

@@ -22,7 +22,6 @@ import {
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectBurns, type StoredBurn } from './slo-alerts-table.ts';
-import type { Effort } from '../../history/timeline/timelines.ts';
 import { measure, slisOf, type Measurable, type Measurement, type Sli } from './measurement.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests, unitsOf } from './requests.ts';
@@ -32,13 +31,11 @@ export async function statusesOf(
   db: Queryable,
   objectives: readonly Objective[],
   nowMs: number,
-  effort: Effort = {},
 ): Promise<SloResource[]> {
   if (objectives.length === 0) return [];
   const measurement = await measure(db, objectives.map(inFull), {
     nowMs,
     withBudgets: true,
-    ...effort,
   });
   const burns = new Map((await selectBurns(db)).map((burn) => [`${burn.sli} ${burn.slo}`, burn]));
   return mapInSlices(objectives, (objective) => {

@@ -16,7 +16,6 @@ import Type from 'typebox';
 import { budgetHistory } from '../../alerting/slo/budget-history.ts';
 import { loadObjectives, type SloSelection } from '../../alerting/slo/objectives.ts';
 import { budgetSpending } from '../../alerting/slo/spending.ts';
-import { QUICK } from '../../history/timeline/timelines.ts';
 import { statusesOf } from '../../alerting/slo/status.ts';
 import { selectSlo } from '../../alerting/slo/slos-table.ts';
 import type { ApiContext, Router } from '../http/context.ts';
@@ -86,7 +85,7 @@ function readRoutes(api: Endpoints, { database, clock, settings }: ApiContext): 
       const page = await paginate(query, BY_ID, async (after) =>
         (await loadWithin(database, selection, reach)).filter(({ id }) => id > (after ?? '')),
       );
-      const statuses = await statusesOf(database, page.data, clock(), QUICK);
+      const statuses = await statusesOf(database, page.data, clock());
       const byId = new Map(statuses.map((status) => [status.id, status]));
       return { ...page, data: page.data.flatMap(({ id }) => byId.get(id) ?? []) };
     },

@@ -43,8 +43,6 @@ export interface CommitDeps extends RecordingDeps {
   readonly owner: string;
   /** Whether the key ring names a log. */
   readonly isLogged: boolean;
-  /** While true, the upgrade may be rolled back to a release that cannot read the journal (`store/upgrade.ts`). */
-  readonly isOnTrial?: () => boolean;
   /** Without them, every round updates its monitor. */
   readonly cohorts?: Cohorts;
   /** Called once the database has confirmed the commit. */
@@ -154,7 +152,6 @@ async function storeBatches(tx: Queryable, decisions: Decisions): Promise<Loggab
 function listRows(decisions: Decisions, deps: CommitDeps): Rows {
   const nowMs = deps.clock();
   const steady = findSteadyRounds(decisions);
-  if (deps.isOnTrial?.() === true) steady.clear();
   const journalled: WholeRound[] = [];
   const others: StoredRound[] = [];
   for (const round of listRoundRows(decisions)) {

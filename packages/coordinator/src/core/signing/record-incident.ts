@@ -195,7 +195,7 @@ export async function signSteps(
   for (const [i, link] of links.entries()) {
     const monitor = steps[i]?.step.scheduled.definition.id ?? '';
     if (link.record?.step === 'open' && awaitsResults?.(monitor) === true)
-      notes.push({ ...link, record: await signAwaited(tx, link.record, deps) });
+      notes.push({ ...link, record: signAwaited(link.record, deps) });
   }
   const ready = await extendChains(tx, [...links, ...notes], isDateDoubtful);
   const publicKeys = [signer.publicKey];

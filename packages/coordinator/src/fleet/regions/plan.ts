@@ -8,7 +8,6 @@ import {
   type RegionPlanInput,
 } from '@trustmonitor/protocol';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
-import { selectCoordinatorsBelow } from '../../platform/store/upgrade.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -49,8 +48,7 @@ export async function planRegion(
   const refusal =
     (isRemoved ? refuseRemoval(region, deps) : refuseTeam(wanted, monitors)) ??
     (isRemoved || wanted.private ? refuseNeededWitnesses(region, ring) : null) ??
-    refuseStranded(region, stranded, isRemoved) ??
-    (isMarked ? await refuseBesideOlder(db) : null);
+    refuseStranded(region, stranded, isRemoved);
   return {
     ...effects,
     summary: [
@@ -186,10 +184,4 @@ function refuseStranded(region: string, ids: readonly string[], isRemoved: boole
   if (ids.length === 0) return null;
   const remedy = isRemoved ? 'choose other regions' : `name ${region} among the regions`;
   return `${describeMonitors(ids)} would get no verdict. For each, first ${remedy}, lower the quorum, or pause it.`;
-}
-
-async function refuseBesideOlder(db: Queryable): Promise<string | null> {
-  const older = await selectCoordinatorsBelow(db, 8);
-  if (older.length === 0) return null;
-  return `Coordinators older than 0.8.0 would not follow this change. Upgrade or stop them first: ${listSome(older)}.`;
 }

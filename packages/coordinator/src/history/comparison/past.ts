@@ -19,7 +19,7 @@ import {
 } from '../../platform/store/rollups/index.ts';
 import { regionHistory } from '../rollups/summary.ts';
 import { addRegions } from '../rollups/sums.ts';
-import { QUICK, readTimelines } from '../timeline/timelines.ts';
+import { readTimelines } from '../timeline/timelines.ts';
 import { tabulate, type Compared, type Figures } from './compared.ts';
 
 /** Limits the rows in memory. */
@@ -53,7 +53,6 @@ export async function compareMonth(
   const ids = monitors.map(({ monitor }) => monitor);
   const period = { fromMs: nowMs - MONTH_DAYS * DAY_MS, toMs: nowMs };
   const { measure, qualify } = await readTimelines(db, ids, period, nowMs, {
-    ...QUICK,
     byRegion: ids,
   });
   const figures = new Map<string, Figures>();

@@ -10,7 +10,6 @@ import {
   type IncidentStatement,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { hasOlderPeer } from '../../core/signing/awaited-results.ts';
 import { signAmendment, type AmendingDeps } from '../../core/signing/close-without-recovery.ts';
 import {
   extendChains,
@@ -37,10 +36,7 @@ import type { Episode } from './replay.ts';
 /** Of 257. The rest is for what the incident still needs. */
 const MAX_RECORDS = 240;
 
-export interface RedatingDeps extends Omit<RecordingDeps, 'announcer'> {
-  /** Whether `upgrade` may still go back to a release that could not continue a new chain. */
-  readonly isOnTrial: () => boolean;
-}
+export type RedatingDeps = Omit<RecordingDeps, 'announcer'>;
 
 /** The steps that come before an incident's own, those of one that goes on, and those that end it sooner. */
 export interface LateSteps {
@@ -61,13 +57,9 @@ export async function redate(
   const signedMs = findFirstFailureMs([...former, ...(await selectPending(tx, incident.id))]);
   const start = (before[0]?.effect.rounds[0]?.openedAt ?? 0) > signedMs ? [] : before;
   const late = [...start, ...updates, ...end];
-  // Without updates that replace them, those that were set aside give way to a recovery in this transaction.
-  const staysOpen = updates.length > 0 || listSetAside(incident).length === 0;
-  const chain = {
-    records: former.length + late.length,
-    goesOn: incident.resolvedAtMs === null && staysOpen,
-  };
-  const signer = (await maySign(tx, incident, chain, deps)) ? deps.signer : null;
+  const signer = (await maySign(tx, incident, former.length + late.length, deps))
+    ? deps.signer
+    : null;
   const [opening] = former.map(readStatement);
   // A closing by hand is dated by its record, so it cannot be signed again.
   const hasEnd =
@@ -103,11 +95,10 @@ export async function redate(
 async function maySign(
   db: Queryable,
   incident: KnownIncident,
-  { records, goesOn }: { readonly records: number; readonly goesOn: boolean },
-  { isDateDoubtful, isOnTrial }: RedatingDeps,
+  records: number,
+  { isDateDoubtful }: RedatingDeps,
 ): Promise<boolean> {
   if (isDateDoubtful || records > MAX_RECORDS) return false;
-  if (goesOn && (isOnTrial() || (await hasOlderPeer(db)))) return false;
   return (await selectPending(db, incident.id)).length === 0;
 }
 
@@ -130,7 +121,6 @@ export async function signRestatement(
   { fromMs, toMs, keepsOpen }: { fromMs: number; toMs: number | null; keepsOpen: boolean },
   deps: AmendingDeps & Pick<RecordingDeps, 'isDateDoubtful'>,
 ): Promise<StoredRecord[]> {
-  if (keepsOpen && (await hasOlderPeer(tx))) return [];
   const [from, to] = [formatTimestamp(fromMs), toMs === null ? null : formatTimestamp(toMs)];
   const reason = formatGapNote({ kind: 'restated', from, to });
   const chain = (await selectChains(tx, [incident]))(incident);

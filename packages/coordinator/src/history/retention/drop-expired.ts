@@ -8,7 +8,6 @@
 import { expireCaptures } from '../screenshots/index.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { backfillTimelines } from '../timeline/backfill.ts';
 import { archiveTiles } from '../rollups/archive-log.ts';
 import { dropPackedBatches } from '../rollups/pack-log.ts';
 import { deleteRollupBlocks } from '../../platform/store/rollups/index.ts';
@@ -40,9 +39,6 @@ const TILES_AT_ONCE = 100;
 /** Five minutes of a busy log (140 leaves a second), which takes a second to scan. */
 const HEADS_AT_ONCE = 300;
 
-/** How long rounds wait for a conversion that fails. Without a limit, one monitor could fill the disk. */
-const GRACE_DAYS = 7;
-
 const RAW_TABLES = PARTITIONED.flatMap(({ table, holds }) => (holds === 'raw' ? table : []));
 
 /** The first fully retained day, in days since the epoch. */
@@ -71,11 +67,6 @@ export async function applyRetention(
   };
   const cutoffDay = (data: Holding): number =>
     Math.min(firstKeptDay(nowMs, kept[data]), firstKeptDay(pending[data] ?? Infinity, 1));
-  // Only the rounds of an earlier release say exactly when each verdict applied.
-  let expiring = 0;
-  for (const table of RAW_TABLES)
-    expiring += (await selectExpired(database, table, cutoffDay('raw'))).length;
-  if (expiring > 0 && (await backfillTimelines(database)).size > 0) kept.raw += GRACE_DAYS;
   let dropped = 0;
   for (const { table, holds } of PARTITIONED)
     dropped += await expire(database, table, cutoffDay(holds));

@@ -1,5 +1,5 @@
 /**
- * Packs the hours of older days, and once after an upgrade the minutes that earlier releases wrote as rows.
+ * Packs the hours of older days.
  *
  * There is no queue: a sweep asks each monitor for its oldest rows. So it also finds an hour that a late result has
  * written again, and whatever another coordinator has left.
@@ -7,13 +7,11 @@
 import { FULL_SPEED, type Pace } from '../../platform/offload/task.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import {
-  hasMinutesInRows,
   HOURS_IN_ROWS_MS,
   packParts,
   selectOldestInRows,
   selectParts,
   WIDTH_MS,
-  type CoarseLevel,
 } from '../../platform/store/rollups/index.ts';
 import type { Shards } from '../../platform/store/shards.ts';
 import { lockMonitors, selectOwnMonitors } from './share-table.ts';
@@ -23,20 +21,19 @@ import { runStep } from './steps.ts';
 const MONITORS_AT_ONCE = 50;
 
 interface Sweep {
-  readonly level: CoarseLevel;
   readonly pace: Pace;
   readonly shards: Shards;
   readonly after: string;
 }
 
 /**
- * Makes blocks of `level` for the monitors whose ids follow `after`. Returns where to go on, if `pace` or retention
+ * Makes blocks for the monitors whose ids follow `after`. Returns where to go on, if `pace` or retention
  * stops it, and null at the end.
  */
 export async function packRollups(
   database: Database,
   nowMs: number,
-  { level = 'day', pace = FULL_SPEED, shards = null, after = '' }: Partial<Sweep> = {},
+  { pace = FULL_SPEED, shards = null, after = '' }: Partial<Sweep> = {},
 ): Promise<string | null> {
   for (let done = after; ;) {
     const monitors = await selectOwnMonitors(database, shards, done, MONITORS_AT_ONCE);
@@ -44,7 +41,7 @@ export async function packRollups(
     for (let left = monitors; left.length > 0;) {
       const asked = left;
       const steps = await runStep(database, async (tx) => {
-        left = await packOldest(tx, level, asked, nowMs);
+        left = await packOldest(tx, asked, nowMs);
         return 1;
       });
       if (steps === 0 || !(await pace())) return done;
@@ -53,28 +50,17 @@ export async function packRollups(
   }
 }
 
-/** Returns whether none is left. Those of due hours are packed when the hours are rolled up. */
-export async function packMinuteRows(
-  database: Database,
-  nowMs: number,
-  pace: Pace,
-): Promise<boolean> {
-  if (await hasMinutesInRows(database)) await packRollups(database, nowMs, { level: 'hour', pace });
-  return !(await hasMinutesInRows(database));
-}
-
 /** Returns the monitors that had something to pack. */
 async function packOldest(
   tx: Queryable,
-  level: CoarseLevel,
   monitors: readonly string[],
   nowMs: number,
 ): Promise<string[]> {
-  const endMs = level === 'day' ? nowMs - HOURS_IN_ROWS_MS : nowMs;
-  const before = new Date(Math.floor(endMs / WIDTH_MS[level]) * WIDTH_MS[level]);
+  const endMs = nowMs - HOURS_IN_ROWS_MS;
+  const before = new Date(Math.floor(endMs / WIDTH_MS.day) * WIDTH_MS.day);
   await lockMonitors(tx, monitors);
-  const buckets = await selectOldestInRows(tx, level, monitors, before);
+  const buckets = await selectOldestInRows(tx, monitors, before);
   if (buckets.length === 0) return [];
-  await packParts(tx, level, await selectParts(tx, level, buckets));
+  await packParts(tx, 'day', await selectParts(tx, 'day', buckets));
   return buckets.map(({ monitor }) => monitor);
 }

@@ -25,8 +25,6 @@ interface RollerDeps extends Clocks, TaskRunner, CalmDeps {
   /** How far the decision loop is behind. */
   readonly lagMs: () => number;
   readonly ownedShards: () => readonly number[];
-  /** The release before may not read what a pass writes, so the work stays queued meanwhile. */
-  readonly isOnTrial: () => boolean;
 }
 
 export class Roller extends BackgroundJob<RollerDeps> {
@@ -58,11 +56,11 @@ export class Roller extends BackgroundJob<RollerDeps> {
 
   /** One pass. Returns whether its slice was too short. */
   async roll(): Promise<boolean> {
-    const { clock, settled, retention, ownedShards, isOnTrial, thread } = this.deps;
+    const { clock, settled, retention, ownedShards, thread } = this.deps;
     this.#doneAtMs = -Infinity;
     try {
       const owned = ownedShards();
-      if (owned.length === 0 || isOnTrial()) return false;
+      if (owned.length === 0) return false;
       const beganAt = performance.now();
       const pass = {
         owned,

@@ -14,7 +14,7 @@ export async function selectNotAlwaysUp(
 ): Promise<string[]> {
   const { rows } = await db.query<{ id: string }>(
     `select id from unnest($1::text[]) as id
-      where (select bool_or(state in ('up', 'degraded', 'partial')) and not bool_or(state in ('down', 'legacy'))
+      where (select bool_or(state in ('up', 'degraded', 'partial')) and not bool_or(state = 'down')
                from timeline
               where monitor = id and at_ms < $3::bigint
                 and at_ms >= coalesce((select max(at_ms) from timeline where monitor = id and at_ms <= $2::bigint), 0)

@@ -1,4 +1,4 @@
--- A trigger also sees what earlier releases and plain SQL write.
+-- A trigger also sees what plain SQL writes.
 create or replace function note_timeline_edit() returns trigger language plpgsql as $$
 begin
   if tg_op = 'TRUNCATE' then

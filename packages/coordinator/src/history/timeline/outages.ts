@@ -20,7 +20,7 @@ import type { Uuid7, Correction, CorrectionResource } from '@trustmonitor/protoc
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectMaintenanceDuring, type MaintenanceSpan } from '../maintenance/occurrences-table.ts';
 import { selectOutagePeriods, type OutagePeriod } from './timeline-table.ts';
-import { QUICK, readSpans } from './timelines.ts';
+import { readSpans } from './timelines.ts';
 import { insertCorrection, moveCorrections, selectCorrections } from './corrections-table.ts';
 
 export interface Outage {
@@ -49,11 +49,11 @@ export async function addOutages<T extends { readonly id: Uuid7 }>(
   const periods = await selectOutagePeriods(db, ids);
   const whole = periods.map((one) => ({ ...one, toMs: one.resolvedAtMs ?? nowMs }));
   const ended = whole.filter(({ resolvedAtMs }) => resolvedAtMs !== null);
-  const { spans, incomplete } = await readSpans(db, ended, Number.MAX_SAFE_INTEGER, QUICK);
+  const { spans } = await readSpans(db, ended, Number.MAX_SAFE_INTEGER);
   const windows = Map.groupBy(await selectMaintenanceDuring(db, whole), ({ id }) => id);
   const outages = new Map(
     periods.map((period) => {
-      const timeline = incomplete.has(period.monitor) ? [] : spans(period.monitor);
+      const timeline = spans(period.monitor);
       const outage = judgeOutage(period, timeline, windows.get(period.id) ?? [], nowMs);
       const unobservedMs = sumOverlaps(period.unobserved, listCounted(outage, timeline, nowMs));
       const { corrections } = period;

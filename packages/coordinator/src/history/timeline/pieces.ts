@@ -12,9 +12,7 @@ const MOST_CHANGES_OF_RANGE = 10_000;
 
 export interface Piece<Range> {
   readonly range: Range;
-  readonly known: TimelineSpan[];
-  /** The time that awaits the backfill. */
-  readonly legacy: Span[];
+  readonly spans: TimelineSpan[];
 }
 
 /**
@@ -24,18 +22,22 @@ export interface Piece<Range> {
 export async function* readPieces<Range extends MonitorSpan>(
   db: Queryable,
   ranges: readonly Range[],
-  openSpans: ReadonlyMap<string, OpenSpan>,
+  openSpans: readonly OpenSpan[] = [],
 ): AsyncGenerator<Piece<Range>> {
   const waiting: (MonitorSpan & { readonly range: Range })[] = [];
+  const byMonitor = new Map(openSpans.map((span) => [span.monitor, span]));
   let pause = startSlices();
   for (const range of ranges) {
     const { monitor, fromMs, toMs } = range;
-    const open = openSpans.get(monitor);
+    const open = byMonitor.get(monitor);
     const closedMs = Math.min(toMs, Math.max(fromMs, open?.atMs ?? Infinity));
     if (fromMs < closedMs) waiting.push({ range, monitor, fromMs, toMs: closedMs });
     if (open === undefined || closedMs >= toMs) continue;
     await pause();
-    yield { range, ...listSpans([open, ...endOpenSpan(open, toMs)], { fromMs: closedMs, toMs }) };
+    yield {
+      range,
+      spans: listSpans([open, ...endOpenSpan(open, toMs)], { fromMs: closedMs, toMs }),
+    };
   }
   while (waiting.length > 0) {
     const asked = waiting.splice(-MOST_RANGES);
@@ -47,24 +49,22 @@ export async function* readPieces<Range extends MonitorSpan>(
       const changes = unpackChanges(packed[i] ?? '');
       const toMs = changes[limit - 1]?.atMs ?? one.toMs;
       if (toMs < one.toMs) waiting.push({ ...one, fromMs: toMs });
-      yield { range: one.range, ...listSpans(changes, { fromMs: one.fromMs, toMs }) };
+      yield { range: one.range, spans: listSpans(changes, { fromMs: one.fromMs, toMs }) };
     }
   }
 }
 
-function listSpans(changes: readonly Change[], period: Span): Omit<Piece<never>, 'range'> {
+function listSpans(changes: readonly Change[], period: Span): TimelineSpan[] {
   const known: TimelineSpan[] = [];
-  const legacy: Span[] = [];
   changes.forEach(({ atMs, state: verdict }, i) => {
     const fromMs = Math.max(atMs, period.fromMs);
     const toMs = Math.min(changes[i + 1]?.atMs ?? Infinity, period.toMs);
     if (fromMs >= toMs || verdict === 'unwatched') return;
     const last = known.at(-1);
-    if (verdict === 'legacy') legacy.push({ fromMs, toMs });
     // A span is split where a region changes.
-    else if (last?.verdict === verdict && last.toMs === fromMs)
+    if (last?.verdict === verdict && last.toMs === fromMs)
       known[known.length - 1] = { ...last, toMs };
     else known.push({ verdict, fromMs, toMs });
   });
-  return { known, legacy };
+  return known;
 }

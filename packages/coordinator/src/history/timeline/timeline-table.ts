@@ -17,7 +17,6 @@ const STATES: readonly TimelineState[] = [
   'unknown',
   'paused',
   'unwatched',
-  'legacy',
 ];
 
 export interface MonitorSpan extends Span {
@@ -60,36 +59,6 @@ export async function selectChanges(
     ],
   );
   return rows.map(({ packed }) => packed);
-}
-
-/** A span that waits for the backfill, locked until the transaction ends. */
-export async function lockLegacySpan(
-  tx: Queryable,
-  except: readonly string[],
-): Promise<MonitorSpan | null> {
-  const { rows } = await tx.query<MonitorSpan>(
-    `select t.monitor, t.at_ms::float8 as "fromMs", next.at_ms::float8 as "toMs"
-       from timeline t, lateral (select at_ms from timeline where monitor = t.monitor and at_ms > t.at_ms
-                                  order by at_ms limit 1) as next
-      where t.state = 'legacy' and t.monitor <> all ($1::text[]) limit 1 for update of t skip locked`,
-    [except],
-  );
-  return rows[0] ?? null;
-}
-
-/** Whether a span waits, or will: after a rollback, a monitor's next round adds one for the earlier release's rounds. */
-export async function hasLegacyTime(db: Queryable): Promise<boolean> {
-  const { rows } = await db.query(
-    `select from timeline t
-      where state = 'legacy' and exists (select from timeline where monitor = t.monitor and at_ms > t.at_ms)
-     union all
-     select from monitor_state s
-       join monitor m on m.id = s.monitor and m.deleted_at is null
-       join monitor_revision r on r.monitor = m.id and r.revision = m.revision
-      where s.last_round_at > coalesce(s.traced_at, '-infinity') and (r.definition ->> 'enabled')::boolean
-     limit 1`,
-  );
-  return rows.length > 0;
 }
 
 export interface OutagePeriod {

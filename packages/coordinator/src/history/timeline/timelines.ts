@@ -18,12 +18,9 @@ import {
 import { DAY_MS, pickQualifiers, type Qualifiers } from '@trustmonitor/protocol';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
-import { shareLock } from '../../platform/store/advisory-locks.ts';
-import type { Database, Queryable } from '../../platform/store/database.ts';
-import { selectOpenSpans, type OpenSpan } from '../../platform/store/timeline.ts';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectOpenSpans } from '../../platform/store/timeline.ts';
 import { selectExcludedTimes, type ExcludedTime } from '../maintenance/occurrences-table.ts';
-import { lockMonitors } from '../rollups/share-table.ts';
-import { deriveSpans } from './legacy.ts';
 import { readPieces } from './pieces.ts';
 import { selectMarkedMonitors } from './regions-table.ts';
 import { correctTimes, readDifferences, type Difference } from './regions.ts';
@@ -35,15 +32,7 @@ import { selectCorrectedTimes } from './corrections-table.ts';
 /** Each may have a total and a maintenance window for every day. */
 const MONITORS_AT_ONCE = 200;
 
-export interface Effort {
-  /** For how many monitors a read works out the spans that await the backfill, which is slow. Default: all. */
-  readonly mostDerived?: number;
-}
-
-/** For views of many monitors. Nothing may be signed or decided by what such a read leaves `incomplete`. */
-export const QUICK: Effort = { mostDerived: 25 };
-
-export interface ReadOptions extends Effort {
+export interface ReadOptions {
   /** Where the parts begin and end that will be measured. Default: only the whole period is. */
   readonly cutsMs?: (monitor: string) => readonly number[];
   /** Leaves no maintenance out. */
@@ -57,8 +46,6 @@ export interface ReadOptions extends Effort {
 export interface Timelines {
   /** The maintenance and the corrected outages that figures leave out. */
   readonly excluded: readonly ExcludedTime[];
-  /** The monitors beyond `mostDerived`, whose earlier time seems not measured. */
-  readonly incomplete: ReadonlySet<string>;
   /** Over the period that was read, or a part of it. Throws if the part ends within the period, and not at a cut. */
   readonly measure: (monitor: string, part?: Span, regions?: readonly string[]) => Availability;
   /** What has to stand beside the figure of these monitors together. */
@@ -76,7 +63,6 @@ export async function readTimelines(
   period: Span,
   nowMs: number,
   {
-    mostDerived = Infinity,
     cutsMs = () => [],
     countsMaintenance = false,
     ignoresCorrections = false,
@@ -84,7 +70,6 @@ export async function readTimelines(
   }: ReadOptions = {},
 ): Promise<Timelines> {
   const past = { fromMs: period.fromMs, toMs: Math.min(period.toMs, nowMs) };
-  const derivation = new Derivation(mostDerived);
   const accounts = new Map<string, Account>();
   for (const some of partsOf([...new Set(monitors)], MONITORS_AT_ONCE)) {
     const times = countsMaintenance ? [] : await selectExcludedTimes(db, some, period);
@@ -99,7 +84,7 @@ export async function readTimelines(
         corrected.get(monitor),
       ),
     );
-    await fillAccounts(db, opened, past, nowMs, derivation);
+    await fillAccounts(db, opened, past, nowMs);
     for (const account of opened) accounts.set(account.monitor, account);
   }
   const differences = new Map<string, Difference[]>();
@@ -116,7 +101,6 @@ export async function readTimelines(
   };
   return {
     excluded: [...accounts.values()].flatMap(({ excluded }) => excluded),
-    incomplete: derivation.incomplete,
     measure,
     qualify: (ids, part = period, regions) =>
       qualify(
@@ -146,31 +130,18 @@ function qualify(
 
 const NO_TIME = { up: 0, degraded: 0, partial: 0, down: 0, unknown: 0 };
 
-/**
- * For what is signed only once: packing and retention cannot move the rounds from which it works out the past.
- * Between two cuts, the timeline has the right time in each state, maintenance included, but not their order.
- */
-export async function readStableTimeline(
-  database: Database,
+/** Between two cuts, the timeline has the right time in each state, maintenance included, but not their order. */
+export async function readSummedTimeline(
+  db: Queryable,
   monitor: string,
   period: Span,
   nowMs: number,
   cutsMs: readonly number[],
 ): Promise<Timeline> {
   const past = { fromMs: period.fromMs, toMs: Math.min(period.toMs, nowMs) };
-  const read = async (db: Queryable, derivation: Derivation): Promise<Timeline> => {
-    const tally = new Tally(past, cutsMs);
-    await fillAccounts(db, [openAccount(monitor, tally)], past, nowMs, derivation);
-    return sortSpans(tally.segments.flatMap((segment) => lineUp(segment, tally.sum(segment))));
-  };
-  const none = new Derivation(0);
-  const stored = await read(database, none);
-  if (none.incomplete.size === 0) return stored;
-  return database.transaction(async (tx) => {
-    await shareLock(tx, 'history');
-    await lockMonitors(tx, [monitor]);
-    return read(tx, new Derivation(Infinity));
-  });
+  const tally = new Tally(past, cutsMs);
+  await fillAccounts(db, [openAccount(monitor, tally)], past, nowMs);
+  return sortSpans(tally.segments.flatMap((segment) => lineUp(segment, tally.sum(segment))));
 }
 
 function lineUp(segment: Span, timeMs: Availability['timeMs']): TimelineSpan[] {
@@ -178,7 +149,7 @@ function lineUp(segment: Span, timeMs: Availability['timeMs']): TimelineSpan[] {
   return VERDICTS.map((verdict) => ({ verdict, fromMs: atMs, toMs: (atMs += timeMs[verdict]) }));
 }
 
-export interface Spans extends Pick<Timelines, 'incomplete'> {
+export interface Spans {
   readonly spans: (monitor: string) => Timeline;
 }
 
@@ -187,7 +158,6 @@ export async function readSpans(
   db: Queryable,
   ranges: readonly MonitorSpan[],
   nowMs: number,
-  { mostDerived = Infinity }: Effort = {},
 ): Promise<Spans> {
   const byMonitor = Map.groupBy(ranges, ({ monitor }) => monitor);
   const past = { fromMs: 0, toMs: nowMs };
@@ -195,13 +165,12 @@ export async function readSpans(
     outsideOf(past, outsideOf(past, own)).map((span) => ({ monitor, ...span })),
   );
   const open = await selectOpenSpans(db, [...byMonitor.keys()], nowMs);
-  const derivation = new Derivation(mostDerived);
   const found = new Map([...byMonitor.keys()].map((monitor) => [monitor, [] as Timeline[]]));
-  for await (const { range, spans } of readRanges(db, merged, open, derivation)) {
+  for await (const { range, spans } of readPieces(db, merged, open)) {
     found.get(range.monitor)?.push(spans);
   }
   const timelines = new Map([...found].map(([monitor, all]) => [monitor, sortSpans(all.flat())]));
-  return { incomplete: derivation.incomplete, spans: (monitor) => timelines.get(monitor) ?? [] };
+  return { spans: (monitor) => timelines.get(monitor) ?? [] };
 }
 
 interface Account {
@@ -246,7 +215,6 @@ async function fillAccounts(
   accounts: readonly Account[],
   period: Span,
   nowMs: number,
-  derivation: Derivation,
 ): Promise<void> {
   const byMonitor = new Map(accounts.map((account) => [account.monitor, account]));
   const outlines = await selectOutlines(db, [...byMonitor.keys()], period, nowMs);
@@ -256,7 +224,7 @@ async function fillAccounts(
     account.firstMs = outline.firstMs ?? Infinity;
     return addTotals(account, outline, period);
   });
-  for await (const { range, spans } of readRanges(db, entries.flat(), outlines, derivation)) {
+  for await (const { range, spans } of readPieces(db, entries.flat(), outlines)) {
     const { tally, excluded } = range.account;
     tally.addSpans(spans, range.sign === 1 ? excluded : [], range.sign);
   }
@@ -280,38 +248,4 @@ function addTotals(account: Account, { totals }: Outline, period: Span): Entry[]
     ...outsideOf(period, summed).map((span): Entry => ({ ...span, monitor, account, sign: 1 })),
     ...subtracted.map((span): Entry => ({ ...span, monitor, account, sign: -1 })),
   ];
-}
-
-async function* readRanges<Range extends MonitorSpan>(
-  db: Queryable,
-  ranges: readonly Range[],
-  openSpans: readonly OpenSpan[],
-  derivation: Derivation,
-): AsyncGenerator<{ readonly range: Range; readonly spans: Timeline }> {
-  const open = new Map(openSpans.map((span) => [span.monitor, span]));
-  for await (const { range, known, legacy } of readPieces(db, ranges, open)) {
-    yield { range, spans: known };
-    for (const span of legacy) {
-      if (!derivation.admits(range.monitor)) break;
-      yield { range, spans: await deriveSpans(db, range.monitor, span) };
-    }
-  }
-}
-
-/** Chooses the monitors for which one read works out the spans that await the backfill. */
-class Derivation {
-  readonly incomplete = new Set<string>();
-  readonly #admitted = new Set<string>();
-  readonly #most: number;
-
-  constructor(most: number) {
-    this.#most = most;
-  }
-
-  admits(monitor: string): boolean {
-    if (this.#admitted.size < this.#most) this.#admitted.add(monitor);
-    if (this.#admitted.has(monitor)) return true;
-    this.incomplete.add(monitor);
-    return false;
-  }
 }

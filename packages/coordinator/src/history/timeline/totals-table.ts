@@ -5,7 +5,6 @@ import { textArray } from '../../platform/store/arrays.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { OPEN_SPANS, type OpenSpan } from '../../platform/store/timeline.ts';
 import { VERDICTS } from './tally.ts';
-import { epochMs } from '../../platform/store/sql-time.ts';
 
 const TIMES = VERDICTS.map((verdict) => `${verdict}_ms`).join(', ');
 
@@ -30,9 +29,7 @@ export async function selectOutlines(
   nowMs: number,
 ): Promise<Outline[]> {
   const { rows } = await db.query<Outline>(
-    `select *, (select case when state = 'legacy'
-                            then greatest(at_ms, (select ${epochMs('created_at')} from monitor where id = o.monitor))
-                            else at_ms end::float8
+    `select *, (select at_ms::float8
                   from timeline where monitor = o.monitor and state not in ('unknown', 'paused', 'unwatched')
                  order by timeline.at_ms limit 1) as "firstMs"
        from (${OPEN_SPANS}) as o, lateral (

@@ -9,7 +9,6 @@
  *
  * An edit that commits during that transaction stays, so no lock stands between a writer and this job.
  */
-import { overlap, type Span } from '@trustmonitor/evidence';
 import { DAY_MS } from '@trustmonitor/protocol';
 import { yieldToChecks } from '../../platform/runtime/yield.ts';
 import { tryLock } from '../../platform/store/advisory-locks.ts';
@@ -69,17 +68,11 @@ async function sumTimeline(tx: Queryable, monitor: string, todayMs: number): Pro
   const endsMs = chooseEnds(await countChangesByDay(tx, monitor, { fromMs, toMs: todayMs }));
   const period = { fromMs, toMs: endsMs.at(-1) ?? fromMs };
   const tally = new Tally(period, endsMs);
-  const unconverted: Span[] = [];
-  for await (const { known, legacy } of readPieces(tx, [{ monitor, ...period }], new Map())) {
-    tally.addSpans(known, []);
-    unconverted.push(...legacy);
-  }
-  const totals = tally.segments
-    .filter((days) => !unconverted.some((span) => overlap(span, days) > 0))
-    .map((days): Total => {
-      const timeMs = tally.sum(days);
-      return [days.fromMs, days.toMs, ...VERDICTS.map((verdict) => timeMs[verdict])];
-    });
+  for await (const { spans } of readPieces(tx, [{ monitor, ...period }])) tally.addSpans(spans, []);
+  const totals = tally.segments.map((days): Total => {
+    const timeMs = tally.sum(days);
+    return [days.fromMs, days.toMs, ...VERDICTS.map((verdict) => timeMs[verdict])];
+  });
   await insertTotals(tx, monitor, totals);
 }
 

@@ -14,7 +14,7 @@ interface ClosingDeps extends TaskDeps {
   readonly apiUrl: string;
 }
 
-export async function closePausedIncidents(deps: ClosingDeps): Promise<true> {
+export async function closePausedIncidents(deps: ClosingDeps): Promise<void> {
   for (const id of await selectPausedIncidents(deps.database)) {
     await signing(deps, async (tx, ring) => {
       const closings = new Closings(tx, SYSTEM, { ...deps, ring, ...deps.reportKey.forRecords });
@@ -22,5 +22,4 @@ export async function closePausedIncidents(deps: ClosingDeps): Promise<true> {
       await closings.write();
     });
   }
-  return true;
 }

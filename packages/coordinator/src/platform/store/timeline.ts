@@ -11,8 +11,7 @@ import type { Queryable } from './database.ts';
 import { filterByFunction, performFunction } from './functions.ts';
 import { epochMs } from './sql-time.ts';
 
-/** `legacy`: a release without timelines watched, and its history is not converted yet. */
-export type TimelineState = Verdict | 'paused' | 'unwatched' | 'legacy';
+export type TimelineState = Verdict | 'paused' | 'unwatched';
 
 /** The regions that differ from a span's state. `unknown`: not observed, or turned away. */
 export type RegionMarks = Readonly<Record<string, 'up' | 'down' | 'unknown'>>;
@@ -90,13 +89,11 @@ export function confirmOpenSpans(
 
 /** The change that has ended the span before `byMs`, if any. */
 export function endOpenSpan(open: OpenSpan, byMs: number): MonitorChange[] {
-  const { monitor, atMs, state, standsUntilMs, lastRoundAtMs, tracedAtMs } = open;
-  const knownMs = Math.max(atMs, tracedAtMs ?? 0);
-  const isVerdict = state !== 'paused' && state !== 'unwatched' && state !== 'legacy';
-  // An earlier release has closed rounds since, or closed the incident.
-  if (lastRoundAtMs === null ? isVerdict : lastRoundAtMs > knownMs) {
-    return knownMs < byMs ? [{ monitor, atMs: knownMs, state: 'legacy' }] : [];
-  }
+  const { monitor, atMs, state, standsUntilMs, lastRoundAtMs } = open;
+  const isVerdict = state !== 'paused' && state !== 'unwatched';
+  // Without a round, nothing says how long a verdict stands.
+  if (isVerdict && lastRoundAtMs === null)
+    return atMs < byMs ? [{ monitor, atMs, state: 'unwatched' }] : [];
   const hasExpired =
     isVerdict && !open.isConfirmed && standsUntilMs !== null && standsUntilMs < byMs;
   return hasExpired ? [{ monitor, atMs: Math.max(atMs, standsUntilMs), state: 'unwatched' }] : [];

@@ -2,16 +2,11 @@
  * Taking over a database from an earlier release. Each coordinator registers its version, and works beside the previous
  * one only, which reads all that is written here.
  *
- *     `trustmonitor upgrade` may go back to an older one -> on trial: every round is a row, and history is not rewritten
- *     otherwise                                          -> older ones cannot renew their leases, and old data is converted
- *     an older one is still registered                   -> waiting: nothing is decided, and no request is served
+ * Older ones cannot renew their leases. Until those have ended and old data is converted, nothing is decided or served.
  */
-import { statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MINUTE_MS } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { Queryable } from './database.ts';
-import { MIGRATIONS } from './migrate.ts';
 
 /** 12 is release 0.12.0. */
 export const COORDINATOR_VERSION = 12;
@@ -19,10 +14,9 @@ const OLDEST_PEER = COORDINATOR_VERSION - 1;
 
 const POLL_MS = 1_000;
 const POLLS_PER_WARNING = 60;
-/** `upgrade` decides within five minutes of the start. If it was killed, its mark stays. */
-const LONGEST_TRIAL_MS = 15 * MINUTE_MS;
+const CONVERSION_REMINDER_MS = 15_000;
 
-/** Permanent, so never call it on trial. */
+/** Permanent. */
 export async function refuseOlderCoordinators(db: Queryable): Promise<void> {
   await db.query('insert into required_version values ($1) on conflict do nothing', [OLDEST_PEER]);
 }
@@ -54,28 +48,19 @@ export async function selectCoordinatorsBelow(db: Queryable, version: number): P
   return rows.map(({ name }) => name);
 }
 
-/** Returns whether this release is on trial. `upgrade` keeps the mark for as long as it may go back. */
-export function watchTrial(
-  mark: URL | string = new URL('on-trial.txt', MIGRATIONS),
-): () => boolean {
-  let isOnTrial = true;
-  return () => {
-    isOnTrial &&=
-      Math.abs(Date.now() - (statSync(mark, { throwIfNoEntry: false })?.mtimeMs ?? 0)) <
-      LONGEST_TRIAL_MS;
-    return isOnTrial;
-  };
-}
-
-/** Runs `convert` unless it has once returned true, for "nothing is left". Returns whether it is done. Never call it on trial. */
+/** Runs, in order, each conversion whose name is not stored yet, and then stores the name. */
 export async function convertOnce(
   db: Queryable,
-  name: string,
-  convert: () => Promise<boolean>,
-): Promise<boolean> {
-  if ((await db.query('select from conversion where name = $1', [name])).rowCount === 1)
-    return true;
-  if (!(await convert())) return false;
-  await db.query('insert into conversion (name) values ($1) on conflict do nothing', [name]);
-  return true;
+  log: Logger,
+  conversions: Readonly<Record<string, () => Promise<void>>>,
+): Promise<void> {
+  const { rows } = await db.query<{ name: string }>('select name from conversion');
+  for (const [name, convert] of Object.entries(conversions)) {
+    if (rows.some((done) => done.name === name)) continue;
+    const warn = () =>
+      log.warn(`converting the data of an earlier release (${name}); checks start afterwards`);
+    const reminder = setInterval(warn, CONVERSION_REMINDER_MS);
+    await convert().finally(() => clearInterval(reminder));
+    await db.query('insert into conversion (name) values ($1) on conflict do nothing', [name]);
+  }
 }

@@ -1,7 +1,7 @@
 /** Each monitor's uptime and mean latency over the windows that Uptime Kuma reports. */
 import { gridOf, startOf } from '@trustmonitor/alerting';
 import { DAY_MS, MINUTE_MS } from '@trustmonitor/protocol';
-import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import { selectLatencySums, type LatencySums } from '../../history/uptime/slo-sums.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -30,7 +30,7 @@ export async function kumaWindows(
   const grid = gridOf(toMs, spansMs);
   const period = { fromMs: grid.startsMs[0] ?? toMs, toMs: nowMs };
   const cutsMs = () => spansMs.map((spanMs) => nowMs - spanMs);
-  const { excluded, measure } = await readTimelines(db, ids, period, nowMs, { ...QUICK, cutsMs });
+  const { excluded, measure } = await readTimelines(db, ids, period, nowMs, { cutsMs });
   const latencies: LatencySums[] = [];
   for (const some of partsOf(ids, MONITORS_AT_ONCE)) {
     latencies.push(...(await selectLatencySums(db, some, { grid, excluded })));

@@ -3,7 +3,7 @@ import { DAY_MS, type Member } from '@trustmonitor/protocol';
 import { listRegionsIn } from '@trustmonitor/quorum';
 import { listMembers, type ScheduledMonitor } from '../../core/rounds/scheduler.ts';
 import { selectMarkedMonitors } from '../../history/timeline/regions-table.ts';
-import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import { CachedGauges, type GaugesDeps } from './cached-gauges.ts';
 import { gauge, type Family } from './exposition.ts';
 
@@ -25,7 +25,6 @@ export function regionGauges(
     const byRegion = await selectMarkedMonitors(deps.database, [...shown.keys()], period);
     const cutsMs = () => WINDOW_DAYS.map((days) => last(days).fromMs);
     const { measure } = await readTimelines(deps.database, byRegion, period, nowMs, {
-      ...QUICK,
       cutsMs,
       byRegion,
     });

@@ -1,7 +1,6 @@
 /** SLO metrics, identical on every coordinator. */
 import { formatDuration, type SliStatus, type SloResource } from '@trustmonitor/protocol';
 import { loadObjectives } from '../../alerting/slo/objectives.ts';
-import { QUICK } from '../../history/timeline/timelines.ts';
 import { statusesOf } from '../../alerting/slo/status.ts';
 import { CachedGauges, type GaugesDeps } from './cached-gauges.ts';
 import { gauge, sampleOf, type Family, type Sample } from './exposition.ts';
@@ -10,7 +9,7 @@ export function sloGauges(deps: GaugesDeps): CachedGauges<SloResource> {
   const { database, limit } = deps;
   return new CachedGauges(deps, 'SLOs', async (nowMs) => {
     const objectives = await loadObjectives(database, {});
-    return statusesOf(database, objectives.slice(0, limit), nowMs, QUICK);
+    return statusesOf(database, objectives.slice(0, limit), nowMs);
   });
 }
 

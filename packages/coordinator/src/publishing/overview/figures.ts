@@ -1,7 +1,7 @@
 /** The uptimes and response times by which a list is sorted. They are the figures that its rows show. */
 import type { Span } from '@trustmonitor/evidence';
 import { MINUTE_MS } from '@trustmonitor/protocol';
-import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import { selectNotAlwaysUp } from '../../history/timeline/not-always-up-table.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { PromiseCache } from '../../platform/runtime/promise-cache.ts';
@@ -75,7 +75,7 @@ async function readUptimes(
 ): Promise<Map<string, number | null>> {
   const uptimes = new Map<string, number | null>(ids.map((id) => [id, 1]));
   const others = await selectNotAlwaysUp(db, ids, period);
-  const { measure } = await readTimelines(db, others, period, nowMs, QUICK);
+  const { measure } = await readTimelines(db, others, period, nowMs);
   for (const id of others) uptimes.set(id, measure(id).uptime);
   return uptimes;
 }

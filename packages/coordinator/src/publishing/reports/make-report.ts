@@ -35,7 +35,7 @@ import {
 import { predicateOf } from '../../history/evidence/evidence.ts';
 import { CONFIRM_HINT, hasPendingBefore } from '../../core/signing/record-chain-table.ts';
 import { requireNewestRing, type KeyRings } from '../../core/keys/keyrings.ts';
-import { readStableTimeline } from '../../history/timeline/timelines.ts';
+import { readSummedTimeline } from '../../history/timeline/timelines.ts';
 import { firstKeptMs } from '../../history/retention/drop-expired.ts';
 import { termsFor } from './terms.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
@@ -126,7 +126,7 @@ async function measure(monitor: string, period: Span, deps: DraftingDeps): Promi
   const past = await historyOfPeriod(database, monitor, period, ring);
   const listed = await readListed(database, ring, { monitor, period });
   const cutsMs = listCuts(period, listed, past);
-  const spans = await readStableTimeline(database, monitor, period, clock(), cutsMs);
+  const spans = await readSummedTimeline(database, monitor, period, clock(), cutsMs);
   return {
     ...past,
     ...listed,

@@ -24,7 +24,7 @@ import { selectMedianUs, selectResponseTimes } from './response-times.ts';
 import type { Site } from './render/site.ts';
 import { addressOf } from './definitions/address.ts';
 import { selectImportedHistory } from '../../history/imported/imported-table.ts';
-import { QUICK, readTimelines } from '../../history/timeline/timelines.ts';
+import { readTimelines } from '../../history/timeline/timelines.ts';
 import { readChecks } from './view/checks.ts';
 import {
   DAYS,
@@ -191,7 +191,6 @@ async function loadDays(
   const tenures = await Tenures.readMoved(database, ids);
   const listOwn = (id: string) => tenures.listOwn({ page }, id);
   const { measure, qualify } = await readTimelines(database, ids, whole, nowMs, {
-    ...QUICK,
     cutsMs: (id) => [...startsMs, ...listOwn(id).flatMap(({ fromMs, toMs }) => [fromMs, toMs])],
   });
   const others = await selectImportedHistory(

@@ -59,23 +59,6 @@ test.each([true, false])(
   },
 );
 
-test('beside 0.9.0, an alert in Alertmanager has only the labels by which that release resolves it', async () => {
-  const { url, firing } = await startAlertmanager(0, true);
-  const send = (type: 'opened' | 'resolved', isBesideOlder: boolean) =>
-    deliver(
-      { id: 'am', type: 'alertmanager', url },
-      messageOf(incidentMessage({ type: `incident.${type}`, since: ago(MINUTE), at: ago(MINUTE) })),
-      inTime(),
-      { isBesideOlder: () => Promise.resolve(isBesideOlder) },
-    );
-  await send('opened', true);
-  expect(firing().map((labels) => labels.match(/(?<=\[")\w+/g))).toEqual([
-    ['alertname', 'incident', 'monitor'],
-  ]);
-  await send('resolved', false);
-  expect(firing()).toEqual([]);
-});
-
 test('Apprise: only failed targets are reported and retried', async () => {
   const { url, inbox } = await startApprise();
   const send = (target: object, recipients?: readonly string[]) => {

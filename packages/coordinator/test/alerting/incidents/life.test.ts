@@ -92,11 +92,6 @@ describe('a restart', () => {
       `update monitor_revision set definition = definition || '{"enabled": false}'
         where monitor = 'left-open'`,
     );
-    const done = [
-      'conversion',
-      "name in ('paused-incidents', 'timelines', 'minutes', 'teams')",
-    ] as const;
-    await expect.poll(() => sql.count(...done)).toBe(4);
     await sql.rows('delete from conversion');
     await network.restart();
     await network.api.incidentOf('left-open', 'resolved');

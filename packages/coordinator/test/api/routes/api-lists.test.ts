@@ -12,6 +12,7 @@ import type { List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
 import { invite } from '../../support/people.ts';
 import { insertSpans } from '../../support/timeline.ts';
+import { packMinutes } from '../../support/minutes.ts';
 
 const network = await testNetwork();
 await network.start();
@@ -96,9 +97,9 @@ test('the overview shows state, uptime and last latency', async () => {
   await sql.rows(
     `insert into rollup_minute (monitor, region, at, up, down, abstain, slow, total_us, buckets, counts)
      select 'cart', 'eu', date_bin('1 minute', last_round_at, 'epoch'), 2, 0, 0, 0, 5000, '{1}', '{2}'
-       from monitor_state where monitor = 'cart'
-     on conflict (monitor, at, region) do update set up = 2, total_us = 5000`,
+       from monitor_state where monitor = 'cart'`,
   );
+  await packMinutes(sql);
   const { data: now } = await api.get<UptimeOverview>('/v1/uptime?q=zebra');
   expect(now[0]?.latencyUs).toBeGreaterThan(0);
 });

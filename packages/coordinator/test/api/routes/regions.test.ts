@@ -71,9 +71,6 @@ test('a plan says how quorums change, and what would be refused', async () => {
   expect(await send('PATCH', 'regions/office', { team: 'it' })).toMatch('only a private region');
   expect(await send('PATCH', 'regions/mars', { private: true })).toMatch(/^404/);
   await api.pauseAll();
-  await sql.rows('update coordinator set version = 7');
-  expect(await send('PATCH', 'regions/office', { private: true })).toMatch('older than 0.8.0');
-  await sql.rows('update coordinator set version = 11');
 });
 
 test('a private region gets only the monitors that name it, and keeps 0.7.0 from starting', async () => {

@@ -3,6 +3,7 @@ import { HOUR_MS, type CreatedToken, type UptimeOverview } from '@trustmonitor/p
 import { beforeAll, beforeEach, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 import { insertSpans } from '../../support/timeline.ts';
+import { packMinutes } from '../../support/minutes.ts';
 
 const network = await testNetwork();
 await network.start();
@@ -85,6 +86,7 @@ test('it sorts by the response times that its rows show', async () => {
       [id, us],
     );
   }
+  await packMinutes(sql);
   expect(await ids('sort=-latency&shown=up&shown=paused')).toBe('bade');
   expect(await ids('sort=latency&shown=up&shown=paused')).toBe('dabe');
 });

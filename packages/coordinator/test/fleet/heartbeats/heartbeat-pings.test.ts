@@ -4,6 +4,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { DAILY, QUICK, heartbeatsOf, pathOf } from '../../support/heartbeats.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
+import { packMinutes } from '../../support/minutes.ts';
 
 const network = await testNetwork(THREE);
 afterAll(() => network.close());
@@ -199,6 +200,7 @@ test('a heartbeat has no response time, in the overview or in its history', asyn
     `insert into rollup_minute (monitor, region, at, up, down, abstain, slow, total_us, buckets, counts)
      values ('timeless', 'eu', date_trunc('minute', now()) - interval '5 minutes', 1, 0, 0, 0, 0, '{0}', '{1}')`,
   );
+  await packMinutes(network.sql);
   expect(await network.api.get('/v1/uptime?q=timeless')).toMatchObject({
     data: [{ latencyUs: null }],
   });

@@ -3,6 +3,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readRows } from '../../../src/platform/store/rollups/index.ts';
 import { testStore } from '../../support/database.ts';
+import { packMinutes } from '../../support/minutes.ts';
 
 const DAYS = 3;
 const { database } = await testStore();
@@ -20,6 +21,7 @@ for (const [level, step] of [
     [level, new Date(DAYS * DAY_MS), step],
   );
 }
+await packMinutes(database);
 
 const startsOf = (fromMs: number, toMs: number, widthMs: number): number[] =>
   Array.from({ length: Math.ceil((toMs - fromMs) / widthMs) }, (_, i) => fromMs + i * widthMs);

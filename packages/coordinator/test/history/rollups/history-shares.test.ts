@@ -39,12 +39,7 @@ beforeEach(async () => {
 });
 
 /** A coordinator that holds these shards. Returns a function that works until nothing is left. */
-async function coordinator(
-  name: string,
-  shards: number[],
-  isOnTrial = () => false,
-  thread?: HistoryThread,
-) {
+async function coordinator(name: string, shards: number[], thread?: HistoryThread) {
   const id = randomUUID();
   await renew(database, { id, name }, 'there', 3_600);
   await sql.rows('update shard set owner = $1 where id = any ($2)', [id, shards]);
@@ -57,7 +52,6 @@ async function coordinator(
     retention,
     lagMs: () => 0,
     ownedShards: () => shards,
-    isOnTrial,
     ...(thread && { thread }),
   });
   return async (): Promise<void> => {
@@ -82,7 +76,7 @@ test('each part is written once, by the holder of its shard', async () => {
   const both = [await coordinator('even', EVEN), await coordinator('odd', ODD)];
   await Promise.all(both.map((work) => work()));
   expect(await writes('minute_sheet')).toEqual(byOwners(ROUNDS_OF_HOUR));
-  expect([await writes('rollup_minute'), await sql.count('minute_sheet')]).toEqual([[], 0]);
+  expect(await sql.count('minute_sheet')).toBe(0);
   expect(await writes('rollup_hour')).toEqual(byOwners(1));
   expect(await writes('round_block')).toEqual(byOwners(1));
   expect(await writes('rollup_block')).toEqual(byOwners(1));
@@ -103,16 +97,6 @@ test('the holder of the duties also does the part of shards that nobody holds', 
   expect(await writes('rollup_hour')).toEqual(
     monitors.map((monitor) => ({ monitor, writer: 'even' })),
   );
-});
-
-test('on trial, history stays as the release before can read it, and is rewritten afterwards', async () => {
-  let isOnTrial = true;
-  const work = await coordinator('new', ALL, () => isOnTrial);
-  await work();
-  expect(await sql.count('written')).toBe(0);
-  isOnTrial = false;
-  await work();
-  expect((await writes('round_block')).map(({ monitor }) => monitor)).toEqual(monitors);
 });
 
 function threadOf(countMonitors: () => number, databaseUrl = named(url, 'thread')): HistoryThread {
@@ -139,7 +123,7 @@ const PASS = {
 
 test('a small network starts no second thread', async () => {
   const thread = threadOf(() => 4_999);
-  const work = await coordinator('main', ALL, () => false, thread);
+  const work = await coordinator('main', ALL, thread);
   await work();
   expect(await listWriters()).toEqual(monitors.map(() => 'main'));
   expect(thread.isRunning).toBe(false);
@@ -148,7 +132,7 @@ test('a small network starts no second thread', async () => {
 test('a large network packs in a second thread, which ends when the network has shrunk', async () => {
   let count = 5_000;
   const thread = threadOf(() => count);
-  const work = await coordinator('main', ALL, () => false, thread);
+  const work = await coordinator('main', ALL, thread);
   await work();
   expect(await listWriters()).toEqual(monitors.map(() => 'thread'));
   expect(thread.isRunning).toBe(true);
@@ -163,7 +147,7 @@ test('the thread stops a pass when told to, and a pass that dies with it is done
   expect(await listWriters()).toEqual([]);
   const killed = thread.run(ROLL_PASS, PASS, () => thread.stop().then(() => true));
   await expect(killed).rejects.toThrow('the history thread was stopped');
-  const work = await coordinator('main', ALL, () => false, thread);
+  const work = await coordinator('main', ALL, thread);
   await work();
   expect(await listWriters()).toEqual(monitors.map(() => 'thread'));
 });
@@ -188,8 +172,10 @@ test('a roller that is done rests until a minute is noted, or for a minute at mo
     log: pino({ level: 'silent' }),
     retention,
     lagMs: () => 0,
-    ownedShards: () => ALL,
-    isOnTrial: () => (passes += 1) < 0,
+    ownedShards: () => {
+      passes += 1;
+      return ALL;
+    },
   });
   const passesAfter = async (ms: number) => {
     [nowMs, passes] = [nowMs + ms, 0];

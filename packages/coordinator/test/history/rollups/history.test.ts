@@ -269,7 +269,6 @@ test('queries read only rollups, by index and with partition pruning', async () 
   for (const [table, step, first, last] of [
     ['hour', '1 hour', 60, 0],
     ['day', '1 day', 60, 0],
-    ['minute', '10 minutes', 46, 44],
   ] as const) {
     await network.sql.rows(
       `insert into rollup_${table}
@@ -288,7 +287,7 @@ test('queries read only rollups, by index and with partition pruning', async () 
   }
   const from = (today - 45) * DAY;
   const expected: Record<Level, [toMs: number, partitions: string[]]> = {
-    minute: [from + HOUR, [dayName(today - 45)]],
+    minute: [from + HOUR, []],
     hour: [from + 7 * DAY, [...new Set([-45, -38.1].map((d) => dayName(periodOf(today + d))))]],
     day: [from + 45 * DAY, ['']],
   };

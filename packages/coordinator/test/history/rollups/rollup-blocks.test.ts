@@ -1,4 +1,4 @@
-/** Every reader returns the same for packed rollups as for rows, which earlier releases wrote too. */
+/** Every reader returns the same for packed rollups as for rows, and the minutes of earlier releases are packed whole. */
 import { gridOf } from '@trustmonitor/alerting';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -16,6 +16,7 @@ import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.
 import { Sql, testStore } from '../../support/database.ts';
 import { everyRegionRow, everyVerdictRow } from '../../support/minutes.ts';
 import { insertMonitor } from '../../support/rows.ts';
+import { convertMinutes } from '../../../src/history/rollups/convert-minutes.ts';
 
 const T0 = Date.UTC(2026, 2, 10);
 /** Minutes cover the last six hours before it. */
@@ -116,14 +117,15 @@ async function answers(): Promise<string[][]> {
   ].map(sorted);
 }
 
-test('packing changes no answer, and 0.6.0 finds every row in the blocks', async () => {
-  const [rows, before] = [await stored(), await answers()];
+test('packing changes no answer, and every row is in the blocks', async () => {
+  const rows = await stored();
+  await convertMinutes(database);
+  expect(await sql.count('rollup_block', "level = 'hour'")).toBe(2 * 6);
+  const before = await answers();
   expect(before.filter((answer) => answer.length === 0)).toEqual([]);
   expect(before.join()).toMatch(/"latencyUs":\d/);
 
-  await packRollups(database, END - 3 * HOUR_MS, { level: 'hour' });
   await packRollups(database, END + 5 * HOUR_MS);
-  expect(await sql.count('rollup_block', "level = 'hour'"), 'hours that have ended').toBe(2 * 3);
   expect(await sql.count('rollup_block', "level = 'day'"), 'days that ended 8 days ago').toBe(
     2 * 4,
   );
@@ -133,14 +135,23 @@ test('packing changes no answer, and 0.6.0 finds every row in the blocks', async
   expect(await packRollups(database, LATER, { pace })).toBe('');
   expect(await answers()).toEqual(before);
   expect(await packRollups(database, LATER)).toBeNull();
-  await packRollups(database, LATER, { level: 'hour' });
   expect(await sql.count('rollup_hour')).toBe(0);
-  expect(
-    await sql.rows(`select distinct monitor, date_trunc('hour', at) as at from verdict_minute`),
-    'the due hour',
-  ).toEqual([{ monitor: 'shop', at: new Date(END - HOUR_MS) }]);
   expect(await answers()).toEqual(before);
   expect(await stored()).toEqual(rows);
+});
+
+test('a minute that an earlier release wrote again as a row replaces the one in its block', async () => {
+  const hour = { monitor: 'cart', level: 'minute', fromMs: END - HOUR_MS, toMs: END } as const;
+  const before = await readRows(database, hour);
+  await sql.rows("insert into verdict_minute values ('cart', $1, 77, 0, 0, 0, 0, 0, 0, 0, 0, 0)", [
+    new Date(hour.fromMs),
+  ]);
+  await convertMinutes(database);
+  const { regions, verdicts } = await readRows(database, hour);
+  expect(sorted(regions)).toEqual(sorted(before.regions));
+  expect(verdicts.map(({ atMs, up }) => `${atMs} ${up}`).toSorted()).toEqual(
+    before.verdicts.map(({ atMs, up }) => `${atMs} ${atMs === hour.fromMs ? 77 : up}`).toSorted(),
+  );
 });
 
 test('blocks expire with their level, but not before a rollup that needs them', async () => {
@@ -151,7 +162,7 @@ test('blocks expire with their level, but not before a rollup that needs them', 
     await sql.count('rollup_block', "level = 'day'"),
   ];
   await applyRetention(database, keep, LATER, { minute: END - HOUR_MS, hour: T0 });
-  expect(await counts()).toEqual([2 * 6 - 1, 2 * 12]);
+  expect(await counts()).toEqual([2 * 6, 2 * 12]);
   await applyRetention(database, keep, LATER);
   expect(await counts()).toEqual([0, 2 * 5]);
 });

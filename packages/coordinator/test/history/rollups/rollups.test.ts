@@ -144,7 +144,6 @@ test('rollups are the same however late or often results arrive', async () => {
   for (const { results } of all) await store(results.filter((r, i) => late(r, i)));
   await rollUp(database, KEEP, UNTIL);
   await packRollups(database, UNTIL + 10 * DAY);
-  expect(await sql.count('rollup_minute')).toBe(0);
 
   await compare('minute', UNTIL - 30_000);
   await compare('hour', UNTIL - 3 * HOUR);

@@ -1,10 +1,10 @@
-/** Every reader finds the same on sheets, and in the blocks that are made of them, as in rows. */
+/** Every reader finds the same on sheets, and in the blocks that are made of them, as in an earlier release's rows once they are converted. */
 import { gridOf } from '@trustmonitor/alerting';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { selectMinuteLatencies } from '../../../src/alerting/anomalies/baselines-table.ts';
 import {
-  hasMinutesInRows,
+  hasMinuteRows,
   readRows,
   storeMinutes,
 } from '../../../src/platform/store/rollups/index.ts';
@@ -22,6 +22,7 @@ import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.
 import { testStore } from '../../support/database.ts';
 import { REGION_MINUTES, VERDICT_MINUTES } from '../../support/minutes.ts';
 import { insertMonitor } from '../../support/rows.ts';
+import { convertMinutes } from '../../../src/history/rollups/convert-minutes.ts';
 
 const T0 = Date.UTC(2026, 2, 10);
 const END = T0 + 2 * HOUR_MS;
@@ -101,7 +102,6 @@ async function afterBoth(step: (database: Database) => Promise<unknown>) {
   expect(await answers(onSheets)).toEqual(expected);
   const count = async (table: string) => (await onSheets.query(`select from ${table}`)).rowCount;
   return {
-    rows: await count('verdict_minute'),
     sheets: await count('minute_sheet'),
     blocks: await count('rollup_block'),
   };
@@ -116,16 +116,18 @@ test('open, corrected, rolled up and opened again', async () => {
       [new Date(END)],
     );
     for (const minute of [0, 1, 59, 60, 119]) await store(database, minute);
-    if (database === inRows) await database.query(AS_ROWS);
+    if (database === onSheets) return;
+    await database.query(AS_ROWS);
+    await convertMinutes(database);
+    expect(await hasMinuteRows(database)).toBe(false);
   };
   const correct = (seed: number) => (database: Database) => store(database, 1, ['m-1'], seed);
   const rollUpTo = (atMs: number) => (database: Database) =>
     rollUpCoarse(database, atMs, FULL_SPEED);
 
-  expect(await afterBoth(fill)).toEqual({ rows: 0, sheets: 10, blocks: 0 });
-  expect(await afterBoth(correct(5))).toEqual({ rows: 0, sheets: 10, blocks: 0 });
-  expect(await afterBoth(rollUpTo(END + HOUR_MS))).toEqual({ rows: 0, sheets: 4, blocks: 30 });
-  expect(await afterBoth(correct(8))).toEqual({ rows: 0, sheets: 7, blocks: 29 });
-  expect(await afterBoth(rollUpTo(END + 2 * HOUR_MS))).toEqual({ rows: 0, sheets: 0, blocks: 60 });
-  expect(await hasMinutesInRows(inRows)).toBe(false);
+  expect(await afterBoth(fill)).toEqual({ sheets: 10, blocks: 0 });
+  expect(await afterBoth(correct(5))).toEqual({ sheets: 10, blocks: 0 });
+  expect(await afterBoth(rollUpTo(END + HOUR_MS))).toEqual({ sheets: 4, blocks: 30 });
+  expect(await afterBoth(correct(8))).toEqual({ sheets: 7, blocks: 29 });
+  expect(await afterBoth(rollUpTo(END + 2 * HOUR_MS))).toEqual({ sheets: 0, blocks: 60 });
 });

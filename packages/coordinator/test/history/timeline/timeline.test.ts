@@ -9,7 +9,7 @@ import type { Announcer } from '../../../src/core/signing/record-incident.ts';
 import { Decisions } from '../../../src/core/rounds/decisions.ts';
 import { buildEngineConfig } from '../../../src/core/rounds/engine-config.ts';
 import type { ScheduledMonitor } from '../../../src/core/rounds/scheduler.ts';
-import { convertTimelines } from '../../../src/history/timeline/backfill.ts';
+import { convertTimelines } from '../../../src/history/timeline/convert.ts';
 import { addOutages } from '../../../src/history/timeline/outages.ts';
 import { readSpans, readTimelines } from '../../../src/history/timeline/timelines.ts';
 import { SYSTEM } from '../../../src/platform/store/audit.ts';
@@ -298,11 +298,9 @@ test('the rounds of an earlier release that held the monitor meanwhile are count
     new Date(life.nowMs),
   ]);
   life.nowMs += 7_000;
+  await convertTimelines(database, life.nowMs);
   expect(await life.measure()).toMatchObject({ up: 30_000, down: 7_000 });
-  const convert = () => convertTimelines(database, () => Promise.resolve(true));
-  expect(await convert(), 'before its next round').toBe(false);
   await life.check(['up'], 0, 1_000);
-  expect(await convert()).toBe(true);
   await database.query('delete from round where monitor = $1', [life.id]);
   expect(await life.measure()).toMatchObject({ up: 31_000, down: 7_000, unmeasured: 0 });
 });

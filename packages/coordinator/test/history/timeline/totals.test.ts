@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
 import { selectExcludedTimes } from '../../../src/history/maintenance/occurrences-table.ts';
-import { readStableTimeline, readTimelines } from '../../../src/history/timeline/timelines.ts';
+import { readSummedTimeline, readTimelines } from '../../../src/history/timeline/timelines.ts';
 import { sumTimelines } from '../../../src/history/timeline/totals.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
 import { insertChanges, overwriteSpan } from '../../../src/platform/store/timeline.ts';
@@ -149,7 +149,7 @@ test('a figure is the same to the millisecond, whatever was written before or af
     const { measure } = await readTimelines(database, [monitor], period, nowMs, {
       cutsMs: () => cuts,
     });
-    const stable = await readStableTimeline(database, monitor, period, nowMs, cuts);
+    const stable = await readSummedTimeline(database, monitor, period, nowMs, cuts);
     const edges = [period.fromMs, ...cuts.filter((ms) => ms > period.fromMs && ms < NOW), NOW];
     for (const part of edges.flatMap((fromMs) => edges.map((toMs) => ({ fromMs, toMs })))) {
       expect(measure(monitor, part)).toEqual(measureTimeline(spans, excluded, part));
@@ -212,17 +212,16 @@ test('a backdated change that commits after the sum neither waits for it nor is 
   expect(db.changes).toBeLessThan(100);
 });
 
-test('a steady monitor has no totals, and time that awaits the backfill has none', async () => {
-  const [steady, legacy] = [await newMonitor(), await newMonitor()];
+test('a steady monitor has no totals', async () => {
+  const [steady, busy] = [await newMonitor(), await newMonitor()];
   await flicker(steady, { fromMs: T0, toMs: NOW }, DAY_MS);
-  await flicker(legacy, { fromMs: T0, toMs: T0 + 3 * DAY_MS }, 10 * MINUTE_MS);
-  await insertChanges(database, [{ monitor: legacy, atMs: T0 + DAY_MS + 1, state: 'legacy' }]);
+  await flicker(busy, { fromMs: T0, toMs: T0 + 3 * DAY_MS }, 10 * MINUTE_MS);
   await sumTimelines(database, NOW);
   const { rows } = await database.query(
     'select monitor, to_ms::float8 as "toMs" from timeline_total where monitor = any ($1) order by to_ms',
-    [[steady, legacy]],
+    [[steady, busy]],
   );
-  expect(rows).toEqual([0, 1, 3].map((day) => ({ monitor: legacy, toMs: T0 + day * DAY_MS })));
+  expect(rows).toEqual([0, 1, 2, 3].map((day) => ({ monitor: busy, toMs: T0 + day * DAY_MS })));
 });
 
 test('the database reads no change of a summed day to find when a monitor was first measured', async () => {

@@ -85,8 +85,8 @@ const READ_STALE_TIMES = [
   // The repair also searches the signs, and settles them before it writes.
   'fleet/clocks/repair-table.ts clampColumns',
   'fleet/clocks/repair-table.ts hasFutureTimes',
-  // It compares two times that a sign moves together.
-  'history/timeline/timeline-table.ts hasLegacyTime',
+  // It copies one time to another that a sign moves with it.
+  'history/timeline/legacy-table.ts markUntracedRounds',
 ];
 
 const statements = findStatements();

@@ -1,16 +1,12 @@
-/** Taking over from an earlier release: waiting for its coordinators, the trial, and converting once. */
-import { mkdtemp, rm, utimes, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+/** Taking over from an earlier release: waiting for its coordinators, and converting once. */
 import { until } from '@trustmonitor/testkit/until';
 import { pino } from 'pino';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import {
   convertOnce,
   refuseOlderCoordinators,
   waitForOlderCoordinators,
-  watchTrial,
 } from '../../../src/platform/store/upgrade.ts';
 import { testStore } from '../../support/database.ts';
 
@@ -66,23 +62,16 @@ test('once older coordinators are refused, only the previous release renews besi
   ]);
 });
 
-test('a conversion runs until it is done', async () => {
-  let runs = 0;
-  const convert = () => convertOnce(database, 'test', () => Promise.resolve(++runs === 2));
-  expect([await convert(), await convert(), await convert(), runs]).toEqual([false, true, true, 2]);
-});
-
-test('a trial ends permanently when its mark is removed, or if the upgrade was killed long ago', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'tm-trial-'));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  const mark = join(folder, 'on-trial.txt');
-  await writeFile(mark, '');
-  const isOnTrial = watchTrial(mark);
-  expect(isOnTrial()).toBe(true);
-  await rm(mark);
-  expect(isOnTrial()).toBe(false);
-  await writeFile(mark, '');
-  expect(isOnTrial()).toBe(false);
-  await utimes(mark, 0, Date.now() / 1_000 - 3_600);
-  expect(watchTrial(mark)()).toBe(false);
+test('conversions run in order, and each until it has ended once', async () => {
+  const runs: string[] = [];
+  const convert = () =>
+    convertOnce(database, pino({ level: 'silent' }), {
+      first: () => Promise.resolve(void runs.push('first')),
+      second: () =>
+        runs.push('second') === 2 ? Promise.reject(new Error('interrupted')) : Promise.resolve(),
+    });
+  await expect(convert()).rejects.toThrow('interrupted');
+  await convert();
+  await convert();
+  expect(runs).toEqual(['first', 'second', 'second']);
 });

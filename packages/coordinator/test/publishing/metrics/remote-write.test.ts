@@ -15,6 +15,7 @@ import { sendRollups } from '../../../src/publishing/metrics/remote-write/rollup
 import { insertMonitor } from '../../support/rows.ts';
 import { testStore } from '../../support/database.ts';
 import { testNetwork } from '../../support/network.ts';
+import { packMinutes } from '../../support/minutes.ts';
 
 const { database } = await testStore();
 const network = await testNetwork();
@@ -88,6 +89,7 @@ describe.skipIf(
         [new Date(at(minute)), [100_000, 400_000].map(bucketOf)],
       );
     }
+    await packMinutes(database);
     const send = (minute: number, to = url) =>
       sendRollups(
         database,

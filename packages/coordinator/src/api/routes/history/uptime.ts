@@ -12,7 +12,7 @@ import {
 } from '@trustmonitor/protocol';
 import { listRegionsIn } from '@trustmonitor/quorum';
 import Type from 'typebox';
-import { QUICK, readTimelines, type Timelines } from '../../../history/timeline/timelines.ts';
+import { readTimelines, type Timelines } from '../../../history/timeline/timelines.ts';
 import { readMaintenanceState } from '../../../history/uptime/maintenance-state.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import type { MonitorRow } from '../../../platform/store/monitor-lists.ts';
@@ -65,7 +65,6 @@ export function uptimeRoutes(app: Router, { database, reader, clock }: ApiContex
       const { rows, ...counts } = await selectPage(request, { database, listing }, span, nowMs);
       const born = new Map(rows.map(({ id, createdAt }) => [id, [createdAt.getTime()]]));
       const timelines = await readTimelines(reader, [...born.keys()], span, nowMs, {
-        ...QUICK,
         cutsMs: (id) => born.get(id) ?? [],
       });
       const maintenance = await readMaintenanceState(database, nowMs);

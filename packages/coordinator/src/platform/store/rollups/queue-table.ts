@@ -131,8 +131,6 @@ export async function insertDue(
        select id, sheet, date_bin('24 hours', $3::timestamptz, 'epoch') as day, coalesce(
                 (select true from rollup_due where monitor = o.id and level = 'hour' and at = $3),
                 (select true from rollup_block where monitor = o.id and level = 'hour' and at = $3),
-                (select true from verdict_minute
-                  where monitor = o.id and at >= $3 and at < $3::timestamptz + interval '1 hour' order by at limit 1),
                 false) as has_minutes
          from unnest($1::text[], $2::uuid[]) as o (id, sheet)),
      whole as (

@@ -25,12 +25,10 @@ export async function selectStored(
 ): Promise<string[]> {
   const { rows } = await db.query<{ stored: string }>(
     `with region as not materialized (
-       select text 'minute' as level, *, null::bytea as histogram from rollup_minute
-       union all select text 'hour', *, null::bytea from rollup_hour
+       select text 'hour' as level, *, null::bytea as histogram from rollup_hour
        union all select text 'day', * from rollup_day),
      verdict as not materialized (
-       select text 'minute' as level, * from verdict_minute
-       union all select text 'hour', * from verdict_hour
+       select text 'hour' as level, * from verdict_hour
        union all select text 'day', * from verdict_day),
      block as not materialized (
        select *, case $6 when 'minute' then interval '1 hour' else interval '24 hours' end as width
@@ -91,8 +89,7 @@ export async function selectLatencyTotals(
 ): Promise<LatencyTotals[]> {
   const { rows } = await db.query<LatencyTotals>(
     `with region as not materialized (
-       select text 'minute' as level, monitor, at, up, down, failures, total_us, buckets, counts from rollup_minute
-       union all select text 'hour', monitor, at, up, down, failures, total_us, buckets, counts from rollup_hour
+       select text 'hour' as level, monitor, at, up, down, failures, total_us, buckets, counts from rollup_hour
        union all select text 'day', monitor, at, up, down, failures, total_us, buckets, counts from rollup_day),
      block as not materialized (
        select *, case $6 when 'minute' then interval '1 hour' else interval '24 hours' end as width,

@@ -1,6 +1,6 @@
 /**
  * The reader of rollups. Days are rows. Hours are rows for eight days, and then in their day's block. Minutes are on a
- * sheet while their hour is due, and then in its block; releases up to 0.6.0 also wrote them as rows.
+ * sheet while their hour is due, and then in its block.
  *
  * A due bucket is read from its parts. So the current hour comes from minutes, and the current day from hours and minutes.
  */

@@ -5,12 +5,12 @@ import type { Queryable } from '../database.ts';
 import type { MonitorBucket } from '../rounds/index.ts';
 import { readStored } from './read.ts';
 import { encodeBlock } from './rollup-block.ts';
-import { PARTS, WIDTH_MS, type CoarseLevel, type Level, type Rollups } from './rollup-rows.ts';
+import { PARTS, WIDTH_MS, type CoarseLevel, type Rollups } from './rollup-rows.ts';
 
 /** How long after the end of their day hours stay rows. */
 export const HOURS_IN_ROWS_MS = 8 * DAY_MS;
 
-/** For `partitions.ts`. */
+/** For `partitions.ts`. Those of minutes stay empty, but say since when retention has kept every minute. */
 export const ROLLUP_PARTITIONS = {
   rollup_minute: { key: 'at', days: 1, holds: 'minute', emptyAfterMs: 12 * HOUR_MS },
   verdict_minute: { key: 'at', days: 1, holds: 'minute', emptyAfterMs: 12 * HOUR_MS },
@@ -36,8 +36,6 @@ export async function selectParts(
 }
 
 const DELETE_ROWS = {
-  minute: `with regions as (delete from rollup_minute where monitor = any ($1) and at >= $3 and at < $4)
-           delete from verdict_minute where monitor = any ($2) and at >= $3 and at < $4`,
   hour: `with regions as (delete from rollup_hour where monitor = any ($1) and at >= $3 and at < $4)
          delete from verdict_hour where monitor = any ($2) and at >= $3 and at < $4`,
   day: `with regions as (delete from rollup_day where monitor = any ($1) and at >= $3 and at < $4)
@@ -54,7 +52,7 @@ const INSERT_ROWS = {
 /** Only where a bucket comes with rows that take their place: its parts may have expired. */
 async function deleteRows(
   tx: Queryable,
-  level: Level,
+  level: CoarseLevel,
   buckets: readonly FilledBucket[],
   widthMs: number,
 ) {
@@ -88,7 +86,7 @@ export async function deleteParts(
   level: CoarseLevel,
   buckets: readonly FilledBucket[],
 ): Promise<void> {
-  await deleteRows(tx, PARTS[level], buckets, WIDTH_MS[level]);
+  if (level === 'day') await deleteRows(tx, 'hour', buckets, WIDTH_MS.day);
   for (const [atMs, some] of Map.groupBy(buckets, ({ at }) => at.getTime())) {
     await tx.query('delete from rollup_block where level = $1 and at = $2 and monitor = any ($3)', [
       level,
@@ -120,34 +118,23 @@ export async function packParts(
   );
 }
 
-/** For each monitor the oldest bucket before `before` that has parts in rows, unless it is due. */
+/** For each monitor the oldest day before `before` that has hours in rows, unless it is due. */
 export async function selectOldestInRows(
   db: Queryable,
-  level: CoarseLevel,
   monitors: readonly string[],
   before: Date,
 ): Promise<MonitorBucket[]> {
   const { rows } = await db.query<MonitorBucket>(
     `select monitor, at
-       from (select m.id as monitor, case when $3 = 'hour'
-                    then date_bin('1 hour', least((select min(at) from rollup_minute where monitor = m.id and at < $2),
-                                                  (select min(at) from verdict_minute where monitor = m.id and at < $2)), 'epoch')
-                    else date_bin('24 hours', least((select min(at) from rollup_hour where monitor = m.id and at < $2),
-                                                    (select min(at) from verdict_hour where monitor = m.id and at < $2)), 'epoch')
-                    end as at
+       from (select m.id as monitor,
+                    date_bin('24 hours', least((select min(at) from rollup_hour where monitor = m.id and at < $2),
+                                               (select min(at) from verdict_hour where monitor = m.id and at < $2)), 'epoch') as at
                from unnest($1::text[]) as m (id) offset 0) as b
       where at is not null and not exists (
-        select from rollup_due d where d.level = $3 and d.monitor = b.monitor and d.at = b.at)`,
-    [monitors, before, level],
+        select from rollup_due d where d.level = 'day' and d.monitor = b.monitor and d.at = b.at)`,
+    [monitors, before],
   );
   return rows;
-}
-
-export async function hasMinutesInRows(db: Queryable): Promise<boolean> {
-  const { rows } = await db.query(
-    'select from rollup_minute union all select from verdict_minute limit 1',
-  );
-  return rows.length > 0;
 }
 
 /** Deletes the parts of at most `limit` buckets that start before `beforeMs`. */

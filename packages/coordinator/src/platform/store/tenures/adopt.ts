@@ -1,6 +1,6 @@
 /**
- * Gives tenures and audiences to what an earlier release wrote: all data at the upgrade, and later what it writes beside
- * this release or after a rollback. Each client keeps exactly the past that the earlier release shows it, so a monitor has
+ * Gives tenures and audiences to what a release without them wrote.
+ * Each client keeps exactly the past that the earlier release shows it, so a monitor has
  * changed hands only where that release noted a move.
  */
 import { lock } from '../advisory-locks.ts';
@@ -152,7 +152,7 @@ async function adoptMonitors(tx: Queryable, monitors: readonly Unrecorded[]): Pr
   await settleGroups(tx);
 }
 
-/** Call it at each start, when monitors have their teams, and before any page or report is served. */
+/** Call it when monitors have their teams. */
 export function adoptEarlierWrites(database: Database): Promise<void> {
   return database.transaction(async (tx) => {
     await lock(tx, 'migrations');

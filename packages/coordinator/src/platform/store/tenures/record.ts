@@ -1,5 +1,5 @@
 /** Begins and ends tenures as monitors are written and deleted. */
-import { isEndedKey, listClientsOf, selectClients, type ClientKey } from '../clients.ts';
+import { isEndedKey, listClientsOf, selectClients } from '../clients.ts';
 import type { Queryable } from '../database.ts';
 import { SELECTABLE, type TeamMonitor } from '../selectable-table.ts';
 import { epochMs } from '../sql-time.ts';
@@ -45,7 +45,7 @@ export async function recordRevisions(tx: Queryable, ids: readonly string[]): Pr
     tx,
     revised.map(({ id, group }) => ({ group, origin: byMonitor.get(id)?.at(-1)?.groupId ?? null })),
   );
-  const [rows, moves] = [[] as TenureRow[], [] as ReleasedMove[]];
+  const rows: TenureRow[] = [];
   for (const is of revised) {
     const [{ id, revision, atMs }, own] = [is, byMonitor.get(is.id) ?? []];
     const [groupId, last] = [findGroupId(is.group), own.at(-1)];
@@ -67,27 +67,11 @@ export async function recordRevisions(tx: Queryable, ids: readonly string[]): Pr
       }
       const end = { lastRevision: revision - 1, endedAtMs: atMs, formerTeams: is.teams };
       rows.push({ ...last, ...end, clients: [...last.clients, ...had] });
-      if (losers.length > 0) moves.push({ id, revision, clients: had, losers });
     }
     rows.push(beginTenure({ id, revision, groupId, beganAtMs: last === undefined ? null : atMs }));
   }
   await upsertTenures(tx, rows);
-  await insertReleasedMoves(tx, moves);
   if (rows.length > 0 && earlier.length > 0) await settleGroups(tx);
-}
-
-interface ReleasedMove extends Pick<TenureRow, 'id' | 'revision' | 'clients'> {
-  readonly losers: readonly ClientKey[];
-}
-
-/** Release 0.10.0 knows no tenures. After a rollback, it keeps clients apart by these rows. */
-async function insertReleasedMoves(tx: Queryable, moves: readonly ReleasedMove[]): Promise<void> {
-  if (moves.length === 0) return;
-  await tx.query(
-    `insert into monitor_move (monitor, revision, clients, losers)
-     select * from json_to_recordset($1) as move (id text, revision integer, clients text[], losers text[])`,
-    [JSON.stringify(moves)],
-  );
 }
 
 export interface Deletion {

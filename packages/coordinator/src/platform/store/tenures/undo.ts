@@ -46,6 +46,7 @@ export async function undoMove(
     isDeepStrictEqual(before.labels, labels) &&
     before.clients.every((key) => isEndedKey(key) || isBack(key));
   if (!isUndone || (await hasPast(tx, slip))) return null;
+  // A coordinator of 0.11.0 notes its moves there, and would repeat this one at its next start.
   await tx.query(
     `with noted as (delete from monitor_move where monitor = $1 and revision >= $2)
      delete from tenure where monitor = $1 and revision = $2`,

@@ -14,7 +14,7 @@ import {
 } from '@trustmonitor/evidence';
 import type { UnsignedPart, Uuid7 } from '@trustmonitor/protocol';
 import { sumOverlaps } from '../../../history/timeline/outages.ts';
-import { readSpans, readStableTimeline } from '../../../history/timeline/timelines.ts';
+import { readSpans, readSummedTimeline } from '../../../history/timeline/timelines.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import { selectUnobserved } from '../../../platform/store/unobserved-table.ts';
@@ -55,7 +55,7 @@ export async function measureReport(
   const signedMs = Date.parse(predicate.recordedAt);
   const proven = incidents.flatMap((incident) => incident.proven);
   const cutsMs = [...slots, ...excluded, ...proven].flatMap(({ fromMs, toMs }) => [fromMs, toMs]);
-  const totals = await readStableTimeline(database, monitor, period, signedMs, cutsMs);
+  const totals = await readSummedTimeline(database, monitor, period, signedMs, cutsMs);
   const whole = overrule(totals, proven, period);
   // One that was resolved by hand has counted the outage until then.
   const apart = incidents.map((incident, i) => ({

@@ -68,9 +68,16 @@ test('an upgrade keeps every audience, which later edits cannot widen', async ()
 
   // Release 0.10.0 leaves none of this, and notes only the move that a client loses by.
   await network.stop();
+  const [{ losers }] = await sql.rows(
+    "select clients as losers from tenure where monitor = 'gifts' and ended_at is not null",
+  );
   await sql.rows('truncate tenure, monitor_group');
   await sql.rows('update incident_note set audience = null');
-  expect(await sql.rows('select monitor from monitor_move')).toEqual([{ monitor: 'gifts' }]);
+  await sql.rows(
+    "insert into monitor_move (monitor, revision, clients, losers) select id, revision, $1, $1 from monitor where id = 'gifts'",
+    [losers],
+  );
+  await sql.rows("delete from conversion where name = 'tenures'");
   await network.start();
 
   expect(await readTexts('garage')).toEqual(['cars', 'host']);
@@ -88,6 +95,7 @@ test('an upgrade keeps every audience, which later edits cannot widen', async ()
   expect(data.map(({ monitor }) => monitor)).toEqual(monitors);
 
   const stored = await sql.rows('select * from tenure order by monitor, revision');
+  await sql.rows("delete from conversion where name = 'tenures'");
   await network.restart();
   expect(await sql.rows('select * from tenure order by monitor, revision')).toEqual(stored);
 });

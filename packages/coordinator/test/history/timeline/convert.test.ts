@@ -1,38 +1,25 @@
-/** What an earlier release stored gives the same figures before, during and after its conversion. */
+/** What an earlier release stored keeps its figures when it is converted. */
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { layOut, measureTimeline, type Span } from '@trustmonitor/evidence';
 import { DAY_MS, HOUR_MS, type Verdict } from '@trustmonitor/protocol';
 import { createTestDatabase } from '@trustmonitor/testkit';
-import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
-import { readBudgetUses } from '../../../src/alerting/slo/budget-use.ts';
-import { selectExhausted } from '../../../src/alerting/slo/exhausted-table.ts';
-import { SloWatch } from '../../../src/alerting/slo/watch.ts';
 import { applyRetention } from '../../../src/history/retention/drop-expired.ts';
 import { rollUp } from '../../../src/history/rollups/roll-up.ts';
-import { backfillTimelines } from '../../../src/history/timeline/backfill.ts';
-import {
-  QUICK,
-  readSpans,
-  readStableTimeline,
-  readTimelines,
-} from '../../../src/history/timeline/timelines.ts';
-import { PromiseCache } from '../../../src/platform/runtime/promise-cache.ts';
+import { convertTimelines } from '../../../src/history/timeline/convert.ts';
+import { readSpans, readTimelines } from '../../../src/history/timeline/timelines.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { applyMigrations, migrate, migrationFiles } from '../../../src/platform/store/migrate.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { insertRounds } from '../../../src/platform/store/rounds/index.ts';
-import { objectivesOf } from '../../../src/publishing/deploy-gate/objectives.ts';
 import { countRounds } from '../../../src/publishing/reports/rounds-table.ts';
-import { insertMaintenance, insertMonitor, newId, roundRow } from '../../support/rows.ts';
-import { Sql, testStore } from '../../support/database.ts';
-import { Calm } from '../../../src/platform/runtime/calm.ts';
+import { insertMaintenance, newId, roundRow } from '../../support/rows.ts';
+import { Sql } from '../../support/database.ts';
 
 const { url } = await createTestDatabase();
 const released = await createTestDatabase();
-const crowded = await testStore();
 const FIRST = Date.UTC(2025, 11);
 const period = { fromMs: FIRST, toMs: FIRST + 4 * DAY_MS };
 const hours = (from: number, to: number): Span => ({
@@ -74,7 +61,7 @@ async function retryIfLocked(work: () => Promise<unknown>): Promise<void> {
   }
 }
 
-test('the backfill can be interrupted, changes no figure, and precedes retention', async () => {
+test('the conversion can be interrupted, and its figures outlast the rounds', async () => {
   const database = await openDatabase({ url });
   onTestFinished(() => database.close());
   const earlier = (await migrationFiles()).filter((name) => name < '0128');
@@ -113,53 +100,20 @@ test('the backfill can be interrupted, changes no figure, and precedes retention
     ],
     rounds: 91,
   };
-  expect(await read()).toEqual({ ...exact, waiting: 3 });
-  expect(await backfillTimelines(database, () => Promise.resolve(false))).toEqual(new Map());
-  expect(await read()).toEqual({ ...exact, waiting: 2 });
+  await database.query(
+    "alter table timeline add constraint fails check (monitor <> 'kept') not valid",
+  );
+  await expect(convertTimelines(database, Date.now())).rejects.toThrow('fails');
+  await database.query('alter table timeline drop constraint fails');
+  // As two coordinators that start together.
+  await Promise.all([1, 2].map(() => convertTimelines(database, Date.now())));
+  expect(await read()).toEqual({ ...exact, waiting: 0 });
 
   const retention = { rawDays: 14, minuteDays: 7, hourDays: 180, deliveryDays: 90 };
   await rollUp(database, retention, FIRST + 5 * DAY_MS);
-  // Rounds wait for a conversion that fails.
-  await database.query(
-    "alter table timeline add constraint fails check (state <> 'down') not valid",
-  );
-  await retryIfLocked(() => applyRetention(database, retention, FIRST + 16 * DAY_MS));
-  expect((await database.query('select from round')).rowCount).toBe(rounds.flat().length);
-  await database.query('alter table timeline drop constraint fails');
-
   await retryIfLocked(() => applyRetention(database, retention, FIRST + 400 * DAY_MS));
   expect((await database.query('select from round')).rowCount).toBe(0);
   expect(await read()).toEqual({ ...exact, waiting: 0 });
-});
-
-test('reports, SLO alerts and the gate read all of a past that awaits the backfill', async () => {
-  const { database } = crowded;
-  const ids = Array.from({ length: 26 }, (_, i) => `shop-${i}`);
-  const nowMs = FIRST + DAY_MS;
-  for (const id of ids) await insertMonitor(database, id, { slo: { target: 99.9 } });
-  await database.query(`
-    update monitor set created_at = '2025-12-01Z';
-    insert into timeline select 0, id, 'legacy' from monitor union all select ${nowMs}, id, 'unwatched' from monitor;
-    insert into kept_day select id, '2025-12-01Z', 24, '{0, 0, ${22 * H}, 3, ${22 * H}, ${24 * H}}' from monitor`);
-  expect((await readTimelines(database, ids, period, nowMs, QUICK)).incomplete.size).toBe(1);
-  expect((await readBudgetUses(database, ids, nowMs)).size).toBe(25);
-
-  expect(await readStableTimeline(database, 'shop-25', period, nowMs, [])).toEqual([
-    { verdict: 'up', ...hours(0, 22) },
-    { verdict: 'down', ...hours(22, 24) },
-  ]);
-  const service = ids.map((monitor) => ({ monitor, enabled: true }));
-  const { objectives } = await objectivesOf(database, service, new PromiseCache(1, 0), nowMs);
-  expect(objectives.map((one) => one.budgetLeftPpm)).toEqual(ids.map(() => -1_777_778));
-  const log = pino({ level: 'silent' });
-  await new SloWatch({
-    calm: new Calm(),
-    database,
-    clock: () => nowMs,
-    apiUrl: 'https://tm.example',
-    log,
-  }).run();
-  expect(await selectExhausted(database)).toHaveLength(26);
 });
 
 test('the minutes that a release measured keep their figures', async () => {
@@ -177,7 +131,7 @@ test('the minutes that a release measured keep their figures', async () => {
   const database = await openDatabase({ url: released.url });
   onTestFinished(() => database.close());
   await migrate(database);
-  expect(await backfillTimelines(database)).toEqual(new Map());
+  await convertTimelines(database, Date.now());
 
   const { rows } = await database.query<{ monitor: string; at: Date; up: number; down: number }>(
     'select monitor, at, up_ms as up, down_ms as down from verdict_minute',
