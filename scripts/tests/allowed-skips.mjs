@@ -17,7 +17,4 @@ export const ALLOWED_SKIPS = {
   'packages/coordinator/test/alerting/channels/providers.test.ts': [
     'the channel sends only a summary',
   ],
-  'test/released/data.test.ts': ['its network is strict from the start'],
-  'test/released/mixed.test.ts': ['no coordinator runs beside it: see taking-over.test.ts'],
-  'test/released/own-tests.test.ts': ['today’s product differs on purpose'],
 };

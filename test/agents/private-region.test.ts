@@ -12,7 +12,7 @@ import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { runQuickly } from '../program/support/quick-command.ts';
-import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
+import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { succeed, trustmonitor } from '../support/installed.ts';
@@ -22,7 +22,7 @@ import { startStack } from '../support/stack.ts';
 import { startTarget } from '../support/target.ts';
 
 const chromium = findChromium();
-const released = await releasedProgram('0.7.0');
+const released = releasedProgram();
 const stack = await startStack('private-region', CLI, {}, ['--no-demo']);
 const api = new ApiClient(
   stack.url,
@@ -209,8 +209,8 @@ test('one of two witnesses becomes private and is removed, and evidence goes on'
   await command('log', 'audit');
 });
 
-test.skipIf(because(NOT_IN_CLONE, released === null))(
-  '0.7.0 verifies all of that evidence',
+test.skipIf(because(NOT_BUILT, released === null))(
+  'the previous release verifies all of that evidence',
   async () => {
     for (const id of ['printer', 'billing', 'last'])
       expect(await prove(id, released!.cli, [])).toContain(id);

@@ -11,7 +11,7 @@ import { afterAll, expect, onTestFinished, test } from 'vitest';
 import * as real from '../../packages/probes/test/support/real-services.ts';
 import { Servers } from '../../packages/probes/test/support/servers.ts';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
-import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
+import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { unfold } from '../support/first-sight.ts';
 import { startNetwork } from '../support/network.ts';
@@ -76,9 +76,7 @@ needs(
   }
 });
 
-test('an outage has the server’s words, and a released command line verifies it', async ({
-  skip,
-}) => {
+test('an outage has the server’s words, and the previous release verifies it', async ({ skip }) => {
   const monitors = `apiVersion: trustmonitor/v1
 defaults: { interval: 3s, confirm: { rounds: 1, after: 0s } }
 monitors:
@@ -105,8 +103,8 @@ monitors:
 
   for (const { log } of network.running.values()) expect(log).not.toContain(PASSWORD);
 
-  const released = await releasedProgram('0.6.0');
-  if (released === null) return skip(NOT_IN_CLONE);
+  const released = releasedProgram();
+  if (released === null) return skip(NOT_BUILT);
   const verified = await run(
     released.cli,
     'verify',

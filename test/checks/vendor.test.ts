@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
+import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
@@ -104,11 +104,11 @@ test('the preview, the link and the PDF have both sides', async () => {
   expect(await (await fetch(`${url}/pdf`)).text()).toMatch(/uptime-api-.*uptime-status-/s);
 });
 
-test('a released command line verifies its evidence, audits the log and lists it', async ({
+test('the previous release verifies its evidence, audits the log and lists it', async ({
   skip,
 }) => {
-  const released = await releasedProgram('0.3.0');
-  if (released === null) return skip(NOT_IN_CLONE);
+  const released = releasedProgram();
+  if (released === null) return skip(NOT_BUILT);
   const file = join(dirname(network.adminTokenFile), 'vendor.json');
   await writeFile(file, await api.evidence((await outages.incidentOf('status', 'open')).id));
   const env = { TM_URL: api.url, TM_TOKEN_FILE: network.adminTokenFile };
@@ -116,7 +116,7 @@ test('a released command line verifies its evidence, audits the log and lists it
     promisify(execFile)(process.execPath, [released.cli, ...args], { env });
   expect((await run('verify', file, '--root', rootFile)).stderr).toContain('PASSED');
   await run('log', 'audit', '--root', rootFile);
-  expect((await run('monitors')).stdout).toContain('plugin:trustmonitor-vendor');
+  expect((await run('monitors')).stdout).toContain('status');
 });
 
 test('the console shows both timelines, and creates a vendor monitor', async ({ skip }) => {

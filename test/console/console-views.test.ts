@@ -207,7 +207,7 @@ describe('every day in the console', async () => {
     expect((await stored()).draft).toBeUndefined();
   });
 
-  test('settings, diagnostics, and the audit log at its earlier address', async () => {
+  test('settings, diagnostics, and the audit log', async () => {
     await visit(page, '/settings');
     await shows('Retention of raw results');
     await review(page, 'views-settings');
@@ -215,8 +215,7 @@ describe('every day in the console', async () => {
     await page.getByText(/^\d+ checks pass$/).click();
     await shows('PostgreSQL');
     await review(page, 'views-diagnostics');
-    await page.goto('/settings?action=monitor.updated');
-    await page.waitForURL('**/audit?action=monitor.updated');
+    await visit(page, '/audit?action=monitor.updated');
     await shows('Monitor updated');
     await review(page, 'views-audit');
   });

@@ -6,10 +6,11 @@ import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isLongRun } from '../support/long-run.ts';
+import { PREVIOUS, RELEASES } from '../../scripts/judges/releases.mjs';
 import { canRunContainers, openEngine, ROOT, type Engine } from './engine.ts';
 
 const IMAGE = 'trustmonitor:standalone';
-const RELEASED = { image: 'trustmonitor:0.3.0', commit: 'c6b90ab6' };
+const RELEASED = { image: `trustmonitor:${PREVIOUS}`, commit: RELEASES[PREVIOUS] };
 const VOLUME = '-v trustmonitor:/var/lib/trustmonitor';
 const [SERVER, SHOP] = ['10.88.1.1', '10.88.1.2'];
 const HARDENED =

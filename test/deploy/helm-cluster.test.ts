@@ -1,15 +1,13 @@
 /** Helm installs and upgrades the chart at a real kube-apiserver, which enforces Pod Security "restricted". */
 // @module-tag scenario
 import { execFile, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { because } from '@trustmonitor/testkit';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { KubeCluster } from '../support/kube-cluster.ts';
 import { CHART, FULL, helm } from './support/chart.ts';
-import { DEPLOY } from './support/compose.ts';
 
 const isSkipped =
   because('helm is not installed', 'missing' in helm) ||
@@ -63,37 +61,29 @@ async function admitPods(cluster: KubeCluster): Promise<string[]> {
   return admitted;
 }
 
-/** The folder `deploy/kubernetes` of 0.8.0, or null in a clone without that commit. */
-function releasedFolder(): string | null {
-  const folder = mkdtempSync(join(tmpdir(), 'tm-chart-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const tar = join(folder, 'deploy.tar');
-  if (spawnSync('git', ['archive', '-o', tar, 'c35d866f'], { cwd: DEPLOY }).status !== 0)
-    return null;
-  spawnSync('tar', ['-xf', tar, '-C', folder]);
-  return join(folder, 'kubernetes');
-}
+test.skipIf(isSkipped)(
+  'every pod is admitted, after an upgrade from the previous release',
+  async ({ skip }) => {
+    const released = join((releasedProgram() ?? skip(NOT_BUILT)).folder, 'deploy/kubernetes');
+    const { cluster, upgrade } = await startRestricted();
+    const values = `--values=${join(released, 'example-values.yaml')}`;
+    await upgrade(join(released, 'trustmonitor'), values, ...EVERYTHING);
+    await upgrade(CHART, '--reuse-values');
+    const notes = await upgrade(CHART, ...FULL, ...EVERYTHING);
+    expect(notes).toContain(
+      'trustmonitor keys region allow eu-office --voting-group office --private',
+    );
+    expect(notes).toContain('trustmonitor keys vouch');
+    expect(await admitPods(cluster)).toEqual([
+      'tm',
+      'tm-discovery',
+      'tm-eu-west-ephemeral',
+      'tm-eu-office',
+      'tm-eu-west',
+    ]);
 
-test.skipIf(isSkipped)('every pod is admitted, after an upgrade from 0.8.0', async ({ skip }) => {
-  const released = releasedFolder() ?? skip('the clone lacks the history');
-  const { cluster, upgrade } = await startRestricted();
-  const values = `--values=${join(released, 'example-values.yaml')}`;
-  await upgrade(join(released, 'trustmonitor'), values, ...EVERYTHING);
-  await upgrade(CHART, '--reuse-values');
-  const notes = await upgrade(CHART, ...FULL, ...EVERYTHING);
-  expect(notes).toContain(
-    'trustmonitor keys region allow eu-office --voting-group office --private',
-  );
-  expect(notes).toContain('trustmonitor keys vouch');
-  expect(await admitPods(cluster)).toEqual([
-    'tm',
-    'tm-discovery',
-    'tm-eu-west-ephemeral',
-    'tm-eu-office',
-    'tm-eu-west',
-  ]);
-
-  const unsafe = set('agents.securityContext.allowPrivilegeEscalation=true');
-  await upgrade(CHART, '--reuse-values', ...unsafe);
-  await expect(admitPods(cluster)).rejects.toThrow(/violates PodSecurity \W+restricted/);
-});
+    const unsafe = set('agents.securityContext.allowPrivilegeEscalation=true');
+    await upgrade(CHART, '--reuse-values', ...unsafe);
+    await expect(admitPods(cluster)).rejects.toThrow(/violates PodSecurity \W+restricted/);
+  },
+);

@@ -82,12 +82,6 @@ function leadsNowhere(address: string): boolean {
   return anchor !== undefined && !anchorsOf(page).includes(anchor);
 }
 
-test('the pages and anchors that released programs print still exist', () => {
-  const addresses = read('test/docs/released-addresses.txt').trim().split('\n');
-  expect(addresses).toContain('docs/log.md#if-witnesses-are-lost-permanently');
-  expect(addresses.filter(leadsNowhere)).toEqual([]);
-});
-
 test('the pages that the sources and deploy/ name exist', ({ skip }) => {
   const address = String.raw`docs/[a-z_./-]+\.md(#[a-z0-9-]+)?`;
   const found = spawnSync('git', ['grep', '-hoE', address, 'packages/*/src/*', 'deploy'], {

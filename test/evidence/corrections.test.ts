@@ -1,4 +1,4 @@
-/** Mistakes are corrected in the console and on the command line, and 0.8.0 still accepts what is signed. */
+/** Mistakes are corrected in the console and on the command line, and the previous release accepts what is signed. */
 // @module-tag scenario
 import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
@@ -11,7 +11,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { afterAll, describe, expect, test } from 'vitest';
 import { THREE, testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { runOutage, visitorOf } from '../../packages/coordinator/test/support/visitor.ts';
-import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
+import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';
 import { CLI } from '../support/program.ts';
 
@@ -21,7 +21,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
   'corrections',
   async () => {
     if (executablePath === null) return;
-    const released = await releasedProgram('0.8.0');
+    const released = releasedProgram();
     const network = await testNetwork(THREE, { hasLog: true });
     const httpPort = await freePort();
     await network.start({ httpPort, publicUrl: `http://127.0.0.1:${httpPort}` });
@@ -54,7 +54,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
       return join(keys.folder, name);
     }
 
-    test.skipIf(because(NOT_IN_CLONE, released === null))(
+    test.skipIf(because(NOT_BUILT, released === null))(
       'verify and audit in both releases',
       async () => {
         await network.watch('cart');

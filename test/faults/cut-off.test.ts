@@ -1,6 +1,6 @@
 /**
  * Agents go on checking, on the small internet. Outages begin and end before, within and after a gap, at seeded times.
- * One public region runs release 0.8.0, whose verifier also reads the reports.
+ * One public region runs the previous release, whose verifier also reads the reports.
  */
 // @module-tag scenario
 // @module-tag timed
@@ -17,7 +17,7 @@ import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
 import type { ReportAudit } from '../../packages/cli/src/commands/evidence/log/recompute/audit-report.ts';
 import { tm } from '../../packages/cli/test/support/harness.ts';
-import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
+import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { isLongRun, SEED } from '../support/long-run.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { AGENT } from '../support/program.ts';
@@ -48,8 +48,8 @@ const OUTAGES: readonly (readonly [Phase, Phase])[] = [
   ['late', 'after'],
 ];
 
-const released = await releasedProgram('0.8.0');
-const why = released === null ? NOT_IN_CLONE : whyNoInternet();
+const released = releasedProgram();
+const why = released === null ? NOT_BUILT : whyNoInternet();
 const there = why === null ? await start() : null;
 
 async function start() {
@@ -171,7 +171,7 @@ async function setUp(
   return targets;
 }
 
-/** Has the report verified by 0.8.0, and audited. */
+/** Has the report verified by the previous release, and audited. */
 async function auditReports(targets: readonly Target[], period: string): Promise<ReportAudit[]> {
   const { api, rootFile } = there!.network;
   const [files, audits] = [[] as string[], [] as ReportAudit[]];

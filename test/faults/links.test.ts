@@ -7,7 +7,7 @@ import { startInternet, whyNoInternet } from '@trustmonitor/testkit/internet';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';
-import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
+import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { Rng } from '../sim/kernel/rng.ts';
 import { listSeeds } from '../support/long-run.ts';
 import { Outages } from '../support/outages.ts';
@@ -23,8 +23,8 @@ const BACK_WITHIN_MS = 30_000;
 const ROUNDS_IN_A_ROW = 15;
 const SEEDS = listSeeds(scaled('bad links', { full: 10, fast: 1, unit: 'seeds' }));
 
-const released = await releasedProgram('0.7.0');
-const why = whyNoInternet() ?? (released === null ? NOT_IN_CLONE : null);
+const released = releasedProgram();
+const why = whyNoInternet() ?? (released === null ? NOT_BUILT : null);
 const there = why === null ? await startThere() : null;
 let shopStatus = 200;
 

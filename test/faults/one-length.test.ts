@@ -1,4 +1,4 @@
-/** A real server is killed while three real agents go on checking. Release 0.9.0 then verifies what it signs. */
+/** A real server is killed while three real agents go on checking. The previous release then verifies what it signs. */
 // @module-tag scenario
 // @module-tag timed
 import { execFile } from 'node:child_process';
@@ -15,7 +15,7 @@ import {
 import { because } from '@trustmonitor/testkit';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
-import { NOT_IN_CLONE, releasedProgram } from '../released/program.ts';
+import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { succeed } from '../support/installed.ts';
 import { showLogsOnFailure } from '../support/network.ts';
 import { isLongRun } from '../support/long-run.ts';
@@ -33,13 +33,13 @@ const STEP_MS = 4 * INTERVAL_MS;
 const CHECKED = ['outlasts', 'early', 'within', 'relapse'];
 const COMPOSITES = { 'early-site': 'early', 'within-site': 'within' };
 
-const released = await releasedProgram('0.9.0');
+const released = releasedProgram();
 const world =
   released === null || !isLongRun
     ? null
     : await startWorld({ env: () => ({ TM_LOOP_DELAY_LIMIT_MS: '60000' }) });
 
-test.skipIf(because(NOT_IN_CLONE, released === null))(
+test.skipIf(because(NOT_BUILT, released === null))(
   'one outage has one length',
   { tags: 'long' },
   async () => {
@@ -157,10 +157,7 @@ test.skipIf(because(NOT_IN_CLONE, released === null))(
         const file = await download(`${one.id}.pdf`, `incidents/${one.id}/evidence?format=pdf`);
         const said = `was down for ${formatSpan(lengthMs)}`;
         expect.soft(await run(CLI, 'verify', file), id).toContain(said);
-        // It takes the note about a composite's times for any other.
-        expect
-          .soft(await run(released!.cli, 'verify', file), id)
-          .toContain(id in COMPOSITES ? 'was down' : said);
+        expect.soft(await run(released!.cli, 'verify', file), id).toContain(said);
       }
       const report = await download(`${id}.json`, `monitors/${id}/report?${period}`);
       expect.soft(await run(released!.cli, 'verify', report), id).toContain('Uptime');

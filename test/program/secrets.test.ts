@@ -362,7 +362,7 @@ test('no planted secret leaks', async () => {
 
   // Check that the output was actually captured.
   expect(said.get('messages')).toContain('incident.opened');
-  expect(said.get('log of coordinator')).toContain('the heartbeat outside was not taken');
+  expect(said.get('log of coordinator')).toContain("the dead man's switch was not pinged");
   expect(said.get('log of eu-west')).toContain('"msg":"probed"');
   expect(said.get('traces')).toContain('"probe"');
   expect(said.get(`admin: GET /v1/incidents/${incident}/evidence`)).toContain('leaf');

@@ -7,18 +7,18 @@ import { expect, onTestFinished, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
-import { NOT_IN_CLONE, PREVIOUS, releasedProgram } from './program.ts';
+import { NOT_BUILT, releasedProgram } from './program.ts';
 import { installOlder } from './install-older.ts';
 
 const REGIONS = ['eu-west', 'us-east'];
 const HOLD_MS = 4_000;
 
-const released = await releasedProgram(PREVIOUS);
+const released = releasedProgram();
 const { url: databaseUrl } = await createTestDatabase();
 const members = REGIONS.map((region) => ({ region, group: `provider-${region}` }));
 const network = released && (await startNetwork({ members, databaseUrl }));
 
-test.skipIf(because(NOT_IN_CLONE, network === null))(
+test.skipIf(because(NOT_BUILT, network === null))(
   'the previous release ends the uptime of a crashed coordinator exactly, and then runs beside it',
   async () => {
     showLogsOnFailure(network!, REGIONS);

@@ -1,35 +1,35 @@
-/** Each release's data is backed up as it is, restored, run by `up`, and backed up and restored again. */
+/** Each release's own backup is restored and run. Its data also survives two backups by the current program. */
 // @module-tag scenario
 import { execFileSync } from 'node:child_process';
-import { chmod, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { createTestDatabase, testNatsBinary } from '@trustmonitor/testkit';
 import { closedPort, freePort } from '@trustmonitor/testkit/targets';
+import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
 import pg from 'pg';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { succeed } from '../support/installed.ts';
+import { sampleFirst } from '../support/long-run.ts';
 import { Outages } from '../support/outages.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
 import { reapAtExit } from '../support/reaper.ts';
-import { confirmedDate, sampleNewest, VERSIONS } from './program.ts';
+import { confirmedDate, isBefore, locateRecorded, readDump, VERSIONS } from './recorded.ts';
 
 /** Returns the URL of the database. */
 async function unpack(version: string, folder: string): Promise<string> {
-  const recorded = join(import.meta.dirname, 'data', version);
-  const sql = gunzipSync(await readFile(join(recorded, 'database.sql.gz')))
-    .toString()
+  const sql = readDump(version)
     .replaceAll('127.0.0.1:9/', `127.0.0.1:${await closedPort()}/`)
     .replaceAll(/^\\.*$/gm, '');
   const { url } = await createTestDatabase();
   const client = new pg.Client(url);
   await client.connect();
   await client.query(sql).finally(() => client.end());
-  execFileSync('tar', ['-xzf', join(recorded, 'stack.tar.gz'), '-C', folder]);
+  execFileSync('tar', ['-xzf', locateRecorded(version, 'stack.tar.gz'), '-C', folder]);
   return url;
 }
 
@@ -48,14 +48,42 @@ async function up(data: string) {
   return { stack, api: new ApiClient(`http://${address}`, token.trim()) };
 }
 
-test.each(sampleNewest(VERSIONS))(
+/** Returns the path of a name in the new folder. */
+async function makeFolder(): Promise<(name: string) => string> {
+  const folder = await mkdtemp(join(tmpdir(), 'tm-released-backup-'));
+  reapAtExit(folder);
+  onTestFinished(() => rm(folder, { recursive: true }));
+  await chmod(folder, 0o755);
+  return (name) => join(folder, name);
+}
+
+// Backups came with 0.3.0.
+test.each(VERSIONS.filter((version) => !isBefore(version, '0.3.0')))(
+  'a backup by %s is restored, with its incidents and their evidence',
+  async (version) => {
+    const at = await makeFolder();
+    const recorded = (name: string) => locateRecorded(version, name);
+    const [identity, encrypter] = [await generateX25519Identity(), new Encrypter()];
+    encrypter.addRecipient(await identityToRecipient(identity));
+    const archive = gunzipSync(await readFile(recorded('backup.tar.gz')));
+    await writeFile(at('backup.age'), await encrypter.encrypt(archive));
+    await writeFile(at('backup.key'), `${identity}\n`, { mode: 0o600 });
+    const key = ['--key', at('backup.key')];
+    await succeed(['server', 'restore', at('backup.age'), ...key, '--data', at('stack')]);
+    const { api } = await up(at('stack'));
+    const outages = new Outages({ api, rootFile: at('stack/root.json') });
+    const answers = JSON.parse(await readFile(recorded('answers.json'), 'utf8')) as object;
+    const ids = Object.keys(answers).flatMap((path) => /incidents\/(.+)/.exec(path)?.[1] ?? []);
+    expect(ids.length).toBeGreaterThan(1);
+    for (const id of ids)
+      expect(await outages.verify(await api.evidence(id))).toMatchObject({ code: 0 });
+  },
+);
+
+test.each(sampleFirst(VERSIONS.toReversed()))(
   'the data of %s survives two backups, with its evidence',
   async (version) => {
-    const folder = await mkdtemp(join(tmpdir(), 'tm-released-backup-'));
-    reapAtExit(folder);
-    onTestFinished(() => rm(folder, { recursive: true }));
-    await chmod(folder, 0o755);
-    const at = (name: string): string => join(folder, name);
+    const at = await makeFolder();
     const backUp = (from: string, env = {}) =>
       succeed(['server', 'backup', at(`${from}.age`), '--data', at(from)], env);
     const restore = (from: string, to: string) =>
@@ -69,7 +97,7 @@ test.each(sampleNewest(VERSIONS))(
         at(to),
       ]);
 
-    await backUp('stack', { DATABASE_URL: await unpack(version, folder) });
+    await backUp('stack', { DATABASE_URL: await unpack(version, at('')) });
     await restore('stack', 'second');
     const second = await up(at('second'));
     await backUp('second');

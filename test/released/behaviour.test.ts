@@ -1,4 +1,4 @@
-/** A release judges the corpus, is upgraded, and judges it again. Every difference is listed here, with its reason. */
+/** The previous release judges the corpus, is upgraded, and judges it again. Every difference is listed here, with its reason. */
 // @module-tag scenario
 import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
@@ -9,36 +9,16 @@ import { promisify } from 'node:util';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { closedPort, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, describe, expect, test } from 'vitest';
-import { Sql } from '../../packages/coordinator/test/support/database.ts';
+import { afterAll, expect, test } from 'vitest';
 import type { ApiClient } from '../support/api-client.ts';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { AGENT, CLI, COORDINATOR } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { CHANNELS, PINGS, ROUTED, ROUTING, SETTINGS, listTargets, servePages } from './corpus.ts';
-import { NOT_IN_CLONE, releasedProgram, sampleEnds, VERSIONS, type Version } from './program.ts';
+import { NOT_BUILT, releasedProgram } from './program.ts';
 
-/** By the release that is upgraded, and then by the reason. */
-const DIFFERENCES: Partial<Record<Version, Record<string, string[]>>> = {
-  '0.2.0': {
-    'A job that said that it failed was plainly not up': [
-      'ping ?status=down: ok -> fail',
-      'ping ?status=500: ok -> fail',
-      'ping ?success=false: ok -> fail',
-    ],
-  },
-  '0.3.0': {
-    'It refused pings that 0.2.0 had accepted': [
-      'ping ?status=0: 422 -> ok',
-      'ping ?status=200: 422 -> ok',
-      'ping ?status=500: 422 -> fail',
-      'ping ?status=finished: 422 -> ok',
-      'ping ?status=maybe: 422 -> ok',
-      'ping ?success=yes: 422 -> ok',
-      'ping ?msg=a&msg=b: 422 -> ok',
-    ],
-  },
-};
+/** By their reason, as in `target stream: up -> down`. */
+const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {};
 
 const folder = await mkdtemp(join(tmpdir(), 'tm-behaviour-'));
 const [site, elsewhere] = [await startHttpTarget(), await startHttpTarget()];
@@ -133,72 +113,60 @@ async function judgeCorpus(api: ApiClient): Promise<Record<string, string>> {
   return Object.fromEntries(entries);
 }
 
-describe.each(sampleEnds(VERSIONS.slice(1)))('an upgrade from %s', async (version) => {
-  const released = await releasedProgram(version);
-  const script = (part: string) => join(folder, `${part}-${version}.mjs`);
-  const install = (part: string, main = '') =>
-    writeFile(script(part), `import ${JSON.stringify(pathToFileURL(main))};`);
-  await Promise.all([
-    install('coordinator', released?.coordinator),
-    install('agent', released?.agent),
-  ]);
-  const settings = Object.fromEntries(
-    Object.entries(SETTINGS).map(([name, { value }]) => [name, value]),
-  );
-  const network =
-    released &&
-    (await startNetwork({
-      members: [{ region: 'eu', group: 'provider' }],
-      databaseUrl: (await createTestDatabase()).url,
-      coordinatorScript: script('coordinator'),
-      agentScript: script('agent'),
-      env: (name) => (name === 'coordinator' ? settings : {}),
-    }));
-  const isSkipped = because(NOT_IN_CLONE, network === null);
-  const command = async (cli: string, ...args: string[]) => {
-    const env = { TM_URL: network!.api.url, TM_TOKEN: network!.api.token };
-    const { stdout, stderr } = await promisify(execFile)(process.execPath, [cli, ...args], { env });
-    return stdout + stderr;
-  };
+const released = releasedProgram();
+const script = (part: string) => join(folder, `${part}.mjs`);
+const install = (part: string, main = '') =>
+  writeFile(script(part), `import ${JSON.stringify(pathToFileURL(main))};`);
+await Promise.all([
+  install('coordinator', released?.coordinator),
+  install('agent', released?.agent),
+]);
+const settings = Object.fromEntries(
+  Object.entries(SETTINGS).map(([name, { value }]) => [name, value]),
+);
+const network =
+  released &&
+  (await startNetwork({
+    members: [{ region: 'eu', group: 'provider' }],
+    databaseUrl: (await createTestDatabase()).url,
+    coordinatorScript: script('coordinator'),
+    agentScript: script('agent'),
+    env: (name) => (name === 'coordinator' ? settings : {}),
+  }));
+const isSkipped = because(NOT_BUILT, network === null);
+const command = async (cli: string, ...args: string[]) => {
+  const env = { TM_URL: network!.api.url, TM_TOKEN: network!.api.token };
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, [cli, ...args], { env });
+  return stdout + stderr;
+};
 
-  test.skipIf(isSkipped)('changes only what is listed', async () => {
-    const { api } = network!;
-    showLogsOnFailure(network!, ['eu']);
-    expect(await command(released!.cli, 'apply', FILE)).toContain('created');
-    const before = await judgeCorpus(api);
-    expect(before).toMatchObject({
-      'target healthy': 'up',
-      'target broken': 'down',
-      'route both': 'pager,staging',
-      'setting TM_METRICS_PUBLIC': '200',
-      'setting TM_CORS_ORIGINS': SETTINGS['TM_CORS_ORIGINS']?.value,
-    });
-
-    await network!.coordinator.end('SIGTERM');
-    await install('coordinator', COORDINATOR);
-    await network!.startCoordinator();
-    // The agent of the release is still asked.
-    expect(await judgeTarget(api, 'plain-http2')).toBe(before['target plain-http2']);
-    await network!.agent('eu').end('SIGTERM');
-    await install('agent', AGENT);
-    network!.startAgent('eu');
-    const applied = await command(CLI, 'apply', FILE);
-    expect(applied).toContain('unchanged');
-    expect(applied).not.toMatch(/created|updated/);
-    expect(applied.includes('wholeBody: ')).toBe(version === '0.2.0');
-
-    const differences = Object.entries(await judgeCorpus(api)).flatMap(([name, now]) =>
-      now === before[name] ? [] : `${name}: ${before[name]} -> ${now}`,
-    );
-    expect(differences.toSorted()).toEqual(
-      Object.values(DIFFERENCES[version] ?? {})
-        .flat()
-        .toSorted(),
-    );
-    const sql = new Sql(network!.databaseUrl);
-    const kept = await sql
-      .count('kept_behaviour', "name = 'readyz_for_balancers'")
-      .finally(() => sql.close());
-    expect(kept).toBe(version === '0.2.0' ? 1 : 0);
+test.skipIf(isSkipped)('an upgrade changes only what is listed', async () => {
+  const { api } = network!;
+  showLogsOnFailure(network!, ['eu']);
+  expect(await command(released!.cli, 'apply', FILE)).toContain('created');
+  const before = await judgeCorpus(api);
+  expect(before).toMatchObject({
+    'target healthy': 'up',
+    'target broken': 'down',
+    'route both': 'pager,staging',
+    'setting TM_METRICS_PUBLIC': '200',
+    'setting TM_CORS_ORIGINS': SETTINGS['TM_CORS_ORIGINS']?.value,
   });
+
+  await network!.coordinator.end('SIGTERM');
+  await install('coordinator', COORDINATOR);
+  await network!.startCoordinator();
+  // The agent of the release is still asked.
+  expect(await judgeTarget(api, 'plain-http2')).toBe(before['target plain-http2']);
+  await network!.agent('eu').end('SIGTERM');
+  await install('agent', AGENT);
+  network!.startAgent('eu');
+  const applied = await command(CLI, 'apply', FILE);
+  expect(applied).toContain('unchanged');
+  expect(applied).not.toMatch(/created|updated/);
+
+  const differences = Object.entries(await judgeCorpus(api)).flatMap(([name, now]) =>
+    now === before[name] ? [] : `${name}: ${before[name]} -> ${now}`,
+  );
+  expect(differences.toSorted()).toEqual(Object.values(DIFFERENCES).flat().toSorted());
 });

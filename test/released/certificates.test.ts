@@ -15,7 +15,7 @@ import {
   ensureCertificate,
 } from '../../packages/cli/src/supervisor/server/certificate.ts';
 import { scratchFolder } from '../../packages/cli/test/support/harness.ts';
-import { NOT_IN_CLONE, releasedProgram } from './program.ts';
+import { locateRecorded } from './recorded.ts';
 
 const HOST = 'monitor.test';
 const read = (file: string) => readFile(file, 'utf8');
@@ -48,20 +48,14 @@ describe.skipIf(because('it needs openssl', spawnSync('openssl', ['version']).st
       ]);
     });
 
-    test('of 0.8.0 are issued again, once, and the old authority vouches for the new one', async ({
-      skip,
-    }) => {
-      const { folder } = (await releasedProgram('0.8.0')) ?? skip(NOT_IN_CLONE);
-      const released = (await import(
-        join(folder, 'packages/cli/dist/supervisor/server/certificate.js')
-      )) as {
-        ensureCertificate: typeof ensureCertificate;
-      };
-      const [before, after] = [await scratchFolder(), await scratchFolder()];
-      const [old, files] = [certificateFiles(before), certificateFiles(after)];
-      await released.ensureCertificate(old, HOST);
-      expect(verify(old.authority, old.certificate)).toContain('Missing Authority Key Identifier');
-      await cp(before, after, { recursive: true });
+    test('of 0.8.0 are issued again, once, and the old authority vouches for the new one', async () => {
+      const folder = await scratchFolder();
+      await cp(locateRecorded('0.8.0', 'tls'), join(folder, 'tls'), { recursive: true });
+      const [old, files] = [
+        certificateFiles(locateRecorded('0.8.0', '')),
+        certificateFiles(folder),
+      ];
+      expect(openssl(['x509', '-text', '-in', old.certificate])).not.toContain('Key Identifier');
 
       expect(await ensureCertificate(files, HOST)).toBe(true);
       expect(verify(files.authority, files.certificate)).toMatch(/: OK\n$/);
@@ -69,7 +63,6 @@ describe.skipIf(because('it needs openssl', spawnSync('openssl', ['version']).st
       const [ca, reissued] = [await read(old.authority), await read(files.authority)];
       expect(new X509Certificate(reissued).validTo).toBe(new X509Certificate(ca).validTo);
       expect(await ensureCertificate(files, HOST)).toBe(false);
-      expect(await released.ensureCertificate(files, HOST)).toBe(false);
       expect(await read(files.authority)).toBe(reissued);
 
       const served = identityOf(await read(files.certificate), await read(files.key), HOST);

@@ -1,33 +1,27 @@
 /** Released agents and verifiers refuse a field of a check that they do not know. CONTRIBUTING.md has the steps for a new one. */
 // @module-tag scenario
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import * as today from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { mediaTypeFor, type FileContent } from '../../packages/evidence/src/bundle/media-type.ts';
-import { loadProtocol, NOT_IN_CLONE, PREVIOUS, type Version } from './program.ts';
+import { NOT_BUILT, releasedProgram } from './program.ts';
 
 interface Example {
-  /** The last release that lacks the field. */
-  readonly after: Version;
   /** A monitor without the field, and what sets it. */
   readonly monitor: object;
   readonly change: object;
 }
 
-const PORT = { type: 'tcp', host: 'db.example', port: 5_432 };
+/** The fields that the previous release lacks, by the check's type and their place in it, such as `http: http.idempotent`. */
+const EXAMPLES: Readonly<Record<string, Example>> = {};
 
-/** By the check's type and the field's place in its definition. */
-const EXAMPLES: Readonly<Record<string, Example>> = {
-  'http: http.idempotent': {
-    after: '0.2.0',
-    monitor: { url: 'https://shop.example/', http: { method: 'POST' } },
-    change: { http: { method: 'POST', idempotent: true } },
-  },
-  'tcp: tcp.script.sendHex': {
-    after: '0.2.0',
-    monitor: PORT,
-    change: { tcp: { script: [{ sendHex: '00' }] } },
-  },
-};
+const released = releasedProgram();
+const older =
+  released &&
+  ((await import(
+    pathToFileURL(join(released.folder, 'packages/protocol/dist/index.js')).href
+  )) as typeof today);
 
 interface Schema {
   readonly const?: string;
@@ -58,17 +52,15 @@ const listFields = ({ CheckDefinition }: typeof today): string[] =>
 const complete = (input: object) =>
   today.completeMonitor(today.monitorInputParser.parse({ name: 'Shop', ...input }), {});
 
-test('each field that the previous release lacks has an example', async ({ skip }) => {
-  const known = listFields((await loadProtocol(PREVIOUS)) ?? skip(NOT_IN_CLONE));
+test('each field that the previous release lacks has an example', ({ skip }) => {
+  const known = listFields(older ?? skip(NOT_BUILT));
   const added = listFields(today).filter((one) => !known.includes(one) && !(one in EXAMPLES));
   expect(added, 'see "A new field of a check" in CONTRIBUTING.md').toEqual([]);
 });
 
-describe.each(Object.entries(EXAMPLES))('%s', async (field, { after, monitor, change }) => {
-  const older = await loadProtocol(after);
-
+describe.each(Object.entries(EXAMPLES))('%s', (field, { monitor, change }) => {
   test('is in a definition only if it is set', ({ skip }) => {
-    if (older === null) return skip(NOT_IN_CLONE);
+    if (older === null) return skip(NOT_BUILT);
     expect(listFields(today)).toContain(field);
     expect(listFields(older)).not.toContain(field);
     const parser = older.parserOf(older.CheckDefinition);
@@ -82,16 +74,15 @@ describe.each(Object.entries(EXAMPLES))('%s', async (field, { after, monitor, ch
   });
 
   test('needs an ability that only newer agents announce', ({ skip }) => {
-    if (older === null) return skip(NOT_IN_CLONE);
+    if (older === null) return skip(NOT_BUILT);
     const needed = today.abilitiesFor(complete({ ...monitor, ...change }).check);
     expect(today.AGENT_ABILITIES).toEqual(expect.arrayContaining(needed));
-    // The first releases have no abilities.
-    const { AGENT_ABILITIES: known = [] } = older as Partial<typeof today>;
+    const known: readonly string[] = older.AGENT_ABILITIES;
     expect(needed.filter((one) => !known.includes(one))).not.toEqual([]);
   });
 
   test('gives its evidence a format for which older verifiers ask to be updated', ({ skip }) => {
-    if (older === null) return skip(NOT_IN_CLONE);
+    if (older === null) return skip(NOT_BUILT);
     const definitions = [complete({ ...monitor, ...change }).check];
     const file = { definitions, keyrings: [], seenNotes: [] } as unknown as FileContent;
     expect(older.BUNDLE_MEDIA_TYPES).not.toContain(mediaTypeFor(today.BUNDLE_MEDIA_TYPES, file));

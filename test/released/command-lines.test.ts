@@ -1,4 +1,4 @@
-/** Each released command line, against a server that holds one of everything that came after it. */
+/** The previous release's command line, against a server that has every notice. */
 // @module-tag scenario
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
@@ -6,12 +6,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { NOTICE_TOPICS } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { TestProcess } from '../support/process.ts';
-import { NOT_IN_CLONE, releasedProgram, VERSIONS } from './program.ts';
+import { NOT_BUILT, releasedProgram } from './program.ts';
 
 const network = await startNetwork({ members: [{ region: 'eu-west', group: 'provider' }] });
 const { api } = network;
@@ -60,46 +60,44 @@ beforeAll(async () => {
   await sql.close();
 });
 
-describe.each(VERSIONS)('the command line of %s', async (version) => {
-  const released = await releasedProgram(version);
-  const run = (args: readonly string[]) =>
-    new Promise<{ code: unknown; said: string }>((done) => {
-      execFile(process.execPath, [released!.cli, ...args], { env }, (error, stdout, stderr) => {
-        done({ code: error?.code ?? 0, said: stdout + stderr });
-      });
+const released = releasedProgram();
+const run = (args: readonly string[]) =>
+  new Promise<{ code: unknown; said: string }>((done) => {
+    execFile(process.execPath, [released!.cli, ...args], { env }, (error, stdout, stderr) => {
+      done({ code: error?.code ?? 0, said: stdout + stderr });
     });
-
-  test.for([
-    ['status', () => [], /rounds\.overdue|staged/],
-    ['monitors', () => [], /limited[^]+shop +down/],
-    ['rounds', () => ['limited'], /unknown/],
-    ['incidents', () => ['show', incident], /shop/],
-    ['agents', () => [], /eu-west/],
-    ['check', () => [urlOf(503)], /503/],
-    [
-      'silences',
-      () => ['add', '--monitor', 'later-*', '--for', '5m', '--reason', 'deploy'],
-      /Silence/,
-    ],
-  ] as const)('runs %s', async ([name, args, expected], { skip }) => {
-    skip(released === null, NOT_IN_CLONE);
-    const { code, said } = await run([name, ...args()]);
-    expect(said).not.toMatch(/not valid|malformed/);
-    expect(said).toMatch(expected);
-    // Exit code 1 is the verdict of `check` and `status`.
-    expect([0, 1], said).toContain(code);
   });
 
-  test('follows the event stream', async ({ skip }) => {
-    skip(released === null, NOT_IN_CLONE);
-    const watch = new TestProcess('watch', released!.cli, env, ['watch', '--json']);
-    try {
-      await until('a failing vote', () => {
-        if (!watch.isRunning) throw new Error(watch.log);
-        return /vote\.cast.*"down"/.test(watch.log) || null;
-      });
-    } finally {
-      await watch.end('SIGINT');
-    }
-  });
+test.for([
+  ['status', () => [], /rounds\.overdue|staged/],
+  ['monitors', () => [], /limited[^]+shop +down/],
+  ['rounds', () => ['limited'], /unknown/],
+  ['incidents', () => ['show', incident], /shop/],
+  ['agents', () => [], /eu-west/],
+  ['check', () => [urlOf(503)], /503/],
+  [
+    'silences',
+    () => ['add', '--monitor', 'later-*', '--for', '5m', '--reason', 'deploy'],
+    /Silence/,
+  ],
+] as const)('runs %s', async ([name, args, expected], { skip }) => {
+  skip(released === null, NOT_BUILT);
+  const { code, said } = await run([name, ...args()]);
+  expect(said).not.toMatch(/not valid|malformed/);
+  expect(said).toMatch(expected);
+  // Exit code 1 is the verdict of `check` and `status`.
+  expect([0, 1], said).toContain(code);
+});
+
+test('follows the event stream', async ({ skip }) => {
+  skip(released === null, NOT_BUILT);
+  const watch = new TestProcess('watch', released!.cli, env, ['watch', '--json']);
+  try {
+    await until('a failing vote', () => {
+      if (!watch.isRunning) throw new Error(watch.log);
+      return /vote\.cast.*"down"/.test(watch.log) || null;
+    });
+  } finally {
+    await watch.end('SIGINT');
+  }
 });

@@ -11,11 +11,10 @@ import { CLI } from '../support/program.ts';
 import { startReceiver } from '../support/receiver.ts';
 import { Outages } from '../support/outages.ts';
 import { TriggeredOutages } from '../support/triggered-outages.ts';
-import { NOT_IN_CLONE, PREVIOUS, releasedProgram } from './program.ts';
+import { NOT_BUILT, releasedProgram } from './program.ts';
 import { installOlder } from './install-older.ts';
 
-const released = await releasedProgram(PREVIOUS);
-const beforeComposites = await releasedProgram('0.7.0');
+const released = releasedProgram();
 const network = await startNetwork({ members: [{ region: 'eu-west', group: 'one' }] });
 const [chat, pager] = [await startReceiver(), await startReceiver()];
 afterAll(() => Promise.all([chat.close(), pager.close()]));
@@ -25,8 +24,8 @@ const listPaged = () =>
     type === 'incident.opened' ? summary.split(' ')[0] : [],
   );
 
-test.skipIf(because(NOT_IN_CLONE, released === null))(
-  'it follows members that the previous release decides, verifies with 0.7.0, and pages after a rollback',
+test.skipIf(because(NOT_BUILT, released === null))(
+  'it follows members that the previous release decides, verifies with both, and pages after a rollback',
   async () => {
     const { api, rootFile } = network;
     for (const [id, { url }] of Object.entries({ chat, pager }))
@@ -63,7 +62,7 @@ test.skipIf(because(NOT_IN_CLONE, released === null))(
     await expect.poll(listPaged).toEqual(['site']);
 
     const env = { TM_URL: api.url, TM_TOKEN: api.token };
-    for (const cli of [CLI, beforeComposites!.cli]) {
+    for (const cli of [CLI, released!.cli]) {
       const command = (...args: string[]) =>
         promisify(execFile)(process.execPath, [cli, ...args], { env });
       const { code, stderr } = await outages.verify(await api.evidence(id), {}, cli);

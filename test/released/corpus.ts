@@ -1,4 +1,4 @@
-/** What `behaviour.test.ts` has a release judge, and then its upgrade. It uses only what 0.2.0 accepts. */
+/** What `behaviour.test.ts` has the previous release judge, and then its upgrade. */
 import type { RequestListener } from 'node:http';
 
 const KEY = { 'x-app-key': 'abcdef123456' };

@@ -1,6 +1,6 @@
 /**
  * Opens each release's data (`data/VERSION`, made by record.mjs) with the current program: nothing is lost,
- * evidence verifies, and both CLIs work.
+ * and evidence verifies.
  */
 // @module-tag scenario
 import { execFile } from 'node:child_process';
@@ -8,23 +8,15 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
-import { gunzipSync } from 'node:zlib';
-import { because, createTestDatabase } from '@trustmonitor/testkit';
+import { createTestDatabase } from '@trustmonitor/testkit';
 import { closedPort, freePort, isFree } from '@trustmonitor/testkit/targets';
 import pg from 'pg';
-import { IN_VAIN_MS, until } from '@trustmonitor/testkit/until';
+import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';
 import { ApiClient } from '../support/api-client.ts';
 import { TestProcess } from '../support/process.ts';
 import { CLI } from '../support/program.ts';
-import {
-  confirmedDate,
-  isBefore,
-  NOT_IN_CLONE,
-  releasedProgram,
-  sampleEnds,
-  VERSIONS,
-} from './program.ts';
+import { confirmedDate, isBefore, locateRecorded, readDump, VERSIONS } from './recorded.ts';
 
 const run = promisify(execFile);
 /** Fields that keep changing or depend on the stack's address. */
@@ -45,6 +37,8 @@ const OWED: Readonly<Record<string, string>> = {
   '/v1/incidents/01a2d42d-3b52-75dd-bfa2-7cc775603dde': 'incident.resolved',
   '/v1/incidents/01a2d969-c476-7879-a18f-ccddb50c7cff': 'incident.resolved',
   '/v1/incidents/01a2e3e7-7784-7fa1-bc21-3c354f85a81b': 'alerts.grouped',
+  '/v1/incidents/01a2fb09-5a01-7e09-a9c8-00fa1fab856c': 'alerts.grouped',
+  '/v1/incidents/01a2fb0b-3ef2-7b72-9a59-a4d20a0480f6': 'incident.resolved',
 };
 
 interface Incident {
@@ -62,21 +56,20 @@ function withoutNew(now: object, before: object): object {
 }
 
 describe.each(VERSIONS)('the data of %s', async (version) => {
-  const DATA = join(import.meta.dirname, 'data', version);
-  const BUNDLE = join(DATA, 'incident.bundle.json');
+  const BUNDLE = locateRecorded(version, 'incident.bundle.json');
   /** The recorded monitors check this port. If it is taken, `up` moves the demo and edits its monitor. */
   const DEMO_PORT = Number(
-    /port: (\d+)/.exec(await readFile(join(DATA, 'monitors.yaml'), 'utf8'))?.[1],
+    /port: (\d+)/.exec(await readFile(locateRecorded(version, 'monitors.yaml'), 'utf8'))?.[1],
   );
   const hook = `127.0.0.1:${await closedPort()}/`;
   /** The recorded channel's port may belong to somebody on this machine. */
-  const withOwnHook = (recorded: Buffer) => recorded.toString().replaceAll('127.0.0.1:9/', hook);
+  const withOwnHook = (recorded: Buffer | string) =>
+    recorded.toString().replaceAll('127.0.0.1:9/', hook);
   const answers = JSON.parse(
-    withOwnHook(await readFile(join(DATA, 'answers.json'))),
+    withOwnHook(await readFile(locateRecorded(version, 'answers.json'))),
     (key, value: unknown) => (LIVE.has(key) ? undefined : value),
   ) as Record<string, object>;
 
-  const released = await releasedProgram(version);
   const { url: databaseUrl } = await createTestDatabase();
   const folder = await mkdtemp(join(tmpdir(), 'tm-released-'));
   const env = {
@@ -109,20 +102,18 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
 
   /** Restores the database dump and the data folder. */
   async function restore(): Promise<void> {
-    const sql = withOwnHook(gunzipSync(await readFile(join(DATA, 'database.sql.gz'))));
+    const sql = withOwnHook(readDump(version));
     const client = new pg.Client(databaseUrl);
     await client.connect();
     // Strip psql meta-commands.
     await client.query(sql.replaceAll(/^\\.*$/gm, ''));
     await client.end();
-    await run('tar', ['-xzf', join(DATA, 'stack.tar.gz'), '-C', folder]);
+    await run('tar', ['-xzf', locateRecorded(version, 'stack.tar.gz'), '-C', folder]);
+    const monitors = withOwnHook(await readFile(locateRecorded(version, 'monitors.yaml')));
+    // The upgrade step for files of releases that had this name for the section.
     await writeFile(
       join(folder, 'monitors.yaml'),
-      // The upgrade step.
-      withOwnHook(await readFile(join(DATA, 'monitors.yaml'))).replace(
-        /^notifications:/m,
-        'channels:',
-      ),
+      monitors.replace(/^notifications:/m, 'channels:'),
     );
   }
 
@@ -152,91 +143,24 @@ describe.each(VERSIONS)('the data of %s', async (version) => {
     },
   );
 
-  const commandLines: [string, string][] = [['today', CLI]];
-  if (released !== null) commandLines.push(['the release', released.cli]);
+  function command(...args: string[]) {
+    onTestFailed(() => void process.stderr.write(stack.log));
+    return run(process.execPath, [CLI, ...args], { env });
+  }
 
-  describe.each(commandLines)('the command line of %s', (_of, cli) => {
-    const command = async (...args: string[]): Promise<string> => {
-      onTestFailed(() => void process.stderr.write(stack.log));
-      return (await run(process.execPath, [cli, ...args], { env })).stdout;
-    };
-
-    test('verifies evidence of the release, and plans no change', async () => {
-      await command('verify', BUNDLE, '--root', join(env.TM_DATA_DIR, 'root.json'));
-      const plan = await command('plan', join(folder, 'monitors.yaml'));
-      expect(plan).toContain('unchanged');
-      expect(plan).not.toMatch(/create|update|delete/);
-    });
+  test('its evidence verifies, its log passes the audit, and its file plans no change', async () => {
+    const root = ['--root', join(env.TM_DATA_DIR, 'root.json')];
+    await command('verify', BUNDLE, ...root);
+    expect((await command('log', 'audit', ...root)).stdout).toContain('PASSED');
+    const { stdout: plan } = await command('plan', join(folder, 'monitors.yaml'));
+    expect(plan).toContain('unchanged');
+    expect(plan).not.toMatch(/create|update|delete/);
   });
 
-  test.skipIf(because(NOT_IN_CLONE, released === null))(
-    'released commands work with the current server',
-    { tags: sampleEnds(VERSIONS).includes(version) ? [] : 'long' },
-    async () => {
-      const commands = [
-        'agents',
-        'channels',
-        'deployments',
-        'doctor',
-        'incidents',
-        'incidents note latest seen',
-        'incidents show latest',
-        'maintenance',
-        'maintenance add upgrade --monitor checkout --for 30m --reason upgrade',
-        'monitors',
-        'regions',
-        'rounds checkout',
-        'silences',
-        'silences add --monitor check* --for 2h --reason racks',
-        'slos',
-        'slos show monitor:checkout',
-        'status',
-        'status-pages',
-      ];
-      const ask = async (command: string): Promise<string> => {
-        const args = [released?.cli ?? '', ...command.split(' '), '--json'];
-        const { stdout } = await run(process.execPath, args, { env }).catch((error: unknown) => {
-          // The recorded messages were never delivered, which `doctor` rightly reports.
-          const answered = error as { code: unknown; stdout: string };
-          if (command === 'doctor' && answered.code === 1) return answered;
-          throw error;
-        });
-        return typeof JSON.parse(stdout) === 'object' ? 'JSON' : stdout;
-      };
-      const said = await Promise.all(
-        commands.map(async (command) => [command, await ask(command).catch(String)]),
-      );
-      expect(said).toEqual(commands.map((command) => [command, 'JSON']));
-    },
-  );
+  // Later networks are strict from the start.
+  if (!isBefore(version, '0.3.0')) return;
 
-  test.skipIf(because(NOT_IN_CLONE, released === null))(
-    'its auditor passes a new report, or is told to update',
-    async () => {
-      const [from, to] = [Date.now() - 60_000, Date.now()].map((ms) => new Date(ms).toISOString());
-      const report = async () =>
-        (await api.call('GET', `/v1/monitors/checkout/report?from=${from}&to=${to}`)).status ===
-          200 || null;
-      await until('a cosigned report', report, undefined, IN_VAIN_MS);
-      const audit = [released!.cli, 'log', 'audit', '--root', join(env.TM_DATA_DIR, 'root.json')];
-      for (const part of version === '0.1.0' ? [[]] : [[], ['--monitor', 'checkout']]) {
-        const { stdout, stderr } = await run(process.execPath, [...audit, ...part], { env }).catch(
-          (failed: unknown) => failed as { stdout: string; stderr: string },
-        );
-        expect(stdout + stderr).toContain(
-          isBefore(version, '0.3.0') ? `trustmonitor ${version} reads: update it` : 'PASSED',
-        );
-        expect(stdout + stderr).not.toMatch(/FAIL/);
-      }
-    },
-  );
-
-  // Last, because the released command line cannot read the root file afterwards.
-  test('goes over to the strict rules by one command, and its evidence goes on verifying', async ({
-    skip,
-  }) => {
-    skip(!isBefore(version, '0.3.0'), 'its network is strict from the start');
-    const command = (...args: string[]) => run(process.execPath, [CLI, ...args], { env });
+  test('goes over to the strict rules by one command, and its evidence goes on verifying', async () => {
     const [root, again] = [join(env.TM_DATA_DIR, 'root.json'), join(folder, 'again.json')];
     const { stderr } = await command('keys', 'strict');
     const fingerprint = (await command('keys', 'root', '--fingerprint')).stdout.trim();

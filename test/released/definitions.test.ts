@@ -2,27 +2,19 @@
 // @module-tag main
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { gunzipSync } from 'node:zlib';
 import { canonicalText, checkDigest } from '@trustmonitor/evidence';
 import {
   completeMonitor,
   decodeCheck,
   encodeCheck,
+  monitorInputParser,
   type CheckDefinition,
   type Monitor,
 } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
-import { SPELLED_MONITORS } from '../../packages/protocol/test/support/spelled-monitors.ts';
-import {
-  isBefore,
-  loadProtocol,
-  NOT_IN_CLONE,
-  PREVIOUS,
-  VERSIONS,
-  type Version,
-} from './program.ts';
+import { PREVIOUS } from '../../scripts/judges/releases.mjs';
+import { locateRecorded, readDump, VERSIONS } from './recorded.ts';
 
-const DATA = join(import.meta.dirname, 'data');
 const FIXTURES = resolve(import.meta.dirname, '../../packages/evidence/test/fixture/released');
 /** The columns `definition` and `check_digest` of a dumped revision. */
 const REVISION = /^\t\('[\w-]+', \d+, '(\{"id":.*?\})', '\\x([0-9a-f]{64})'/gm;
@@ -47,10 +39,22 @@ function readDefinitions(path: string): CheckDefinition[] {
   return found;
 }
 
+/** Monitors as they were written, and the checks that the release made of them. */
+const readSpelled = (version: string) =>
+  readFileSync(locateRecorded(version, 'definitions.jsonl'), 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line) as { input: object; check: CheckDefinition });
+
+// An older release has other defaults, which its monitors keep until they are written again.
+test('a monitor gives the same check as in the previous release', () => {
+  for (const { input, check } of readSpelled(PREVIOUS))
+    expect(completeMonitor(monitorInputParser.parse(input)).check).toEqual(check);
+});
+
 describe.each(VERSIONS)('%s', (version) => {
   test('the checks in its database keep their digests', () => {
-    const dump = gunzipSync(readFileSync(join(DATA, version, 'database.sql.gz'))).toString();
-    const revisions = [...dump.matchAll(REVISION)];
+    const revisions = [...readDump(version).matchAll(REVISION)];
     expect(revisions).not.toEqual([]);
     for (const [, json = '', digest] of revisions) {
       const { check } = JSON.parse(json.replaceAll("''", "'")) as Monitor;
@@ -59,24 +63,12 @@ describe.each(VERSIONS)('%s', (version) => {
   });
 
   test('the checks in its evidence keep their bytes', () => {
-    expectSameBytes(readDefinitions(join(DATA, version, 'incident.bundle.json')));
+    expectSameBytes(readDefinitions(locateRecorded(version, 'incident.bundle.json')));
   });
 
-  test(
-    'each type and spelling that it signs keeps its bytes',
-    { tags: 'scenario' },
-    async ({ skip }) => {
-      const released = (await loadProtocol(version)) ?? skip(NOT_IN_CLONE);
-      const inputs = Object.entries(SPELLED_MONITORS)
-        .flatMap(([since, some]) => (isBefore(version, since as Version) ? [] : some))
-        .map((input) => released.monitorInputParser.parse({ name: 'Shop', ...input }));
-      const definitions = inputs.map((input) => released.completeMonitor(input, {}).check);
-      expectSameBytes(definitions);
-      // An older release has other defaults, which its monitors keep until they are written again.
-      if (version === PREVIOUS)
-        expect(inputs.map((input) => completeMonitor(input).check)).toEqual(definitions);
-    },
-  );
+  test('each type and spelling that it signs keeps its bytes', () => {
+    expectSameBytes(readSpelled(version).map(({ check }) => check));
+  });
 });
 
 test('the checks in the fixtures of the verifier keep their bytes', () => {

@@ -10,17 +10,13 @@ import { describe, expect, test } from 'vitest';
 import { showLogsOnFailure, startNetwork } from '../support/network.ts';
 import { Outages } from '../support/outages.ts';
 import { CLI, COORDINATOR } from '../support/program.ts';
-import { NOT_IN_CLONE, PREVIOUS, releasedProgram, sampleNewest, VERSIONS } from './program.ts';
+import { NOT_BUILT, releasedProgram } from './program.ts';
 
 const REGIONS = ['ap-south', 'eu-west', 'us-east'];
 const run = promisify(execFile);
-const MIXES = VERSIONS.flatMap((version) =>
-  (['agent', 'coordinator'] as const).map((part) => ({ part, version })),
-);
+const released = releasedProgram();
 
-// The last is the newest release's coordinator, and agents.test.ts has that release's agents.
-describe.each(sampleNewest(MIXES))('with the $part of $version', async ({ part, version }) => {
-  const released = await releasedProgram(version);
+describe.each(['agent', 'coordinator'] as const)('with the previous %s', async (part) => {
   const network =
     released &&
     (await startNetwork({
@@ -30,7 +26,7 @@ describe.each(sampleNewest(MIXES))('with the $part of $version', async ({ part, 
       env: (name) => (name.startsWith('coordinator-') ? { TM_SHARDS: '32' } : {}),
     }));
 
-  test.skipIf(because(NOT_IN_CLONE, network === null))(
+  test.skipIf(because(NOT_BUILT, network === null))(
     'an outage is decided, and both verifiers accept it',
     async () => {
       const { api, rootFile } = network!;
@@ -51,21 +47,17 @@ describe.each(sampleNewest(MIXES))('with the $part of $version', async ({ part, 
         const command = (...args: string[]) => run(process.execPath, [cli, ...args], { env });
         expect((await command('verify', bundle, '--root', rootFile)).stderr).toContain('PASSED');
         await command('log', 'audit', '--root', rootFile);
-        if (cli === CLI && part === 'coordinator' && version === '0.1.0') {
-          await expect(command('monitors')).rejects.toThrow('upgrade the coordinator first');
-          continue;
-        }
         expect((await command('monitors')).stdout).toContain('shop');
         expect((await command('incidents', 'show', id)).stdout).toContain('shop');
       }
     },
   );
 
-  test.skipIf(because(NOT_IN_CLONE, network === null))(
+  if (part === 'agent') return;
+
+  test.skipIf(because(NOT_BUILT, network === null))(
     'an incident outlasts a shard split',
-    async ({ skip }) => {
-      if (part === 'coordinator' && version !== PREVIOUS)
-        skip('no coordinator runs beside it: see taking-over.test.ts');
+    async () => {
       showLogsOnFailure(network!, REGIONS);
       const id = ['a', 'b', 'c', 'd', 'p', 'q'].find((name) => shardOf(name, 32) >= SHARD_COUNT)!;
       const outages = new Outages(network!);

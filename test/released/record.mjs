@@ -1,21 +1,27 @@
-// Records a release's data, to test that later versions can read all of it:
+// Records the previous release: its data, which every later version must open, and its documented surface.
 //
-//     git worktree add ../released REVISION     # install and build it there
-//     DATABASE_URL=postgres://... node test/released/record.mjs ../released VERSION
+//     DATABASE_URL=postgres://... node test/released/record.mjs
 //
-// Use an empty database on the oldest PostgreSQL that must read the dump. Requires `pg_dump`.
+// Use an empty database on the oldest PostgreSQL that must read the dump. Requires `pg_dump` and `psql`.
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { Decrypter } from 'age-encryption';
+import { SPELLED_MONITORS } from '../../packages/protocol/test/support/spelled-monitors.ts';
+import { installPreviousRelease, PREVIOUS } from '../../scripts/judges/releases.mjs';
+import { readApiShapes } from './api-shapes.ts';
+import { listDocumentedNames } from './names.ts';
 
 const LIMIT_MS = 600_000;
 const databaseUrl = process.env.DATABASE_URL;
-const cli = resolve(process.argv[2], 'packages/cli/bin/trustmonitor.js');
-const out = join(import.meta.dirname, 'data', process.argv[3]);
+const checkout = await installPreviousRelease();
+const cli = join(checkout, 'bin/trustmonitor.js');
+const out = join(import.meta.dirname, 'data', PREVIOUS);
 mkdirSync(out, { recursive: true });
 const folder = mkdtempSync(join(tmpdir(), 'tm-record-'));
 const data = join(folder, 'stack');
@@ -56,7 +62,7 @@ async function furnish() {
 owner: acme/shop
 regions: { everywhere: ['*'] }
 defaults: { interval: 10s, regions: [everywhere] }
-notifications:
+channels:
   - { id: ops, type: webhook, url: 'http://127.0.0.1:9/ops', secrets: ['whsec_${'C'.repeat(40)}'] }
 routing: { notify: [ops] }
 monitors:
@@ -119,10 +125,46 @@ async function answers(incidents) {
   return all;
 }
 
+async function recordSurface() {
+  const write = (name, text) =>
+    writeFileSync(join(import.meta.dirname, 'surface', name), `${text}\n`);
+  write('api.json', JSON.stringify(readApiShapes(await call('GET', '/openapi.json'))));
+  write('names.txt', (await listDocumentedNames(checkout)).join('\n'));
+}
+
+/** Each type and spelling of a check, as the release signs it. */
+async function recordDefinitions() {
+  const protocol = await import(pathToFileURL(join(checkout, 'packages/protocol/dist/index.js')));
+  const lines = Object.values(SPELLED_MONITORS)
+    .flat()
+    .map((spelled) => {
+      const input = { name: 'Shop', ...spelled };
+      const { check } = protocol.completeMonitor(protocol.monitorInputParser.parse(input), {});
+      return `${JSON.stringify({ input, check })}\n`;
+    });
+  writeFileSync(join(out, 'definitions.jsonl'), lines.join(''));
+}
+
+/**
+ * A test cannot edit a backup, so its channel is moved to port 0, on which nobody can listen. The archive is kept without its
+ * encryption, because it then compresses to a sixth.
+ */
+async function recordBackup(sql) {
+  const input = `drop schema public cascade; create schema public;\n${sql.toString().replaceAll('127.0.0.1:9/', '127.0.0.1:0/')}`;
+  execFileSync('psql', ['--set=ON_ERROR_STOP=1', databaseUrl], { input });
+  run('server', 'backup', join(folder, 'backup.age'), '--data', data);
+  const decrypter = new Decrypter();
+  decrypter.addIdentity(/^AGE-.*/m.exec(readFileSync(join(data, 'backup.key'), 'utf8'))[0]);
+  const archive = await decrypter.decrypt(readFileSync(join(folder, 'backup.age')));
+  writeFileSync(join(out, 'backup.tar.gz'), gzipSync(archive, { level: 9 }));
+}
+
+await recordDefinitions();
 const stack = spawn(process.execPath, [cli, 'up'], { env, stdio: 'inherit' });
 const ended = once(stack, 'exit');
 try {
   await until('the first verdict', async () => await call('GET', '/v1/monitors/demo-shop'));
+  await recordSurface();
   await furnish();
   const ids = await incident();
   // Cosigned by the agents, so that the bundle is complete.
@@ -148,4 +190,5 @@ execFileSync('tar', [
   folder,
   'stack',
 ]);
+await recordBackup(sql);
 rmSync(folder, { recursive: true });

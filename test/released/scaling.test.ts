@@ -1,4 +1,4 @@
-/** Agents scale out and in, and the verifier of 0.7.0 accepts the evidence that is made meanwhile. */
+/** Agents scale out and in, and the previous release's verifier accepts the evidence that is made meanwhile. */
 // @module-tag scenario
 import { readFile, writeFile } from 'node:fs/promises';
 import {
@@ -26,9 +26,9 @@ import { Outages } from '../support/outages.ts';
 import { TestProcess } from '../support/process.ts';
 import { AGENT, CLI } from '../support/program.ts';
 import { startStack, type Stack } from '../support/stack.ts';
-import { NOT_IN_CLONE, releasedProgram } from './program.ts';
+import { NOT_BUILT, releasedProgram } from './program.ts';
 
-const released = await releasedProgram('0.7.0');
+const released = releasedProgram();
 const chromium = findChromium();
 const machines: TestProcess[] = [];
 let stack: Stack;
@@ -122,7 +122,7 @@ async function awaitEphemeralVote(monitor: string, region: string): Promise<void
   );
 }
 
-describe.skipIf(because(NOT_IN_CLONE, released === null))('the verifier of 0.7.0', () => {
+describe.skipIf(because(NOT_BUILT, released === null))('the previous verifier', () => {
   test('accepts outages while ephemeral agents come and go', async () => {
     const eu = await invite('eu-west', '--reusable', '--limit', '3', '--ttl', '60d');
     const us = await invite('us-east', '--reusable', '--limit', '1');

@@ -1,16 +1,12 @@
 /** What a release stored of the router's state goes into the model, and comes out as it was. */
 // @module-tag main
-import { readFileSync } from 'node:fs';
-import { gunzipSync } from 'node:zlib';
 import * as model from '@trustmonitor/alerting/routing';
 import { expect, test } from 'vitest';
-import { VERSIONS } from './program.ts';
+import { readDump, VERSIONS } from './recorded.ts';
 
 /** The column `state` of each row of a table, in the release's dump. */
 function readStates<State>(version: string, table: string): State[] {
-  const dump = gunzipSync(
-    readFileSync(new URL(`data/${version}/database.sql.gz`, import.meta.url)),
-  ).toString();
+  const dump = readDump(version);
   const inserts =
     dump.match(new RegExp(`^INSERT INTO public\\.${table} VALUES.*?\\);$`, 'gms')) ?? [];
   const rows = inserts.flatMap((one) => [

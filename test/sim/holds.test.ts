@@ -1,7 +1,6 @@
 /** A page is held only while somebody knows: the router before an independent judge. */
 // @module-tag scenario
 import * as router from '@trustmonitor/alerting';
-import { because } from '@trustmonitor/testkit';
 import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import type { KindOfAlert } from '../../packages/coordinator/src/alerting/alerts/kinds.ts';
@@ -11,8 +10,7 @@ import { judge } from './holds/judge.ts';
 import { drawBatching, KEPT_SEEDS, playMix } from './holds/mix.ts';
 import { MOVES } from './holds/moves.ts';
 import { MINUTE } from './holds/people.ts';
-import { loadRelease, isMissing } from './holds/released.ts';
-import { World, type Router } from './holds/world.ts';
+import { World } from './holds/world.ts';
 import { Rng } from './kernel/rng.ts';
 
 interface Scene {
@@ -26,11 +24,8 @@ interface Scene {
   readonly facts?: Partial<router.AlertFacts>;
 }
 
-function play(
-  { moves, route, isChained, failsAfter, gapMs, facts }: Scene,
-  by: Router = router,
-): string[] {
-  const world = new World(by);
+function play({ moves, route, isChained, failsAfter, gapMs, facts }: Scene): string[] {
+  const world = new World(router);
   let id = 'shop';
   world.edit(id, { ...(facts && { facts }), ...(route === 'rings' && { route }) });
   const plays = moves.map((name) => {
@@ -67,10 +62,8 @@ function listScenes(moves: readonly string[], isWhole = isLongRun): Scene[] {
   );
 }
 
-const listBreaches = (scenes: readonly Scene[], by?: Router): string[] =>
-  scenes.flatMap((scene) =>
-    play(scene, by).map((breach) => `${breach} in ${JSON.stringify(scene)}`),
-  );
+const listBreaches = (scenes: readonly Scene[]): string[] =>
+  scenes.flatMap((scene) => play(scene).map((breach) => `${breach} in ${JSON.stringify(scene)}`));
 
 /** The stages that hold something in a night with this move alone. */
 function listReached(move: string): string[] {
@@ -167,25 +160,15 @@ test(
   },
 );
 
-const V0_8_0 = 'c35d866f';
-
-test.skipIf(because('the history lacks 0.8.0', isMissing(V0_8_0)))(
-  'the judge refuses the rules of 0.8.0',
-  { timeout: 120_000 },
-  async () => {
-    const released = await loadRelease(V0_8_0);
-    for (const [breach, ...moves] of [
-      ['nobody woken: shop', 'dependency'],
-      ['nobody woken: shop', 'dependency', 'lost agents'],
-      ['nobody woken: shop', 'symptom'],
-      ['nobody woken: shop', 'neighbour', 'acknowledge'],
-      ['woken again: pager for shop', 'composite', 'acknowledge', 'maintenance'],
-    ]) {
-      expect(listBreaches(listScenes(moves, true), released).join()).toContain(breach);
-      expect(listBreaches(listScenes(moves, true))).toEqual([]);
-    }
-  },
-);
+test.each([
+  [['dependency']],
+  [['dependency', 'lost agents']],
+  [['symptom']],
+  [['neighbour', 'acknowledge']],
+  [['composite', 'acknowledge', 'maintenance']],
+])('the chain %j wakes somebody, and nobody twice', (moves) => {
+  expect(listBreaches(listScenes(moves, true))).toEqual([]);
+});
 
 test('the pairs that failed in the long run', () => {
   const chained = [

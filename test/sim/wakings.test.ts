@@ -1,9 +1,7 @@
 /** Who is woken how often in ordinary nights, and the broken routers that the judge must refuse. */
 import * as router from '@trustmonitor/alerting';
-import { because } from '@trustmonitor/testkit';
 import { expect, test } from 'vitest';
 import { NIGHTS, playNight, type Name } from './holds/nights.ts';
-import { isMissing, loadRelease } from './holds/released.ts';
 import type { Router } from './holds/world.ts';
 
 const play = (name: Name, by: Router): string => playNight(name, by).join('\n');
@@ -93,21 +91,3 @@ test.for<[string, Router, Name, string]>([
 ])('the judge refuses a router that %s', ([, broken, night, breach]) => {
   expect(play(night, broken)).toContain(breach);
 });
-
-const V0_9_0 = '653ecb4d';
-
-test.skipIf(because('the history lacks 0.9.0', isMissing(V0_9_0)))(
-  'the judge refuses the router of 0.9.0',
-  async () => {
-    const released = await loadRelease(V0_9_0);
-    for (const [night, breach] of [
-      ['the database fails three minutes after the blog', 'nobody woken: db'],
-      ['twelve follow the one that was answered', 'size not told: ada-text'],
-      ['an acknowledged reboot', 'woken again: ben-call'],
-      ['an acknowledgement ends', 'not rung: pager'],
-      ['an acknowledged outage is handed over', 'acknowledgement left out: ben-text'],
-    ] as const)
-      expect(play(night, released)).toContain(breach);
-    expect(play('nobody answers', released)).toBe('');
-  },
-);

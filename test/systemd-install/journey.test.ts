@@ -9,7 +9,8 @@ import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { identityOf, makeCertificate } from '@trustmonitor/servers';
 import { generateX25519Identity } from 'age-encryption';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { NOT_IN_CLONE, RELEASES, VERSIONS } from '../released/program.ts';
+import { NOT_BUILT } from '../released/program.ts';
+import { VERSIONS } from '../released/recorded.ts';
 import { sharedClock } from './support/clock.ts';
 import { fleet } from './support/fleet.ts';
 import { whyNoMachines } from './support/image.ts';
@@ -238,11 +239,9 @@ test('apt upgrades the server, and a version that does not get ready is rolled b
   await votes(4);
 }, 600_000);
 
-test('an agent goes back to the released commit, and is upgraded from it unattended', async ({
-  skip,
-}) => {
-  const released = (await releasedAgent()) ?? skip(NOT_IN_CLONE);
-  // The restore may have lost batches, which agents resend after a minute. The released one cannot read their spool.
+test('an agent of the previous release is upgraded unattended', async ({ skip }) => {
+  const released = releasedAgent() ?? skip(NOT_BUILT);
+  // The restore may have lost batches, which agents resend after a minute.
   await eventually(server, `trustmonitor log audit --root ${DATA}/root.json`, /PASSED/);
   const machine = on('eu-west');
   await machine.put('/opt/trustmonitor-agent/current/packages/agent/dist/main.js', released);
@@ -365,16 +364,16 @@ test('a server uses a PostgreSQL with a private certificate under sslmode=requir
   ).toContain('# home');
 });
 
-test.each(VERSIONS)(
+test.each(VERSIONS.map((version, index) => [version, index] as const))(
   'the data of %s is backed up, restored on another machine, and goes on',
-  async (version) => {
+  async (version, index) => {
     const withPackage = async (name: string) => {
-      const machine = await add(name, 20 + VERSIONS.indexOf(version));
+      const machine = await add(name, 20 + index);
       await machine.put('/root/trustmonitor.deb', built.deb);
       await machine.sh('apt-get install --yes ./trustmonitor.deb');
       return machine;
     };
-    const [old, next] = [`old-${RELEASES[version]}`, `new-${RELEASES[version]}`];
+    const [old, next] = [`old-${index}`, `new-${index}`];
     const kept = await backUpReleased(await withPackage(old), version);
     await lose(old);
     const restored = await startRestored(await withPackage(next), kept);

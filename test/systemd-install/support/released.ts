@@ -1,18 +1,19 @@
-/** What the releases leave on machines: an agent, and the data that their `up` wrote (test/released/data). */
+/** What the releases leave on machines: the previous one's agent, and the data that their `up` wrote (test/released/data). */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
-import { confirmedDate, releasedProgram, type Version } from '../../released/program.ts';
+import { releasedProgram } from '../../released/program.ts';
+import { confirmedDate, locateRecorded } from '../../released/recorded.ts';
 import type { Machine } from './machine.ts';
 import { eventually } from './steps.ts';
 
-/** The first release's agent as one script; null if the clone lacks its commit. */
-export async function releasedAgent(): Promise<string | null> {
-  const released = await releasedProgram();
+/** The previous release's agent as one script; null if that is not built. */
+export function releasedAgent(): string | null {
+  const released = releasedProgram();
   if (released === null) return null;
   const js = "import{createRequire as r_}from'node:module';const require=r_(import.meta.url);";
   const { outputFiles } = buildSync({
-    entryPoints: [released.agent],
+    entryPoints: [join(released.folder, 'packages/agent/dist/main.js')],
     bundle: true,
     platform: 'node',
     format: 'esm',
@@ -23,10 +24,9 @@ export async function releasedAgent(): Promise<string | null> {
 }
 
 /** Returns an archive of the backup, its key and the root file. The data's channel leads to the hub. */
-export async function backUpReleased(machine: Machine, version: Version): Promise<Buffer> {
+export async function backUpReleased(machine: Machine, version: string): Promise<Buffer> {
   for (const name of ['database.sql.gz', 'stack.tar.gz']) {
-    const recorded = join(import.meta.dirname, '../../released/data', version, name);
-    await machine.put(`/root/${name}`, await readFile(recorded));
+    await machine.put(`/root/${name}`, await readFile(locateRecorded(version, name)));
   }
   await machine.sh(`
     pg_createcluster 15 released --port 6432 --start

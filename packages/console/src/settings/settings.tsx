@@ -1,13 +1,10 @@
 /** Settings: the operator, appearance, the weekly digest, second opinions, tokens, and what the server runs with. */
-import { useEffect } from 'react';
 import { DigestSection } from '../alerts/digest.tsx';
 import { useAll, useResource } from '../api/resource.ts';
 import { served } from '../base.ts';
 import { BorrowedPlaces } from '../fleet/borrowed.tsx';
-import { navigate, useQuery } from '../navigation.tsx';
 import { LoadState, PageHead, Section } from '../parts/basics.tsx';
 import { ThemeChoice } from '../parts/theme.tsx';
-import { paths } from '../routes.ts';
 import { useMay, useSession } from '../session.tsx';
 import { OperatorSection } from './operator.tsx';
 import { Tokens } from './tokens.tsx';
@@ -21,7 +18,6 @@ export function SettingsPage() {
   const maySeeChannels = useMay('channels:read');
   const maySeeAgents = useMay('agents:read');
   const maySeeMonitors = useMay('monitors:read');
-  useAuditRedirect();
   return (
     <>
       <PageHead
@@ -54,16 +50,6 @@ export function SettingsPage() {
       </div>
     </>
   );
-}
-
-/** Links of earlier releases filter the audit log on this page. */
-function useAuditRedirect(): void {
-  const query = useQuery();
-  const isAudit = ['actor', 'action', 'subject'].some((name) => query.has(name));
-  const to = isAudit ? `${paths.audit}?${query}` : null;
-  useEffect(() => {
-    if (to !== null) navigate(to, { replace: true });
-  }, [to]);
 }
 
 function Digest() {

@@ -23,7 +23,7 @@ import { installIdempotency } from './http/idempotency.ts';
 import { SWAGGER, describeRoutes } from './http/openapi/document.ts';
 import { handleClientError, handleFrameworkError, installProblems } from './http/problems.ts';
 import { PublicAddress } from './http/public-address.ts';
-import { supportReleasedCli } from './http/released/clients.ts';
+import { refuseOldAuditors } from './http/old-auditors.ts';
 import { ROUTES, URGENT_ROUTES } from './routes/index.ts';
 import { routeUpgrades } from './http/upgrades.ts';
 import { validatorOf } from './http/validate.ts';
@@ -76,7 +76,7 @@ export async function createApi(parts: Omit<ApiContext, 'directory' | 'tokens'>)
   address.install(app, (request) => pageAtDomain(request, context) !== undefined);
   routeUpgrades(app);
   describeRoutes(app);
-  supportReleasedCli(app);
+  refuseOldAuditors(app);
   stirAfterWrites(app, context.calm);
   installServerTime(app, context.clock);
   startHousekeeping(app, context);

@@ -95,7 +95,7 @@ export async function open(
     method,
     headers: {
       accept: `${accept}, application/problem+json`,
-      // Without a user agent, the server responds with the fields of the oldest release.
+      // Servers keep the log from lower numbers, and 0.11.0 trims its answers to a client without a name.
       'user-agent': 'trustmonitor-cli/4',
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),

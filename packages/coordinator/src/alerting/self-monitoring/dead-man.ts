@@ -27,8 +27,7 @@ export interface DeadManDeps extends DeadManSettings {
 export class DeadMan extends BackgroundJob<DeadManDeps> {
   protected readonly plan = {
     name: 'ping-dead-man-switch',
-    /** The text of 0.1.0, which its tests and operators' log alerts match. */
-    failure: 'the heartbeat outside was not taken; see TM_DEADMAN_URL',
+    failure: "the dead man's switch was not pinged; see TM_DEADMAN_URL",
     everyMs: this.deps.intervalMs,
   };
 

@@ -4,7 +4,6 @@ import Type, { type Static } from 'typebox';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { limitExceeded } from '../http/rate-and-size-limits.ts';
-import { asReleased } from '../http/released/clients.ts';
 import { OutStream, sseEvent } from '../http/stream.ts';
 import { EventFeed, type EventSource, type NumberedEvent } from '../../publishing/events/feed.ts';
 import { reachIn } from '../http/access/teams.ts';
@@ -81,13 +80,11 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
         stream.readable.destroy();
         throw error;
       });
-      const isWanted = wanted(query);
-      const show: Show = (event) => (isWanted(event) ? asReleased(request, event) : undefined);
       const reach = reachIn(request);
       const source = reach.isLimited
         ? limitedFeed(feed, database, reach, () => stream.end())
         : feed;
-      follow(stream, source, start, show).catch((error: unknown) => {
+      follow(stream, source, start, wanted(query)).catch((error: unknown) => {
         log.warn({ err: error }, 'missed events cannot be read');
         stream.end();
       });
@@ -96,9 +93,6 @@ export function eventRoutes(app: Router, { database, log, settings }: ApiContext
     },
   });
 }
-
-/** What the client is sent of an event; undefined for nothing. */
-type Show = (event: LiveEvent) => unknown;
 
 function wanted({ type, monitor }: Static<typeof Query>): (event: LiveEvent) => boolean {
   return (event) =>
@@ -130,12 +124,10 @@ async function follow(
   stream: OutStream,
   feed: EventSource,
   start: Start,
-  show: Show,
+  isWanted: (event: LiveEvent) => boolean,
 ): Promise<void> {
-  const write = ({ id, event }: NumberedEvent): boolean => {
-    const shown = show(event);
-    return shown === undefined || stream.write(sseEvent(event.type, shown, id));
-  };
+  const write = ({ id, event }: NumberedEvent): boolean =>
+    !isWanted(event) || stream.write(sseEvent(event.type, event, id));
   const isLater = ({ id }: NumberedEvent): boolean => {
     const [row = 0, index = 0] = id.split('-').map(Number);
     return row > start.row || index > start.index;

@@ -8,7 +8,6 @@ import { listMembers } from '../../core/rounds/scheduler.ts';
 import { isAdminIn, reachFor } from '../http/access/auth.ts';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
-import { asReleased } from '../http/released/clients.ts';
 import { limitExceeded, type ApiLimits } from '../http/rate-and-size-limits.ts';
 import { requireMonitor } from '../../manage/monitors/change.ts';
 import { OutStream, sseEvent } from '../http/stream.ts';
@@ -58,11 +57,8 @@ export function checkRoutes(app: Router, context: ApiContext): void {
       stream.onClose(() => abort.abort());
       stream.endWith(request.permission);
       const isSse = headers.accept?.includes(SSE) === true;
-      const emit = (event: CheckEvent): boolean => {
-        const known = asReleased(request, event);
-        if (known === undefined) return true;
-        return stream.write(isSse ? sseEvent(event.type, known) : `${JSON.stringify(known)}\n`);
-      };
+      const emit = (event: CheckEvent): boolean =>
+        stream.write(isSse ? sseEvent(event.type, event) : `${JSON.stringify(event)}\n`);
       try {
         await context.database.transaction((tx) => auditCheck(tx, check, body.secretsOf, actor));
       } catch (error) {

@@ -1,5 +1,5 @@
 /** Every alert reaches somebody who may see it, and only a person acknowledges it. */
-import type { MonitorResource, OnCallResource, IncidentDetail } from '@trustmonitor/protocol';
+import type { OnCallResource, IncidentDetail } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { enqueue } from '../../../src/alerting/delivery/enqueue.ts';
@@ -254,10 +254,6 @@ test("a monitor names a rotation; a failing channel gives way to the person's ne
   expect((await api.call('DELETE', '/v1/rotations/primary')).body.detail).toBe(
     'rotation:primary is named by the monitor docs',
   );
-  const old = await api.call<MonitorResource>('GET', '/v1/monitors/docs', {
-    headers: { 'user-agent': 'trustmonitor' },
-  });
-  expect(old.body.alerts).toMatchObject([{ notify: 'rotation-primary' }]);
   await Promise.all([end('docs'), end('blog')]);
 });
 

@@ -229,14 +229,6 @@ test("a person gets only their team's monitors; the others fall back to the team
   await end('okapi');
 });
 
-test('tells a released command line to upgrade for a routing that names people', async () => {
-  const read = () => api.call('GET', '/v1/routing', { headers: { 'user-agent': 'trustmonitor' } });
-  await routing({ notify: ['team'] });
-  expect((await read()).status).toBe(200);
-  await routing({ notify: ['person:cy@example.com'] });
-  expect((await read()).text).toContain('which trustmonitor 0.2.0 cannot read');
-});
-
 test('personal channels are private, and reach private addresses only for editors', async () => {
   const { channels } = await addHook(cy, 'cy');
   const path = `/v1/on-call/me/channels/${channels[0]!.id}`;

@@ -2,33 +2,17 @@
 import { SCOPES } from '@trustmonitor/protocol';
 import { readFile } from 'node:fs/promises';
 import { beforeEach, expect, test } from 'vitest';
+import { expectExchange, listExchanges } from '../../support/exchanges.ts';
 import { testNetwork } from '../../support/network.ts';
 
 const text = await readFile(new URL('../../../../../docs/api.md', import.meta.url), 'utf8');
-const blocks = [...text.matchAll(/```http\n([\s\S]*?)```/g)].map(([, block = '']) => {
-  const [head = '', body = ''] = block.split('\n\n');
-  const [first = '', ...lines] = head.trim().split('\n');
-  const headers = lines.map((line) => line.split(/: (.*)/s).slice(0, 2) as [string, string]);
-  return { first, headers, body: body.trim() };
-});
-const exchanges = blocks.flatMap((block, i) =>
-  block.first.startsWith('HTTP/') ? [] : [[block.first, block, blocks[i + 1]!] as const],
-);
+const exchanges = listExchanges(text);
 
 const network = await testNetwork();
 await network.start();
 beforeEach(() => network.showLogsOnFailure());
 
-test.each(exchanges)('%s', async (first, request, answer) => {
-  const [method = '', path = ''] = first.split(' ');
-  const got = await network.api.call<object>(method, path, {
-    headers: Object.fromEntries(request.headers),
-    ...(request.body === '' ? {} : { raw: request.body }),
-  });
-  expect([`HTTP/1.1 ${got.status}`, got.text]).toEqual([answer.first, got.text]);
-  for (const [name, value] of answer.headers) expect(got.headers.get(name)).toContain(value);
-  expect(got.body).toMatchObject(JSON.parse(answer.body) as object);
-});
+test.each(exchanges)('$request.first', (exchange) => expectExchange(network.api, exchange));
 
 test('has examples, and names every scope', () => {
   expect(exchanges.length).toBeGreaterThan(7);

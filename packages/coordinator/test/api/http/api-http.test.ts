@@ -1,5 +1,7 @@
 /** HTTP behaviour of the API: methods, bodies, CORS and field errors. */
 // @module-tag main
+import { get, type IncomingMessage } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { quick } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -81,25 +83,18 @@ test('errors name every field, however many there are', async () => {
   expect(long.body.errors.at(-1)?.detail).toBe('has 500 more faults');
 });
 
-test.each([
-  ['/incidents/1/evidence', '/v1/incidents/1/evidence'],
-  ['/regions', '/v1/agents'],
-  ['/', '/v1/notices'],
-])(
-  'a link to %s redirects programs to %s, but not browsers behind a proxy',
-  async (page, resource) => {
-    const locationWith = async (authorization: string) => {
-      const response = await fetch(api.url + page, {
-        headers: { authorization },
-        redirect: 'manual',
-      });
-      await response.body?.cancel();
-      return response.headers.get('location');
-    };
-    expect(await locationWith(`Bearer ${await network.token()}`)).toBe(resource);
-    expect(await locationWith('Basic YTpi')).toBeNull();
-  },
-);
+test('a link to a page redirects programs to the API, but not browsers behind a proxy', async () => {
+  const locationWith = async (authorization: string) => {
+    const response = await fetch(`${api.url}/incidents/1/evidence`, {
+      headers: { authorization },
+      redirect: 'manual',
+    });
+    await response.body?.cancel();
+    return response.headers.get('location');
+  };
+  expect(await locationWith(`Bearer ${await network.token()}`)).toBe('/v1/incidents/1/evidence');
+  expect(await locationWith('Basic YTpi')).toBeNull();
+});
 
 test('a baseline link redirects programs to the API, and browsers to the monitor', async () => {
   await api.create('usual');
@@ -110,5 +105,51 @@ test('a baseline link redirects programs to the API, and browsers to the monitor
   );
   expect((await fetch(link, { redirect: 'manual' })).headers.get('location')).toBe(
     '/monitors/usual',
+  );
+});
+
+describe('a client’s headers', () => {
+  /** `fetch` would add a user agent. */
+  async function read(path: string, headers: Record<string, string>): Promise<unknown> {
+    const authorization = `Bearer ${await network.token()}`;
+    const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
+    get(api.url + path, { headers: { authorization, ...headers } }, resolve).on('error', reject);
+    return json(await promise);
+  }
+
+  test.each([
+    { accept: 'application/json, application/problem+json' },
+    { 'user-agent': 'trustmonitor' },
+    { 'user-agent': 'trustmonitor-cli' },
+  ])('hide no monitor and no field: %j', async (headers) => {
+    const url = 'https://shop.example/';
+    for (const [id, body] of Object.entries({
+      site: { url, strict: { regionalOutage: false } },
+      zone: { type: 'dnssec', host: 'shop.example' },
+      page: { type: 'browser', url },
+    }))
+      await api.call('PUT', `/v1/monitors/${id}`, { body: { ...body, enabled: false } });
+    const listed = await read('/v1/monitors', headers);
+    const { data } = listed as { data: { id: string }[] };
+    const ids = ['page', 'site', 'zone'];
+    const ours = data.filter(({ id }) => ids.includes(id));
+    expect(ours.map(({ id }) => id).toSorted()).toEqual(ids);
+    for (const one of ours) expect(one).toHaveProperty('spec');
+    expect(ours.find(({ id }) => id === 'site')).toMatchObject({ lenient: ['regionalOutage'] });
+  });
+
+  test.each([`/log/payload/${'0'.repeat(64)}`, '/log/monitors/shop'])(
+    'keep %s only from the audits that would report a forgery',
+    async (path) => {
+      for (const old of ['trustmonitor-cli', 'trustmonitor-cli/2', 'trustmonitor-cli/3']) {
+        expect(await read(path, { 'user-agent': old })).toMatchObject({
+          code: 'input.invalid',
+          detail: 'this trustmonitor is too old for the log: update it',
+        });
+      }
+      expect(await read(path, { 'user-agent': 'trustmonitor-cli/4' })).toMatchObject({
+        code: 'not_found',
+      });
+    },
   );
 });

@@ -67,21 +67,3 @@ test('HTTP/2 without TLS is refused behind a proxy only where it is required', a
   await api.create('proxied', { ...proxied, strict: { plainHttp2: false } });
   expect((await api.create('proxied', proxied)).lenient).toEqual(['plainHttp2']);
 });
-
-test('an earlier command line is shown only the judgements that it can export', async () => {
-  await api.create('exported', { strict: { wholeBody: false, regionalOutage: false } });
-  const headers = { 'user-agent': 'trustmonitor-cli' };
-  expect((await api.call('GET', '/v1/monitors/exported', { headers })).body).toMatchObject({
-    lenient: ['wholeBody'],
-  });
-});
-
-test('so is that of 0.8.0', async () => {
-  const strict = { regionalOutage: false, requestOutcomes: false };
-  const { lenient } = await api.create('later', { labels: { service: 'shop' }, strict });
-  expect(lenient).toEqual(Object.keys(strict));
-  const headers = { 'user-agent': 'trustmonitor-cli/2' };
-  expect((await api.call('GET', '/v1/monitors/later', { headers })).body).toMatchObject({
-    lenient: ['regionalOutage'],
-  });
-});

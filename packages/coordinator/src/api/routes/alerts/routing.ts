@@ -5,15 +5,11 @@ import {
   Routing,
   RoutingPreview,
   RoutingPreviewInput,
-  TrustMonitorError,
   writtenRouting,
   ROUTING_KIND,
 } from '@trustmonitor/protocol';
-import type { FastifyRequest } from 'fastify';
-import { calleesIn } from '../../../alerting/on-call/callees.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { releaseOf } from '../../http/released/clients.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { listEscalations } from '../../../alerting/routing/escalations.ts';
 import { previewRouting } from '../../../alerting/preview/preview-routing.ts';
@@ -26,10 +22,7 @@ export function routingRoutes(app: Router, context: ApiContext): void {
   new ResourceRoutes(api, context, {
     kind: ROUTING_KIND,
     storage: ROUTING,
-    show({ definition }, request) {
-      if (request.method === 'GET') requireReadable(request, definition);
-      return { ...definition, spec: writtenRouting(definition) };
-    },
+    show: ({ definition }) => ({ ...definition, spec: writtenRouting(definition) }),
     complete: Routing,
     notes: { write: 'With an empty routing, every channel gets every alert.' },
   })
@@ -55,16 +48,5 @@ export function routingRoutes(app: Router, context: ApiContext): void {
       data: await listEscalations(database, reachIn(request)),
       nextCursor: null,
     }),
-  });
-}
-
-/** Leaving the names out would export a file that, once applied, no longer notifies those people. */
-function requireReadable(request: FastifyRequest, routing: Routing): void {
-  const release = releaseOf(request);
-  const [named] = calleesIn(routing);
-  if (release === null || named === undefined) return;
-  const message = `the routing names ${named.name}, which trustmonitor ${release} cannot read`;
-  throw new TrustMonitorError('input.invalid', message, {
-    hint: 'Upgrade the command line, or export without --notifications.',
   });
 }

@@ -48,9 +48,6 @@ export const CONSOLE_PATHS = [
   '/wall',
 ] as const;
 
-/** Maps pages that notifications link to now to the resources that release 0.1.0 linked to. */
-const LINKED: Readonly<Record<string, string>> = { '/': '/v1/notices', '/regions': '/v1/agents' };
-
 const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self' blob:; manifest-src 'self'; " +
   "font-src 'self'; frame-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
@@ -68,10 +65,9 @@ export function consoleRoutes(app: Router): void {
   for (const path of CONSOLE_PATHS) {
     app.get(path, PUBLIC_PAGE, async ({ headers, url }, reply) => {
       // A program that follows a notification's link with a token wants the API resource.
-      const resource = path.endsWith('/*') ? `/v1${url}` : LINKED[path];
       // Proxies in front of the console may send their own credentials.
-      if (resource !== undefined && /^bearer +tm_/i.test(headers.authorization ?? '')) {
-        return reply.redirect(resource, 307);
+      if (path.endsWith('/*') && /^bearer +tm_/i.test(headers.authorization ?? '')) {
+        return reply.redirect(`/v1${url}`, 307);
       }
       // The console shows anomalies on the monitor's page.
       const monitor = /^(\/monitors\/[\w-]+)\/baseline(?:$|\?)/.exec(url)?.[1];

@@ -34,7 +34,6 @@ import { selectRecoveredRecord } from '../../../history/evidence/log/gap-table.t
 import { measureWitnesses } from '../../../history/evidence/log/witness-margin.ts';
 import { declareMovedStarts } from '../../../history/late-rounds/moved-starts.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
-import { requireAuditable } from '../../http/released/auditors.ts';
 import { stopHolding } from '../../../platform/store/held-commit.ts';
 
 const HASH_BYTES = 32;
@@ -93,13 +92,11 @@ export function logRoutes(app: Router, context: ApiContext): void {
     summary: 'Get a logged document by the SHA-256 of its payload',
     params: Strict({ digest: Sha256Hex }),
     response: { 200: Envelope },
-    handler: async (request) => {
-      const { params } = request;
+    handler: async ({ params }) => {
       const envelope =
         (await selectLoggedEnvelope(database, params.digest)) ??
         (await selectRecoveredRecord(database, params.digest));
       if (envelope === null) throw await missing(database, params.digest);
-      requireAuditable(request, [envelope]);
       return envelope;
     },
   });

@@ -16,7 +16,6 @@ import { selectFirstRule } from '../../../history/evidence/rules/rules-table.ts'
 import { requireScope } from '../../http/access/auth.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { requireAuditable } from '../../http/released/auditors.ts';
 
 const PAGE = 200;
 
@@ -38,7 +37,6 @@ export function monitorLogRoutes(app: Router, { database, keyRings }: ApiContext
         });
       }
       const documents = await selectMarkedDocuments(database, id, after, PAGE);
-      requireAuditable(request, documents);
       return {
         salt: first.salt,
         rule: await provenRule(database, first, keyRings.ring),

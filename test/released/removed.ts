@@ -1,0 +1,10 @@
+/**
+ * What the previous release documented and this one lacks on purpose, each with its upgrade step from CHANGELOG.md. Name a
+ * thing as the failing test does. A release empties these lists.
+ */
+
+/** Routes, fields, commands, flags, settings, metrics and exports, as `surface.test.ts` names them. */
+export const REMOVED: Readonly<Record<string, string>> = {};
+
+/** Examples of the manual, as `manual.test.ts` names them. */
+export const CHANGED_EXAMPLES: Readonly<Record<string, string>> = {};
