@@ -85,7 +85,7 @@ x-coordinator: &coordinator
 x-agent-environment: &agent-environment
   TM_DATA_DIR: /var/lib/trustmonitor
   TM_METRICS_ADDR: 0.0.0.0:9464
-  TM_CANARIES: ${TM_CANARIES:-tcp://1.1.1.1:443,tcp://9.9.9.9:443,https://www.example.com}
+  TM_CANARIES: ${TM_CANARIES:-}
   NODE_EXTRA_CA_CERTS: /run/trustmonitor/ca.pem
 
 x-agent: &agent

@@ -280,7 +280,7 @@ test('a region overrides canaries, targets and placement, and inherits the rest'
   const env = (one: KubernetesObject | undefined) =>
     environmentOf(one!.spec.template.spec.containers[0]);
   expect(env(west)).toMatchObject({
-    TM_CANARIES: 'tcp://1.1.1.1:443,tcp://9.9.9.9:443,https://www.example.com',
+    TM_CANARIES: '',
     TM_NATS_URL: 'tls://nats.broker.svc:4222',
   });
   expect(env(west)).not.toHaveProperty('TM_ALLOW_TARGETS');

@@ -64,7 +64,7 @@ test('fault 9: all agents lose their network', async () => {
     receiver.received.filter(
       ({ body: { type, topic } }) =>
         type === 'monitoring.unknown' ||
-        (type === 'monitoring.failing' && topic === 'quarantine.withheld'),
+        (type === 'monitoring.failing' && topic === 'selfcheck.failing'),
     );
   const alertsBefore = selfAlerts().length;
   for (const way of ways.values()) way.inject(BLACK_HOLE);

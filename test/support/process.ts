@@ -29,7 +29,8 @@ export class TestProcess {
     this.#name = name;
     const [command = process.execPath, ...rest] = [...wrapper, process.execPath, script, ...args];
     this.#child = spawn(command, rest, {
-      env: withJitter(name, { PATH: process.env['PATH'], ...env }),
+      // An agent's default canaries are outside the machine.
+      env: withJitter(name, { PATH: process.env['PATH'], TM_CANARIES: 'off', ...env }),
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     children.add(this.#child);

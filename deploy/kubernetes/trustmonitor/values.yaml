@@ -106,8 +106,8 @@ agents:
   natsUrl: ''
   # A Secret that maps each new pod's name to its join token.
   joinSecret: trustmonitor-join
-  # Addresses at three providers near your targets, to test the agent's own connectivity.
-  canaries: ['tcp://1.1.1.1:443', 'tcp://9.9.9.9:443', 'https://www.example.com']
+  # TM_CANARIES: the outside addresses with which an agent tests its own line. Empty leaves the choice to the agent.
+  canaries: []
   # Private targets that they may probe: addresses and CIDR blocks (which the NetworkPolicy lets through, too) and names.
   allowTargets: []
   # Any other setting of docs/configuration.md: TM_CONCURRENCY: '256'

@@ -37,9 +37,3 @@ export const PRIVATE_RANGES = rangesOf([
   'fc00::/7',
   'fe80::/10',
 ]);
-
-/** False for a name. */
-export function isPrivateAddress(text: string): boolean {
-  const range = rangeOf(text);
-  return range !== null && overlaps(range, PRIVATE_RANGES);
-}

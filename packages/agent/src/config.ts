@@ -143,8 +143,8 @@ export const AGENT_SETTINGS = {
   canaries: {
     name: 'TM_CANARIES',
     what:
-      'Endpoints that must respond before a failure is blamed on the target: tcp://host:port or ' +
-      'http(s)://..., comma-separated; a majority is required. A name also tests the resolver and IPv6. Default: the broker.',
+      'The outside addresses that show that the agent’s own line works: tcp://host:port or http(s)://..., ' +
+      'comma-separated, or off. A private address does so for the local network. Default: Cloudflare’s and Quad9’s, on port 443.',
     fallback: '',
     parse: canaries,
   },
@@ -311,7 +311,10 @@ function socketPaths(text: string): readonly string[] {
   throw new Error(`has "${wrong}", not an absolute path such as /var/run/docker.sock`);
 }
 
-function canaries(text: string): readonly CanaryTarget[] {
+/** Null leaves the choice to the agent. */
+function canaries(text: string): readonly CanaryTarget[] | null {
+  if (text === '') return null;
+  if (text === 'off') return [];
   return listOf(text).map((item) => {
     const url = urlOf(item);
     if (url?.protocol === 'http:' || url?.protocol === 'https:') return { kind: 'http', url: item };

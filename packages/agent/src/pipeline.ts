@@ -48,7 +48,8 @@ import { createNetworkClock, trafficClock, type NetworkClock } from './vitals/cl
 import { startKeepalives, type Keepalives } from './keepalive.ts';
 import { watchLoopDelay, type LoopDelay } from './vitals/loop-delay.ts';
 import { MistimedShare } from './vitals/mistimed-share.ts';
-import { SelfTests, createTests } from './vitals/self-tests.ts';
+import { Controls } from './vitals/controls/controls.ts';
+import { Memory } from './vitals/controls/memory.ts';
 import { watchShortages } from './vitals/shortages.ts';
 import { createVitals } from './vitals/vitals.ts';
 import { logLeafHashOf } from './witness/leaf.ts';
@@ -107,7 +108,8 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
   const pluginHost = await findPlugins(config, log);
   const { browsers, noBrowser } = await openBrowser(config, log);
   const sinks = { onResults, onFound: attest.add.bind(attest), keepalives: () => keepalives };
-  const probing = assembleProbing(deps, sinks, loopDelay, { pluginHost, browsers });
+  const controls = await openControls(deps);
+  const probing = assembleProbing(deps, sinks, { loopDelay, controls }, { pluginHost, browsers });
   const { start, queue, runner, investigations } = probing;
   const shortages = watchShortages(config.dataDirectory, attest, probing.reporters);
   const drained = new Drained(log);
@@ -118,7 +120,7 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
     unsupported: await findUnsupported(log),
     plugins: listPlugins(pluginHost, config),
     noBrowser,
-    diagnostics: assembleDiagnostics(deps, probing.selfTests),
+    diagnostics: assembleDiagnostics(deps, controls),
     clock,
     state: () => ({ ...load(), ...shortages.state() }),
     drained,
@@ -129,8 +131,6 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
   credential.onRenewed = () => void link.renew();
   // Without the coordinator's time the first jobs would be judged by a clock that may be off.
   await keepalives.first;
-  // The default canary is the broker, which has just been reached.
-  if (config.canaries.length > 0) void probing.selfTests.testAtStart(deps.guard.isPrivate, log);
   const traffic = await assembleTraffic(deps, clock);
   const intake = { ...config, bus, clock, start, repeats, attest, drained, log };
   const jobs = takeJobs({ ...intake, ...keepalives, canReport: () => !attest.blocked });
@@ -144,7 +144,7 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
     runner.abandon();
     await queue.idle();
     browsers?.close();
-    await investigations.close();
+    await Promise.all([investigations.close(), controls.close()]);
     await attest.close();
     await traffic?.stop();
     await report.drained(DRAIN_MS);
@@ -158,12 +158,20 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
   };
 }
 
+async function openControls({ config, guard, log }: Deps): Promise<Controls> {
+  const memory = await Memory.open(config.dataDirectory);
+  const isPrivate = (): boolean => guard.isPrivate === true;
+  const controls = new Controls({ canaries: config.canaries, memory, isPrivate });
+  void controls.testChosenCanaries(log);
+  return controls;
+}
+
 function assembleDiagnostics(
   { warnings, installation }: Deps,
-  selfTests: SelfTests,
+  controls: Controls,
 ): DiagnosticsReporter {
   return new DiagnosticsReporter(() => ({
-    selfTests: selfTests.listResults(),
+    selfTests: controls.listResults(),
     warnings: warnings.list(),
     ...(installation && { installation: installation.describe() }),
   }));
@@ -322,7 +330,7 @@ function assembleProbing(
     readonly onFound: OnResults;
     readonly keepalives: () => Pick<Keepalives, 'reportOverdue'>;
   },
-  loopDelay: LoopDelay,
+  { loopDelay, controls }: { readonly loopDelay: LoopDelay; readonly controls: Controls },
   programs: Pick<RunnerOptions, 'pluginHost' | 'browsers'>,
 ) {
   const { network, agent, region, concurrency } = config;
@@ -336,13 +344,11 @@ function assembleProbing(
   };
   const onFound: OnResults = (job, results) => sinks.onFound(job, ownClock.correct(results));
   const investigations = new Investigations({ guard, reporter, onFound, log });
-  const selfTests = new SelfTests(createTests(config));
   const vitals = createVitals({
-    selfTests,
+    controls,
     loopDelay,
     loopDelayLimitMs: config.loopDelayLimitMs,
     queued: () => queue.waiting,
-    isPrivate: () => guard.isPrivate === true,
   });
   const runner = createRunner({
     runCheck,
@@ -351,6 +357,7 @@ function assembleProbing(
     ...programs,
     onCapture: captureSender(link.bus, agent, log),
     vitals,
+    resolverWatch: controls.resolver,
     startMeter: loopDelay.startMeter,
     reporter,
     tracing,
@@ -369,5 +376,5 @@ function assembleProbing(
     else if (queue.offer(job, { isUrgent: job.routine !== true })) overdue.watch(job, now);
     else abstain(job, `${queue.waiting} jobs are already queued`);
   };
-  return { start, queue, runner, investigations, selfTests, reporters: [selfTests, mistimed] };
+  return { start, queue, runner, investigations, reporters: [controls, mistimed] };
 }

@@ -36,7 +36,7 @@ test('optional settings have defaults', () => {
     metricsAddress: null,
     trafficFile: null,
     plugins: new Map(),
-    canaries: [],
+    canaries: null,
     browser: { browser: 'auto', searchPath: '' },
     browserIsolation: 'on',
     browserConcurrency: 2,

@@ -1,4 +1,12 @@
-export type { Attempt, DelayMeter, Probe, ProbeContext, ResolverSettings } from './probe.ts';
+export type {
+  Attempt,
+  DelayMeter,
+  LookupOutcome,
+  Probe,
+  ProbeContext,
+  ResolverSettings,
+  ResolverWatch,
+} from './probe.ts';
 export {
   findBrowser,
   findBrowserPrograms,
@@ -8,7 +16,7 @@ export {
 export { Browsers } from './browser/pool.ts';
 export { createGuard, type Guard } from './guard.ts';
 export { whyNoPing } from './net/ping.ts';
-export { whyUnresolved } from './net/try-resolver.ts';
+export { tryResolver, type ResolverQuestion } from './net/try-resolver.ts';
 export { registeredDomain, reverseName, isPublicName } from './net/host-name.ts';
 export { emptyPhases } from './observation.ts';
 export { readPlugins, type Plugin, type Plugins } from './plugins/catalogue.ts';

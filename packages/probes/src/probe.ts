@@ -40,6 +40,7 @@ export interface ProbeContext extends Judged {
   /** Decides which addresses this agent may connect to. */
   readonly guard: Guard;
   readonly resolver?: ResolverSettings;
+  readonly resolverWatch?: ResolverWatch;
   /** Set if addresses are checked separately. */
   readonly pins?: Pins;
   /** W3C trace context, sent if the check enables it. */
@@ -86,6 +87,17 @@ export interface ResolverSettings {
   readonly hostsFile?: string | null;
   /** Port of authoritative name servers; 53 except in tests. */
   readonly authorityPort?: number;
+}
+
+/** `absent`: the name does not exist, or has no such record. `silent`: no name server responded. */
+export type LookupOutcome = 'found' | 'absent' | 'refused' | 'silent' | 'error';
+
+/** Follows what the agent's own resolver answers to checks. */
+export interface ResolverWatch {
+  /** While it is, each name is asked for once, so that its fault does not multiply the queries. */
+  readonly isFailing: boolean;
+  /** `type` is that of an address that was found. */
+  note(name: string, outcome: LookupOutcome, beganAt: number, type: 'A' | 'AAAA' | null): void;
 }
 
 /** A monitor's values. They are private, so the caller decides which result has them. */

@@ -1,4 +1,4 @@
-/** An agent's canary logic, following `vitals/canaries.ts`. */
+/** An agent's canary logic, following `vitals/controls/control.ts`. */
 
 /** A canary failure older than this is ignored. */
 const SILENCE_COUNTS_MS = 30_000;

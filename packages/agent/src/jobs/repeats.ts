@@ -188,7 +188,6 @@ export class Repeats {
       resultFormat,
       ...(lenient && { lenient }),
       // The fault that cut it off may well be its own.
-      recheckCanaries: true,
       isRepeated: true,
     });
   }

@@ -5,7 +5,8 @@ import { createGuard } from '@trustmonitor/probes';
 import type { LastResortOrder, OpenedChannel } from '@trustmonitor/protocol';
 import type { AgentConfig } from '../config.ts';
 import { messageOf } from '../errors.ts';
-import { createTests, testUplink } from '../vitals/self-tests.ts';
+import { awaitAnyAnswer, describeMisses } from '../vitals/controls/control.ts';
+import { askEndpoint } from '../vitals/controls/endpoints.ts';
 
 /** For tests of the way. A delivery waits as long as its transport does. */
 const TIMEOUT_MS = 15_000;
@@ -37,11 +38,12 @@ export class Outside {
     return whyUnreachable(channel, message, attempt).catch(messageOf);
   }
 
-  /** Null if the agent's own network works. The default canary is the broker, which proves nothing now. */
+  /** Null if the agent's own network works, as the receiver and one of `TM_CANARIES` show. */
   async whyOffline(order: LastResortOrder, message: Outgoing): Promise<string | null> {
-    const hasCanaries = this.#config.canaries.length > 0;
-    const fault = hasCanaries ? await testUplink(createTests(this.#config)) : null;
-    return fault?.detail ?? this.whyUnreachable(order, message);
+    const asked = (this.#config.canaries ?? []).map((one) => askEndpoint(one, () => true));
+    const misses = (await awaitAnyAnswer(asked)) ?? [];
+    if (misses.length > 0) return `canaries do not answer: ${describeMisses(misses)}`;
+    return this.whyUnreachable(order, message);
   }
 
   /** If so, only this agent is cut off from the broker, and the coordinator notifies of that. */

@@ -9,6 +9,7 @@ import {
   type Guard,
   type PluginHost,
   type ProbeContext,
+  type ResolverWatch,
 } from '@trustmonitor/probes';
 import {
   isOneOff,
@@ -39,6 +40,7 @@ export interface RunnerOptions {
   readonly browsers?: Browsers | undefined;
   readonly onCapture?: (capture: Capture, leftMs: number) => Promise<void>;
   readonly vitals: Vitals;
+  readonly resolverWatch?: ResolverWatch;
   readonly startMeter: () => DelayMeter;
   readonly reporter: Reporter;
   readonly tracing: Pick<Tracing, 'record'>;
@@ -81,7 +83,6 @@ export function createRunner(options: RunnerOptions) {
       check: job.check.definition,
       last,
       timeoutMs: last !== undefined && last.durationMs >= last.timeoutMs ? last.timeoutMs : null,
-      recheckCanaries: job.recheckCanaries === true,
       isRepeated: job.isRepeated === true,
     });
     return { attempts, fitness, isRepeatable };
@@ -130,6 +131,7 @@ function contextOf({
   pluginHost,
   startMeter,
   browsers,
+  resolverWatch,
   reporter,
   containerSockets = [],
 }: RunnerOptions) {
@@ -142,6 +144,7 @@ function contextOf({
     userAgent,
     startMeter,
     ...(browsers && { browsers }),
+    ...(resolverWatch && { resolverWatch }),
   };
 }
 

@@ -8,13 +8,9 @@ import type {
   SelfTest,
   Step,
 } from '@trustmonitor/protocol';
-import type { CanaryQuery } from './canaries.ts';
+import type { Controls, OwnFault } from './controls/controls.ts';
 import type { LoopDelay } from './loop-delay.ts';
-import type { OwnFault, Part, SelfTests } from './self-tests.ts';
 import { tolerableDelayMs } from './tolerable-delay.ts';
-import { Site } from './site.ts';
-import { listSuspects, suspectsOnWayTo } from './suspects.ts';
-import { OwnNetwork } from './own-network.ts';
 
 /** The self-check attached to every result, and the reason to abstain, if any. */
 export interface Fitness {
@@ -34,8 +30,6 @@ export interface Probed {
   readonly last: Attempt | undefined;
   /** The timeout, if the probe hit it. */
   readonly timeoutMs: number | null;
-  /** Ignore canary results from before the probe began. */
-  readonly recheckCanaries: boolean;
   /** The agent is cut off. */
   readonly isRepeated?: boolean;
 }
@@ -43,11 +37,10 @@ export interface Probed {
 export type Vitals = ReturnType<typeof createVitals>;
 
 export interface VitalsOptions {
-  readonly selfTests: Pick<SelfTests, 'findFault'>;
+  readonly controls: Pick<Controls, 'judge' | 'judgeAddress'>;
   readonly loopDelay: Pick<LoopDelay, 'worstUs'>;
   readonly loopDelayLimitMs: number;
   readonly queued: () => number;
-  readonly isPrivate: () => boolean;
 }
 
 /** Only `agent_offline` leads to quarantine: with any other fault, the agent's remaining votes are good. */
@@ -58,26 +51,10 @@ const CLASSES: Readonly<Record<SelfTest, FailureClass>> = {
   uplink: 'agent_offline',
 };
 
-const UNANSWERED: ReadonlySet<string | undefined> = new Set<FailureClass>([
-  'connect_timeout',
-  'connect_unreachable',
-  'read_timeout',
-  'dns_timeout',
-  'plugin_critical',
-]);
-
 const asFailure = ({ kind, detail }: OwnFault): Failure => ownFailure(CLASSES[kind], detail);
 
-const toCanaryQuery = ({ beganAt, last, recheckCanaries }: Probed): CanaryQuery => ({
-  probeBeganAt: beganAt,
-  since: recheckCanaries ? beganAt : undefined,
-  hasTimedOut: last?.failure?.class.endsWith('_timeout') === true,
-});
-
 export function createVitals(options: VitalsOptions) {
-  const { selfTests, loopDelay, loopDelayLimitMs, queued, isPrivate } = options;
-  const site = new Site();
-  const ownNetwork = new OwnNetwork();
+  const { controls, loopDelay, loopDelayLimitMs, queued } = options;
 
   const selfCheck = (state: SelfCheck['canaries'], since?: number): SelfCheck => ({
     canaries: state,
@@ -85,46 +62,23 @@ export function createVitals(options: VitalsOptions) {
     queued: queued(),
   });
 
-  async function testSelf(probed: Probed): Promise<Fitness> {
-    const { beganAt, check, last, isRepeated } = probed;
-    const query = toCanaryQuery(probed);
-    if (last !== undefined && isPrivate()) site.learn(last, check);
-    const isInDoubt =
-      isRepeated === true &&
-      isPrivate() &&
-      last !== undefined &&
-      !ownNetwork.note(last, check, beganAt);
+  async function testSelf({ beganAt, check, last, isRepeated }: Probed): Promise<Fitness> {
+    const judged = last && (await controls.judge({ beganAt, check, last, isRepeated }));
     if (check.addresses === 'all' && last?.outcome === 'up' && last.steps !== undefined) {
-      const steps = await Promise.all(last.steps.map((step) => judgeAddress(step, query)));
+      const steps = await Promise.all(last.steps.map((step) => judgeAddress(step, beganAt)));
       return { selfCheck: selfCheck(null, beganAt), unfit: null, steps };
     }
-    const suspects = last === undefined ? null : listParts(last, check);
-    if (suspects === null) return { selfCheck: selfCheck(null, beganAt), unfit: null };
-    const fault = await selfTests.findFault(suspects, {
-      ...query,
-      ...(isInDoubt && { needsSignOfLife: true }),
-    });
+    if (!judged) return { selfCheck: selfCheck(null, beganAt), unfit: null };
+    const { fault } = judged;
     return {
       selfCheck: selfCheck(fault === null ? 'ok' : 'failed', beganAt),
       unfit: fault && asFailure(fault),
     };
   }
 
-  /** Inside a private region's network, any answer shows that the way there works. */
-  function listParts(last: Attempt, check: CheckDefinition): readonly Part[] | null {
-    const suspects = listSuspects(last, check);
-    if (suspects === null || !isPrivate() || !site.contains(last, check)) return suspects;
-    if (suspects.includes('nameServers')) return ['site', 'nameServers'];
-    return UNANSWERED.has(last.failure?.class) ? ['site'] : null;
-  }
-
-  /** Another address works, so only this one's family is in doubt, and only if nothing answered there. */
-  async function judgeAddress(step: Step, query: CanaryQuery): Promise<Step> {
-    const suspects =
-      step.outcome === 'down' && step.status === null ? suspectsOnWayTo(step.name) : [];
-    const fault = suspects.length === 0 ? null : await selfTests.findFault(suspects, query);
-    if (fault === null || fault.kind === 'uplink') return step;
-    return { ...step, outcome: 'abstain', failure: asFailure(fault) };
+  async function judgeAddress(step: Step, beganAt: number): Promise<Step> {
+    const fault = await controls.judgeAddress(step, beganAt);
+    return fault === null ? step : { ...step, outcome: 'abstain', failure: asFailure(fault) };
   }
 
   return {

@@ -73,6 +73,7 @@ export async function startNetwork(): Promise<TestNetwork> {
         TM_AGENT: name,
         TM_DATA_DIR: dataDirectory,
         TM_ALLOW_TARGETS: '127.0.0.0/8,::1/128',
+        TM_CANARIES: 'off',
         // The machine that runs the tests is allowed to be busy.
         TM_LOOP_DELAY_LIMIT_MS: '60000',
         ...extra,

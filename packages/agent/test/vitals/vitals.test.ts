@@ -1,10 +1,8 @@
-import { createServer } from 'node:net';
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { formatTimestamp, isMistimed, type Job } from '@trustmonitor/protocol';
 import type { RunningAgent } from '../../src/index.ts';
-import { canariesOf, createCanaries, httpCanary, tcpCanary } from '../../src/vitals/canaries.ts';
 import { httpCheck, startNetwork, type LogLine, type TestNetwork } from '../kit/network.ts';
 import { startTarget, type Target } from '../kit/target.ts';
 import { promisedMs } from '../../../../test/faults/support/scale.ts';
@@ -43,167 +41,37 @@ async function runAgent(
 const resultOf = (round: string) =>
   until('a final result', () => network.coordinator.resultsOf(round).find(({ final }) => final));
 
-const inTime = () => AbortSignal.timeout(120_000);
-
-describe('canaries', () => {
-  test('the agent abstains from a failure if they do not respond', async () => {
-    const deadCanary = await closedPort();
-    await runAgent('no-way-out', {
-      TM_CANARIES: `tcp://127.0.0.1:${deadCanary}`,
-    });
-    const job = network.job(httpCheck(`http://127.0.0.1:${await closedPort()}/`));
+describe('a private canary', () => {
+  test('that has answered excuses a silent local target once it fails, also after a restart', async () => {
+    const [canary, stuck] = [await startTarget(), await startTarget(() => undefined)];
+    const agent = await network.enrolAgent('no-way-out', { TM_CANARIES: canary.url });
+    const lines: LogLine[] = [];
+    const first = await agent.start(lines);
+    await until('its answer', () => lines.some(({ msg }) => msg === 'the canaries answer'));
+    await Promise.all([first.stop(), canary.stop()]);
+    running.push(await agent.start());
+    const job = network.job(httpCheck(stuck.url, { timeoutMs: 1_000 }));
     network.coordinator.send(job);
     expect(await resultOf(job.round)).toMatchObject({
       outcome: 'abstain',
       failure: {
         class: 'agent_offline',
         attribution: 'self',
-        detail: expect.stringMatching(/tcp:\/\/127.0.0.1:\d+: ECONNREFUSED.*saw connect_refused/),
+        detail: expect.stringMatching(/127.0.0.1:\d+\/?: ECONNREFUSED.*saw read_timeout/),
       },
       selfCheck: { canaries: 'failed' },
     });
+    await stuck.stop();
   });
 
-  test('are tested at the start, and a private region needs none for its own network', async () => {
-    network.coordinator.isPrivate = true;
-    const lines: LogLine[] = [];
+  test('that has never answered is warned about, and has no say', async () => {
+    const [lines, stuck] = [[] as LogLine[], await startTarget(() => undefined)];
     await runAgent('office', { TM_CANARIES: `tcp://127.0.0.1:${await closedPort()}` }, lines);
     await until('the warning', () => lines.some(({ msg }) => msg.includes('TM_CANARIES')));
-    await until('an answer', () => lines.some(({ msg }) => msg === 'the coordinator answers'));
-    const job = network.job(httpCheck(`http://127.0.0.1:${await closedPort()}/`));
+    const job = network.job(httpCheck(stuck.url, { timeoutMs: 1_000 }));
     network.coordinator.send(job);
     expect(await resultOf(job.round)).toMatchObject({ outcome: 'down' });
-  });
-
-  test('are not checked after a success', async () => {
-    const deadCanary = await closedPort();
-    await runAgent('sees-up', {
-      TM_CANARIES: `tcp://127.0.0.1:${deadCanary}`,
-    });
-    const job = network.job(httpCheck(target.url));
-    network.coordinator.send(job);
-    expect(await resultOf(job.round)).toMatchObject({
-      outcome: 'up',
-      selfCheck: { canaries: null },
-    });
-  });
-
-  test('need a majority', async () => {
-    const yes = () => Promise.resolve(null);
-    const no = () => Promise.resolve('silent');
-    const stateOf = async (...all: (typeof yes | typeof no)[]) =>
-      (await createCanaries(all).ask()).state;
-    expect(await stateOf(yes)).toBe('ok');
-    expect(await stateOf(no)).toBe('failed');
-    expect(await stateOf(yes, no)).toBe('failed');
-    expect(await stateOf(yes, yes, no)).toBe('ok');
-    expect(await stateOf(yes, no, no)).toBe('failed');
-  });
-
-  test('are checked once for many failures, and again when the result expires', async () => {
-    let checks = 0;
-    let now = 0;
-    let answer: (fault: null) => void = () => undefined;
-    const canaries = createCanaries(
-      [
-        () => {
-          checks += 1;
-          return new Promise((resolve) => (answer = resolve));
-        },
-      ],
-      () => now,
-    );
-    const reports = Array.from({ length: 100 }, () => canaries.ask());
-    answer(null);
-    await Promise.all(reports);
-    now = 1_999;
-    await canaries.ask();
-    expect(checks).toBe(1);
-    now = 2_000;
-    const again = canaries.ask();
-    answer(null);
-    await again;
-    expect(checks).toBe(2);
-  });
-
-  test('a recheck ignores earlier and running checks, and is shared', async () => {
-    let now = 0;
-    const answers: ((fault: string | null) => void)[] = [];
-    const canaries = createCanaries(
-      [() => new Promise<string | null>((resolve) => answers.push(resolve))],
-      () => now,
-    );
-    const early = canaries.ask();
-    now = 10;
-    const rechecks = [
-      canaries.ask({ since: 10 }),
-      canaries.ask({ since: 10 }),
-      canaries.ask({ since: 5 }),
-    ];
-    now = 20;
-    answers[0]?.(null);
-    expect((await early).state).toBe('ok');
-    await Promise.resolve();
-    expect(answers).toHaveLength(2);
-    answers[1]?.('silent');
-    expect((await Promise.all(rechecks)).map(({ state }) => state)).toEqual(
-      Array(3).fill('failed'),
-    );
-    // Cached from the check at 20.
-    expect((await canaries.ask({ since: 20 })).state).toBe('failed');
-    expect((await canaries.ask()).state).toBe('failed');
-    expect(answers).toHaveLength(2);
-  });
-
-  test('count as failed for a probe that began before they recovered', async () => {
-    let now = 0;
-    let fault: string | null = 'silent';
-    const canaries = createCanaries([() => Promise.resolve(fault)], () => now);
-    const stateAt = async (at: number, probeBeganAt: number) => {
-      now = at;
-      return (await canaries.ask({ probeBeganAt })).state;
-    };
-    expect(await stateAt(1_000, 0)).toBe('failed');
-    fault = null;
-    // The network recovered during this probe, so the outage may have caused its failure.
-    expect(await stateAt(9_000, 8_000)).toBe('failed');
-    expect(await stateAt(9_500, 8_500)).toBe('failed');
-    expect(await stateAt(10_500, 9_000)).toBe('ok');
-    // An outage long ago does not affect a new probe.
-    fault = 'silent';
-    expect(await stateAt(20_000, 19_000)).toBe('failed');
-    fault = null;
-    expect(await stateAt(50_000, 49_000)).toBe('ok');
-  });
-
-  test('over TCP distinguish a refusal, a timeout and a connection', async () => {
-    const port = await closedPort();
-    expect(await tcpCanary('127.0.0.1', target.port)(inTime())).toBeNull();
-    expect(await tcpCanary('127.0.0.1', port)(inTime())).toContain('ECONNREFUSED');
-    expect(await tcpCanary('127.0.0.1', port, true)(inTime())).toBeNull();
-    expect(await tcpCanary('127.0.0.1', target.port)(AbortSignal.abort())).toContain('in time');
-    expect(await tcpCanary('no-such-host.invalid', 80)(inTime())).toMatch(/ENOTFOUND|EAI_AGAIN/);
-  });
-
-  test('over HTTP accept any response', async () => {
-    const broken = await startTarget((_request, response) => response.writeHead(503).end());
-    const mute = createServer();
-    await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve));
-    const address = mute.address();
-    const port = typeof address === 'object' ? address?.port : 0;
-    expect(await httpCanary(target.url)(inTime())).toBeNull();
-    expect(await httpCanary(broken.url)(inTime())).toBeNull();
-    expect(await httpCanary(`http://127.0.0.1:${port}/`)(AbortSignal.timeout(100))).toContain(
-      'no answer in time',
-    );
-    mute.close();
-    await broken.stop();
-  });
-
-  test('default to the broker', async () => {
-    const [broker, ...others] = canariesOf([], network.broker.url).ipv4;
-    expect(others).toEqual([]);
-    expect(await broker?.(inTime())).toBeNull();
+    await stuck.stop();
   });
 });
 

@@ -11,13 +11,19 @@ import { askNameServer, type NameServer, type Question, type Reply } from '../ne
 import { type Candidates, Race } from '../net/race.ts';
 import { resolveTarget } from '../net/resolve.ts';
 import { domainNameServers } from '../net/system-names.ts';
-import type { Probe } from '../probe.ts';
+import type { LookupOutcome, Probe } from '../probe.ts';
 import type { Run } from '../run.ts';
+import { noteLookup } from '../net/look-up.ts';
 
 const MAX_ANSWERS = 32;
 const MAX_ANSWER_CHARS = 512;
 /** Delay before also trying the next server, as resolvers do (c-ares: 2 s; glibc: 5 s). */
 const NEXT_SERVER_MS = 2_000;
+const OUTCOMES: Readonly<Record<string, LookupOutcome>> = {
+  NOERROR: 'found',
+  NXDOMAIN: 'absent',
+  REFUSED: 'refused',
+};
 
 export const probeDns: Probe<DnsCheck> = (check, context) =>
   attempt(check, context, async (run) => {
@@ -25,9 +31,18 @@ export const probeDns: Probe<DnsCheck> = (check, context) =>
     const name = questionName(check.host, type);
     const servers = await serversFor(run, check);
     const startedAt = performance.now();
-    const answered = await query(run, check, servers, { id: randomInt(65_536), name, type });
+    const isOwn = check.dns.server === null;
+    const isSentOnce = isOwn && run.context.resolverWatch?.isFailing === true;
+    const answered = await query(run, check, servers, {
+      id: randomInt(65_536),
+      name,
+      type,
+      isSentOnce,
+    });
     run.mark('processingUs', startedAt);
     record(run, check, answered);
+    const { rcode = '', answers = [] } = run.answer.dns ?? {};
+    if (isOwn) noteLookup(run, name, OUTCOMES[rcode] ?? 'error', startedAt, answers[0]);
     refuseErrors(run, check);
   });
 

@@ -9,23 +9,36 @@ import { isIP } from 'node:net';
 import type { Answer } from 'dns-packet';
 import { ProbeFailure, toProbeFailure } from '../failure.ts';
 import { rcodeOf } from '../dns/format-answers.ts';
+import type { LookupOutcome } from '../probe.ts';
 import { splitPort } from './host-name.ts';
 import { askNameServer, type Question } from './name-server.ts';
 
 const NEXT_SERVER_AFTER_MS = 1_000;
 
-type NameAndType = Pick<Question, 'name' | 'type'>;
+type NameAndType = Pick<Question, 'name' | 'type' | 'isSentOnce'>;
+
+/** The name exists, but has no address of the family. */
+export class NoAddress extends ProbeFailure {}
+/** A resolver refuses by its own policy, such as a rate limit. It reports a zone's refusal as SERVFAIL. */
+class Refusal extends ProbeFailure {}
+
+export function classifyLookup(error: unknown): Exclude<LookupOutcome, 'found'> {
+  const { failureClass, attribution } = toProbeFailure(error);
+  if (error instanceof Refusal) return 'refused';
+  if (error instanceof NoAddress || failureClass === 'dns_nxdomain') return 'absent';
+  return failureClass === 'dns_timeout' || attribution === 'network' ? 'silent' : 'error';
+}
 
 /** Empty if the name has no such address. */
 export async function askResolvers(
   servers: readonly string[],
-  { name, type }: NameAndType & { readonly type: 'A' | 'AAAA' },
+  question: NameAndType & { readonly type: 'A' | 'AAAA' },
   signal: AbortSignal,
 ): Promise<string[]> {
-  const records = await askForRecords(servers, { name, type }, signal);
+  const records = await askForRecords(servers, question, signal);
   // A recursive server has followed the aliases, and lists their addresses beside them.
   return records.flatMap((record) =>
-    record.type === type && isIP(record.data) !== 0 ? [record.data] : [],
+    record.type === question.type && isIP(record.data) !== 0 ? [record.data] : [],
   );
 }
 
@@ -70,12 +83,9 @@ export function askForRecords(
   return answered.finally(() => clearTimeout(timer));
 }
 
-async function askOne(
-  server: string,
-  { name, type }: NameAndType,
-  signal: AbortSignal,
-): Promise<Answer[]> {
-  const question = { id: randomInt(65_536), name, type };
+async function askOne(server: string, asked: NameAndType, signal: AbortSignal): Promise<Answer[]> {
+  const { name } = asked;
+  const question = { id: randomInt(65_536), ...asked };
   const { packet } = await askNameServer(splitPort(server), question, 'auto', signal).catch(
     (error: unknown) => {
       throw asLookupFailure(toProbeFailure(error), name);
@@ -84,7 +94,8 @@ async function askOne(
   const rcode = rcodeOf(packet);
   if (rcode === 'NXDOMAIN') throw new ProbeFailure('dns_nxdomain', `${name} does not exist`);
   if (rcode !== 'NOERROR') {
-    throw new ProbeFailure('dns_failure', `the name server answered ${rcode} about ${name}`);
+    const Failure = rcode === 'REFUSED' ? Refusal : ProbeFailure;
+    throw new Failure('dns_failure', `the name server answered ${rcode} about ${name}`);
   }
   return packet.answers ?? [];
 }

@@ -4,11 +4,13 @@
  * `getaddrinfo` would block one of four threads, and may answer from a cache.
  */
 import { setMaxListeners } from 'node:events';
+import { isIP } from 'node:net';
 import type { IpFamily } from '@trustmonitor/protocol';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import { deadlineFailure, ProbeFailure, toProbeFailure } from '../failure.ts';
+import type { LookupOutcome } from '../probe.ts';
 import type { Run } from '../run.ts';
-import { askResolvers } from './ask-resolvers.ts';
+import { NoAddress, askResolvers, classifyLookup } from './ask-resolvers.ts';
 import { askSystem, isMulticastName } from './multicast-names.ts';
 import {
   addressesFromHosts,
@@ -62,17 +64,40 @@ export async function lookUp(run: Run, name: string, family: IpFamily): Promise<
       ? findPublic(run, name, ask)
       : findPrivate(name, ask);
   };
-  return run.step('resolve', (done, fail) => void find().then(done, fail));
+  const beganAt = performance.now();
+  try {
+    const answers = await run.step<Answers>(
+      'resolve',
+      (done, fail) => void find().then(done, fail),
+    );
+    noteLookup(run, name, 'found', beganAt, answers.addresses[0]);
+    return answers;
+  } catch (error) {
+    noteLookup(run, name, classifyLookup(error), beganAt);
+    throw error;
+  }
+}
+
+/** Reports an answer of the agent's own resolver. A retry would add to the load for which it refuses or fails. */
+export function noteLookup(
+  { context }: Run,
+  name: string,
+  outcome: LookupOutcome,
+  beganAt: number,
+  address = '',
+): void {
+  const { resolverWatch } = context;
+  if (resolverWatch === undefined || isMulticastName(name)) return;
+  const type = isIP(address) === 0 ? null : isIP(address) === 4 ? 'A' : 'AAAA';
+  resolverWatch.note(name.toLowerCase().replace(/\.$/, ''), outcome, beganAt, type);
+  if (outcome === 'refused' || (outcome !== 'found' && resolverWatch.isFailing))
+    context.forbidRetry?.();
 }
 
 type Ask = (name: string) => Promise<Answers>;
 
-class NoAddress extends ProbeFailure {}
-
 /** Only this continues a search; an outage must not look like a missing name. */
-const isAbsent = (error: unknown): error is ProbeFailure =>
-  error instanceof NoAddress ||
-  (error instanceof ProbeFailure && error.failureClass === 'dns_nxdomain');
+const isAbsent = (error: unknown): error is ProbeFailure => classifyLookup(error) === 'absent';
 
 async function findPrivate(name: string, ask: Ask): Promise<Answers> {
   let failure: unknown;
@@ -164,9 +189,14 @@ async function resolveBoth(
   if (signal.aborted) throw deadlineFailure('resolve');
   const found: Record<'A' | 'AAAA', readonly string[]> = { A: [], AAAA: [] };
   const failures: ProbeFailure[] = [];
+  const isSentOnce = run.context.resolverWatch?.isFailing === true;
   const queries = TYPES[family].map(async (type) => {
     try {
-      found[type] = await askResolvers(servers, { name: name.replace(/\.$/, ''), type }, signal);
+      found[type] = await askResolvers(
+        servers,
+        { name: name.replace(/\.$/, ''), type, isSentOnce },
+        signal,
+      );
     } catch (error) {
       failures.push(toProbeFailure(error));
     }

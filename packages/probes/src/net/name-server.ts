@@ -16,7 +16,7 @@ import type { DnsCheck } from '@trustmonitor/protocol';
 import { closedFailure, ProbeFailure, socketFailure } from '../failure.ts';
 import { rcodeOf } from '../dns/format-answers.ts';
 
-/** UDP loses packets silently. */
+/** UDP loses packets silently. Each further wait is twice as long. */
 const RESEND_AFTER_MS = 1_000;
 /** Safe on every path (RFC 9715). */
 const UDP_PAYLOAD_BYTES = 1_232;
@@ -34,6 +34,8 @@ export interface Question {
   readonly isUnchecked?: boolean;
   /** Asks for RRSIG records (RFC 3225). */
   readonly wantsSignatures?: boolean;
+  /** Without it, a query over UDP is sent again while nothing answers. */
+  readonly isSentOnce?: boolean;
 }
 
 export interface Reply {
@@ -80,10 +82,14 @@ type Transport = (
 const queryUdp: Transport = (server, question, packet, signal, done, fail) => {
   const message = encode(packet);
   const socket = createSocket(isIP(server.address) === 6 ? 'udp6' : 'udp4');
-  const resend = setInterval(() => socket.send(message), RESEND_AFTER_MS);
+  let resend: NodeJS.Timeout | undefined;
+  const send = (waitMs: number): void => {
+    socket.send(message);
+    if (question.isSentOnce !== true) resend = setTimeout(send, waitMs, waitMs * 2);
+  };
   let isOpen = true;
   const close = (): void => {
-    clearInterval(resend);
+    clearTimeout(resend);
     if (isOpen) socket.close();
     isOpen = false;
   };
@@ -103,7 +109,7 @@ const queryUdp: Transport = (server, question, packet, signal, done, fail) => {
   });
   // A connected socket receives only from this server, and reports "port unreachable".
   // A callback of `connect` would also get its errors, and hide them from the listener.
-  socket.once('connect', () => socket.send(message)).connect(server.port, server.address);
+  socket.once('connect', () => send(RESEND_AFTER_MS)).connect(server.port, server.address);
 };
 
 const queryTcp: Transport = (server, question, packet, signal, done, fail) => {

@@ -1,6 +1,7 @@
 /** Tests the resolver the way that checks use it. The system's own lookup has other caches and timeouts. */
 import { messageOf } from '../failure.ts';
-import { askResolvers } from './ask-resolvers.ts';
+import type { LookupOutcome } from '../probe.ts';
+import { NoAddress, askForRecords, classifyLookup } from './ask-resolvers.ts';
 import { isMulticastName } from './multicast-names.ts';
 import {
   addressesFromHosts,
@@ -9,28 +10,33 @@ import {
   systemNameServers,
 } from './system-names.ts';
 
-/** Null if any of `hosts` has an address, or if no name server is responsible for any. Never rejects. */
-export async function whyUnresolved(
-  hosts: readonly string[],
-  signal: AbortSignal,
-  servers?: readonly string[],
-): Promise<string | null> {
-  try {
-    const names = (await Promise.all(hosts.map(namesToAsk))).flat();
-    if (names.length === 0) return null;
-    const ask = async (name: string, type: 'A' | 'AAAA'): Promise<null> => {
-      const asked = servers ?? (await systemNameServers(name));
-      const found = await askResolvers(asked, { name: name.replace(/\.$/, ''), type }, signal);
-      if (found.length === 0) throw new Error(`${name} has no address`);
-      return null;
-    };
-    return await Promise.any(names.flatMap((name) => [ask(name, 'A'), ask(name, 'AAAA')]));
-  } catch (error) {
-    return messageOf(error instanceof AggregateError ? error.errors[0] : error);
-  }
+export interface ResolverQuestion {
+  readonly name: string;
+  readonly type: 'A' | 'AAAA' | 'NS';
 }
 
-async function namesToAsk(host: string): Promise<string[]> {
-  const isListed = (await addressesFromHosts(host.toLowerCase(), hostsPath())).length > 0;
-  return isMulticastName(host) || isListed ? [] : candidateNames(host);
+/** Null if no name server is responsible for the name. Never rejects. */
+export async function tryResolver(
+  { name: host, type }: ResolverQuestion,
+  signal: AbortSignal,
+  servers?: readonly string[],
+): Promise<{ readonly outcome: LookupOutcome; readonly detail: string } | null> {
+  const ask = async (name: string): Promise<void> => {
+    const asked = servers ?? (await systemNameServers(name));
+    const records = await askForRecords(
+      asked,
+      { name: name.replace(/(?<=.)\.$/, ''), type },
+      signal,
+    );
+    if (records.length === 0) throw new NoAddress('dns_failure', `${name} has no ${type} records`);
+  };
+  try {
+    const isListed = (await addressesFromHosts(host.toLowerCase(), hostsPath())).length > 0;
+    if (isListed || isMulticastName(host)) return null;
+    await Promise.any((servers === undefined ? await candidateNames(host) : [host]).map(ask));
+    return { outcome: 'found', detail: '' };
+  } catch (all) {
+    const error: unknown = all instanceof AggregateError ? all.errors[0] : all;
+    return { outcome: classifyLookup(error), detail: messageOf(error) };
+  }
 }

@@ -95,7 +95,7 @@ export class Internet {
     ];
   }
 
-  /** Starts canaries like the installer's, one name and two addresses. Returns the settings that agents need here. */
+  /** Starts canaries, one name and two addresses. Returns the settings that agents need here. */
   async prepareAgents(): Promise<Record<string, string>> {
     const { id, folder } = this.#net;
     const named = await this.host('canary.test', () => 200, { at: 'canary' });

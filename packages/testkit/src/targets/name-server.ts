@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { isIP } from 'node:net';
 
 /** The name's addresses, or how the server fails. */
-export type NameAnswer = readonly string[] | 'nxdomain' | 'servfail' | 'silence';
+export type NameAnswer = readonly string[] | 'nxdomain' | 'servfail' | 'refused' | 'silence';
 
 export interface NameServer {
   /** `address:port` */
@@ -14,7 +14,7 @@ export interface NameServer {
 
 const HEADER_BYTES = 12;
 const FLAGS_ANSWER = 0x8180;
-const RCODES = { servfail: 2, nxdomain: 3 };
+const RCODES = { servfail: 2, nxdomain: 3, refused: 5 };
 /** By record type: A and AAAA. */
 const FAMILIES: Readonly<Record<number, number>> = { 1: 4, 28: 6 };
 

@@ -124,8 +124,6 @@ WantedBy=timers.target
 `;
 
 const AGENT_ENV = `# Settings of the agent; docs/configuration.md has all of them.
-# Canaries test this region's own network: three addresses at three providers.
-TM_CANARIES=https://www.example.com,tcp://1.1.1.1:443,tcp://9.9.9.9:443
 # Private networks that the agent may check. Default: none.
 #TM_ALLOW_TARGETS=10.20.0.0/16
 `;

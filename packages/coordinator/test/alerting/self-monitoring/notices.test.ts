@@ -296,7 +296,8 @@ test('quarantined regions are reported at once, except lost ones', async () => {
   expect(await runChecks(by, 5, ...ALL)).toEqual(['monitoring.failing region.quarantined ap']);
   const shown = await selectNoticePage(database, { state: 'open', before: null }, 10);
   expect(shown.map(({ subject }) => subject).toSorted()).toEqual(['ap', 'eu']);
-  await database.query(`update quarantine set since = null, withheld_at = $1`, [
+  const forging = `reason = case region when 'ap' then 'flagged' else reason end`;
+  await database.query(`update quarantine set since = null, ${forging}, withheld_at = $1`, [
     new Date(now + 3_600_000),
   ]);
   expect(await runChecks(by, 60, ...ALL)).toEqual([

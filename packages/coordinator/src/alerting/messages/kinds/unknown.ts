@@ -50,6 +50,8 @@ export interface Unknowns extends Pick<MonitoringMessage, 'monitors' | 'silentRe
   readonly isAnyLeft?: boolean;
   /** Whether the keepalives of all regions have stopped. */
   readonly isCutOff?: boolean;
+  /** Whether an agent reports that it has lost its uplink. */
+  readonly isOffline?: boolean;
 }
 
 export function monitoringMessageOf(
@@ -88,6 +90,8 @@ function gapSentence(unknowns: Unknowns): string {
   const silent = silentRegions.length === 0 ? '' : `; no answer from ${silentRegions.join(', ')}`;
   const [agent, ...others] = members.filter((member) => !isPush(member));
   const isAlone = agent !== undefined && others.length === 0;
+  if (isAlone && unknowns.isOffline === true)
+    return `The agent in ${agent.region} has lost its network connection, so outages behind it go unnoticed`;
   if (isAlone && silentRegions.includes(agent.region))
     return `No checks get through: the agent in ${agent.region} does not answer, so outages go unnoticed. Check it and its network`;
   const tooFew = isAlone

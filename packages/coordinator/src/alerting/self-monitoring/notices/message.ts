@@ -4,6 +4,7 @@ import { failingMessages, recoveredMessages, type AnyNotice } from '../../messag
 import { monitoringMessageOf, type Unknowns } from '../../messages/kinds/unknown.ts';
 import { isCutOff } from './lost-notices.ts';
 import type { FiringNotice, Pending } from './notices.ts';
+import { isLostUplink } from './own-faults.ts';
 
 export interface Situation {
   readonly unknown: Unknowns;
@@ -40,6 +41,13 @@ function writeUnknown({ unknown, members: all, pending, nowMs, apiUrl }: Situati
   const silentRegions = unknown.silentRegions.filter(
     (region) => !all.some((one) => one.private === true && one.region === region),
   );
-  const facts = { ...unknown, count, members, silentRegions, isCutOff: pending.some(isCutOff) };
+  const facts = {
+    ...unknown,
+    count,
+    members,
+    silentRegions,
+    isCutOff: pending.some(isCutOff),
+    isOffline: pending.some(isLostUplink),
+  };
   return monitoringMessageOf(facts, nowMs, apiUrl);
 }

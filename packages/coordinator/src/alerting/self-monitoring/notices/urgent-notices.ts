@@ -27,6 +27,7 @@ import {
 import { stepsPassed, type Ending } from '../expiry/expiries.ts';
 import { lostRegionNotices } from './lost-notices.ts';
 import { isSame, type FiringNotice, type Notice } from './notices.ts';
+import { weighOwnFaults } from './own-faults.ts';
 import { refusalNotices } from './refusal-notices.ts';
 import { shortageNotices, type Machine } from './shortage-notices.ts';
 import { listSome } from '../../../platform/runtime/text.ts';
@@ -109,15 +110,21 @@ export async function findNotices(
     !ABOUT_REGIONS.includes(topic) ||
     !drained.has(subject) ||
     known.some((one) => isSame(one, { topic, subject }));
+  const shortages = weighOwnFaults(shortageNotices(machinesOf(deps, others), known, nowMs), {
+    keyRings,
+    quarantine,
+    drained,
+  });
   return [
     ...(await brokerNotices(deps, known, { cutOff, lost, drained })).filter(isNews),
     ...wrongClocks(deps, nowMs),
     ...withheldRegions([...quarantine.values()], lost, nowMs),
     ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
-    ...shortageNotices(machinesOf(deps, others), known, nowMs).map((one) =>
-      isCoveredByQuarantine(one, deps, quarantine, nowMs) ? { ...one, isQuiet: true } : one,
+    ...shortages,
+    // The agents' notices share its topic, so they do not inhibit it.
+    ...failingSelfCheck(deps.own ?? null).map((one) =>
+      one.blinds && shortages.some(({ blinds }) => blinds) ? { ...one, isQuiet: true } : one,
     ),
-    ...failingSelfCheck(deps.own ?? null),
     ...failingSigners(deps, others),
     ...refusalNotices(listRefusals(deps, others), known),
     ...heldFleet(held, known, nowMs),
@@ -187,27 +194,14 @@ function quarantinedRegion({ region: subject, reason }: RegionRecord): Notice {
 const isWithheld = ({ withheldAtMs: at }: RegionRecord, nowMs: number): boolean =>
   at !== null && nowMs - at < WITHHELD_FOR_MS;
 
-/** If the canaries of a whole region fail, its notice stands for the self-tests of its agents. */
-function isCoveredByQuarantine(
-  { topic, subject }: Notice,
-  { keyRings }: NoticeDeps,
-  records: ReadonlyMap<string, RegionRecord>,
-  nowMs: number,
-): boolean {
-  const voter = keyRings.voters.find(({ agent }) => subject.startsWith(`agent ${agent}, `));
-  const record = voter && records.get(voter.region);
-  if (topic !== 'selfcheck.failing' || record?.reason !== 'canaries') return false;
-  return record.sinceMs !== null || isWithheld(record, nowMs);
-}
-
-/** A region that was only lost is reliable as soon as it is back. */
+/** A region that was only lost is reliable as soon as it is back. One that has lost its line has its agents' notices. */
 function withheldRegions(
   records: readonly RegionRecord[],
   lost: readonly string[],
   nowMs: number,
 ): Notice[] {
   const regions = records
-    .filter((record) => isWithheld(record, nowMs))
+    .filter((record) => isWithheld(record, nowMs) && record.reason !== 'canaries')
     .filter(({ region, reason }) => reason !== 'lost' || lost.includes(region))
     .map(({ region }) => region);
   if (regions.length === 0) return [];

@@ -2,8 +2,8 @@
  * Whether a site's network has shown a sign of life. A live job is one, but an agent that is cut off may have lost its
  * switch, and would then see every target of the site fail.
  */
-import { networkInterfaces } from 'node:os';
 import type { CheckDefinition, Result } from '@trustmonitor/protocol';
+import { isOwnAddress } from '../addresses.ts';
 
 export class OwnNetwork {
   #answeredAt = -Infinity;
@@ -21,15 +21,9 @@ export class OwnNetwork {
     if (outcome !== 'up' && (response?.status ?? null) === null) this.#silentAt.set(check, beganAt);
     else {
       this.#silentAt.delete(check);
-      if (address !== null && !isOwn(address))
+      if (address !== null && !isOwnAddress(address))
         this.#answeredAt = Math.max(this.#answeredAt, beganAt);
     }
     return this.#answeredAt >= sinceAt;
   }
 }
-
-const isOwn = (address: string): boolean =>
-  address.startsWith('127.') ||
-  Object.values(networkInterfaces()).some((list = []) =>
-    list.some((one) => one.address === address),
-  );

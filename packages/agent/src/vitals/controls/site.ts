@@ -1,8 +1,8 @@
 /**
- * Which failures happen inside a private region's own network. They count without an uplink.
+ * Which targets are in the agent's own network, where they can be judged without a line to the internet.
  *
  * The address that failed decides. Where there is none, as after a failed lookup, the check's hosts do: a name is
- * inside if only a private network can have it, or if it last led to a private address.
+ * local if only a private network can have it, or if it was last up at a local address.
  */
 import { isIP } from 'node:net';
 import {
@@ -12,7 +12,7 @@ import {
   type CheckDefinition,
   type Result,
 } from '@trustmonitor/protocol';
-import { isPrivateAddress } from '../address-ranges.ts';
+import { isLocalAddress } from '../addresses.ts';
 
 type Seen = Pick<Result, 'failure' | 'response'>;
 
@@ -21,31 +21,42 @@ const INTERNAL_NAME = /^[^.:]+$|\.(local|intranet|internal|private|corp|home|lan
 const MAX_NAMES = 20_000;
 
 export class Site {
-  readonly #names = new Set<string>();
+  /** Whether each name was local when it was last up. */
+  readonly #names = new Map<string, boolean>();
+  readonly #learnt = new WeakMap<CheckDefinition, string>();
 
-  /** Call with every probe's last attempt. */
+  /** Call with every attempt that is up. */
   learn(attempt: Seen, check: CheckDefinition): void {
     const address = findAddress(attempt, check);
+    if (address === null || this.#learnt.get(check) === address) return;
+    this.#learnt.set(check, address);
     const host = listHosts(attempt, check).at(-1);
-    if (address === null || host === undefined) return;
-    if (!isPrivateAddress(address)) this.#names.delete(host);
-    else if (this.#names.size < MAX_NAMES) this.#names.add(host);
+    if (host !== undefined && (this.#names.size < MAX_NAMES || this.#names.has(host)))
+      this.#names.set(host, isLocalAddress(address));
   }
 
   /** True also for a check without a host, such as a plugin or a container's socket. */
   contains(attempt: Seen, check: CheckDefinition): boolean {
     const address = findAddress(attempt, check);
-    if (address !== null) return isPrivateAddress(address);
-    return listHosts(attempt, check).every(
-      (host) => isPrivateAddress(host) || INTERNAL_NAME.test(host) || this.#names.has(host),
+    const hosts = listHosts(attempt, check);
+    // Without a line, some routers resolve every name to their own error page.
+    if (address !== null)
+      return isLocalAddress(address) && this.#names.get(hosts.at(-1) ?? '') !== false;
+    return hosts.every(
+      (host) => this.#names.get(host) ?? (isLocalAddress(host) || INTERNAL_NAME.test(host)),
     );
   }
 }
 
+export const isProxied = (check: CheckDefinition): boolean =>
+  checkKindOf(check)
+    .requestsOf?.(check)
+    .some(({ http }) => Boolean(http.proxy)) === true;
+
 /** The site's own resolver or proxy has a private address, whatever host it is asked for. */
 function findAddress({ failure, response }: Seen, check: CheckDefinition): string | null {
   const kind = checkKindOf(check);
-  if (kind.requestsOf?.(check).some(({ http }) => Boolean(http.proxy)) === true) return null;
+  if (isProxied(check)) return null;
   if (kind.reachesBy !== 'lookUp')
     return failure?.class.startsWith('dns_') === true ? null : (response?.address ?? null);
   if (typeof kind.nameQueryOf?.(check).server === 'string') return response?.address ?? null;
@@ -53,7 +64,7 @@ function findAddress({ failure, response }: Seen, check: CheckDefinition): strin
 }
 
 /** In the order in which the check visits them. */
-function listHosts({ response }: Seen, check: CheckDefinition): string[] {
+export function listHosts({ response }: Seen, check: CheckDefinition): string[] {
   if ('host' in check) return [check.host];
   const urls = 'url' in check ? [check.url] : (checkKindOf(check).urlsOf?.(check) ?? []);
   return [
