@@ -11,12 +11,8 @@ export async function selectRouting(db: Queryable): Promise<Routing | null> {
   return rows[0] === undefined ? null : fromStored(rows[0].definition);
 }
 
-export async function upsertRouting(
-  tx: Queryable,
-  tree: Routing,
-  everybody: readonly string[],
-): Promise<void> {
-  const definition = toStored(tree, everybody);
+export async function upsertRouting(tx: Queryable, tree: Routing): Promise<void> {
+  const definition = toStored(tree);
   await tx.query(
     `insert into routing (definition) values ($1)
      on conflict (only_row) do update set definition = excluded.definition, updated_at = $now`,

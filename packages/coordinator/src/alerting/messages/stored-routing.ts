@@ -1,43 +1,31 @@
 /**
- * A coordinator of 0.4.0 or earlier takes `people:all` for a deleted channel. So a stored list that
- * has it ends with it again and with the people of the time of writing, whom such a coordinator pages.
+ * The routing tree is read both as it is written and in the form that releases up to 0.11.0 store:
  *
- * One of 0.9.0 takes a route with `hours` at any time, and would keep the night's alerts in the day's chat. So a stored one
- * continues, to the next route or else to one that inherits everything. Such a coordinator then notifies those of all hours.
+ * - A list with `people:all` ends with that name again, followed by the people of the time of writing.
+ * - A route with `hours` continues, keeps its own `continue` under `written`, and has a twin for the other hours.
+ *
+ * Only the repeated name is still written, because 0.11.0 would read a plain `['people:all']` as nobody. Once that release
+ * cannot run beside this one, a conversion can store the plain tree, and replace this file.
  */
-import { EVERYBODY, type Routing } from '@trustmonitor/protocol';
+import { EVERYBODY, parseRecipient, type Routing } from '@trustmonitor/protocol';
 
-export const toStored = (tree: Routing, emails: readonly string[]): Routing =>
-  mapEverybody(withAllHours(tree), (names) => [
-    ...names,
-    EVERYBODY,
-    ...emails.map((one) => `person:${one}`),
-  ]);
+export const toStored = (tree: Routing): Routing =>
+  mapEverybody(tree, (names) => [...names, EVERYBODY]);
 
 export const fromStored = (tree: Routing): Routing =>
-  mapEverybody(withoutAllHours(tree), (names) => names.slice(0, names.lastIndexOf(EVERYBODY)));
+  mapEverybody(withoutAllHours(tree), withoutRepetition);
+
+function withoutRepetition(names: string[]): string[] {
+  const last = names.lastIndexOf(EVERYBODY);
+  const isAppended =
+    last > names.indexOf(EVERYBODY) &&
+    names.slice(last + 1).every((name) => parseRecipient(name).kind === 'person');
+  return isAppended ? names.slice(0, last) : names;
+}
 
 interface StoredRoute extends Routing {
   readonly written?: Pick<Routing, 'continue'>;
   readonly isOtherHours?: true;
-}
-
-function withAllHours(rule: Routing): Routing {
-  const routes = rule.routes?.map(withAllHours);
-  if (routes === undefined) return rule;
-  const continued = routes.map((one): StoredRoute =>
-    one.hours
-      ? {
-          ...one,
-          continue: true,
-          written: one.continue === undefined ? {} : { continue: one.continue },
-        }
-      : one,
-  );
-  const others = routes.flatMap(({ hours, match, severity }): StoredRoute[] =>
-    hours ? [{ ...(match && { match }), ...(severity && { severity }), isOtherHours: true }] : [],
-  );
-  return { ...rule, routes: [...continued, ...others] };
 }
 
 function withoutAllHours({ written, ...stored }: StoredRoute): Routing {

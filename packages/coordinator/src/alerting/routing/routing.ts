@@ -17,8 +17,7 @@ import { selectRouting, upsertRouting } from '../messages/routing-table.ts';
 import { checkWording } from '../messages/wording/check.ts';
 import { rotationsAfter } from '../on-call/resource.ts';
 import { unknownCallees } from '../on-call/rotations.ts';
-import { loadPeople } from '../on-call/people.ts';
-import { calleesIn, everybodyAmong } from '../on-call/callees.ts';
+import { calleesIn } from '../on-call/callees.ts';
 import { selectChannels, whyNotRoutable } from '../../platform/store/channels.ts';
 import { selectRotations } from '../on-call/rotations-table.ts';
 
@@ -52,8 +51,7 @@ async function writeRouting(tx: Queryable, routing: Routing, actor: Actor): Prom
   const stored = await selectRouting(tx);
   const [before, after] = [digestOfState(stored ?? {}), digestOfState(routing)];
   if (stored !== null && before === after) return;
-  const everybody = everybodyAmong(await loadPeople(tx)).flatMap(({ email }) => email ?? []);
-  await upsertRouting(tx, routing, everybody);
+  await upsertRouting(tx, routing);
   const entry = { actor, action: 'routing.updated', subject: 'routing' };
   const detail = auditedFields(ROUTING_KIND, { definition: stored ?? {} }, { definition: routing });
   await insertAudit(tx, { ...entry, detail, before: stored === null ? null : before, after });

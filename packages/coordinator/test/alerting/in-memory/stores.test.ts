@@ -43,7 +43,7 @@ const deps = {
   log: pino({ level: 'silent' }),
 };
 const ESCALATING = { notify: ['ops'], escalate: [{ afterMs: 60_000, notify: ['boss'] }] };
-const setRouting = (tree: Routing) => upsertRouting(database, { groupIntervalMs: 0, ...tree }, []);
+const setRouting = (tree: Routing) => upsertRouting(database, { groupIntervalMs: 0, ...tree });
 
 let memory: MemoryStore | null;
 let snapshot: Snapshot;

@@ -77,12 +77,10 @@ test('everybody includes who joined later, and no viewer', async () => {
   await api.call('DELETE', '/v1/monitors/till');
 });
 
-test('everybody is stored with names that an older coordinator pages, and read as written', async () => {
+test('everybody is stored twice, as the previous release needs it, and read as written', async () => {
   expect(
     await sql.rows(`select definition #> '{routes,0,escalate,0,notify}' as names from routing`),
-  ).toEqual([
-    { names: expect.arrayContaining(['person:ada@example.com', 'person:cy@example.com']) },
-  ]);
+  ).toEqual([{ names: ['people:all', 'people:all'] }]);
   expect((await api.get<RoutingResource>('/v1/routing')).spec).toEqual(ROUTING);
 });
 

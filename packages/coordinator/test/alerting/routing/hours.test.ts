@@ -2,7 +2,6 @@
 import {
   DAY_MS,
   MINUTE_MS,
-  type Routing,
   type RoutingPreview,
   type RoutingResource,
 } from '@trustmonitor/protocol';
@@ -40,14 +39,6 @@ test('a chat by day and a person by night is no paging problem', async () => {
   expect((await api.get<RoutingResource>('/v1/routing')).spec).toEqual(OFFICE);
   expect(await describeGaps(api)).toEqual([]);
   expect(await ada.get('/v1/on-call/me')).toMatchObject({ pagedFor: 'routed' });
-});
-
-test('the previous release, which ignores hours, finds the rules of all hours', async () => {
-  const [stored] = await sql.rows<{ definition: Routing }>('select definition from routing');
-  expect(stored?.definition.routes?.map((one) => [one.notify, one.continue])).toEqual([
-    [['chat'], true],
-    [undefined, undefined],
-  ]);
 });
 
 test.each([

@@ -15,7 +15,7 @@ await database.query('insert into channel (id, definition) values ($1, $2)', [
   'ada',
   { id: 'ada', type: 'webhook' },
 ]);
-await upsertRouting(database, { groupIntervalMs: 0, notify: ['ada'] }, []);
+await upsertRouting(database, { groupIntervalMs: 0, notify: ['ada'] });
 
 test('a turn routes nothing if memory took over while it waited for the database', async () => {
   await insertMonitor(database, 'wiki');

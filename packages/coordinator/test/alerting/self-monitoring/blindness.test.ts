@@ -114,7 +114,7 @@ async function goBlind(name: string): Promise<void> {
 /** They come after the notice, and so are not among its own channels, as people's phones are not. */
 async function addPhones(): Promise<void> {
   await addChannels('first', 'second');
-  await upsertRouting(database, ESCALATION, []);
+  await upsertRouting(database, ESCALATION);
 }
 
 const silence = (monitors: string[]) =>
@@ -243,7 +243,7 @@ test.for([
     { severity: ['error'], notify: ['first'] },
     { match: { monitors: [pattern] }, notify: ['second'] },
   ];
-  await upsertRouting(database, { notify: ['first'], routes }, []);
+  await upsertRouting(database, { notify: ['first'], routes });
   bus.connected = false;
   expect(await pass(60)).toEqual(channels.map((id) => `${id} failing broker.away`));
 });
@@ -326,7 +326,7 @@ test.for([
     update monitor_revision set definition = definition || '{"check": {"timeoutMs": ${timeoutMs}}}'`);
     await addChannels('first');
     const routes = [{ match: { monitors: ['notice:*'] }, notify: ['chat'] }];
-    await upsertRouting(database, { notify: ['first'], routes }, []);
+    await upsertRouting(database, { notify: ['first'], routes });
     now += 3_600_000 + (seconds - 80) * 1_000;
     expect(await pass(80)).toEqual([]);
     expect(await pass(20)).toEqual(['chat failing rounds.overdue', 'first failing rounds.overdue']);

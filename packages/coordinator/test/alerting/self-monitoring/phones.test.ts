@@ -52,9 +52,9 @@ test('a gap that is over goes to chats, and without any to the first step', asyn
   };
   await add('pager', 'pagerduty');
   const escalate = [{ afterMs: 1_800_000, notify: ['pager'] }];
-  await upsertRouting(database, { notify: ['phone'], escalate }, []);
+  await upsertRouting(database, { notify: ['phone'], escalate });
   expect(await listTold()).toEqual(['phone']);
-  await upsertRouting(database, { escalate }, []);
+  await upsertRouting(database, { escalate });
   expect(await listTold()).toEqual(['phone']);
   await add('chat', 'slack');
   expect(await listTold()).toEqual(['chat']);
