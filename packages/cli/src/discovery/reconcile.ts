@@ -176,7 +176,7 @@ async function mark(api: ApiClient, monitors: readonly MonitorResource[], value:
   for (let i = 0; i < monitors.length; i += MAX_SELECTED) {
     const match = { monitors: monitors.slice(i, i + MAX_SELECTED).map(({ id }) => id) };
     const labels = { [MISSING]: value };
-    await api.post('/v1/bulk', BulkResult, { match, action: 'label', labels });
+    await api.post('/v1/bulk', BulkResult, { match, action: 'label', labels, includeOwned: true });
   }
 }
 

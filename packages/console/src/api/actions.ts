@@ -98,8 +98,13 @@ export async function setPaused(
   });
 }
 
-export async function deleteAll({ monitors, words }: Subject, onChange: () => void): Promise<void> {
-  await changeAll(monitors, 'delete');
+/** `includeOwned`: the user has seen that a file manages some of them. */
+export async function deleteAll(
+  { monitors, words }: Subject,
+  includeOwned: boolean,
+  onChange: () => void,
+): Promise<void> {
+  await write('POST', '/v1/bulk', { ids: [...monitors], action: 'delete', includeOwned });
   onChange();
   showToast(`Deleted ${words}. History and incidents are kept.`, async () => {
     for (const id of monitors) await restoreMonitor(id);

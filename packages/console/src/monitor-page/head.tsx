@@ -17,6 +17,7 @@ import { useRegions } from '../api/regions.ts';
 import { reloadAll } from '../api/resource.ts';
 import { SecondOpinion } from '../incidents/second-opinion.tsx';
 import { QuietButton } from '../maintenance/quiet-button.tsx';
+import { describeDeletion } from '../model/managed.ts';
 import { stateOf } from '../model/monitor-filter-and-sort.ts';
 import { duration } from '../model/words.ts';
 import { Link, navigate } from '../navigation.tsx';
@@ -167,10 +168,12 @@ function Actions({ monitor }: HeadProps) {
       </ActionButton>
       <ActionButton
         className="quiet"
-        confirm="Delete this monitor? History and incidents are kept."
+        confirm={`Delete this monitor? ${describeDeletion([monitor])}`}
         work={async () => {
-          await deleteAll({ monitors: [monitor.id], words: monitor.name }, () =>
-            navigate(paths.overview),
+          await deleteAll(
+            { monitors: [monitor.id], words: monitor.name },
+            monitor.owner !== null,
+            () => navigate(paths.overview),
           );
         }}
       >

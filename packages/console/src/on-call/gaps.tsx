@@ -128,7 +128,7 @@ function Remedies({
   };
   const mark = async (): Promise<void> => {
     const labels = { [SILENT_LABEL.name]: SILENT_LABEL.value };
-    await write('POST', '/v1/bulk', { ids, action: 'label', labels });
+    await write('POST', '/v1/bulk', { ids, action: 'label', labels, includeOwned: true });
     reloadAll();
   };
   return (

@@ -10,7 +10,7 @@ import { navigate } from '../navigation.tsx';
 import { Checkbox } from '../parts/field.tsx';
 import { ActionForm, Cancel, Submit } from '../parts/form.tsx';
 import { paths } from '../routes.ts';
-import { splitManaged } from './managed.ts';
+import { splitManaged } from '../model/managed.ts';
 
 export interface EditProps {
   readonly chosen: readonly MonitorUptime[];

@@ -15,7 +15,7 @@ import {
 import { expect, test } from 'vitest';
 import { describeCoverage } from '../../src/model/coverage.ts';
 import { assertionLists } from '../../src/monitor-page/assertion-lists.ts';
-import { splitManaged } from '../../src/overview/managed.ts';
+import { splitManaged } from '../../src/model/managed.ts';
 import { search } from '../../src/palette/search.ts';
 import {
   budgetSeries,

@@ -65,7 +65,7 @@ export const BulkInput = Strict({
   includeOwned: Type.Optional(
     Type.Boolean({
       description:
-        'Let `move`, `set-channels` and `set-schedule` change monitors that have an owner, until it applies them again.',
+        'Also change or delete monitors that have an owner, until it applies them again. `pause`, `resume` and `silence` do not need it.',
     }),
   ),
   /** For `silence`. */

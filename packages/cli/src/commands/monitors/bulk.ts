@@ -109,7 +109,13 @@ async function change(
       .map((id) => foreseeUndoing(api, MONITOR_KIND, id)),
   );
   const result = await api
-    .post('/v1/bulk', BulkResult, { action, ids: [...new Set(ids)], ...(dryRun && { dryRun }) })
+    .post('/v1/bulk', BulkResult, {
+      action,
+      ids: [...new Set(ids)],
+      // `delete` takes no selector: each monitor was named, as in a deletion of one.
+      ...(action === 'delete' && { includeOwned: true }),
+      ...(dryRun && { dryRun }),
+    })
     .catch(withoutPlace);
   const { monitors, matched, changed } = result;
   if (json === true) terminal.json(result);

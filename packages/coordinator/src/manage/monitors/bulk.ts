@@ -46,7 +46,6 @@ import { lockClaims } from '../../platform/teams/review.ts';
 import { readBefore, reviewEdit, withMonitors, type Review } from '../references/review.ts';
 import { misfit } from './bulk-input.ts';
 import { reschedule } from './bulk-schedule.ts';
-import type { PreparedMonitor } from './monitor-secrets.ts';
 import { GroupRename } from './rename-group.ts';
 
 /** The limit of a monitor's `alerts`. */
@@ -92,15 +91,16 @@ export async function previewBulk(
   const input = await readEdit(db, given, reach);
   const ids = await selectedIds(db, input, reach);
   const before = await readBefore(db, { monitors: ids, settings: false });
+  const stored: StoredMonitor[] = [];
+  for (const part of partsOf(ids)) stored.push(...(await selectMonitors(db, part)));
   if (input.action === 'delete') {
     await requireUnneeded(db, { written: [], removed: ids, reach });
+    requireUnowned(stored, input);
     const review = await reviewEdit(db, before, await withMonitors(before, []), nowMs);
     return { monitors: ids.map((id) => ({ id, change: 'delete' })), review };
   }
   await requireKnownChannels(db, input, reach);
   const rename = input.renameGroup === true && (await GroupRename.prepare(db, ids, input, run));
-  const stored: StoredMonitor[] = [];
-  for (const part of partsOf(ids)) stored.push(...(await selectMonitors(db, part)));
   const edited = (await prepareAll(stored, input, run)).map(({ definition }) => definition);
   const placed = await placeMonitors(db, reach, edited);
   if (input.regions !== undefined) await requireOwnRegions(db, reach, placed);
@@ -168,6 +168,7 @@ export async function applyBulk(
   for (const part of partsOf(ids)) {
     const stored = (await selectMonitors(tx, part)).filter((one) => reach.has(one));
     if (isDeletion) {
+      requireUnowned(stored, input);
       await removeMonitors(tx, stored, by);
       changes.push(...stored.map(({ definition: { id } }) => ({ id, change: 'delete' as const })));
     } else {
@@ -201,7 +202,10 @@ async function prepareAll(stored: readonly StoredMonitor[], input: Edit, run: Ru
       ? reschedule(one, input, run)
       : { definition: changed(one, input), secrets: {} },
   );
-  requireUnowned(stored, prepared, input);
+  requireUnowned(
+    stored.filter((one, i) => !isDeepStrictEqual(prepared[i]?.definition, one.definition)),
+    input,
+  );
   return prepared;
 }
 
@@ -265,20 +269,13 @@ async function requireRecipient(db: Queryable, notify: string, reach: Reach): Pr
   throw misfit('/recipient', detail, 'Name a channel, person:EMAIL or rotation:ID that exists.');
 }
 
-/** The owner's next apply would silently undo the change. Released actions do not ask. */
-function requireUnowned(
-  stored: readonly StoredMonitor[],
-  prepared: readonly PreparedMonitor[],
-  input: Edit,
-): void {
-  if (
-    input.includeOwned === true ||
-    !['move', 'set-channels', 'add-recipient', 'set-schedule'].includes(input.action)
-  )
-    return;
-  const held = stored.find(
-    (one, i) => one.owner !== null && !isDeepStrictEqual(prepared[i]?.definition, one.definition),
-  );
+/**
+ * The owner's next apply would silently undo a change of these monitors. Pausing and resuming are exempt, as they are for
+ * a single monitor: they are meant to be temporary, and are needed quickly.
+ */
+function requireUnowned(changing: readonly StoredMonitor[], { action, includeOwned }: Edit): void {
+  if (includeOwned === true || action === 'pause' || action === 'resume') return;
+  const held = changing.find(({ owner }) => owner !== null);
   if (held === undefined) return;
   const message = `the monitor ${held.definition.id} belongs to the owner "${held.owner}"`;
   throw new TrustMonitorError('monitor.owned', message, {

@@ -55,7 +55,11 @@ test('a confirmed gap is listed without a notice, and hides no other', async () 
   expect(await listNotices()).toEqual([]);
   await send('POST', '/v1/monitors', idle('wiki', { alerts: [] }));
   expect(await listNotices()).toEqual(['1 monitor notifies nobody (wiki)']);
-  await send('POST', '/v1/bulk', { action: 'delete', ids: ['blog', 'lab', 'wiki'] });
+  await send('POST', '/v1/bulk', {
+    action: 'delete',
+    ids: ['blog', 'lab', 'wiki'],
+    includeOwned: true,
+  });
 });
 
 test('nor does a confirmed shift of somebody who cannot be reached send one', async () => {

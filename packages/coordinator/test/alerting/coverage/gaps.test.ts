@@ -330,11 +330,11 @@ test('somebody in a team sees only its gaps, without the names of others', async
   ]);
   expect(await describeGaps(eve)).toEqual(['1 monitor cannot reach the person to page (till)']);
   expect((await eve.call('GET', '/v1/gaps')).text).not.toMatch(/hal|"hr"/);
-  await write('POST', '/v1/bulk', { ids: ['till', 'hr'], action: 'delete' });
+  await write('POST', '/v1/bulk', { ids: ['till', 'hr'], action: 'delete', includeOwned: true });
 });
 
 test('a source whose warnings would reach only pagers is a gap', async () => {
-  await write('POST', '/v1/bulk', { ids: ['blog', 'wiki'], action: 'delete' });
+  await write('POST', '/v1/bulk', { ids: ['blog', 'wiki'], action: 'delete', includeOwned: true });
   await write('PUT', '/v1/channels/phone', twilioAt(receiver.url));
   const sms = { id: 'cy-push', person: mail('cy'), by: 'sms', to: '+4930555555' };
   await apply({ personalChannels: [sms] });

@@ -188,6 +188,23 @@ describe('monitors in bulk', () => {
     expect((await api.monitor('wiki')).spec.alerts).toEqual([person, { notify: 'dev' }]);
   });
 
+  test.each([
+    { action: 'label', labels: { tier: 'gold' } },
+    { action: 'delete' },
+    { action: 'delete', dryRun: true },
+  ])('that a file manages refuse %j, and so do the others with them', async (change) => {
+    await sql.rows(`update monitor set owner = 'infra' where id = 'wiki'`);
+    const before = await sql.count('audit');
+    expect(await edit(['cart', 'wiki'], change)).toBe('monitor.owned');
+    expect(await sql.count('audit')).toBe(before);
+  });
+
+  test('that a file manages are resumed and paused, as a single one is', async () => {
+    await sql.rows(`update monitor set owner = 'infra' where id = 'wiki'`);
+    for (const action of ['resume', 'pause'])
+      expect(await edit(['wiki'], { action })).toMatchObject({ changed: 1 });
+  });
+
   test('are labelled, silenced, paused, resumed and deleted', async () => {
     await bulk({ match: shop, action: 'label', labels: { tier: 'gold', team: null } });
     expect((await api.monitor('cart')).labels).toEqual({ tier: 'gold' });
@@ -200,7 +217,8 @@ describe('monitors in bulk', () => {
     expect(
       (await bulk({ match: { labels: { tier: 'gold' } }, action: 'resume' })).body.changed,
     ).toBe(2);
-    expect((await bulk({ match: { monitors: ['*'] }, action: 'delete' })).body.changed).toBe(3);
+    const all = { match: { monitors: ['*'] }, action: 'delete', includeOwned: true };
+    expect((await bulk(all)).body.changed).toBe(3);
     expect(await ids('')).toEqual([]);
   });
 

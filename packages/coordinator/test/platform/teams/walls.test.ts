@@ -102,7 +102,11 @@ function drawEdit(): fc.Arbitrary<Edit> {
 }
 
 async function emptyBlog(): Promise<void> {
-  await send(blog, 'POST', '/v1/bulk', { action: 'delete', match: { monitors: ['*'] } });
+  await send(blog, 'POST', '/v1/bulk', {
+    action: 'delete',
+    match: { monitors: ['*'] },
+    includeOwned: true,
+  });
   // Only its file deletes an applied SLO.
   for (const owner of ['blog', 'shop']) {
     await send(blog, 'POST', '/v1/apply', { owner, prune: true, monitors: [], slos: [] });

@@ -50,7 +50,11 @@ export async function detachFromDemo(
     notes.push(`${monitor.name} ${changes.map(({ words }) => words).join(', and ')}.${file}`);
   }
   if (remains.deleted.length > 0)
-    await api.post('/v1/bulk', BulkResult, { action: 'delete', ids: [...remains.deleted] });
+    await api.post('/v1/bulk', BulkResult, {
+      action: 'delete',
+      ids: [...remains.deleted],
+      includeOwned: true,
+    });
   return notes;
 }
 
