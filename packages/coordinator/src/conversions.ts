@@ -8,6 +8,7 @@ import { sealStoredAddresses } from './alerting/channels/address-sealer.ts';
 import type { Common } from './common.ts';
 import { convertMinutes } from './history/rollups/convert-minutes.ts';
 import { convertTimelines } from './history/timeline/convert.ts';
+import { turnOnJudgements } from './manage/monitors/always-on.ts';
 import { closePausedIncidents } from './manage/monitors/paused-incidents.ts';
 import { adoptEarlierWrites } from './platform/store/tenures/index.ts';
 import { convertOnce } from './platform/store/upgrade.ts';
@@ -23,5 +24,6 @@ export async function convertStoredData(deps: Common): Promise<void> {
     'legacy-spans': () => convertTimelines(database, deps.clock()),
     'paused-incidents': () => closePausedIncidents(deps),
     addresses: () => sealStoredAddresses(database, deps.secretBox),
+    judgements: () => turnOnJudgements(deps),
   });
 }

@@ -182,6 +182,7 @@ export {
   REGIONS_FINDING,
   VENDOR_FINDING,
 } from './messages/vendor-reading.ts';
+export { splitHost } from './check-definitions/host-port.ts';
 export { takesPings } from './check-definitions/check.ts';
 export {
   MEMBERS_FINDING,

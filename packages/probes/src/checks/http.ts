@@ -110,7 +110,7 @@ async function sendHopByHttp2(
       ['protocol_error', 'read_reset'].includes(error.failureClass) &&
       run.seen.status === status;
     const mayRedirect = check.http.followRedirects && (method === 'GET' || method === 'HEAD');
-    if (!isUnanswered || !mayRedirect || !speaksPlainHttp2(run, check.http, url)) throw error;
+    if (!isUnanswered || !mayRedirect || !speaksPlainHttp2(check.http, url)) throw error;
     if (await sendHopAgainByHttp1(run, check, redirects)) return true;
     throw noHttp2();
   }

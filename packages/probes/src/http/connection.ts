@@ -1,10 +1,5 @@
 /** Opens the connection for a request, directly or through the monitor's proxy. */
-import {
-  type HttpCheck,
-  type HttpProxy,
-  isIdempotent,
-  isStrictAbout,
-} from '@trustmonitor/protocol';
+import { type HttpCheck, type HttpProxy, isIdempotent } from '@trustmonitor/protocol';
 import { ProbeFailure } from '../failure.ts';
 import { connectTcp, connectTls, type Endpoint, upgradeToTls } from '../net/connect.ts';
 import { hostAndPort } from '../net/host-name.ts';
@@ -32,7 +27,7 @@ async function open(run: Run, { http }: HttpCheck, hop: Hop): Promise<Connection
   if (url.protocol !== 'https:') {
     if (proxy !== undefined) return openPlainlyThrough(run, proxy, target, hop);
     const socket = await connectTcp(run, target);
-    return speaksPlainHttp2(run, http, url)
+    return speaksPlainHttp2(http, url)
       ? new Http2Connection(run, socket)
       : new Http1Connection(run, socket);
   }
@@ -85,15 +80,8 @@ async function openPlainlyThrough(
 }
 
 /** With prior knowledge (RFC 9113 section 3.3). Proxies take plain requests only in HTTP/1.1. */
-export const speaksPlainHttp2 = (
-  run: Run,
-  { version, proxy }: HttpCheck['http'],
-  url: URL,
-): boolean =>
-  version === '2' &&
-  proxy === undefined &&
-  url.protocol === 'http:' &&
-  isStrictAbout(run.context, 'plainHttp2');
+export const speaksPlainHttp2 = ({ version, proxy }: HttpCheck['http'], url: URL): boolean =>
+  version === '2' && proxy === undefined && url.protocol === 'http:';
 
 export const noHttp2 = (): ProbeFailure =>
   new ProbeFailure('protocol_error', 'the server does not speak HTTP/2');

@@ -33,22 +33,6 @@ it.each<[JudgementName, path: string, on: string, off: string, Monitored]>([
     'read_timeout',
     { ...SHORT, assertions: ['body contains "html"'] },
   ],
-  ['plainHttp2', '/', 'protocol_error', 'up', { http: { version: '2' } }],
-  ['redirectLimit', '/hops/8', 'too_many_redirects', 'up', { http: { maxRedirects: 5 } }],
-  [
-    'secretDetection',
-    '/away',
-    'client_error',
-    'up',
-    { http: { headers: { 'x-app-key': 'a1b2c3d4' } } },
-  ],
-  [
-    'secretDetection',
-    '/away',
-    'client_error',
-    'client_error',
-    { http: { headers: { 'x-app-key': { secret: 'a1b2c3d4' } } } },
-  ],
   ['rateLimit', '/limited', 'rate_limited', 'client_error', {}],
   ['botChallenge', '/challenge', 'blocked', 'client_error', {}],
 ])('%s at %s: %s when on, %s when off', async (name, path, on, off, settings) => {
@@ -58,4 +42,14 @@ it.each<[JudgementName, path: string, on: string, off: string, Monitored]>([
     return wordFor(await probeAt(input, { lenient: completeMonitor(input).lenient }));
   };
   expect(await Promise.all([judge(true), judge(false)])).toEqual([on, off]);
+});
+
+it.each<[string, path: string, verdict: string, Monitored]>([
+  ['plainHttp2', '/', 'protocol_error', { http: { version: '2' } }],
+  ['redirectLimit', '/hops/8', 'too_many_redirects', { http: { maxRedirects: 5 } }],
+  ['secretDetection', '/away', 'client_error', { http: { headers: { 'x-app-key': 'a1b2c3d4' } } }],
+])('neither a file nor a job turns off %s: %s is %s', async (name, path, verdict, settings) => {
+  const url = new URL(path, await startSite()).href;
+  const input = { url, ...settings, strict: { [name]: false } };
+  expect(wordFor(await probeAt(input, { lenient: [name] }))).toBe(verdict);
 });

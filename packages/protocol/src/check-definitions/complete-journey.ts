@@ -111,7 +111,7 @@ function completeStep(
   step: StepInput,
   i: number,
   timeoutMs: number,
-  { secrets, evidence, ipFamily, lenient }: Completion,
+  { secrets, evidence, ipFamily }: Completion,
 ): DecodedStep {
   const own = secrets.within(`steps.${slugOf(step.name)}.`);
   const at = `/steps/${i}`;
@@ -120,7 +120,7 @@ function completeStep(
   const { url, http, restore } = putAside(request, `${at}/request`);
   const content = contentOf({ json, form, body: request.body }, own, `${at}/request`);
   const made = placed(`${at}/request`, () =>
-    completeHttp({ url }, http, { secrets: own, evidence, lenient }),
+    completeHttp({ url }, http, { secrets: own, evidence }),
   );
   const complete = restore(made);
   const method = request.method ?? (content === undefined ? 'GET' : 'POST');

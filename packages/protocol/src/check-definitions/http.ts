@@ -22,7 +22,7 @@ export type CompletedRequest = Pick<DecodedHttp, 'url' | 'http'>;
 export function completeHttp(
   target: TargetInput,
   input: HttpInput,
-  { secrets, evidence, lenient }: Pick<Completion, 'secrets' | 'evidence' | 'lenient'>,
+  { secrets, evidence }: Pick<Completion, 'secrets' | 'evidence'>,
 ): CompletedRequest {
   const { captureBody = 'hash' } = evidence ?? {};
   const { url: whole, credentials } = splitCredentials(httpUrlOf(target), '/url');
@@ -36,7 +36,7 @@ export function completeHttp(
       auth: completeAuth(input.auth ?? (credentials && { basic: credentials }), secrets),
       version: input.version ?? '1.1',
       followRedirects: input.followRedirects ?? true,
-      maxRedirects: completeLimit(input, lenient),
+      maxRedirects: input.maxRedirects ?? null,
       maxBodyBytes: input.maxBodyBytes ?? 1_048_576,
       ipFamily: input.ipFamily ?? 'any',
       tls: completeTls(input.tls, 'http', secrets),
@@ -49,10 +49,6 @@ export function completeHttp(
     },
   };
 }
-
-/** With the judgement `redirectLimit` off, a limit of 5 means the default. */
-const completeLimit = ({ maxRedirects }: HttpInput, lenient: readonly string[]): number | null =>
-  maxRedirects === 5 && lenient.includes('redirectLimit') ? null : (maxRedirects ?? null);
 
 function httpUrlOf(target: TargetInput): string {
   refuseFields(

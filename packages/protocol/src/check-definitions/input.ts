@@ -71,16 +71,8 @@ export class SecretCollector {
   readonly values: Secrets;
   private readonly publicFields: readonly string[];
   private readonly prefix: string;
-  /** Whether values that only look like secrets count as such. */
-  private readonly detects: boolean;
 
-  constructor(
-    publicFields: readonly string[] = [],
-    values: Secrets = {},
-    prefix = '',
-    detects = true,
-  ) {
-    this.detects = detects;
+  constructor(publicFields: readonly string[] = [], values: Secrets = {}, prefix = '') {
     this.publicFields = publicFields;
     this.values = values;
     this.prefix = prefix;
@@ -88,7 +80,7 @@ export class SecretCollector {
 
   /** For a step of a journey, whose names begin with `prefix`. */
   within(prefix: string): SecretCollector {
-    return new SecretCollector(this.publicFields, this.values, this.prefix + prefix, this.detects);
+    return new SecretCollector(this.publicFields, this.values, this.prefix + prefix);
   }
 
   isPublic(field: string): boolean {
@@ -97,9 +89,7 @@ export class SecretCollector {
 
   /** Whether a value that is not marked as a secret counts as one. */
   suspects(field: string, value: string): boolean {
-    return (
-      this.detects && !this.isPublic(field) && !this.isTemplate(value) && looksSecret(field, value)
-    );
+    return !this.isPublic(field) && !this.isTemplate(value) && looksSecret(field, value);
   }
 
   /** Steps fill saved values into their texts, but never into a secret. */
@@ -118,9 +108,7 @@ export class SecretCollector {
   publish(text: TextInput, name: string): SentText {
     const isPlain =
       typeof text === 'string' &&
-      (!this.detects ||
-        this.isTemplate(text) ||
-        secretFieldsIn(text).every((field) => this.isPublic(field)));
+      (this.isTemplate(text) || secretFieldsIn(text).every((field) => this.isPublic(field)));
     return isPlain ? text : this.conceal(text, name);
   }
 

@@ -28,8 +28,6 @@ export interface Completion {
   readonly secrets: SecretCollector;
   readonly evidence: EvidenceInput | undefined;
   readonly ipFamily: IpFamily;
-  /** The judgements that are off: see `monitors/judgements.ts`. */
-  readonly lenient: readonly string[];
 }
 
 /** What the editor shows for a type, besides its target and the shared fields. Places are JSON pointers into the input. */

@@ -14,7 +14,7 @@ import { mapValues, pickBy } from '../values/objects.ts';
 export function writtenSteps(check: DecodedJourney): Fields[] {
   const { budgetMs, steps } = check.journey;
   const always = steps.filter((step) => step.always === true).length;
-  const plain = { secrets: new SecretCollector(), evidence: undefined, lenient: [] };
+  const plain = { secrets: new SecretCollector(), evidence: undefined };
   const usual = writtenHttp(completeHttp({ url: 'http://usual.invalid/' }, {}, plain).http);
   return steps.map((step) => {
     const defaultMs = step.always === true ? defaultAlwaysMs(check.timeoutMs, always) : budgetMs;

@@ -17,7 +17,6 @@ import { OWN_SERVER_ABILITY } from '../check-definitions/http.ts';
 import { SERVICE_OPTIONS_ABILITY } from '../check-definitions/services/service-kind.ts';
 import { TCP_BYTES_ABILITY } from '../check-definitions/tcp.ts';
 import { VENDOR_FEEDS_ABILITY } from '../check-definitions/vendor.ts';
-import { isStrictAbout, type Judged } from '../monitors/judgements.ts';
 
 type CheckRequest = Pick<DecodedHttp, 'url' | 'http'> & Partial<DecodedStep>;
 
@@ -49,12 +48,11 @@ export const MOVE_ABILITY = 'move';
 export const REPEAT_ABILITY = 'repeat';
 
 /** The abilities that requests need, each with the test for it. */
-const REQUEST_ABILITIES = Object.entries<(request: CheckRequest, monitor: Judged) => boolean>({
+const REQUEST_ABILITIES = Object.entries<(request: CheckRequest) => boolean>({
   'cache-bypass': ({ http }) => http.cache === 'bypass',
   idempotent: ({ http }) => http.idempotent === true,
   oauth2: ({ http }) => http.auth?.scheme === 'oauth2',
-  'plain-http2': ({ url, http }, monitor) =>
-    http.version === '2' && url.startsWith('http://') && isStrictAbout(monitor, 'plainHttp2'),
+  'plain-http2': ({ url, http }) => http.version === '2' && url.startsWith('http://'),
   'step-generate': ({ generate }) => generate !== undefined,
   'step-repeat': ({ repeatEveryMs }) => repeatEveryMs !== undefined,
   'step-submit': ({ submit }) => submit !== undefined,
@@ -88,7 +86,7 @@ export const AGENT_ABILITIES: readonly string[] = [
 /** The abilities without which an agent would drop the check, or run it wrongly. */
 export function abilitiesFor(
   check: CheckDefinition,
-  monitor: Judged & { readonly warn?: readonly Assertion[] | undefined } = {},
+  monitor: { readonly warn?: readonly Assertion[] | undefined } = {},
 ): string[] {
   const kind = checkKindOf(check);
   const decoded = decodeCheck(check);
@@ -101,8 +99,6 @@ export function abilitiesFor(
     ...(assertions.some(({ subject }) => subject === 'url') ? ['final-url'] : []),
     ...(lines.some(({ subject }) => subject === 'text') ? ['page-text'] : []),
     ...(lines.some(({ subject }) => subject === 'number') ? ['header-number'] : []),
-    ...REQUEST_ABILITIES.filter(([, needs]) => requests.some((one) => needs(one, monitor))).map(
-      ([ability]) => ability,
-    ),
+    ...REQUEST_ABILITIES.filter(([, needs]) => requests.some(needs)).map(([ability]) => ability),
   ];
 }

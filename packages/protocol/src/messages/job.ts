@@ -62,7 +62,7 @@ export const Job = Strict({
   numberValues: Type.Optional(NumberValues),
   /** For a one-off check: also report what could be read as values. */
   listsFields: Type.Optional(Type.Boolean()),
-  /** The monitor's judgements that are off. An older agent ignores this, and judges as its release does. */
+  /** The monitor's judgements that are off. */
   lenient: Type.Optional(Lenient),
   /** A failure counts only if the canaries pass a fresh check after this job arrived. */
   recheckCanaries: Type.Optional(Type.Boolean()),

@@ -31,7 +31,7 @@ import { completeValues } from './value-fields.ts';
 import { completeWarn } from './warn-lines.ts';
 import type { Fields } from '../check-definitions/written-fields.ts';
 import { badField } from '../parsing/bad-field.ts';
-import { findChoice, isStrictAbout, JUDGEMENT_NAMES, withLenience } from './judgements.ts';
+import { findChoice, JUDGEMENT_NAMES, withLenience } from './judgements.ts';
 
 const BACKOFF_MS = 200;
 
@@ -66,22 +66,12 @@ export function completeMonitorWithSecrets(
     (name) => findChoice(name, input.strict, defaults.strict) === false,
   );
   return readByFirstNames(input, (renamed) => {
-    const { monitor, secrets } = complete(renamed, defaults, off);
-    if (off.length === 0) return { monitor, secrets };
-    // A judgement that does not concern the monitor is on, also while it is completed.
-    const { lenient = [] } = withLenience(monitor, off);
-    const settled = complete(renamed, defaults, lenient);
-    return lenient.length === 0
-      ? settled
-      : { ...settled, monitor: { ...settled.monitor, lenient } };
+    const { monitor, secrets } = complete(renamed, defaults);
+    return { monitor: withLenience(monitor, off), secrets };
   });
 }
 
-function complete(
-  input: MonitorInput,
-  defaults: MonitorDefaults,
-  lenient: readonly string[],
-): CompletedMonitor {
+function complete(input: MonitorInput, defaults: MonitorDefaults): CompletedMonitor {
   const kind = checkKindOf(input);
   refuseUnused(input);
   const builtIn = BUILT_IN_PLUGINS.get(input.plugin ?? '');
@@ -89,14 +79,9 @@ function complete(
   const inherited = pickBy(defaults, (_value, name) => usesField(kind, name));
   const settings = { ...inherited, ...input, ...kind.fixed };
   const { publicFields = [] } = settings;
-  const secrets = new SecretCollector(
-    publicFields,
-    {},
-    '',
-    isStrictAbout({ lenient }, 'secretDetection'),
-  );
+  const secrets = new SecretCollector(publicFields);
   const intervalMs = completeInterval(input, settings);
-  const takesPort = kind.target?.port !== undefined && isStrictAbout({ lenient }, 'hostPort');
+  const takesPort = kind.target?.port !== undefined;
   const monitor: Monitor = {
     id: monitorIdOf(input),
     name: monitorNameOf(input),
@@ -111,7 +96,6 @@ function complete(
       secrets,
       evidence: settings.evidence,
       ipFamily: settings.ipFamily ?? FIELDS.ipFamily.default,
-      lenient,
     }) as CheckDefinition,
     alerts: settings.alerts?.map(completeAlert) ?? null,
     ...(settings.pingMethod === 'POST' && { pingMethod: settings.pingMethod }),

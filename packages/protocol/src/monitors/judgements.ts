@@ -3,21 +3,22 @@
  * was stored before, until `strict` says otherwise. A revision stores those that are on, so a new row here needs no
  * migration. They are no part of the signed check, which released agents and verifiers must go on reading.
  */
-import Type, { type Static } from 'typebox';
+import Type, { type Static, type TBoolean, type TOptional } from 'typebox';
 import {
   checkKindOf,
   isProbed,
   listRequests,
   type CheckDefinition,
 } from '../check-definitions/check.ts';
-import { splitHost } from '../check-definitions/host-port.ts';
 import { decodeCheck } from '../check-definitions/codec/index.ts';
 import { Strict } from '../schema.ts';
 import { SERVICE_LABEL } from '../selectors/service.ts';
 import { mapValues } from '../values/objects.ts';
-import { exposedSecrets, type Exposing } from './exposed-secrets.ts';
 
-type Concerned = Exposing & { readonly labels?: Readonly<Record<string, string>> };
+interface Concerned {
+  readonly check: CheckDefinition;
+  readonly labels?: Readonly<Record<string, string>>;
+}
 
 interface Judgement {
   readonly since: string;
@@ -28,22 +29,14 @@ interface Judgement {
   readonly concerns: (monitor: Concerned) => boolean;
 }
 
-const readRequests = (definition: CheckDefinition) => listRequests(decodeCheck(definition));
+const sendsRequests = ({ check }: Concerned): boolean =>
+  listRequests(decodeCheck(check)).length > 0;
 
-/** A written 5 became the default while the judgement was off. A monitor that has a limit of 5 had it on. */
-function mayMeanFive({ check }: Exposing): boolean {
-  const limits = readRequests(check).map(({ http }) => http.maxRedirects);
-  return limits.includes(null) && !limits.includes(5);
-}
-
-const speaksHttp = ({ check }: Exposing): boolean =>
-  readRequests(check).length > 0 || 'websocket' in check || 'grpc' in check;
-
-const actsInBrowser = ({ check }: Exposing): boolean =>
-  'browser' in check && check.browser.steps.some(({ open, expect }) => !open && !expect);
+const speaksHttp = (monitor: Concerned): boolean =>
+  sendsRequests(monitor) || 'websocket' in monitor.check || 'grpc' in monitor.check;
 
 /** Whether regions can differ: not for a heartbeat, nor where each round asks only one. */
-export const isCheckedByRegions = ({ check }: Pick<Exposing, 'check'>): boolean =>
+export const isCheckedByRegions = ({ check }: Concerned): boolean =>
   isProbed(check) && checkKindOf(check).spacingMs === undefined;
 
 export const JUDGEMENTS = {
@@ -51,26 +44,7 @@ export const JUDGEMENTS = {
     since: '0.3.0',
     on: 'A body that does not end in time is down, unless it is a stream.',
     off: 'It is up, unless it has a declared length or an assertion reads it.',
-    concerns: ({ check }) => readRequests(check).length > 0,
-  },
-  plainHttp2: {
-    since: '0.3.0',
-    on: 'HTTP version 2 is required without TLS too.',
-    off: 'Without TLS the check speaks HTTP/1.1.',
-    concerns: ({ check }) => readRequests(check).some(({ http }) => http.version === '2'),
-  },
-  redirectLimit: {
-    since: '0.3.0',
-    on: 'A limit of 5 redirects means five.',
-    off: 'It means the default of 20.',
-    concerns: mayMeanFive,
-  },
-  secretDetection: {
-    since: '0.3.0',
-    on: 'Values that look like secrets are kept out of evidence, and do not follow a redirect to another host.',
-    off: 'Only marked values and well-known credentials are secrets.',
-    concerns: (monitor) =>
-      readRequests(monitor.check).length > 0 && exposedSecrets(monitor).length > 0,
+    concerns: sendsRequests,
   },
   rateLimit: {
     since: '0.3.0',
@@ -96,18 +70,6 @@ export const JUDGEMENTS = {
     off: 'A white page is up, and such elements are visible.',
     concerns: ({ check }) => 'browser' in check,
   },
-  lateScripts: {
-    since: '0.4.0',
-    on: 'A browser waits for loading scripts before it acts, which counts as latency.',
-    off: 'It acts at once, and a click may be lost.',
-    concerns: actsInBrowser,
-  },
-  lateHandlers: {
-    since: '0.5.0',
-    on: 'A browser also waits for timers and data while an element has no handler.',
-    off: 'It waits only for scripts.',
-    concerns: actsInBrowser,
-  },
   forwardingPage: {
     since: '0.5.0',
     on: 'A last page that forwards within 5 seconds is followed.',
@@ -126,12 +88,6 @@ export const JUDGEMENTS = {
     off: 'They raise a warning, which does not page.',
     concerns: isCheckedByRegions,
   },
-  hostPort: {
-    since: '0.8.0',
-    on: 'A port that is written in `host` is checked.',
-    off: 'The default port is checked, with a warning.',
-    concerns: ({ check }) => 'port' in check && splitHost(check.host) !== null,
-  },
   refusedReads: {
     since: '0.8.0',
     on: 'A Redis or MySQL server that answers, but refuses to read data, is down.',
@@ -148,6 +104,16 @@ export const JUDGEMENTS = {
 
 export type JudgementName = keyof typeof JUDGEMENTS;
 export const JUDGEMENT_NAMES = Object.keys(JUDGEMENTS) as readonly JudgementName[];
+
+/** These are on for every monitor. Exported files name them, so `strict` accepts the names, whatever their value. */
+export const ALWAYS_ON = [
+  'plainHttp2',
+  'redirectLimit',
+  'secretDetection',
+  'lateScripts',
+  'lateHandlers',
+  'hostPort',
+] as const;
 
 /** The judgements that are off. Any name passes, because a later release has more. */
 export const Lenient = Type.Array(Type.String({ maxLength: 64 }), { minItems: 1, maxItems: 256 });
@@ -166,9 +132,15 @@ export function pickForAgents({ lenient: all }: Judged): { lenient: string[] } |
   return lenient === undefined || lenient.length === 0 ? undefined : { lenient };
 }
 
-const Choices = Strict(
-  mapValues(JUDGEMENTS, ({ on }) => Type.Optional(Type.Boolean({ description: on }))),
+const NoChoice = Type.Optional(
+  Type.Boolean({ deprecated: true, description: 'Has no effect, because it is always on.' }),
 );
+
+const CHOICES: Record<string, TOptional<TBoolean>> = {
+  ...mapValues(JUDGEMENTS, ({ on }) => Type.Optional(Type.Boolean({ description: on }))),
+  ...Object.fromEntries(ALWAYS_ON.map((name) => [name, NoChoice])),
+};
+const Choices = Strict(CHOICES);
 
 export const StrictInput = Type.Union([Type.Literal(true), Choices], {
   description:

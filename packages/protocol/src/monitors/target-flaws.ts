@@ -2,7 +2,6 @@
 import { checkKindOf, targetOf } from '../check-definitions/check.ts';
 import { splitHost } from '../check-definitions/host-port.ts';
 import { decodeCheck } from '../check-definitions/codec/index.ts';
-import { isStrictAbout } from './judgements.ts';
 import type { Monitor } from './monitor.ts';
 
 export interface TargetFlaw {
@@ -12,10 +11,9 @@ export interface TargetFlaw {
 
 /** `writtenUrl`: that of the input, where it is known. */
 export function findTargetFlaw(
-  monitor: Pick<Monitor, 'check' | 'lenient'>,
+  { check }: Pick<Monitor, 'check'>,
   writtenUrl = '',
 ): TargetFlaw | null {
-  const { check } = monitor;
   const decoded = decodeCheck(check);
   if (
     decoded.type === 'vendor' &&
@@ -46,9 +44,8 @@ export function findTargetFlaw(
     };
   }
   if (check.port === written.port) return null;
-  const why = isStrictAbout(monitor, 'hostPort') ? '' : ', as before the upgrade';
   return {
-    reason: `${names}, but port ${check.port} is checked${why}`,
+    reason: `${names}, but port ${check.port} is checked`,
     advice: `Write ${bare}, and the port that you mean as \`port\`.`,
   };
 }

@@ -107,11 +107,7 @@ test.each<[MonitorInput, target: string, warning: string | undefined]>([
     'tls://[a:993]:443',
     '`host` names port 993, but port 443 is checked',
   ],
-  [
-    { type: 'tls', host: 'a:993', strict: { hostPort: false } },
-    'tls://[a:993]:443',
-    '`host` names port 993, but port 443 is checked, as before the upgrade',
-  ],
+  [{ type: 'tls', host: 'a:993', strict: { hostPort: false } }, 'tls://a:993', undefined],
   [
     { url: 'mongodb+srv://a.b.test:1' },
     'mongodb+srv://a.b.test:1',
@@ -121,12 +117,4 @@ test.each<[MonitorInput, target: string, warning: string | undefined]>([
   const monitor = completeMonitor(input);
   expect([targetOf(monitor.check), findTargetFlaw(monitor)?.reason]).toEqual([target, warning]);
   expect(completeMonitor(writtenMonitor(monitor))).toEqual(monitor);
-});
-
-test('a stored monitor gets the port of its host when its owner says so', () => {
-  const stored = completeMonitor({ type: 'smtp', host: 'a:465', strict: { hostPort: false } });
-  expect(completeMonitor({ ...writtenMonitor(stored), strict: true }).check).toMatchObject({
-    port: 465,
-    smtp: { security: 'implicit' },
-  });
 });

@@ -2,9 +2,11 @@
 import { isReadDifferently } from '@trustmonitor/alerting';
 import type { LoadedMonitors } from '@trustmonitor/import/monitors-file';
 import {
+  ALWAYS_ON,
   checkKindOf,
   completeMonitor,
   DEFAULT_CHECK_TYPE,
+  findChoice,
   findTargetFlaw,
 } from '@trustmonitor/protocol';
 
@@ -13,7 +15,18 @@ type Body = LoadedMonitors['body'];
 export const listHints = (body: Body): string[] => [
   ...listTargetFlaws(body),
   ...listCronHints(body),
+  ...listIdleChoices(body),
 ];
+
+/** For judgements that the file turns off in vain. */
+function listIdleChoices({ defaults, monitors }: Body): string[] {
+  return ALWAYS_ON.filter((name) =>
+    [defaults, ...monitors].some(({ strict }) => findChoice(name, strict) === false),
+  ).map(
+    (name) =>
+      `Warning: \`${name}: false\` has no effect, because that rule is always on. Remove it from \`strict\`.`,
+  );
+}
 
 function listTargetFlaws({ defaults, monitors }: Body): string[] {
   // Completing every monitor of a large file takes seconds.

@@ -66,6 +66,13 @@ test('names both of two ports that contradict each other', async () => {
   expect(stderr).toContain('in a, `host` names port 9, but port 8080 is checked');
 });
 
+test('names a rule that the file turns off, although it is always on', async () => {
+  const strict = { secretDetection: false, hostPort: true, wholeBody: false };
+  const { code, stderr } = await validate({ url: 'https://shop.example/', strict });
+  expect(code).toBe(0);
+  expect(stderr.match(/\w+(?=: false` has no effect)/g)).toEqual(['secretDetection']);
+});
+
 test('a mistake in a connection string does not change the type', async () => {
   const { stderr } = await validate({
     url: 'mysql://db.example?ssl-mode=no',

@@ -19,7 +19,6 @@ import {
   type MonitorInput,
   JUDGEMENT_NAMES,
   checkKindOf,
-  isStrictAbout,
   writeChoices,
 } from '@trustmonitor/protocol';
 import { validateMonitor } from '@trustmonitor/probes/validate';
@@ -124,14 +123,14 @@ function requirePushKey({ check }: Monitor, enrolled: readonly EnrolledRegion[])
   );
 }
 
-/** Proxies take plain requests only in HTTP/1.1. A file alone does not say whether the monitor insists on 2. */
+/** Proxies take plain requests only in HTTP/1.1. */
 function requireDirectHttp2(monitor: Monitor): void {
   const requests = checkKindOf(monitor.check).requestsOf?.(monitor.check) ?? [];
   const i = requests.findIndex(
     ({ url, http }) =>
       http.version === '2' && http.proxy !== undefined && url.startsWith('http://'),
   );
-  if (i < 0 || !isStrictAbout(monitor, 'plainHttp2')) return;
+  if (i < 0) return;
   const where = requests[i]?.name === undefined ? '/http/version' : `/steps/${i}/request/version`;
   throw new TrustMonitorError(
     'input.invalid',

@@ -1,5 +1,6 @@
 /** The immutable revisions of monitors. */
 import {
+  ALWAYS_ON,
   dropExclusions,
   listExclusions,
   shardOfMonitor,
@@ -66,8 +67,9 @@ export async function insertRevisions(tx: Queryable, all: readonly NewRevision[]
       ),
       all.map(({ checkDigest }) => checkDigest),
       all.map(({ sealedSecrets }) => JSON.stringify(sealedSecrets)),
+      // 0.11.0 takes a judgement that is not listed for off, also one that is always on.
       all.map(({ definition }) =>
-        JUDGEMENT_NAMES.filter((name) => isStrictAbout(definition, name)).join(),
+        [...JUDGEMENT_NAMES.filter((name) => isStrictAbout(definition, name)), ...ALWAYS_ON].join(),
       ),
       all.map(({ definition: { regions } }) =>
         listExclusions(regions).length === 0 ? null : JSON.stringify(regions),
@@ -161,4 +163,18 @@ export async function selectLenient(db: Queryable, ids: readonly string[]): Prom
     [ids, JUDGEMENT_NAMES],
   );
   return rows.map(readDefinition);
+}
+
+/** The current revisions of those of the monitors that exist, as they are stored. */
+export async function selectCurrentRows(
+  db: Queryable,
+  ids: readonly string[],
+): Promise<DefinitionRow[]> {
+  const { rows } = await db.query<DefinitionRow>(
+    `select r.definition, r.judgements, r.regions
+       from monitor m join monitor_revision r on r.monitor = m.id and r.revision = m.revision
+      where m.id = any ($1) and m.deleted_at is null`,
+    [ids],
+  );
+  return rows;
 }

@@ -48,11 +48,14 @@ export async function selectCoordinatorsBelow(db: Queryable, version: number): P
   return rows.map(({ name }) => name);
 }
 
+/** The answer of a conversion whose work the previous release, which still runs, can undo. The next start repeats it. */
+export const RUN_AGAIN = Symbol('run again');
+
 /** Runs, in order, each conversion whose name is not stored yet, and then stores the name. */
 export async function convertOnce(
   db: Queryable,
   log: Logger,
-  conversions: Readonly<Record<string, () => Promise<void>>>,
+  conversions: Readonly<Record<string, () => Promise<unknown>>>,
 ): Promise<void> {
   const { rows } = await db.query<{ name: string }>('select name from conversion');
   for (const [name, convert] of Object.entries(conversions)) {
@@ -60,7 +63,7 @@ export async function convertOnce(
     const warn = () =>
       log.warn(`converting the data of an earlier release (${name}); checks start afterwards`);
     const reminder = setInterval(warn, CONVERSION_REMINDER_MS);
-    await convert().finally(() => clearInterval(reminder));
+    if ((await convert().finally(() => clearInterval(reminder))) === RUN_AGAIN) continue;
     await db.query('insert into conversion (name) values ($1) on conflict do nothing', [name]);
   }
 }

@@ -367,7 +367,7 @@ test('setup tells the owner of a port that is not checked', () => {
     type: 'tls',
     host: 'a:993',
     url: undefined as never,
-    strict: { hostPort: false },
+    port: 443,
   } as const;
   expect(watch('setup', stored).play(2, {})).toEqual([
     'Shop does not check the port that it names',

@@ -7,7 +7,7 @@ const network = await testNetwork([{ agent: 'eu-1', region: 'eu', group: 'a' }])
 await network.start();
 const { api, sql } = network;
 
-const OFF_IN_JOBS = ['wholeBody', 'redirectLimit', 'rateLimit', 'botChallenge'];
+const OFF_IN_JOBS = ['wholeBody', 'rateLimit', 'botChallenge'];
 const OFF = [...OFF_IN_JOBS, 'regionalOutage'];
 const paused = (id: string) => ({ id, url: 'https://shop.example/', enabled: false });
 const send = async (path: string, body: object) =>
@@ -21,7 +21,7 @@ async function storeEarlier(id: string): Promise<void> {
 
 test('a file leaves a stored monitor as it is, and is offered what a new one gets', async () => {
   await storeEarlier('old');
-  const monitors = ['new', 'old'].map((id) => ({ ...paused(id), http: { maxRedirects: 5 } }));
+  const monitors = ['new', 'old'].map((id) => paused(id));
   const { changes, offers } = await send('/v1/apply', { monitors });
   expect(changes.map(({ action }) => action)).toEqual(['create', 'unchanged']);
   expect(offers).toMatchObject(OFF.map((judgement) => ({ judgement, monitors: ['old'] })));
@@ -35,11 +35,7 @@ test('what a file decides is not offered, and a monitor outweighs the defaults',
     monitors: [{ ...paused('decided'), strict: { rateLimit: false } }],
   });
   expect(changes[0]?.fields).toEqual([{ field: 'strict.wholeBody', before: false, after: true }]);
-  expect(offers?.map(({ judgement }) => judgement)).toEqual([
-    'redirectLimit',
-    'botChallenge',
-    'regionalOutage',
-  ]);
+  expect(offers?.map(({ judgement }) => judgement)).toEqual(['botChallenge', 'regionalOutage']);
 });
 
 test('edits keep what is off, and agents are told', async () => {
@@ -60,10 +56,8 @@ test('edits keep what is off, and agents are told', async () => {
   expect(await patch({ strict: true })).toBeUndefined();
 });
 
-test('HTTP/2 without TLS is refused behind a proxy only where it is required', async () => {
+test('HTTP/2 without TLS is refused behind a proxy', async () => {
   const http = { version: '2', proxy: 'http://proxy.example:3128' };
   const proxied = { url: 'http://shop.example/', enabled: false, http };
   await expect(api.create('proxied', proxied)).rejects.toThrow('/http/version cannot be 2');
-  await api.create('proxied', { ...proxied, strict: { plainHttp2: false } });
-  expect((await api.create('proxied', proxied)).lenient).toEqual(['plainHttp2']);
 });

@@ -43,7 +43,7 @@ export class Loading {
   constructor(page: Page, { judges, withinMs }: BrowserJob) {
     this.page = page;
     this.#judges = judges;
-    this.#patienceMs = judges.lateHandlers ? withinMs / 4 : 0;
+    this.#patienceMs = withinMs / 4;
     const end = (request: Request): void => {
       this.#scripts.delete(request);
       this.#fetches.delete(request);

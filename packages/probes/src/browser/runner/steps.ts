@@ -17,7 +17,7 @@ export async function takeStep(
   if (step.open !== undefined) return shown.open(step.open, leftMs);
   if (step.element === undefined) return takeOnPage(page, step, leftMs);
   if (step.expect && judges.visibleContent) return expectSeen(page, step.expect, judges, leftMs);
-  if (!step.expect && (judges.lateScripts || judges.lateHandlers)) {
+  if (!step.expect) {
     await awaitElement(page, step.element, leftMs());
     await shown.awaitHandlers(find(page, step.element), leftMs);
   }

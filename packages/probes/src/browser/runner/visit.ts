@@ -131,7 +131,7 @@ class Visit {
   }
 
   async #openPage(browser: Browser): Promise<Page> {
-    const { viewport, auth, verifyTls, userAgent, isPhone, block, judges } = this.#job;
+    const { viewport, auth, verifyTls, userAgent, isPhone, block } = this.#job;
     const [system, safari] = isPhone
       ? ['Linux; Android 10; K', 'Mobile Safari']
       : ['X11; Linux x86_64', 'Safari'];
@@ -148,8 +148,7 @@ class Visit {
       timezoneId: 'UTC',
       ...(auth && { httpCredentials: auth }),
     });
-    if (judges.lateHandlers || judges.forwardingPage || judges.hiddenContent)
-      await context.addInitScript(WATCH_PAGE);
+    await context.addInitScript(WATCH_PAGE);
     const page = await context.newPage();
     const ignore = (): void => undefined;
     if (block.length > 0)

@@ -1,5 +1,5 @@
 /** The stored definition holds a value that looks like a secret, so the API and all evidence show it. */
-import { exposedSecrets, type Monitor, isStrictAbout } from '@trustmonitor/protocol';
+import { exposedSecrets, type Monitor } from '@trustmonitor/protocol';
 import { warningKind, type Judgement } from '../kind.ts';
 
 const NOTHING: Judgement<never> = { problems: [] };
@@ -17,16 +17,13 @@ export const SECRET = warningKind({
 });
 
 function judge(monitor: Monitor): Judgement<never> {
-  const how = isStrictAbout(monitor, 'secretDetection')
-    ? 'again'
-    : 'with `strict: { secretDetection: true }`';
   const problems = exposedSecrets(monitor).map((name) => ({
     // One header in a thousand monitors is one warning.
     subject: name,
     summary: `Evidence shows the value of ${name}, which looks like a secret`,
     reason: `${name} is stored in clear, so anyone who reads the monitor or its evidence sees it`,
     advice:
-      `Apply or save the monitor ${how}, which stores the value as a secret. If the warning stays, move the value to a header. ` +
+      'Apply or save the monitor again, which stores the value as a secret. If the warning stays, move the value to a header. ' +
       'Then replace the secret, because earlier evidence keeps it. ' +
       `If it is no secret, add ${name} to the monitor's publicFields.`,
   }));
