@@ -5,18 +5,19 @@
 import { on, once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { isIP, type Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
+import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
 import { connectTcp } from '@trustmonitor/outbound';
 import { GATEWAY, TrustMonitorError } from '@trustmonitor/protocol';
+import type { WebSocket } from 'ws';
 import { PING_INTERVAL_MS } from './reconnecting-connection.ts';
-import { MAX_FRAME_BYTES, streamOf } from './websocket.ts';
+import { MAX_FRAME_BYTES, sendInFrames } from './websocket.ts';
 
 const NATS_PORT = 4_222;
-/** For each step with one broker. The agent waits four seconds for its answer. */
+/** For each step with one broker. The agent waits five seconds for its answer. */
 const STEP_LIMIT_MS = 2_000;
 const MAX_GREETING_BYTES = 65_536;
-/** Agents of every release give a connection up after three. */
+/** An agent gives a connection up after three. */
 const MAX_SILENT_PINGS = 4;
 
 /** A request to switch protocols, as Node.js hands it over. */
@@ -52,6 +53,28 @@ export async function openBrokerLine(urls: string): Promise<BrokerLine> {
       });
     },
   };
+}
+
+/** Ends as a TCP socket does, and never emits an error. The stream of `ws` would send frames of any size. */
+function streamOf(webSocket: WebSocket): Duplex {
+  const send = webSocket.send.bind(webSocket);
+  const stream = new Duplex({
+    allowHalfOpen: false,
+    read: () => webSocket.resume(),
+    write: (bytes: Buffer, _encoding, done) => sendInFrames(send, bytes, done),
+    final(done) {
+      webSocket.close();
+      done();
+    },
+    destroy(_error, done) {
+      webSocket.terminate();
+      done(null);
+    },
+  });
+  webSocket.on('message', (bytes: Buffer) => stream.push(bytes) || webSocket.pause());
+  // `close` follows each error.
+  webSocket.on('error', () => undefined).on('close', () => stream.push(null));
+  return stream;
 }
 
 /**

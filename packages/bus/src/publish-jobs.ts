@@ -1,5 +1,5 @@
 /** Sends a message of jobs to one agent of a region. */
-import { errors } from '@nats-io/transport-node/lib/nats-base-client.js';
+import { errors } from '@nats-io/transport-node';
 import { directJobSubject, jobSubject } from '@trustmonitor/protocol';
 import type { Bus } from './reconnecting-connection.ts';
 

@@ -5,17 +5,17 @@ import {
   inboxPrefix,
   isGatewayUrl,
 } from '@trustmonitor/protocol';
-import type {
-  Authenticator,
-  ConnectionOptions,
-  Msg,
-  NatsConnection,
+import {
+  connect,
+  errors,
+  headers,
+  type Authenticator,
+  type ConnectionOptions,
+  type Msg,
+  type NatsConnection,
 } from '@nats-io/transport-node';
-import { errors, headers } from '@nats-io/transport-node/lib/nats-base-client.js';
 import { finishesWithin, stretchIfStarved } from '@trustmonitor/timeouts';
 import { keyPairOf } from './nkeys.ts';
-import { tlsOptionsFor } from './tls.ts';
-import { connect, skipCurrentServer } from './transport.ts';
 import { GatewayDialer } from './websocket.ts';
 
 export interface BusOptions {
@@ -65,7 +65,7 @@ export interface Bus {
   readonly serverVersion: string | null;
   /** Sends at most once. While disconnected, sends nothing and returns false. */
   publish(subject: string, data: Uint8Array, replyTo?: string): boolean;
-  /** Rejects with `nats.unavailable` when no answer came in time. `details` is one line, which earlier releases do not see. */
+  /** Rejects with `nats.unavailable` when no answer came in time. `details` is one line, sent as a header. */
   request(
     subject: string,
     data: Uint8Array,
@@ -122,8 +122,8 @@ export async function reachBroker(url: string, ca?: string): Promise<void> {
       if (!isRefusal(cause)) throw unavailable(url, cause);
     },
   );
-  // The client tries several brokers one after another.
-  if (await finishesWithin(CONNECT_LIMIT_MS, attempt)) return;
+  // The client tries brokers and their addresses one after another, and the first may be silent.
+  if (await finishesWithin(2 * CONNECT_LIMIT_MS, attempt)) return;
   throw unavailable(url, new Error('no answer in time'));
 }
 
@@ -178,9 +178,12 @@ class Refusals {
   }
 }
 
+/** The broker that a connection is leaving. The client would otherwise try it again before the next. */
+const leaving = new WeakMap<NatsConnection, string>();
+
 async function open(options: Dialling): Promise<NatsConnection> {
-  const { gateway } = options;
-  const connection = await connect({
+  let connection: NatsConnection | undefined = undefined;
+  connection = await dial(options, {
     servers: options.url.split(','),
     timeout: stretchIfStarved(CONNECT_LIMIT_MS),
     name: options.client,
@@ -188,21 +191,29 @@ async function open(options: Dialling): Promise<NatsConnection> {
     maxReconnectAttempts: -1,
     reconnectTimeWait: RECONNECT_WAIT_MS,
     reconnectJitter: 500,
+    reconnectToServer(pool) {
+      if (connection === undefined) return null;
+      const left = leaving.get(connection);
+      leaving.delete(connection);
+      return pool.find(({ listen }) => listen !== left) ?? null;
+    },
     // Otherwise a refused client cycles through a cluster's servers endlessly, without a pause.
     ignoreAuthErrorAbort: false,
     pingInterval: PING_INTERVAL_MS,
     maxPingOut: 2,
-    ...(gateway !== undefined && { gateway, ignoreClusterUpdates: true }),
-    // The client ignores the URL scheme, and would accept a downgrade to plain text.
-    ...(/(^|,)\s*tls:/.test(options.url) && {
-      tls: { ...tlsOptionsFor(options.url), ...(options.ca !== undefined && { ca: options.ca }) },
-    }),
     ...(options.seed === null ? {} : { authenticator: authenticatorOf(options, options.seed) }),
   });
   // From now on, retry: authorisation may succeed after a reload or with a new credential.
   (connection as NatsConnection & { options: ConnectionOptions }).options.ignoreAuthErrorAbort =
     true;
   return connection;
+}
+
+function dial({ gateway, url, ca }: Dialling, common: ConnectionOptions): Promise<NatsConnection> {
+  if (gateway !== undefined) return gateway.connect(common);
+  // The client ignores the URL scheme, and would accept a downgrade to plain text.
+  const needsTls = /(^|,)\s*tls:/i.test(url);
+  return connect({ ...common, ...(needsTls && { tls: ca === undefined ? {} : { ca } }) });
 }
 
 function authenticatorOf({ credential }: BusOptions, seed: string): Authenticator {
@@ -216,7 +227,7 @@ function authenticatorOf({ credential }: BusOptions, seed: string): Authenticato
 
 function wrap(connection: NatsConnection, refusals: Refusals, options: Dialling): Bus {
   const { gateway, url } = options;
-  // The client would name a gateway by its host and the port 4222.
+  // The client would name a gateway by its host and port.
   const onStatus = (status: BusStatus): void =>
     options.onStatus?.(
       status.type === 'connected' && gateway ? { ...status, server: url } : status,
@@ -281,7 +292,7 @@ function wrap(connection: NatsConnection, refusals: Refusals, options: Dialling)
       await connection.reconnect();
     },
     switchServer() {
-      skipCurrentServer(connection);
+      leaving.set(connection, connection.getServer());
       return bus.reconnect();
     },
     close: () => drainAndClose(connection, connected),
@@ -313,7 +324,6 @@ function send(
   }
 }
 
-/** A handler that throws would end the client's reading, and one that rejects would end the process. */
 function asHeader(details: string | undefined): Pick<Msg, 'headers'> {
   if (details === undefined) return {};
   const all = headers();
@@ -321,6 +331,7 @@ function asHeader(details: string | undefined): Pick<Msg, 'headers'> {
   return { headers: all };
 }
 
+/** A handler that rejects would end the process. */
 function deliver(
   message: Msg,
   handle: (delivery: Delivery) => unknown,
@@ -366,6 +377,7 @@ function reasonOf(cause: unknown): string {
   const problem = certificateProblem(cause);
   if (problem !== null) return problem;
   if (!(cause instanceof Error)) return 'not connected';
+  if (cause instanceof errors.TimeoutError) return 'no answer in time';
   return isRefusal(cause)
     ? `it refuses this client’s key or credential (${cause.message})`
     : cause.message;

@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo } from 'node:net';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { startFaultProxy } from '@trustmonitor/testkit/faults';
 import { until } from '@trustmonitor/testkit/until';
@@ -50,6 +52,47 @@ test('coordinators share a name and a key, and one answers when the other is gon
   await expect.poll(() => received.toSorted()).toEqual([0, 1]);
   await replicas[0].close();
   expect(await ask()).toBe('1');
+});
+
+// The greeting is not encrypted, so the network decides what it says.
+test.each([false, true, 1, 'yes', {}])(
+  'a tls:// URL sends no plain text after a greeting with tls_available: %j',
+  async (value) => {
+    const heard = Promise.withResolvers<Buffer | null>();
+    const server = createServer((socket) => {
+      const info = { proto: 1, headers: true, max_payload: 1024, tls_available: value };
+      socket.on('error', () => undefined).write(`INFO ${JSON.stringify(info)}\r\n`);
+      socket.on('close', () => heard.resolve(null));
+      socket.on('data', (data: Buffer) => {
+        heard.resolve(data);
+        socket.destroy();
+      });
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const url = `tls://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    await expect(connectBus({ url, ...agent }, 0)).rejects.toThrow('cannot be used');
+    const TLS_HANDSHAKE = 22;
+    expect((await heard.promise)?.[0]).toBe(value === false ? undefined : TLS_HANDSHAKE);
+  },
+);
+
+test('switching goes round all brokers, and never to the one that it leaves', async () => {
+  const { hostname: host, port } = new URL(broker.url);
+  const proxies = await Promise.all(
+    [1, 2, 3].map(() => startFaultProxy({ host, port: Number(port) })),
+  );
+  for (const proxy of proxies) onTestFinished(() => proxy.close());
+  const url = proxies.map((proxy) => proxy.through(broker.url)).join(',');
+  const bus = await connectBus({ url, ...agent });
+  open.push(bus);
+  const visited = [bus.server];
+  while (visited.length < 3) {
+    await bus.switchServer();
+    await until('the connection', () => bus.connected);
+    visited.push(bus.server);
+  }
+  expect(new Set(visited).size).toBe(3);
 });
 
 test('a tls:// URL refuses a broker without TLS', async () => {
