@@ -8,7 +8,7 @@
 # Debian's release decides PostgreSQL's major version, which existing volumes depend on.
 ARG NODE=26-trixie-slim
 
-FROM nats:2.14.5-alpine3.22 AS broker
+FROM nats:2.15.4-alpine3.25 AS broker
 
 # The bundle is the same for every architecture, so it is never built under emulation.
 FROM --platform=$BUILDPLATFORM node:${NODE} AS build

@@ -30,7 +30,7 @@ jobs:
       image: node:26-bookworm
       options: --init --privileged --shm-size 1g
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # test/released builds earlier releases from their commits.
           fetch-depth: 0
@@ -41,7 +41,7 @@ jobs:
       - if: contains(matrix.run, '--coverage')
         run: sed 's/^/    /' coverage/summary.txt >>"$GITHUB_STEP_SUMMARY"
       - if: contains(matrix.run, '--coverage')
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: coverage
           path: coverage
@@ -51,7 +51,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 10
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: npm audit --audit-level=high
@@ -67,11 +67,11 @@ jobs:
     timeout-minutes: 30
     steps:
       - run: git config --global core.autocrlf true
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           path: my clone
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           package-manager-cache: false

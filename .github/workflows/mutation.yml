@@ -14,7 +14,7 @@ jobs:
     timeout-minutes: 120
     container: node:26-bookworm
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: npm ci

@@ -22,7 +22,7 @@ jobs:
       image: node:26-bookworm
       options: --init --privileged --shm-size 1g
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # test/released builds earlier releases from their commits.
           fetch-depth: 0

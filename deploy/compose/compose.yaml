@@ -13,7 +13,7 @@ x-hardened: &hardened
 
 x-nats: &nats
   <<: *hardened
-  image: nats:2.14.5-alpine3.22
+  image: nats:2.15.4-alpine3.25
   command: [-c, /etc/nats/nats.conf]
   user: '10001:10001'
   volumes:
@@ -164,7 +164,7 @@ services:
 
   prometheus:
     <<: *hardened
-    image: prom/prometheus:v3.5.0
+    image: prom/prometheus:v3.13.7
     command: [--config.file=/etc/prometheus/prometheus.yml, --storage.tsdb.retention.time=30d]
     volumes:
       - ../prometheus/prometheus.yml:/etc/prometheus/prometheus.yml:ro
@@ -175,7 +175,7 @@ services:
     networks: [api, broker]
   alertmanager:
     <<: *hardened
-    image: prom/alertmanager:v0.28.1
+    image: prom/alertmanager:v0.35.1
     command: [--config.file=/etc/alertmanager/alertmanager.yml, --storage.path=/alertmanager]
     volumes:
       - ../prometheus/alertmanager.yml:/etc/alertmanager/alertmanager.yml:ro
@@ -184,7 +184,7 @@ services:
     networks: [api]
   grafana:
     <<: *hardened
-    image: grafana/grafana:12.0.2
+    image: grafana/grafana:13.4.1
     environment:
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_PASSWORD:?run prepare.sh}
       GF_ANALYTICS_REPORTING_ENABLED: 'false'

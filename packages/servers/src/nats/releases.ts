@@ -7,39 +7,39 @@ export interface ReleasePin {
   readonly member: string;
 }
 
-export const PINNED_NATS_SERVER = '2.14.5';
+export const PINNED_NATS_SERVER = '2.15.4';
 
 /*
- * Published SHA-256 sums of nats-server 2.14.5, by `<platform>-<arch>` as Node names them.
+ * Published SHA-256 sums of nats-server 2.15.4, by `<platform>-<arch>` as Node names them.
  * linux-*: the project's own container image, github.com/nats-io/nats-docker,
- * 2.14.x/alpine3.22/Dockerfile. darwin-*: github.com/cashapp/hermit-packages,
+ * 2.15.x/alpine3.25/Dockerfile. darwin-*: github.com/cashapp/hermit-packages,
  * nats-server.hcl, which copies the release's SHA256SUMS (its linux-amd64 sum is the same
  * as the project's). Windows is left out: its archive is a zip, and its signals differ.
  */
 const SHA256: Readonly<Record<string, { readonly arch: string; readonly sha256: string }>> = {
   'linux-x64': {
     arch: 'amd64',
-    sha256: '5e3b603d47c447bda1f77f9ac16dbf91c90aac4ff3681f8fbbc7201e4ed99355',
+    sha256: 'f18e89a0646174fef4eae3ba9f6e8bec96f277657f089f1c2e6b51d3f37b9d85',
   },
   'linux-arm64': {
     arch: 'arm64',
-    sha256: '673a98d3faa79dde3f9ebf16d6dfac36a5f694e7ad2015e4954dd7939c85cd4c',
+    sha256: '8ce448e40add804c5ed7be3fffe6d0e821d62afe4206c3241dad5c1266434d93',
   },
   'linux-s390x': {
     arch: 's390x',
-    sha256: '829193e8c592e0df5f15402c27417df18d26503d22b77dfc9491982fe0b51a67',
+    sha256: 'a167dfa2edf79278f30a05e9d37c4fbb9f3b42ca0489b577a74689cef6ef2f2e',
   },
   'linux-ppc64': {
     arch: 'ppc64le',
-    sha256: '5d8f1a264a3bc4b30899814ae8e898b1268e817074635adddd24b32f388e4cc4',
+    sha256: '23bedda072781833e9ae83d0a2c1d3b1a906ec856c746b036bcc4f49957aabc5',
   },
   'darwin-x64': {
     arch: 'amd64',
-    sha256: 'f95c98d6b6ed2b63c5681b46b092c9585c99767d547cf495730c329234625e96',
+    sha256: '1242c2f024a838cc4fe3f36150cf02322df8142e718e5e6b801941d0285fd6c4',
   },
   'darwin-arm64': {
     arch: 'arm64',
-    sha256: 'ddd907854d9a2de834af133fa396915fe6442fe6d8909ae31390d1ea7a0fea50',
+    sha256: 'd66e8400b8451259f3908b7098e3df59942de32266503c71ae04132b381de783',
   },
 };
 
