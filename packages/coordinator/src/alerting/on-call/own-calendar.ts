@@ -1,4 +1,5 @@
 /** Each person's shifts as a calendar, at an address that only they know. */
+import { writeCalendar } from '../../platform/runtime/icalendar.ts';
 import type { SecretBox } from '../../platform/runtime/secret-box.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -28,5 +29,5 @@ export async function calendarAt(db: Queryable, box: SecretBox, secret: string, 
         untilMs,
       })),
   );
-  return (await import('./ical/write.ts')).writeCalendar(entries.flat(), nowMs);
+  return writeCalendar({ product: 'On call', name: 'On call', entries: entries.flat() }, nowMs);
 }

@@ -3,7 +3,7 @@ import type { OnCallResource, OwnOnCall, PlanResult } from '@trustmonitor/protoc
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { readShifts } from '../../../src/alerting/on-call/ical/read.ts';
-import { writeCalendar } from '../../../src/alerting/on-call/ical/write.ts';
+import { writeCalendar } from '../../../src/platform/runtime/icalendar.ts';
 import { deleteDone } from '../../../src/history/retention/retention-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import type { ApiClient, List } from '../../support/api-client.ts';
@@ -262,7 +262,8 @@ test("SMS goes through the team's account, with the link that acknowledges", asy
 test('only an admin puts a calendar on a private address, which then outlasts edits', async () => {
   const editor = await joined(api, 'ed@example.com', { role: 'editor' });
   let reads = 0;
-  receiver.always('/hook/own.ics', (response) => (reads++, response.end(writeCalendar([], 0))));
+  const empty = await writeCalendar({ product: 'Test', name: 'Own', entries: [] }, 0);
+  receiver.always('/hook/own.ics', (response) => (reads++, response.end(empty)));
   const rotation = { id: 'own', timezone: 'UTC', ical: `${receiver.url}/own.ics` };
   const put = async (by: ApiClient, changes = {}) =>
     (await by.call('PUT', '/v1/rotations/own', { body: { ...rotation, ...changes } })).status;
@@ -285,7 +286,8 @@ test('a calendar says who is on call; its gap is a warning and falls back; a fai
     fromMs: Date.now() + HOUR,
     untilMs: Date.now() + 99 * HOUR,
   };
-  receiver.always('/hook/planted.ics', (response) => response.end(writeCalendar([shift], 0)));
+  const planted = await writeCalendar({ product: 'Test', name: 'Planted', entries: [shift] }, 0);
+  receiver.always('/hook/planted.ics', (response) => response.end(planted));
   const rotation = {
     id: 'fed',
     timezone: 'UTC',

@@ -5,7 +5,7 @@ import { pino } from 'pino';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { ShiftAnnouncer } from '../../../src/alerting/delivery/shift-announcer.ts';
-import { writeCalendar } from '../../../src/alerting/on-call/ical/write.ts';
+import { writeCalendar } from '../../../src/platform/runtime/icalendar.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import type { ApiClient, List } from '../../support/api-client.ts';
 import { testNetwork } from '../../support/network.ts';
@@ -44,10 +44,11 @@ test("Opsgenie's calendar names people and its odd event, and becomes turns", as
   }));
   const odd = { uid: 'odd', title: 'Team day', fromMs: HOUR, untilMs: 0 };
   // Like Outlook, it answers only browsers.
+  const old = await writeCalendar({ product: 'Test', name: 'Old', entries: [odd, ...entries] }, 0);
   receiver.always('/hook/old.ics', (response) =>
     response
       .writeHead(response.req.headers['user-agent']?.includes('Chrome/') === true ? 200 : 500)
-      .end(writeCalendar([odd, ...entries], 0)),
+      .end(old),
   );
   const path = '/v1/rotations/old';
   await ok(api, 'PUT', path, { id: 'old', timezone: 'UTC', ical: `${receiver.url}/old.ics` });

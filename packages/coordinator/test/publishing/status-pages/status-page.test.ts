@@ -162,7 +162,7 @@ describe('the files', () => {
       /October 2026.*Maintenance: <bdi>New rack.*: <bdi>The api</s,
     );
     expect(await site.get('index.html')!()).not.toContain('New rack');
-    expect(textOf('calendar.ics')).toContain('DTSTART:20261012T120000Z');
+    expect(await site.get('calendar.ics')!()).toContain('DTSTART:20261012T120000Z');
     const [, completed] = (
       json('api/v2/scheduled-maintenances.json') as { scheduled_maintenances: object[] }
     ).scheduled_maintenances;
@@ -184,10 +184,11 @@ describe('the files', () => {
     expect(textOf('api/v2/summary.json')).not.toContain('New rack');
   });
 
-  test('include a maintenance calendar with folded lines', () => {
-    const lines = textOf('calendar.ics').split('\r\n');
+  test('include a maintenance calendar with folded lines', async () => {
+    const text = (await site.get('calendar.ics')!()) as string;
+    const lines = text.split('\r\n');
     expect(lines).toContain('DTSTART:20261122T120000Z');
-    expect(textOf('calendar.ics').replaceAll('\r\n ', '')).toContain(
+    expect(text.replaceAll('\r\n ', '')).toContain(
       `SUMMARY:Maintenance: New disks\\, at last\\; ${'ä'.repeat(80)}`,
     );
     expect(Math.max(...lines.map((line) => Buffer.byteLength(line)))).toBeLessThanOrEqual(75);

@@ -1,5 +1,6 @@
 /** Feeds: Atom (RFC 4287) and RSS 2.0, and maintenance as iCalendar (RFC 5545). */
-import { cleanText, formatTimestamp } from '@trustmonitor/protocol';
+import { formatTimestamp } from '@trustmonitor/protocol';
+import { writeCalendar } from '../../../platform/runtime/icalendar.ts';
 import { markup } from '../../../platform/runtime/markup.ts';
 import type { PageView } from '../view/view.ts';
 import { fill } from '../view/words.ts';
@@ -66,54 +67,22 @@ function separateDates<T extends { readonly publishedMs: number }>(entries: read
 }
 
 /** Scheduled and past maintenance. */
-export function calendar({ page, maintenance, past, atMs, words }: PageView, base: string): string {
-  const events = [...past.toReversed(), ...maintenance].flatMap(
-    ({ id, fromMs, untilMs, reason, components }) => [
-      'BEGIN:VEVENT',
-      `UID:${id}-${stamp(fromMs)}@${new URL(base).hostname}`,
-      `DTSTAMP:${stamp(atMs)}`,
-      `DTSTART:${stamp(fromMs)}`,
-      `DTEND:${stamp(untilMs)}`,
-      `SUMMARY:${escapeText(fill(words.maintenance.title, { reason }))}`,
-      `DESCRIPTION:${escapeText(components.map(({ name }) => name).join(', '))}`,
-      `URL:${base}`,
-      'END:VEVENT',
-    ],
+export function calendar(view: PageView, base: string): Promise<string> {
+  const { page, maintenance, past, atMs, words } = view;
+  const entries = [...past.toReversed(), ...maintenance].map(
+    ({ id, fromMs, untilMs, reason, components }) => ({
+      uid: `${id}-${stamp(fromMs)}@${new URL(base).hostname}`,
+      title: fill(words.maintenance.title, { reason }),
+      fromMs,
+      untilMs,
+      description: components.map(({ name }) => name).join(', '),
+      url: base,
+    }),
   );
-  const lines = [
-    'BEGIN:VCALENDAR',
-    'VERSION:2.0',
-    'PRODID:-//TrustMonitor//Status page//EN',
-    `X-WR-CALNAME:${escapeText(page.title)}`,
-    ...events,
-    'END:VCALENDAR',
-  ];
-  return lines.map((line) => `${fold(line)}\r\n`).join('');
+  return writeCalendar({ product: 'Status page', name: page.title, entries }, atMs);
 }
 
 /** `20260131T120000Z` */
 function stamp(atMs: number): string {
   return `${new Date(atMs).toISOString().replaceAll(/[-:]/g, '').slice(0, 15)}Z`;
-}
-
-function escapeText(text: string): string {
-  return cleanText(text, 'lines')
-    .replaceAll(/[\\;,]/g, '\\$&')
-    .replaceAll(/\r?\n|\r/g, '\\n');
-}
-
-/** Folds at 75 octets without splitting a character. Continuation lines start with a space. */
-function fold(line: string): string {
-  let folded = '';
-  let octets = 0;
-  for (const character of line) {
-    const size = Buffer.byteLength(character);
-    if (octets + size > 75) {
-      folded += '\r\n ';
-      octets = 1;
-    }
-    folded += character;
-    octets += size;
-  }
-  return folded;
 }
