@@ -78,7 +78,7 @@ async function buildScripts(dir) {
     resolve: { conditionNames: ['@trustmonitor/source', 'import', 'module', 'browser', 'default'] },
     tsconfig: false,
     transform: {
-      target: 'es2022',
+      target: 'es2025',
       jsx: 'react-jsx',
       define: { 'process.env.NODE_ENV': '"production"' },
     },

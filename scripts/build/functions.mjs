@@ -70,8 +70,7 @@ export async function buildFunctions() {
       write: false,
       platform: 'node',
       format: 'esm',
-      // The runtime that `agents function` asks Lambda for.
-      target: 'node24',
+      target: 'node26',
       conditions: ['@trustmonitor/source'],
       minifySyntax: true,
       minifyWhitespace: true,

@@ -28,8 +28,7 @@ export async function withConnection<T>(
   signal.throwIfAborted();
   const { connections, countsForMs } = LANES[lane];
   const key = `${lane} ${login}`;
-  const queue = queues.get(key) ?? { open: 0, waiting: new Set() };
-  queues.set(key, queue);
+  const queue = queues.getOrInsertComputed(key, () => ({ open: 0, waiting: new Set() }));
   if (queue.open < connections) queue.open += 1;
   else await waitInLine(queue, signal);
   let isCounted = true;

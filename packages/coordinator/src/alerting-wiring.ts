@@ -27,7 +27,6 @@ import type { CoordinatorConfig } from './config.ts';
 import type { DecisionLoop } from './core/loop/decision-loop.ts';
 import { whyIdle } from './core/loop/liveness.ts';
 import { launch } from './foundations.ts';
-import type { Closing } from './platform/runtime/closing.ts';
 import type { LastHost } from './platform/store/connector.ts';
 
 /** What has happened outside the database, and so outlasts a reload of the coordinator's parts. */
@@ -67,7 +66,7 @@ export interface Alerting {
 export async function openAlerting(
   common: Common,
   config: CoordinatorConfig,
-  closing: Closing,
+  closing: AsyncDisposableStack,
   { selfCheckTimes: times, ...deps }: AlertingDeps,
 ): Promise<Alerting> {
   const { pool, secretBox, apiUrl, calm, clock, log } = common;
@@ -232,7 +231,7 @@ async function openWatch(
 export function openDeadMan(
   { pool, bus, log }: Common,
   { deadMan: settings }: CoordinatorConfig,
-  closing: Closing,
+  closing: AsyncDisposableStack,
   { loop, own }: { readonly loop: DecisionLoop; readonly own: SelfMonitoring | null },
 ): void {
   if (settings === null) return;
@@ -240,7 +239,7 @@ export function openDeadMan(
   const database = pool.inLane('notifying');
   const idle = async () => own?.failing ?? whyIdle({ database, bus, loop });
   const deadMan = new DeadMan({ url, authorization, intervalMs, whyIdle: idle, log });
-  closing.add(() => deadMan.stop());
+  closing.defer(() => deadMan.stop());
   if (own === null) deadMan.start();
   else own.check.onFirstPass = () => deadMan.start();
 }

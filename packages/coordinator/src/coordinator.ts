@@ -3,7 +3,6 @@ import { hostname } from 'node:os';
 import { openTracing } from '@trustmonitor/tracing';
 import type { Logger } from 'pino';
 import { NetworkTime, runAcrossSteps, type Run } from './fleet/clocks/index.ts';
-import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { answerKeepalives } from './core/agents/keepalives.ts';
 import type { Decisions } from './core/rounds/decisions.ts';
@@ -107,7 +106,7 @@ async function start(
   await convertStoredData(common);
   // What is left cannot wait: it begins with all that the previous parts knew.
   await run.previous?.stopWork();
-  closing.add(await keepCitedNotes(common, lasting.citedNotes));
+  closing.defer(await keepCitedNotes(common, lasting.citedNotes));
   const { database, bus, keyRings, retention, calm, clock, settled } = common;
   // The loop is built last, and earlier parts reach it through functions.
   const lagMs = (): number => loop.lagMs;
@@ -119,8 +118,8 @@ async function start(
   const { push, listening, borrowed } = await openVoters(common, config, closing, offer);
 
   // What agents report beside their votes: screenshots of failures, and users' requests.
-  closing.add(takeCaptures({ database, bus, log }));
-  closing.add(takeTraffic({ database, bus, keyRings, roster, retention, clock, log }));
+  closing.defer(takeCaptures({ database, bus, log }));
+  closing.defer(takeTraffic({ database, bus, keyRings, roster, retention, clock, log }));
 
   // Route alerts into the outbox, deliver them, and check that this works.
   const watched = { roster, loop: () => loop, selfCheckTimes, lasting };
@@ -156,7 +155,7 @@ async function start(
     leaseTimes,
     listeners: await openListeners(common, config, closing, alerting, newest, () => loop),
   });
-  closing.add(
+  closing.defer(
     answerKeepalives({
       ...fleet.keepalives,
       onMissingChecks: (agent, monitors) => loop.resendJobs(agent, monitors),
@@ -182,7 +181,7 @@ async function start(
 async function openListeners(
   { database, calm, clock, log }: Common,
   config: CoordinatorConfig,
-  closing: Closing,
+  closing: AsyncDisposableStack,
   { router, dependencies, own, stores, trust }: Alerting,
   newest: NewestResults,
   loop: () => WiredLoop['loop'],
@@ -230,7 +229,7 @@ function openThread(
     time,
     countMonitors,
   });
-  closing.add(() => thread.stop());
+  closing.defer(() => thread.stop());
   outdated.addEventListener('abort', () => void thread.stop());
   return thread;
 }
@@ -238,7 +237,7 @@ function openThread(
 async function openTracer(
   { tracesUrl: url, network }: CoordinatorConfig,
   log: Logger,
-  closing: Closing,
+  closing: AsyncDisposableStack,
 ): Promise<RoundTracer> {
   const attributes = { 'trustmonitor.network': network, 'service.instance.id': hostname() };
   const service = 'trustmonitor-coordinator';
@@ -249,6 +248,6 @@ async function openTracer(
     attributes,
     log,
   });
-  closing.add(() => tracing.close());
+  closing.defer(() => tracing.close());
   return new RoundTracer(tracing);
 }

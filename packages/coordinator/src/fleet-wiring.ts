@@ -15,7 +15,6 @@ import { PushVoter, type PushVoterDeps } from './fleet/heartbeats/voter.ts';
 import { BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import { launch } from './foundations.ts';
 import { recoverRings } from './history/evidence/gap/recover-rings.ts';
-import type { Closing } from './platform/runtime/closing.ts';
 import { selectAgentStatuses } from './platform/store/agents.ts';
 import { Repeaters } from './fleet/repeats/repeaters.ts';
 
@@ -101,7 +100,7 @@ export async function openFleet(
 export async function openVoters(
   { pool, keyRings, pushSigner: signer, secretBox, network, me, apiUrl, clock, log }: Common,
   { borrowed: settings }: CoordinatorConfig,
-  closing: Closing,
+  closing: AsyncDisposableStack,
   offer: PushVoterDeps['offer'],
 ): Promise<{
   push: PushVoter | null;

@@ -16,7 +16,6 @@ import type { Logger } from 'pino';
 import { ensureAdminToken } from './api/http/access/auth.ts';
 import { selectAnchors, type NetworkTime, type Run } from './fleet/clocks/index.ts';
 import type { Clock } from './platform/runtime/clock.ts';
-import type { Closing } from './platform/runtime/closing.ts';
 import type { CoordinatorConfig } from './config.ts';
 import { BrokerAccess } from './fleet/broker/access.ts';
 import { Credentials } from './core/agents/credentials.ts';
@@ -99,9 +98,12 @@ export interface Foundations extends CalmDeps {
 }
 
 /** Starts a component, and registers it to be stopped at shutdown. */
-export async function launch<T extends LeaderTask>(component: T, closing: Closing): Promise<T> {
+export async function launch<T extends LeaderTask>(
+  component: T,
+  closing: AsyncDisposableStack,
+): Promise<T> {
   await component.start();
-  closing.add(() => component.stop());
+  closing.defer(() => component.stop());
   return component;
 }
 
@@ -136,7 +138,7 @@ export async function openFoundations(
     config.enrolmentKeyFile === null ? null : loadSigner(config.enrolmentKeyFile);
   const enrolment = new Enrolment({ ...parts, signer: enrolmentKey });
   const { bus, brokerLink } = await openBus(config, log);
-  closing.add(() => bus.close());
+  closing.defer(() => bus.close());
   storage.signals.connect(bus);
   const { leaves, ...brokerAccess } = await guardBroker(config, { ...parts, bus }, closing);
   const authoritiesFile = config.authoritiesFile ?? undefined;
@@ -180,10 +182,10 @@ async function openStorage(
   const shared = { ...address, guard, hasPeers: () => calm.hasPeers, onSignals: signals.send };
   const pool = await openPool({ ...shared, statementTimeoutMs }, time, calm, log);
   const database = pool.inLane('background');
-  closing.add(() => database.close());
+  closing.defer(() => database.close());
   const forLeases = { ...shared, poolSize: 1, statementTimeoutMs: LEASE_TIMEOUT_MS };
   const leaseDatabase = await openDatabase(forLeases);
-  closing.add(() => leaseDatabase.close());
+  closing.defer(() => leaseDatabase.close());
   return { database, pool, leaseDatabase, guard, calm, address, sockets, signals };
 }
 
@@ -216,7 +218,7 @@ async function guardBroker(
     clock: Clock;
     log: Logger;
   },
-  closing: Closing,
+  closing: AsyncDisposableStack,
 ): Promise<Pick<ExpiriesDeps, 'leaves'> & Pick<Foundations, 'credentials' | 'connectionCounts'>> {
   if (account === null)
     return { leaves: new Map(), connectionCounts: new Map(), credentials: null };

@@ -5,7 +5,6 @@ import { AnomalyDetector } from './alerting/anomalies/detector.ts';
 import { SecondOpinions, type BorrowedPlaces } from './fleet/second-opinions/index.ts';
 import { FleetBrake } from './fleet/brake/brake.ts';
 import { BrakeEvaluator } from './fleet/brake/evaluator.ts';
-import type { Closing } from './platform/runtime/closing.ts';
 import type { AgentRoster } from './core/agents/roster.ts';
 import { Cohorts } from './core/loop/cohorts.ts';
 import { emptyStats, type LoopStats } from './core/loop/loop-stats.ts';
@@ -76,7 +75,7 @@ export interface WiredLoop {
   readonly loop: DecisionLoop;
   readonly anomalies: AnomalyDetector;
   /** Resolves once the first shards are loaded, or none is available. Closing stops the loop first, then releases the shards. */
-  readonly startLoop: (closing: Closing) => Promise<void>;
+  readonly startLoop: (closing: AsyncDisposableStack) => Promise<void>;
 }
 
 export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDeps): WiredLoop {
@@ -90,15 +89,15 @@ export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDe
   const { scheduler, ownership, leases } = share;
   const { quarantine, brake, anomalies, warnings } = features;
 
-  async function startLoop(closing: Closing): Promise<void> {
-    closing.add(() => leases.stop());
+  async function startLoop(closing: AsyncDisposableStack): Promise<void> {
+    closing.defer(() => leases.stop());
     // Stopping the leases deletes this coordinator's last turn.
-    closing.add(() => common.guard.expectTurn(0));
-    closing.add(() => deps.leaderTasks.stop());
-    closing.add(() => ownership.close());
+    closing.defer(() => common.guard.expectTurn(0));
+    closing.defer(() => deps.leaderTasks.stop());
+    closing.defer(() => ownership.close());
     // A round fixes its members when it opens, so the excluded regions are loaded before the first.
     await quarantine.start();
-    closing.add(() => quarantine.stop());
+    closing.defer(() => quarantine.stop());
     begin(new BrakeEvaluator({ database, brake, me, clock, log }), closing);
     begin(anomalies, closing);
     begin(warnings, closing);
@@ -109,7 +108,7 @@ export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDe
     begin(new StandingJobSender({ ...common, ...deps, ...share, ...rules }), closing);
     begin(loop, closing);
     await peers.start();
-    closing.add(() => peers.stop());
+    closing.defer(() => peers.stop());
     await leases.start();
     begin(shardSplitter(database, config.shards, log), closing);
     log.info({ shards: ownership.owned.size, monitors: scheduler.size }, 'monitors loaded');
@@ -348,7 +347,10 @@ function listenToPeers(
   });
 }
 
-function begin(part: { start(): void; stop(): Promise<void> }, closing: Closing): void {
+function begin(
+  part: { start(): void; stop(): Promise<void> },
+  closing: AsyncDisposableStack,
+): void {
   part.start();
-  closing.add(() => part.stop());
+  closing.defer(() => part.stop());
 }

@@ -60,7 +60,7 @@ export async function serve(
     log,
   });
   let isBeingReplaced = false;
-  closing.add(() => void (isBeingReplaced = true));
+  closing.defer(() => void (isBeingReplaced = true));
   const api = await createApi({
     ...openForRequests(common, config, run, loop),
     urgentDatabase,
@@ -97,7 +97,7 @@ export async function serve(
     calm: common.calm,
     log,
   });
-  serving.add(() => running.ports.retire(api));
+  serving.defer(() => running.ports.retire(api));
   const url = await running.ports.leadTo(api);
   if (running.listening !== null) await launch(running.listening, serving);
   await run.previous?.stopServing();

@@ -158,7 +158,10 @@ function patternOf(names: string): RegExp {
   const known = patterns.get(names);
   if (known !== undefined) return known;
   const each = namesIn(names).map((name) =>
-    name.replace(/[^\w*]/g, '\\$&').replaceAll('*', '[^.]*'),
+    name
+      .split('*')
+      .map((part) => RegExp.escape(part))
+      .join('[^.]*'),
   );
   const pattern = new RegExp(`^(?:${each.join('|') || '(?!)'})(?=\\.|$)`);
   patterns.set(names, pattern);

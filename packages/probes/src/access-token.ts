@@ -4,7 +4,7 @@
  * A token is kept in memory until shortly before it expires, and is shared by all checks with the same credentials.
  * The request for it is an attempt of its own, so nothing of the provider is recorded as the target's.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   type Failure,
   type FailureClass,
@@ -54,7 +54,7 @@ export class AccessToken {
     const identity = JSON.stringify([client, check.http.proxy], (name, value: unknown) =>
       name === 'secretRef' ? reveal({ secretRef: String(value) }, run.secrets) : value,
     );
-    this.key = createHash('sha256').update(identity).digest('base64');
+    this.key = hash('sha256', identity, 'base64');
   }
 
   /** Gives the run a kept token. False if there is none that is still valid. */

@@ -1,7 +1,6 @@
 /** Decodes text, detecting its charset as browsers do (HTML, "determining the character encoding"). */
 
 import { TextDecoder } from 'node:util';
-import { decodeWindows1252 } from '@trustmonitor/protocol';
 
 /** A byte order mark overrides any declared charset. */
 const MARKS: readonly (readonly [mark: Buffer, charset: string])[] = [
@@ -18,13 +17,12 @@ export function decodeText(content: Buffer, contentType: string): string {
   const marked = MARKS.find(([mark]) => content.subarray(0, mark.length).equals(mark))?.[1];
   const named = marked ?? /charset\s*=\s*["']?([\w.:-]+)/i.exec(contentType)?.[1];
   const decoder = decoderFor(named) ?? decoderFor(declared(content, contentType));
-  if (decoder?.encoding === 'windows-1252') return decodeWindows1252(content);
   if (decoder !== null) return decoder.decode(content);
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(content);
   } catch {
     // The usual charset of undeclared pages that are not UTF-8. JSON is always UTF-8 (RFC 8259).
-    return /json/i.test(contentType) ? content.toString() : decodeWindows1252(content);
+    return new TextDecoder(/json/i.test(contentType) ? 'utf-8' : 'windows-1252').decode(content);
   }
 }
 

@@ -1,13 +1,13 @@
 /**
  * Issues certificates from a private CA, for brokers, the API and tests. X.509 (RFC 5280) is
- * encoded by hand: one key type and a few extensions do not justify a library.
+ * encoded by hand: Node.js cannot issue certificates, and `@peculiar/x509` needs a global polyfill and is asynchronous.
  */
 import { DAY_MS } from '@trustmonitor/protocol';
 import {
-  createHash,
   createPrivateKey,
   createPublicKey,
   generateKeyPairSync,
+  hash,
   randomBytes,
   sign,
   X509Certificate,
@@ -123,7 +123,7 @@ function extensions(
 
 function keyId(privateKey: KeyObject): Buffer {
   const info = createPublicKey(privateKey).export({ type: 'spki', format: 'der' });
-  return createHash('sha256').update(info).digest().subarray(0, 20);
+  return hash('sha256', info, 'buffer').subarray(0, 20);
 }
 
 function extension(oid: string, critical: boolean, value: Buffer): Buffer {

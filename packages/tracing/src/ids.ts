@@ -2,7 +2,7 @@
  * Ids of spans shared between processes. Like the trace id, they are derived from the round, so
  * messages carry no trace context.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Uuid7 } from '@trustmonitor/protocol';
 
 export function roundSpanId(round: Uuid7): string {
@@ -16,5 +16,5 @@ export function jobSpanId(round: Uuid7, region: string): string {
 
 /** 16 hex digits, the same for the same parts. */
 export function spanIdOf(...parts: readonly string[]): string {
-  return createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16);
+  return hash('sha256', parts.join('\n')).slice(0, 16);
 }

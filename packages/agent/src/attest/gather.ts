@@ -183,8 +183,7 @@ export class Gather {
   }
 
   #put(lanes: Lanes, shard: number, jobs: readonly JobResults[], dueAt: number): Lane {
-    const lane = lanes.get(shard) ?? { jobs: [], results: 0, dueAt };
-    lanes.set(shard, lane);
+    const lane = lanes.getOrInsertComputed(shard, () => ({ jobs: [], results: 0, dueAt }));
     // A lane opened during a backlog must not delay later results.
     lane.dueAt = Math.min(lane.dueAt, dueAt);
     lane.jobs.push(...jobs);

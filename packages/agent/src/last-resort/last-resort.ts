@@ -163,8 +163,7 @@ export class LastResort {
       log.warn({ channel, reason }, 'no last-resort alert: this agent’s own network fails');
       return;
     }
-    const onlineSinceMs = this.#onlineSinceMs.get(channel) ?? performance.now();
-    this.#onlineSinceMs.set(channel, onlineSinceMs);
+    const onlineSinceMs = this.#onlineSinceMs.getOrInsertComputed(channel, () => performance.now());
     const notBeforeMs = Math.max(onlineSinceMs + settleMs, this.#retryAtMs.get(channel) ?? 0);
     if (performance.now() < notBeforeMs) return;
     if (await this.#outside.isServerWatching(order)) {

@@ -1,6 +1,6 @@
 /** The messages of the last-resort alert, in the form of the coordinator's notices. Pure. */
 import type { Outgoing } from '@trustmonitor/channels';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { formatTimestamp } from '@trustmonitor/protocol';
 
 const MAX_NAMED = 5;
@@ -46,7 +46,7 @@ export function describeLoss({ network, agent, since, nowMs, phase, failing }: L
     since,
   } as const;
   // The same for all attempts.
-  const id = createHash('sha256').update([network, agent, since, phase].join()).digest('hex');
+  const id = hash('sha256', [network, agent, since, phase].join());
   return { id: id.slice(0, 32), createdAt: new Date(nowMs), payload, story, stories: [story] };
 }
 

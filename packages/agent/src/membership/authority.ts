@@ -2,7 +2,7 @@
  * The server's private certificate authority, which the join token names by its digest. It is trusted for the API
  * and the broker, never for monitored targets. A file in `NODE_EXTRA_CA_CERTS` takes its place.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ export async function fetchAuthority(
   if (digest === undefined || isOverridden()) return null;
   const url = urlAt(apiUrl, '/install/ca.pem');
   const pem = await getUnverified(url);
-  if (createHash('sha256').update(pem).digest('base64url') === digest) return pem;
+  if (hash('sha256', pem, 'base64url') === digest) return pem;
   throw new TrustMonitorError(
     'join.refused',
     `${url.origin} has another certificate authority than the token names`,

@@ -1,5 +1,5 @@
 /** Joins a network. Keys are generated locally, and only the public keys are sent. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { signWithNkey } from '@trustmonitor/bus';
@@ -88,9 +88,9 @@ function signRequest(
   slotKeys: readonly Signer[] | null,
 ): JoinRequest {
   const token = slotKeys === null ? whole : withSeed(whole, undefined);
-  const hash = createHash('sha256').update(token).digest('hex');
+  const digest = hash('sha256', token);
   const envelope = signJoin(
-    { token: hash, agent, nkey: keys.identity.nkeyPublic },
+    { token: digest, agent, nkey: keys.identity.nkeyPublic },
     { vote: slotKeys?.[0] ?? keys.voteSigner, witness: keys.witnessSigner },
   );
   return {

@@ -1,5 +1,5 @@
 /** Reads and rewrites the claims of a join token. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   JOIN_TOKEN_PATTERN,
   JoinTokenClaims,
@@ -31,7 +31,7 @@ export function withSeed(token: string, seed: string | undefined): string {
 }
 
 const withChecksum = (body: string): string =>
-  `${PREFIX}${body}_${createHash('sha256').update(body).digest('hex').slice(0, 8)}`;
+  `${PREFIX}${body}_${hash('sha256', body).slice(0, 8)}`;
 
 function damaged(): TrustMonitorError {
   return new TrustMonitorError('config.invalid', 'the join token is incomplete or mistyped', {

@@ -1,5 +1,5 @@
 /** Google Chat: one card per message, and one thread per alert. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Deliver } from '../channel.ts';
 import { factsWithin, markOf, type Story } from '../story.ts';
 import { post } from '../post.ts';
@@ -18,7 +18,7 @@ export const deliverGoogleChat: Deliver<'googlechat'> = (channel, { id, story },
 
 function messageOf(story: Story): object {
   const title = `${markOf(story)} ${cut(oneLine(story.title), MAX.title)}`;
-  const key = createHash('sha256').update(story.keys.join('\n')).digest('hex').slice(0, 32);
+  const key = hash('sha256', story.keys.join('\n')).slice(0, 32);
   return {
     // Shown in notifications. Unlike `text`, it supports neither markup nor mentions.
     fallbackText: title,

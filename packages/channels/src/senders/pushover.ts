@@ -4,7 +4,7 @@
  * An emergency rings until its receipt is cancelled, which the coordinator does when none of its alerts needs an answer.
  * That needs the database. So an emergency of a single alert is also tagged, and that alert's end cancels it.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { isWorse } from '@trustmonitor/alerting';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Answer, Attempt, Deliver, Outgoing, Question } from '../channel.ts';
@@ -160,5 +160,5 @@ function priorityOf(
 
 /** Hashed because a key may contain characters that a tag cannot. */
 function tagOf(key: string): string {
-  return createHash('sha256').update(key).digest('hex').slice(0, 20);
+  return hash('sha256', key).slice(0, 20);
 }

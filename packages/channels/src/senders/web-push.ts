@@ -1,5 +1,5 @@
 /** Web Push: encrypted for one browser (RFC 8291), and shown by the console's service worker. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { Deliver, Outgoing } from '../channel.ts';
 import { markOf, pagesIn, type Story } from '../story.ts';
@@ -57,7 +57,7 @@ const isShort = (url: string): boolean => url.length <= MAX_BYTES.url;
 
 /** At most 32 characters of base64url (RFC 8030 section 5.4). */
 function tagOf({ keys }: Story): string {
-  return createHash('sha256').update(keys.join('\n')).digest('base64url').slice(0, 32);
+  return hash('sha256', keys.join('\n'), 'base64url').slice(0, 32);
 }
 
 /** Addresses, names without a dot, and private or reserved domains. */

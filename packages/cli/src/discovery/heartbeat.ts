@@ -8,7 +8,7 @@ import {
   type MonitorInput,
   slugOf,
 } from '@trustmonitor/protocol';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { ApiClient } from '../platform/api/client.ts';
 
 const MIN_PERIOD_MS = 60_000;
@@ -24,7 +24,7 @@ export class Heartbeat {
   constructor(owner: string, intervalMs: number) {
     this.#owner = owner;
     // Owners that differ only in punctuation, or after many characters, have the same slug.
-    const digest = createHash('sha256').update(owner).digest('hex').slice(0, 6);
+    const digest = hash('sha256', owner).slice(0, 6);
     this.#id = slugOf(`discovery ${owner.slice(0, 40)} ${digest}`);
     this.#periodMs = Math.max(MIN_PERIOD_MS, intervalMs);
   }

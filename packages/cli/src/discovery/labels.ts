@@ -34,9 +34,13 @@ export function readLabels(labels: Readonly<Record<string, string>>, prefix: str
   const sets = new Map<string, LabelSet>();
   const setOf = (name: string): LabelSet => {
     const own = name === '' ? prefix : `${prefix}monitors.${name}.`;
-    const set = sets.get(name) ?? { name, prefix: own, fields: {}, route: {}, problems: [] };
-    sets.set(name, set);
-    return set;
+    return sets.getOrInsertComputed(name, () => ({
+      name,
+      prefix: own,
+      fields: {},
+      route: {},
+      problems: [],
+    }));
   };
   for (const label of Object.keys(labels).toSorted()) {
     if (!label.startsWith(prefix)) continue;

@@ -7,7 +7,7 @@ import {
   type MonitorInput,
   type MonitorResource,
 } from '@trustmonitor/protocol';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, LineCounter } from 'yaml';
 import { SourceDocument, type Fault, at, readSection } from '@trustmonitor/import/monitors-file';
@@ -111,7 +111,7 @@ function namesFrom(name: string, { id }: Fields): Fields {
 function idFrom(name: string): string {
   const slug = slugOf(name);
   if (name.length <= 63) return slug;
-  return `${slug.slice(0, 54)}-${createHash('sha256').update(name).digest('hex').slice(0, 8)}`;
+  return `${slug.slice(0, 54)}-${hash('sha256', name).slice(0, 8)}`;
 }
 
 /** One monitor for each route. Its id ignores `path`, so that setting one keeps the history. */

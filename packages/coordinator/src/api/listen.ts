@@ -4,20 +4,19 @@ import { once } from 'node:events';
 import type { Server as HttpServer } from 'node:http';
 import { createServer, isIPv6, type AddressInfo } from 'node:net';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { Closing } from '../platform/runtime/closing.ts';
 
 /** Returns the URL. Throws `port.taken`, or `config.invalid` for an unusable address. */
 export async function listen(
   server: HttpServer,
   { host, port }: { readonly host: string; readonly port: number },
-  closing: Closing,
+  closing: AsyncDisposableStack,
 ): Promise<string> {
   try {
     await once(server.listen({ host, port }), 'listening');
   } catch (cause) {
     throw notListening(host, port, cause);
   }
-  closing.add(() => void server.close());
+  closing.defer(() => void server.close());
   const bound = server.address() as AddressInfo;
   if (host === 'localhost') await listenOnOtherLoopbacks(server, bound, closing);
   const address = bound.address === '0.0.0.0' ? '127.0.0.1' : bound.address;
@@ -28,14 +27,14 @@ export async function listen(
 async function listenOnOtherLoopbacks(
   server: HttpServer,
   { address: first, port }: AddressInfo,
-  closing: Closing,
+  closing: AsyncDisposableStack,
 ): Promise<void> {
   for (const { address: host } of await lookup('localhost', { all: true }).catch(() => [])) {
     if (host === first) continue;
     const other = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
       server.emit('connection', socket);
     });
-    closing.add(() => void other.close());
+    closing.defer(() => void other.close());
     await once(other.listen({ host, port }), 'listening').catch(() => undefined);
   }
 }

@@ -9,7 +9,6 @@
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Logger } from 'pino';
-import { Closing } from '../platform/runtime/closing.ts';
 import type { Api } from './app.ts';
 import { LastRequests } from './http/last-requests.ts';
 import { listenTls } from './http/listen-tls.ts';
@@ -33,7 +32,7 @@ interface Served {
 export class ApiPorts {
   readonly #addresses: Addresses;
   readonly #log: Logger;
-  readonly #listening = new Closing();
+  #listening: AsyncDisposableStack | null = null;
   /** Oldest first. */
   #served: Served[] = [];
   #server: Server | null = null;
@@ -61,7 +60,7 @@ export class ApiPorts {
     else this.#served = others;
     await requests?.finish();
     // A proxy tries another coordinator after a refused connection, but not after the 503 of an API that closes.
-    if (isLast) await this.#listening.close();
+    if (isLast) await this.#listening?.disposeAsync();
     try {
       await api.close();
     } finally {
@@ -86,10 +85,11 @@ export class ApiPorts {
     });
     server.on('clientError', handleClientError);
     this.#server = server;
-    const url = await listen(server, { host, port }, this.#listening);
+    const listening = (this.#listening = new AsyncDisposableStack());
+    const url = await listen(server, { host, port }, listening);
     if (tls) {
       const secure = await listenTls(server, tls, this.#log);
-      this.#listening.add(() => secure.close());
+      listening.defer(() => secure.close());
     }
     return url;
   }

@@ -3,6 +3,7 @@ import type { Authorities } from '@trustmonitor/evidence';
 import type { Unpacked } from '@trustmonitor/evidence/files';
 import type { RootFile } from '@trustmonitor/protocol';
 import { authorityInput } from './authority.ts';
+import { OLD_BROWSER } from './browser.ts';
 import { fingerprintField } from './cards.ts';
 import { element, find } from './dom.ts';
 import { takeEvidence, takeRoot } from './inputs.ts';
@@ -45,12 +46,19 @@ async function verify(change: Partial<Inputs>): Promise<void> {
   if (change.fingerprint !== null) find('verdict', HTMLElement).focus();
 }
 
-takeEvidence((given) => void verify({ given }));
-takeRoot((root) => void verify({ root }));
-find('known', HTMLElement).append(fingerprintField((fingerprint) => void verify({ fingerprint })));
-find('authority', HTMLElement).append(
-  authorityInput((authorities) => void verify({ authorities })),
-);
+if (OLD_BROWSER !== null) document.body.replaceChildren(element('p', {}, OLD_BROWSER));
+else offerInputs();
+
+function offerInputs(): void {
+  takeEvidence((given) => void verify({ given }));
+  takeRoot((root) => void verify({ root }));
+  find('known', HTMLElement).append(
+    fingerprintField((fingerprint) => void verify({ fingerprint })),
+  );
+  find('authority', HTMLElement).append(
+    authorityInput((authorities) => void verify({ authorities })),
+  );
+}
 
 // A file dropped outside the panels must not replace the page.
 for (const type of ['dragover', 'drop'] as const) {

@@ -18,12 +18,7 @@ export interface NodeSigner extends Signer {
 
 /** A signer with a new key from the operating system's randomness. */
 export function generateSigner(): NodeSigner {
-  // A generated key object shares a lock with its job. Node 20 deadlocks if it collects that job during an export as JWK.
-  const { privateKey } = generateKeyPairSync('ed25519', {
-    publicKeyEncoding: { type: 'spki', format: 'pem' },
-    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
-  });
-  return signerOf(createPrivateKey(privateKey));
+  return signerOf(generateKeyPairSync('ed25519').privateKey);
 }
 
 /** What precedes the 32 bytes of an Ed25519 private key in PKCS#8 (RFC 8410, section 10.3). */

@@ -1,5 +1,5 @@
-/** A witness's key file: Ed25519, or an ML-DSA-44 seed as PKCS#8, which node:crypto reads only from Node 24 on. */
-import { randomBytes } from 'node:crypto';
+/** A witness's key file: Ed25519 or ML-DSA-44, as PKCS#8. */
+import { createPrivateKey, generateKeyPairSync, randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import type { Cosigner } from '../log/cosignature.ts';
@@ -9,15 +9,13 @@ import { ensureKeyFile, loadSigner } from './key-file.ts';
 export const WITNESS_ALGORITHMS = ['ed25519', 'ml-dsa-44'] as const;
 export type WitnessAlgorithm = (typeof WITNESS_ALGORITHMS)[number];
 
-/** RFC 9881 section 6: what precedes the seed. */
-const SEED_HEAD = Buffer.from('3034020100300b060960864801650304031104228020', 'hex');
-const SEED_BYTES = 32;
+const RANDOM_BYTES = 32;
 
 /** A new key is Ed25519 by default. Throws `config.invalid` for an existing key of another algorithm. */
 export function loadOrCreateCosigner(file: string, algorithm?: WitnessAlgorithm): Cosigner {
   ensureKeyFile(file, algorithm === 'ml-dsa-44' ? newMlDsaPem : undefined);
-  const der = Buffer.from(readFileSync(file, 'utf8').replaceAll(/-----.+-----/g, ''), 'base64');
-  const isMlDsa = der.subarray(0, -SEED_BYTES).equals(SEED_HEAD);
+  const key = createPrivateKey(readFileSync(file));
+  const isMlDsa = key.asymmetricKeyType === 'ml-dsa-44';
   if (algorithm !== undefined && isMlDsa !== (algorithm === 'ml-dsa-44')) {
     throw new TrustMonitorError(
       'config.invalid',
@@ -28,12 +26,11 @@ export function loadOrCreateCosigner(file: string, algorithm?: WitnessAlgorithm)
       },
     );
   }
-  return isMlDsa
-    ? mlDsaSignerOf(der.subarray(-SEED_BYTES), () => randomBytes(SEED_BYTES))
-    : loadSigner(file);
+  if (!isMlDsa) return loadSigner(file);
+  const { priv } = key.export({ format: 'jwk' }) as { priv: string };
+  const seed = Buffer.from(priv, 'base64url');
+  return mlDsaSignerOf(seed, () => randomBytes(RANDOM_BYTES));
 }
 
-function newMlDsaPem(): string {
-  const text = Buffer.concat([SEED_HEAD, randomBytes(SEED_BYTES)]).toString('base64');
-  return `-----BEGIN PRIVATE KEY-----\n${text.slice(0, 64)}\n${text.slice(64)}\n-----END PRIVATE KEY-----\n`;
-}
+const newMlDsaPem = (): string =>
+  generateKeyPairSync('ml-dsa-44').privateKey.export({ type: 'pkcs8', format: 'pem' });

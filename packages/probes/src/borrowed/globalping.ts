@@ -101,8 +101,7 @@ function sharedMeasurements({ timeoutMs }: CheckDefinition, service: Measure) {
     if (!made.has(key) && made.size === MAX_MEASUREMENTS) {
       throw cannotTell('following so many redirects would cost too much of the allowance');
     }
-    const measurement = made.get(key) ?? create(test, made.get(''));
-    made.set(key, measurement);
+    const measurement = made.getOrInsertComputed(key, () => create(test, made.get('')));
     return measurement.catch((error: unknown) => {
       throw cannotTell(messageOf(error));
     });

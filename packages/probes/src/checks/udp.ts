@@ -1,5 +1,5 @@
 /** `udp`: one datagram, sent again until the expected reply comes. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { UdpCheck } from '@trustmonitor/protocol';
 import { matches } from '../engines.ts';
 import { attempt } from '../attempt.ts';
@@ -89,5 +89,5 @@ class Exchange {
 function record({ answer, seen }: Run, reply: Buffer): void {
   answer.content = reply;
   answer.contentBytes = seen.bodyBytes = reply.length;
-  answer.contentSha256 = seen.bodySha256 = createHash('sha256').update(reply).digest('hex');
+  answer.contentSha256 = seen.bodySha256 = hash('sha256', reply);
 }

@@ -106,8 +106,7 @@ function joinWarnings(parts: readonly Part[]): Warning[] {
   for (const { name, attempt } of parts) {
     for (const { code, detail } of attempt.warnings) {
       const key = `${code} ${detail.split(', but ', 1).join()}`;
-      const flaw = flaws.get(key) ?? { code, detail, names: new Set() };
-      flaws.set(key, flaw);
+      const flaw = flaws.getOrInsertComputed(key, () => ({ code, detail, names: new Set() }));
       flaw.names.add(name);
     }
   }

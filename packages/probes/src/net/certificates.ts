@@ -51,8 +51,7 @@ const cache = new WeakMap<TrustAnchors, Map<string, CacheEntry>>();
 export function peerOf(socket: TLSSocket, { anchors }: TlsProfile): Peer | null {
   const fingerprint = readFingerprint(socket);
   if (fingerprint === undefined) return null;
-  const peers = cache.get(anchors) ?? new Map<string, CacheEntry>();
-  cache.set(anchors, peers);
+  const peers = cache.getOrInsertComputed(anchors, () => new Map<string, CacheEntry>());
   // Servers with the same leaf may send different chains, so the key includes the verification result.
   const key = `${fingerprint} ${String(socket.authorizationError)}`;
   const found = peers.get(key);

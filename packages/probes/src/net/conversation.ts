@@ -1,6 +1,6 @@
 /** A send/expect protocol, with an optional upgrade to TLS. */
 import { describeExcess, INPUT_LIMITS } from '@trustmonitor/protocol';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { closedFailure, excerpt, isReadFailure, ProbeFailure, socketFailure } from '../failure.ts';
 import type { Run } from '../run.ts';
@@ -102,7 +102,7 @@ export class Conversation {
     const { content } = this;
     answer.content = content;
     answer.contentBytes = seen.bodyBytes = content.length;
-    answer.contentSha256 = seen.bodySha256 = createHash('sha256').update(content).digest('hex');
+    answer.contentSha256 = seen.bodySha256 = hash('sha256', content);
   }
 
   private listen<T>(

@@ -77,7 +77,7 @@ function parseHosts(text: string): ReadonlyMap<string, readonly string[]> {
     if (isIP(address) === 0) continue;
     for (const alias of aliases) {
       const name = alias.toLowerCase();
-      names.set(name, [...(names.get(name) ?? []), address]);
+      names.getOrInsert(name, []).push(address);
     }
   }
   return names;

@@ -52,7 +52,7 @@ export function isValidNow({
 function bySubject(certificates: readonly X509Certificate[]): Map<string, X509Certificate[]> {
   const named = new Map<string, X509Certificate[]>();
   for (const one of certificates) {
-    named.set(one.subject, [...(named.get(one.subject) ?? []), one]);
+    named.getOrInsert(one.subject, []).push(one);
   }
   return named;
 }

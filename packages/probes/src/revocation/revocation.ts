@@ -126,8 +126,7 @@ const byGuard = new WeakMap<Guard, Revocations>();
 
 /** Call after the run is closed, so that the wait is not counted as latency. Never throws. */
 export async function warnOfRevocations({ context, handshakes, warn }: Run): Promise<void> {
-  const revocations = byGuard.get(context.guard) ?? new Revocations();
-  byGuard.set(context.guard, revocations);
+  const revocations = byGuard.getOrInsertComputed(context.guard, () => new Revocations());
   const waitUntil = Math.min(performance.now() + FIRST_WAIT_MS, context.deadlineAt - FIRST_WAIT_MS);
   for (const { issued, staple } of handshakes) {
     const known = revocations.ask(issued, staple, context);

@@ -10,7 +10,7 @@ import { TrustMonitorError } from '../errors.ts';
 declare const TextDecoder: new (
   label: string,
   options: { fatal: boolean },
-) => { decode(bytes: Uint8Array, options?: { stream: boolean }): string };
+) => { decode(bytes: Uint8Array): string };
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 
 /** Throws `input.malformed` with the first undecodable line. */
@@ -31,9 +31,9 @@ export function decodeText(bytes: Uint8Array, what = 'the file'): string {
   }
 }
 
-/** As a stream, because some releases of Node.js otherwise read it as Latin-1, without € and curly quotes. */
+/** The code page in which spreadsheets save Western text. */
 export const decodeWindows1252 = (bytes: Uint8Array): string =>
-  new TextDecoder('windows-1252', { fatal: false }).decode(bytes, { stream: true });
+  new TextDecoder('windows-1252', { fatal: false }).decode(bytes);
 
 /** Normalises to UTF-8 with LF line endings, without a BOM or trailing blanks. Binary data is returned unchanged. */
 export function asWritten(bytes: Uint8Array): Uint8Array {

@@ -27,7 +27,13 @@ export function listExclusions(patterns: readonly string[]): string[] {
 
 function compile(patterns: readonly string[]): (region: string) => boolean {
   const tests = patterns.map(
-    (pattern) => new RegExp(`^${pattern.split('*').map(escapeRegExp).join('.*')}$`),
+    (pattern) =>
+      new RegExp(
+        `^${pattern
+          .split('*')
+          .map((part) => RegExp.escape(part))
+          .join('.*')}$`,
+      ),
   );
   return (region) => tests.some((test) => test.test(region));
 }
@@ -35,8 +41,4 @@ function compile(patterns: readonly string[]): (region: string) => boolean {
 /** The patterns with these regions left out. */
 export function withoutRegions(patterns: readonly string[], regions: readonly string[]): string[] {
   return [...new Set([...patterns, ...regions.map((region) => `!${region}`)])];
-}
-
-function escapeRegExp(text: string): string {
-  return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }

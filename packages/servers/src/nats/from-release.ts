@@ -1,5 +1,5 @@
 import { outbound } from '@trustmonitor/outbound';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { lastLines, runCommand } from '../run-command.ts';
@@ -35,7 +35,7 @@ export async function fetchRelease(
   const archive = await download(pin.url);
   if (!Buffer.isBuffer(archive)) return archive;
 
-  const sha256 = createHash('sha256').update(archive).digest('hex');
+  const sha256 = hash('sha256', archive);
   if (sha256 !== pin.sha256) {
     return { reason: `${pin.url} has SHA-256 ${sha256}, not ${pin.sha256}; not used` };
   }

@@ -1,5 +1,5 @@
 /** How long things are delayed: mostly by a little, and sometimes by a lot. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 
 interface Odds {
   /** The limit of an ordinary delay. Most are far below it. */
@@ -37,7 +37,7 @@ export class Delays {
   #state: number;
 
   constructor(seed: number, name: string, rest = new Rest()) {
-    this.#state = createHash('sha256').update(`${seed} ${name}`).digest().readUInt32BE();
+    this.#state = hash('sha256', `${seed} ${name}`, 'buffer').readUInt32BE();
     this.#rest = rest;
   }
 

@@ -5,7 +5,7 @@
  * (`tests/fixtures/status/documents/`), and incident.io in junxit/ai-status-archive (`raw/openai.json`). No capture has
  * an open incident of Instatus or Better Stack, so those follow their documentation.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { createServer } from 'node:http';
 import { listen } from './target.ts';
 
@@ -134,7 +134,7 @@ export async function startStatusPage(files: Files) {
   const server = createServer(({ url = '', headers }, response) => {
     const file = page.files[url] ?? page.files['*'] ?? 404;
     const body = typeof file === 'string' || Buffer.isBuffer(file) ? file : JSON.stringify(file);
-    const etag = `W/"${createHash('sha256').update(body).digest('hex')}"`;
+    const etag = `W/"${hash('sha256', body)}"`;
     const status = typeof file === 'number' ? file : headers['if-none-match'] === etag ? 304 : 200;
     page.requests.push(`${status} ${url}`);
     response.writeHead(status, { etag, 'content-type': 'application/json' }).end(body);

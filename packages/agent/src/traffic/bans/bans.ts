@@ -224,9 +224,7 @@ export class Bans {
   }
 
   #effectOf(entry: Entry): Effect {
-    const effect = this.#effects.get(entry) ?? new Effect(entry.ban);
-    this.#effects.set(entry, effect);
-    return effect;
+    return this.#effects.getOrInsertComputed(entry, () => new Effect(entry.ban));
   }
 
   #whySpared(name: string, last: Entry | undefined, nowMs: number): string | null {

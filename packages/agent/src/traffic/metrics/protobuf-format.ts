@@ -3,33 +3,37 @@
  * io.prometheus.client in prometheus/client_model.
  */
 import { bucketsOf, type Bucket, type Labels, type Series } from './series.ts';
-import { WireReader, messagesIn, numberIn, numbersIn, signed, type Fields } from './wire.ts';
+import {
+  messagesIn,
+  numberIn,
+  numbersIn,
+  readAll,
+  readFields,
+  signed,
+  type Fields,
+} from './wire.ts';
 
 const decoder = new TextDecoder();
-const fieldsOf = (bytes: Uint8Array): Fields => new WireReader(bytes).fields();
 const textIn = (fields: Fields, field: number): string =>
   decoder.decode(messagesIn(fields, field).at(-1));
 
 /** Reads length-prefixed metric families. Throws `RangeError` on malformed input. */
 export function readProtobuf(bytes: Uint8Array): Series[] {
-  const reader = new WireReader(bytes);
-  const series: Series[] = [];
-  while (!reader.isAtEnd) {
-    const family = fieldsOf(reader.message());
+  return readAll(bytes, (reader) => reader.readBytes()).flatMap((message) => {
+    const family = readFields(message);
     const name = textIn(family, 1);
-    for (const metric of messagesIn(family, 4)) series.push(...seriesOf(name, fieldsOf(metric)));
-  }
-  return series;
+    return messagesIn(family, 4).flatMap((metric) => seriesOf(name, readFields(metric)));
+  });
 }
 
 function seriesOf(name: string, metric: Fields): Series[] {
   const labels: Labels = Object.fromEntries(
     messagesIn(metric, 1).map((pair) => {
-      const fields = fieldsOf(pair);
+      const fields = readFields(pair);
       return [textIn(fields, 1), textIn(fields, 2)];
     }),
   );
-  const [summary] = messagesIn(metric, 4).map(fieldsOf);
+  const [summary] = messagesIn(metric, 4).map(readFields);
   if (summary !== undefined) {
     // As in the text format.
     return ['count', 'sum'].map((part, i) => ({
@@ -40,9 +44,9 @@ function seriesOf(name: string, metric: Fields): Series[] {
       sum: 0,
     }));
   }
-  const [histogram] = messagesIn(metric, 7).map(fieldsOf);
+  const [histogram] = messagesIn(metric, 7).map(readFields);
   // Gauge, counter or untyped: each has its value first.
-  const [single] = [2, 3, 5].flatMap((field) => messagesIn(metric, field)).map(fieldsOf);
+  const [single] = [2, 3, 5].flatMap((field) => messagesIn(metric, field)).map(readFields);
   return [
     {
       name,
@@ -58,7 +62,7 @@ function histogramOf(fields: Fields): Bucket[] {
   const native = nativeBuckets(fields);
   if (native.length > 0) return native;
   const cumulative = messagesIn(fields, 3).map((bytes) => {
-    const bucket = fieldsOf(bytes);
+    const bucket = readFields(bytes);
     return { upper: numberIn(bucket, 2), count: numberIn(bucket, 4) || numberIn(bucket, 1) };
   });
   // The last bucket may be left out.
@@ -69,9 +73,9 @@ function histogramOf(fields: Fields): Bucket[] {
 
 /** Bucket bounds are powers of 2^(2^-schema); spans list the populated buckets. */
 function nativeBuckets(fields: Fields): Bucket[] {
-  const spans = messagesIn(fields, 12).map(fieldsOf);
-  const deltas = numbersIn(fields, 13, (reader) => reader.varint()).map(signed);
-  const counts = numbersIn(fields, 14, (reader) => reader.double());
+  const spans = messagesIn(fields, 12).map(readFields);
+  const deltas = numbersIn(fields, 13, (reader) => reader.readVarint()).map(signed);
+  const counts = numbersIn(fields, 14, (reader) => reader.readDouble());
   const base = 2 ** (2 ** -signed(numberIn(fields, 5)));
   const zero = numberIn(fields, 8) || numberIn(fields, 7);
   const buckets: Bucket[] = [];

@@ -29,8 +29,12 @@ export function readText(text: string, onUnread?: (name: string) => void): Serie
     if (part === undefined) continue;
     const base = name.slice(0, -part.length - 1);
     const key = `${base} ${labelKey}`;
-    const histogram = histograms.get(key) ?? { name: base, labels, cumulative: new Map(), sum: 0 };
-    histograms.set(key, histogram);
+    const histogram = histograms.getOrInsertComputed(key, () => ({
+      name: base,
+      labels,
+      cumulative: new Map(),
+      sum: 0,
+    }));
     if (part === 'sum') histogram.sum = value;
     if (le !== undefined) histogram.cumulative.set(readNumber(le), value);
   }

@@ -1,6 +1,6 @@
 /** The objects of a cluster, or of some of its namespaces. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { Environment } from '@trustmonitor/import/monitors-file';
 import { hasStatus, type Endpoint } from '../endpoint.ts';
 import type { Deployed, Outcome, Snapshot, Source, Watcher } from '../source.ts';
@@ -53,7 +53,7 @@ class Kubernetes implements Source {
       });
     })) as KubeObject;
     const scope = this.#namespaces.join('.');
-    const short = scope.length > 63 ? createHash('sha256').update(scope).digest('hex') : scope;
+    const short = scope.length > 63 ? hash('sha256', scope) : scope;
     return ['kubernetes', metadata.uid.slice(0, 8), short].filter(Boolean).join('/');
   }
 

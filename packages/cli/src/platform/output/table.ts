@@ -1,4 +1,5 @@
 /** Borderless tables with aligned columns. */
+import stringWidth from 'string-width';
 import type { Colour, Paint } from './paint.ts';
 import { printable } from './printable.ts';
 
@@ -24,13 +25,13 @@ export function renderTable<Row>(
 ): string {
   const cells = rows.map((row) => columns.map((column) => toCell(column.cell(row))));
   const widths = columns.map((column, i) =>
-    Math.max(widthOf(column.title), ...cells.map((line) => widthOf(line[i]?.text ?? ''))),
+    Math.max(stringWidth(column.title), ...cells.map((line) => stringWidth(line[i]?.text ?? ''))),
   );
   const renderLine = (line: readonly Cell[]) =>
     line
       .map((cell, i) => {
         const isLast = i === line.length - 1;
-        const padding = ' '.repeat(Math.max(0, (widths[i] ?? 0) - widthOf(cell.text)));
+        const padding = ' '.repeat(Math.max(0, (widths[i] ?? 0) - stringWidth(cell.text)));
         const text = cell.colour === undefined ? cell.text : paint(cell.colour, cell.text);
         if (columns[i]?.align === 'right') return padding + text;
         return isLast ? text : text + padding;
@@ -44,11 +45,6 @@ export function renderTable<Row>(
 function toCell(cell: Cell | string): Cell {
   const { text, colour } = typeof cell === 'string' ? { text: cell, colour: undefined } : cell;
   return { text: printable(text), colour };
-}
-
-/** Code points; good enough for names, and never more than a column or two off. */
-function widthOf(text: string): number {
-  return Array.from(text).length;
 }
 
 export interface Fact extends Cell {

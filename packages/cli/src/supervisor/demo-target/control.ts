@@ -1,5 +1,5 @@
 /** The control endpoint: anyone who knows the secret in the data folder may set the state. */
-import { createHash, timingSafeEqual } from 'node:crypto';
+import { hash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { parseState, type DemoState } from './modes.ts';
 import { bodyOf } from './orders.ts';
@@ -41,6 +41,6 @@ async function answer(request: IncomingMessage, options: ControlOptions): Promis
 
 /** Compares hashes, so that timing leaks neither the secret nor its length. */
 function isSame(given: string, expected: string): boolean {
-  const digest = (text: string) => createHash('sha256').update(text).digest();
+  const digest = (text: string) => hash('sha256', text, 'buffer');
   return timingSafeEqual(digest(given), digest(expected));
 }

@@ -86,10 +86,10 @@ const batchers = new WeakMap<Session, Batcher<Input, Comparison | null>>();
 
 /** Most of a plan's cost to the server does not depend on how many monitors it has. */
 function findBatcher(session: Session) {
-  const batcher =
-    batchers.get(session) ?? new Batcher((inputs) => compareAll(session, MONITOR_KIND, inputs));
-  batchers.set(session, batcher);
-  return batcher;
+  return batchers.getOrInsertComputed(
+    session,
+    () => new Batcher((inputs) => compareAll(session, MONITOR_KIND, inputs)),
+  );
 }
 
 /** What applying them would do, for any owner. */

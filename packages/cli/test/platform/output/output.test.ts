@@ -38,6 +38,16 @@ describe('a table', () => {
     expect(stripped).toBe(renderTable(rows, columns, plain));
   });
 
+  test('aligns wide and combining characters', () => {
+    const columns = [
+      { title: 'NAME', cell: (name: string) => name },
+      { title: 'END', cell: () => '.' },
+    ];
+    expect(renderTable(['東京支店', 'Zu\u0308rich'], columns, plain)).toBe(
+      'NAME      END\n東京支店  .\nZu\u0308rich    .',
+    );
+  });
+
   test('replaces control characters', () => {
     const evil = [{ name: 'up\u001B[2J\u202Eevil\nnew line' }];
     const table = renderTable(evil, [{ title: 'NAME', cell: ({ name }) => name }], plain);

@@ -13,7 +13,7 @@ async function selectLatencies(db: Queryable, stretches: readonly Stretch[]): Pr
     const rows = regions
       .filter(({ up }) => up > 0)
       .toSorted((a, b) => a.atMs - b.atMs || (a.region < b.region ? -1 : 1));
-    found.set(monitor, [...(found.get(monitor) ?? []), ...rows]);
+    found.getOrInsert(monitor, []).push(...rows);
   }
   return (monitor) => found.get(monitor) ?? [];
 }

@@ -121,8 +121,11 @@ export class DependencyChecker {
     if (loop === undefined || scheduled === undefined) return null;
     const nowMs = this.#deps.clock();
     const failing = listFailures(scheduled);
-    const known = this.#checked.get(id) ?? { askedAtMs: 0, requestedAtMs: 0, checkedAtMs: 0 };
-    this.#checked.set(id, known);
+    const known = this.#checked.getOrInsertComputed(id, () => ({
+      askedAtMs: 0,
+      requestedAtMs: 0,
+      checkedAtMs: 0,
+    }));
     known.askedAtMs = nowMs;
     if (isRecheck && hasPassed(scheduled, sinceMs))
       return { checkedAtMs: sinceMs, failing, isRecovering: true };

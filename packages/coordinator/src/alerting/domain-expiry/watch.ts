@@ -119,7 +119,7 @@ export class DomainWatch extends BackgroundJob<DomainWatchDeps> {
     const stored = new Map((await selectDomains(database)).map((one) => [one.domain, one]));
     const warned = new Map<string, WarnedDomain[]>();
     for (const one of await selectWarnedDomains(database)) {
-      warned.set(one.monitor, [...(warned.get(one.monitor) ?? []), one]);
+      warned.getOrInsert(one.monitor, []).push(one);
     }
     for (const id of new Set([...this.#uses.keys(), ...warned.keys()])) {
       const { domains = [], limitMs = 0 } = this.#uses.get(id) ?? {};

@@ -44,8 +44,7 @@ export async function listBehind(db: Queryable, asked: Asked & FigureQuery): Pro
     if (page.weekday !== (weekday ?? page.weekday) || page.hour !== (hour ?? page.hour)) return;
     if (!figures.add(page)[figure]) return;
     for (const alert of page.alerts.filter(({ isIncident }) => isIncident || !isOfOutages)) {
-      const known = found.get(alert.id) ?? { id: alert.id, alert, pages: [] };
-      found.set(alert.id, known);
+      const known = found.getOrInsertComputed(alert.id, () => ({ id: alert.id, alert, pages: [] }));
       known.pages.push(page);
     }
   });

@@ -38,8 +38,7 @@ export function keepPeriod({ fromMs, toMs }: Span, retention: Retention, nowMs: 
 /** The figures of each party, by its id. */
 class Tallies extends Map<string, { readonly party: Party; readonly figures: Figures }> {
   open(party: Party): Figures {
-    const known = this.get(party.id) ?? { party, figures: new Figures() };
-    this.set(party.id, known);
+    const known = this.getOrInsertComputed(party.id, () => ({ party, figures: new Figures() }));
     return known.figures;
   }
 }

@@ -4,7 +4,6 @@ import { isEphemeral } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Refusal } from '../../core/loop/refusals.ts';
-import type { Closing } from '../../platform/runtime/closing.ts';
 import type { StoredChannel } from '../../platform/store/channels.ts';
 import type { CoordinatorState } from './coordinator-state-table.ts';
 import { isNotified, type Machine } from './notices/shortage-notices.ts';
@@ -42,7 +41,7 @@ export class SelfMonitoring implements OwnState {
   }
 
   /** Call once the loop runs. */
-  start(closing: Closing): void {
+  start(closing: AsyncDisposableStack): void {
     const reporting = {
       state: () => this.#state(),
       isUnwritable: () => this.isOutboxUnwritable,
@@ -52,7 +51,7 @@ export class SelfMonitoring implements OwnState {
     const reporter = new StateReporter({ ...this.#deps, ...reporting }, this.#times.tickMs);
     for (const part of [this.#shortages, this.check, reporter]) {
       part.start();
-      closing.add(() => part.stop());
+      closing.defer(() => part.stop());
     }
   }
 

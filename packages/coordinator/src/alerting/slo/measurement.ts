@@ -157,8 +157,7 @@ export class Measurement {
     if (members.length === 1)
       return members.map(({ id }) => this.#timelines.measure(id, period, regions));
     const key = `${period.fromMs} ${period.toMs} ${regions?.join() ?? ''}`;
-    const known = this.#shared.get(key) ?? new Map<string, Availability>();
-    this.#shared.set(key, known);
+    const known = this.#shared.getOrInsertComputed(key, () => new Map<string, Availability>());
     return members.map(({ id }) => {
       const found = known.get(id);
       if (found !== undefined) return found;

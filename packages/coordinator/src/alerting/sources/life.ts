@@ -11,7 +11,7 @@
  * grouped apart from our own alerts, and waits behind them in the router and the outbox, so that a storm from another
  * tool delays no page about an outage.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { isWorse, type AlertFacts } from '@trustmonitor/alerting';
 import { formatTimestamp, type Source } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
@@ -47,7 +47,7 @@ interface Scene extends Teams {
 }
 
 export const nameSubject = ({ id }: Source, key: string): string =>
-  `${id}/${createHash('sha256').update(key).digest('hex').slice(0, 32)}`;
+  `${id}/${hash('sha256', key).slice(0, 32)}`;
 
 /** Call under the source's lock. Returns by how many its open alerts have grown. */
 export async function applySignals(

@@ -1,12 +1,12 @@
 /** Errors as a short page: all below `/status`, whose visitors know nothing of the API, and wrong addresses elsewhere. */
 import type { Problem } from '@trustmonitor/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { markup, type Markup } from '../../platform/runtime/markup.ts';
 import { secured } from './browser.ts';
 
 const STYLE = markup`body{max-width:32rem;margin:20vh auto 0;padding:0 1.25rem;font:16px/1.5 system-ui,sans-serif}h1{font-size:1.5rem}`;
-const POLICY = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(STYLE.text).digest('base64')}'; frame-ancestors 'none'`;
+const POLICY = `default-src 'none'; style-src 'sha256-${hash('sha256', STYLE.text, 'base64')}'; frame-ancestors 'none'`;
 
 /** Programs keep their problem details: they ask for JSON, by the file's name or in `Accept`. */
 export function isVisit({ url, headers: { accept = '' } }: FastifyRequest): boolean {

@@ -55,8 +55,7 @@ async function pickChanged(body: Fields, spec: Fields, forms: Forms): Promise<ob
   const { complete } = forms;
   const topLevel = pickBy(body, (_value, name) => hasField(complete, name));
   if (complete === undefined || Object.keys(topLevel).length === 0) return spec;
-  const parser = parsers.get(complete) ?? parserOf(complete);
-  parsers.set(complete, parser);
+  const parser = parsers.getOrInsertComputed(complete, () => parserOf(complete));
   const [shown, before] = [parser.parse(topLevel), await forms.load()];
   if (before === undefined || isDeepStrictEqual(shown, before)) return spec;
   const converted = forms.written(shown);

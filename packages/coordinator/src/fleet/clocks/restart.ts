@@ -10,7 +10,6 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from 'pino';
-import { Closing } from '../../platform/runtime/closing.ts';
 import type { Move } from './judge.ts';
 import type { NetworkTime } from './network-time.ts';
 
@@ -19,9 +18,9 @@ const RETRY_MS = 2_000;
 /** What the parts are started with. */
 export interface Run {
   /** For all parts but the API. */
-  readonly closing: Closing;
+  readonly closing: AsyncDisposableStack;
   /** For the API. */
-  readonly serving: Closing;
+  readonly serving: AsyncDisposableStack;
   readonly time: NetworkTime;
   /** Aborts when a reload begins. The parts must then stop waiting for the database. */
   readonly outdated: AbortSignal;
@@ -58,8 +57,8 @@ export async function runAcrossSteps<T>(
     const outdating = new AbortController();
     const mayAsk = (): boolean => run === current && busy === null && !stopping.signal.aborted;
     const run: Run = {
-      closing: new Closing(),
-      serving: new Closing(),
+      closing: new AsyncDisposableStack(),
+      serving: new AsyncDisposableStack(),
       time,
       outdated: outdating.signal,
       previous,
@@ -118,9 +117,10 @@ export async function runAcrossSteps<T>(
 }
 
 function closeAll({ closing, serving }: Run): Promise<void> {
-  const all = new Closing();
-  for (const part of [closing, serving]) all.add(() => part.close());
-  return all.close();
+  const all = new AsyncDisposableStack();
+  all.use(closing);
+  all.use(serving);
+  return all.disposeAsync();
 }
 
 const quietly = (closed: Promise<void>, log: Logger): Promise<void> =>
@@ -130,6 +130,6 @@ const closeQuietly = (run: Run, log: Logger): Promise<void> => quietly(closeAll(
 
 /** Holds nothing else of the run, so that a chain of reloads keeps no parts alive. */
 const asPrevious = ({ closing, serving }: Run, log: Logger): Previous => ({
-  stopWork: () => quietly(closing.close(), log),
-  stopServing: () => quietly(serving.close(), log),
+  stopWork: () => quietly(closing.disposeAsync(), log),
+  stopServing: () => quietly(serving.disposeAsync(), log),
 });

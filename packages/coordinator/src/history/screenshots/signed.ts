@@ -1,5 +1,5 @@
 /** An incident's captures. Only what has the digest that a counted vote signs is ever shown. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   PAGE_LOG_FINDING,
   SCREENSHOT_FINDING,
@@ -18,8 +18,7 @@ export interface SignedCapture extends CaptureResource {
   readonly picture: Buffer | null;
 }
 
-const sha256 = (content: Buffer | string): string =>
-  createHash('sha256').update(content).digest('hex');
+const sha256 = (content: Buffer | string): string => hash('sha256', content);
 
 /** By agent. An incident has the id of the round that confirmed it. */
 export async function loadCaptures(db: Queryable, incident: Uuid7): Promise<SignedCapture[]> {

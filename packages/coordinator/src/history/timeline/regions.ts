@@ -30,8 +30,10 @@ export async function readDifferences(
     const spans = stored.map((span) => ({ ...span, ...intersection(span, range) }));
     for (const [key, same] of Map.groupBy(spans, ({ regions }) => JSON.stringify(regions))) {
       const marks = new Map(Object.entries(same[0]?.regions ?? {}));
-      const difference = found.get(key) ?? { marks, tally: new Tally(period, cutsMs) };
-      found.set(key, difference);
+      const difference = found.getOrInsertComputed(key, () => ({
+        marks,
+        tally: new Tally(period, cutsMs),
+      }));
       difference.tally.addSpans(same, own.excluded);
     }
     fromMs = spans[SPANS_AT_ONCE - 1]?.toMs ?? toMs;

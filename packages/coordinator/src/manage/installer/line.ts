@@ -1,5 +1,5 @@
 /** The one-line command that installs an agent, and its certificate pin. */
-import { X509Certificate, createHash } from 'node:crypto';
+import { hash, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import type { JoinTokenClaims, JoinTokenResource } from '@trustmonitor/protocol';
 import { SETTINGS } from '../../platform/settings-and-defaults.ts';
@@ -27,7 +27,7 @@ export async function pinOf({ tls, authoritiesFile }: InstallerSettings): Promis
   );
   if (certificate === undefined || !isPrivate) return null;
   const key = certificate.publicKey.export({ type: 'spki', format: 'der' });
-  return `sha256//${createHash('sha256').update(key).digest('base64')}`;
+  return `sha256//${hash('sha256', key, 'base64')}`;
 }
 
 /** The content of `/install/ca.pem`. */
@@ -40,7 +40,7 @@ export async function claimsFor(
   region: string,
 ): Promise<JoinTokenClaims> {
   const authorities = await authoritiesOf(settings);
-  const ca = createHash('sha256').update(authorities).digest('base64url');
+  const ca = hash('sha256', authorities, 'base64url');
   return {
     url: settings.publicUrl,
     region,
@@ -87,7 +87,7 @@ export function writeContainerLine(
   const name = `trustmonitor-${agent ?? region}`;
   const run = `-v ${name}:/var/lib/trustmonitor ${containerImage} agent --data /var/lib/trustmonitor`;
   // A container's host name says nothing, and a region may have several agents.
-  const suffix = createHash('sha256').update(token).digest('hex').slice(0, 4);
+  const suffix = hash('sha256', token).slice(0, 4);
   return (
     `echo ${token} | docker run --rm -i ${run} join --name ${agent ?? `${region.slice(0, 58)}-${suffix}`} && ` +
     `docker run -d --name ${name} --restart unless-stopped ${run}`

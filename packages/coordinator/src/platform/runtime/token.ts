@@ -1,5 +1,5 @@
 /** API tokens, in the format `tm_<secret>_<checksum>`. */
-import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
+import { hash, randomBytes, timingSafeEqual } from 'node:crypto';
 
 const PREFIX = 'tm_';
 const SECRET_BYTES = 32;
@@ -15,7 +15,7 @@ export function newToken(): string {
 }
 
 function checksum(secret: string): string {
-  return createHash('sha256').update(secret).digest('hex').slice(0, CHECKSUM_CHARACTERS);
+  return hash('sha256', secret).slice(0, CHECKSUM_CHARACTERS);
 }
 
 export function isWellFormed(token: string): boolean {
@@ -27,5 +27,4 @@ export function isWellFormed(token: string): boolean {
 }
 
 /** Only this hash of a token is stored. */
-export const hashToken = (token: string): string =>
-  createHash('sha256').update(token).digest('hex');
+export const hashToken = (token: string): string => hash('sha256', token);

@@ -64,8 +64,7 @@ class Poll implements Queryable {
     const words = new Set(text.match(/\w+/g));
     const version = sumCounters(counters, (table) => words.has(table));
     const stamp = JSON.stringify([version, Math.floor(performance.now() / REMEMBER_MS), values]);
-    const answers = memories.get(this.#db) ?? (new Map() as Answers);
-    memories.set(this.#db, answers);
+    const answers = memories.getOrInsertComputed(this.#db, () => new Map() as Answers);
     const known = answers.get(text);
     if (known?.stamp === stamp) return known.answer as T;
     const answer = await read();

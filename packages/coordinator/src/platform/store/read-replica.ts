@@ -6,7 +6,6 @@
  */
 import type { Logger } from 'pino';
 import type { Clock } from '../runtime/clock.ts';
-import type { Closing } from '../runtime/closing.ts';
 import { openDatabase, type Database, type Queryable } from './database.ts';
 import { onNetworkTime } from './network-time.ts';
 import type { DatabaseSockets } from './sockets.ts';
@@ -24,12 +23,16 @@ const PLAN = { name: 'check-replica', everyMs: 2_000 };
 const MAX_LAG_MS = 10_000;
 
 /** Returns the primary if no replica is configured. Transactions always run on the primary. */
-export function openReader(url: string | null, deps: ReplicaDeps, closing: Closing): Database {
+export function openReader(
+  url: string | null,
+  deps: ReplicaDeps,
+  closing: AsyncDisposableStack,
+): Database {
   if (url === null) return deps.database;
   const replica = new ReadReplica(url, deps);
   const checks = backgroundJob(deps.log, PLAN, () => replica.check());
   checks.start();
-  closing.add(() => checks.stop().then(() => replica.close()));
+  closing.defer(() => checks.stop().then(() => replica.close()));
   return { ...deps.database, query: replica.query };
 }
 

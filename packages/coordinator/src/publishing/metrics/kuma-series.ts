@@ -1,5 +1,5 @@
 /** Uptime Kuma's `monitor_*` series, for Home Assistant's integration and for dashboards that were made for Kuma. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   checkKindOf,
   serviceEndpointsOf,
@@ -84,7 +84,7 @@ export function labelsOf({ id, name, labels, check }: Monitor): Labels {
   const [service] = serviceEndpointsOf(check);
   return {
     ...Object.fromEntries(tags),
-    monitor_id: String(createHash('sha256').update(id).digest().readUIntBE(0, 6)),
+    monitor_id: String(hash('sha256', id, 'buffer').readUIntBE(0, 6)),
     monitor_name: name,
     monitor_type: TYPES[checkKindOf(check).type] ?? checkKindOf(check).type,
     monitor_url: ('url' in check && check.url) || 'null',

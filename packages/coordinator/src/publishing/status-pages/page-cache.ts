@@ -2,7 +2,7 @@
  * A bounded cache of rendered pages and their files. They are public, so each is rendered at most
  * once every few seconds.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { BadgePeriod } from '@trustmonitor/protocol';
 import { PromiseCache } from '../../platform/runtime/promise-cache.ts';
 import { addressOf } from './definitions/address.ts';
@@ -76,7 +76,7 @@ export class PageCache {
     const file = await files.get(`${path} ${period ?? ''}`, 0, async () => {
       await awaitSlice();
       const content = Buffer.from(await make(period));
-      const digest = createHash('sha256').update(content).digest('base64url');
+      const digest = hash('sha256', content, 'base64url');
       const type = mediaTypeOf(path);
       const isPage = path.endsWith('.html') && !STANDALONE.includes(path);
       const ancestors = page.draft === true ? [] : page.embedOrigins;

@@ -1,5 +1,5 @@
 /** Shows a status page that is not saved yet, as one document for a frame of the console. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import type { StatusPage } from '@trustmonitor/protocol';
 import { Markup, markup } from '../../platform/runtime/markup.ts';
 import { findOperatorLogo } from './definitions/logo.ts';
@@ -29,7 +29,7 @@ export async function previewStatusPage(
       () => markup`<img src="${view.operator?.logo ?? ''}"`.text,
     )
     .replaceAll(/(<a\b[^>]*?) href="[^"]*"/g, '$1');
-  const hash = createHash('sha256').update(style).digest('base64');
-  const policy = `default-src 'none'; style-src 'sha256-${hash}'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'self'`;
+  const digest = hash('sha256', style, 'base64');
+  const policy = `default-src 'none'; style-src 'sha256-${digest}'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'self'`;
   return { html, policy };
 }

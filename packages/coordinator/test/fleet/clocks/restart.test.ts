@@ -8,10 +8,10 @@ test('the old parts work until a reload has got far enough, however often it fai
   const start = async (run: Run): Promise<void> => {
     const n = runs.push(run);
     run.outdated.addEventListener('abort', () => steps.push(`${n} outdated`));
-    run.closing.add(() => void steps.push(`${n} stops`));
+    run.closing.defer(() => void steps.push(`${n} stops`));
     if (n === 2) throw new Error('the database is away again');
     await run.previous?.stopWork();
-    run.serving.add(() => void steps.push(`${n} closes its API`));
+    run.serving.defer(() => void steps.push(`${n} closes its API`));
     steps.push(`${n} listens`);
     await run.previous?.stopServing();
   };

@@ -2,6 +2,7 @@
 import { dayOf, sourceOfAsOf, timeOf, type Authorities, type Proof } from '@trustmonitor/evidence';
 import type { Bundle } from '@trustmonitor/protocol';
 import { authorityInput } from '../authority.ts';
+import { OLD_BROWSER } from '../browser.ts';
 import { card, fingerprintField, keepingFocus, keyCard } from '../cards.ts';
 import { checksOf, limitsOf } from '../checks.ts';
 import { definitions, element, find } from '../dom.ts';
@@ -128,6 +129,7 @@ function showState(text: string, kind: 'wait' | 'fail'): void {
 }
 
 async function start(): Promise<void> {
+  if (OLD_BROWSER !== null) return showState(OLD_BROWSER, 'wait');
   try {
     const given = await fetchProof();
     if (given === null) {

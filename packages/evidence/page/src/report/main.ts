@@ -7,6 +7,7 @@ import {
   type Assessment,
 } from '@trustmonitor/evidence';
 import { parserOf, RootFile } from '@trustmonitor/protocol';
+import { OLD_BROWSER } from '../browser.ts';
 import { card, fingerprintField, keepingFocus, keyCard } from '../cards.ts';
 import { element, find } from '../dom.ts';
 import { verifyFile } from '../verified.ts';
@@ -65,6 +66,7 @@ async function verifyAll(root: RootFile): Promise<boolean> {
 }
 
 async function verify(): Promise<void> {
+  if (OLD_BROWSER !== null) throw new Error(OLD_BROWSER);
   const text = await (await download(find('root', HTMLAnchorElement))).text();
   const root = parserOf(RootFile, 'input.malformed').parseJson(text, 'the root file');
   if (links[0] === undefined || !(await verifyAll(root))) return;

@@ -1,5 +1,5 @@
 /** What a failed attempt keeps for people: its screenshot, and the page's log without secrets. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import {
   PAGE_LOG_FINDING,
   SCREENSHOT_FINDING,
@@ -65,5 +65,5 @@ export function captureOf(
 }
 
 function digestOf(code: string, detail: string, content: Buffer | string): Finding {
-  return { code, detail, values: { sha256: [createHash('sha256').update(content).digest('hex')] } };
+  return { code, detail, values: { sha256: [hash('sha256', content)] } };
 }

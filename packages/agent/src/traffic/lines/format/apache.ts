@@ -8,7 +8,6 @@ import {
   TOKEN,
   WORD,
   fixed,
-  literally,
   templateOf,
   type Field,
   type Shape,
@@ -106,7 +105,7 @@ function timeParts(written: string, argument: string): (string | Field)[] {
   if (layout === '') return ['[', { written, name, shape: COMMON_TIME }, ']'];
   const pieces = layout
     .split(/(%.)/)
-    .map((piece, index) => (index % 2 === 0 ? literally(piece) : CONVERSIONS[piece.slice(1)]));
+    .map((piece, index) => (index % 2 === 0 ? RegExp.escape(piece) : CONVERSIONS[piece.slice(1)]));
   const laidOut = pieces.includes(undefined) ? TEXT : fixed(pieces.join(''));
   const shape = /^[mu]?sec(?:_frac)?$/.test(layout) ? NUMBER : laidOut;
   return [{ written, name: WHOLE_TIME.test(layout) ? name : written, shape }];

@@ -7,15 +7,7 @@
  */
 import { apacheTemplate } from './apache.ts';
 import { nginxTemplate } from './nginx.ts';
-import {
-  APACHE_USER,
-  CLIENT_WORD,
-  PLAIN,
-  TEXT,
-  literally,
-  type Field,
-  type Template,
-} from './template.ts';
+import { APACHE_USER, CLIENT_WORD, PLAIN, TEXT, type Field, type Template } from './template.ts';
 
 export interface LogFormat {
   readonly expression: RegExp;
@@ -35,7 +27,7 @@ export function compileFormat(text: string): LogFormat {
   const ends = [...fixedLiterals(template, true)].toSorted((a, b) => a - b);
   const groups = new Map<string, number>();
   const skipped = new Map<string, string>();
-  let source = `^${literally(literals[0] ?? '')}`;
+  let source = `^${RegExp.escape(literals[0] ?? '')}`;
   let group = 0;
   const prefixes: LogFormat['prefixes'][number][] = [];
   for (const [index, to] of ends.slice(1).entries()) {
@@ -44,7 +36,7 @@ export function compileFormat(text: string): LogFormat {
     const clients = run.filter(({ shape }) => shape.writer === 'client');
     const isSkipped = run.length > 1 && clients.length > 0;
     if (isSkipped) {
-      source += skipPattern(run) + literally(literals[to] ?? '');
+      source += skipPattern(run) + RegExp.escape(literals[to] ?? '');
       prefixes.push({ written: run.map(({ written }) => written).join(', '), source });
     }
     for (const [offset, field] of run.entries()) {
@@ -55,7 +47,7 @@ export function compileFormat(text: string): LogFormat {
         continue;
       }
       const isAlone = withoutAssumption.has(from) && withoutAssumption.has(to);
-      source += `(${patternOf(field, after, isAlone)})${literally(after)}`;
+      source += `(${patternOf(field, after, isAlone)})${RegExp.escape(after)}`;
       prefixes.push({ written: field.written, source });
       group += 1;
       for (const name of names) if (!groups.has(name)) groups.set(name, group);

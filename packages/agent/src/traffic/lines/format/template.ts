@@ -74,8 +74,6 @@ export const fixed = (pattern: string): Shape => ({
 
 export const COMMON_TIME = fixed(String.raw`\d\d/[A-Za-z]{3}/\d{4}:\d\d:\d\d:\d\d [+-]\d{4}`);
 
-export const literally = (text: string): string => text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
-
 /** Joins neighbouring pieces of literal text. */
 export function templateOf(parts: readonly (string | Field)[]): Template {
   const literals: string[] = [];

@@ -31,7 +31,7 @@ export const PLATFORMS = {
             Properties: {
               CodeUri: 'function/',
               Handler: 'index.handler',
-              Runtime: 'nodejs24.x',
+              Runtime: 'nodejs26.x',
               MemorySize: 512,
               Timeout: LAMBDA_TIMEOUT_S,
               // The function checks the signature of each job itself.

@@ -1,5 +1,5 @@
 /** A mail login: the channels that share one, and what its provider allows. Pure. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { DAY_MS, MINUTE_MS, type Channel } from '@trustmonitor/protocol';
 
 export type EmailDefinition = Extract<Channel, { type: 'email' }>;
@@ -51,7 +51,7 @@ function identifyLogin(channel: EmailDefinition): string {
   const { port = 25 } = channel;
   const name = `${nameLogin(channel)} ${USUAL_PORTS.includes(port) ? '' : port}`;
   // Some providers take an API key as the user name.
-  return createHash('sha256').update(name).digest('base64url');
+  return hash('sha256', name, 'base64url');
 }
 
 /** The lowest limit that any of the login's channels states counts, or else its provider's. */

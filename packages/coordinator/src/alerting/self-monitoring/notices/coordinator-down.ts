@@ -2,7 +2,7 @@
  * Notifies that no coordinator runs. The supervisor of a stack calls it, in a process without database or broker. The
  * notice goes to the coordinator's state file, so that the coordinator sends its recovery.
  */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { hostname } from 'node:os';
 import { pino } from 'pino';
 import { openSecretBox } from '../../../platform/runtime/secret-box.ts';
@@ -87,6 +87,6 @@ function describeOutage({ failures }: CoordinatorDown, sinceMs: number): FiringN
 
 /** The receivers' idempotency key, in the form of a UUID: the same in every attempt. */
 function deriveId(sinceMs: number): string {
-  const hex = createHash('sha256').update(`${hostname()} ${sinceMs}`).digest('hex');
+  const hex = hash('sha256', `${hostname()} ${sinceMs}`);
   return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, '$1-$2-8$3-8$4-$5');
 }

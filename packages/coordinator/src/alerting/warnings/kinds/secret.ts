@@ -10,9 +10,7 @@ const judged = new WeakMap<Monitor, Judgement<never>>();
 export const SECRET = warningKind({
   name: 'secret',
   judge: ({ monitor }) => {
-    const judgement = judged.get(monitor) ?? judge(monitor);
-    judged.set(monitor, judgement);
-    return judgement;
+    return judged.getOrInsertComputed(monitor, () => judge(monitor));
   },
 });
 

@@ -1,5 +1,5 @@
 /** A runbook as a page. It stands alone, so that it opens on a phone without a sign-in or a database. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import markdownIt, { type Token } from 'markdown-it';
 import { Markup, markup } from '../../../platform/runtime/markup.ts';
 import { PAGE_LOOK } from '../../http/browser.ts';
@@ -30,7 +30,7 @@ th:first-child, td:first-child { overflow-wrap: normal }
 summary { margin-top: 6px; padding: 3px 0; cursor: pointer }`;
 
 export const runbookPolicy = (): string =>
-  `default-src 'none'; style-src 'sha256-${createHash('sha256').update(STYLE).digest('base64')}'; ` +
+  `default-src 'none'; style-src 'sha256-${hash('sha256', STYLE, 'base64')}'; ` +
   "font-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 const STEPS = '## First three steps\n';

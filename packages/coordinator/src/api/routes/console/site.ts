@@ -1,5 +1,5 @@
 /** The built console: uncached pages, and assets with content-hashed names. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { readFile, readdir, stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
@@ -73,6 +73,6 @@ async function read(file: URL, basePath = ''): Promise<SiteFile | null> {
     type: mediaTypeOf(file.pathname),
     bytes,
     gzipped: await compress(bytes),
-    etag: `"${createHash('sha256').update(bytes).digest('hex').slice(0, 32)}"`,
+    etag: `"${hash('sha256', bytes).slice(0, 32)}"`,
   };
 }

@@ -1,5 +1,5 @@
 /** `/install`: the agent's install script and the files that it fetches. None is secret. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { machine, type } from 'node:os';
@@ -76,7 +76,7 @@ async function scriptFor(settings: InstallerSettings): Promise<string> {
   );
 }
 
-const sha256 = (data: Buffer | string): string => createHash('sha256').update(data).digest('hex');
+const sha256 = (data: Buffer | string): string => hash('sha256', data);
 
 const readManifest = (): Promise<string> =>
   readFile(new URL('../package.json', agentFile()), 'utf8');

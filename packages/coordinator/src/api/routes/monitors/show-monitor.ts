@@ -29,8 +29,7 @@ const specsOf = new WeakMap<Queryable, Map<string, MonitorSpec>>();
 
 /** The monitor's shortest input form. */
 function specOf({ definition, revision }: StoredRevision | StoredMonitor, db: Queryable) {
-  const specs = specsOf.get(db) ?? new Map<string, MonitorSpec>();
-  specsOf.set(db, specs);
+  const specs = specsOf.getOrInsertComputed(db, () => new Map<string, MonitorSpec>());
   const key = `${definition.id}/${revision}`;
   const known = specs.get(key);
   if (known !== undefined) return known;

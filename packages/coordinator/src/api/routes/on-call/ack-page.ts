@@ -1,5 +1,5 @@
 /** The page behind a link that acknowledges. It stands alone, so that it loads at once on a phone. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { escapeHtml } from '@trustmonitor/channels';
 import type { AckLink } from '../../../alerting/delivery/ack-link.ts';
 import { isOpen, isWaiting, type Alert } from '../../../alerting/alerts/alert.ts';
@@ -54,8 +54,7 @@ document.querySelector('button').addEventListener('click', async () => {
 
 const MAX_LISTED = 20;
 
-const hashOf = (text: string): string =>
-  `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+const hashOf = (text: string): string => `'sha256-${hash('sha256', text, 'base64')}'`;
 
 export const ACK_POLICY =
   `default-src 'none'; style-src ${hashOf(STYLE)}; script-src ${hashOf(SCRIPT)} ${hashOf(SHARED_SCRIPT)}; ` +

@@ -117,9 +117,12 @@ export class HttpWitnesses {
   }
 
   #stateOf({ name }: HttpWitness): WitnessState {
-    const state = this.#states.get(name) ?? { size: 0, busy: false, notBeforeMs: 0, pauseMs: 0 };
-    this.#states.set(name, state);
-    return state;
+    return this.#states.getOrInsertComputed(name, () => ({
+      size: 0,
+      busy: false,
+      notBeforeMs: 0,
+      pauseMs: 0,
+    }));
   }
 
   #pause(state: WitnessState): void {

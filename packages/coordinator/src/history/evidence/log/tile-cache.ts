@@ -23,8 +23,7 @@ export async function loadTiles(
   ids: readonly TileId[],
   reads?: TileReads,
 ): Promise<(id: TileId) => Tile> {
-  const cache = caches.get(db) ?? new Map<string, Tile>();
-  caches.set(db, cache);
+  const cache = caches.getOrInsertComputed(db, () => new Map<string, Tile>());
   const at = new Map<string, Tile>();
   for (const { level, index } of ids) {
     const known = cache.get(tileKey(level, index));

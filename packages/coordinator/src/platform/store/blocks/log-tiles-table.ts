@@ -49,8 +49,7 @@ export async function selectPackedBatches(
     [digests],
   );
   const wanted = new Set(digests);
-  const cache = caches.get(db) ?? new PromiseCache<TileBatch[]>(TILES_KEPT);
-  caches.set(db, cache);
+  const cache = caches.getOrInsertComputed(db, () => new PromiseCache<TileBatch[]>(TILES_KEPT));
   const found: TileBatch[] = [];
   for (const { tile } of rows) {
     const batches = await cache.get(

@@ -38,9 +38,10 @@ export class Fonts {
   }
 
   bundled(name: keyof typeof BUNDLED): Font {
-    const font = this.#bundled.get(name) ?? (openSync(fileURLToPath(BUNDLED[name]())) as Font);
-    this.#bundled.set(name, font);
-    return font;
+    return this.#bundled.getOrInsertComputed(
+      name,
+      () => openSync(fileURLToPath(BUNDLED[name]())) as Font,
+    );
   }
 
   /** One font for all of the text, or null. Each is opened only when the ones before it fail. */

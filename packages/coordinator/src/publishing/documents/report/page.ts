@@ -1,5 +1,5 @@
 /** The page behind a link to reports. Only verifying it needs a script. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { Markup, markup, said } from '../../../platform/runtime/markup.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import {
@@ -44,9 +44,9 @@ function writePage(
 <body>${isFramed ? markup`<article>${body}</article>` : markup`<main>${body}</main>`}</body>
 </html>
 `.text;
-  const hash = createHash('sha256').update(style).digest('base64');
+  const digest = hash('sha256', style, 'base64');
   const policy =
-    `default-src 'none'; style-src 'sha256-${hash}'; script-src 'self'; connect-src 'self'; ` +
+    `default-src 'none'; style-src 'sha256-${digest}'; script-src 'self'; connect-src 'self'; ` +
     `img-src data: https: http:; base-uri 'none'; form-action 'none'; frame-ancestors '${isFramed ? 'self' : 'none'}'`;
   return { html, policy };
 }

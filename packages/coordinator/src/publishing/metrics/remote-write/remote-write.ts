@@ -2,7 +2,6 @@
 import type { Logger } from 'pino';
 import type { LeaderTask } from '../../../platform/leases/leader-tasks.ts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
-import type { Closing } from '../../../platform/runtime/closing.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import type { Family } from '../exposition.ts';
 import { Receiver, type RemoteWriteSettings } from './receiver.ts';
@@ -19,7 +18,7 @@ export interface RemoteWrite {
   readonly leaderTasks: readonly LeaderTask[];
   /** Metrics of remote write itself. */
   families(): Family[];
-  start(probes: () => Iterable<Family>, closing: Closing): void;
+  start(probes: () => Iterable<Family>, closing: AsyncDisposableStack): void;
 }
 
 /** Does nothing without settings. */
@@ -49,7 +48,7 @@ export function openRemoteWrite(
         receiver.send(probes(), clock(), signal),
       );
       sending.start();
-      closing.add(() => sending.stop());
+      closing.defer(() => sending.stop());
     },
   };
 }

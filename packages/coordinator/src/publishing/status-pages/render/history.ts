@@ -79,7 +79,7 @@ function byMonth(
   const format = new Intl.DateTimeFormat(tag, { ...MONTH, timeZone: timezone });
   for (const { atMs, item } of entries) {
     const month = format.format(atMs);
-    months.set(month, [...(months.get(month) ?? []), item]);
+    months.getOrInsert(month, []).push(item);
   }
   return [...months];
 }

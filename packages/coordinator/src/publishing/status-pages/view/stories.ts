@@ -47,9 +47,7 @@ const stories = new WeakMap<PageView, readonly Story[]>();
 
 /** One for each incident group and declared incident, newest first. A planned incident has none, unless it was corrected. */
 export function storiesOf(view: PageView): readonly Story[] {
-  const all = stories.get(view) ?? listStories(view);
-  stories.set(view, all);
-  return all;
+  return stories.getOrInsertComputed(view, () => listStories(view));
 }
 
 function listStories({ incidents, declared, words }: PageView): Story[] {

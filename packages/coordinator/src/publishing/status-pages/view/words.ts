@@ -51,9 +51,10 @@ function formatNumber(
 ): string {
   const key = `${tag} ${unit ?? ''} ${unitDisplay}`;
   const style = unit === undefined ? {} : ({ style: 'unit', unit, unitDisplay } as const);
-  const format =
-    formats.get(key) ?? new Intl.NumberFormat(tag, { numberingSystem: 'latn', ...style });
-  formats.set(key, format);
+  const format = formats.getOrInsertComputed(
+    key,
+    () => new Intl.NumberFormat(tag, { numberingSystem: 'latn', ...style }),
+  );
   return format.format(value);
 }
 

@@ -18,9 +18,7 @@ export function findDayStartMs(day: number, zone?: string): number {
   if (zone === undefined) return day * DAY_MS;
   if (dayStarts.size > MAX_DAY_STARTS) dayStarts.clear();
   const key = `${zone} ${day}`;
-  const startMs = dayStarts.get(key) ?? instantOf(day * DAY_MS, zone);
-  dayStarts.set(key, startMs);
-  return startMs;
+  return dayStarts.getOrInsertComputed(key, () => instantOf(day * DAY_MS, zone));
 }
 
 /** `UTC+1` or `UTC-3:30`, which readers of every language and country understand. */

@@ -132,9 +132,7 @@ export class BatchChains {
       gone: 0,
       ahead: new Map(),
     };
-    const head = this.#heads.get(kid) ?? none;
-    this.#heads.set(kid, head);
-    return head;
+    return this.#heads.getOrInsertComputed(kid, () => none);
   }
 
   #advance(head: BatchHead): void {

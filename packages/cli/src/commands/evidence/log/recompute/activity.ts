@@ -12,8 +12,10 @@ export class Activity {
   note(region: string, atMs: number): void {
     const { fromMs, toMs } = this.#period;
     if (atMs < fromMs || atMs > toMs) return;
-    const bits = this.#bits.get(region) ?? new Uint8Array((this.#second(toMs) >> 3) + 1);
-    this.#bits.set(region, bits);
+    const bits = this.#bits.getOrInsertComputed(
+      region,
+      () => new Uint8Array((this.#second(toMs) >> 3) + 1),
+    );
     const second = this.#second(atMs);
     bits[second >> 3] = (bits[second >> 3] ?? 0) | (1 << (second & 7));
   }

@@ -38,8 +38,7 @@ export class Doubts {
     let fromMs = Math.max(sealed.fromMs, this.#within.fromMs);
     let toMs = Math.min(sealed.toMs, this.#within.toMs);
     if (fromMs > toMs) return;
-    const list = this.#lists.get(`${code} ${agent}`) ?? [];
-    this.#lists.set(`${code} ${agent}`, list);
+    const list = this.#lists.getOrInsert(`${code} ${agent}`, []);
     const last = list.at(-1);
     const isNear =
       last !== undefined && Math.max(fromMs - last.toMs, last.fromMs - toMs) < JOINED_WITHIN_MS;
