@@ -7,4 +7,6 @@
 export const REMOVED: Readonly<Record<string, string>> = {};
 
 /** Examples of the manual, as `manual.test.ts` names them. */
-export const CHANGED_EXAMPLES: Readonly<Record<string, string>> = {};
+export const CHANGED_EXAMPLES: Readonly<Record<string, string>> = {
+  'trustmonitor tokens create': 'Write `tokens add`.',
+};
