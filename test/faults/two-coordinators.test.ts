@@ -106,8 +106,10 @@ async function endsOnce(monitor: string, incident: string, api: Replica['api']):
   target.fail([]);
   expect(await incidentThat(api, monitor, 'resolved')).toBe(incident);
   expect((await api.incidents(monitor)).data).toHaveLength(1);
-  const { records } = await api.incident(incident);
-  expect(records.map(({ step }) => step)).toEqual(['open', 'resolve']);
+  const { records, unobservedMs } = await api.incident(incident);
+  // A takeover that leaves a gap adds a note of it.
+  const note = unobservedMs === undefined ? [] : ['amend'];
+  expect(records.map(({ step }) => step)).toEqual(['open', 'resolve', ...note]);
 
   const root = JSON.parse(await readFile(network.rootFile, 'utf8')) as RootFile;
   const report = verifyBundle(await api.evidence(incident), root, { verifier: nodeVerifier });

@@ -102,7 +102,8 @@ class Forger {
     const { occurrence, proofs } = this.#maintenance(keyring);
     const downtime = this.#pick(['proven-down', 'proven-down', 'measured-down', 'incident-down']);
     const excludedUntil = occurrence.excludedFrom ? occurrence.endsAt : occurrence.startsAt;
-    const figures = figuresOf(this.#timeline, excludedUntil, downtime);
+    const hasGap = downtime === 'proven-down' && this.#pick([false, true]);
+    const figures = figuresOf(this.#timeline, excludedUntil, downtime, hasGap);
     const [isMeasured, isProven] = [downtime === 'measured-down', downtime === 'proven-down'];
     this.#log.nowMs = T0 + PERIOD_MS + 1_000;
     const report = this.#state('report', `${PREDICATES}/uptime/v1`, {
@@ -125,7 +126,8 @@ class Forger {
       ...(version === 4 && isMeasured && { sla: slaOf(figures.figure.availabilityPpm) }),
       ...(isProven && historyOf(incident.rules?.[0]?.envelope, figures)),
     });
-    return this.#file(`report.v${isProven ? 5 : Math.max(version, isMeasured ? 2 : 1)}`, {
+    const format = isProven ? 5 : Math.max(version, isMeasured ? 2 : 1);
+    return this.#file(`report.v${hasGap ? 7 : format}`, {
       ...(isProven && incident.rules && { revisionRules: incident.rules }),
       ...rings,
       report: report.envelope,

@@ -16,14 +16,23 @@ export const WINDOW_SUBJECT = [
   { name: OCCURRENCE.window, digest: { sha256: digestOf(encodeUtf8(OCCURRENCE.occurrence)) } },
 ];
 
+/** It reaches into the maintenance. */
+const GAP = { from: at(T0 + 15_000), to: at(STARTS_MS + 5_000) };
+
 /** Each change of an incident's verdict, oldest first. */
 export type Timeline = { readonly from: string; readonly verdict: string }[];
 
 /** Counts tick by tick, so it needs no arithmetic on spans. */
-export function figuresOf(timeline: Timeline, excludedUntil: string, downtime: string) {
+export function figuresOf(
+  timeline: Timeline,
+  excludedUntil: string,
+  downtime: string,
+  hasGap = false,
+) {
   const ticks = Array.from({ length: PERIOD_MS / TICK_MS }, (_, i) => {
     const now = at(T0 + i * TICK_MS);
     if (now >= OCCURRENCE.startsAt && now < excludedUntil) return 'maintenance';
+    if (hasGap && now >= GAP.from && now < GAP.to) return 'unobserved';
     return timeline.findLast(({ from }) => from <= now)?.verdict ?? 'up';
   });
   const msOf = (state: string) => ticks.filter((tick) => tick === state).length * TICK_MS;
@@ -32,7 +41,7 @@ export function figuresOf(timeline: Timeline, excludedUntil: string, downtime: s
     degradedMs: 1_000,
     unconfirmedDownMs: 2_000,
     unknownMs: 3_000,
-    unmeasuredMs: 4_000,
+    unmeasuredMs: 4_000 + msOf('unobserved'),
     partialMs: msOf('partial'),
     downMs: msOf('down'),
     maintenanceMs: msOf('maintenance'),
@@ -50,6 +59,7 @@ export function figuresOf(timeline: Timeline, excludedUntil: string, downtime: s
       rounding: 'down',
     },
     rounds: 20,
+    ...(hasGap && { unobserved: [GAP] }),
     time,
     figure: { countedMs, downMs, availabilityPpm },
   };

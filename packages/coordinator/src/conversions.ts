@@ -8,6 +8,7 @@ import { sealStoredAddresses } from './alerting/channels/address-sealer.ts';
 import type { Common } from './common.ts';
 import { convertMinutes } from './history/rollups/convert-minutes.ts';
 import { convertTimelines } from './history/timeline/convert.ts';
+import { convertListedUnobserved } from './history/timeline/listed-unobserved.ts';
 import { turnOnJudgements } from './manage/monitors/always-on.ts';
 import { closePausedIncidents } from './manage/monitors/paused-incidents.ts';
 import { adoptEarlierWrites } from './platform/store/tenures/index.ts';
@@ -26,4 +27,6 @@ export async function convertStoredData(deps: Common): Promise<void> {
     addresses: () => sealStoredAddresses(database, deps.secretBox),
     judgements: () => turnOnJudgements(deps),
   });
+  // At every start, because the previous release lists more for as long as it runs beside this one.
+  await convertListedUnobserved(deps);
 }

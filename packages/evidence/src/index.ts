@@ -154,13 +154,18 @@ export {
 export { parseUptimeStatement, signUptime } from './uptime/statement.ts';
 export { heldSpan, parseMaintenance, signMaintenance } from './maintenance/statement.ts';
 export { followsAgreed, creditFor, creditOf, slaFigureOf, type SlaTerms } from './uptime/credit.ts';
+export { describeUnobservedTime, listUnobserved, sumUnobserved } from './uptime/unobserved.ts';
+export { timeIn } from './bundle/phases.ts';
+export { cutOut } from './uptime/spans.ts';
 export { historyOf } from './uptime/history-words.ts';
 export { layOut, type DayTotals } from './uptime/lay-out.ts';
 export {
   excludedIn,
+  overruleTimeline,
   periodIn,
   provenDown,
   shortfallOf,
+  unobservedIn,
   withProvenDown,
 } from './uptime/least-downtime.ts';
 export {

@@ -20,7 +20,15 @@ from formats import is_format_5, is_format_6
 from strictness import check_strict
 from tlog import Proof
 from trust import Statement, Trust, check_timestamps
-from uptime import Span, check_history, check_least_downtime, covered_ms, credit_of, excluded_in
+from uptime import (
+    Span,
+    check_history,
+    check_least_downtime,
+    check_unobserved,
+    covered_ms,
+    credit_of,
+    excluded_in,
+)
 
 
 def check_report(data: bytes, root: Json) -> Iterator[str]:
@@ -55,6 +63,7 @@ def check_report(data: bytes, root: Json) -> Iterator[str]:
     yield "report.figure"
     _check_time(report, incidents)
     _check_figure(report.says)
+    check_unobserved(report.says)
     check_least_downtime(report.says, steps)
     yield from _log_checks(report, file["tlogProof"], trust)
     yield "time.authority"
@@ -75,6 +84,7 @@ def _check_media_type(file: Json) -> None:
     of_statement = 4 if "sla" in says else 2 if _is_measured(says) else 1
     version = max(of_statement, format_of(file), *map(format_of, file["incidents"]))
     version = 6 if is_format_6(file) else 5 if is_format_5(file, "ReportFile") else version
+    version = 7 if "unobserved" in says else version
     require(file["mediaType"].endswith(f".v{version}+json"), "wrong media type")
 
 

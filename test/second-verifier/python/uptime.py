@@ -25,6 +25,10 @@ def excluded_in(says: Json) -> list[Span]:
     return [(millis(one["excludedFrom"]), millis(one["endsAt"])) for one in windows]
 
 
+def unobserved_in(says: Json) -> list[Span]:
+    return [(millis(one["from"]), millis(one["to"])) for one in says.get("unobserved", [])]
+
+
 def counting_ms(says: Json, span: Span) -> int:
     """The part of a span that lies in the period, outside excluded maintenance."""
     start, end = max(span[0], millis(says["from"])), min(span[1], millis(says["to"]))
@@ -47,7 +51,7 @@ def _without(span: Span, holes: list[Span]) -> list[Span]:
 def _proven_down(says: Json, steps: list[Json]) -> list[Span]:
     revisions = says.get("history", {}).get("revisions", [])
     hold = 2 * max((one["intervalMs"] for one in revisions), default=inf)
-    not_down: list[Span] = []
+    not_down = unobserved_in(says)
     for step in steps:
         for one, later in zip(step["rounds"], [*step["rounds"][1:], None]):
             closed = millis(one["closedAt"])
@@ -71,6 +75,16 @@ def joint_least_ms(says: Json, incidents: list[list[Json]]) -> int:
 def missing_ms(says: Json, incidents: list[list[Json]]) -> int:
     pairs = zip(says["incidents"], incidents)
     return sum(max(0, joint_least_ms(says, [steps]) - named["downMs"]) for named, steps in pairs)
+
+
+def check_unobserved(says: Json) -> None:
+    spans, reached = unobserved_in(says), millis(says["from"])
+    require(not spans or says["policy"]["downtime"] == "proven-down", "unobserved under an older policy")
+    for start, end in spans:
+        require(reached <= start < end <= millis(says["to"]), "unobserved times out of order")
+        reached = end
+    uncounted = says["time"]["unknownMs"] + says["time"]["unmeasuredMs"]
+    require(sum(counting_ms(says, span) for span in spans) <= uncounted, "unobserved time is counted")
 
 
 def check_least_downtime(says: Json, incidents: list[list[Json]]) -> None:

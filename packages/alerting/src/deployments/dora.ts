@@ -42,6 +42,7 @@ export interface Outage {
   readonly endedAtMs?: number | null;
   /** Its down and partial time, by its monitor's timeline. */
   readonly outageMs?: number;
+  readonly unobservedMs?: number;
 }
 
 export interface DoraInput {
@@ -209,10 +210,10 @@ function failureRateOf(
 /** Counts resolved incidents only: an open one has no duration yet. */
 function restoreOf(incidents: readonly Outage[], none: string): Figure {
   const durationsMs = incidents.flatMap((one) => {
-    const { openedAtMs, beganAtMs = openedAtMs, resolvedAtMs, endedAtMs = null, outageMs } = one;
+    const { openedAtMs, beganAtMs = openedAtMs, resolvedAtMs, endedAtMs = null } = one;
     return resolvedAtMs === null
       ? []
-      : measureOutage({ beganAtMs, endedAtMs, outageMs }, resolvedAtMs);
+      : measureOutage({ ...one, beganAtMs, endedAtMs }, resolvedAtMs);
   });
   return medianOf(durationsMs, incidents.length === 0 ? none : 'every such incident is still open');
 }

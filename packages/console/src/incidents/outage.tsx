@@ -32,8 +32,8 @@ export function Unobserved({
 }) {
   if (unobservedMs === undefined) return null;
   return (
-    <span title="No check was recorded in this time. It counts as downtime, so the outage may have been shorter.">
-      {` (${duration(unobservedMs)} not observed)`}
+    <span title="No check saw the target in this time, so it is not measured. The outage may have been longer.">
+      {` (${duration(unobservedMs)} more not observed)`}
     </span>
   );
 }

@@ -202,7 +202,10 @@ function recordEvent(record: ReadRecord, { unobservedFrom }: IncidentDetail): Ba
       detail: 'Found after a monitoring gap',
     };
   if (note !== null) {
-    const detail = predicate.amendment?.reason ?? '';
+    const detail =
+      note.kind === 'unobserved'
+        ? `${duration(note.totalMs)} not observed`
+        : (predicate.amendment?.reason ?? '');
     return { at, kind: 'note', tone: null, title: 'Noted in the evidence', detail };
   }
   const isEnd = step === 'resolve' || step === 'amend';

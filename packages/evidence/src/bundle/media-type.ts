@@ -50,8 +50,8 @@ function needsFormat5(file: Partial<ReportFile> | Partial<Bundle>): boolean {
 }
 
 export type FileContent = Omit<ReportFile, 'mediaType'> | Omit<Bundle, 'mediaType'>;
-/** Indexed by format, from 1. */
-export type MediaTypes = readonly [string, string, string, string, string, string];
+/** Indexed by format, from 1. Only reports have a seventh. */
+export type MediaTypes = readonly [string, string, string, string, string, string, string?];
 
 /** Whether a list is longer than verifiers of format 5 accept. */
 function outgrowsFormat5(file: FileContent): boolean {
@@ -65,16 +65,16 @@ function outgrowsFormat5(file: FileContent): boolean {
 
 /** Picks the media type of the format that the content needs. */
 export function mediaTypeFor(
-  [first, second, third, fourth, fifth, sixth]: MediaTypes,
+  [first, second, third, fourth, fifth, sixth, seventh]: MediaTypes,
   file: FileContent,
 ): string {
+  const stated = statedIn('report' in file ? file.report : undefined);
+  if (seventh !== undefined && stated?.unobserved !== undefined) return seventh;
   if (file.keyrings.some(isDifference) || outgrowsFormat5(file)) return sixth;
   if (needsFormat5(file)) return fifth;
   const { keyringProofs, timestamps } = file;
-  const report = 'report' in file ? file.report : undefined;
   const incidents: readonly IncidentEvidence[] = 'report' in file ? file.incidents : [file];
   const isDated = incidents.some((one) => one.rules !== undefined || one.timestamps !== undefined);
-  const stated = statedIn(report);
   if (isDated || timestamps !== undefined || stated?.sla !== undefined) return fourth;
   const isLater = incidents.some(({ definitions }) =>
     definitions.some(({ type }) => LATER_CHECK_TYPES.includes(type)),

@@ -7,14 +7,17 @@ import {
   type IncidentStatement,
   type Result,
   findRestatement,
+  findUnobservedNote,
   readGapNote,
   type Correction,
 } from '@trustmonitor/protocol';
 import { checkDigest } from '../digest.ts';
 import { boundIncident, type BoundedIncident } from '../uptime/bounds.ts';
-import { startOf } from '../uptime/least-downtime.ts';
+import { periodIn, startOf } from '../uptime/least-downtime.ts';
+import type { Span } from '../uptime/spans.ts';
+import { sumUnobserved, type Unobserved } from '../uptime/unobserved.ts';
 import { statementsOf } from './build.ts';
-import { phasesOf, type Phase } from './phases.ts';
+import { phasesOf, withUnobserved, type Phase } from './phases.ts';
 import { answersOf, regionsOf, type Answer, type Witnessing } from './sightings.ts';
 import { confirmationOf, dayOf, describeStep, whatHappened } from './story-words.ts';
 import { listCorrections } from '../uptime/corrections.ts';
@@ -47,6 +50,8 @@ export interface Story {
   readonly regions: readonly Witnessing[];
   readonly steps: readonly Step[];
   readonly phases: readonly Phase[];
+  /** The operator's word on when no check saw the target. Durations leave that out. */
+  readonly unobserved: Unobserved | null;
   /** Some of the records' times rest on the operator's word. Those above are the bounded ones. */
   readonly isMoved: boolean;
   /** Agents had been cut off when it was signed, and their results may move its ends. */
@@ -75,8 +80,15 @@ export interface Step {
   readonly answers: readonly Answer[];
 }
 
-/** `bounded` is from the bundle's verification. Without it, only the votes bound the times, and no witness. */
-export function storyOf(bundle: IncidentEvidence, bounded?: BoundedIncident): Story {
+/**
+ * `bounded` is from the bundle's verification. Without it, only the votes bound the times, and no witness. `listed` are
+ * the unobserved times of the report that has the incident, and count where its records have no note of their own.
+ */
+export function storyOf(
+  bundle: IncidentEvidence,
+  bounded?: BoundedIncident,
+  listed: readonly Span[] = [],
+): Story {
   const records = statementsOf([...bundle.chain, bundle.incident]);
   const results = bundle.votes.map(({ leaf }) => JSON.parse(leaf) as Result);
   const { steps, doubts } = bounded ?? boundByVotes(records, results, bundle);
@@ -103,10 +115,10 @@ export function storyOf(bundle: IncidentEvidence, bounded?: BoundedIncident): St
     restatedEndMs ??
     told[steps.findIndex(({ resolvedAt }) => resolvedAt !== null)]?.sinceMs ??
     null;
-  const phases = phasesOf(
-    told.map((step, i) => (i === 0 ? { ...step, sinceMs: beganAtMs } : step)),
-    endedAtMs ?? Date.parse(last.recordedAt),
-  );
+  const whole = { fromMs: beganAtMs, toMs: endedAtMs ?? Date.parse(last.recordedAt) };
+  const unobserved = findUnobserved(steps, listed, whole);
+  const changes = told.map((step, i) => (i === 0 ? { ...step, sinceMs: beganAtMs } : step));
+  const phases = withUnobserved(phasesOf(changes, whole.toMs), unobserved);
   const happened = whatHappened(phases, last, isMoved, restatedEndMs !== undefined);
   const notes = new Set(steps.map((step) => readGapNote(step)?.kind));
   const day = last.resolvedAt === null ? '' : ` on ${dayOf(beganAtMs)}`;
@@ -131,6 +143,7 @@ export function storyOf(bundle: IncidentEvidence, bounded?: BoundedIncident): St
     regions: regionsOf(steps, first, results),
     steps: told,
     phases,
+    unobserved,
     isMoved,
     // Only those results let a recovery be signed.
     awaitsResults:
@@ -140,6 +153,16 @@ export function storyOf(bundle: IncidentEvidence, bounded?: BoundedIncident): St
     statedStartMs: stated === undefined || restated !== undefined ? null : Date.parse(stated.from),
     corrections: listCorrections(steps),
   };
+}
+
+function findUnobserved(
+  steps: readonly IncidentPredicate[],
+  listed: readonly Span[],
+  outage: Span,
+): Unobserved | null {
+  const note = findUnobservedNote(steps);
+  if (note === undefined) return sumUnobserved(listed, outage);
+  return note.totalMs === 0 ? null : { ...periodIn(note), totalMs: note.totalMs };
 }
 
 /** An edit during the incident may point the check at an address that never failed. */

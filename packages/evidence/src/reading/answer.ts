@@ -17,6 +17,7 @@ import {
   uptimeInWords,
   type ReportFact,
 } from '../uptime/words.ts';
+import { describeUnobservedTime } from '../uptime/unobserved.ts';
 import type { Grade } from '../verify/grade.ts';
 import { describeOutage, type Outage } from './outage.ts';
 import {
@@ -59,12 +60,16 @@ export function answerIncident(story: Story, { trust }: Grade): Answer {
 
 export const outageFacts = ({
   period,
+  unobservedMs,
   gap,
   seenBy,
   reason,
   corrections = [],
 }: Outage): ReportFact[] => [
   ['When', period],
+  ...(unobservedMs === undefined
+    ? []
+    : [['Not observed', describeUnobservedTime(unobservedMs)] as const]),
   ...(gap === undefined ? [] : [['Gap', gap] as const]),
   ['Seen by', seenBy.map(describeVoter).join(', ')],
   ['Reason', reason],
@@ -90,9 +95,9 @@ export function answerReport(
       ['Target', target],
       ['Period', `${dayOf(from)}, ${timeOf(from)} to ${dayOf(to)}, ${timeOf(to)} UTC`],
       ['Downtime', figure.downMs === 0 ? 'none' : formatSpan(Math.max(1_000, figure.downMs))],
-      ...told.map(({ story, outage: { period, seenBy, reason } }): ReportFact => [
+      ...told.map(({ story, outage: { period, unobservedMs, seenBy, reason } }): ReportFact => [
         'Outage',
-        `${period}. It ${story.happened}, seen by ${seenBy.map(describeVoter).join(', ')}: ${reason}`,
+        `${period}. It ${story.happened}${unobservedMs === undefined ? '' : ` (${formatSpan(unobservedMs)} more not observed)`}, seen by ${seenBy.map(describeVoter).join(', ')}: ${reason}`,
       ]),
       // The headline has the first.
       ...headlineFacts(predicate, uncountedMs, incidents).slice(1),

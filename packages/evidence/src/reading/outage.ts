@@ -14,6 +14,8 @@ export interface Outage {
   readonly endedAt: string | null;
   readonly downMs: number;
   readonly partialMs: number;
+  /** By the operator's word, no check saw this much of it, and the two lengths leave that out. Absent if there is none. */
+  readonly unobservedMs?: number;
   /** `12 March 2026, 03:12:04 to 03:31:10 UTC`. */
   readonly period: string;
   /** When further checks confirmed each end, in words. */
@@ -44,6 +46,7 @@ export function describeOutage(story: Story): Outage {
     endedAt: endedAtMs === null ? null : formatTimestamp(endedAtMs),
     downMs: timeIn(phases, 'down'),
     partialMs: timeIn(phases, 'partial'),
+    ...(story.unobserved && { unobservedMs: story.unobserved.totalMs }),
     ...describeTimes(story),
     seenBy: failed.map(({ region }) => region),
     reason: describeReasons(failed),

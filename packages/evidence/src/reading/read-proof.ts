@@ -14,6 +14,7 @@ import { verifyBundle } from '../verify/verify-bundle.ts';
 import { verifyReport } from '../verify/verify-report.ts';
 import { answerIncident, answerReport, type Answer } from './answer.ts';
 import { findKey, type Assessment, type KeyAssessment, type Trust } from './key.ts';
+import { unobservedIn } from '../uptime/least-downtime.ts';
 import { findCorrected } from '../uptime/corrections.ts';
 
 /** `answer` and `story` are null unless `report` has passed. */
@@ -64,7 +65,8 @@ function readReport(bytes: Uint8Array, root: RootFile, options: VerifyOptions): 
   const report = verifyReport(bytes, root, options);
   if (report.statement === null) return { kind: 'report', report, answer: null };
   const { incidents } = readEvidenceFile(bytes).value as ReportFile;
-  const stories = incidents.map((one, i) => storyOf(one, report.incidents?.[i]));
+  const unobserved = unobservedIn(report.statement.predicate);
+  const stories = incidents.map((one, i) => storyOf(one, report.incidents?.[i], unobserved));
   return {
     kind: 'report',
     report,

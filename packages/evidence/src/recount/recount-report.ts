@@ -1,7 +1,8 @@
 /**
  * Compares a verified report with its monitor's signed votes.
  *
- * A report places its incidents and its maintenance in time, and has only totals for the rest. So outside those:
+ * A report places its incidents and its maintenance in time, and has only totals for the rest. So outside those, and
+ * wherever it lists a part of an incident as unobserved:
  *
  *     a quorum fails for longer than any confirmation takes  -> the report needs an incident
  *     a quorum fails                                         -> its other downtime must have room for that
@@ -14,8 +15,16 @@
 import { MINUTE_MS, type UptimeHistory, type UptimePredicate } from '@trustmonitor/protocol';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { incidentSpansOf, type IncidentSteps } from '../uptime/incident-spans.ts';
-import { excludedIn, periodIn, provenDown } from '../uptime/least-downtime.ts';
-import { intersection, lengthOf, outsideOf, overlap, total, type Span } from '../uptime/spans.ts';
+import { excludedIn, leastDown, periodIn, unobservedIn } from '../uptime/least-downtime.ts';
+import {
+  cutOut,
+  intersection,
+  lengthOf,
+  outsideOf,
+  overlap,
+  total,
+  type Span,
+} from '../uptime/spans.ts';
 import { judgeRounds, listPauses, listRuleSpans, type RuleSpan } from './judge-rounds.ts';
 import type { SignedVotes } from './signed-votes.ts';
 import { clipSpans, sumSpans } from './span-lists.ts';
@@ -86,8 +95,11 @@ export function recountReport(input: RecountInput): Recount {
   const { report, incidents, ring, votes, audited, composite = NO_COMPOSITE } = input;
   const [period, excluded] = [periodIn(report), excludedIn(report)];
   const rules = listRuleSpans(report.history.revisions);
-  const proven = incidents.flatMap((steps) => provenDown(steps, report.history));
-  const inIncidents = incidents.flatMap(incidentSpansOf).filter((one) => one.verdict === 'down');
+  const proven = incidents.flatMap((steps) => leastDown(steps, report));
+  const inIncidents = cutOut(
+    incidents.flatMap(incidentSpansOf).filter((one) => one.verdict === 'down'),
+    unobservedIn(report),
+  );
   const placed = [...excluded, ...inIncidents];
   const trace = traceRounds(judgeRounds(votes, rules, ring), outsideOf(audited, placed));
   const combined = traceComposite(composite, rules, ring);

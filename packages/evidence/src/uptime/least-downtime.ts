@@ -1,6 +1,7 @@
 /**
  * The downtime that an incident's signed records prove: from its opening to its resolution, except where a step
- * made it `partial`, or the signed votes of a round were not down. No report may count less.
+ * made it `partial`, or the signed votes of a round were not down. A report counts all of it, except the times that it
+ * lists as unobserved.
  */
 import {
   parseTimestamp,
@@ -11,7 +12,7 @@ import {
 } from '@trustmonitor/protocol';
 import { ROUND_ID_SKEW_MS } from '../record/clock-skew-limit.ts';
 import { UPTIME_POLICY, excludedMs, type VerdictSpan } from './account.ts';
-import { intersection, outsideOf, timeWithin, total, type Span } from './spans.ts';
+import { cutOut, intersection, outsideOf, timeWithin, total, type Span } from './spans.ts';
 import { endOfOutageAt, incidentSpansOf, type IncidentSteps } from './incident-spans.ts';
 
 /** No monitor is checked more often. */
@@ -29,6 +30,12 @@ export function provenDown(
     .filter(({ verdict }) => verdict === 'down')
     .flatMap((incidentSpan) => outsideOf(incidentSpan, relief));
 }
+
+/** What a report must count of the incident. */
+export const leastDown = (
+  steps: IncidentSteps,
+  report: Pick<UptimePredicate, 'history' | 'unobserved'>,
+): Span[] => cutOut(provenDown(steps, report.history), unobservedIn(report));
 
 /** A record lists only the first and the latest round of a run, so a round stands until the next one listed. */
 function reliefIn({ rounds, policy }: IncidentPredicate, holdMs: number): Span[] {
@@ -59,7 +66,7 @@ export function boundedDownMs(
   incidents: readonly IncidentSteps[],
   exclusions: readonly Exclusion[],
 ): number {
-  const down = incidents.flatMap((steps) => provenDown(steps, predicate.history));
+  const down = incidents.flatMap((steps) => leastDown(steps, predicate));
   const excluded = exclusions.map(({ fromMs, toMs, recordedMs, witnessedMs }) => ({
     fromMs: Math.max(fromMs, endOfOutageAt(recordedMs, witnessedMs, incidents)),
     toMs,
@@ -75,9 +82,24 @@ export function withProvenDown(
   period: Span,
 ): VerdictSpan[] {
   return [
-    ...spans.flatMap((span) => outsideOf(span, proven).map((part) => ({ ...span, ...part }))),
+    ...cutOut(spans, proven),
     ...proven.map((span) => ({ verdict: 'down' as const, ...intersection(span, period) })),
   ];
+}
+
+/** The same for a report that lists unobserved times. Whatever rounds said in those, they are not measured. */
+export function overruleTimeline(
+  spans: readonly VerdictSpan[],
+  {
+    proven,
+    unobserved,
+  }: { readonly proven: readonly Span[]; readonly unobserved: readonly Span[] },
+  period: Span,
+): VerdictSpan[] {
+  const unmeasured = spans.flatMap((span) =>
+    span.verdict === 'unknown' ? span : cutOut([span], unobserved),
+  );
+  return withProvenDown(unmeasured, cutOut(proven, unobserved), period);
 }
 
 export const periodIn = ({ from, to }: Pick<UptimePredicate, 'from' | 'to'>): Span => ({
@@ -90,6 +112,9 @@ export function excludedIn({ maintenance }: Pick<UptimePredicate, 'maintenance'>
     excludedFrom === null ? [] : [periodIn({ from: excludedFrom, to: endsAt })],
   );
 }
+
+export const unobservedIn = ({ unobserved = [] }: Pick<UptimePredicate, 'unobserved'>): Span[] =>
+  unobserved.map(periodIn);
 
 export interface Shortfall {
   /** Proven downtime that the report does not count. */
@@ -106,12 +131,12 @@ export function shortfallOf(
   predicate: UptimePredicate,
   incidents: readonly IncidentSteps[],
 ): Shortfall {
-  const { time, figure, policy, history } = predicate;
+  const { time, figure, policy } = predicate;
   const within = (spans: readonly Span[]): number =>
     timeWithin(spans, periodIn(predicate), excludedIn(predicate));
   const found = incidents.map((steps) => {
     const claim = predicate.incidents.find(({ incident }) => incident === steps[0].incident);
-    const leastMs = within(provenDown(steps, history));
+    const leastMs = within(leastDown(steps, predicate));
     const missingMs = Math.max(leastMs - (claim?.downMs ?? 0), 0);
     const blipsMs = leastMs - Math.floor(leastMs / roundsToRecover(steps));
     return { leastMs, missingMs, unexplainedMs: Math.max(missingMs - blipsMs, 0) };

@@ -19,6 +19,10 @@ export function outsideOf(period: Span, excluded: readonly Span[]): Span[] {
   return left.filter((span) => lengthOf(span) > 0);
 }
 
+/** The parts of the spans that lie outside `excluded`, with their other fields. */
+export const cutOut = <S extends Span>(spans: readonly S[], excluded: readonly Span[]): S[] =>
+  spans.flatMap((span) => outsideOf(span, excluded).map((part) => ({ ...span, ...part })));
+
 /** The milliseconds of `spans` that lie in the period and outside `excluded`. */
 export function timeWithin(
   spans: readonly Span[],

@@ -9,6 +9,8 @@ import {
 } from '@trustmonitor/protocol';
 import { creditFor, slaFigureOf } from './credit.ts';
 import { intervalsInWords, ruleInWords, changesInWords, timeInWords } from './history-words.ts';
+import { excludedIn, periodIn, unobservedIn } from './least-downtime.ts';
+import { timeWithin } from './spans.ts';
 import { correctionFacts, type CorrectedIncident } from './corrections.ts';
 
 export type ReportFact = readonly [name: string, text: string];
@@ -46,6 +48,7 @@ export function headlineFacts(
     ...correctionFacts(predicate, incidents),
     ...describeStart(predicate),
     ...describeProof(predicate),
+    ...describeUnobserved(predicate),
     ...slaFacts(predicate),
     ['Checked', intervalsInWords(predicate)],
     ['Changes', changesInWords(predicate)],
@@ -77,6 +80,13 @@ function describeProof({ figure, time, policy }: UptimePredicate): ReportFact[] 
   const rest =
     '; the rest is counted without that evidence, such as failed checks before an outage is confirmed, or an outage during a gap';
   return [['Proven', formatSpan(provenMs) === formatSpan(figure.downMs) ? proven : proven + rest]];
+}
+
+function describeUnobserved(predicate: UptimePredicate): ReportFact[] {
+  const totalMs = timeWithin(unobservedIn(predicate), periodIn(predicate), excludedIn(predicate));
+  if (totalMs === 0) return [];
+  const text = `by the operator's word, no check saw the target for ${formatSpan(Math.max(1_000, totalMs))} while an incident was open; that time counts as not measured`;
+  return [['Not observed', text]];
 }
 
 function slaFacts(predicate: UptimePredicate): ReportFact[] {

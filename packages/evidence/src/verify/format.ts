@@ -67,7 +67,7 @@ export function isReportFile(bytes: Uint8Array): boolean {
 }
 
 /** `mediaTypes` is indexed by format, from 1. */
-function read(bytes: Uint8Array, mediaTypes: readonly [string, ...string[]]): Checked<unknown> {
+function read(bytes: Uint8Array, mediaTypes: MediaTypes): Checked<unknown> {
   const { value, isAsIssued } = notABundleUnless(() => readEvidenceFile(bytes));
   // Distinguishes an unrelated file from an invalid one.
   const found = mediaTypeOf(value);

@@ -16,13 +16,19 @@ import {
   type Span,
 } from '../uptime/account.ts';
 import { creditFor } from '../uptime/credit.ts';
-import { boundedDownMs, shortfallOf, type Exclusion } from '../uptime/least-downtime.ts';
+import {
+  boundedDownMs,
+  shortfallOf,
+  unobservedIn,
+  type Exclusion,
+} from '../uptime/least-downtime.ts';
 import {
   openedMs,
   resolvedMs,
   incidentSpansOf,
   type IncidentSteps,
 } from '../uptime/incident-spans.ts';
+import { timeWithin } from '../uptime/spans.ts';
 import { CheckFailed, checked, type Checked } from './checklist.ts';
 
 /**
@@ -47,6 +53,7 @@ export function checkFigure(
   });
   requireMaintenance(predicate, excludedMs(period, excluded));
   requireTime(predicate.time, found, period);
+  requireUnobserved(predicate, period, excluded);
   requireFigure(predicate);
   requireCredit(predicate);
   const { uncountedMs: missingMs, fault } = shortfallOf(predicate, incidents);
@@ -147,6 +154,33 @@ function requireTime(
   const all = Object.values(time).reduce((sum, part) => sum + part, 0);
   if (all !== toMs - fromMs) {
     throw new CheckFailed(`${all} ms are accounted for, of a period of ${toMs - fromMs} ms`);
+  }
+}
+
+/** Unobserved time may not count as up, so it lowers the coverage that an SLA can require. */
+function requireUnobserved(
+  predicate: UptimePredicate,
+  period: Span,
+  excluded: readonly Span[],
+): void {
+  const { policy, time } = predicate;
+  const spans = unobservedIn(predicate);
+  if (spans.length > 0 && policy.downtime !== 'proven-down') {
+    throw new CheckFailed('only a report under proven-down lists unobserved time');
+  }
+  let lastMs = period.fromMs;
+  for (const { fromMs, toMs } of spans) {
+    if (!(lastMs <= fromMs && fromMs < toMs && toMs <= period.toMs)) {
+      throw new CheckFailed('the unobserved times are not in order, or not within the period');
+    }
+    lastMs = toMs;
+  }
+  const listedMs = timeWithin(spans, period, excluded);
+  const uncountedMs = time.unknownMs + time.unmeasuredMs;
+  if (listedMs > uncountedMs) {
+    throw new CheckFailed(
+      `the report lists ${listedMs} ms as unobserved, and has only ${uncountedMs} ms that were not measured`,
+    );
   }
 }
 

@@ -15,7 +15,7 @@ import type { SignatureVerifier } from '../ed25519/types.ts';
 import type { TrustedKeyRing } from '../keyring/ring.ts';
 import { heldSpan, occurrenceDigest, parseMaintenance } from '../maintenance/statement.ts';
 import { MAX_CLOCK_SKEW_MS } from '../record/clock-skew-limit.ts';
-import { excludedIn, periodIn, provenDown, type Exclusion } from '../uptime/least-downtime.ts';
+import { excludedIn, leastDown, periodIn, type Exclusion } from '../uptime/least-downtime.ts';
 import { timeWithin } from '../uptime/spans.ts';
 import { endOfOutageAt, type IncidentSteps } from '../uptime/incident-spans.ts';
 import { existedBySeconds } from './time-bracket.ts';
@@ -79,7 +79,7 @@ export function describeExcused(
   predicate: UptimePredicate,
   incidents: readonly IncidentSteps[],
 ): string[] {
-  const down = incidents.flatMap((steps) => provenDown(steps, predicate.history));
+  const down = incidents.flatMap((steps) => leastDown(steps, predicate));
   const period = periodIn(predicate);
   const excusedMs = timeWithin(down, period, []) - timeWithin(down, period, excludedIn(predicate));
   if (excusedMs < 1_000) return [];

@@ -80,7 +80,7 @@ function sign(script: string, agents = THREE, lateMs = 0) {
 function recount(
   script: string,
   claimed: string,
-  { agents = THREE, revisions = [RULE], lateMs = 0 } = {},
+  { agents = THREE, revisions = [RULE], lateMs = 0, stated = {} } = {},
   more: Partial<Pick<RecountInput, 'composite' | 'incidents'>> = {},
 ) {
   const { keys, votes } = sign(script, agents, lateMs);
@@ -90,7 +90,7 @@ function recount(
   });
   const time = accountTime(audited, [], spans);
   const period = { from: at(0), to: at(claimed.length), time, figure: figureOf(time) };
-  const report = { ...period, maintenance: [], history: { revisions, drains: [] } };
+  const report = { ...period, maintenance: [], history: { revisions, drains: [] }, ...stated };
   const document = { version: 1, issuedAt: at(0), keys } as unknown as KeyRing;
   const found = recountReport({
     report: report as unknown as RecountInput['report'],
@@ -328,4 +328,15 @@ test('an outage in a gap may lack one check of its downtime, and no more', () =>
   const script = `u--${' DDD'.repeat(12)} uuu`;
   expect(recount(script, `u${'d'.repeat(11)}?u`).said).toEqual(['note outage.uncounted']);
   expect(recount(script, `u${'d'.repeat(10)}??u`).said).toEqual(['missing outage.uncounted']);
+});
+
+test.each([
+  ['no check ran', '--- --- --- ---', ['note time.unmeasured']],
+  ['checks failed', 'ddd ddd ddd ddd', ['missing outage.uncounted']],
+])('a part of an incident is listed as unobserved where %s', (_, gap, said) => {
+  const { policy } = RULE;
+  const opening = { step: 'open', verdict: 'down', openedAt: at(0), resolvedAt: null, rounds: [] };
+  const incidents = [[{ ...opening, policy }]] as unknown as RecountInput['incidents'];
+  const stated = { unobserved: [{ from: at(2), to: at(6) }] };
+  expect(recount(`ddd --- ${gap} ddd`, 'dd????d', { stated }, { incidents }).said).toEqual(said);
 });

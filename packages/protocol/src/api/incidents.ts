@@ -112,7 +112,7 @@ export const IncidentResource = Strict({
     Type.Integer({
       minimum: 0,
       description:
-        'The part of the outage in which no check saw the target. It counts as downtime.',
+        'The time between its start and its end in which no check saw the target. It is not measured, and no part of its length.',
     }),
   ),
   unsigned: Type.Optional(UnsignedPart),
@@ -135,7 +135,10 @@ export const IncidentResource = Strict({
 });
 export type IncidentResource = Static<typeof IncidentResource>;
 
-type Timed = Pick<IncidentResource, 'openedAt' | 'resolvedAt' | 'beganAt' | 'endedAt' | 'outageMs'>;
+type Timed = Pick<
+  IncidentResource,
+  'openedAt' | 'resolvedAt' | 'beganAt' | 'endedAt' | 'outageMs' | 'unobservedMs'
+>;
 
 /** For "since" and "began". Releases up to 0.6.0 send only the times of confirmation. */
 export const outageStart = ({ beganAt, openedAt }: Timed): string => beganAt ?? openedAt;
@@ -144,26 +147,30 @@ export const outageStart = ({ beganAt, openedAt }: Timed): string => beganAt ?? 
 export const outageEnd = ({ endedAt, resolvedAt }: Timed): string | null => endedAt ?? resolvedAt;
 
 /**
- * An outage's length in ms, wherever one is shown or counted. `outageMs` leaves out time that was not measured, and
- * `beganAtMs` the maintenance that the outage outlasted, so the shorter of the two measures holds.
+ * An outage's length in ms, wherever one is shown or counted. Time that no check saw is no part of it. `outageMs` also
+ * leaves out good checks, and `beganAtMs` the maintenance that the outage outlasted, so the shorter measure holds.
  */
-export const measureOutage = (
+export function measureOutage(
   outage: {
     readonly beganAtMs: number;
     readonly endedAtMs: number | null;
     readonly outageMs?: number | undefined;
+    readonly unobservedMs?: number | undefined;
   },
   nowMs: number,
-): number => Math.min((outage.endedAtMs ?? nowMs) - outage.beganAtMs, outage.outageMs ?? Infinity);
+): number {
+  const { beganAtMs, endedAtMs, outageMs = Infinity, unobservedMs = 0 } = outage;
+  return Math.min((endedAtMs ?? nowMs) - beganAtMs - unobservedMs, outageMs);
+}
 
 /** For "lasted": `measureOutage` of an incident as the API sends it. */
 export function outageLength(incident: Timed, nowMs: number): number {
-  const { beganAt, outageMs } = incident;
+  const { beganAt, outageMs, unobservedMs } = incident;
   if (beganAt === undefined && outageMs !== undefined) return outageMs;
   const end = outageEnd(incident);
   const endedAtMs = end === null ? null : Date.parse(end);
   return measureOutage(
-    { beganAtMs: Date.parse(outageStart(incident)), endedAtMs, outageMs },
+    { beganAtMs: Date.parse(outageStart(incident)), endedAtMs, outageMs, unobservedMs },
     nowMs,
   );
 }

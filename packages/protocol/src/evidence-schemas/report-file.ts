@@ -27,6 +27,9 @@ const REPORT_MEDIA_TYPE_V5 = 'application/vnd.trustmonitor.report.v5+json';
 /** As format 6 of bundles. */
 const REPORT_MEDIA_TYPE_V6 = 'application/vnd.trustmonitor.report.v6+json';
 
+/** With unobserved time inside an incident, which earlier verifiers would demand as downtime. */
+const REPORT_MEDIA_TYPE_V7 = 'application/vnd.trustmonitor.report.v7+json';
+
 /** Indexed by format, from 1. */
 export const REPORT_MEDIA_TYPES = [
   REPORT_MEDIA_TYPE,
@@ -35,6 +38,7 @@ export const REPORT_MEDIA_TYPES = [
   REPORT_MEDIA_TYPE_V4,
   REPORT_MEDIA_TYPE_V5,
   REPORT_MEDIA_TYPE_V6,
+  REPORT_MEDIA_TYPE_V7,
 ] as const;
 
 /** An occurrence's plan, and its end if it ended early. */

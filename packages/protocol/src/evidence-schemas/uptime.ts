@@ -74,7 +74,7 @@ export const MAX_MAINTENANCE = 1_024;
 /** The rules behind the figure. A changed rule always gets a new value. */
 export const UptimePolicy = Strict({
   /**
-   * `proven-down` (format 5): time covered by down rounds, and all that the incidents' records prove.
+   * `proven-down` (format 5): time covered by down rounds, and all that the incidents' records prove, except `unobserved`.
    * `measured-down`: the rounds alone. `incident-down`: time in down incidents, even if unmeasured.
    */
   downtime: Type.Enum(['proven-down', 'measured-down', 'incident-down']),
@@ -103,6 +103,9 @@ const Ppm = Type.Integer({ minimum: 0, maximum: PPM });
 export const MAX_REPORTED = 2_048;
 
 const { revision, enabled, intervalMs, regions, policy } = RulePredicate.properties;
+
+/** The limit on unobserved spans per report. */
+export const MAX_UNOBSERVED = 4_096;
 
 /** How one revision of a monitor checks. `check` is the digest of its check definition. */
 export const UptimeRule = Strict({ revision, check: Sha256Hex, intervalMs, regions, policy });
@@ -172,6 +175,13 @@ export const UptimePredicate = Strict({
   sla: Type.Optional(UptimeSla),
   /** Exactly with `proven-down`. */
   history: Since5(UptimeHistory),
+  /** Format 7: the times within its incidents that no check saw, in order. They are not measured. */
+  unobserved: Type.Optional(
+    Type.Array(Strict({ from: Timestamp, to: Timestamp }), {
+      minItems: 1,
+      maxItems: MAX_UNOBSERVED,
+    }),
+  ),
 });
 export type UptimePredicate = Static<typeof UptimePredicate>;
 

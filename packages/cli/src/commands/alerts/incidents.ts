@@ -162,7 +162,8 @@ function lengthFacts(incident: IncidentDetail): Fact[] {
   const plannedMs = plannedLength(incident);
   return Object.entries({
     Planned: plannedMs > 0 && `${formatSpan(plannedMs)} more before that, in maintenance`,
-    'Not observed': unobservedMs !== undefined && `${formatSpan(unobservedMs)} of that time`,
+    'Not observed':
+      unobservedMs !== undefined && `${formatSpan(unobservedMs)} more, which is not counted`,
     Evidence: unsigned !== undefined && describeUnsigned(unsigned),
   }).flatMap(([name, text]) => (text === false ? [] : { name, text }));
 }

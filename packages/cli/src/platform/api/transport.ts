@@ -96,7 +96,7 @@ export async function open(
     headers: {
       accept: `${accept}, application/problem+json`,
       // Servers keep the log from lower numbers, and 0.11.0 trims its answers to a client without a name.
-      'user-agent': 'trustmonitor-cli/4',
+      'user-agent': 'trustmonitor-cli/5',
       ...(token === null ? {} : { authorization: `Bearer ${token}` }),
       ...(body === undefined ? {} : { 'content-type': 'application/json' }),
       ...(what.refusesGaps === true && { prefer: REFUSE_LOSSES }),

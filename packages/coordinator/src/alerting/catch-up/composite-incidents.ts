@@ -6,6 +6,7 @@ import { outsideOf, type Span } from '@trustmonitor/evidence';
 import { formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
 import { logSigned } from '../../core/signing/documents.ts';
+import { noteUnobserved } from '../../core/signing/unobserved-note.ts';
 import { fillComposite, type Filled } from '../../history/late-rounds/composite.ts';
 import { redateIncident, selectKnownIncidents } from '../../history/late-rounds/gap-table.ts';
 import type { KnownIncident } from '../../history/late-rounds/gap.ts';
@@ -21,7 +22,6 @@ import { resetIncidentInState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { notify } from '../../platform/store/notifications.ts';
 import { selectMarkedSpans, type MarkedSpan } from '../../platform/store/timeline.ts';
-import { removeUnobserved } from '../../platform/store/unobserved-table.ts';
 import { insertAlertEvents } from '../messages/alerts-table.ts';
 import { restateIncident, withRelapse } from '../messages/announce.ts';
 import { storedFacts } from '../messages/facts.ts';
@@ -78,7 +78,7 @@ export async function catchUpComposite(
   for (const incident of filled.incidents) {
     const [fromMs, toMs] = [startOf(incident)?.fromMs, filled.endsMs.get(incident)];
     if (fromMs === undefined && toMs === undefined) continue;
-    records.push(...(await restate(tx, incident, { fromMs, toMs }, deps)));
+    records.push(...(await restate(tx, { ...incident, monitor: id }, { fromMs, toMs }, deps)));
     const hasEnded = toMs !== undefined && incident.resolvedAtMs === null;
     if (hasEnded) await announceEnd(tx, incident, toMs, timeline.at(-1), deps);
     if (incident.endedAtMs !== null && incident.unsigned !== 'all')
@@ -96,8 +96,13 @@ export async function catchUpComposite(
     events.push({ type: 'incident.resolved', at, monitor: id, ...row });
     found.push(one);
   }
-  const seen = timeline.filter(({ state }) => state !== 'unknown' && state !== 'unwatched');
-  await removeUnobserved(tx, ids, seen);
+  records.push(
+    ...(await noteUnobserved(
+      tx,
+      ids.map((one) => ({ id: one, monitor: id })),
+      deps,
+    )),
+  );
   await refitCorrections(tx, ids);
   if (deps.isLogged && deps.signer !== null && records.length > 0) {
     await logSigned(tx, 'record', records, deps.signer);
@@ -123,10 +128,10 @@ function listUncovered(down: readonly Span[], { incidents, endsMs }: Filled): Sp
     .filter(({ fromMs, toMs }) => toMs - fromMs > NOTABLE_MS);
 }
 
-/** Returns the record to log, if any. It closes a chain whose outage has ended. */
+/** Returns the records to log. It closes a chain whose outage has ended. */
 async function restate(
   tx: Queryable,
-  incident: KnownIncident,
+  incident: KnownIncident & { readonly monitor: string },
   { fromMs, toMs }: Record<keyof Span, number | undefined>,
   deps: CompositeDeps,
 ): Promise<Signed[]> {
@@ -141,7 +146,9 @@ async function restate(
   const endMs = toMs ?? (hasMovedEnd ? incident.resolvedAtMs : null);
   const keepsOpen = endMs === null && incident.resolvedAtMs === null;
   const times = { fromMs: fromMs ?? incident.beganAtMs, toMs: endMs, keepsOpen };
-  return signRestatement(tx, incident.id, times, deps);
+  const closed = endMs === null ? [] : [{ ...incident, closing: { ...times, toMs: endMs } }];
+  const notes = await noteUnobserved(tx, closed, deps);
+  return [...notes, ...(await signRestatement(tx, incident.id, times, deps))];
 }
 
 /** Notifies the people who were paged, and lets the loop go on without the incident. */

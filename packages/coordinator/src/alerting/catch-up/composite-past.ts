@@ -77,6 +77,7 @@ async function findOpening(
     rounds: [{ ...voted, rule }],
     lastMs: voted.openedAtMs,
     incidents: [],
+    timeline: [],
     pauses: [],
     reach: {},
     frontierMs: Infinity,

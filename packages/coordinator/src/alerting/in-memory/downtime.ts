@@ -6,7 +6,7 @@ import type { Span } from '@trustmonitor/evidence';
 import { formatTimestamp, HOUR_MS, uuid7Time, type Uuid7 } from '@trustmonitor/protocol';
 import { confirmedStateOf } from '@trustmonitor/quorum';
 import type { Decisions } from '../../core/rounds/decisions.ts';
-import { expireAt } from '../../core/rounds/timeline.ts';
+import { findExpiryMs, SHORTEST_GAP_MS } from '../../core/rounds/timeline.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -34,8 +34,9 @@ export class DowntimeTracker {
       const atMs = uuid7Time(round.id);
       const known = this.#failing.get(definition.id);
       if (round.verdict === 'down') {
-        const span = known ?? { monitor: definition.id, fromMs: atMs, toMs: atMs };
-        span.toMs = expireAt(atMs, definition);
+        const goesOn = known !== undefined && atMs <= known.toMs + SHORTEST_GAP_MS;
+        const span = goesOn ? known : { monitor: definition.id, fromMs: atMs, toMs: atMs };
+        span.toMs = findExpiryMs(round, 'down', definition);
         this.#failing.set(definition.id, span);
         if (confirmedStateOf(decisions.read(scheduled).state) === 'down') this.confirmed.add(span);
       } else if (known !== undefined && round.verdict !== 'unknown') {

@@ -1,24 +1,22 @@
 /**
  * An outage that began in memory gets its incident when the database is back, so its evidence begins later than its
- * timeline. The incident and a signed note say which part no vote proves, as after any other gap.
+ * timeline. The incident and a signed note say which part no vote proves, as after any other gap. An incident that was
+ * open meanwhile may already have noted that time as unobserved, and corrects that.
  */
 import { requireNewestRing, type KeyRings } from '../../core/keys/keyrings.ts';
 import { logSigned } from '../../core/signing/documents.ts';
-import type { RecordingDeps } from '../../core/signing/record-incident.ts';
+import { correctUnobserved, type CorrectingDeps } from '../../core/signing/unobserved-note.ts';
 import { redateIncident } from '../../history/late-rounds/gap-table.ts';
 import { signRestatement } from '../../history/late-rounds/redate.ts';
 import { selectOutagePeriods } from '../../history/timeline/timeline-table.ts';
-import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectLastRounds } from '../../platform/store/rounds/index.ts';
+import { selectOverlapping } from '../../platform/store/unobserved-table.ts';
 import { CARRIED_FOR_MS } from '../messages/carried-table.ts';
 import { lockNextIncident } from './unstored-table.ts';
 
-export interface EarlierStartDeps {
+export interface EarlierStartDeps extends CorrectingDeps {
   readonly keyRings: Pick<KeyRings, 'current'>;
-  readonly reportKey: { readonly forRecords: Pick<RecordingDeps, 'signer' | 'isDateDoubtful'> };
-  readonly isLogged: boolean;
-  readonly clock: Clock;
 }
 
 /** Call when the timeline has the downtime. False while its incident may still open. */
@@ -32,6 +30,8 @@ export async function noteEarlierStart(
   { keyRings, reportKey, isLogged, clock }: EarlierStartDeps,
 ): Promise<boolean> {
   const incident = await lockNextIncident(tx, monitor, fromMs);
+  const open = await selectOverlapping(tx, monitor, { fromMs, toMs });
+  await correctUnobserved(tx, open, keyRings.current.ring, { reportKey, isLogged, clock });
   if (incident === null) {
     const [last] = await selectLastRounds(tx, [monitor]);
     return last?.verdict !== 'down' || clock() > toMs + CARRIED_FOR_MS;

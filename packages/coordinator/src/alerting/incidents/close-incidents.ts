@@ -25,8 +25,9 @@ import {
 } from '../../platform/store/incidents.ts';
 import { deleteState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
-import { interruptTimelines, pauseTimelines } from '../../platform/store/timeline.ts';
+import { interruptTimelines, storeExpiry, pauseTimelines } from '../../platform/store/timeline.ts';
 import { signAwaited } from '../../core/signing/awaited-results.ts';
+import { noteUnobserved } from '../../core/signing/unobserved-note.ts';
 import { signAmendment } from '../../core/signing/close-without-recovery.ts';
 import { extendChains, selectChains } from '../../core/signing/record-chain-table.ts';
 import type { RingReference } from '../../core/signing/sign-record.ts';
@@ -142,12 +143,15 @@ export class Closings {
   /** Returns the resolved incident, with the records that are to be logged. */
   async #close({ incident, why }: Locked) {
     const tx = this.#tx;
+    const nowMs = Math.max(this.#deps.clock(), incident.openedAtMs);
+    await storeExpiry(tx, incident.monitor, nowMs);
+    const noted = await noteUnobserved(tx, [{ ...incident, closing: { toMs: nowMs } }], this.#deps);
     const chainOf = await selectChains(tx, [incident.id]);
     const chain = chainOf(incident.id);
     const reason = reasonOf(why);
     const note = (await this.#mayBeCutOff(incident)) ? signAwaited(chain.last, this.#deps) : null;
     const record = signAmendment(note ?? chain.last, reason, this.#deps);
-    const resolvedAtMs = record?.recordedAtMs ?? Math.max(this.#deps.clock(), incident.openedAtMs);
+    const resolvedAtMs = record?.recordedAtMs ?? nowMs;
     const closed = { ...incident, resolvedAtMs };
     const state = why.by === 'hand' ? 'unwatched' : 'paused';
     await interruptTimelines(tx, [incident.monitor], { atMs: resolvedAtMs, state });
@@ -166,7 +170,7 @@ export class Closings {
       before: chain.last?.digest ?? null,
       after: digestOfState({ reason, record: record?.digest ?? null }),
     });
-    return { ...closed, records: toLog };
+    return { ...closed, records: [...noted, ...toLog] };
   }
 
   /** Whether its checks have no quorum, so that its agents may be repeating them. */

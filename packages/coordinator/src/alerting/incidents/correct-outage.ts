@@ -2,7 +2,6 @@
  * Marks an outage that is over as a false alarm or as planned work, or undoes that. Each is one more record of its
  * incident. The timeline stays as it was measured.
  */
-import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import {
   TrustMonitorError,
   formatCorrection,
@@ -12,17 +11,16 @@ import {
   type CorrectionResource,
 } from '@trustmonitor/protocol';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
-import { signAmendment } from '../../core/signing/close-without-recovery.ts';
+import { canAmend, signAmendment } from '../../core/signing/close-without-recovery.ts';
 import { logSigned, signing } from '../../core/signing/documents.ts';
 import { CONFIRM_HINT, selectPending } from '../../core/signing/record-chain-table.ts';
-import { predicateOf } from '../../history/evidence/evidence.ts';
 import { selectCorrections } from '../../history/timeline/corrections-table.ts';
 import { storeCorrection } from '../../history/timeline/outages.ts';
 import { found, invalidInput } from '../../platform/runtime/input-errors.ts';
 import { insertAudit, type Actor } from '../../platform/store/audit.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockIncident } from '../../platform/store/incidents.ts';
-import { insertRecords, selectRecords, type StoredRecord } from '../../platform/store/records.ts';
+import { insertRecords, selectRecords } from '../../platform/store/records.ts';
 import type { SignedChangeDeps } from './signed-change.ts';
 
 const MAX_CORRECTIONS = 20;
@@ -92,17 +90,6 @@ export function correctOutage(
     return [...earlier, { ...correction, signed: record !== null }];
   });
 }
-
-/**
- * Whether a further record leaves the evidence as good as it is. Without a signed recovery, verifiers date the end by the
- * newest record, so the outage would last until its correction. And a logged record cannot follow one from before the log.
- */
-const canAmend = (records: readonly StoredRecord[], ring: TrustedKeyRing): boolean =>
-  records.some(({ step }) => step === 'resolve') &&
-  records.every(
-    ({ envelope }) =>
-      (ring.at(predicateOf(envelope).keyring.version)?.policy === null) === (ring.policy === null),
-  );
 
 const stillOpen = (id: Uuid7): TrustMonitorError =>
   new TrustMonitorError('incident.open', `incident ${id} is still open`, {

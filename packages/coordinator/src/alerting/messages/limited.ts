@@ -79,7 +79,7 @@ export function withPresentMonitor(
 /** The outage as a client knows it who got its monitor at that time. */
 export function beginAtArrival(message: IncidentMessage, arrivedMs: number): IncidentMessage {
   const arrivedAt = formatTimestamp(arrivedMs);
-  const { beganUnseen: _unseen, ...rest } = message;
+  const { beganUnseen: _unseen, unobservedMs: _unobserved, ...rest } = message;
   const { at, since, beganAt = since, endedAt, outageMs } = message;
   if (beganAt >= arrivedAt || (endedAt !== undefined && endedAt < arrivedAt)) return message;
   const clamp = (time: string): string => (time < arrivedAt ? arrivedAt : time);
@@ -136,7 +136,8 @@ function limitIncident(message: IncidentMessage, sees: Sees): IncidentMessage {
   const { monitor, dependency, trace } = message;
   return {
     ...pick(message, 'type', 'at', 'incident', 'verdict', 'verdictNow', 'failureClass', 'verify'),
-    ...pick(message, 'since', 'beganAt', 'endedAt', 'outageMs', 'isSummary', 'secondOpinion'),
+    ...pick(message, 'since', 'beganAt', 'endedAt', 'outageMs', 'unobservedMs'),
+    ...pick(message, 'isSummary', 'secondOpinion'),
     ...pick(message, 'beganUnseen', 'notifiedAt'),
     ...pick(message, 'regions', 'regionsDown', 'regionalOutage', 'unobservedFrom'),
     ...(isComposite(monitor)

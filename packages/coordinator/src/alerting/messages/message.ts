@@ -81,7 +81,7 @@ export type ToldOutage = Outage & { readonly beganUnseen?: boolean };
 
 /** Adds the times that people read. `since` stays the time of the confirmation. */
 export function withOutage(message: IncidentMessage, outage: ToldOutage): IncidentMessage {
-  const { endedAtMs, outageMs, maintenance, isPlanned } = outage;
+  const { endedAtMs, outageMs, unobservedMs, maintenance, isPlanned } = outage;
   const beganAt = formatTimestamp(outage.beganAtMs);
   const isOver = message.type === 'incident.resolved' && endedAtMs !== null;
   return {
@@ -91,6 +91,7 @@ export function withOutage(message: IncidentMessage, outage: ToldOutage): Incide
     ...(outage.beganUnseen && !isOver && { beganUnseen: true }),
     ...(isOver && { endedAt: formatTimestamp(endedAtMs) }),
     ...(isOver && outageMs !== undefined && { outageMs }),
+    ...(unobservedMs !== undefined && { unobservedMs }),
     ...(maintenance && !isPlanned && { maintenance: maintenance.reason }),
   };
 }

@@ -1,5 +1,6 @@
 /** The building blocks of a story, shared by all message types, without markup. Pure. */
 import { cut, type Fact, type Link, type Story } from '@trustmonitor/channels';
+import { describeUnobservedTime } from '@trustmonitor/evidence';
 import {
   formatSpan,
   outageLength,
@@ -26,7 +27,9 @@ export function formatUtc(at: Timestamp): string {
 }
 
 export type Span = Pick<Story, 'since' | 'at'> &
-  Pick<IncidentResource, 'beganAt' | 'endedAt' | 'outageMs'> & { readonly notifiedAt?: Timestamp };
+  Pick<IncidentResource, 'beganAt' | 'endedAt' | 'outageMs' | 'unobservedMs'> & {
+    readonly notifiedAt?: Timestamp;
+  };
 
 export const findStart = ({ beganAt, since }: Span): Timestamp => beganAt ?? since;
 
@@ -65,10 +68,15 @@ export const regionFacts = (regions: readonly string[]): Fact[] =>
 export const uncheckedFacts = ({ unchecked = 0 }: { readonly unchecked?: number }): Fact[] =>
   unchecked === 0 ? [] : [fact('Not checked', `${unchecked} monitor${unchecked === 1 ? '' : 's'}`)];
 
+/** What the length leaves out. */
+export const unobservedFacts = ({ unobservedMs }: Pick<Span, 'unobservedMs'>): Fact[] =>
+  unobservedMs === undefined ? [] : [fact('Not observed', describeUnobservedTime(unobservedMs))];
+
 export function timeFacts(span: Span, isOver: boolean): Fact[] {
   return [
     fact('Since', formatUtc(findStart(span))),
     ...factIf('Lasted', isOver ? formatWholeLength(span) : null),
+    ...unobservedFacts(span),
   ];
 }
 

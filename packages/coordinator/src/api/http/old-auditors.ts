@@ -1,10 +1,11 @@
 /**
- * `log audit` before 0.10.0 takes a signed document that it cannot read for a forgery. An error in its place ends the
+ * An earlier `log audit` takes a signed document that it cannot read for a forgery. An error in its place ends the
  * audit without a verdict.
  */
-import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { FastifyInstance } from 'fastify';
+import { PAYLOAD_TYPES, TrustMonitorError, type Envelope } from '@trustmonitor/protocol';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 
+/** Before 0.10.0. */
 const OLD_USER_AGENTS = new Set(['trustmonitor-cli', 'trustmonitor-cli/2', 'trustmonitor-cli/3']);
 
 /** Every release knows this code. */
@@ -19,4 +20,21 @@ export function refuseOldAuditors(app: FastifyInstance): void {
     const isRefused = isOld && routeOptions.url?.startsWith('/log/') === true;
     done(isRefused ? describeTooOld() : undefined);
   });
+}
+
+/** 0.10.0 and 0.11.0 read every document but a report with unobserved time. Throws `input.invalid`. */
+export function requireAuditable(
+  { headers }: FastifyRequest,
+  documents: readonly Envelope[],
+): void {
+  if (headers['user-agent'] === 'trustmonitor-cli/4' && documents.some(listsUnobserved))
+    throw describeTooOld();
+}
+
+function listsUnobserved({ payloadType, payload }: Envelope): boolean {
+  if (payloadType !== PAYLOAD_TYPES.record) return false;
+  const { predicate } = JSON.parse(Buffer.from(payload, 'base64').toString()) as {
+    predicate?: object;
+  };
+  return predicate !== undefined && 'unobserved' in predicate;
 }

@@ -4,7 +4,7 @@
  * The steps are in `writeTurn`. Most are calls of database functions, which travel together (`store/call-queue.ts`).
  * So a turn is one statement unless a step must read, as when an incident or a region's state changes.
  */
-import { uuid7Time, type LiveEvent, type Uuid7 } from '@trustmonitor/protocol';
+import type { LiveEvent, Uuid7 } from '@trustmonitor/protocol';
 import { lockOwnedShards, noteTurn, type Epochs } from '../../platform/leases/lease-table.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
 import { withQueuedCalls } from '../../platform/store/call-queue.ts';
@@ -29,7 +29,7 @@ import { appendSignsOfLife, joinCohorts } from '../../platform/store/signs-of-li
 import { requireNewestRing } from '../keys/keyrings.ts';
 import type { Decisions } from '../rounds/decisions.ts';
 import { findSteadyRounds } from '../rounds/for-journal.ts';
-import { expireAt, extendTimelines, toSpanState } from '../rounds/timeline.ts';
+import { extendTimelines, findExpiryMs, toSpanState } from '../rounds/timeline.ts';
 import { appendToLog } from '../signing/log.ts';
 import { listLateNews } from '../rounds/late-news.ts';
 import { recordIncidents, type RecordingDeps } from '../signing/record-incident.ts';
@@ -225,16 +225,17 @@ function listStateRows(decisions: Decisions, eventful: ReadonlySet<string>): Dec
   for (const { scheduled, effect } of decisions.rounds) {
     const { definition, shard } = scheduled;
     const { state } = decisions.read(scheduled);
+    const spanState = toSpanState(effect.round, state.incident?.kind === 'down');
     byMonitor.set(definition.id, {
       monitor: definition.id,
       state,
-      spanState: toSpanState(effect.round, state.incident?.kind === 'down'),
+      spanState,
       definition,
       shard,
       lastRound: effect.round.id,
       isSteady: !eventful.has(definition.id),
       lastRoundAtMs: effect.round.closedAt,
-      standsUntilMs: expireAt(uuid7Time(effect.round.id), definition),
+      standsUntilMs: findExpiryMs(effect.round, spanState, definition),
     });
   }
   return [...byMonitor.values()];

@@ -2,9 +2,10 @@
  * What a turn's rounds change in their monitors' timelines.
  *
  *     a round closes                       -> its verdict applies from its start
- *     no round follows for two intervals   -> unwatched
- *     an incident is down                  -> down, whatever the rounds say and whether there are any
- *     rounds end that                      -> their verdicts apply after all, as the signed record proves
+ *     no round follows for two intervals   -> unwatched, also during an incident
+ *     an incident is down                  -> down, whatever a decided round says
+ *     two rounds in a row are undecided    -> unknown from the second on, also during an incident
+ *     rounds end an incident               -> their verdicts apply after all, as the signed record proves
  *     a second opinion refutes a failure   -> the rounds that led up to it were not down
  *     a region's state changes             -> see `timeline-regions.ts`
  */
@@ -16,17 +17,20 @@ import {
   confirmOpenSpans,
   endOpenSpan,
   insertChanges,
+  isUnobserved,
+  selectMarkedChanges,
   selectOpenSpans,
   type Change,
   type MonitorChange,
   type OpenSpan,
 } from '../../platform/store/timeline.ts';
-import { addUnobserved } from '../../platform/store/unobserved-table.ts';
 import type { Decisions } from './decisions.ts';
 import type { IncidentEffect } from './effects.ts';
 import type { ScheduledMonitor } from './scheduler.ts';
 import { applyStates, markRegions } from './timeline-regions.ts';
-import { listUnobserved } from './unobserved.ts';
+
+/** A check of an outage that is late by less than this leaves no gap. */
+export const SHORTEST_GAP_MS = 5_000;
 
 /** A monitor as the turn found it, and the rounds that it closed. */
 interface Closed {
@@ -76,24 +80,36 @@ export async function extendTimelines(
     ...recalled.filter(({ monitor }) => confirmed.has(monitor)),
     ...(await selectOpenSpans(tx, others, nowMs)),
   ];
+  const recovering = await selectRecovering(tx, spans, decisions.incidents);
   const extensions = spans.flatMap((open) => {
     const closed = byMonitor.get(open.monitor);
     if (closed === undefined) return [];
     return {
       open,
-      changes: listChanges(open, closed, steps),
+      changes: listChanges(open, closed, steps, recovering.get(open.monitor)),
       known: closed.scheduled.state.regional?.regions ?? [],
       changed: regions.get(open.monitor)?.flatMap(({ effect }) => effect.changes) ?? [],
     };
   });
   await insertChanges(tx, await markRegions(tx, extensions, nowMs));
-  const unobserved = spans.flatMap(({ monitor, lastRoundAtMs }) => {
-    const closed = byMonitor.get(monitor);
-    return closed === undefined
-      ? []
-      : listUnobserved(closed.scheduled, closed.rounds, lastRoundAtMs);
+}
+
+/** By monitor: the stored changes since its recovery began. It reads only where they are more than the open span. */
+async function selectRecovering(
+  tx: Queryable,
+  spans: readonly OpenSpan[],
+  incidents: Decisions['incidents'],
+): Promise<Map<string, Change[]>> {
+  const recoveries = Map.groupBy(
+    incidents.filter(({ effect }) => effect.step !== 'open' && effect.verdict !== 'down'),
+    ({ scheduled }) => scheduled.definition.id,
+  );
+  const ranges = spans.flatMap(({ monitor, atMs: toMs }) => {
+    const first = recoveries.get(monitor)?.[0]?.effect.rounds[0];
+    const fromMs = first === undefined ? toMs : uuid7Time(first.id);
+    return fromMs < toMs ? { monitor, fromMs, toMs } : [];
   });
-  await addUnobserved(tx, unobserved);
+  return Map.groupBy(await selectMarkedChanges(tx, ranges), ({ monitor }) => monitor);
 }
 
 /** The part of the open span from the turn's first round on, unless it had expired by then. */
@@ -114,7 +130,6 @@ function recallOpenSpan(
     lastRoundAtMs,
     tracedAtMs: lastRoundAtMs,
     hasLooseEnd: false,
-    isConfirmed: scheduled.state.incident?.kind === 'down',
     revision: null,
   };
   return [span];
@@ -122,16 +137,24 @@ function recallOpenSpan(
 
 /** `isConfirmed`: whether an incident is down after this round. */
 export const toSpanState = (round: ClosedRound, isConfirmed: boolean): Verdict =>
-  isConfirmed ? 'down' : (round.countsAs ?? round.verdict);
+  isConfirmed && round.verdict !== 'unknown' ? 'down' : (round.countsAs ?? round.verdict);
 
 /** When a verdict from this time expires, unless a round follows. */
 export const expireAt = (atMs: number, { intervalMs }: Monitor): number =>
   atMs + UPTIME_POLICY.holdIntervals * intervalMs;
 
+/** When the state that a round gives its span expires. Failing rounds may wait for several timeouts, so theirs runs from their end. */
+export const findExpiryMs = (
+  { id, closedAt }: Pick<ClosedRound, 'id' | 'closedAt'>,
+  state: Verdict,
+  monitor: Monitor,
+): number => expireAt(state === 'down' ? Math.trunc(closedAt) : uuid7Time(id), monitor);
+
 function listChanges(
   found: OpenSpan,
   { scheduled, rounds }: Closed,
   steps: Steps,
+  earlier: readonly Change[] = [],
 ): MonitorChange[] {
   // These rounds were under way when the monitor was paused.
   if (found.state === 'paused' && found.revision !== scheduled.revision) return [];
@@ -142,11 +165,17 @@ function listChanges(
     const step = steps.get(round.id);
     const atMs = Math.max(uuid7Time(round.id), open.atMs);
     const isConfirmed = step === undefined ? open.isConfirmed : step.verdict === 'down';
-    const state = toSpanState(round, isConfirmed);
-    const ended = endOpenSpan(open, atMs);
+    const isOutage = open.isConfirmed && open.state === 'down';
+    const ended = endOpenSpan(open, isOutage ? atMs - SHORTEST_GAP_MS : atMs);
+    // The engine repeats a first undecided round at once.
+    const followsDecided = i === 0 ? before.unknown === null : rounds[i - 1]?.verdict !== 'unknown';
+    const goesOn = isOutage && ended.length === 0 && round.verdict === 'unknown' && followsDecided;
+    const own = toSpanState(round, isConfirmed);
+    const state = goesOn ? 'down' : own;
     changes.push(...ended, ...endIfClockWentBack(open, round));
     if (step !== undefined && open.isConfirmed && !isConfirmed) {
-      changes.push(...listRecovery(step.rounds, definition));
+      const written = [...earlier, found, ...changes];
+      changes.push(...applyRecovery(listRecovery(step.rounds, definition), written));
     }
     if (isRefuted(round)) {
       changes.push(
@@ -157,7 +186,7 @@ function listChanges(
     const times = {
       lastRoundAtMs: atMs,
       tracedAtMs: atMs,
-      standsUntilMs: expireAt(atMs, definition),
+      standsUntilMs: Math.max(expireAt(atMs, definition), findExpiryMs(round, own, definition)),
     };
     open = { ...open, ...times, atMs, state, isConfirmed };
   }
@@ -183,6 +212,20 @@ export function listRecovery(rounds: readonly ClosedRound[], monitor: Monitor): 
     const isInterrupted = uuid7Time(rounds[i + 1]?.id ?? id) > untilMs;
     return isInterrupted ? [change, { atMs: untilMs, state: 'down' }] : [change];
   });
+}
+
+/** The changes that put a recovery in place of the `down` that was written meanwhile. Unobserved time stays so. */
+function applyRecovery(recovery: readonly Change[], written: readonly Change[]): Change[] {
+  const findState = (changes: readonly Change[], atMs: number) =>
+    changes.toSorted((a, b) => a.atMs - b.atMs).findLast((one) => one.atMs <= atMs)?.state;
+  const resumed = written.flatMap(({ atMs }): Change[] => {
+    const state = findState(recovery, atMs);
+    return state !== undefined && findState(written, atMs) === 'down' ? [{ atMs, state }] : [];
+  });
+  const listed = recovery.filter(
+    ({ atMs, state }) => state !== 'down' || !isUnobserved(findState(written, atMs)),
+  );
+  return [...resumed, ...listed];
 }
 
 const isRefuted = (round: ClosedRound): boolean =>

@@ -1,5 +1,11 @@
 /** The record that closes an incident without a recovery, corrects one that has ended, or notes something about a gap. */
-import { parseStatement, payloadOf, signRecord, type Signer } from '@trustmonitor/evidence';
+import {
+  parseStatement,
+  payloadOf,
+  signRecord,
+  type Signer,
+  type TrustedKeyRing,
+} from '@trustmonitor/evidence';
 import { PAYLOAD_TYPES, formatTimestamp, type IncidentStatement } from '@trustmonitor/protocol';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { StoredRecord } from '../../platform/store/records.ts';
@@ -51,3 +57,17 @@ export function signAmendment(
     recordedAtMs: resolvedAt === null ? recordedAtMs : Date.parse(resolvedAt),
   };
 }
+
+/**
+ * Whether a further record leaves the evidence as good as it is. Without a signed recovery, verifiers date the end by the
+ * newest record, so the outage would last until its correction. And a logged record cannot follow one from before the log.
+ */
+export const canAmend = (records: readonly StoredRecord[], ring: TrustedKeyRing): boolean =>
+  records.some(({ step }) => step === 'resolve') &&
+  records.every(
+    ({ envelope }) =>
+      (ring.at(parseStatement(payloadOf(envelope, PAYLOAD_TYPES.record)).predicate.keyring.version)
+        ?.policy ===
+        null) ===
+      (ring.policy === null),
+  );

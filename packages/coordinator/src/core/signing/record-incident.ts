@@ -13,12 +13,14 @@ import {
 import type { Loggable } from '../../platform/store/log.ts';
 import { selectBatches } from '../../platform/store/batches.ts';
 import { selectResults, type JournalIndex } from '../../platform/store/rounds/index.ts';
+import { selectInterrupted } from '../../platform/store/unobserved-table.ts';
 import type { MonitorEffect, IncidentEffect } from '../rounds/effects.ts';
 import type { LateNews } from '../rounds/late-news.ts';
 import { signAwaited } from './awaited-results.ts';
 import { extendChains, selectChains, type Link } from './record-chain-table.ts';
 import { buildSignedRecord, type RecordInput, type RingReference } from './sign-record.ts';
 import { hasRoomForUpdate } from './record-limits.ts';
+import { noteUnobserved } from './unobserved-note.ts';
 
 type IncidentStep = MonitorEffect<IncidentEffect>;
 
@@ -68,6 +70,10 @@ export async function recordIncidents(
     const summarised = await deps.announcer.summarise(tx, proven, deps.journalIndex);
     await storeIncidents(tx, summarised);
     records.push(...(await signSteps(tx, proven, deps)));
+    const resolved = wave.flatMap(({ effect }) =>
+      effect.step === 'resolve' ? effect.incident.id : [],
+    );
+    records.push(...(await noteUnobserved(tx, await selectInterrupted(tx, resolved), deps)));
     await deps.announcer.queueAlerts(tx, summarised);
   }
   return records;

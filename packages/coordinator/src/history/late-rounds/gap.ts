@@ -4,6 +4,7 @@ import type { UnsignedPart } from '@trustmonitor/protocol';
 import type { CountedVote, MonitorState } from '@trustmonitor/quorum';
 import type { ScheduledMonitor } from '../../core/rounds/scheduler.ts';
 import type { StoredIncident } from '../../platform/store/incidents.ts';
+import type { MarkedSpan } from '../../platform/store/timeline.ts';
 import type { StoredRound } from '../../platform/store/rounds/index.ts';
 
 export interface Rule extends Pick<ScheduledMonitor, 'definition' | 'revision' | 'checkDigest'> {
@@ -47,6 +48,8 @@ export interface Gap {
   /** Of the last late round, whether or not it can count. */
   readonly lastMs: number;
   readonly incidents: readonly KnownIncident[];
+  /** As it is stored. */
+  readonly timeline: readonly MarkedSpan[];
   readonly pauses: readonly Span[];
   /** What the live engine has learnt about who can reach the target. */
   readonly reach: Pick<MonitorState, 'lan' | 'reached'>;

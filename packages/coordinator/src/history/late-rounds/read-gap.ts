@@ -61,9 +61,8 @@ export async function readGap(
       mayMove ? nowMs : uuid7Time(last) + AFTERMATH.ms + AFTERMATH.intervals * intervalMs,
     );
   const stored = await selectRounds(database, monitor, { fromMs, beforeMs: toMs });
-  const pauses = (await selectMarkedSpans(database, monitor, { fromMs, toMs })).filter(
-    ({ state }) => state === 'paused',
-  );
+  const timeline = await selectMarkedSpans(database, monitor, { fromMs, toMs });
+  const pauses = timeline.filter(({ state }) => state === 'paused');
   const missed = (await listMissed(queued, stored, rules, enrolled)).filter(
     ({ openedAtMs: atMs }) => pauses.every((pause) => atMs < pause.fromMs || atMs >= pause.toMs),
   );
@@ -76,7 +75,16 @@ export async function readGap(
   for (const some of partsOf(missed, ROUNDS_AT_ONCE)) rounds.push(...(await votes.addTo(some)));
   const { lan, reached } = (await selectMonitor(database, monitor))?.state ?? {};
   rounds.sort((a, b) => a.openedAtMs - b.openedAtMs);
-  return { fromMs, rounds, lastMs, incidents, pauses, reach: { lan, reached }, frontierMs };
+  return {
+    fromMs,
+    rounds,
+    lastMs,
+    incidents,
+    timeline,
+    pauses,
+    reach: { lan, reached },
+    frontierMs,
+  };
 }
 
 /** The time up to which the monitor's timeline is written. Infinity while it is paused or deleted. */

@@ -1,11 +1,16 @@
 /** What a replay changes in its monitor's timeline, by the rules of `core/rounds/timeline.ts`. Pure. */
-import { outsideOf, type Span } from '@trustmonitor/evidence';
+import { cutOut, outsideOf, type Span } from '@trustmonitor/evidence';
 import { uuid7Time } from '@trustmonitor/protocol';
 import { applyStates } from '../../core/rounds/timeline-regions.ts';
-import { expireAt, listRecovery, toSpanState } from '../../core/rounds/timeline.ts';
-import type { MarkedSpan } from '../../platform/store/timeline.ts';
+import {
+  findExpiryMs,
+  listRecovery,
+  SHORTEST_GAP_MS,
+  toSpanState,
+} from '../../core/rounds/timeline.ts';
+import { isUnobserved, type MarkedSpan } from '../../platform/store/timeline.ts';
 import type { Gap } from './gap.ts';
-import { ENDLESS, flatten } from './layers.ts';
+import { ENDLESS, flatten, type Layer } from './layers.ts';
 import type { Episode, Replay } from './replay.ts';
 
 export function listSpans(gap: Gap, replay: Replay): MarkedSpan[] {
@@ -17,7 +22,13 @@ export function listSpans(gap: Gap, replay: Replay): MarkedSpan[] {
     kind === 'down' ? outsideOf({ fromMs: openedAtMs, toMs: resolvedAtMs ?? ENDLESS }, freed) : [],
   );
   const allowed = verdicts.flatMap((span) =>
-    span.state === 'down' ? span : outsideOf(span, proven).map((part) => ({ ...span, ...part })),
+    span.state === 'down' ? span : cutOut([span], proven),
+  );
+  const unwatched = freed.map((span): MarkedSpan => ({ ...span, state: 'unwatched' }));
+  // Within a known incident, whatever late rounds have seen of a gap is down.
+  const filled = cutOut(proven, outsideOf({ fromMs: 0, toMs: ENDLESS }, listGaps([gap.timeline])));
+  const gaps = listGaps([gap.timeline, unwatched, verdicts]).filter(
+    ({ fromMs, toMs }) => toMs - fromMs >= SHORTEST_GAP_MS,
   );
   const down = episodes.flatMap((one) =>
     one.known === undefined || one.end === 'resolved' || one === worsening
@@ -25,12 +36,22 @@ export function listSpans(gap: Gap, replay: Replay): MarkedSpan[] {
       : [],
   );
   return flatten([
-    freed.map((span) => ({ ...span, state: 'unwatched' })),
+    unwatched,
     allowed,
-    down.map((span) => ({ ...span, state: 'down' })),
+    cutOut(down, gaps).map((span) => ({ ...span, state: 'down' })),
+    cutOut(filled, [...gaps, { fromMs: gap.frontierMs, toMs: Infinity }]).map((span) => ({
+      ...span,
+      state: 'down',
+    })),
     // They name the regions that differ.
     allowed.filter(({ state }) => state === 'down'),
   ]);
+}
+
+/** The time that no decided check covers, once the layers are laid over each other. */
+function listGaps(layers: readonly Layer[]): Span[] {
+  const gaps = flatten(layers).filter(({ state }) => isUnobserved(state));
+  return flatten([gaps.map(({ fromMs, toMs }) => ({ fromMs, toMs, state: 'unwatched' }))]);
 }
 
 /** Of the late rounds, and of the live ones in `freed`. Each stands until the next, or until it expires. */
@@ -48,7 +69,7 @@ function listVerdicts(
       ? late.has(one.id)
       : one.stored.verdict !== 'unknown' || (one === newest && one.openedAtMs > lateMs),
   );
-  return standing.flatMap(({ id, stored, rule, openedAtMs }, i) => {
+  return standing.flatMap(({ id, stored, rule, openedAtMs, closedAtMs }, i) => {
     const { closed, regions = [] } = late.get(id) ?? {};
     const isFreed = freed.some(({ fromMs, toMs }) => fromMs <= openedAtMs && openedAtMs < toMs);
     if (closed === undefined && !isFreed) return [];
@@ -56,7 +77,10 @@ function listVerdicts(
       closed === undefined ? (stored?.verdict ?? 'unknown') : toSpanState(closed, false);
     const [fromMs, next] = [uuid7Time(id), standing[i + 1]];
     const pausedMs = pauses.find((pause) => pause.fromMs > fromMs)?.fromMs ?? Infinity;
-    const heldMs = Math.min(expireAt(fromMs, rule.definition), pausedMs);
+    const heldMs = Math.min(
+      findExpiryMs({ id, closedAt: closedAtMs }, state, rule.definition),
+      pausedMs,
+    );
     const lastMs = freed.at(-1)?.toMs === ENDLESS ? ENDLESS : Math.min(heldMs, frontierMs);
     const toMs = next === undefined ? lastMs : Math.min(heldMs, uuid7Time(next.id));
     // A region's state applies from the first round that showed it, and is confirmed later.
@@ -70,7 +94,7 @@ function listVerdicts(
   });
 }
 
-/** The time that is down whatever single rounds say. A verifier demands no more (`provenDown`). */
+/** The time that is down whatever single rounds say, as far as any have seen it. A verifier demands no more (`provenDown`). */
 function listConfirmed({ steps, known, untilMs }: Episode): Span[] {
   const spans: Span[] = [];
   let fromMs = known?.standing === 'down' ? steps[0]?.effect.rounds[0]?.openedAt : undefined;

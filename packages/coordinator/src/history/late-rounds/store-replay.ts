@@ -8,6 +8,7 @@ import {
   recordPastIncident,
   type Announcer,
 } from '../../core/signing/record-incident.ts';
+import { noteUnobserved } from '../../core/signing/unobserved-note.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { shareLock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
@@ -18,7 +19,6 @@ import { resetIncidentInState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { notify } from '../../platform/store/notifications.ts';
 import { insertRounds, markCounted } from '../../platform/store/rounds/index.ts';
-import { removeUnobserved } from '../../platform/store/unobserved-table.ts';
 import { refitCorrections } from '../timeline/outages.ts';
 import { selectKnownIncidents } from './gap-table.ts';
 import type { Gap, KnownIncident } from './gap.ts';
@@ -62,21 +62,22 @@ export async function storeReplay(
   for (const episode of past) records.push(...(await recordPast(tx, episode, spans, deps)));
   if (gap.incidents.length + replay.episodes.length > 0) await requireSameIncidents(tx, outcome);
   await storeLayer(tx, monitor, spans);
-  await removeUnobserved(
-    tx,
-    gap.incidents.map(({ id }) => id),
-    spans.filter(({ state }) => state !== 'unwatched' && state !== 'unknown'),
-  );
   const isNews = (one: Episode): boolean =>
     one.known === undefined || one.end === 'resolved' || one === replay.worsening;
-  if (!replay.episodes.some(isNews)) return;
-  records.unshift(...(await redateKnown(tx, outcome, deps)));
-  records.push(...(await recordRecovery(tx, replay, deps)));
-  await refitCorrections(
-    tx,
-    gap.incidents.map(({ id }) => id),
-  );
-  const events = [...replay.episodes.flatMap(listEvents), ...(await releaseLoop(tx, outcome))];
+  const hasNews = replay.episodes.some(isNews);
+  const known = gap.incidents.map(({ id }) => id);
+  if (hasNews) {
+    records.unshift(...(await redateKnown(tx, outcome, deps)));
+    records.push(...(await recordRecovery(tx, replay, deps)));
+  }
+  await refitCorrections(tx, known);
+  const found = past.flatMap(({ steps }) => steps[0]?.effect.incident.id ?? []);
+  const changed = [...known, ...found].map((id) => ({ id, monitor }));
+  records.push(...(await noteUnobserved(tx, changed, deps)));
+  if (!hasNews && records.length === 0) return;
+  const events = hasNews
+    ? [...replay.episodes.flatMap(listEvents), ...(await releaseLoop(tx, outcome))]
+    : [];
   if (deps.isLogged) await appendToLog(tx, records);
   await requireNewestRing(tx, deps.ring);
   await insertEvents(tx, events);

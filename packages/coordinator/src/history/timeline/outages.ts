@@ -2,7 +2,7 @@
  * What an incident is to its readers. Every surface that says since, began, ended or lasted reads it here.
  *
  * An incident opens and is resolved when checks confirm a change. Its outage begins earlier, with the first failed
- * check, and ends with the first good one, as in the timeline.
+ * check, and ends with the first good one, as in the timeline. Time between them that no check saw is no part of its length.
  *
  *     it began outside maintenance                     -> an outage, also during later maintenance
  *     it began in maintenance, and has not outlasted it -> planned
@@ -10,9 +10,10 @@
  *     the team posts a status update about it          -> an outage from then on
  */
 import {
-  intersection,
+  listUnobserved,
   measureTimeline,
   overlap,
+  sumUnobserved,
   type Span,
   type Timeline,
 } from '@trustmonitor/evidence';
@@ -33,7 +34,8 @@ export interface Outage {
   readonly maintenance?: MaintenanceSpan;
   /** Its down and partial time, also in maintenance. Absent while it is open, or its past awaits the backfill. */
   readonly outageMs?: number;
-  /** The part of its length in which no check saw the target. Absent if there is none. */
+  /** The times between its start and its end that no check saw, and their sum. Absent if there are none. */
+  readonly unobserved?: readonly Span[];
   readonly unobservedMs?: number;
   /** Oldest first. Absent if there are none. */
   readonly corrections?: CorrectionResource[];
@@ -48,21 +50,19 @@ export async function addOutages<T extends { readonly id: Uuid7 }>(
   const ids = incidents.map(({ id }) => id);
   const periods = await selectOutagePeriods(db, ids);
   const whole = periods.map((one) => ({ ...one, toMs: one.resolvedAtMs ?? nowMs }));
-  const ended = whole.filter(({ resolvedAtMs }) => resolvedAtMs !== null);
-  const { spans } = await readSpans(db, ended, Number.MAX_SAFE_INTEGER);
+  const { spans } = await readSpans(db, whole, Number.MAX_SAFE_INTEGER);
   const windows = Map.groupBy(await selectMaintenanceDuring(db, whole), ({ id }) => id);
   const outages = new Map(
     periods.map((period) => {
       const timeline = spans(period.monitor);
       const outage = judgeOutage(period, timeline, windows.get(period.id) ?? [], nowMs);
-      const unobservedMs = sumOverlaps(period.unobserved, listCounted(outage, timeline, nowMs));
       const { corrections } = period;
       return [
         period.id,
         {
           ...outage,
           ...(corrections && { corrections }),
-          ...(unobservedMs > 0 && { unobservedMs }),
+          ...findUnobserved(period, outage, timeline, nowMs),
         },
       ];
     }),
@@ -102,7 +102,7 @@ async function readEnded(db: Queryable, incident: Uuid7): Promise<Span[]> {
 
 /** Pure. `windows`: its monitor's maintenance, in the order of their starts. */
 export function judgeOutage(
-  { fromMs, resolvedAtMs, updatedAtMs }: Omit<OutagePeriod, 'id' | 'monitor' | 'unobserved'>,
+  { fromMs, resolvedAtMs, updatedAtMs }: Omit<OutagePeriod, 'id' | 'monitor'>,
   timeline: Timeline,
   windows: readonly MaintenanceSpan[],
   nowMs: number,
@@ -115,38 +115,43 @@ export function judgeOutage(
   const maintenance = findCover(windows, fromMs);
   if (maintenance === undefined) return outage;
   const beganAtMs = Math.max(fromMs, Math.min(maintenance.toMs, updatedAtMs ?? Infinity));
-  const hasOutlasted = end.endedAtMs === null ? nowMs >= beganAtMs : end.endedAtMs > beganAtMs;
+  const after = { fromMs: beganAtMs, toMs: end.endedAtMs ?? nowMs };
+  const isSeenAfter = !('outageMs' in end) || timeline.some((span) => failsWithin(span, after));
+  const hasOutlasted =
+    end.endedAtMs === null ? nowMs >= beganAtMs : end.endedAtMs > beganAtMs && isSeenAfter;
   if (hasOutlasted) return { ...outage, maintenance, beganAtMs };
   return { ...outage, maintenance, isPlanned: updatedAtMs === null };
 }
 
-/** The spans that make up its length. */
-function listCounted(
-  { beganAtMs, endedAtMs, outageMs }: Outage,
+function findUnobserved(
+  { fromMs }: OutagePeriod,
+  { beganAtMs, endedAtMs }: Outage,
   timeline: Timeline,
   nowMs: number,
-): Span[] {
+): Pick<Outage, 'unobserved' | 'unobservedMs'> {
   const whole = { fromMs: beganAtMs, toMs: endedAtMs ?? nowMs };
-  if (outageMs === undefined) return [whole];
-  return timeline
-    .filter((span) => failsWithin(span, whole))
-    .map((span) => intersection(span, whole));
+  // Without a failure, its timeline is lost, and only its own times are known.
+  if (timeline.every((span) => !failsWithin(span, { ...whole, fromMs }))) return {};
+  const unobserved = listUnobserved(timeline, whole);
+  const sum = sumUnobserved(unobserved, whole);
+  return sum === null ? {} : { unobserved, unobservedMs: sum.totalMs };
 }
 
 const failsWithin = (span: Timeline[number], period: Span): boolean =>
   (span.verdict === 'down' || span.verdict === 'partial') && overlap(span, period) > 0;
 
-/** The time that two lists of disjoint spans share, in whole ms. */
-export const sumOverlaps = (some: readonly Span[], others: readonly Span[]): number =>
-  Math.floor(
-    some.flatMap((one) => others.map((other) => overlap(one, other))).reduce((a, b) => a + b, 0),
-  );
-
 function measureEnd(timeline: Timeline, period: Span): Pick<Outage, 'endedAtMs' | 'outageMs'> {
   const { down, partial } = measureTimeline(timeline, [], period).timeMs;
-  const last = timeline.findLast((span) => failsWithin(span, period));
-  if (last === undefined) return { endedAtMs: period.toMs };
-  return { endedAtMs: Math.min(last.toMs, period.toMs), outageMs: down + partial };
+  const endedAtMs = findEndMs(timeline, period);
+  return endedAtMs === null ? { endedAtMs: period.toMs } : { endedAtMs, outageMs: down + partial };
+}
+
+/** The first decided check or pause after the period's last failure, or else the period's end. Null without a failure. */
+export function findEndMs(timeline: Timeline, period: Span): number | null {
+  const last = timeline.findLastIndex((span) => failsWithin(span, period));
+  if (last === -1) return null;
+  const next = timeline.find(({ verdict }, i) => i > last && verdict !== 'unknown');
+  return Math.min(next?.fromMs ?? Infinity, period.toMs);
 }
 
 /** The last of the windows that follow each other without a gap from this time on. */

@@ -6,7 +6,6 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { FAILED_AT_MS, findBreakMs } from '../../platform/store/incidents.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
 import type { Change, TimelineState } from '../../platform/store/timeline.ts';
-import { UNOBSERVED } from '../../platform/store/unobserved-table.ts';
 import { CORRECTIONS } from './corrections-table.ts';
 
 const STATES: readonly TimelineState[] = [
@@ -69,7 +68,6 @@ export interface OutagePeriod {
   readonly resolvedAtMs: number | null;
   /** When its first status update was posted. */
   readonly updatedAtMs: number | null;
-  readonly unobserved: readonly Span[];
   readonly corrections?: CorrectionResource[] | null;
 }
 
@@ -79,7 +77,7 @@ export async function selectOutagePeriods(
 ): Promise<OutagePeriod[]> {
   if (incidents.length === 0) return [];
   const { rows } = await db.query<OutagePeriod>(
-    `select id, monitor, ${epochMs('resolved_at')} as "resolvedAtMs", ${UNOBSERVED} as unobserved, ${CORRECTIONS} as corrections,
+    `select id, monitor, ${epochMs('resolved_at')} as "resolvedAtMs", ${CORRECTIONS} as corrections,
             (select ${epochMs('min(at)')} from incident_note
               where incident = i.id and is_public) as "updatedAtMs",
             case when broken.ms is null then failed.ms else greatest(broken.ms,

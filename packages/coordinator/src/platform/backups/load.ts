@@ -5,7 +5,6 @@ import type pg from 'pg';
 import copy from 'pg-copy-streams';
 import { applyMigrations, migrationFiles, ownFunctions } from '../store/migrate.ts';
 import { RESTORED } from '../store/restored.ts';
-import { END_RESTORED_OUTAGES } from '../store/timeline.ts';
 import { columnsOf, selectOwnTables, selectTables, type DatabaseLayout } from './dump.ts';
 import { quoteName, UNLIMITED, withSession } from './session.ts';
 
@@ -50,7 +49,6 @@ export function loadDatabase(
     for (const { name, value } of layout.sequences) {
       await client.query('select setval(to_regclass($1), $2)', [quoteName(name), value]);
     }
-    if (names.includes('timeline')) await client.query(END_RESTORED_OUTAGES);
     if (!isMove && names.includes('last_watched'))
       await client.query('update last_watched set reason = $1', [RESTORED]);
     // Without statistics, the first rounds would be planned for empty tables.

@@ -13,6 +13,10 @@ import { epochMs } from './sql-time.ts';
 
 export type TimelineState = Verdict | 'paused' | 'unwatched';
 
+/** Whether no decided check covers a span in this state. */
+export const isUnobserved = (state: TimelineState | undefined): boolean =>
+  state === 'unknown' || state === 'unwatched';
+
 /** The regions that differ from a span's state. `unknown`: not observed, or turned away. */
 export type RegionMarks = Readonly<Record<string, 'up' | 'down' | 'unknown'>>;
 
@@ -35,8 +39,6 @@ export interface OpenSpan extends MonitorChange {
   readonly tracedAtMs: number | null;
   /** The last round ran on a clock that was set back, and nothing has ended its span, which is an earlier one. */
   readonly hasLooseEnd: boolean;
-  /** It is down, and an open incident says so. */
-  readonly isConfirmed: boolean;
   /** If it is paused: the monitor's revision, unless it is deleted. */
   readonly revision: number | null;
 }
@@ -47,11 +49,9 @@ export const OPEN_SPANS = `
          ${epochMs('s.stands_until')} as "standsUntilMs", ${epochMs('s.last_round_at')} as "lastRoundAtMs",
          ${epochMs('s.traced_at')} as "tracedAtMs",
          case when t.at_ms > ${epochMs('s.stands_until')} and s.traced_at = s.last_round_at then (
-                select state in ('up', 'degraded', 'partial') from timeline
+                select state in ('up', 'degraded', 'partial', 'down') from timeline
                  where monitor = m.monitor and at_ms <= (${epochMs('s.stands_until')})::bigint
                  order by at_ms desc limit 1) end is true as "hasLooseEnd",
-         case when t.state = 'down' then (select verdict = 'down' from incident
-                where monitor = m.monitor and resolved_at is null) end is true as "isConfirmed",
          case when t.state = 'paused' then (select revision from monitor
                 where id = m.monitor and deleted_at is null) end as revision
     from unnest($1::text[]) as m (monitor)
@@ -94,8 +94,7 @@ export function endOpenSpan(open: OpenSpan, byMs: number): MonitorChange[] {
   // Without a round, nothing says how long a verdict stands.
   if (isVerdict && lastRoundAtMs === null)
     return atMs < byMs ? [{ monitor, atMs, state: 'unwatched' }] : [];
-  const hasExpired =
-    isVerdict && !open.isConfirmed && standsUntilMs !== null && standsUntilMs < byMs;
+  const hasExpired = isVerdict && standsUntilMs !== null && standsUntilMs < byMs;
   return hasExpired ? [{ monitor, atMs: Math.max(atMs, standsUntilMs), state: 'unwatched' }] : [];
 }
 
@@ -129,6 +128,12 @@ export async function selectMarkedChanges(
     ],
   );
   return rows;
+}
+
+/** Stores the change that has ended the monitor's open span before `byMs`, if any. */
+export async function storeExpiry(tx: Queryable, monitor: string, byMs: number): Promise<void> {
+  const [latest] = await selectOpenSpans(tx, [monitor], Number.MAX_SAFE_INTEGER);
+  await insertChanges(tx, latest === undefined ? [] : endOpenSpan(latest, byMs));
 }
 
 /** Ends the open spans from outside the decision loop. Call before an incident is closed. */
@@ -174,7 +179,14 @@ export async function selectMarkedSpans(
   monitor: string,
   { fromMs, toMs }: Span,
 ): Promise<MarkedSpan[]> {
-  const stored = await selectMarkedChanges(db, [{ monitor, fromMs, toMs }]);
+  return toMarkedSpans(await selectMarkedChanges(db, [{ monitor, fromMs, toMs }]), {
+    fromMs,
+    toMs,
+  });
+}
+
+/** The same from one monitor's `selectMarkedChanges`. */
+export function toMarkedSpans(stored: readonly Change[], { fromMs, toMs }: Span): MarkedSpan[] {
   const changes: Change[] = [{ atMs: 0, state: 'unwatched' }, ...stored];
   return changes
     .map(({ atMs, state, regions = null }, i) => ({
@@ -214,8 +226,7 @@ export async function overwriteSpan(
   monitor: string,
   { verdict, fromMs, toMs }: Correction,
 ): Promise<void> {
-  const [latest] = await selectOpenSpans(tx, [monitor], Number.MAX_SAFE_INTEGER);
-  await insertChanges(tx, latest === undefined ? [] : endOpenSpan(latest, toMs + 1));
+  await storeExpiry(tx, monitor, toMs + 1);
   const [after] = await selectOpenSpans(tx, [monitor], toMs);
   await tx.query('delete from timeline where monitor = $1 and at_ms > $2 and at_ms < $3', [
     monitor,
@@ -227,18 +238,3 @@ export async function overwriteSpan(
     { monitor, atMs: toMs, state: after?.state ?? 'unwatched', regions: after?.regions ?? null },
   ]);
 }
-
-/**
- * SQL, for a database that was just restored. An open incident counts as down until a round ends it, but nobody knows
- * what happened after the backup, so its last verdict expires like any other.
- *
- * It runs without a coordinator, and on earlier schemas too. A monitor that is down is in no cohort, so its times are current.
- */
-export const END_RESTORED_OUTAGES = `
-  insert into timeline (monitor, at_ms, state)
-  select i.monitor, greatest(t.at_ms + 1, (${epochMs('least(s.stands_until, now())')})::bigint), 'unwatched'
-    from incident i
-    join monitor_state s on s.monitor = i.monitor and s.traced_at = s.last_round_at
-    join lateral (select at_ms, state from timeline where monitor = i.monitor
-                   order by at_ms desc limit 1) as t on t.state = 'down'
-   where i.resolved_at is null`;

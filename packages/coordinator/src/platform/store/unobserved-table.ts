@@ -1,52 +1,57 @@
-/** The times in which an incident was open, and no check saw its target. */
+/** Finds the incidents whose outages have time that no check saw. */
 import type { Span } from '@trustmonitor/evidence';
 import type { Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from './database.ts';
+import { FAILED_AT_MS, type StoredIncident } from './incidents.ts';
+import { epochMs } from './sql-time.ts';
 
-/** SQL: the spans of the incident `i`, as JSON. They do not overlap. */
-export const UNOBSERVED = `(select coalesce(json_agg(json_build_object('fromMs', lower(span), 'toMs', upper(span))), '[]')
-                              from unnest(i.unobserved) as span)`;
-
-/** Adds to each monitor's open incident. Spans that overlap are merged. */
-export async function addUnobserved(
-  tx: Queryable,
-  spans: readonly (Span & { readonly monitor: string })[],
-): Promise<void> {
-  if (spans.length === 0) return;
-  await tx.query(
-    `update incident i set unobserved = i.unobserved + added.spans
-       from (select monitor, range_agg(int8range("fromMs"::bigint, "toMs"::bigint)) as spans
-               from json_to_recordset($1) as span (monitor text, "fromMs" float8, "toMs" float8)
-              group by monitor) as added
-      where i.monitor = added.monitor and i.resolved_at is null`,
-    [JSON.stringify(spans)],
-  );
-}
-
-/** For time that agents turn out to have checked. */
-export async function removeUnobserved(
-  tx: Queryable,
-  incidents: readonly Uuid7[],
-  spans: readonly Span[],
-): Promise<void> {
-  if (incidents.length === 0 || spans.length === 0) return;
-  await tx.query(
-    `update incident set unobserved = unobserved - (
-       select range_agg(int8range("fromMs"::bigint, "toMs"::bigint))
-         from json_to_recordset($2) as span ("fromMs" float8, "toMs" float8))
-      where id = any ($1::uuid[])`,
-    [incidents, JSON.stringify(spans)],
-  );
-}
-
-export async function selectUnobserved(
+/** Those of the resolved incidents in which the timeline may have such time. It saves reading the records of all others. */
+export async function selectInterrupted(
   db: Queryable,
   incidents: readonly Uuid7[],
-): Promise<Map<Uuid7, Span[]>> {
-  if (incidents.length === 0) return new Map();
-  const { rows } = await db.query<{ id: Uuid7; spans: Span[] }>(
-    `select id, ${UNOBSERVED} as spans from incident i where id = any ($1::uuid[])`,
+): Promise<Pick<StoredIncident, 'id' | 'monitor'>[]> {
+  if (incidents.length === 0) return [];
+  const { rows } = await db.query<Pick<StoredIncident, 'id' | 'monitor'>>(
+    `select id, monitor from incident i
+      where id = any ($1::uuid[]) and exists (
+        select from timeline
+         where monitor = i.monitor and state in ('unknown', 'unwatched')
+           and at_ms > least(${epochMs('i.opened_at')}, ${FAILED_AT_MS})::bigint
+           and at_ms < (${epochMs('i.resolved_at')})::bigint)`,
     [incidents],
   );
-  return new Map(rows.map(({ id, spans }) => [id, spans]));
+  return rows;
+}
+
+/** The ids of the monitor's incidents that were open at any time of the span. */
+export async function selectOverlapping(
+  db: Queryable,
+  monitor: string,
+  { fromMs, toMs }: Span,
+): Promise<Uuid7[]> {
+  const { rows } = await db.query<{ id: Uuid7 }>(
+    `select id from incident
+      where monitor = $1 and opened_at < $3 and (resolved_at is null or resolved_at > $2)`,
+    [monitor, new Date(fromMs), new Date(toMs)],
+  );
+  return rows.map(({ id }) => id);
+}
+
+/** Up to 0.11.0, the timeline had such time as down, and the incident listed it. */
+export async function selectListingUnobserved(db: Queryable): Promise<Uuid7[]> {
+  const { rows } = await db.query<{ id: Uuid7 }>(
+    `select id from incident where unobserved <> '{}' order by id`,
+  );
+  return rows.map(({ id }) => id);
+}
+
+/** Empties that list, and returns what it had. Hold the incident's lock. */
+export async function takeListedUnobserved(tx: Queryable, incident: Uuid7): Promise<Span[]> {
+  const { rows } = await tx.query<Span>(
+    `with emptied as (update incident set unobserved = '{}' where id = $1)
+     select lower(span)::float8 as "fromMs", upper(span)::float8 as "toMs"
+       from incident, unnest(unobserved) as span where id = $1`,
+    [incident],
+  );
+  return rows;
 }

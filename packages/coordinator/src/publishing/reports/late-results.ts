@@ -1,5 +1,5 @@
 /** A period is signed only once, so its report waits for the results of agents that were cut off. */
-import { intersection, overlap, type Span, type TrustedKeyRing } from '@trustmonitor/evidence';
+import { intersection, type Span, type TrustedKeyRing } from '@trustmonitor/evidence';
 import {
   DAY_MS,
   formatTimestamp,
@@ -17,7 +17,6 @@ import { CompositeReader } from '../../platform/store/composites.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { hasQueuedWithin } from '../../platform/store/late-rounds.ts';
 import { selectMonitors, type StoredMonitor } from '../../platform/store/monitors.ts';
-import { selectUnobserved } from '../../platform/store/unobserved-table.ts';
 
 /** From the last result that an offline agent may have for the period. A shorter period does not wait for that. */
 const WAIT_MS = DAY_MS;
@@ -94,16 +93,13 @@ export async function requireReturned(
   }
 }
 
-/** An open incident counts as down without checks. */
 async function lacksChecks(
   db: Queryable,
-  { definition: { id }, openIncident, createdAt }: StoredMonitor,
+  { definition: { id }, createdAt }: StoredMonitor,
   span: Span,
   nowMs: number,
 ): Promise<boolean> {
   // An agent that was away by then never got the monitor.
   if (createdAt.getTime() > span.fromMs) return false;
-  const unobserved = await selectUnobserved(db, openIncident === null ? [] : [openIncident]);
-  if ([...unobserved.values()].flat().some((one) => overlap(one, span) > 0)) return true;
   return (await readTimelines(db, [id], span, nowMs)).measure(id).unmeasuredMs > 0;
 }

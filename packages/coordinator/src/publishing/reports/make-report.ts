@@ -14,7 +14,7 @@ import {
   provenDown,
   signUptime,
   incidentSpansOf,
-  withProvenDown,
+  overruleTimeline,
   type IncidentSteps,
   type SlaTerms,
   type Span,
@@ -54,6 +54,7 @@ import type { Retention } from '../../platform/retention-periods.ts';
 import { countRounds } from './rounds-table.ts';
 import { requireReadableFile, requireReadableStatement } from './readable.ts';
 import { listSources, requireCounted, requireReturned } from './late-results.ts';
+import { readUnobserved, requireKnownFormat } from './unobserved.ts';
 
 /** The limit of the statement's schema. */
 const MAX_SUBJECTS = 256;
@@ -94,12 +95,9 @@ export async function makeReport(
       root,
     } = deps.keyRings;
     const votes = measured.incidents.flatMap(({ steps }) => steps.flatMap((step) => step.votes));
-    await requireReadableFile(
-      deps.database,
-      statementOf(newest, request, measured, deps),
-      votes.length,
-      { ring: newest, root },
-    );
+    const draft = statementOf(newest, request, measured, deps);
+    await requireKnownFormat(deps.database, draft.predicate);
+    await requireReadableFile(deps.database, draft, votes.length, { ring: newest, root });
     const report = await signing(deps, (tx, ring) =>
       writeReport(tx, ring, { ...request, sources }, measured, deps),
     );
@@ -125,11 +123,21 @@ async function measure(monitor: string, period: Span, deps: DraftingDeps): Promi
   const { ring } = keyRings.current;
   const past = await historyOfPeriod(database, monitor, period, ring);
   const listed = await readListed(database, ring, { monitor, period });
-  const cutsMs = listCuts(period, listed, past);
+  const incidents = listed.incidents.map(({ steps }) => steps);
+  const reported = {
+    monitor,
+    period,
+    history: past.history,
+    incidents,
+    excluded: excludedIn(listed),
+  };
+  const unobserved = await readUnobserved(database, reported, clock());
+  const cutsMs = listCuts(period, listed, { ...past, unobserved });
   const spans = await readSummedTimeline(database, monitor, period, clock(), cutsMs);
   return {
     ...past,
     ...listed,
+    unobserved,
     cutsMs: new Set(cutsMs),
     spans: spans.filter((span): span is VerdictSpan => span.verdict !== 'paused'),
     count: await countRounds(database, monitor, period, firstKeptMs(clock(), retention.rawDays)),
@@ -146,6 +154,7 @@ interface Listed {
 interface Measured extends PeriodHistory, Listed {
   /** Exact only between these. */
   readonly spans: readonly VerdictSpan[];
+  readonly unobserved: readonly Span[];
   readonly cutsMs: ReadonlySet<number>;
   readonly count: number;
   readonly terms: SlaTerms | null;
@@ -162,10 +171,14 @@ async function readListed(
 }
 
 /** The instants within the period at which `accounted` divides the timeline. */
-function listCuts(period: Span, listed: Listed, { history }: PeriodHistory): number[] {
+function listCuts(
+  period: Span,
+  listed: Listed,
+  { history, unobserved }: Pick<Measured, 'history' | 'unobserved'>,
+): number[] {
   return listed.incidents
     .flatMap(({ steps }): Span[] => [...incidentSpansOf(steps), ...provenDown(steps, history)])
-    .concat(excludedIn(listed))
+    .concat(excludedIn(listed), unobserved)
     .flatMap(({ fromMs, toMs }) => [fromMs, toMs])
     .filter((atMs) => atMs > period.fromMs && atMs < period.toMs);
 }
@@ -235,12 +248,12 @@ interface ReportedIncident {
 }
 
 function accounted(period: Span, measured: Measured) {
-  const { incidents, maintenance, history, terms, spans: timeline } = measured;
+  const { incidents, maintenance, history, terms, unobserved, spans: timeline } = measured;
   const incidentSpans = incidents.map(({ steps }) => incidentSpansOf(steps));
   const excluded = excludedIn({ maintenance });
   const proven = incidents.flatMap(({ steps }) => provenDown(steps, history));
   // The timeline has this downtime, unless a record came after it was read. Verifiers refuse a report with less.
-  const spans = withProvenDown(timeline, proven, period);
+  const spans = overruleTimeline(timeline, { proven, unobserved }, period);
   const time = accountTime(period, incidentSpans, spans, excluded);
   const [from, to] = [formatTimestamp(period.fromMs), formatTimestamp(period.toMs)];
   const report = { from, to, figure: figureOf(time), maintenance, history };
@@ -248,6 +261,12 @@ function accounted(period: Span, measured: Measured) {
     ...report,
     policy: UPTIME_POLICY,
     time,
+    ...(unobserved.length > 0 && {
+      unobserved: unobserved.map(({ fromMs, toMs }) => ({
+        from: formatTimestamp(fromMs),
+        to: formatTimestamp(toMs),
+      })),
+    }),
     ...(terms === null ? {} : { sla: { ...terms, creditPpm: creditFor(terms, report) } }),
     incidents: incidents.map(({ steps, records }) => ({
       incident: steps[0].incident,

@@ -110,9 +110,13 @@ test('a recovery without the database says that the records end later, and the A
   const recovery = await until('the recovery', () =>
     receiver.of('/hook/chat').find(({ body }) => /wiki.* is up again/.test(String(body['text']))),
   );
-  expect(JSON.stringify(recovery.body)).toContain('count it as down until the database is back');
+  expect(JSON.stringify(recovery.body)).toContain('the time until then is not measured');
+  const recoveredAtMs = Date.now();
+  await network.fastForwardUnstored(30_000);
   proxy.restore();
-  expect((await api.incidentOf('wiki', 'resolved')).unobservedMs).toBeGreaterThan(0);
+  const { beganAt, outageMs, unobservedMs } = await api.incidentOf('wiki', 'resolved');
+  expect(outageMs).toBeLessThanOrEqual(recoveredAtMs - Date.parse(beganAt!));
+  expect(unobservedMs).toBeGreaterThanOrEqual(30_000);
 });
 
 test('a text that is retried from memory after the recovery wakes nobody', async () => {

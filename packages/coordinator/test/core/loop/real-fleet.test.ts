@@ -92,8 +92,7 @@ class Fleet {
   async readHistory() {
     const { rows } = await database.query(
       `select array(select concat_ws(' ', at_ms, state, regions) from timeline
-                     where monitor = $1 and at_ms > $2 order by at_ms) as timeline,
-              array(select unobserved::text from incident where monitor = $1 order by opened_at) as unobserved`,
+                     where monitor = $1 and at_ms > $2 order by at_ms) as timeline`,
       [this.ids[0], START_MS],
     );
     return rows;

@@ -1,8 +1,9 @@
 /** Held records that cannot be logged any more, and what reports make of their incidents. */
-import { verifyReport } from '@trustmonitor/evidence';
+import { verifyReport, storyOf, timeIn } from '@trustmonitor/evidence';
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import type {
   AuditResource,
+  Bundle,
   NoticeResource,
   ReportLinkResource,
   RootFile,
@@ -103,6 +104,17 @@ test('an amendment closes the incident whose ending was discarded', async () => 
   expect((await verified('ending')).incidents).toMatchObject([
     { incident: incidents.ending, resolvedAt: expect.any(String) as string },
   ]);
+});
+
+test('the time from its real end until that amendment is no downtime', async () => {
+  const { outageMs, endedAt, records } = await network.api.incident(incidents.ending);
+  const { figure, unobserved } = await verified('ending');
+  expect(figure.downMs).toBe(outageMs);
+  expect(unobserved).toEqual([{ from: endedAt, to: records.at(-1)?.recordedAt }]);
+  const bundle = JSON.parse(
+    Buffer.from(await network.api.evidence(incidents.ending)).toString(),
+  ) as Bundle;
+  expect(timeIn(storyOf(bundle).phases, 'down')).toBeCloseTo(outageMs!, -3);
 });
 
 test('a report leaves out an amended incident that reaches into the next', async () => {

@@ -12,7 +12,7 @@ import { recoverIncidents } from '../../../src/history/evidence/gap/recover-inci
 import { addOutages } from '../../../src/history/timeline/outages.ts';
 import { readSpans as readRanges } from '../../../src/history/timeline/timelines.ts';
 import { selectIncident } from '../../../src/platform/store/incidents.ts';
-import { END_RESTORED_OUTAGES, insertChanges } from '../../../src/platform/store/timeline.ts';
+import { insertChanges, interruptTimelines } from '../../../src/platform/store/timeline.ts';
 import { testStore } from '../../support/database.ts';
 import { monitorOf } from '../../support/scheduled.ts';
 import { insertMonitor, newId, roundRow } from '../../support/rows.ts';
@@ -173,38 +173,32 @@ test('so is one on the way to a partial outage', async () => {
   ]);
 });
 
-test.each([
-  ['restored', true, [['down', 0, 2]]],
-  ['copied', false, [['down', 0, 100]]],
-])(
-  'one that is open in a backup that was %s ends where the witnesses saw it end',
-  async (monitor, isRestore, before) => {
-    const at = (minute: number) => MIDNIGHT + minute * MINUTE;
-    const id = newId(MIDNIGHT);
-    await insertMonitor(database, monitor);
-    await insertChanges(database, [{ monitor, atMs: MIDNIGHT, state: 'down' }]);
-    await database.query(
-      `insert into incident (id, monitor, kind, verdict, summary, opened_at) values ($1, $2, 'down', 'down', '{}', $3)`,
-      [id, monitor, new Date(MIDNIGHT)],
-    );
-    await database.query(
-      `insert into monitor_state (monitor, state, last_round_at, traced_at, stands_until) values ($1, '{}', $2, $2, $3)`,
-      [monitor, new Date(at(1)), new Date(at(2))],
-    );
-    if (isRestore) await database.query(END_RESTORED_OUTAGES);
-    // The first check after the restore resolves it.
-    await insertChanges(database, [{ monitor, atMs: at(100), state: 'unwatched' }]);
-    await database.query('update incident set resolved_at = $2 where id = $1', [
-      id,
-      new Date(at(100)),
-    ]);
-    expect(await readSpans(monitor)).toEqual(before);
+test('one that is open in a backup counts until the witnesses saw it end', async () => {
+  const monitor = 'restored';
+  const at = (minute: number) => MIDNIGHT + minute * MINUTE;
+  const id = newId(MIDNIGHT);
+  await insertMonitor(database, monitor);
+  await insertChanges(database, [{ monitor, atMs: MIDNIGHT, state: 'down' }]);
+  await database.query(
+    `insert into incident (id, monitor, kind, verdict, summary, opened_at) values ($1, $2, 'down', 'down', '{}', $3)`,
+    [id, monitor, new Date(MIDNIGHT)],
+  );
+  await database.query(
+    `insert into monitor_state (monitor, state, last_round_at, traced_at, stands_until) values ($1, '{}', $2, $2, $3)`,
+    [monitor, new Date(at(1)), new Date(at(2))],
+  );
+  expect(await readSpans(monitor)).toEqual([['down', 0, 2]]);
+  // It is resolved only after the restore.
+  await interruptTimelines(database, [monitor], { atMs: at(100), state: 'unwatched' });
+  await database.query('update incident set resolved_at = $2 where id = $1', [
+    id,
+    new Date(at(100)),
+  ]);
 
-    await recoverIncidents(database, [step(monitor, id, MIDNIGHT, at(5))]);
-    const spans = await readSpans(monitor);
-    expect([spans[0]?.[1], spans.at(-1)?.[2]]).toEqual([0, 5]);
-    expect(await addOutages(database, [{ id }], at(200))).toMatchObject([
-      { endedAtMs: at(5), outageMs: 5 * MINUTE },
-    ]);
-  },
-);
+  await recoverIncidents(database, [step(monitor, id, MIDNIGHT, at(5))]);
+  const spans = await readSpans(monitor);
+  expect([spans[0]?.[1], spans.at(-1)?.[2]]).toEqual([0, 5]);
+  expect(await addOutages(database, [{ id }], at(200))).toMatchObject([
+    { outageMs: 5 * MINUTE, unobservedMs: 95 * MINUTE },
+  ]);
+});

@@ -8,6 +8,7 @@ import { expect, test } from 'vitest';
 import { newRoundId } from '../../../src/core/rounds/round-id.ts';
 import type { Gap, GapRound, KnownIncident } from '../../../src/history/late-rounds/gap.ts';
 import { keepsFailures, setUpdatesAside } from '../../../src/history/late-rounds/later-updates.ts';
+import { flatten } from '../../../src/history/late-rounds/layers.ts';
 import { Replay } from '../../../src/history/late-rounds/replay.ts';
 import { listSpans } from '../../../src/history/late-rounds/spans.ts';
 import { MEMBERS, scheduledMonitor, T0 } from '../../support/scheduled.ts';
@@ -76,12 +77,16 @@ function run(script: string, more: Partial<Gap> = {}) {
   const rounds = script.split(' ').flatMap(toRound);
   const lastMs = rounds.findLast(({ stored }) => !stored)!.openedAtMs;
   const frontierMs = rounds.findLast(({ stored }) => stored)!.closedAtMs;
+  const live = rounds.flatMap(({ stored, openedAtMs: fromMs }) =>
+    stored ? [[{ state: stored.verdict, fromMs, toMs: fromMs + 2 * STEP }]] : [],
+  );
   const read: Gap = {
     fromMs: T0,
     rounds,
     lastMs,
     frontierMs,
     incidents: [],
+    timeline: flatten([[{ state: 'unwatched', fromMs: T0, toMs: frontierMs }], ...live]),
     pauses: [],
     reach: {},
     ...more,
@@ -121,7 +126,9 @@ test.each<[string, string, Partial<Gap>, string, (string | null)[]]>([
   ['an earlier one that ends within', 'ddd DDD UUU UUU uuu', incident(0), '.duuu', ['resolved']],
   ['the same with a hole after it', 'ddd UUU UUU . . uuu', incident(0), '.uuu?u', ['resolved']],
   ['the same with a relapse', 'ddd UUU UUU DDD DDD ddd', incident(0), '.uuddd', ['resolved', null]],
-  ['an earlier one that lasts', 'ddd DDD UUU DDD ddd', incident(0), '.d.d.', [null]],
+  ['an earlier one that lasts', 'ddd DDD UUU DDD ddd', incident(0), '.ddd.', [null]],
+  ['the same with a hole in it', 'ddd . . . DDD UUU DDD ddd', incident(0), '....ddd.', [null]],
+  ['a new one with a hole in it', 'u-- DDD DDD . . DDD UUU UUU u--', {}, '.ddd.duu.', ['resolved']],
   [
     'one whose end is signed too late',
     'ddd UUU UUU uuu uuu',

@@ -5,6 +5,8 @@ export interface Check {
   readonly closedAt: number;
   readonly intervalMs: number;
   verdict: string;
+  /** It failed when it closed, whatever a second opinion said later. */
+  readonly wasDown?: boolean;
 }
 
 export interface Past {
@@ -16,17 +18,37 @@ export interface Past {
   readonly windows: { from: number; to: number }[];
 }
 
-function stateAt({ checks, stops, outages, windows }: Past, at: number): string {
+/** What a check gives the time from its start on, and until when at the latest. */
+function judge(past: Past, i: number): { state: string; until: number } {
+  const { checks, outages, stops } = past;
+  const [check, before] = [checks[i]!, checks[i - 1]];
+  const outage = outages.find(({ from, to }) => from <= check.closedAt && check.closedAt < to);
+  const isDown = (outage !== undefined && check.verdict !== 'unknown') || check.wasDown === true;
+  const expiry = (isDown ? check.closedAt : check.at) + 2 * check.intervalMs;
+  if (outage === undefined) return { state: check.verdict, until: expiry };
+  const isFirstUndecided =
+    !isDown &&
+    before !== undefined &&
+    before.verdict !== 'unknown' &&
+    check.at <= judge(past, i - 1).until;
+  if (!isDown && !isFirstUndecided) return { state: 'unknown', until: expiry };
+  const next = checks[i + 1]?.at ?? Infinity;
+  const isBridged =
+    next <= expiry + 5_000 && stops.every((stop) => stop <= check.at || stop > next);
+  return { state: 'down', until: isBridged ? Math.max(expiry, next) : expiry };
+}
+
+function stateAt(past: Past, at: number): string {
+  const { checks, stops, outages, windows } = past;
   if (windows.some(({ from, to }) => from <= at && at < to)) return 'excluded';
+  const i = checks.findLastIndex((one) => one.at <= at);
+  if (i === -1 || stops.some((stop) => checks[i]!.at < stop && stop <= at)) return 'unmeasured';
+  const { state, until } = judge(past, i);
+  if (at >= until) return 'unmeasured';
   const outage = outages.find(({ from, to }) => from <= at && at < to);
-  const check = (outage?.recovery ?? checks).findLast((one) => one.at <= at);
-  if (outage !== undefined) {
-    return check !== undefined && at < check.closedAt + 2 * check.intervalMs
-      ? check.verdict
-      : 'down';
-  }
-  if (check === undefined || at >= check.at + 2 * check.intervalMs) return 'unmeasured';
-  return stops.some((stop) => check.at < stop && stop <= at) ? 'unmeasured' : check.verdict;
+  if (outage === undefined || state === 'unknown') return state;
+  const good = outage.recovery.findLast((one) => one.at <= at);
+  return good !== undefined && at < good.closedAt + 2 * good.intervalMs ? good.verdict : 'down';
 }
 
 /** Milliseconds by state. */

@@ -9,7 +9,10 @@ const { database } = await testStore();
 test('two incidents of one outage share its time', async () => {
   const startMs = Date.now() - 3_600_000;
   await insertMonitor(database, 'shop');
-  await insertSpans(database, 'shop', [['down', startMs, startMs + 45_000]]);
+  await insertSpans(database, 'shop', [
+    ['down', startMs, startMs + 45_000],
+    ['up', startMs + 45_000, startMs + 60_000],
+  ]);
   const insertIncident = async (openedMs: number, resolvedMs: number) => {
     const id = newId(startMs + openedMs);
     await database.query(
@@ -44,10 +47,23 @@ test.each([
   ['with a post-mortem', 110, 150, 450, 500, false, 110],
 ])('an incident %s', (_, fromMs, endedAtMs, updatedAtMs, nowMs, isPlanned, beganAtMs) => {
   const period = { fromMs, updatedAtMs, resolvedAtMs: endedAtMs === null ? null : endedAtMs + 5 };
-  const timeline = [{ verdict: 'down' as const, fromMs, toMs: endedAtMs ?? nowMs }];
+  const toMs = endedAtMs ?? nowMs;
+  const timeline = [
+    { verdict: 'down', fromMs, toMs },
+    { verdict: 'up', fromMs: toMs, toMs: nowMs },
+  ] as const;
   expect(judgeOutage(period, timeline, WINDOWS, nowMs)).toMatchObject({
     isPlanned,
     beganAtMs,
     endedAtMs,
   });
+});
+
+test('an outage that no check saw after its window has not outlasted it', () => {
+  const timeline = [
+    { verdict: 'down', fromMs: 110, toMs: 150 },
+    { verdict: 'up', fromMs: 340, toMs: 400 },
+  ] as const;
+  const period = { fromMs: 110, updatedAtMs: null, resolvedAtMs: 345 };
+  expect(judgeOutage(period, timeline, WINDOWS, 400)).toMatchObject({ isPlanned: true });
 });

@@ -1,5 +1,5 @@
 /** Drawn histories go through the quorum engine, the commit and PostgreSQL, and are measured as the oracle does. */
-import type { Uuid7, Vote } from '@trustmonitor/protocol';
+import { measureOutage, type Uuid7, type Vote } from '@trustmonitor/protocol';
 import type { ClosedRound } from '@trustmonitor/quorum';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -133,6 +133,14 @@ class Life {
     await this.edit(this.#scheduled.definition.intervalMs / 1_000);
   }
 
+  async readOutage() {
+    const { rows } = await database.query<{ id: Uuid7 }>(
+      'select id from incident where monitor = $1',
+      [this.id],
+    );
+    return (await addOutages(database, rows, this.nowMs))[0]!;
+  }
+
   async measure(fromMs = T0) {
     const period = { fromMs, toMs: this.nowMs };
     const { timeMs, excludedMs, unmeasuredMs } = (
@@ -176,6 +184,7 @@ class Life {
           at: openedAt,
           closedAt: at,
           verdict,
+          wasDown: verdict === 'down',
           intervalMs: scheduled.definition.intervalMs,
         });
         const refuted = second?.outcome === 'overruled' ? this.#find(streak?.rounds ?? []) : [];
@@ -248,25 +257,42 @@ test('outages, pauses, windows, edits, restarts and late results are measured as
   expect(met.size, [...met].join()).toBe(8);
 });
 
-test('an outage says how long it went without a decided check', async () => {
+test('time that no check saw is no part of an outage, which says how much that was', async () => {
   const life = await new Life().edit(30);
-  const read = async () => {
-    const { rows } = await database.query<{ id: Uuid7 }>(
-      'select id from incident where monitor = $1',
-      [life.id],
-    );
-    return (await addOutages(database, rows, life.nowMs))[0]!;
-  };
-  await life.check(['down', 'down'], 10, 30_000);
-  await life.check(['down'], 10, 30_000);
-  expect(await read()).not.toHaveProperty('unobservedMs');
-  life.restartAt(life.nowMs + 57_000);
-  await life.check(['down'], 10, 30_000);
-  expect((await read()).unobservedMs).toBe(57_000);
-  for (let i = 0; i < 2; i += 1) await life.check(['unknown'], 10, 29_990);
-  // The time between the checks of its recovery is no part of it.
-  for (let i = 0; i < 2; i += 1) await life.check(['up'], 10, 50_000);
-  expect(await read()).toMatchObject({ outageMs: 237_040, unobservedMs: 117_000 });
+  await life.check(['down', 'down'], 0, 30_000);
+  // Four seconds late, and then undecided once.
+  life.restartAt(life.nowMs + 34_000);
+  await life.check(['down', 'unknown', 'down'], 0, 30_000);
+  expect(await life.readOutage()).not.toHaveProperty('unobservedMs');
+
+  life.restartAt(life.nowMs + 130_000);
+  const stopped = await life.readOutage();
+  expect([measureOutage(stopped, life.nowMs), stopped.unobservedMs]).toEqual([214_000, 100_000]);
+  await life.check(['down', 'unknown', 'unknown', 'unknown'], 0, 30_000);
+  const endedAtMs = life.nowMs;
+  await life.check(['up', 'up'], 0, 50_000);
+  const ended = await life.readOutage();
+  expect(ended).toMatchObject({ endedAtMs, outageMs: 274_000, unobservedMs: 160_000 });
+  expect(measureOutage(ended, life.nowMs)).toBe(274_000);
+});
+
+test('a gap before the confirmation is named too', async () => {
+  const life = await new Life().edit(30);
+  await life.check(['down'], 0, 100_000);
+  await life.check(['down', 'up', 'up'], 0, 10_000);
+  await database.query('update incident set summary = summary || $2 where monitor = $1', [
+    life.id,
+    { beganAtMs: T0 },
+  ]);
+  expect(await life.readOutage()).toMatchObject({ outageMs: 70_000, unobservedMs: 40_000 });
+});
+
+test('a gap within a recovery is neither up nor down', async () => {
+  const life = await new Life().edit(30);
+  await life.check(['down', 'down'], 0, 10_000);
+  await life.check(['up'], 0, 200_000);
+  await life.check(['up'], 0, 10_000);
+  expect(await life.measure()).toMatchObject({ down: 20_000, up: 70_000, unmeasured: 140_000 });
 });
 
 test('steady rounds write nothing', async () => {

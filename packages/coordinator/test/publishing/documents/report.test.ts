@@ -17,6 +17,7 @@ import { shareReports } from '../../../src/publishing/reports/links.ts';
 import { periodOfMonth } from '../../../src/publishing/reports/period.ts';
 import { upsertSla } from '../../../src/publishing/reports/sla-table.ts';
 import { upsertStatusPage } from '../../../src/publishing/status-pages/tables/status-pages-table.ts';
+import { convertListedUnobserved } from '../../../src/history/timeline/listed-unobserved.ts';
 import { testStore } from '../../support/database.ts';
 import { scriptMonths, type ScriptedOutage } from '../../support/scripted-month.ts';
 
@@ -83,11 +84,13 @@ await script.addMaintenance(
   '2026-03-22T01:30:00.000Z',
 );
 await script.addMaintenance('may', IDS, '2026-05-17T01:00:00.000Z', '2026-05-17T01:30:00.000Z');
-// Half of it lies in maintenance.
+// As release 0.11.0 stored it. Half of it lies in maintenance.
 await database.query(
   "update incident set unobserved = int8multirange(int8range($1, $2)) where (opened_at at time zone 'UTC')::date = '2026-05-17'",
   [Date.parse('2026-05-17T01:27:00Z'), Date.parse('2026-05-17T01:33:00Z')],
 );
+const unsigned = { keyRings: { current: {} }, reportKey: { forRecords: { signer: null } } };
+await convertListedUnobserved({ ...unsigned, database } as never);
 await database.query(
   `insert into incident_group_member (incident, group_id, reason)
    select id, first_value(id) over (order by id), 'merged' from incident
@@ -145,7 +148,7 @@ test.for([
   ['shared', 'All five services met their target of 99.9 %, despite two outages.'],
   ['one-perfect', 'Checkout met its target of 99.9 %, without an outage.'],
   ['one-half', 'Checkout met its target of 99.9 % in the time measured, without an outage.'],
-  ['one-bad', 'Checkout missed its target of 99.9 %, with an uptime of 98.95 %.'],
+  ['one-bad', 'Checkout missed its target of 99.9 %, with an uptime of 98.96 %.'],
   ['twenty-bad', 'Two of 20 services missed their target of 99.9 %: Checkout and Orders API.'],
 ] as const)('%s has its result in one sentence', ([name, sentence]) => {
   expect(REPORTS[name].result.sentence).toBe(sentence);
@@ -170,8 +173,8 @@ test('the outages of a bad month add up to its downtime, on the days of its time
     '1 to 31 May 2026, Europe/Berlin time',
   ]);
   expect(figuresOf(report)).toEqual([
-    'Uptime: 98.95 %',
-    'Downtime: 7 h 46 min',
+    'Uptime: 98.96 %',
+    'Downtime: 7 h 43 min',
     'Planned maintenance: 30 min',
     'Credit: 25 %',
   ]);
@@ -185,9 +188,11 @@ test('the outages of a bad month add up to its downtime, on the days of its time
   expect(report.outages).toMatchObject([
     { when: '3 May, 23:55', lasted: '24 min', cause: 'A certificate for pay had expired <b>&.' },
     {
-      when: '17 May, 03:30',
-      lasted: '10 min',
-      remark: expect.stringMatching(/not observed for 3 min of this time.*planned maintenance/),
+      when: '17 May, 03:33',
+      lasted: '7 min',
+      remark: expect.stringMatching(
+        /For 3 min more, the service was not observed.*planned maintenance/,
+      ),
     },
     { when: '21 May, 13:02', lasted: '7 h 12 min', cause: POWER },
     { when: 'Other times', lasted: '30 s' },

@@ -39,7 +39,7 @@ export function summaryOf(story: Story, about: About): Node {
 }
 
 function periodOf(story: Story): Node {
-  const { beganAtMs, endedAtMs, recordedAtMs, phases, isSeenUp, isMoved } = story;
+  const { beganAtMs, endedAtMs, recordedAtMs, phases, unobserved, isSeenUp, isMoved } = story;
   const endMs = endedAtMs ?? recordedAtMs;
   const isManual = endedAtMs !== null && !isSeenUp;
   const ending = endedAtMs === null ? 'open' : isManual ? 'manual' : 'up';
@@ -48,7 +48,12 @@ function periodOf(story: Story): Node {
     segment.style.flexGrow = String(Math.max(1, toMs - fromMs));
     return segment;
   });
-  const lasted = formatSpan(Math.max(1_000, endMs - beganAtMs));
+  const lasted = formatSpan(Math.max(1_000, endMs - beganAtMs - (unobserved?.totalMs ?? 0)));
+  const remarks = [
+    unobserved && `${formatSpan(unobserved.totalMs)} more not observed`,
+    isMoved && endedAtMs !== null && 'partly on the operator’s word',
+  ];
+  const remark = remarks.filter(Boolean).join(', ');
   const isLasting = endedAtMs !== null || endMs - beganAtMs >= 1_000;
   return element(
     'div',
@@ -59,12 +64,8 @@ function periodOf(story: Story): Node {
       {},
       fact('Began', `${timeOf(beganAtMs)} UTC`, dayOf(beganAtMs)),
       endedAtMs === null
-        ? fact('Duration', isLasting ? `at least ${lasted}` : 'not known', '')
-        : fact(
-            'Duration',
-            isManual && !isMoved ? `at least ${lasted}` : lasted,
-            isMoved ? 'partly on the operator’s word' : '',
-          ),
+        ? fact('Duration', isLasting ? `at least ${lasted}` : 'not known', remark)
+        : fact('Duration', isManual && !isMoved ? `at least ${lasted}` : lasted, remark),
       fact(ENDINGS[ending], `${timeOf(endMs)} UTC`, dayOf(endMs)),
     ),
   );

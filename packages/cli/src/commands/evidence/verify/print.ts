@@ -14,6 +14,7 @@ import {
   type Story,
   type UptimeVerification,
   type VerificationReport,
+  timeIn,
 } from '@trustmonitor/evidence';
 import {
   DAY_MS,
@@ -181,7 +182,7 @@ function durationFacts(story: Story | null): Fact[] {
   const { phases, isSeenUp } = story;
   const spans = (['down', 'partial'] as const).flatMap((state) => {
     const own = phases.filter(({ verdict }) => verdict === state);
-    const ms = own.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
+    const ms = timeIn(own, state);
     return own.length === 0 ? [] : [`${state} for ${formatSpan(Math.max(1_000, ms))}`];
   });
   return [

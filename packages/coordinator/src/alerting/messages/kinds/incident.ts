@@ -22,6 +22,7 @@ import {
   runbookFacts,
   runbookOf,
   timeFacts,
+  unobservedFacts,
   VENDOR,
 } from '../story-facts.ts';
 import {
@@ -68,6 +69,8 @@ export interface IncidentMessage extends GroupFields {
   readonly verdictNow?: Verdict;
   /** Once it is resolved: how long the outage lasted, as the API says. */
   readonly outageMs?: number;
+  /** The time since its start that no check saw. Lengths leave it out. */
+  readonly unobservedMs?: number;
   /** When checks confirmed it. */
   readonly since: Timestamp;
   /** When the outage began and, once it is resolved, ended, as the API says. */
@@ -117,7 +120,8 @@ export function isIncident(message: object): message is IncidentMessage {
   return 'incident' in message;
 }
 
-const COUNTS_LONGER = 'reports and evidence count it as down until the database is back';
+const ENDS_LATER =
+  'its incident ends when the database is back, and the time until then is not measured';
 
 export const INCIDENT: AlertKind<IncidentMessage> = {
   types: {
@@ -138,7 +142,8 @@ export const INCIDENT: AlertKind<IncidentMessage> = {
       facts: [
         ...facts,
         ...factIf('Users', isOver && message.verdict === 'up' ? message.users : null),
-        ...factIf('Not yet recorded', message.endUnrecorded && COUNTS_LONGER),
+        ...unobservedFacts(message),
+        ...factIf('Not yet recorded', message.endUnrecorded && ENDS_LATER),
         ...listOthers(message, isOver),
         ...factIf(VENDOR, vendorSays && time.convert(vendorSays)),
         ...listFact('Impact', message.effects, '; '),

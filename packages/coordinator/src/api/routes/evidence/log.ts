@@ -33,6 +33,7 @@ import { findGap } from '../../../history/evidence/gap/find-gap.ts';
 import { selectRecoveredRecord } from '../../../history/evidence/log/gap-table.ts';
 import { measureWitnesses } from '../../../history/evidence/log/witness-margin.ts';
 import { declareMovedStarts } from '../../../history/late-rounds/moved-starts.ts';
+import { requireAuditable } from '../../http/old-auditors.ts';
 import { showCheckpoint } from './show-checkpoint.ts';
 import { stopHolding } from '../../../platform/store/held-commit.ts';
 
@@ -92,11 +93,13 @@ export function logRoutes(app: Router, context: ApiContext): void {
     summary: 'Get a logged document by the SHA-256 of its payload',
     params: Strict({ digest: Sha256Hex }),
     response: { 200: Envelope },
-    handler: async ({ params }) => {
+    handler: async (request) => {
+      const { params } = request;
       const envelope =
         (await selectLoggedEnvelope(database, params.digest)) ??
         (await selectRecoveredRecord(database, params.digest));
       if (envelope === null) throw await missing(database, params.digest);
+      requireAuditable(request, [envelope]);
       return envelope;
     },
   });

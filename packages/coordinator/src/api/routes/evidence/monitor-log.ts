@@ -16,6 +16,7 @@ import { selectFirstRule } from '../../../history/evidence/rules/rules-table.ts'
 import { requireScope } from '../../http/access/auth.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
+import { requireAuditable } from '../../http/old-auditors.ts';
 
 const PAGE = 200;
 
@@ -37,6 +38,7 @@ export function monitorLogRoutes(app: Router, { database, keyRings }: ApiContext
         });
       }
       const documents = await selectMarkedDocuments(database, id, after, PAGE);
+      requireAuditable(request, documents);
       return {
         salt: first.salt,
         rule: await provenRule(database, first, keyRings.ring),

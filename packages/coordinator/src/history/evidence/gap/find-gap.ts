@@ -24,6 +24,8 @@ import {
   type TailPage,
   type TreeHead,
 } from '@trustmonitor/protocol';
+import { signing } from '../../../core/signing/documents.ts';
+import { correctUnobserved, type CorrectingDeps } from '../../../core/signing/unobserved-note.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectCheckpointPage } from '../../../platform/store/checkpoints.ts';
 import { selectLogIndexes, selectLogTree } from '../../../platform/store/log.ts';
@@ -42,7 +44,10 @@ import { declaringRing, type TailDeps } from './tail-sender.ts';
 /** More than an honest witness keeps. */
 const MAX_RECORDS_OF_ONE = 2_000;
 
-export async function findGap(deps: TailDeps, transparency: Transparency): Promise<LogGapResource> {
+export async function findGap(
+  deps: TailDeps & Pick<CorrectingDeps, 'reportKey'>,
+  transparency: Transparency,
+): Promise<LogGapResource> {
   const { bus, database, roster, keyRings } = deps;
   // First, since they may name other witnesses.
   const keepers = keyRings.ring
@@ -78,7 +83,12 @@ export async function findGap(deps: TailDeps, transparency: Transparency): Promi
   const seenUntilMs = witnessedUntilMs(ahead, witnesses.length);
   const { records, ...drafted } = await draftGap({ ahead, restored, seenUntilMs }, deps);
   // Fewer witnesses may lack the end of an incident.
-  if (hasQuorum) await recoverIncidents(database, records);
+  if (hasQuorum) {
+    const ids = await recoverIncidents(database, records);
+    await signing(deps, (tx, ring) =>
+      correctUnobserved(tx, ids, ring, { ...deps, isLogged: true }),
+    );
+  }
   return {
     ...recalled,
     ...drafted,

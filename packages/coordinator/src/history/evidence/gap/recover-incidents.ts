@@ -11,10 +11,13 @@ import {
   parseTimestamp,
   uuid7Time,
   readCorrection,
+  readGapNote,
+  findUnobservedNote,
   type Envelope,
   type IncidentPredicate,
   type IncidentStatement,
   type Monitor,
+  type Uuid7,
 } from '@trustmonitor/protocol';
 import {
   insertIncidentNote,
@@ -26,7 +29,7 @@ import type { Database, Queryable } from '../../../platform/store/database.ts';
 import { doubtIfForgotten } from '../../../platform/store/doubted-incidents.ts';
 import { selectIncident, type IncidentSummary } from '../../../platform/store/incidents.ts';
 import { selectMonitor } from '../../../platform/store/monitors.ts';
-import { overwriteSpan } from '../../../platform/store/timeline.ts';
+import { overwriteSpan, type Correction } from '../../../platform/store/timeline.ts';
 import { insertEndedIncident } from '../log/gap-table.ts';
 import { bridgeBackup, expireLastVerdict, listUnmeasured } from './restored-outage.ts';
 import { storeCorrection } from '../../timeline/outages.ts';
@@ -46,8 +49,11 @@ interface RecoveredStep extends Pick<GivenBack, 'witnessedUntilMs'> {
 const recordedAtMs = ({ statement }: RecoveredStep) =>
   parseTimestamp(statement.predicate.recordedAt);
 
-/** Repeating it changes nothing. */
-export async function recoverIncidents(database: Database, records: readonly GivenBack[]) {
+/** Returns the ids of the incidents. Repeating it changes nothing. */
+export async function recoverIncidents(
+  database: Database,
+  records: readonly GivenBack[],
+): Promise<Uuid7[]> {
   const all = records
     .map(({ envelope, witnessedUntilMs }) => ({
       statement: parseStatement(payloadOf(envelope, PAYLOAD_TYPES.record)),
@@ -65,10 +71,13 @@ export async function recoverIncidents(database: Database, records: readonly Giv
       ).values()) {
         // A second beginning replaces the records before it.
         const start = own.findLastIndex(({ statement }) => statement.predicate.step === 'open');
-        const measured = own
-          .slice(Math.max(start, 0))
-          .filter(({ statement }) => readCorrection(statement.predicate) === null);
-        for (const span of await recoverIncident(tx, definition, measured))
+        const newest = own.slice(Math.max(start, 0));
+        const measured = newest.filter(
+          ({ statement: { predicate } }) =>
+            readCorrection(predicate) === null && readGapNote(predicate)?.kind !== 'unobserved',
+        );
+        const spans = await recoverIncident(tx, definition, measured);
+        for (const span of spans.length === 0 ? [] : [...spans, ...listNoted(newest)])
           await overwriteSpan(tx, monitor, span);
         for (const { predicate } of own.map(({ statement }) => statement)) {
           const correction = readCorrection(predicate);
@@ -77,6 +86,15 @@ export async function recoverIncidents(database: Database, records: readonly Giv
       }
     });
   }
+  return [...new Set(all.map(({ statement }) => statement.predicate.incident))];
+}
+
+/** A note has only the total of an outage's gaps, so they are put back as one. */
+function listNoted(steps: readonly RecoveredStep[]): Correction[] {
+  const note = findUnobservedNote(steps.map(({ statement }) => statement.predicate));
+  if (note === undefined || note.totalMs === 0) return [];
+  const fromMs = parseTimestamp(note.from);
+  return [{ verdict: 'unwatched', fromMs, toMs: fromMs + note.totalMs }];
 }
 
 /** Returns the corrections of its timeline, unless it was recovered before. */
@@ -157,9 +175,7 @@ function summarise({ name }: Monitor, { subject, predicate }: IncidentStatement)
 }
 
 const NOTED = 'The server was restored from a backup. Its witnesses had seen';
-/** Verifiers refuse a report that counts less than the records of its own log prove. */
-const OVERSTATED =
-  ' Uptime counts the outage until then. A signed report counts it until it was resolved again after the restore.';
+const OVERSTATED = ' The time from then until the first check after the restore is not measured.';
 
 /** No figure may count less, as where a recovery's rounds are far apart. */
 function listProven(

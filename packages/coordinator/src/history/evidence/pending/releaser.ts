@@ -27,6 +27,8 @@ import {
   type StoredRecord,
 } from '../../../platform/store/records.ts';
 import { signAmendment } from '../../../core/signing/close-without-recovery.ts';
+import { noteUnobserved } from '../../../core/signing/unobserved-note.ts';
+import { addOutages } from '../../timeline/outages.ts';
 import { predicateOf } from '../evidence.ts';
 import { appendToLog } from '../../../core/signing/log.ts';
 import type { ReportKey } from '../../../core/keys/report-key.ts';
@@ -35,6 +37,7 @@ import {
   deletePending,
   extendChains,
   insertDiscard,
+  selectChains,
   selectPending,
   selectPendingIncidents,
 } from '../../../core/signing/record-chain-table.ts';
@@ -99,13 +102,26 @@ export class Releaser extends BackgroundJob<ReleaserDeps> {
     await insertDiscard(tx, id, { monitor, reason, atMs: clock() }, pending);
     log.error({ incident: id, reason }, 'the held records of an incident are discarded');
     const why = `it ended earlier, but the records of its end were discarded: ${reason}`;
-    const closing = signAmendment(last, why, { clock, ring, signer });
-    const chain = { last, isPending: false };
-    const toLog = await extendChains(tx, [{ chain, record: closing }], isDateDoubtful);
+    if (last === null) return;
+    const signingDeps = { clock, ring, signer, isDateDoubtful };
+    // The closing cannot be backdated, so a note takes the time since the real end out of the length.
+    const [outage] = await addOutages(tx, [{ id }], clock());
+    const times = { toMs: clock(), endedAtMs: outage?.endedAtMs ?? clock() };
+    const notes = await noteUnobserved(tx, [{ id, monitor, closing: times }], signingDeps);
+    const chain = (await selectChains(tx, [id]))(id);
+    const closing = signAmendment(chain.last, why, signingDeps);
+    const toLog = [
+      ...notes,
+      ...(await extendChains(tx, [{ chain, record: closing }], isDateDoubtful)),
+    ];
     if (toLog.length > 0) await this.#log(tx, toLog, ring);
   }
 
-  async #log(tx: Queryable, records: readonly StoredRecord[], ring: TrustedKeyRing): Promise<void> {
+  async #log(
+    tx: Queryable,
+    records: readonly Pick<StoredRecord, 'digest' | 'envelope'>[],
+    ring: TrustedKeyRing,
+  ): Promise<void> {
     if (!this.deps.isLogged) return;
     await appendToLog(
       tx,

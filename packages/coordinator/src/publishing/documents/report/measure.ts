@@ -2,22 +2,25 @@
 import {
   excludedIn,
   intersection,
+  listUnobserved,
   measureTimeline,
   outsideOf,
+  overruleTimeline,
   periodIn,
   sortSpans,
-  withProvenDown,
+  sumUnobserved,
+  unobservedIn,
+  cutOut,
   type Availability,
   type Span,
   type Timeline,
   type VerdictSpan,
 } from '@trustmonitor/evidence';
 import type { UnsignedPart, Uuid7 } from '@trustmonitor/protocol';
-import { sumOverlaps } from '../../../history/timeline/outages.ts';
+import { findEndMs } from '../../../history/timeline/outages.ts';
 import { readSpans, readSummedTimeline } from '../../../history/timeline/timelines.ts';
 import { mapInSlices } from '../../../platform/runtime/yield.ts';
 import type { Database } from '../../../platform/store/database.ts';
-import { selectUnobserved } from '../../../platform/store/unobserved-table.ts';
 import { loadUnsigned, type UnsignedOutage } from '../../reports/unsigned.ts';
 import type { SignedIncident, StatedReport } from './signed.ts';
 
@@ -27,7 +30,7 @@ export interface Outage extends Span {
   /** Without downtime: it failed only from some regions. */
   readonly isPartial: boolean;
   readonly lastedMs: number;
-  /** The part of that in which no check saw the service. */
+  /** The further time in which no check saw the service. */
   readonly unobservedMs: number;
   /** What no record proves of it. */
   readonly unsigned: UnsignedPart | null;
@@ -54,9 +57,13 @@ export async function measureReport(
   const [period, excluded] = [periodIn(predicate), excludedIn(predicate)];
   const signedMs = Date.parse(predicate.recordedAt);
   const proven = incidents.flatMap((incident) => incident.proven);
-  const cutsMs = [...slots, ...excluded, ...proven].flatMap(({ fromMs, toMs }) => [fromMs, toMs]);
+  const unobserved = unobservedIn(predicate);
+  const cutsMs = [...slots, ...excluded, ...proven, ...unobserved].flatMap(({ fromMs, toMs }) => [
+    fromMs,
+    toMs,
+  ]);
   const totals = await readSummedTimeline(database, monitor, period, signedMs, cutsMs);
-  const whole = overrule(totals, proven, period);
+  const whole = overrule(totals, { proven, unobserved }, period);
   // One that was resolved by hand has counted the outage until then.
   const apart = incidents.map((incident, i) => ({
     ...incident,
@@ -64,14 +71,14 @@ export async function measureReport(
   }));
   const ranges = apart.map((incident) => ({ monitor, ...intersection(incident, period) }));
   const exact = ranges.length === 0 ? null : await readSpans(database, ranges, signedMs);
-  const unobserved = await selectUnobserved(
-    database,
-    incidents.map(({ id }) => id),
-  );
   const outages = await mapInSlices(apart, (incident) => {
     const range = intersection(incident, period);
-    const timeline = overrule(clip(exact?.spans(monitor) ?? [], range), incident.proven, range);
-    return measureOutage(incident, timeline, period, excluded, unobserved.get(incident.id) ?? []);
+    const timeline = overrule(
+      clip(exact?.spans(monitor) ?? [], range),
+      { ...incident, unobserved },
+      range,
+    );
+    return measureOutage(incident, timeline, period, excluded);
   });
   return {
     slots: await mapInSlices(slots, (slot) => measureTimeline(whole, excluded, slot)),
@@ -112,9 +119,13 @@ const clip = (timeline: Timeline, range: Span): Timeline =>
     .filter(({ fromMs, toMs }) => fromMs < range.toMs && toMs > range.fromMs)
     .map((span) => ({ ...span, ...intersection(span, range) }));
 
-function overrule(timeline: Timeline, proven: readonly Span[], period: Span): Timeline {
+function overrule(
+  timeline: Timeline,
+  records: Parameters<typeof overruleTimeline>[1],
+  period: Span,
+): Timeline {
   const spans = timeline.filter((span): span is VerdictSpan => span.verdict !== 'paused');
-  return sortSpans(withProvenDown(spans, proven, period));
+  return sortSpans(overruleTimeline(spans, records, period));
 }
 
 function measureOutage(
@@ -122,7 +133,6 @@ function measureOutage(
   timeline: Timeline,
   period: Span,
   excluded: readonly Span[],
-  unobserved: readonly Span[],
 ): Outage | null {
   const { down, partial } = measureTimeline(timeline, excluded, period).timeMs;
   const [verdict, lastedMs] =
@@ -134,13 +144,16 @@ function measureOutage(
   const isOutside =
     incident.fromMs < period.fromMs || (incident.toMs > period.toMs && last.toMs === period.toMs);
   const isPlanned = measureTimeline(timeline, [], period).timeMs[verdict] > lastedMs;
+  const range = intersection(incident, period);
+  const whole = { ...range, toMs: findEndMs(timeline, range) ?? range.toMs };
+  const gaps = cutOut(listUnobserved(timeline, whole), excluded);
   return {
     incident: incident.id,
     fromMs: first.fromMs,
     toMs: last.toMs,
     isPartial: down === 0,
     lastedMs,
-    unobservedMs: sumOverlaps(unobserved, counted),
+    unobservedMs: sumUnobserved(gaps, whole)?.totalMs ?? 0,
     unsigned: incident.unsigned,
     hasOwnFile: incident.hasOwnFile,
     rest: isOutside ? 'outside' : isPlanned ? 'maintenance' : null,

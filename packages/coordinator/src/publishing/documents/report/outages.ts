@@ -102,7 +102,7 @@ const describeOwnFile = (incident: string): string =>
 
 const describeUnobserved = (lengthsMs: readonly number[]): string =>
   lengthsMs.some((ms) => ms > 0)
-    ? `The service was not observed for ${showLongest(lengthsMs)} of this time, so the outage may have been shorter.`
+    ? `For ${showLongest(lengthsMs)} more, the service was not observed, which is not counted.`
     : '';
 
 const nameServices = (some: readonly Service[], all: readonly Service[]): string =>

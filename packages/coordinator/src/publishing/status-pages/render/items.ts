@@ -4,6 +4,7 @@ import type { Words } from '../languages/index.ts';
 import { renderMarkdown } from './markdown.ts';
 import {
   composeTitle,
+  describeUnmeasured,
   timeStory,
   isDeclared,
   listAffectedNow,
@@ -39,6 +40,7 @@ export function incidentItem(story: Story, view: PageView, up = ''): Markup {
     affected(story, words),
     isDeclared(source) ? words.incident.declared : null,
     resolvedAtMs !== null && isUnobserved(story) ? words.steps.unobserved : null,
+    describeUnmeasured(story, view.atMs, words),
   ]);
   const postmortem = timeline.some(({ phase }) => phase === 'postmortem')
     ? markup`<a href="${up}incidents/${id}.html">${words.phases.postmortem}</a> `
@@ -122,7 +124,9 @@ export function spanOf(story: Story, { atMs, words }: PageView): Markup {
   const span = formatMinutes(lengthMs, words);
   const { lasted, since, downSince } = words.incident;
   const ongoing = isDeclared(source) ? since : downSince;
-  return fillMarkup(resolvedAtMs === null ? ongoing : lasted, { time, span });
+  const length = fillMarkup(resolvedAtMs === null ? ongoing : lasted, { time, span });
+  const unmeasured = describeUnmeasured(story, atMs, words);
+  return unmeasured === null ? length : markup`${length} (${unmeasured})`;
 }
 
 /** `Began …, ended ….` */

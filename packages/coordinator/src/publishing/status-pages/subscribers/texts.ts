@@ -9,6 +9,7 @@ import { wordsOf, type Words } from '../languages/index.ts';
 import {
   isDeclared,
   listAffectedNow,
+  describeUnmeasured,
   measureStory,
   statusOf,
   type Story,
@@ -84,7 +85,9 @@ const showTime = (atMs: number, words: Words): string =>
 /** The times have seconds where their minutes would contradict the rounded length. */
 function describeLength(story: Story, endedAtMs: number, words: Words): string {
   const { beganAtMs } = story;
-  const span = formatMinutes(measureStory(story, endedAtMs), words);
+  const length = formatMinutes(measureStory(story, endedAtMs), words);
+  const unmeasured = describeUnmeasured(story, endedAtMs, words);
+  const span = unmeasured === null ? length : `${length}, ${unmeasured}`;
   const minutes = Math.floor(endedAtMs / MINUTE_MS) - Math.floor(beganAtMs / MINUTE_MS);
   const isPlain = minutes === Math.max(1, Math.round((endedAtMs - beganAtMs) / MINUTE_MS));
   const show = (atMs: number): string =>

@@ -1,4 +1,5 @@
 /** The times and the timeline of several outages that a page shows as one entry. Pure. */
+import { cutOut, excludedMs, type Span } from '@trustmonitor/evidence';
 import type { Words } from '../languages/index.ts';
 import { inOrder, noteItem, timelineOf, type TimelineItem } from './timeline.ts';
 import { shownFrom } from './incidents.ts';
@@ -47,15 +48,21 @@ export function listUnbroken(outages: readonly IncidentView[]): IncidentView[] {
   return sorted.slice(first);
 }
 
-/** The time in which any of them was down, in ms. */
-export function measureJoint(outages: readonly IncidentView[], nowMs: number): number {
-  let [totalMs, untilMs] = [0, -Infinity];
-  for (const { beganAtMs, endedAtMs } of outages.toSorted((a, b) => a.beganAtMs - b.beganAtMs)) {
-    totalMs += Math.max(0, (endedAtMs ?? nowMs) - Math.max(beganAtMs, untilMs));
-    untilMs = Math.max(untilMs, endedAtMs ?? nowMs);
-  }
-  return totalMs;
-}
+/** The time in which checks saw any of them down, in ms. */
+export const measureJoint = (outages: readonly IncidentView[], nowMs: number): number =>
+  measureUnion(outages.flatMap((one) => cutOut([toSpan(one, nowMs)], one.unobserved ?? [])));
+
+/** The further time in which any of them was open, in ms. */
+export const measureUnobserved = (outages: readonly IncidentView[], nowMs: number): number =>
+  measureUnion(outages.map((one) => toSpan(one, nowMs))) - measureJoint(outages, nowMs);
+
+const toSpan = ({ beganAtMs, endedAtMs }: IncidentView, nowMs: number): Span => ({
+  fromMs: beganAtMs,
+  toMs: endedAtMs ?? nowMs,
+});
+
+const measureUnion = (spans: readonly Span[]): number =>
+  excludedMs({ fromMs: 0, toMs: Number.MAX_SAFE_INTEGER }, spans);
 
 export const listSteps = (outage: IncidentView, words: Words): TimelineItem[] =>
   timelineOf({ ...outage, notes: [] }, words);

@@ -1,5 +1,5 @@
 /** Keeps from a page what happened while its monitors were other clients', and the evidence that would name those. */
-import { overlap, type Span } from '@trustmonitor/evidence';
+import { cutOut, overlap, sumUnobserved, type Span } from '@trustmonitor/evidence';
 import {
   formatTimestamp,
   isSelected,
@@ -32,7 +32,9 @@ function beginAt<T extends PublicIncident & Outage>(incident: T, fromMs: number)
     .map((step, i) => (i === 0 ? { ...step, step: 'open', at, decidedAt: at } : step));
   const endedAtMs = incident.endedAtMs === null ? null : Math.max(incident.endedAtMs, fromMs);
   const times = { openedAt: new Date(fromMs), beganAtMs: fromMs, endedAtMs };
-  return { ...incident, ...times, steps, maintenance: undefined, unobservedMs: undefined };
+  const unobserved = cutOut(incident.unobserved ?? [], [{ fromMs: 0, toMs: fromMs }]);
+  const unobservedMs = sumUnobserved(unobserved, { fromMs, toMs: Infinity })?.totalMs;
+  return { ...incident, ...times, steps, maintenance: undefined, unobserved, unobservedMs };
 }
 
 /** An outage that lasted through a move is on both clients' pages, each with their own texts and without evidence. */

@@ -1,5 +1,11 @@
 /** An incident group or a declared incident as visitors, feeds and subscribers get it. Pure. */
-import { findMark, measureOutage, type Impact, type UpdatePhase } from '@trustmonitor/protocol';
+import {
+  findMark,
+  measureOutage,
+  pickQualifiers,
+  type Impact,
+  type UpdatePhase,
+} from '@trustmonitor/protocol';
 import {
   byAppearance,
   hasOutages,
@@ -7,13 +13,14 @@ import {
   joinTimes,
   listUnbroken,
   measureJoint,
+  measureUnobserved,
   type Outages,
 } from './joint.ts';
 import type { Words } from '../languages/index.ts';
 import { inOrder, noteItem, phaseAfter, timelineOf, type TimelineItem } from './timeline.ts';
 import { groupOf, hasRecovered } from './incidents.ts';
 import type { DeclaredView, IncidentView, Named, PageView } from './view.ts';
-import { fill, isolated } from './words.ts';
+import { fill, formatMinutes, isolated } from './words.ts';
 
 export interface Story {
   readonly id: string;
@@ -187,4 +194,12 @@ export function measureStory(story: Story, nowMs: number): number {
   const { source, outages } = story;
   if (isDeclared(source)) return measureOutage(story, nowMs);
   return outages.length === 1 ? measureOutage(source, nowMs) : measureJoint(outages, nowMs);
+}
+
+/** `3 min not measured`, to stand beside its length. Null if checks saw all of it. */
+export function describeUnmeasured(story: Story, nowMs: number, words: Words): string | null {
+  if (isDeclared(story.source)) return null;
+  const { unmeasuredMs } = pickQualifiers(measureUnobserved(story.outages, nowMs), 0);
+  if (unmeasuredMs === undefined) return null;
+  return fill(words.component.unmeasured, { span: formatMinutes(unmeasuredMs, words) });
 }
