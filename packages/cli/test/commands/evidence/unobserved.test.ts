@@ -18,7 +18,7 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { tm } from '../../support/harness.ts';
 import { testNetwork, THREE } from '../../../../coordinator/test/support/network.ts';
-import { NOT_IN_CLONE, PREVIOUS, releasedProgram } from '../../../../../test/released/program.ts';
+import { NOT_BUILT, releasedProgram } from '../../../../../test/released/program.ts';
 
 const OFF_MS = 240_000;
 /** `recovered` is up when the server is back. The others are still down, and a pause ends `paused`. */
@@ -32,7 +32,7 @@ const SETTINGS = {
 
 const network = await testNetwork(THREE, { movesClock: true, hasLog: true });
 const root = JSON.parse(await readFile(network.keys.rootFile, 'utf8')) as RootFile;
-const released = await releasedProgram(PREVIOUS);
+const released = releasedProgram();
 const failing = new Set<string>();
 const times = { from: 0, stopped: 0, to: 0 };
 
@@ -165,7 +165,7 @@ test('a least coverage counts the unobserved time for the credit', async () => {
   expect(slaFigureOf(terms, predicate).missingMs).toBeGreaterThanOrEqual(OFF_MS - 20_000);
 });
 
-test.skipIf(because(NOT_IN_CLONE, released === null))(
+test.skipIf(because(NOT_BUILT, released === null))(
   'the previous release reads the evidence, and a report without such time',
   async () => {
     const { id } = await readIncident('recovered');
@@ -186,7 +186,7 @@ test('the audit of the whole log passes', async () => {
   expect(code, stdout).toBe(0);
 });
 
-test.skipIf(because(NOT_IN_CLONE, released === null))(
+test.skipIf(because(NOT_BUILT, released === null))(
   "the previous release's audit is asked to update, and finds no forgery",
   async () => {
     const args = ['log', 'audit', '--root', network.keys.rootFile, '--url', network.api.url];
