@@ -161,7 +161,7 @@ export async function startPipeline(deps: Deps): Promise<() => Promise<void>> {
 async function openControls({ config, guard, log }: Deps): Promise<Controls> {
   const memory = await Memory.open(config.dataDirectory);
   const isPrivate = (): boolean => guard.isPrivate === true;
-  const controls = new Controls({ canaries: config.canaries, memory, isPrivate });
+  const controls = new Controls({ canaries: config.canaries, memory, guard, isPrivate });
   void controls.testChosenCanaries(log);
   return controls;
 }

@@ -15,6 +15,7 @@ export {
 } from './browser/find.ts';
 export { Browsers } from './browser/pool.ts';
 export { createGuard, type Guard } from './guard.ts';
+export { tryProxy } from './http/try-proxy.ts';
 export { whyNoPing } from './net/ping.ts';
 export { tryResolver, type ResolverQuestion } from './net/try-resolver.ts';
 export { registeredDomain, reverseName, isPublicName } from './net/host-name.ts';

@@ -136,7 +136,9 @@ function compose(
 }
 
 /** An unfit agent's vote becomes an abstention, with the probe's outcome in the detail. */
-function asJudged(attempt: Attempt, { unfit: own, steps }: Fitness): Attempt {
+function asJudged(attempt: Attempt, { unfit: own, steps, isTargets }: Fitness): Attempt {
+  if (isTargets === true && attempt.failure !== null)
+    return { ...attempt, outcome: 'down', failure: { ...attempt.failure, attribution: 'target' } };
   if (own === null) return steps === undefined ? attempt : { ...attempt, steps };
   const saw =
     attempt.failure === null ? 'up' : `${attempt.failure.class}: ${attempt.failure.detail}`;

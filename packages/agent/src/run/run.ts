@@ -82,6 +82,7 @@ export function createRunner(options: RunnerOptions) {
       beganAt: probeBeganAt,
       check: job.check.definition,
       last,
+      secrets: job.secrets,
       timeoutMs: last !== undefined && last.durationMs >= last.timeoutMs ? last.timeoutMs : null,
       isRepeated: job.isRepeated === true,
     });

@@ -4,6 +4,7 @@ import type {
   CheckDefinition,
   Failure,
   FailureClass,
+  Secrets,
   SelfCheck,
   SelfTest,
   Step,
@@ -18,6 +19,8 @@ export interface Fitness {
   readonly unfit: Failure | null;
   /** The event loop was too late for the probe's times to be of use. */
   readonly isStalled?: true;
+  /** The attempt abstains, but the controls show that its failure is the target's. */
+  readonly isTargets?: true;
   /** Replaces the steps of an attempt that is up at only some addresses. */
   readonly steps?: readonly Step[];
 }
@@ -28,6 +31,8 @@ export interface Probed {
   readonly beganAt: number;
   readonly check: CheckDefinition;
   readonly last: Attempt | undefined;
+  /** For the check's proxy. */
+  readonly secrets?: Secrets;
   /** The timeout, if the probe hit it. */
   readonly timeoutMs: number | null;
   /** The agent is cut off. */
@@ -46,6 +51,7 @@ export interface VitalsOptions {
 /** Only `agent_offline` leads to quarantine: with any other fault, the agent's remaining votes are good. */
 const CLASSES: Readonly<Record<SelfTest, FailureClass>> = {
   resolver: 'agent_dns_failed',
+  proxy: 'agent_route_failed',
   ipv4: 'agent_route_failed',
   ipv6: 'agent_route_failed',
   uplink: 'agent_offline',
@@ -62,17 +68,19 @@ export function createVitals(options: VitalsOptions) {
     queued: queued(),
   });
 
-  async function testSelf({ beganAt, check, last, isRepeated }: Probed): Promise<Fitness> {
-    const judged = last && (await controls.judge({ beganAt, check, last, isRepeated }));
+  async function testSelf(probed: Probed): Promise<Fitness> {
+    const { beganAt, check, last, secrets, isRepeated } = probed;
+    const judged = last && (await controls.judge({ beganAt, check, last, secrets, isRepeated }));
     if (check.addresses === 'all' && last?.outcome === 'up' && last.steps !== undefined) {
       const steps = await Promise.all(last.steps.map((step) => judgeAddress(step, beganAt)));
       return { selfCheck: selfCheck(null, beganAt), unfit: null, steps };
     }
     if (!judged) return { selfCheck: selfCheck(null, beganAt), unfit: null };
-    const { fault } = judged;
+    const { fault, isTargets } = judged;
     return {
       selfCheck: selfCheck(fault === null ? 'ok' : 'failed', beganAt),
       unfit: fault && asFailure(fault),
+      ...(isTargets === true && { isTargets }),
     };
   }
 

@@ -26,6 +26,7 @@ const SHORTAGES = new Map([
   ['resolver', 'Its resolver fails'],
   ['ipv4', 'Its IPv4 fails'],
   ['ipv6', 'Its IPv6 fails'],
+  ['proxy', 'A proxy fails'],
   ['cpu', 'Too busy to measure: add an agent'],
 ]);
 

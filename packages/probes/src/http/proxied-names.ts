@@ -35,11 +35,16 @@ export async function requirePermitted(run: Run, host: string): Promise<void> {
   }
 }
 
-/** The permitted IPv4 addresses. Throws as a direct check does if neither the proxy nor the agent finds the name. */
-export async function listIpv4(run: Run, host: string, isKnownToProxy: boolean): Promise<string[]> {
+/** The permitted IPv4 addresses, or null if the agent knows of no address at all. Throws as a direct check does if neither the proxy nor the agent finds the name. */
+export async function listIpv4(
+  run: Run,
+  host: string,
+  isKnownToProxy: boolean,
+): Promise<string[] | null> {
   const known = await lookUpOnce(run, host);
   // The full lookup also tries the search list.
   const { addresses } = known.isDenied && !isKnownToProxy ? await lookUp(run, host, 'any') : known;
+  if (addresses.length === 0) return null;
   return addresses
     .filter((address) => isIP(address) === 4 && run.context.guard.refusal(address, host) === null)
     .slice(0, MAX_ADDRESSES);

@@ -9,7 +9,7 @@ import type { ResponseHead } from './response-head.ts';
 
 /** Squid's errors about the server that it asked (`err_type` in its source). */
 const SQUID_TARGET =
-  /^ERR_(?:CONNECT_FAIL|SECURE_CONNECT_FAIL|DNS_FAIL|READ_ERROR|READ_TIMEOUT|WRITE_ERROR|ZERO_SIZE_OBJECT|INVALID_RESP)\b/;
+  /^ERR_(?:CONNECT_FAIL|SECURE_CONNECT_FAIL|READ_ERROR|READ_TIMEOUT|WRITE_ERROR|ZERO_SIZE_OBJECT|INVALID_RESP)\b/;
 /**
  * With Linux's EAFNOSUPPORT, EADDRNOTAVAIL, ENETDOWN and ENETUNREACH, the packet never left the proxy. But Squid tries
  * every address of a name and reports only the last error, so the others may have failed at the target.
@@ -17,30 +17,41 @@ const SQUID_TARGET =
 const SQUID_NO_ROUTE = / (?:97|99|100|101)$/;
 /** Squid has nowhere to send the request: the name does not exist, or its own parent or name server is dead. */
 const SQUID_NO_DESTINATION = /^ERR_READ_ERROR 0$|^ERR_CANNOT_FORWARD\b/;
+/** The name does not exist, or Squid's name server fails. */
+const SQUID_UNRESOLVED = /^ERR_DNS_FAIL\b/;
 
 /** tinyproxy's errors about the server that it asked (`reqs.c` in its source). */
 const TINYPROXY_TARGET = ['Unable to connect', 'Could not retrieve all the headers'];
 
-/** The agent abstains unless it learns more. */
+/** An answer that the agent tries to settle by asking for the target's addresses. */
 export class AmbiguousAnswer extends ProbeFailure {
   /** Whether the proxy had found the target's addresses. */
   readonly hasResolved: boolean;
+  /** Whether it counts against the target if the addresses cannot be asked for. The agent's control then tests the proxy. */
+  readonly isLikelyTargets: boolean;
 
-  constructor(failureClass: FailureClass, detail: string, hasResolved: boolean) {
+  constructor(failureClass: FailureClass, detail: string, squid: string) {
     super(failureClass, detail, 'network');
-    this.hasResolved = hasResolved;
+    this.hasResolved = SQUID_NO_ROUTE.test(squid);
+    this.isLikelyTargets = !SQUID_NO_DESTINATION.test(squid);
   }
 }
 
+/** The proxy's rules or its login forbid the request. */
+export class Denial extends ProbeFailure {}
+
 function notTargets(head: ResponseHead, failureClass: FailureClass, detail: string): ProbeFailure {
   const squid = head.headers.get('x-squid-error') ?? '';
-  return isAmbiguous(squid)
-    ? new AmbiguousAnswer(failureClass, detail, SQUID_NO_ROUTE.test(squid))
-    : new ProbeFailure(failureClass, detail, 'network');
+  if (isAmbiguous(squid)) return new AmbiguousAnswer(failureClass, detail, squid);
+  return new ([403, 407].includes(head.status) ? Denial : ProbeFailure)(
+    failureClass,
+    detail,
+    'network',
+  );
 }
 
 const isAmbiguous = (squid: string): boolean =>
-  SQUID_NO_ROUTE.test(squid) || SQUID_NO_DESTINATION.test(squid);
+  [SQUID_NO_ROUTE, SQUID_NO_DESTINATION, SQUID_UNRESOLVED].some((one) => one.test(squid));
 
 /** Every answer to CONNECT is the proxy's. Null if the tunnel is open. */
 export function findTunnelFailure(

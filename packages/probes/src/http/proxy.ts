@@ -7,11 +7,18 @@ import { canonicalHost, hostAndPort } from '../net/host-name.ts';
 import type { Run } from '../run.ts';
 import type { Forwarding } from './http1.ts';
 import { listIpv4, requirePermitted } from './proxied-names.ts';
-import { AmbiguousAnswer, findForwardingFailure, findTunnelFailure } from './proxy-answers.ts';
+import {
+  AmbiguousAnswer,
+  Denial,
+  findForwardingFailure,
+  findTunnelFailure,
+} from './proxy-answers.ts';
 import type { ResponseHead } from './response-head.ts';
 import { basicAuthorization } from './request.ts';
 import { ResponseReader } from './response-reader.ts';
 import { reveal } from '../reveal.ts';
+
+const TLS_PORTS = [443, 8_443];
 
 /** Checks `target` against the guard, and connects to the proxy. */
 export async function connectToProxy(run: Run, proxy: HttpProxy, target: string): Promise<Socket> {
@@ -68,6 +75,32 @@ export async function openTunnel(
   }
 }
 
+/** Throws unless the proxy gets any answer from the server. Most proxies allow tunnels only to the ports of HTTPS. */
+export async function reachThrough(
+  run: Run,
+  proxy: HttpProxy,
+  { host, port }: Pick<Endpoint, 'host' | 'port'>,
+): Promise<void> {
+  const over = TLS_PORTS.includes(port) ? tunnelOver : headOver;
+  await over(run, proxy, await reach(run, proxy), host, port);
+}
+
+const formatAuthority = (host: string, port: number): string =>
+  `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+
+async function headOver(
+  run: Run,
+  proxy: HttpProxy,
+  socket: Socket,
+  host: string,
+  port: number,
+): Promise<void> {
+  const authority = formatAuthority(host, port);
+  const head = await ask(run, proxy, socket, 'HEAD', `http://${authority}/`, authority);
+  const failure = findForwardingFailure(proxy, head);
+  if (failure !== null) throw failure;
+}
+
 async function tunnelOver(
   run: Run,
   proxy: HttpProxy,
@@ -75,7 +108,7 @@ async function tunnelOver(
   host: string,
   port: number,
 ): Promise<Socket> {
-  const authority = `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+  const authority = formatAuthority(host, port);
   const head = await ask(run, proxy, socket, 'CONNECT', authority, authority);
   const failure = findTunnelFailure(proxy, authority, head);
   if (failure !== null) throw failure;
@@ -95,11 +128,7 @@ async function explainForwarding(
   if (!(error instanceof AmbiguousAnswer)) throw error;
   const { host, port } = hostAndPort(url);
   const reached = await askByAddress(run, host, error, async (address) => {
-    const authority = `${address}:${port}`;
-    const socket = await reach(run, proxy);
-    const head = await ask(run, proxy, socket, 'HEAD', `http://${authority}/`, authority);
-    const failure = findForwardingFailure(proxy, head);
-    if (failure !== null) throw failure;
+    await headOver(run, proxy, await reach(run, proxy), address, port);
     return address;
   });
   if (!error.hasResolved) throw error;
@@ -119,13 +148,17 @@ async function askByAddress<T>(
 ): Promise<T> {
   if (!(first instanceof AmbiguousAnswer) || isIP(host) !== 0) throw first;
   const failures: ProbeFailure[] = [];
-  for (const address of await listIpv4(run, canonicalHost(host), first.hasResolved)) {
+  const addresses = await listIpv4(run, canonicalHost(host), first.hasResolved);
+  for (const address of addresses ?? []) {
     try {
       return await askFor(address);
     } catch (error) {
       failures.push(toProbeFailure(error));
     }
   }
+  const isDenied = failures.length > 0 && failures.every((one) => one instanceof Denial);
+  if (first.isLikelyTargets && (addresses === null || (isDenied && first.hasResolved)))
+    throw new ProbeFailure('connect_unreachable', first.message);
   const isDown = failures.every(({ attribution }) => attribution === 'target');
   throw (isDown ? failures[0] : undefined) ?? first;
 }

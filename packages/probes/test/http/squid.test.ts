@@ -72,10 +72,17 @@ describe.skipIf(because('it needs Squid and namespaces', squid === '' || !hasNam
         },
       ));
 
-    test('the agent abstains if the proxy refuses addresses', () =>
+    test('a dead site is down also if the proxy refuses addresses', () =>
       expectVotes([NAMES, 'acl address url_regex ^(http://)?[0-9]', 'http_access deny address'], {
-        'https://refusing.test/': 'abstain',
-        'http://refusing.test/': 'abstain',
+        'https://refusing.test/': 'down connect_unreachable',
+        'http://refusing.test/': 'down connect_unreachable',
+        'https://only6.test/': 'abstain',
+      }));
+
+    test('or if only the proxy can resolve its name', () =>
+      expectVotes(['dns_nameservers 127.0.0.56'], {
+        'https://hidden.test/': 'down connect_unreachable',
+        'http://hidden.test/': 'down connect_unreachable',
       }));
 
     test('an order is not sent twice', async () => {

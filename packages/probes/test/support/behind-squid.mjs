@@ -47,6 +47,7 @@ async function serveNames(address, alter = (addresses) => addresses) {
 await serveNames('127.0.0.53');
 await serveNames('127.0.0.54', () => REFUSED);
 await serveNames('127.0.0.55', () => [NO_ROUTE[1]]);
+await serveNames('127.0.0.56', () => ZONE['refusing.test']);
 
 let orders = 0;
 function answer(request, response) {

@@ -32,7 +32,7 @@ const PASSED: Report = { state: 'ok', detail: '' };
 export const UNTESTED: Report = { state: 'untested', detail: '' };
 
 /** A live control answers in milliseconds; a vote has seconds. */
-const TIMEOUT_MS = 2_000;
+export const TIMEOUT_MS = 2_000;
 const RUNS_APART_MS = 500;
 /** An answer from before a probe's last second says nothing about its end. */
 const FRESH_MS = 1_000;

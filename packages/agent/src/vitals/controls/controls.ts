@@ -2,16 +2,18 @@
  * The agent's controls: before it blames a target, something else must have answered over the same way.
  *
  *     a public target        the way over its address family (`way.ts`). The uplink is lost if neither family gets out.
+ *     one behind a proxy     the way through that proxy (`proxies.ts`)
  *     a silent local target  this machine, the private canaries, and the other machines of its network
  *     a failed lookup        the resolver (`resolver.ts`), and the uplink if the name is public
  *
  * Keepalives name the parts that are failing.
  */
 import { isIP } from 'node:net';
-import type { Attempt } from '@trustmonitor/probes';
+import type { Attempt, Guard } from '@trustmonitor/probes';
 import {
   lastOriginOf,
   type CheckDefinition,
+  type Secrets,
   type SelfTest,
   type SelfTestResult,
   type Step,
@@ -21,11 +23,12 @@ import type { CanaryTarget } from '../../config.ts';
 import { asLine } from '../../diagnostics/line.ts';
 import { isLocalAddress, isOwnAddress } from '../addresses.ts';
 import { Control, describeMisses, type Report } from './control.ts';
-import { askEndpoint, askOwnMachine, hostOf, type AskEndpoint } from './endpoints.ts';
+import { askEndpoint, askOwnMachine, hasRoute, locate, type AskEndpoint } from './endpoints.ts';
 import type { Memory } from './memory.ts';
 import { OwnNetwork } from './own-network.ts';
+import { Proxies, findProxy } from './proxies.ts';
 import { ResolverControl } from './resolver.ts';
-import { Site, isProxied, listHosts } from './site.ts';
+import { Site, listHosts } from './site.ts';
 import { findSuspects, findSymptom, getFamily, type Family, type Suspects } from './suspects.ts';
 import { Way, type FailedProbe } from './way.ts';
 
@@ -34,13 +37,21 @@ export interface OwnFault {
   readonly detail: string;
 }
 
+export interface Judgement {
+  readonly fault: OwnFault | null;
+  /** The probe could not tell whose failure it saw, and the controls show that it is the target's. */
+  readonly isTargets?: boolean;
+}
+
 export interface ControlsOptions {
   /** `TM_CANARIES`; null if it is not set. */
   readonly canaries: readonly CanaryTarget[] | null;
   readonly memory: Memory;
+  readonly guard: Guard;
   readonly isPrivate: () => boolean;
   /** Replace the network and the system's name servers. */
   readonly askEndpoint?: AskEndpoint;
+  readonly hasRoute?: typeof hasRoute;
   readonly nameServers?: readonly string[];
 }
 
@@ -50,14 +61,19 @@ export interface Observed {
   readonly beganAt: number;
   readonly check: CheckDefinition;
   readonly last: Attempt;
+  readonly secrets?: Secrets | undefined;
   /** The agent is cut off. */
   readonly isRepeated?: boolean | undefined;
 }
 
 /** Cloudflare's and Quad9's resolvers, which are near to every network. The README lists them. */
-const OUTSIDE = ['1.1.1.1', '9.9.9.9', '2606:4700:4700::1111', '2620:fe::fe'].map(
-  (host): CanaryTarget => ({ kind: 'tcp', host, port: 443 }),
-);
+const OUTSIDE = onHttpsPort(['1.1.1.1', '9.9.9.9', '2606:4700:4700::1111', '2620:fe::fe']);
+/** The same by name, which also tests a proxy's resolver. */
+const OUTSIDE_BY_NAME = onHttpsPort(['one.one.one.one', 'dns.quad9.net']);
+
+function onHttpsPort(hosts: readonly string[]): CanaryTarget[] {
+  return hosts.map((host) => ({ kind: 'tcp', host, port: 443 }));
+}
 
 const MAX_DETAIL = 300;
 
@@ -65,6 +81,7 @@ const PARTS = {
   resolver: ['resolver', 'the resolver does not work'],
   ipv4: ['ipv4', 'IPv4 does not work'],
   ipv6: ['ipv6', 'IPv6 does not work'],
+  proxy: ['proxy', 'a proxy does not get through'],
   uplink: ['uplink', 'the internet cannot be reached'],
   site: ['uplink', 'the local network cannot be reached'],
   machine: ['uplink', 'the machine cannot open connections'],
@@ -82,6 +99,7 @@ export class Controls {
   readonly resolver: ResolverControl;
   readonly #options: ControlsOptions;
   readonly #ways: Readonly<Record<Family | 'site' | 'neighbours', Way>>;
+  readonly #proxies: Proxies;
   readonly #machine = new Control(askOwnMachine);
   readonly #site = new Site();
   readonly #ownNetwork = new OwnNetwork();
@@ -105,7 +123,10 @@ export class Controls {
       site: local('site', canaries ?? []),
       neighbours: local('neighbours', []),
     };
-    const names = (canaries ?? []).map(hostOf).filter((host) => isIP(host) === 0);
+    this.#proxies = new Proxies({ ...options, canaries: canaries ?? OUTSIDE_BY_NAME });
+    const names = (canaries ?? [])
+      .map((one) => locate(one).host)
+      .filter((host) => isIP(host) === 0);
     this.resolver = new ResolverControl({
       ...shared,
       canaries: names,
@@ -132,8 +153,8 @@ export class Controls {
     else log.warn({ reason }, 'none of the addresses in TM_CANARIES answers');
   }
 
-  /** Call after every probe. Null if it needs no control; otherwise the agent's fault, if there is one. */
-  async judge(observed: Observed): Promise<{ readonly fault: OwnFault | null } | null> {
+  /** Call after every probe. Null if it needs no control. */
+  async judge(observed: Observed): Promise<Judgement | null> {
     const { beganAt, check, last, isRepeated } = observed;
     const isPrivate = this.#options.isPrivate();
     const needsSignOfLife =
@@ -146,9 +167,21 @@ export class Controls {
     const isAnywhere = hosts.length === 0 && suspects.lookup === 'unseen' && !isPrivate;
     const isLocal = !isAnywhere && this.#site.contains(last, check);
     const probe = { ...suspects, beganAt };
+    const proxy = isLocal ? null : this.#findProxyWay(observed);
+    if (proxy !== null && suspects.lookup !== 'absent') {
+      // The proxy's own address says nothing about the target's, and it words every fault as it likes.
+      const symptom = probe.symptom === null ? null : 'silent';
+      return { fault: toFault('proxy', await proxy.judge({ beganAt, addresses: hosts, symptom })) };
+    }
     const judgeWay = () =>
       isLocal ? this.#judgeLocal(probe, needsSignOfLife) : this.#judgePublic(probe);
     const { lookup: kind } = suspects;
+    if (
+      !isLocal &&
+      last.failure?.class === 'connect_unreachable' &&
+      (await this.#isFarRouter(probe))
+    )
+      return { fault: null, isTargets: true };
     if (kind === null || (isLocal && kind === 'unseen')) return { fault: await judgeWay() };
     const judgeResolver = async () =>
       toFault('resolver', await this.resolver.judge({ beganAt, hosts, kind, isLocal }));
@@ -173,7 +206,8 @@ export class Controls {
 
   /** For each keepalive. Starts the retests that are due, whose results a later one reports. */
   report(): OwnFault[] {
-    for (const { control } of Object.values(this.#ways)) control.retest();
+    for (const { control } of [...Object.values(this.#ways), ...this.#proxies.ways.values()])
+      control.retest();
     this.#machine.retest();
     this.resolver.retest();
     return this.#listFaults();
@@ -198,16 +232,36 @@ export class Controls {
     ];
   }
 
-  #noteUp({ beganAt, check, last }: Observed): void {
+  #findProxyWay({ check, secrets = {} }: Observed): Way | null {
+    const proxy = findProxy(check);
+    return proxy === undefined ? null : this.#proxies.getWay({ proxy, secrets });
+  }
+
+  #noteUp(observed: Observed): void {
+    const { beganAt, check, last } = observed;
     const address = last.response?.address ?? null;
     // Such a check is up when nothing answers.
     if (check.expect === 'down') return;
     this.#site.learn(last, check);
+    const proxy = this.#findProxyWay(observed);
+    if (proxy !== null && check.type === 'http' && !this.#site.contains(last, check)) {
+      const { host, port } = locate({ kind: 'http', url: check.url });
+      proxy.noteUp(beganAt, host, () => port);
+    }
     // A DNS check that names no server has reached only the resolver.
     if (address === null || isOwnAddress(address) || ('dns' in check && check.dns.server === null))
       return;
     const way = this.#ways[isLocalAddress(address) ? 'neighbours' : getFamily(address)];
     way.noteUp(beganAt, address, () => findPort(last, check));
+  }
+
+  /** The kernel has one error for a missing route, whether it is this machine's, its router's, or one near the target. */
+  async #isFarRouter(probe: Suspects & FailedProbe): Promise<boolean> {
+    const [family] = probe.families;
+    const address = probe.addresses.find((one) => getFamily(one) === family);
+    if (probe.symptom !== 'unrouted' || family === undefined || address === undefined) return false;
+    const { state } = await this.#ways[family].judge(probe);
+    return state === 'ok' && (this.#options.hasRoute ?? hasRoute)(address);
   }
 
   async #judgePublic(probe: Suspects & FailedProbe): Promise<OwnFault | null> {
@@ -259,6 +313,13 @@ export class Controls {
       [hasIpv6 ? 'ipv4' : 'uplink', ipv4.control.fault],
       ['ipv6', ipv6.control.fault],
       ['resolver', this.resolver.fault],
+      [
+        'proxy',
+        this.#proxies.ways
+          .values()
+          .map(({ control }) => control.fault)
+          .find(Boolean) ?? null,
+      ],
     ] as const;
     const faults = causes.flatMap(([part, cause]) =>
       cause === null ? [] : describeFault(part, cause),
@@ -270,8 +331,7 @@ export class Controls {
 /** Null unless a bare connection is harmless there: a database may ban a client that never logs in. */
 function findPort(attempt: Attempt, check: CheckDefinition): number | null {
   if (check.type === 'tcp' || check.type === 'tls') return check.port;
-  const origin = isProxied(check) ? null : lastOriginOf(check, attempt);
+  const origin = lastOriginOf(check, attempt);
   if (origin === null || !/^(http|ws)s?:/.test(origin) || !URL.canParse(origin)) return null;
-  const { port, protocol } = new URL(origin);
-  return Number(port || (protocol.endsWith('s:') ? 443 : 80));
+  return locate({ kind: 'http', url: origin }).port;
 }

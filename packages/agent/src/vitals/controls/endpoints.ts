@@ -1,4 +1,5 @@
 /** Asks an endpoint for a sign of life, always over a new connection: an open one says nothing about a full connection table. */
+import { createSocket } from 'node:dgram';
 import type { LookupAddress } from 'node:dns';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
@@ -30,8 +31,11 @@ const SYMPTOMS: Readonly<Record<string, Symptom>> = {
   EAFNOSUPPORT: 'unrouted',
 };
 
-export const hostOf = (target: CanaryTarget): string =>
-  target.kind === 'tcp' ? target.host : bare(new URL(target.url).hostname);
+export function locate(target: CanaryTarget): { readonly host: string; readonly port: number } {
+  if (target.kind === 'tcp') return target;
+  const { hostname, port, protocol } = new URL(target.url);
+  return { host: bare(hostname), port: Number(port || (protocol.endsWith('s:') ? 443 : 80)) };
+}
 
 export function nameEndpoint(target: CanaryTarget): string {
   if (target.kind === 'http') return target.url;
@@ -52,7 +56,7 @@ function lookUpShared(host: string): Promise<LookupAddress[]> {
 export const askEndpoint: AskEndpoint = (target, isOnWay) =>
   inTime(async (signal) => {
     try {
-      const all = await Promise.race([lookUpShared(hostOf(target)), once(signal, 'abort')]);
+      const all = await Promise.race([lookUpShared(locate(target).host), once(signal, 'abort')]);
       signal.throwIfAborted();
       const addresses = (all as LookupAddress[]).filter(({ address }) => isOnWay(address));
       if (addresses.length === 0) return [];
@@ -66,21 +70,35 @@ export const askEndpoint: AskEndpoint = (target, isOnWay) =>
   });
 
 function reach(target: CanaryTarget, addresses: LookupAddress[], signal: AbortSignal) {
-  const via = (port: number) => ({ signal, ...racing(port, () => Promise.resolve(addresses)) });
+  const { host, port } = locate(target);
+  const options = { signal, ...racing(port, () => Promise.resolve(addresses)) };
   return new Promise<void>((resolve, reject) => {
     const end = (open: { destroy(): unknown }): void => {
       open.destroy();
       resolve();
     };
     if (target.kind === 'tcp') {
-      const socket = connect({ host: target.host, port: target.port, ...via(target.port) });
+      const socket = connect({ host, port, ...options });
       socket.once('connect', () => end(socket)).on('error', reject);
       return;
     }
     const get = target.url.startsWith('https:') ? httpsGet : httpGet;
-    const port = Number(new URL(target.url).port || (get === httpsGet ? 443 : 80));
-    get(target.url, { agent: false, ...via(port) }, end).on('error', reject);
+    get(target.url, { agent: false, ...options }, end).on('error', reject);
   });
+}
+
+/** Whether this machine would send packets for the address anywhere. Connecting a UDP socket sends none. */
+export async function hasRoute(address: string): Promise<boolean> {
+  const socket = createSocket(isIP(address) === 6 ? 'udp6' : 'udp4');
+  try {
+    socket.connect(9, address);
+    await once(socket, 'connect');
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.close();
+  }
 }
 
 /** Connects this machine to itself, which fails while its own connection table is full. */

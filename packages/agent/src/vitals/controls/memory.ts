@@ -7,7 +7,7 @@ import { writeWhole } from '../../disk.ts';
 
 const WayMemory = Type.Object({
   hasWorked: Type.Boolean(),
-  /** The port of each address. */
+  /** The port of each address, or behind a proxy of each name. */
   servers: Type.Record(Type.String(), Type.Integer({ minimum: 1, maximum: 65_535 })),
   canaries: Type.Record(Type.String(), Type.Enum(['answered', 'blocked'])),
 });
@@ -26,6 +26,8 @@ const Known = Type.Object({
   ipv6: WayMemory,
   site: WayMemory,
   neighbours: WayMemory,
+  /** By URL. */
+  proxies: Type.Record(Type.String(), WayMemory),
   resolver: ResolverMemory,
 });
 type Known = Static<typeof Known>;
@@ -34,7 +36,7 @@ const parser = parserOf(Known);
 /** A start learns many things within seconds. */
 const SAVE_AFTER_MS = 2_000;
 
-const newWay = (): WayMemory => ({ hasWorked: false, servers: {}, canaries: {} });
+export const newWay = (): WayMemory => ({ hasWorked: false, servers: {}, canaries: {} });
 
 export class Memory {
   readonly known: Known;
@@ -55,7 +57,7 @@ export class Memory {
       .catch(() => null);
     if (stored !== null && parser.check(stored)) return new Memory(file, stored);
     const ways = { ipv4: newWay(), ipv6: newWay(), site: newWay(), neighbours: newWay() };
-    return new Memory(file, { ...ways, resolver: { names: {}, answered: [] } });
+    return new Memory(file, { ...ways, proxies: {}, resolver: { names: {}, answered: [] } });
   }
 
   /** Call after each change of `known`. */

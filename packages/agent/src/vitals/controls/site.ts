@@ -13,6 +13,7 @@ import {
   type Result,
 } from '@trustmonitor/protocol';
 import { isLocalAddress } from '../addresses.ts';
+import { findProxy } from './proxies.ts';
 
 type Seen = Pick<Result, 'failure' | 'response'>;
 
@@ -48,15 +49,10 @@ export class Site {
   }
 }
 
-export const isProxied = (check: CheckDefinition): boolean =>
-  checkKindOf(check)
-    .requestsOf?.(check)
-    .some(({ http }) => Boolean(http.proxy)) === true;
-
 /** The site's own resolver or proxy has a private address, whatever host it is asked for. */
 function findAddress({ failure, response }: Seen, check: CheckDefinition): string | null {
   const kind = checkKindOf(check);
-  if (isProxied(check)) return null;
+  if (findProxy(check) !== undefined) return null;
   if (kind.reachesBy !== 'lookUp')
     return failure?.class.startsWith('dns_') === true ? null : (response?.address ?? null);
   if (typeof kind.nameQueryOf?.(check).server === 'string') return response?.address ?? null;

@@ -1,6 +1,6 @@
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { expect, onTestFinished, test } from 'vitest';
-import { askEndpoint, askOwnMachine } from '../../../src/vitals/controls/endpoints.ts';
+import { askEndpoint, askOwnMachine, hasRoute } from '../../../src/vitals/controls/endpoints.ts';
 import { startTarget } from '../../kit/target.ts';
 
 const ANY = () => true;
@@ -18,6 +18,10 @@ test('a connection or any HTTP response is an answer, and a refusal is none', as
     .poll(() => askEndpoint(at(port), ANY))
     .toEqual([{ symptom: 'refused', detail: `tcp://127.0.0.1:${port}: ECONNREFUSED` }]);
   expect(await askEndpoint(at(port), () => false)).toEqual([]);
+});
+
+test('loopback has a route', async () => {
+  expect(await hasRoute('127.0.0.1')).toBe(true);
 });
 
 test('a server that does not respond is silent', async () => {

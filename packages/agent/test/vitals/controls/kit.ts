@@ -2,11 +2,11 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { emptyPhases, type Attempt } from '@trustmonitor/probes';
+import { createGuard, emptyPhases, type Attempt } from '@trustmonitor/probes';
 import { FAILURE_CLASSES, type FailureClass, type Observation } from '@trustmonitor/protocol';
 import { onTestFinished } from 'vitest';
 import { Controls, type ControlsOptions } from '../../../src/vitals/controls/controls.ts';
-import { hostOf, type Symptom } from '../../../src/vitals/controls/endpoints.ts';
+import { locate, type Symptom } from '../../../src/vitals/controls/endpoints.ts';
 import { Memory } from '../../../src/vitals/controls/memory.ts';
 import { httpCheck } from '../../kit/network.ts';
 
@@ -41,8 +41,10 @@ export async function startControls(options: Partial<ControlsOptions> = {}) {
       canaries: null,
       isPrivate: () => false,
       memory,
+      hasRoute: () => Promise.resolve(agent.hasRoute),
+      guard: createGuard({ allow: ['127.0.0.0/8'] }),
       askEndpoint(target, isOnWay) {
-        const host = hostOf(target);
+        const { host } = locate(target);
         if (!isOnWay(host)) return Promise.resolve([]);
         agent.asked.push(host);
         const symptom = agent.fails(host);
@@ -57,13 +59,15 @@ export async function startControls(options: Partial<ControlsOptions> = {}) {
     fails: (_address: string): Symptom | null => null,
     asked: [] as string[],
     isRepeated: false,
+    hasRoute: true,
     restart: async () => void (agent.controls = await start()),
-    /** The agent's own fault, or `target`. */
+    /** The agent's own fault, `target` or `nobody`. */
     async blames(last: Attempt, host = 'shop.test', beganAt = performance.now()) {
       const { isRepeated } = agent;
       const check = httpCheck(`http://${host}/`);
       const judged = await agent.controls.judge({ beganAt, check, last, isRepeated });
-      return judged?.fault?.kind ?? 'target';
+      const isUnclear = last.outcome === 'abstain' && judged?.isTargets !== true;
+      return judged?.fault?.kind ?? (isUnclear ? 'nobody' : 'target');
     },
     async hears(...addresses: string[]) {
       for (const [i, address] of addresses.entries())

@@ -46,6 +46,21 @@ test.each([
   }
 });
 
+test('“network unreachable” is the target’s only if the way works, and this machine has a route', async () => {
+  const failure = { class: 'connect_unreachable', attribution: 'network', detail: '' } as const;
+  const unrouted = (address: string) =>
+    ({ ...failed(failure.class, address), outcome: 'abstain', failure }) as const;
+  const agent = await startControls();
+  await agent.hears(SHOP);
+  agent.fails = (address) => (isOutside(address) ? null : 'unrouted');
+  expect(await agent.blames(unrouted(SHOP))).toBe('target');
+  expect(await agent.blames(unrouted(SHOP6))).toBe('nobody');
+  agent.hasRoute = false;
+  expect(await agent.blames(unrouted(SHOP))).toBe('nobody');
+  agent.fails = () => 'unrouted';
+  expect(await agent.blames(unrouted(SHOP))).toBe('uplink');
+});
+
 test('a restart without a line forgets nothing', async () => {
   const agent = await startControls();
   await agent.hears(SHOP);
