@@ -81,7 +81,7 @@ export function takeOpinion(draft: Draft, opinion: Opinion): void {
 }
 
 function closedAs(state: MonitorState, round: OpenRound, verdict: Verdict): ClosedRound {
-  const { id, openedAt, required, members, votes, phase } = round;
+  const { id, openedAt, required, members, votes, phase, waitedMs } = round;
   const since = isUp(verdict) ? {} : slowSince(state, round);
   return {
     id,
@@ -92,6 +92,7 @@ function closedAs(state: MonitorState, round: OpenRound, verdict: Verdict): Clos
     members,
     votes,
     phase,
+    ...(waitedMs !== undefined && { waitedMs }),
     ...since,
   };
 }

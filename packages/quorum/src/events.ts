@@ -38,6 +38,8 @@ export type EngineEvent =
       readonly longestHoldMs?: number | undefined;
       /** The regions whose agents say when a probe is overdue. */
       readonly reporting?: readonly string[] | undefined;
+      /** How long it has waited for its server. */
+      readonly waitedMs?: number | undefined;
     } & Excluded)
   /** The next round is wanted, or a probe is overdue, so the open round must not wait for held votes. */
   | { readonly type: 'hurry'; readonly at: number; readonly isOverdue?: boolean }

@@ -68,6 +68,7 @@ export function openRound(draft: Draft, due: RoundDue): void {
   const round: OpenRound = {
     id: due.round,
     openedAt: at,
+    ...(state.incident !== null && due.waitedMs !== undefined && { waitedMs: due.waitedMs }),
     members,
     required,
     phase: 'verify',

@@ -131,6 +131,8 @@ export interface Hold {
 export interface OpenRound {
   readonly id: Uuid7;
   readonly openedAt: number;
+  /** During an incident: how long it had waited for its server. */
+  readonly waitedMs?: number;
   /** Fixed when the round opens, and sorted by region. Includes silent regions. */
   readonly members: readonly Member[];
   /** k; larger than the number of groups when the quorum cannot be reached. */
@@ -172,6 +174,8 @@ export interface ClosedRound {
   readonly id: Uuid7;
   readonly openedAt: number;
   readonly closedAt: number;
+  /** As for the open round. */
+  readonly waitedMs?: number;
   readonly verdict: Verdict;
   readonly required: number;
   readonly members: readonly Member[];

@@ -160,6 +160,7 @@ function openRound(
     members,
     quarantined,
     drained,
+    waitedMs,
   });
 }
 

@@ -31,6 +31,8 @@ import { applyStates, markRegions } from './timeline-regions.ts';
 
 /** A check of an outage that is late by less than this leaves no gap. */
 export const SHORTEST_GAP_MS = 5_000;
+/** Nor does its wait for the pacer, which is our own choice. A longer wait may be a process that stood still. */
+const LONGEST_WAIT_MS = 300_000;
 
 /** A monitor as the turn found it, and the rounds that it closed. */
 interface Closed {
@@ -166,7 +168,8 @@ function listChanges(
     const atMs = Math.max(uuid7Time(round.id), open.atMs);
     const isConfirmed = step === undefined ? open.isConfirmed : step.verdict === 'down';
     const isOutage = open.isConfirmed && open.state === 'down';
-    const ended = endOpenSpan(open, isOutage ? atMs - SHORTEST_GAP_MS : atMs);
+    const excusedMs = SHORTEST_GAP_MS + Math.min(round.waitedMs ?? 0, LONGEST_WAIT_MS);
+    const ended = endOpenSpan(open, isOutage ? atMs - excusedMs : atMs);
     // The engine repeats a first undecided round at once.
     const followsDecided = i === 0 ? before.unknown === null : rounds[i - 1]?.verdict !== 'unknown';
     const goesOn = isOutage && ended.length === 0 && round.verdict === 'unknown' && followsDecided;

@@ -66,6 +66,8 @@ class Life {
   readonly id = `m${++turn}`;
   readonly past: Past = { checks: [], stops: [], outages: [], windows: [] };
   nowMs = T0;
+  /** For the pacer, by each further round. */
+  waitedMs = 0;
   #scheduled: ScheduledMonitor = { ...scheduledMonitor(this.id), revision: 0 };
 
   async edit(seconds: number): Promise<this> {
@@ -168,6 +170,7 @@ class Life {
         round,
         members: MEMBERS,
         borrowed,
+        waitedMs: this.waitedMs,
       }),
       ...decisions.apply(scheduled, { type: 'votes', at, round, votes }),
       ...decisions.apply(scheduled, {
@@ -275,6 +278,21 @@ test('time that no check saw is no part of an outage, which says how much that w
   expect(ended).toMatchObject({ endedAtMs, outageMs: 274_000, unobservedMs: 160_000 });
   expect(measureOutage(ended, life.nowMs)).toBe(274_000);
 });
+
+test.each([
+  [45_000, undefined],
+  [9_000, 15_000],
+])(
+  'an outage is checked every 75 s after a wait of %i ms for the pacer',
+  async (waitedMs, gapMs) => {
+    const life = await new Life().edit(30);
+    await life.check(['down'], 0, 1_000);
+    await life.check(['down'], 0, 75_000);
+    life.waitedMs = waitedMs;
+    await life.check(['down'], 0, 1_000);
+    expect((await life.readOutage()).unobservedMs).toBe(gapMs);
+  },
+);
 
 test('a gap before the confirmation is named too', async () => {
   const life = await new Life().edit(30);
