@@ -8,7 +8,7 @@ const argumentOf = (argument) => {
   return argument.required ? name : `[${name}]`;
 };
 
-/** Without released spellings, refusals and commander's own `help`. */
+/** Without deprecated commands, refusals and commander's own `help`. */
 const listOffered = (command) =>
   command
     .createHelp()

@@ -17,7 +17,7 @@ const rebaseLinks = (text) =>
 
 function fieldRow([name, field]) {
   return [
-    code(name) + (field.secondName === undefined ? '' : ` or ${code(field.secondName)}`),
+    code(name),
     field.defaultText ?? (field.default === undefined ? 'none' : code(yamlOf(field.default))),
     field.inherited === true ? 'yes' : '',
     field.meaning,

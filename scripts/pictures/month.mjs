@@ -172,7 +172,7 @@ async function respond({ call, clock }, open) {
     const [{ now }] = (await call('GET', '/v1/on-call')).data;
     const { email, password } = PEOPLE.find((one) => one.email === now.people[0].email);
     const asPerson = await call('POST', '/v1/session/password', { email, password });
-    await asPerson('POST', `/v1/incidents/${id}/ack`, { note: 'Looking into it' });
+    await asPerson('POST', `/v1/alerts/${id}/ack`, { note: 'Looking into it', group: false });
   }
 }
 

@@ -164,8 +164,8 @@ export const COMMANDS: Readonly<Record<string, readonly Registered[]>> = {
   'Prove:': [
     ['evidence', 'download the evidence of an incident', () => import('./evidence/evidence.ts')],
     ['report', 'download a signed uptime report', () => import('./evidence/report.ts')],
-    ['sla', 'manage the SLA and monthly report of a monitor', () => import('./evidence/sla.ts')],
-    ['slas', 'manage the SLAs and monthly reports of groups', () => import('./evidence/slas.ts')],
+    ['sla', 'manage a monitor’s own SLA, for agreed revisions', () => import('./evidence/sla.ts')],
+    ['slas', 'manage SLAs and their monthly reports', () => import('./evidence/slas.ts')],
     ['verify', 'verify evidence offline', () => import('./evidence/verify/verify.ts')],
     ['log', 'audit and compare the transparency log', () => import('./evidence/log/log.ts')],
     ['witness', 'watch the logs of other networks', () => import('./evidence/witness.ts')],

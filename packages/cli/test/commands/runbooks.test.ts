@@ -91,7 +91,7 @@ describe.each(FILES)('%s', (file) => {
 test('an unknown command is detected', () => {
   expect(faultOf('trustmonitor frobnicate all')).toBe('there is no command frobnicate');
   expect(faultOf('trustmonitor channels test ops --loud')).toBe('test has no option --loud');
-  expect(faultOf('trustmonitor incidents ack latest --note "a --b"')).toBeNull();
+  expect(faultOf('trustmonitor alerts ack latest --note "a --b"')).toBeNull();
 });
 
 test('the page of installations names only units, services and commands that exist', () => {

@@ -95,8 +95,9 @@ async function silenceUntilFixed(
   { words }: Subject,
   onChange: () => void,
 ): Promise<void> {
-  await write('POST', route('/v1/incidents/{id}/ack', { id: incident }), {
+  await write('POST', route('/v1/alerts/{id}/ack', { id: incident }), {
     note: 'Silenced until fixed',
+    group: false,
   });
   onChange();
   showToast(`Silenced ${words} until it is fixed.`);

@@ -25,11 +25,12 @@ export function sharedFields<Which>(
   isTaken: (field: MonitorField) => boolean,
 ): SharedFields<Which> {
   const entries = FIELD_ROWS.filter(([, field]) => isTaken(field)).flatMap(
-    ([name, { schema, secondName }]) =>
-      (secondName === undefined ? [name] : [name, secondName]).map((one) => [
-        one,
-        Type.Optional(schema),
-      ]),
+    ([name, { schema, secondName }]) => {
+      const first = [name, Type.Optional(schema)];
+      if (secondName === undefined) return [first];
+      const second = { ...schema, deprecated: true, description: `Write \`${name}\` instead.` };
+      return [first, [secondName, Type.Optional(second)]];
+    },
   );
   return Object.fromEntries(entries) as SharedFields<Which>;
 }

@@ -39,7 +39,8 @@ export function command(context: Context): Command {
     show: showCommand(context),
     ...declaringVerbs(context),
   });
-  for (const one of answerCommands(context, INCIDENTS)) incidents.addCommand(one);
+  // The help teaches those of `alerts`. The manual of 0.11.0 has these too.
+  for (const one of answerCommands(context, INCIDENTS)) incidents.addCommand(one, { hidden: true });
   incidents
     .addCommand(groupCommand(context))
     .addCommand(mergeCommand(context))

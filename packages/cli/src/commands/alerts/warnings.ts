@@ -30,7 +30,7 @@ interface ListOptions extends ApiDataOptions {
 
 export function command(context: Context): Command {
   const answer =
-    'it ends with its cause; until then, run `trustmonitor warnings ack ID` or `trustmonitor silences add`';
+    'it ends with its cause; until then, run `trustmonitor alerts ack ID` or `trustmonitor silences add`';
   const warnings = withVerbs(new Command('warnings'), {
     list: listCommand(context),
     show: showCommand(context),
@@ -38,7 +38,8 @@ export function command(context: Context): Command {
     edit: answer,
     delete: answer,
   });
-  for (const one of answerCommands(context, WARNINGS)) warnings.addCommand(one);
+  // The help teaches those of `alerts`. The manual of 0.11.0 has these too.
+  for (const one of answerCommands(context, WARNINGS)) warnings.addCommand(one, { hidden: true });
   return warnings.addCommand(resolveCommand(context)).addCommand(domainsCommand(context));
 }
 

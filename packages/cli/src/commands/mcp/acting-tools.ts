@@ -1,8 +1,8 @@
 /** The tools that exist only with `--allow`. */
 import { route } from '@trustmonitor/client';
 import {
+  AlertDetail,
   type CheckInput,
-  IncidentNoteResource,
   isEverything,
   MonitorResource,
   parseDuration,
@@ -13,9 +13,8 @@ import {
   testRunOf,
   TrustMonitorError,
   Uuid7,
-  WarningResource,
 } from '@trustmonitor/protocol';
-import Type from 'typebox';
+import Type, { type Static } from 'typebox';
 import type { ApiClient } from '../../platform/api/client.ts';
 import { targetFrom } from '../monitors/check/target.ts';
 import { Changes, planOf, summarisePlan } from './changes.ts';
@@ -23,6 +22,13 @@ import { summariseResult } from './summaries.ts';
 import { MonitorReference, tool, type Tool } from './tool.ts';
 
 const Acknowledgement = Strict({ id: Uuid7, note: Type.Optional(Type.String()) });
+
+/** An incident or a warning has the id of its alert. The others of its incident group are left alone. */
+async function acknowledge(api: ApiClient, { id, ...body }: Static<typeof Acknowledgement>) {
+  const path = route('/v1/alerts/{id}/ack', { id });
+  const { state, acknowledged } = await api.post(path, AlertDetail, { ...body, group: false });
+  return { id, state, acknowledged };
+}
 
 export const ACTING_TOOLS: readonly Tool[] = [
   tool({
@@ -52,16 +58,14 @@ export const ACTING_TOOLS: readonly Tool[] = [
     action: 'acknowledge',
     description: 'Acknowledge an incident, which stops its reminders and escalation.',
     input: Acknowledgement,
-    run: (api, { id, ...body }) =>
-      api.post(route('/v1/incidents/{id}/ack', { id }), IncidentNoteResource, body),
+    run: acknowledge,
   }),
   tool({
     name: 'acknowledge_warning',
     action: 'acknowledge',
     description: 'Acknowledge a warning.',
     input: Acknowledgement,
-    run: (api, { id, ...body }) =>
-      api.post(route('/v1/warnings/{id}/ack', { id }), WarningResource, body),
+    run: acknowledge,
   }),
   tool({
     name: 'add_silence',

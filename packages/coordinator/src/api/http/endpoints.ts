@@ -36,6 +36,8 @@ interface Endpoint<P, Q, H, B, R> extends Pick<
   readonly operationId?: string;
   readonly summary: string;
   readonly description?: string;
+  /** It still works. The description names the route to use instead. */
+  readonly deprecated?: true;
   readonly params?: P;
   readonly querystring?: Q;
   readonly headers?: H;

@@ -20,6 +20,14 @@ export const ANSWERING = {
   config: { outlivesDatabase: true },
 } as const;
 
+/** The options of such a route of incidents or warnings. */
+export const DEPRECATED_ANSWERING = {
+  ...ANSWERING,
+  deprecated: true,
+  description:
+    'Use the same route under `/v1/alerts`, with the same id. That also acts on the incident group, unless `group` is false.',
+} as const;
+
 export const ESCALATE_SUMMARY = 'to the next step of its escalation now; an acknowledgement ends';
 
 const NO_STEP = {

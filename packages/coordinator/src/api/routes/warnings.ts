@@ -15,7 +15,7 @@ import Type from 'typebox';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { BY_UUID, paginate } from '../http/pagination.ts';
-import { ANSWERING, Answers, ESCALATE_SUMMARY, openAlertStores } from './answer-alerts.ts';
+import { DEPRECATED_ANSWERING, Answers, ESCALATE_SUMMARY, openAlertStores } from './answer-alerts.ts';
 import { loadAlertDetail } from './alerts/show.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import {
@@ -116,7 +116,7 @@ export function warningAckRoutes(app: Router, context: ApiContext): void {
   const { database, alertsInMemory: memory } = context;
   const [api, answers] = [endpoints(app, 'warnings'), new Answers(context, 'warning')];
   api.post('/v1/warnings/:id/ack', {
-    ...ANSWERING,
+    ...DEPRECATED_ANSWERING,
     summary:
       'Acknowledge a warning, which stops its reminders until `for` has passed or it gets worse',
     params: Path,
@@ -136,14 +136,14 @@ export function warningAckRoutes(app: Router, context: ApiContext): void {
   });
 
   api.delete('/v1/warnings/:id/ack', {
-    ...ANSWERING,
+    ...DEPRECATED_ANSWERING,
     summary: 'Unacknowledge a warning, which starts its escalation again',
     params: Path,
     handler: (request) => answers.unacknowledge(request),
   });
 
   api.post('/v1/warnings/:id/escalate', {
-    ...ANSWERING,
+    ...DEPRECATED_ANSWERING,
     summary: `Pass a warning on ${ESCALATE_SUMMARY}`,
     params: Path,
     response: { 200: Escalated },

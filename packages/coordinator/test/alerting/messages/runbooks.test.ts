@@ -109,7 +109,7 @@ describe('a browser', () => {
 
   test('gets commands for the monitor of the alert', async () => {
     const page = await open('incident.down.md?monitor=shop');
-    expect(page).toContain('trustmonitor incidents ack shop ');
+    expect(page).toContain('trustmonitor alerts ack shop ');
     expect(page).not.toContain('checkout');
   });
 

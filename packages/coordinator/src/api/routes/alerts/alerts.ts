@@ -113,7 +113,9 @@ export function alertAnswerRoutes(app: Router, context: ApiContext): void {
 export function firingAlertRoutes(app: Router, { alertsInMemory: memory }: ApiContext): void {
   endpoints(app, 'incidents').get('/v1/firing-alerts', {
     ...READING,
-    summary: 'List the open incidents and warnings in memory, newest first; see `/v1/alerts`',
+    summary: 'List the open incidents and warnings in memory, newest first',
+    deprecated: true,
+    description: 'Use `/v1/alerts`, which also answers without the database.',
     querystring: PageQuery,
     response: { 200: PageOf(FiringAlert) },
     async handler(request) {

@@ -19,7 +19,7 @@ export function findButton(command: string, { file, incident, monitor }: Reading
   const diagnostics: Button = ['Open diagnostics', '/diagnostics'];
   const buttons: Readonly<Record<string, Button>> = {
     'incidents show': incident === null ? incidents : ['Open incident', `/incidents/${incident}`],
-    'incidents ack':
+    'alerts ack':
       incident === null ? incidents : ['Acknowledge…', `/incidents/${incident}#acknowledge`],
     incidents,
     check: ['Run check', monitor === null ? '/check' : `/check?monitor=${monitor}`],

@@ -18,7 +18,7 @@ import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { addNote, findOrAddAck } from '../../../alerting/incidents/notes.ts';
 import { resolveByHand } from '../../../alerting/incidents/resolve.ts';
-import { ANSWERING, Answers, ESCALATE_SUMMARY } from '../answer-alerts.ts';
+import { DEPRECATED_ANSWERING, Answers, ESCALATE_SUMMARY } from '../answer-alerts.ts';
 import { loadIncident, showUntil } from './show.ts';
 import { ofIncident, redactorFor } from './limits.ts';
 import { reachIn } from '../../http/access/teams.ts';
@@ -42,7 +42,7 @@ export function incidentAckRoutes(app: Router, context: ApiContext): void {
   const [api, answers] = [endpoints(app, 'incidents'), new Answers(context, 'incident')];
 
   api.post('/v1/incidents/:id/ack', {
-    ...ANSWERING,
+    ...DEPRECATED_ANSWERING,
     summary:
       'Acknowledge an incident until it gets worse, or `for` (default: the `ackTimeout` of its route) ' +
       'has passed. Only an acknowledgement with `for` replaces another',
@@ -70,7 +70,7 @@ export function incidentAckRoutes(app: Router, context: ApiContext): void {
   });
 
   api.delete('/v1/incidents/:id/ack', {
-    ...ANSWERING,
+    ...DEPRECATED_ANSWERING,
     summary: 'Unacknowledge an incident, which starts its escalation again',
     params: Path,
     querystring: GroupQuery,
@@ -81,7 +81,7 @@ export function incidentAckRoutes(app: Router, context: ApiContext): void {
   });
 
   api.post('/v1/incidents/:id/escalate', {
-    ...ANSWERING,
+    ...DEPRECATED_ANSWERING,
     summary: `Pass an incident on ${ESCALATE_SUMMARY}`,
     params: Path,
     querystring: GroupQuery,
