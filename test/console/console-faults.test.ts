@@ -67,6 +67,7 @@ const regionOf = (region: string) => ({
   flagged: 0,
   agreement: 1,
   quarantine: null,
+  sharesMachineWith: [],
   location: null,
 });
 

@@ -246,13 +246,7 @@ export {
   type ErrorText,
   type TextPart,
 } from './error-text.ts';
-export {
-  REQUEST_PARTS,
-  describeInvalid,
-  listFaults,
-  parserOf,
-  type Parser,
-} from './parsing/parse.ts';
+export { describeInvalid, listFaults, parserOf, type Parser } from './parsing/parse.ts';
 export { MAX_FIELD_ERRORS, limitFieldErrors } from './parsing/field-errors.ts';
 export { cleanText, inputParserOf, markUnsafe, writtenText } from './parsing/text.ts';
 export {
@@ -275,7 +269,6 @@ export {
   REFUSE_LOSSES,
   SILENT_LABEL,
   describeGap,
-  isIntendedGap,
   isReferenceGap,
 } from './api/gap-words.ts';
 export { isForbiddenReason, looksPrivate } from './api/private-words.ts';

@@ -167,7 +167,7 @@ export class Repeats {
     }
   }
 
-  #run({ monitor, check, secrets, lenient, resultFormat = 1 }: StandingJob, atMs: number): void {
+  #run({ monitor, check, secrets, lenient }: StandingJob, atMs: number): void {
     const { network, region } = this.#deps.config;
     const round = deriveRoundId(monitor, check.digest, atMs);
     const expiresInMs = check.definition.timeoutMs;
@@ -185,7 +185,6 @@ export class Repeats {
       expiresInMs,
       check,
       secrets,
-      resultFormat,
       ...(lenient && { lenient }),
       // The fault that cut it off may well be its own.
       isRepeated: true,

@@ -72,8 +72,8 @@ export class Investigations {
 
   /** Returns at once. Does nothing if the agent abstained as unhealthy. */
   begin(job: AdmittedJob, attempt: Attempt | undefined, vote: Result | undefined): void {
-    const isRequested = job.investigate === true && (job.resultFormat ?? 1) > 1;
-    if (!isRequested || attempt === undefined || vote?.outcome !== attempt.outcome) return;
+    if (job.investigate !== true || attempt === undefined || vote?.outcome !== attempt.outcome)
+      return;
     const plan = planFor(job.check.definition, attempt, job.tracePath === true);
     if (plan === null) return;
     const now = performance.now();

@@ -7,11 +7,9 @@
 import { emptyPhases, listFindings, MAX_FINDINGS, type Attempt } from '@trustmonitor/probes';
 import {
   MACHINE_FINDING,
-  RESULT_FORMAT,
   VALUES_ATTEMPT,
   formatTimestamp,
   isOneOff,
-  resultAsV1,
   resultParser,
   type Failure,
   type Finding,
@@ -74,7 +72,7 @@ export function findingsResult(
 ): Result | null {
   const seen = { ...emptyAttempt(null), findings: findings.slice(0, MAX_FINDINGS) };
   const result = cleanStrings(compose(job, seen, { attempt, selfCheck, final: false }, reporter));
-  return findings.length > 0 && result.v > 1 && resultParser.check(result) ? result : null;
+  return findings.length > 0 && resultParser.check(result) ? result : null;
 }
 
 /** The monitor's values, in a result that does not vote and so is in no evidence. Also sent if all are missing. */
@@ -94,22 +92,21 @@ export function valuesBeside(
   };
   const place = { attempt: VALUES_ATTEMPT, final: false, selfCheck: vote.selfCheck };
   const result = cleanStrings(compose(job, seen, place, reporter));
-  return result.v > 1 && resultParser.check(result) ? [result] : [];
+  return resultParser.check(result) ? [result] : [];
 }
 
 type AttemptFields = Pick<Result, 'attempt' | 'final' | 'selfCheck'>;
 
-/** In the newest format that both sides know. */
 function compose(
   job: AdmittedJob,
   attempt: Attempt,
   place: AttemptFields,
   reporter: Reporter,
-): Result {
+): ResultV2 {
   const { network, agent, region } = reporter;
   const { steps, measurements } = attempt;
   const findings = listFindings(attempt);
-  const result: ResultV2 = {
+  return {
     v: 2,
     network,
     agent,
@@ -132,7 +129,6 @@ function compose(
     ...(findings === undefined ? {} : { findings: [...findings] }),
     ...(measurements === undefined ? {} : { measurements: [...measurements] }),
   };
-  return (job.resultFormat ?? 1) < RESULT_FORMAT ? resultAsV1(result) : result;
 }
 
 /** An unfit agent's vote becomes an abstention, with the probe's outcome in the detail. */

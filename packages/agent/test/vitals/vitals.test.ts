@@ -141,18 +141,16 @@ describe('overload', () => {
 
 describe('a late job', () => {
   /** As delivered by a stalled broker. */
-  const lateBy = (ms: number, url: string, more: Partial<Job> = {}): Job =>
+  const lateBy = (ms: number, url: string): Job =>
     network.job(httpCheck(url, { timeoutMs: 2_000 }), {
       issuedAt: formatTimestamp(network.coordinator.now() - ms),
       expiresInMs: 2_000,
-      resultFormat: 2,
-      ...more,
     });
 
   /** The broker can add to the lateness, so a job that ends in one of the classes `later` is sent again. */
-  const runLate = (ms: number, url: string, later: string[], more: Partial<Job> = {}) =>
+  const runLate = (ms: number, url: string, later: string[]) =>
     until(`a job that is only ${ms} ms late`, async () => {
-      const job = lateBy(ms, url, more);
+      const job = lateBy(ms, url);
       network.coordinator.send(job);
       const result = await resultOf(job.round);
       return !later.includes(result.failure?.class ?? '') && result;
@@ -164,10 +162,9 @@ describe('a late job', () => {
       (_request, response) => void setTimeout(() => response.end(), 300),
     );
     const stuck = await startTarget(() => undefined);
-    const [answered, silent, toOldCoordinator, whole] = await Promise.all([
+    const [answered, silent, whole] = await Promise.all([
       runLate(1_500, slow.url, ['job_late', 'job_expired']),
       runLate(1_500, stuck.url, ['job_expired']),
-      runLate(1_500, stuck.url, [], { resultFormat: 1 }),
       runLate(300, stuck.url, ['job_late', 'job_expired']),
     ]);
 
@@ -175,11 +172,6 @@ describe('a late job', () => {
     expect(silent).toMatchObject({
       outcome: 'abstain',
       failure: { class: 'job_late', attribution: 'self' },
-    });
-    expect(toOldCoordinator).toMatchObject({
-      v: 1,
-      outcome: 'abstain',
-      failure: { class: 'job_expired' },
     });
     expect(whole).toMatchObject({
       outcome: 'down',

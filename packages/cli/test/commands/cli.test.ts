@@ -124,6 +124,7 @@ describe('drain', () => {
     flagged: 0,
     agreement: null,
     quarantine: null,
+    sharesMachineWith: [],
     location: null,
     drain,
   };
@@ -147,6 +148,7 @@ describe('drain', () => {
     quarantined: false,
     drain: { ...drain, confirmed: true },
     regionDrained: false,
+    shortages: [],
   };
 
   test('drains a region with a reason, and lists it as such', async () => {

@@ -8,6 +8,15 @@ export type Stored = NonNullable<SystemResource['stored']>;
 export const STORED: Stored = {
   database: { version: '99.2', bytes: 12_345_678, skewMs: 3 },
   coordinators: 1,
+  replicas: [{ name: 'one:7070', connected: true, broker: 'one:4222', shards: 16 }],
+  failingJobs: [],
+  evidenceCheck: {
+    at: NOW,
+    keyring: 3,
+    verified: ['version 3 of the keys'],
+    failure: null,
+    limits: [],
+  },
   outbox: { waiting: 0, oldestSeconds: 0, givenUp: 0 },
   log: { size: 40, witnesses: 3, checkpoint: { size: 40, ageSeconds: 2.4, cosignatures: 3 } },
 };
@@ -23,12 +32,19 @@ export const SYSTEM: SystemResource = {
       { name: 'lease', ok: true, detail: 'decides about 16 of 16 shards' },
     ],
   },
+  lastResort: { hasDeadManSwitch: true, agents: [] },
+  evidence: { level: 3, sentence: 'Outsiders witness the log.', raise: null, notes: [] },
+  endings: [],
+  jobs: [],
   broker: { connected: true, rttMs: 1 },
   keyring: {
     version: 3,
     expiresAt: IN_A_YEAR,
     root: { threshold: 1, keys: 1 },
     delegationExpiresAt: IN_A_YEAR,
+    logsRules: true,
+    isStrict: true,
+    reportKey: { kid: 'report', endsAt: null, missing: [] },
   },
   stored: STORED,
 };
@@ -53,6 +69,7 @@ export const agent = (name: string, changes: Partial<AgentResource> = {}): Agent
   quarantined: false,
   drain: null,
   regionDrained: false,
+  shortages: [],
   ...changes,
 });
 export const AGENTS = [agent('eu-1'), agent('eu-2'), agent('us-1')];

@@ -21,7 +21,7 @@ const SCALARS = {
   any: 'any',
 };
 
-// Programs written for 0.2.0 write back a monitor's `spec`, and set its name as a plain string.
+// So that a program can write back a monitor's `spec`, and set its name as a plain string.
 const ALIASES: Readonly<Record<string, string | undefined>> = { MonitorSpec: 'MonitorInput' };
 const PLAIN_FIELDS = new Set(['MonitorInput.name']);
 

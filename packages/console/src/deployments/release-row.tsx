@@ -1,6 +1,6 @@
 /** One release: what the gate said, and what followed. */
 import { route } from '@trustmonitor/client';
-import { outageStart, type DoraMetrics, type GateDecision } from '@trustmonitor/protocol';
+import type { DoraMetrics, GateDecision } from '@trustmonitor/protocol';
 import { useResource } from '../api/resource.ts';
 import { Lasted } from '../incidents/outage.tsx';
 import { shortReason } from '../model/reason.ts';
@@ -60,7 +60,7 @@ function Outage({ id, deployedAt }: { readonly id: string; readonly deployedAt: 
     on: (event) => 'incident' in event && event.incident === id,
   });
   if (data === null) return <Link to={paths.incident(id)}>An outage followed</Link>;
-  const afterMs = Date.parse(outageStart(data)) - Date.parse(deployedAt);
+  const afterMs = Date.parse(data.beganAt) - Date.parse(deployedAt);
   return (
     <>
       <Link to={paths.incident(id)} className="lost">

@@ -12,7 +12,7 @@ import { Facts } from '../parts/basics.tsx';
 import { Ago } from '../parts/time.tsx';
 
 export function AgentDetails({ agent }: { readonly agent: AgentResource }) {
-  const { version, startedAt, diagnostics, shortages = [] } = agent;
+  const { version, startedAt, diagnostics, shortages } = agent;
   const tests = diagnostics?.selfTests ?? [];
   const problems = shortages.filter(({ kind }) => tests.every(({ test }) => test !== kind));
   return (

@@ -40,9 +40,7 @@ export function judgeRegion(region: RegionResource, agents: readonly AgentResour
   if (own.length > 0 && working.length === 0)
     return { tone: 'paused', words: 'Its agents are drained' };
   const online = working.filter(({ state }) => state === 'alive');
-  const shortage = online
-    .flatMap(({ shortages = [] }) => shortages)
-    .find((one) => !isForecast(one));
+  const shortage = online.flatMap(({ shortages }) => shortages).find((one) => !isForecast(one));
   if (shortage !== undefined)
     return {
       tone: 'degraded',

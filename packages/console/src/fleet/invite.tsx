@@ -98,13 +98,11 @@ function Invitation({ invited: { token, known }, agents }: InvitationProps) {
           <p>Or run this on each machine:</p>
         </>
       )}
-      <Copyable text={token.install ?? join} label="the install command" />
-      {token.container !== undefined && (
-        <details>
-          <summary>Run it in a container</summary>
-          <Copyable text={token.container} label="the container command" />
-        </details>
-      )}
+      <Copyable text={token.install} label="the install command" />
+      <details>
+        <summary>Run it in a container</summary>
+        <Copyable text={token.container} label="the container command" />
+      </details>
       <details>
         <summary>TrustMonitor is already installed there</summary>
         <Copyable text={join} label="the join command" />

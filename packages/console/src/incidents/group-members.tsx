@@ -1,11 +1,6 @@
 /** The members of a group: why each is in it, and when it was down. */
 import { route } from '@trustmonitor/client';
-import {
-  explainMember,
-  outageStart,
-  spanOfGroup,
-  type IncidentResource,
-} from '@trustmonitor/protocol';
+import { explainMember, spanOfGroup, type IncidentResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { useNow } from '../model/now.ts';
@@ -124,7 +119,7 @@ function Bar({
   readonly member: IncidentResource;
   readonly axis: ReturnType<typeof useAxis>;
 }) {
-  const [began, ended] = [outageStart(member), member.endedAt ?? member.resolvedAt];
+  const [began, ended] = [member.beganAt, member.endedAt];
   const [from, to] = [axis.percentAt(began), ended === null ? 100 : axis.percentAt(ended)];
   const words = `Down from ${clockOf(new Date(began))} to ${ended === null ? 'now' : clockOf(new Date(ended))}`;
   return (

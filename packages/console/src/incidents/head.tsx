@@ -1,12 +1,6 @@
 /** The sticky header of an incident's page: what is wrong, and what to do next. */
 import { route } from '@trustmonitor/client';
-import {
-  describeUnsigned,
-  outageEnd,
-  outageStart,
-  findMark,
-  type IncidentDetail,
-} from '@trustmonitor/protocol';
+import { describeUnsigned, findMark, type IncidentDetail } from '@trustmonitor/protocol';
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { acknowledge } from '../api/actions.ts';
 import { write } from '../api/client.ts';
@@ -120,11 +114,8 @@ export function Opened({ children }: { readonly children: ReactNode }) {
 }
 
 function PeriodLink({ incident }: Pick<HeadProps, 'incident'>) {
-  const [end, nowMs] = [outageEnd(incident), useNow(60_000)];
-  const period = surround(
-    Date.parse(outageStart(incident)),
-    end === null ? nowMs : Date.parse(end),
-  );
+  const [end, nowMs] = [incident.endedAt, useNow(60_000)];
+  const period = surround(Date.parse(incident.beganAt), end === null ? nowMs : Date.parse(end));
   return (
     <p>
       <Link to={linkPeriod(paths.monitor(incident.monitor), period)}>
@@ -174,7 +165,7 @@ function Summary({ incident }: Pick<HeadProps, 'incident'>) {
       {' · '}
       {regions.length > 1 && `${regionsDown.length} of ${regions.length} regions · `}
       {state === 'open' && 'since '}
-      <Moment at={outageStart(incident)} />
+      <Moment at={incident.beganAt} />
       {maintenance !== undefined && (
         <>
           {planned === true ? ' · ' : ' · Outlasted its maintenance: '}

@@ -1,7 +1,6 @@
 /** Incidents, newest first. */
 import { route } from '@trustmonitor/client';
 import {
-  outageStart,
   CORRECTION_NAMES,
   INCIDENTS_CSV,
   findMark,
@@ -193,7 +192,7 @@ export function IncidentList({
               </Link>{' '}
               <span className="reason">{shortReason(incident.reason)}</span>
               <p className="muted">
-                <Moment at={outageStart(incident)} /> ·{' '}
+                <Moment at={incident.beganAt} /> ·{' '}
                 {regionShare(incident.regionsDown.length, incident.regions.length)}
                 {describeMark(incident)}
                 {answered(incident)}
@@ -237,7 +236,7 @@ function GroupRow({
         </Link>{' '}
         <span className="reason">{shortReason(incident.reason)}</span>
         <p className="muted">
-          <Moment at={outageStart(incident)} />
+          <Moment at={incident.beganAt} />
           {answered}
         </p>
       </div>

@@ -1,6 +1,6 @@
 /** Makes one group of the incidents and groups that a person selects. */
 import { route } from '@trustmonitor/client';
-import { outageStart, type IncidentResource } from '@trustmonitor/protocol';
+import type { IncidentResource } from '@trustmonitor/protocol';
 import { useState } from 'react';
 import { write } from '../api/client.ts';
 import { groupKey, nameGroup } from '../model/incident-group.ts';
@@ -56,7 +56,7 @@ export function MergeForm({ incidents, group }: MergeProps) {
                   <b>
                     <bdi>{nameGroup(one)}</bdi>
                   </b>{' '}
-                  · {shortReason(one.reason)} · <Moment at={outageStart(one)} /> ({one.state})
+                  · {shortReason(one.reason)} · <Moment at={one.beganAt} /> ({one.state})
                 </span>
               }
               checked={chosen.includes(groupKey(one))}

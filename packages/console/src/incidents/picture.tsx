@@ -3,13 +3,7 @@
  * axis.
  */
 import { route } from '@trustmonitor/client';
-import {
-  DAY_MS,
-  outageEnd,
-  outageLength,
-  outageStart,
-  type IncidentDetail,
-} from '@trustmonitor/protocol';
+import { DAY_MS, outageLength, type IncidentDetail } from '@trustmonitor/protocol';
 import { useMemo, useRef } from 'react';
 import { historyPath } from '../api/history.ts';
 import { useRecentRounds } from '../api/recent-rounds.ts';
@@ -113,7 +107,7 @@ function Drawing({ lanes, span, width, incident, flags }: DrawingProps) {
   const hasLines = lanes.some(({ line }) => line.some(({ us }) => us !== null));
   const lanesTop = FLAGS + (hasLines ? PLOT : LANE) + 14;
   const bottom = lanesTop + lanes.length * LANE_STEP;
-  const [openedMs, end] = [Date.parse(outageStart(incident)), outageEnd(incident)];
+  const [openedMs, end] = [Date.parse(incident.beganAt), incident.endedAt];
   const endMs = end === null ? toMs : Date.parse(end);
   const ticks = ticksOf(span, Math.max(2, Math.floor((width - LEFT) / TICK_SPACING)));
   const format = toMs - fromMs > 2 * DAY_MS ? SHORT_DATE : SHORT_TIME;

@@ -1,8 +1,6 @@
 /** Outages, deployments and floods as marks on a chart. */
 import {
-  outageEnd,
   outageLength,
-  outageStart,
   type DeploymentResource,
   type IncidentResource,
 } from '@trustmonitor/protocol';
@@ -17,10 +15,10 @@ export function marksOf(
   nowMs: number,
 ): ChartMark[] {
   const outages = incidents.map((incident): ChartMark => {
-    const end = outageEnd(incident);
+    const end = incident.endedAt;
     const length = lasted(outageLength(incident, nowMs));
     return {
-      from: seconds(outageStart(incident)),
+      from: seconds(incident.beganAt),
       to: end === null ? nowMs / 1_000 : seconds(end),
       ...(incident.planned === true
         ? { kind: 'planned', words: 'Maintenance' }

@@ -6,8 +6,6 @@ import {
   isPush,
   dateStep,
   CORRECTION_NAMES,
-  outageEnd,
-  outageStart,
   readCorrection,
   readGapNote,
   type IncidentDetail,
@@ -90,7 +88,7 @@ export function wasFoundOver(
 function unsignedStart(incident: IncidentDetail): Bare | null {
   if (incident.unsigned === undefined || incident.unsigned === 'end') return null;
   return {
-    at: outageStart(incident),
+    at: incident.beganAt,
     kind: 'failed',
     tone: 'down',
     title: 'First failure',
@@ -100,7 +98,7 @@ function unsignedStart(incident: IncidentDetail): Bare | null {
 
 /** Of an incident without records. */
 function unsignedEnd(incident: IncidentDetail): Bare[] {
-  const at = outageEnd(incident);
+  const at = incident.endedAt;
   if (incident.unsigned !== 'all' || at === null) return [];
   return incident.unobservedFrom === undefined
     ? [{ at, kind: 'resolved', tone: 'up', title: 'Recovered', detail: '', isUnsigned: true }]

@@ -3,7 +3,6 @@ import {
   CORRECTION_NAMES,
   findMark,
   outageLength,
-  outageStart,
   type IncidentResource,
   type MonitorPeriod,
 } from '@trustmonitor/protocol';
@@ -28,7 +27,7 @@ interface HappenedProps {
 export function WhatHappened({ shown: { monitor, events }, period, incidents }: HappenedProps) {
   const [isWhole, setWhole] = useState(false);
   const rows = [
-    ...incidents.map((one) => ({ key: one.id, at: outageStart(one), what: <Outage {...one} /> })),
+    ...incidents.map((one) => ({ key: one.id, at: one.beganAt, what: <Outage {...one} /> })),
     ...events.map(({ kind, at, until, summary }, i) => ({
       key: `${kind} ${i}`,
       at,

@@ -1,12 +1,6 @@
 /** The incidents that touch a monitor's period. */
 import { route } from '@trustmonitor/client';
-import {
-  HOUR_MS,
-  outageEnd,
-  outageStart,
-  type IncidentResource,
-  type MonitorPeriod,
-} from '@trustmonitor/protocol';
+import { HOUR_MS, type IncidentResource, type MonitorPeriod } from '@trustmonitor/protocol';
 import { useMemo } from 'react';
 import { useFirstPage, useLastSeen } from '../api/resource.ts';
 import { isPreset, type Period } from '../model/period.ts';
@@ -37,10 +31,8 @@ export function useIncidents(
   );
   return useMemo(() => {
     if (read === null || shown === null) return null;
-    const isOver = (one: IncidentResource): boolean => (outageEnd(one) ?? shown.to) < shown.from;
-    const all = read.filter(
-      (one) => !isOver(one) && (to === undefined || outageStart(one) < shown.to),
-    );
+    const isOver = (one: IncidentResource): boolean => (one.endedAt ?? shown.to) < shown.from;
+    const all = read.filter((one) => !isOver(one) && (to === undefined || one.beganAt < shown.to));
     return { all, hasMore: read.length === MAX_READ && !read.some(isOver) };
   }, [read, shown, to]);
 }

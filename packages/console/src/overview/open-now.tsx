@@ -1,6 +1,6 @@
 /** The first lines of the list of alerts, with declared incidents and gaps in paging. */
 import { route } from '@trustmonitor/client';
-import { isIntendedGap, type DeclaredIncident } from '@trustmonitor/protocol';
+import type { DeclaredIncident } from '@trustmonitor/protocol';
 import { useContext } from 'react';
 import { useFirstPage, useResource } from '../api/resource.ts';
 import { MAX_COUNTED } from '../model/words.ts';
@@ -79,7 +79,7 @@ function GapLine() {
   const path = useMay('channels:read') ? '/v1/gaps' : null;
   // The overview shows unknown monitors itself, and asks for the first channel.
   const [first, ...others] = (useResource(path, SLOWLY).data?.data ?? []).filter(
-    ({ id, kind }) => kind !== 'no_verdict' && !isIntendedGap({ kind }) && id !== 'nobody/channels',
+    ({ id, kind }) => kind !== 'no_verdict' && id !== 'nobody/channels',
   );
   if (first === undefined) return null;
   return (

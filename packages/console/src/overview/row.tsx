@@ -1,6 +1,5 @@
 /** One row of the overview's list. */
 import {
-  outageStart,
   SHOWN_STATES,
   shownState,
   type IncidentResource,
@@ -162,7 +161,7 @@ function Reason({ monitor, incident }: ReasonProps) {
   if (incident !== null && monitor.planned !== true) {
     return (
       <Link to={paths.incident(incident.id)} className="reason">
-        {shortReason(incident.reason)} for <Since at={outageStart(incident)} />
+        {shortReason(incident.reason)} for <Since at={incident.beganAt} />
       </Link>
     );
   }

@@ -1,11 +1,5 @@
 /** The wall display: worst monitors first, and never green with stale data. */
-import {
-  DAY_MS,
-  outageStart,
-  shownState,
-  type MonitorUptime,
-  type ShownState,
-} from '@trustmonitor/protocol';
+import { DAY_MS, shownState, type MonitorUptime, type ShownState } from '@trustmonitor/protocol';
 import { useContext, useEffect } from 'react';
 import { useLiveState } from '../api/live.ts';
 import { useListing } from '../api/listing.ts';
@@ -70,7 +64,7 @@ export function WallPage() {
                 <span>{figuresOf(listed)}</span>
               ) : (
                 <span>
-                  {shortReason(incident.reason)} for <Since at={outageStart(incident)} />
+                  {shortReason(incident.reason)} for <Since at={incident.beganAt} />
                 </span>
               )}
             </li>

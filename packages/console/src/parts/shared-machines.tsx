@@ -3,7 +3,7 @@ import type { RegionResource } from '@trustmonitor/protocol';
 
 /** One sentence for each machine. */
 export function describeSharedMachines(regions: readonly RegionResource[]): string[] {
-  const machines = regions.flatMap(({ region, sharesMachineWith = [] }) =>
+  const machines = regions.flatMap(({ region, sharesMachineWith }) =>
     sharesMachineWith.length === 0 ? [] : [[region, ...sharesMachineWith].toSorted().join(', ')],
   );
   return [...new Set(machines)].map(

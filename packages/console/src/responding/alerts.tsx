@@ -8,8 +8,6 @@ export function AlertsPage() {
   const query = useQuery();
   const hasDomains = useMay('monitors:read') && query.size === 0;
   const mayWrite = useMay('incidents:write');
-  // Released links to `/warnings` have this parameter.
-  if (query.get('state') === 'resolved') return <PastAlertList />;
   return (
     <>
       <OpenAlertList mayWrite={mayWrite} />

@@ -104,7 +104,7 @@ function SendTest({ id }: { readonly id: string }) {
 
 function Summary({ source }: { readonly source: SourceResource }) {
   const { id, type, openAlerts, lastFiredAt, lastProblem, owner } = source;
-  const { unreadableAlerts = 0, unreachedAlerts = 0 } = source;
+  const { unreadableAlerts, unreachedAlerts } = source;
   return (
     <div className="grow">
       <b>{id}</b>

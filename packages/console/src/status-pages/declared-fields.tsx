@@ -1,6 +1,6 @@
 /** The impact, the components and the measured incidents of a declared incident. */
 import { route } from '@trustmonitor/client';
-import { outageStart, type DeclaredIncident, type IncidentResource } from '@trustmonitor/protocol';
+import type { DeclaredIncident, IncidentResource } from '@trustmonitor/protocol';
 import { useFirstPage, useResource } from '../api/resource.ts';
 import { groupKey, nameGroup } from '../model/incident-group.ts';
 import { Link } from '../navigation.tsx';
@@ -104,7 +104,7 @@ function Outages({ components, scope, onChange }: OutagesProps) {
             key={one.id}
             label={
               <span>
-                <bdi>{nameGroup(one)}</bdi>, <Moment at={outageStart(one)} /> (
+                <bdi>{nameGroup(one)}</bdi>, <Moment at={one.beganAt} /> (
                 {isOpen(one) ? 'open' : 'resolved'})
               </span>
             }

@@ -1,21 +1,13 @@
-/** The failures among a stage's requests. A server of an earlier release knows only 5xx. */
+/** Counts a stage's requests by what became of them. */
 import type { TrafficFigures } from '@trustmonitor/protocol';
 
-export const countFailures = ({ errors, outcomes }: TrafficFigures): number =>
-  outcomes === undefined ? errors : outcomes.failed + outcomes.abandoned;
+export const countFailures = ({ outcomes }: TrafficFigures): number =>
+  outcomes.failed + outcomes.abandoned;
 
 /** Users' requests that have a status. */
-export const countKnown = ({ requests, outcomes }: TrafficFigures): number =>
-  outcomes === undefined
-    ? requests
-    : outcomes.served + outcomes.refused + outcomes.failed + outcomes.abandoned;
+export const countKnown = ({ outcomes }: TrafficFigures): number =>
+  outcomes.served + outcomes.refused + outcomes.failed + outcomes.abandoned;
 
-export const countUnknown = ({ outcomes }: TrafficFigures): number => outcomes?.unknown ?? 0;
+export const countUnknown = ({ outcomes }: TrafficFigures): number => outcomes.unknown;
 
-export const readFailureRate = ({
-  errorRate,
-  failureRate = errorRate,
-}: TrafficFigures): number | null => failureRate;
-
-export const countRefused = ({ clientErrors, outcomes }: TrafficFigures): number =>
-  outcomes?.refused ?? clientErrors;
+export const countRefused = ({ outcomes }: TrafficFigures): number => outcomes.refused;

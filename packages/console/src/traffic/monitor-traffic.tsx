@@ -8,7 +8,7 @@ import { periodKey, periodQuery, type Period } from '../model/period.ts';
 import { clockOf, latency, percent } from '../model/words.ts';
 import { Empty, ErrorMessage, LoadState, Table, scrollable } from '../parts/basics.tsx';
 import { TrafficCharts } from './charts.tsx';
-import { countKnown, countRefused, countUnknown, readFailureRate } from './failures.ts';
+import { countKnown, countRefused, countUnknown } from './failures.ts';
 import { Signals } from './signals.tsx';
 import { fitTraffic } from './traffic-series.ts';
 import { serverNow } from '../model/server-time.ts';
@@ -64,7 +64,7 @@ export function MonitorTraffic({ service, period, isExpected = false }: TrafficP
             <td>
               {countKnown(figures) === 0 && countUnknown(figures) > 0
                 ? 'unknown'
-                : percent(readFailureRate(figures))}
+                : percent(figures.failureRate)}
             </td>
             <td>
               {percent(

@@ -6,7 +6,6 @@ import {
   type TrafficFigures,
 } from '@trustmonitor/protocol';
 import { milliseconds, type Series } from '../model/latency.ts';
-import { readFailureRate } from './failures.ts';
 
 export interface TrafficChart {
   readonly name: string;
@@ -20,8 +19,8 @@ const scaled = (value: number | null | undefined, by: number): number | null =>
   value === null || value === undefined ? null : value * by;
 
 /** Over the time that was reported, which may be a small part of its bucket. */
-const requestRate = ({ requests, reportedMs }: TrafficFigures): number | null =>
-  reportedMs === undefined ? null : requests / (reportedMs / 1_000);
+const requestRate = ({ requests, reportedMs }: TrafficFigures): number =>
+  requests / (reportedMs / 1_000);
 
 /** A step that was watched in part lowers the rate of more steps than these by less than a tenth. */
 const FEW_STEPS = 10;
@@ -92,7 +91,7 @@ export function trafficCharts({ total, buckets }: Traffic): TrafficChart[] {
     buckets.map(({ stages: { [stage]: figures } }) =>
       figures === undefined ? null : valueOf(figures),
     );
-  const errors = each((figures) => scaled(readFailureRate(figures), 100));
+  const errors = each((figures) => scaled(figures.failureRate, 100));
   const latencies = each(({ latency }) => scaled(latency?.p95Us, 0.001));
   const saturations = each(({ saturation }) => scaled(saturation, 100));
   return [

@@ -30,6 +30,7 @@ const region = (name: string, changes: Partial<RegionResource> = {}): RegionReso
   flagged: 0,
   agreement: null,
   quarantine: null,
+  sharesMachineWith: [],
   drain: null,
   location: null,
   ...changes,

@@ -109,7 +109,7 @@ describe('the timeline', () => {
   });
 
   test('has both ends of an outage without records', () => {
-    const times = { beganAt: at(0), resolvedAt: at(60_000) };
+    const times = { beganAt: at(0), endedAt: at(60_000), resolvedAt: at(60_000) };
     const found = { ...incident, ...times, unsigned: 'all' as const, alerts: [], timeline: [] };
     expect(timelineOf({ incident: found, records: [], rounds: [] })).toMatchObject([
       { kind: 'failed', afterMs: 0 },

@@ -74,7 +74,9 @@ function trafficOf(step: Traffic['step'], fromMs: number, seconds: readonly numb
   const stages = (s: number): Traffic['total'] =>
     s === 0
       ? {}
-      : { stable: { requests: 15 * s, reportedMs: s * 1_000, errorRate: 0.25 } as TrafficFigures };
+      : {
+          stable: { requests: 15 * s, reportedMs: s * 1_000, failureRate: 0.25 } as TrafficFigures,
+        };
   const buckets = seconds.map((s, i) => ({ at: at(i), stages: stages(s) }));
   const total = stages(seconds.reduce((sum, s) => sum + s));
   return { service: 'shop', step, from: at(0), to: at(seconds.length), total, buckets };

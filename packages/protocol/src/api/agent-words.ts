@@ -3,7 +3,7 @@ import { cleanText } from '../parsing/text.ts';
 import type { AgentDiagnostics, AgentWarning, SelfTestResult } from '../messages/diagnostics.ts';
 
 export const NO_DIAGNOSTICS =
-  'It has not reported its self-tests and warnings. Agents do so from 0.9.0 on, while they are online.';
+  'It has not reported its self-tests and warnings. Agents do so while they are online.';
 
 const TESTS = new Map([
   ['uplink', 'Uplink'],

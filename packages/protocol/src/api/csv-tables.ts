@@ -3,7 +3,7 @@ import type { CsvColumns } from './csv.ts';
 import { percentOf } from '../values/percent.ts';
 import type { ReviewRow } from './alert-review.ts';
 import type { AlertResource } from './alerts.ts';
-import { outageEnd, outageLength, outageStart, type IncidentResource } from './incidents.ts';
+import { outageLength, type IncidentResource } from './incidents.ts';
 import type { PastCheck } from './look-back.ts';
 import type { MonitorUptime } from './uptime.ts';
 
@@ -32,9 +32,9 @@ export const CHECKS_CSV: CsvColumns<PastCheck> = {
 };
 
 export const INCIDENTS_CSV: CsvColumns<IncidentResource> = {
-  'began (UTC)': (one) => time(outageStart(one)),
-  'ended (UTC)': (one) => time(outageEnd(one)),
-  'lasted (s)': (one) => (outageEnd(one) === null ? null : seconds(outageLength(one, 0))),
+  'began (UTC)': (one) => time(one.beganAt),
+  'ended (UTC)': (one) => time(one.endedAt),
+  'lasted (s)': (one) => (one.endedAt === null ? null : seconds(outageLength(one, 0))),
   monitor: ({ monitor }) => monitor,
   name: ({ monitorName }) => monitorName,
   state: ({ state }) => state,

@@ -29,7 +29,7 @@ export type DrainResource = Static<typeof DrainResource>;
 
 export const AgentDrainResource = Strict({
   ...DrainResource.properties,
-  /** Whether the agent has confirmed that it takes no jobs. False if it is offline or predates drains. */
+  /** Whether the agent has confirmed that it takes no jobs. False if it is offline. */
   confirmed: Type.Boolean(),
 });
 export type AgentDrainResource = Static<typeof AgentDrainResource>;

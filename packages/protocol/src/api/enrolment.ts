@@ -5,7 +5,7 @@ import { RootFile, RootKey } from '../evidence-schemas/keyring.ts';
 import { Base64, Count, Nullable, Sha256Hex, Slug, Strict, Timestamp } from '../schema.ts';
 import { JoinTokenId, REUSABLE_TOKEN } from './ephemeral.ts';
 
-/** `tmj_<secret>_<claims>_<checksum>`; older coordinators make them without claims. */
+/** `tmj_<secret>_<claims>_<checksum>`. Tokens that earlier releases made have no claims. */
 export const JOIN_TOKEN_PATTERN = '^tmj_[A-Za-z0-9_-]{43}(?:_([A-Za-z0-9_-]+))?_[0-9a-f]{8}$';
 
 /** How many agents a reusable token admits at a time. */
@@ -51,12 +51,11 @@ export const JoinTokenResource = Strict({
   expiresAt: Timestamp,
   /** What to run on the agent's machine. */
   command: Type.String(),
-  /** One line that installs an agent and joins. Older coordinators have none. */
-  install: Type.Optional(Type.String()),
-  /** One line that joins and starts an agent's container. Older coordinators have none. */
-  container: Type.Optional(Type.String()),
-  /** Older coordinators have none. */
-  id: Type.Optional(JoinTokenId),
+  /** One line that installs an agent and joins. */
+  install: Type.String(),
+  /** One line that joins and starts an agent's container. */
+  container: Type.String(),
+  id: JoinTokenId,
   /** Only of a reusable token. */
   limit: Type.Optional(Limit),
   /** What its agents would mean for evidence, if there is something to do. */

@@ -16,10 +16,6 @@ export const CONFIRM_GAPS = 'gaps-confirmed';
 /** Holds the gaps that a write has opened, as sentences with percent-encoding beyond ASCII. */
 export const GAPS_HEADER = 'x-trustmonitor-gaps';
 
-/** Only servers of 0.8.0 list it, and it needs no fix. */
-export const isIntendedGap = ({ kind }: Pick<GapResource, 'kind'>): boolean =>
-  kind === 'composite_member';
-
 /** It is about what refers to a monitor, not about who is notified. Its summary names the monitors. */
 export const isReferenceGap = ({ kind }: Pick<GapResource, 'kind'>): boolean =>
   ['rename', 'namesake', 'loss', 'empty_selector'].includes(kind);

@@ -15,7 +15,6 @@ export const GAP_KINDS = [
   'severity',
   'no_carrier',
   'unknown_name',
-  'composite_member',
   'rename',
   'namesake',
   'loss',

@@ -1,6 +1,6 @@
 /** What happened to the members of an incident group, as the console and the write-up tell it. */
 import { describeGroupReason } from './incident-groups.ts';
-import { outageStart, type IncidentResource, type TimelineEntry } from './incidents.ts';
+import type { IncidentResource, TimelineEntry } from './incidents.ts';
 
 type Members = readonly IncidentResource[];
 
@@ -9,9 +9,9 @@ const WAVE_MS = 60_000;
 
 /** From the first failed check to the last recovery. `endedAt` is null while a member is open. */
 export function spanOfGroup(members: Members): { beganAt: string; endedAt: string | null } {
-  const ends = members.flatMap(({ endedAt, resolvedAt }) => endedAt ?? resolvedAt ?? []);
+  const ends = members.flatMap(({ endedAt }) => endedAt ?? []);
   return {
-    beganAt: members.map(outageStart).sort()[0] ?? '',
+    beganAt: members.map(({ beganAt }) => beganAt).sort()[0] ?? '',
     endedAt: ends.length < members.length ? null : (ends.sort().at(-1) ?? null),
   };
 }

@@ -94,9 +94,9 @@ export const IncidentResource = Strict({
   openedAt: Timestamp,
   resolvedAt: Nullable(Timestamp),
   /** Its first failed check, or the end of the maintenance that it outlasts. */
-  beganAt: Type.Optional(Timestamp),
+  beganAt: Timestamp,
   /** The first check of its recovery; null while it is open. */
-  endedAt: Type.Optional(Nullable(Timestamp)),
+  endedAt: Nullable(Timestamp),
   planned: Type.Optional(
     Type.Boolean({
       description: 'It began in maintenance and has not outlasted it, so it is no outage.',
@@ -135,16 +135,7 @@ export const IncidentResource = Strict({
 });
 export type IncidentResource = Static<typeof IncidentResource>;
 
-type Timed = Pick<
-  IncidentResource,
-  'openedAt' | 'resolvedAt' | 'beganAt' | 'endedAt' | 'outageMs' | 'unobservedMs'
->;
-
-/** For "since" and "began". Releases up to 0.6.0 send only the times of confirmation. */
-export const outageStart = ({ beganAt, openedAt }: Timed): string => beganAt ?? openedAt;
-
-/** For "ended"; null while the incident is open. */
-export const outageEnd = ({ endedAt, resolvedAt }: Timed): string | null => endedAt ?? resolvedAt;
+type Timed = Pick<IncidentResource, 'beganAt' | 'endedAt' | 'outageMs' | 'unobservedMs'>;
 
 /**
  * An outage's length in ms, wherever one is shown or counted. Time that no check saw is no part of it. `outageMs` also
@@ -164,21 +155,15 @@ export function measureOutage(
 }
 
 /** For "lasted": `measureOutage` of an incident as the API sends it. */
-export function outageLength(incident: Timed, nowMs: number): number {
-  const { beganAt, outageMs, unobservedMs } = incident;
-  if (beganAt === undefined && outageMs !== undefined) return outageMs;
-  const end = outageEnd(incident);
-  const endedAtMs = end === null ? null : Date.parse(end);
-  return measureOutage(
-    { beganAtMs: Date.parse(outageStart(incident)), endedAtMs, outageMs, unobservedMs },
-    nowMs,
-  );
+export function outageLength({ beganAt, endedAt, outageMs, unobservedMs }: Timed, nowMs: number): number {
+  const endedAtMs = endedAt === null ? null : Date.parse(endedAt);
+  return measureOutage({ beganAtMs: Date.parse(beganAt), endedAtMs, outageMs, unobservedMs }, nowMs);
 }
 
 /** The failing time in maintenance that `outageLength` leaves out of an outage that is over, in ms. 0 below a second. */
 export function plannedLength(incident: Timed): number {
   const { outageMs = 0 } = incident;
-  const plannedMs = outageEnd(incident) === null ? 0 : outageMs - outageLength(incident, 0);
+  const plannedMs = incident.endedAt === null ? 0 : outageMs - outageLength(incident, 0);
   return plannedMs < 1_000 ? 0 : plannedMs;
 }
 

@@ -43,13 +43,13 @@ export const AgentResource = Strict({
   plugins: Type.Optional(Type.Array(Slug)),
   /** Why it cannot run browser checks; absent if it can, or has not said. */
   noBrowser: Type.Optional(Type.String()),
-  /** What its machine is running out of, and its failing self-tests. Older coordinators omit it. */
-  shortages: Type.Optional(Type.Array(Shortage)),
+  /** What its machine is running out of, and its failing self-tests. */
+  shortages: Type.Array(Shortage),
   /** The public addresses that its checks come from, as far as it can tell. */
   addresses: Type.Optional(Type.Array(Type.String())),
   /** When its process started. */
   startedAt: Type.Optional(Timestamp),
-  /** As last reported. Absent before its first report to this coordinator, and for agents before 0.9.0. */
+  /** As last reported. Absent before its first report to this coordinator. */
   diagnostics: Type.Optional(AgentDiagnostics),
 });
 export type AgentResource = Static<typeof AgentResource>;
@@ -89,8 +89,8 @@ export const RegionResource = Strict({
     }),
   ),
   drain: Nullable(DrainResource),
-  /** Other regions with an agent on the same machine as one of its own. Older coordinators omit it. */
-  sharesMachineWith: Type.Optional(Type.Array(Slug)),
+  /** Other regions with an agent on the same machine as one of its own. */
+  sharesMachineWith: Type.Array(Slug),
   /** For maps: set by an operator or inferred from the name; null if unknown. */
   location: Nullable(
     Strict({ ...RegionLocationInput.properties, source: Type.Enum(['set', 'name']) }),

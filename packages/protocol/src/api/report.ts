@@ -38,7 +38,7 @@ export type ReportSender = Static<typeof ReportSender>;
 export const ReportSummary = Strict({
   monitor: Slug,
   name: Type.String(),
-  /** In a group's report, the time that the monitor was in the group. Older servers omit both. */
+  /** In a group's report, the time that the monitor was in the group. */
   from: Type.Optional(Timestamp),
   to: Type.Optional(Timestamp),
   /** Null for a preview. A signed report never changes. */
@@ -47,8 +47,8 @@ export const ReportSummary = Strict({
   availabilityPpm: Nullable(Ppm),
   /** The share of the period that counts. */
   coveragePpm: Ppm,
-  /** The same as a length of time. Older servers omit it. */
-  measuredMs: Type.Optional(Millis),
+  /** The same as a length of time. */
+  measuredMs: Millis,
   downMs: Millis,
   incidents: Count,
   /** The signed file holds the evidence of each. */
@@ -70,8 +70,7 @@ export const ReportList = Strict({
   from: Timestamp,
   to: Timestamp,
   data: Type.Array(ReportSummary),
-  /** Older servers omit it. */
-  senders: Type.Optional(Type.Array(ReportSender)),
+  senders: Type.Array(ReportSender),
 });
 export type ReportList = Static<typeof ReportList>;
 

@@ -25,8 +25,8 @@ export const RoundResource = Strict({
       agent: Slug,
       vote: Vote,
       slow: Type.Boolean(),
-      /** Warnings do not affect the vote. Older servers omit them. */
-      warnings: Type.Optional(Type.Array(Warning)),
+      /** Warnings do not affect the vote. */
+      warnings: Type.Array(Warning),
     }),
   ),
 });

@@ -45,9 +45,9 @@ export const SourceResource = Strict({
   ...Source.properties,
   owner: Nullable(OwnerName),
   openAlerts: Count,
-  /** How many it could not read, and how many reached nobody. Older coordinators omit both. */
-  unreadableAlerts: Type.Optional(Count),
-  unreachedAlerts: Type.Optional(Count),
+  /** How many it could not read, and how many reached nobody. */
+  unreadableAlerts: Count,
+  unreachedAlerts: Count,
   lastFiredAt: Nullable(Timestamp),
   lastProblem: Nullable(Strict({ at: Timestamp, detail: Type.String() })),
   address: Type.Optional(

@@ -76,23 +76,20 @@ export const SystemResource = Strict({
     lagMs: Count,
   }),
   health: HealthResource,
-  /** Older coordinators omit it. */
-  lastResort: Type.Optional(LastResortStatus),
-  /** The grade that an incident's evidence would have now. Older coordinators omit it. */
-  evidence: Type.Optional(
-    Strict({
-      level: Type.Integer({ minimum: 1, maximum: 3 }),
-      sentence: Type.String(),
-      /** What would raise it; null at the top. */
-      raise: Nullable(Type.String()),
-      notes: Type.Array(Type.String()),
-    }),
-  ),
+  lastResort: LastResortStatus,
+  /** The grade that an incident's evidence would have now. */
+  evidence: Strict({
+    level: Type.Integer({ minimum: 1, maximum: 3 }),
+    sentence: Type.String(),
+    /** What would raise it; null at the top. */
+    raise: Nullable(Type.String()),
+    notes: Type.Array(Type.String()),
+  }),
   broker: Strict({
     connected: Type.Boolean(),
     /** Null if the broker does not respond. */
     rttMs: Nullable(Count),
-    /** Of nats-server. Omitted before the first connection, and by older coordinators. */
+    /** Of nats-server. Omitted before the first connection. */
     version: Type.Optional(Type.String()),
   }),
   keyring: Strict({
@@ -101,26 +98,23 @@ export const SystemResource = Strict({
     root: Strict({ threshold: Count, keys: Count }),
     /** The expiry of the key that enrols agents for the root; null without a delegation. */
     delegationExpiresAt: Nullable(Timestamp),
-    /** Whether monitors' rules and markers are logged. Older coordinators omit it. */
-    logsRules: Type.Optional(Type.Boolean()),
-    /** Whether readers of the root file refuse what the server's keys alone can sign. Older coordinators omit it. */
-    isStrict: Type.Optional(Type.Boolean()),
-    /** The key that this coordinator signs records with. Older coordinators omit it. */
-    reportKey: Type.Optional(
-      Strict({
-        /** Null while none of its keys is in force: nothing can be signed. */
-        kid: Nullable(Type.String()),
-        /** Its expiry in the key ring, if any. */
-        endsAt: Nullable(Timestamp),
-        /** Report keys that are in force, and newer than any that this coordinator has. */
-        missing: Type.Array(Type.String()),
-      }),
-    ),
+    /** Whether monitors' rules and markers are logged. */
+    logsRules: Type.Boolean(),
+    /** Whether readers of the root file refuse what the server's keys alone can sign. */
+    isStrict: Type.Boolean(),
+    /** The key that this coordinator signs records with. */
+    reportKey: Strict({
+      /** Null while none of its keys is in force: nothing can be signed. */
+      kid: Nullable(Type.String()),
+      /** Its expiry in the key ring, if any. */
+      endsAt: Nullable(Timestamp),
+      /** Report keys that are in force, and newer than any that this coordinator has. */
+      missing: Type.Array(Type.String()),
+    }),
   }),
-  /** Expiring certificates and keys, soonest first. Older coordinators omit it. */
-  endings: Type.Optional(Type.Array(Strict({ name: Type.String(), endsAt: Timestamp }))),
-  /** Older coordinators omit it. */
-  jobs: Type.Optional(Type.Array(JobStatus)),
+  /** Expiring certificates and keys, soonest first. */
+  endings: Type.Array(Strict({ name: Type.String(), endsAt: Timestamp })),
+  jobs: Type.Array(JobStatus),
   /** Null while the database is unreachable. */
   stored: Nullable(
     Strict({
@@ -132,22 +126,20 @@ export const SystemResource = Strict({
       }),
       /** Registered and recently seen. */
       coordinators: Count,
-      /** Of all of them. Older coordinators omit it. */
-      failingJobs: Type.Optional(Type.Array(FailingJob)),
-      /** The same coordinators, listed. Older coordinators omit it. */
-      replicas: Type.Optional(
-        Type.Array(
-          Strict({
-            /** Host and port. */
-            name: Type.String(),
-            /** Whether it reaches the broker, and the regions over it as well as other coordinators do. */
-            connected: Type.Boolean(),
-            /** Host and port of its broker; null while it has none. Older coordinators omit it. */
-            broker: Type.Optional(Nullable(Type.String())),
-            /** The number of shards that it owns. */
-            shards: Count,
-          }),
-        ),
+      /** Of all of them. */
+      failingJobs: Type.Array(FailingJob),
+      /** The same coordinators, listed. */
+      replicas: Type.Array(
+        Strict({
+          /** Host and port. */
+          name: Type.String(),
+          /** Whether it reaches the broker, and the regions over it as well as other coordinators do. */
+          connected: Type.Boolean(),
+          /** Host and port of its broker; null while it has none. */
+          broker: Nullable(Type.String()),
+          /** The number of shards that it owns. */
+          shards: Count,
+        }),
       ),
       outbox: Strict({
         waiting: Count,
@@ -156,7 +148,7 @@ export const SystemResource = Strict({
         /** Messages that were given up in the last 24 hours. */
         givenUp: Count,
       }),
-      /** Omitted before the first check, and by older coordinators. */
+      /** Omitted before the first check. */
       evidenceCheck: Type.Optional(EvidenceCheck),
       /** Omitted where TrustMonitor makes no backups. */
       backup: Type.Optional(BackupStatus),

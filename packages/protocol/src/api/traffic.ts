@@ -17,22 +17,26 @@ export const TrafficFigures = Strict({
   clientErrors: Count,
   /** Errors among the requests that have a status; null without any. */
   errorRate: Nullable(Type.Number({ minimum: 0, maximum: 1 })),
-  /** What became of users' requests. Older servers omit this and the next two. */
-  outcomes: Type.Optional(
-    Strict({ served: Count, refused: Count, failed: Count, abandoned: Count, unknown: Count }),
-  ),
+  /** What became of users' requests. */
+  outcomes: Strict({
+    served: Count,
+    refused: Count,
+    failed: Count,
+    abandoned: Count,
+    unknown: Count,
+  }),
   /** Attempts that the proxy repeated on another upstream. They are not among `requests`. */
-  passedOver: Type.Optional(Count),
+  passedOver: Count,
   /** The share that failed, was abandoned or was passed over; null if no request has a status. */
-  failureRate: Type.Optional(Nullable(Type.Number({ minimum: 0, maximum: 1 }))),
+  failureRate: Nullable(Type.Number({ minimum: 0, maximum: 1 })),
   /** Null where the log has no latencies. */
   latency: Nullable(LatencySummary),
   /** Peak saturation, where 1 is full; null without such a metric. */
   saturation: Nullable(Type.Number({ minimum: 0 })),
   /** Log lines in no known format. */
   unread: Count,
-  /** The part of the period that agents reported: divide by it for a rate. Older servers omit it. */
-  reportedMs: Type.Optional(Millis),
+  /** The part of the period that agents reported: divide by it for a rate. */
+  reportedMs: Millis,
 });
 export type TrafficFigures = Static<typeof TrafficFigures>;
 

@@ -28,7 +28,7 @@ interface Answers extends NetworkSnapshot {
   readonly gaps: readonly GapResource[] | null;
   readonly witnesses: WitnessesResource | null;
   readonly joinTokens: readonly JoinTokenSummary[] | null;
-  readonly sharing: { readonly publicUrl?: string } | null;
+  readonly sharing: { readonly publicUrl: string } | null;
   readonly mail?: { readonly shortfalls: readonly MailShortfall[] } | null;
 }
 

@@ -11,19 +11,16 @@ interface System extends Pick<SystemResource, 'evidence' | 'at'> {
   readonly stored: { readonly evidenceCheck?: EvidenceCheck } | null;
 }
 
-/** Older coordinators do not report this. */
 export function evidenceFindings(
   { evidence, at, keyring, stored }: System,
   isLogBlocked = false,
 ): Finding[] {
-  if (evidence === undefined) return [];
   const { level, sentence, notes, raise } = evidence;
   const grade = [`Grade ${level} of 3: ${sentence}`, ...notes].join(' ');
   const check = stored?.evidenceCheck;
   if (check === undefined || Date.parse(at) - Date.parse(check.at) > STALE_MS) {
     const when = check === undefined ? 'yet' : `since ${check.at.slice(0, 10)}`;
-    const advice =
-      'a server of 0.9.0 or later does so soon after its start, once the agents have signed the log';
+    const advice = 'it does so soon after its start, once the agents have signed the log';
     return [
       warn(
         'evidence',

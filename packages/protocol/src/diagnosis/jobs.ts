@@ -2,7 +2,7 @@
 import type { SystemResource } from '../api/system.ts';
 import { fail, type Finding } from './finding.ts';
 
-/** Older coordinators do not report this. Without the database every job fails, which has its own finding. */
+/** Without the database every job fails, which has its own finding. */
 export function jobFindings({ stored }: Pick<SystemResource, 'stored'>): Finding[] {
   return (stored?.failingJobs ?? []).map(({ name, coordinator, failure, error, since }) =>
     fail(

@@ -2,7 +2,7 @@
 import { describeLoopback, PUBLIC_URL_ADVICE } from '../api/advice.ts';
 import { ok, warn, type Finding } from './finding.ts';
 
-/** Older coordinators do not report the address. */
+/** `publicUrl` is undefined if the token may not read it. */
 export function linkFindings(publicUrl: string | undefined): Finding[] {
   if (publicUrl === undefined) return [];
   const problem = describeLoopback(publicUrl);

@@ -80,7 +80,7 @@ function brokerFinding({ broker: { connected, rttMs }, health, stored }: SystemR
     return (own.ok ? warn : fail)('broker', own.detail, routes);
   const cutOff = (stored?.replicas ?? [])
     .filter((one) => !one.connected)
-    .map(({ name, broker = null }) =>
+    .map(({ name, broker }) =>
       broker === null
         ? `${name} reaches no broker`
         : `${name} hears no quorum of regions over ${broker}`,
@@ -225,11 +225,8 @@ function delegationFindings({ system: { keyring, at } }: NetworkSnapshot): Findi
   return [left < EXPIRY_WARN_MS ? warn('enrolment', seen, advice) : ok('enrolment', seen)];
 }
 
-/** Older coordinators do not report this key. */
 function reportKeyFindings({ system: { keyring, at } }: NetworkSnapshot): Finding[] {
-  const { reportKey } = keyring;
-  if (reportKey === undefined) return [];
-  const { kid, endsAt, missing } = reportKey;
+  const { kid, endsAt, missing } = keyring.reportKey;
   const advice =
     'copy the coordinator-report key that the key ring names to TM_REPORT_KEY_FILE on each coordinator; restart it only if systemd passes the key on';
   if (kid === null) {
@@ -246,7 +243,7 @@ function reportKeyFindings({ system: { keyring, at } }: NetworkSnapshot): Findin
 const CERTIFICATE_WARN_MS = 30 * DAY_MS;
 
 /** Keys are reported separately. */
-function certificateFindings({ endings = [], at }: SystemResource): Finding[] {
+function certificateFindings({ endings, at }: SystemResource): Finding[] {
   const certificates = endings.filter(({ name }) => /^(certificate|authority) /.test(name));
   const advice = 'renew it and reload its server: see docs/runbooks/credential.ending.md';
   const soon = certificates.flatMap(({ name, endsAt }) => {
@@ -290,7 +287,7 @@ function logFinding({ stored }: SystemResource): Finding {
 }
 
 function ruleFindings({ keyring, stored }: SystemResource): Finding[] {
-  if (keyring.logsRules !== false || (stored?.log ?? null) === null) return [];
+  if (keyring.logsRules || (stored?.log ?? null) === null) return [];
   const seen = 'not logged: `verify --require-rule` and `log audit --monitor` fail';
   const advice =
     'run `trustmonitor keys vouch`; readers of your evidence then need a current verifier';
@@ -298,7 +295,7 @@ function ruleFindings({ keyring, stored }: SystemResource): Finding[] {
 }
 
 function strictFindings({ keyring }: SystemResource): Finding[] {
-  if (keyring.isStrict !== false) return [];
+  if (keyring.isStrict) return [];
   const seen = "not strict: readers accept an outage that this server's keys have invented";
   const advice =
     'run `trustmonitor keys strict --root-key FILE`, and give your readers the new root.json';

@@ -9,9 +9,7 @@ const REPAIR =
 const SET_UP =
   'add `lastResort: [AGENT]` to a channel, with an agent on another machine, or set TM_DEADMAN_URL';
 
-/** Older coordinators do not report this. */
 export function lastResortFindings({ lastResort }: SystemResource): Finding[] {
-  if (lastResort === undefined) return [];
   const { hasDeadManSwitch, agents } = lastResort;
   const problems = agents.flatMap(({ agent, channel, problem }) =>
     problem === undefined

@@ -9,7 +9,7 @@ const MAX_REASONS = 10;
 const MAX_NAMED = 5;
 const ADVICE = 'their outages go unnoticed: see docs/runbooks/monitoring.unknown.md, or pause them';
 
-/** One for each reason. Older coordinators give none. */
+/** One for each reason. */
 export function unknownFindings(monitors: readonly Unknown[]): Finding[] {
   const whyOf = (one: Unknown) => one.unknownReason ?? one.unable ?? 'too few regions voted';
   const reasons = [...new Set(monitors.map(whyOf))].slice(0, MAX_REASONS);

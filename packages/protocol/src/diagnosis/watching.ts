@@ -3,7 +3,7 @@ import type { HealthResource } from '../api/network.ts';
 import type { NoticeResource } from '../api/notices.ts';
 import { fail, ok, warn, type Finding } from './finding.ts';
 
-/** Older coordinators have no self-check. Every open notice is a finding too, except those that the list of gaps has. */
+/** Every open notice is a finding too, except those that the list of gaps has. */
 export function examineWatching(
   { checks }: Pick<HealthResource, 'checks'>,
   notices: readonly Pick<NoticeResource, 'topic' | 'detail'>[],

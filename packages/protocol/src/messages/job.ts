@@ -72,7 +72,7 @@ export const Job = Strict({
   tracePath: Type.Optional(Type.Boolean()),
   /** The sender cannot store results: vote in a keepalive, and keep nothing. */
   unrecorded: Type.Optional(Type.Boolean()),
-  /** The newest format of results that the sender reads; absent: 1. */
+  /** The newest format of results that the sender reads. Agents of 0.11.0 sign format 1 without it. */
   resultFormat: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000 })),
 });
 export type Job = Static<typeof Job>;

@@ -1,5 +1,5 @@
 import Type, { type Static } from 'typebox';
-import { Failure, failureClassV1, FailureV1 } from '../votes/failure.ts';
+import { Failure, FailureV1 } from '../votes/failure.ts';
 import { signedMessageParserOf } from '../parsing/parse.ts';
 import {
   Code,
@@ -199,18 +199,6 @@ export const resultParser = signedMessageParserOf<typeof ResultV1 | typeof Resul
   ResultV1,
   ResultV2,
 );
-
-/** Downgrades a result, dropping the fields that format 1 lacks. */
-export function resultAsV1(result: Result): ResultV1 {
-  if (result.v === 1) return result;
-  const { failure } = result;
-  const known = Object.entries(result).filter(([name]) => Object.hasOwn(ResultV1.properties, name));
-  return {
-    ...(Object.fromEntries(known) as ResultV1),
-    v: 1,
-    failure: failure === null ? null : { ...failure, class: failureClassV1(failure.class) },
-  };
-}
 
 /** Format 1 has none. */
 export const warningsOf = (result: Result): readonly Warning[] =>

@@ -35,7 +35,7 @@ export const listFaults = (schema: TSchema, value: unknown): FieldError[] =>
   fieldErrorsOf(errorsOf(schema, value));
 
 /** The names of an input that the user has not chosen. */
-export const REQUEST_PARTS: readonly string[] = ['body', 'params', 'querystring', 'input'];
+const REQUEST_PARTS: readonly string[] = ['body', 'params', 'querystring', 'input'];
 
 /** The error for these faults of one input. Its message gives the first. */
 export function describeInvalid(

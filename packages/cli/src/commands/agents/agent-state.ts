@@ -10,7 +10,7 @@ const STATES = {
 
 /** An agent shows as draining until it confirms that it takes no jobs. */
 export function stateCell({ state, drain, regionDrained, shortages }: AgentResource): Cell {
-  const shortage = state === 'alive' ? shortages?.find((one) => !isForecast(one)) : undefined;
+  const shortage = state === 'alive' ? shortages.find((one) => !isForecast(one)) : undefined;
   if (shortage !== undefined) return { text: nameShortage(shortage), colour: 'red' };
   if (drain !== null && state === 'alive') {
     return { text: drain.confirmed ? 'drained' : 'draining', colour: 'yellow' };

@@ -37,7 +37,7 @@ export function showCommand(context: Context): Command {
 }
 
 function listFacts(agent: AgentResource, nowMs: number): Fact[] {
-  const { diagnostics, shortages = [], addresses = [], startedAt } = agent;
+  const { diagnostics, shortages, addresses = [], startedAt } = agent;
   const problems = shortages.filter(
     ({ kind }) => !diagnostics?.selfTests.some(({ test }) => test === kind),
   );

@@ -93,7 +93,7 @@ function printAgents(agents: readonly AgentResource[], { terminal, settings }: C
     { title: 'VERSION', cell: ({ version }) => version ?? '-' },
     { title: 'ADDRESSES', cell: ({ addresses = [] }) => addresses.join(' ') || '-' },
   ]);
-  const unwell = agents.find(({ shortages }) => shortages?.some((one) => !isForecast(one)));
+  const unwell = agents.find(({ shortages }) => shortages.some((one) => !isForecast(one)));
   if (unwell !== undefined)
     terminal.say(`To see the cause: ${settings.commandName} agents show ${unwell.agent}`);
 }

@@ -88,11 +88,9 @@ function printInvitation(created: JoinTokenResource, { terminal }: Context): voi
     terminal.say('Run this on the agent’s machine, and paste the token:');
     terminal.print(command);
   } else terminal.say('With it in TM_JOIN_TOKEN, "trustmonitor agent" joins and runs.');
-  if (install !== undefined) {
-    terminal.say('Or, if TrustMonitor is not installed there:');
-    terminal.print(install);
-  }
-  if (container !== undefined) terminal.say(`Or in a container:\n${container}`);
+  terminal.say('Or, if TrustMonitor is not installed there:');
+  terminal.print(install);
+  terminal.say(`Or in a container:\n${container}`);
   if (warning !== undefined) terminal.say(`Warning: ${warning}`);
 }
 

@@ -103,14 +103,14 @@ async function add(region: string, options: Options, context: Context): Promise<
 }
 
 function printInvitation(
-  { region, install, command, container }: JoinTokenResource,
+  { region, install, container }: JoinTokenResource,
   ring: KeyRing,
   isPrivate: boolean,
   { terminal, settings }: Context,
 ): void {
   terminal.say(`\nRun this on a machine in ${region}, within an hour:`);
-  terminal.print(install ?? command);
-  if (container !== undefined) terminal.say(`\nOr run its agent in a container:\n${container}\n`);
+  terminal.print(install);
+  terminal.say(`\nOr run its agent in a container:\n${container}\n`);
   if (settings.isInContainer && /^https?:\/\/localhost\b/.test(settings.publicUrl ?? '')) {
     terminal.say(
       'No other machine or container reaches localhost: start this one with -e TM_PUBLIC_URL=http://HOST:7070, ' +

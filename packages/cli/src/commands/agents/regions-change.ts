@@ -68,7 +68,7 @@ async function set(region: string, options: SetOptions, context: Context): Promi
     terminal.say(line),
   );
   if (options.dryRun === true) return;
-  if (plan?.needsRoot === true) {
+  if (plan.needsRoot) {
     const { changeNewestRing } = await import('../evidence/keys/change.ts');
     const { withPrivacy } = await import('@trustmonitor/evidence');
     await changeNewestRing(await findRootKey(options, context), context, ({ ring }) => ({

@@ -39,12 +39,11 @@ export async function vouchOnJoin(
   options: ChangeOptions,
   context: Context,
 ): Promise<boolean> {
-  if (id === undefined) return false;
   const invitations = new Invitations(localPaths(options, context.settings));
   const after = digestOf(canonicalBytes(ring));
   const invitation = { id, region, after, untilMs: Date.now() + MAX_JOIN_TOKEN_SECONDS * 1_000 };
   try {
-    // An earlier release does not say who joins.
+    // The token may lack the scope that shows who joins.
     if ((await pollJoins(api, [invitation]).catch(nullIfWithheld)) === null) return false;
     await invitations.add(invitation);
     if (await startSigner(invitations, options, context)) return true;

@@ -70,7 +70,7 @@ const COLUMNS: Column<RegionResource>[] = [
   { title: 'VOTES', cell: votesCell },
   {
     title: 'ON ONE MACHINE WITH',
-    cell: ({ sharesMachineWith = [] }) => sharesMachineWith.join(', ') || '-',
+    cell: ({ sharesMachineWith }) => sharesMachineWith.join(', ') || '-',
   },
   {
     title: 'PRIVATE',

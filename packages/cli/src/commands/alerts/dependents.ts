@@ -14,7 +14,7 @@ export async function sayDependents(
   terminal: Terminal,
 ): Promise<void> {
   if (isEverything(match)) return;
-  // The change is made by now, so an older server or a narrow token must not fail the command.
+  // The change is made by now, so a narrow token must not fail the command.
   const preview = await api
     .post('/v1/silences/preview', SilencePreview, { match })
     .catch(() => null);

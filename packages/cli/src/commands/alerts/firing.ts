@@ -1,5 +1,5 @@
 /** Finds the alert to acknowledge, also while the server has no database. */
-import { FiringAlert, isTrustMonitorError } from '@trustmonitor/protocol';
+import { FiringAlert } from '@trustmonitor/protocol';
 import type { ApiClient } from '../../platform/api/client.ts';
 import { isUuid } from '../../platform/input/incident-id.ts';
 
@@ -11,11 +11,7 @@ export async function findToAcknowledge(
   findStored: (api: ApiClient, given: string) => Promise<string>,
 ): Promise<string> {
   if (isUuid(given)) return given;
-  const all = await api.list('/v1/firing-alerts', FiringAlert, {}).catch((error: unknown) => {
-    // A server before 0.8.0.
-    if (isTrustMonitorError(error, 'not_found')) return [];
-    throw error;
-  });
+  const all = await api.list('/v1/firing-alerts', FiringAlert, {});
   const firing = all.find(
     (one) => one.kind === kind && (given === 'latest' || given === one.monitor),
   )?.id;

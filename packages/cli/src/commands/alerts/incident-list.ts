@@ -5,7 +5,6 @@ import {
   findMark,
   formatSpan,
   outageLength,
-  outageStart,
   type IncidentResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
@@ -72,7 +71,7 @@ function printIncidents(incidents: readonly IncidentResource[], { terminal }: Co
           : { text: `resolved: was ${kind}`, colour: 'green' };
       },
     },
-    { title: 'BEGAN', cell: (incident) => instant(outageStart(incident)) },
+    { title: 'BEGAN', cell: (incident) => instant(incident.beganAt) },
     {
       title: 'LASTED',
       cell: (incident) => formatLength(incident, nowMs),

@@ -8,9 +8,7 @@ import {
   Escalated,
   formatSpan,
   IncidentNoteResource,
-  outageEnd,
   plannedLength,
-  outageStart,
   ProofLinkResource,
   formatCorrection,
   type IncidentAlert,
@@ -172,7 +170,7 @@ function lengthFacts(incident: IncidentDetail): Fact[] {
 function printIncident(incident: IncidentDetail, context: Context): void {
   const { terminal, settings } = context;
   const { id, kind, regionsDown, maintenance, group, acknowledged: ack } = incident;
-  const end = outageEnd(incident);
+  const end = incident.endedAt;
   const span = formatLength(incident, Date.now());
   const facts: Fact[] = [
     { name: 'Incident', text: id },
@@ -199,7 +197,7 @@ function printIncident(incident: IncidentDetail, context: Context): void {
     ...(group
       ? [{ name: 'Group', text: `${group.size} incidents; ${describeGroupReason(group)}` }]
       : []),
-    { name: 'Began', text: instant(outageStart(incident)) },
+    { name: 'Began', text: instant(incident.beganAt) },
     ...(ack ? [{ name: 'Acknowledged', text: describeAck(ack.by, ack.until) }] : []),
     {
       name: 'Ended',

@@ -152,7 +152,7 @@ const PAGES_FOR = {
   'by-severity': 'critical and error; warning and info need a route, or --urgency high',
 };
 
-const describeLost = ({ unreadableAlerts = 0, unreachedAlerts = 0 }: SourceResource): string =>
+const describeLost = ({ unreadableAlerts, unreachedAlerts }: SourceResource): string =>
   unreadableAlerts + unreachedAlerts === 0
     ? ''
     : `${unreadableAlerts} unreadable, ${unreachedAlerts} reached nobody`;

@@ -1,7 +1,6 @@
 /** `trustmonitor sla`: a signed report for each month, with the credit that is due. */
 import { route } from '@trustmonitor/client';
 import {
-  isTrustMonitorError,
   MonitorResource,
   type SlaResource,
   SlaRetention,
@@ -77,16 +76,6 @@ function addRevision(text: string, earlier: Flags['agreed']): Flags['agreed'] {
   return [...(earlier ?? []), text === 'current' ? text : Number(text)];
 }
 
-/** Null from a server before 0.8.0. */
-async function readRetention(api: ApiClient, id: string): Promise<SlaRetention | null> {
-  try {
-    return await api.get(route('/v1/monitors/{id}/sla/retention', { id }), SlaRetention);
-  } catch (error) {
-    if (isTrustMonitorError(error, 'not_found')) return null;
-    throw error;
-  }
-}
-
 function describeRetention(
   { keepResults }: Sla,
   { defaultDays, keptDays, extraBytes }: SlaRetention,
@@ -102,14 +91,12 @@ async function print(sla: SlaResource, { api, id, options, terminal }: Call): Pr
     terminal.json(sla);
     return;
   }
-  const retention = await readRetention(api, id);
+  const retention = await api.get(route('/v1/monitors/{id}/sla/retention', { id }), SlaRetention);
   const { spec } = sla;
   terminal.facts(
     listSlaFacts(sla, [
       { name: 'Agreed revisions', text: spec.agreedRevisions?.join(', ') ?? 'any' },
-      ...(retention === null
-        ? []
-        : [{ name: 'Results kept', text: describeRetention(spec, retention) }]),
+      { name: 'Results kept', text: describeRetention(spec, retention) },
     ]),
   );
 }

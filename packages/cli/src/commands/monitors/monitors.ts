@@ -155,7 +155,7 @@ function printMonitor(
   ];
   terminal.facts(facts);
   if (lastRound === null) return;
-  const votes = lastRound.votes.flatMap(({ region, vote, slow, warnings = [] }): Fact[] => [
+  const votes = lastRound.votes.flatMap(({ region, vote, slow, warnings }): Fact[] => [
     { name: region, text: slow ? `${vote}, slow` : vote },
     ...warnings.map((one): Fact => ({ name: '', text: warningText(one), colour: 'yellow' })),
   ]);

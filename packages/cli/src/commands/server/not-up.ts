@@ -1,5 +1,5 @@
 /** The first lines of `trustmonitor status`: the monitors that are not up. */
-import { outageStart, type IncidentResource, type MonitorResource } from '@trustmonitor/protocol';
+import type { IncidentResource, MonitorResource } from '@trustmonitor/protocol';
 import type { ApiClient } from '../../platform/api/client.ts';
 import type { Context } from '../../platform/context.ts';
 import { stateOf, type MonitorState } from '../../platform/input/monitor-filter.ts';
@@ -44,7 +44,7 @@ function listRows({ monitors, incidents }: Watched): Row[] {
         const where = failing.map(({ region }) => region).join(', ');
         const seen = anomaly?.summary ?? (where === '' ? meaning : `it fails from ${where}`);
         const reason = unable ?? unknownReason ?? incident?.reason ?? seen;
-        const since = incident ? outageStart(incident) : (anomaly ?? failing[0])?.since;
+        const since = incident ? incident.beganAt : (anomaly ?? failing[0])?.since;
         return { id, name, state, reason, since, isPlanned: planned === true };
       })
       // The newest is the likeliest to be news.

@@ -48,7 +48,6 @@ export async function renameServer(
   terminal.say(
     `Its certificate keeps ${hostOf(before)} for ${FORMER_NAME_DAYS} days. Keep that name pointing here until each agent has connected: it then moves by itself.`,
   );
-  terminal.say('Agents of release 0.2.0 or earlier move once they are upgraded.');
   terminal.say('Update what names the old address: heartbeat URLs, links and API clients.');
   const certificate = values.get('TM_TLS_CERT_FILE');
   if (certificate !== undefined && certificate !== certificateFiles(places.data).apiCertificate) {

@@ -96,7 +96,7 @@ function installCommand(context: Context): Command {
     )
     .option('--network <name>', 'name of the network (the first part of the host name)')
     .option('--behind-proxy', 'a reverse proxy or tunnel serves the URL, which may have a path')
-    .option('--nats-port <port>', 'open a port for the broker, as agents up to 0.2.0 need', port)
+    .option('--nats-port <port>', 'also open a port for the broker', port)
     .option('--postgres-port <port>', 'port of the local PostgreSQL', port, POSTGRES_PORT)
     .option('--acme <url>', 'directory of another ACME authority')
     .option('--no-acme', 'use the server’s own authority for a public name, too')

@@ -1,10 +1,5 @@
 /** `trustmonitor status` */
-import {
-  type HealthResource,
-  isTrustMonitorError,
-  NoticeResource,
-  WarningResource,
-} from '@trustmonitor/protocol';
+import { type HealthResource, NoticeResource, WarningResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectApi, type ApiClient } from '../../platform/api/client.ts';
 import { queryReplicas, type Replica } from '../../platform/api/replicas.ts';
@@ -60,7 +55,7 @@ async function readOverview(api: ApiClient) {
     api.incidents({ state: 'open' }),
     api.agents(),
     api.list('/v1/notices', NoticeResource, { state: 'open' }),
-    openWarnings(api),
+    api.list('/v1/warnings', WarningResource, { state: 'open' }),
   ]);
   const planned = incidents.filter((one) => one.planned === true).length;
   const verdicts: Record<string, number> = {};
@@ -81,14 +76,6 @@ async function readOverview(api: ApiClient) {
     notices,
   };
   return [{ monitors, incidents } satisfies Watched, overview] as const;
-}
-
-/** Servers before 0.3.0 have no warnings. */
-function openWarnings(api: ApiClient): Promise<WarningResource[]> {
-  return api.list('/v1/warnings', WarningResource, { state: 'open' }).catch((error: unknown) => {
-    if (isTrustMonitorError(error, 'not_found')) return [];
-    throw error;
-  });
 }
 
 const nameCheck = (name: string): string => (name === 'keyring' ? 'keys' : name);

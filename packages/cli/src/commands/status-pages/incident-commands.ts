@@ -278,7 +278,7 @@ function printDeclared(
   );
 }
 
-/** For the list of measured incidents. Earlier servers and callers limited to a team get no such list. */
+/** For the list of measured incidents. Callers limited to a team get no such list. */
 export async function mentionDeclared(
   api: ApiClient,
   { terminal, settings }: Context,

@@ -54,28 +54,20 @@ export class LogClient {
     return { ...rest, documents: [...page.documents, ...rest.documents] };
   }
 
-  /** What witnesses gave back of one monitor after a restore. Earlier servers do not say. */
+  /** What witnesses gave back of one monitor after a restore. */
   async recoveredRecords(monitor: string): Promise<Envelope[]> {
-    const bytes = await unlessNotFound(
-      this.#get(`/log/monitors/${encodeURIComponent(monitor)}/recovered`),
-    );
-    return bytes === null
-      ? []
-      : envelopesParser.parseJson(textOf(bytes), `the recovered records of ${monitor}`);
+    const bytes = await this.#get(`/log/monitors/${encodeURIComponent(monitor)}/recovered`);
+    return envelopesParser.parseJson(textOf(bytes), `the recovered records of ${monitor}`);
   }
 
-  /** Null from a server before 0.8.0. */
-  async period(from: string, to: string): Promise<LogPeriodResource | null> {
-    const bytes = await unlessNotFound(this.#get(`/log/period?from=${from}&to=${to}`));
-    return bytes && periodParser.parseJson(textOf(bytes), 'the checkpoints around the period');
+  async period(from: string, to: string): Promise<LogPeriodResource> {
+    const bytes = await this.#get(`/log/period?from=${from}&to=${to}`);
+    return periodParser.parseJson(textOf(bytes), 'the checkpoints around the period');
   }
 
-  /** Null from a server before 0.9.0. */
-  async composite(monitor: string, from: string, to: string): Promise<CompositeLogResource | null> {
-    const bytes = await unlessNotFound(
-      this.#get(`/log/composites/${monitor}?from=${from}&to=${to}`),
-    );
-    return bytes && compositeParser.parseJson(textOf(bytes), `the members of ${monitor}`);
+  async composite(monitor: string, from: string, to: string): Promise<CompositeLogResource> {
+    const bytes = await this.#get(`/log/composites/${monitor}?from=${from}&to=${to}`);
+    return compositeParser.parseJson(textOf(bytes), `the members of ${monitor}`);
   }
 
   /** As the server claims it. */

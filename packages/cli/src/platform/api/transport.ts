@@ -15,7 +15,6 @@ import {
 import { unescape } from 'node:querystring';
 import { OutboundClient, type ClientOptions, type Reply } from '@trustmonitor/outbound';
 import type { ApiLocation } from './locate.ts';
-import { readDetail } from './problem-detail.ts';
 
 const CONNECT_LIMIT_MS = 5_000;
 const RESPONSE_TIMEOUT_MS = 30_000;
@@ -178,7 +177,7 @@ function errorOfResponse(status: number, body: string, where: string): TrustMoni
     );
   }
   const code = isKnown(problem.code) ? problem.code : codeOfStatus(status);
-  return new TrustMonitorError(code, readDetail(problem), {
+  return new TrustMonitorError(code, problem.parts ?? (problem.detail || problem.title), {
     where: problem.errors[0]?.pointer,
     hint: problem.hint ?? hintFor(code),
     fields: problem.errors,

@@ -10,7 +10,7 @@ export async function mentionSharedMachines(
 ): Promise<void> {
   if (new Set(shown).size < 2) return;
   const regions = await api.regions().catch(() => []);
-  const machines = regions.flatMap(({ region, sharesMachineWith = [] }) => {
+  const machines = regions.flatMap(({ region, sharesMachineWith }) => {
     const names = [region, ...sharesMachineWith].filter((name) => shown.includes(name));
     return names.length < 2 ? [] : [names.toSorted().join(', ')];
   });

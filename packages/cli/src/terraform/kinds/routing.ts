@@ -76,8 +76,7 @@ const ONE_ESCALATION: Part = {
 
 async function readTree(session: Session) {
   let etag = '';
-  // Servers before 0.9.0 refuse a tag that a compressing proxy has weakened.
-  const onEtag = (tag: string) => (etag = tag.replace(/^W\//, ''));
+  const onEtag = (tag: string) => (etag = tag);
   const { spec } = await session.call((api) =>
     api.get(route('/v1/routing', {}), RoutingResource, undefined, { onEtag }),
   );

@@ -15,6 +15,8 @@ const INCIDENT = {
   kind: 'down',
   openedAt: '2026-01-31T12:00:00.000Z',
   resolvedAt: null,
+  beganAt: '2026-01-31T12:00:00.000Z',
+  endedAt: null,
   regionsDown: ['eu-west', 'us-east'],
   regions: ['ap-south', 'eu-west', 'us-east'],
   reason: 'HTTP 500 Internal Server Error',
@@ -33,7 +35,8 @@ describe('incidents', () => {
   });
 
   test('lasted as long as their outage', async () => {
-    const over = { state: 'resolved', resolvedAt: '2026-01-31T12:02:10.000Z', outageMs: 115_000 };
+    const at = '2026-01-31T12:02:10.000Z';
+    const over = { state: 'resolved', resolvedAt: at, endedAt: at, outageMs: 115_000 };
     const { stdout } = await tmWith(['incidents'], () => page({ ...INCIDENT, ...over }));
     expect(stdout).toContain(' 1 min 55 s ');
   });

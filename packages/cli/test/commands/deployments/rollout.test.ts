@@ -217,17 +217,6 @@ test.each([
   expect(judgeFix({ ...ofPolicy, rules: [{ rule, result: 'failed', detail }] })).toBe(outcome);
 });
 
-test('a server of 0.9.0 is asked without the fields that it refuses', async () => {
-  const { code, stderr } = await tmWith(
-    ['gate', '-s', 'checkout', '--watch', '--min-time', '1m'],
-    ({ body }) =>
-      'minTimeMs' in (body as GateInput)
-        ? problem(422, 'input.invalid', { detail: 'unknown field minTimeMs' })
-        : { body: ALLOWED },
-  );
-  expect([code, stderr]).toEqual([EXIT.ok, expect.stringContaining('older than 0.10.0')]);
-});
-
 test('a watch of ten minutes fits a screen, and says what is missing', () => {
   let text = '';
   const sink = { write: (chunk: string | Uint8Array) => (text += String(chunk)) };

@@ -10,9 +10,7 @@ import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
   describeUnsigned,
   formatSpan,
-  outageEnd,
   outageLength,
-  outageStart,
   type Envelope,
   type IncidentDetail,
   type IncidentResource,
@@ -113,9 +111,7 @@ describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
       });
     const fetchText = async (path: string): Promise<string> => (await download(path)).toString();
     const listIncidents = async (id: string) =>
-      (await network.api.incidents(id)).data.toSorted((a, b) =>
-        outageStart(a).localeCompare(outageStart(b)),
-      );
+      (await network.api.incidents(id)).data.toSorted((a, b) => a.beganAt.localeCompare(b.beganAt));
     const readSpentMs = async (id: string) =>
       (await network.api.get<SloResource>(`/v1/slos/monitor:${id}`)).indicators[0]?.budget.spentMs;
 
@@ -135,7 +131,7 @@ describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
         // A check sees a change within an interval, and its verdict stands for two. A live composite waits for a confirmation.
         const withinMs = 2 * INTERVAL_MS + play.lostMs;
         for (const [i, one] of incidents.entries()) {
-          const [fromMs, toMs] = [Date.parse(outageStart(one)), Date.parse(outageEnd(one)!)];
+          const [fromMs, toMs] = [Date.parse(one.beganAt), Date.parse(one.endedAt!)];
           expectNear('its start', fromMs, play.at(truth[i]![0]), withinMs);
           expectNear('its end', toMs, play.at(truth[i]![1]), withinMs);
           expectNear('its length', measure(one), toMs - fromMs);
@@ -150,8 +146,7 @@ describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
           const end = own.find(({ type }) => type === 'incident.resolved');
           const named = found.find(
             ({ monitor, since }) =>
-              monitor === id &&
-              Math.abs(Date.parse(since) - Date.parse(outageStart(one))) < SAME_MS,
+              monitor === id && Math.abs(Date.parse(since) - Date.parse(one.beganAt)) < SAME_MS,
           );
           // A closing was notified at its time, and the message about the gap corrects it.
           const isClosed = end !== undefined && /resolved manually|is closed/.test(end.summary);
@@ -179,7 +174,7 @@ describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
           incidents: { started_at: string; resolved_at: string }[];
         };
         expect(page.incidents.map((one) => [one.started_at, one.resolved_at]).toSorted()).toEqual(
-          (await list()).map((one) => [outageStart(one), outageEnd(one)]),
+          (await list()).map((one) => [one.beganAt, one.endedAt]),
         );
         expectNear('the spent budget', await readSpentMs(id), await totalMs());
       });
@@ -205,13 +200,11 @@ describe.each<Fault>(isLongRun ? ['stopped', 'cut-off'] : ['stopped'])(
           // A closing is dated by its record, so that chain cannot begin again.
           if (script.action?.endsWith('-late') === true && toS === CLOSING_S) {
             expect(one.unsigned).toBe('start');
-            expect(outage!.gap).toContain(
-              `${timeOf(outageStart(one))} UTC. This file does not prove`,
-            );
+            expect(outage!.gap).toContain(`${timeOf(one.beganAt)} UTC. This file does not prove`);
             continue;
           }
           if (!script.isComposite) expect.soft(one.unsigned).toBeUndefined();
-          expectNear('the proven start', Date.parse(outage!.beganAt), Date.parse(outageStart(one)));
+          expectNear('the proven start', Date.parse(outage!.beganAt), Date.parse(one.beganAt));
           expectNear('the proven length', outage!.downMs + outage!.partialMs, measure(one));
 
           const early = play.earlyEvidence.get(one.id);

@@ -24,8 +24,7 @@ const ROUND = {
   ],
 };
 
-/** Older servers respond in this form too. */
-const WITHOUT = { ...ROUND.votes[0], region: 'us-east', warnings: undefined };
+const WITHOUT = { ...ROUND.votes[0], region: 'us-east', warnings: [] };
 
 const byVerdict = (up: number, down: number) => ({ up, degraded: 0, partial: 0, down, unknown: 0 });
 const MEASURED = {

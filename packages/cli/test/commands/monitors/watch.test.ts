@@ -153,6 +153,7 @@ async function liveApi(monitors: () => MonitorResource[]) {
       flagged: 0,
       agreement: null,
       quarantine: null,
+      sharesMachineWith: [],
       drain: null,
       location: null,
     }));

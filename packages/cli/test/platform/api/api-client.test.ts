@@ -22,6 +22,7 @@ const region = (name: string) => ({
   flagged: 0,
   agreement: null,
   quarantine: null,
+  sharesMachineWith: [],
   drain: null,
   location: null,
 });

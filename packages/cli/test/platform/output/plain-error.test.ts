@@ -9,7 +9,6 @@ import {
 import * as protocol from '@trustmonitor/protocol';
 import Type, { type TSchema } from 'typebox';
 import { expect, test } from 'vitest';
-import { readDetail } from '../../../src/platform/api/problem-detail.ts';
 import { toPlainError } from '../../../src/platform/output/plain-error.ts';
 
 function collectPatterned(value: unknown, seen: Set<unknown>, found: Map<string, TSchema>): void {
@@ -65,16 +64,4 @@ test('a pointer that is not among the faults becomes a field too', () => {
   });
   const local = new TrustMonitorError('duration.invalid', 'no duration', { where: '/interval' });
   expect(toPlainError(local).where).toBe('interval');
-});
-
-test.for([
-  ['body is not valid: /http/url is bad', '/http/url', 'http.url is bad'],
-  ['querystring is not valid: / is bad', '', 'the input is not valid: it is bad'],
-  ['/http/url is bad', '/http/url', 'http.url is bad'],
-  ['the monitor is bad', '/http/url', 'the monitor is bad'],
-] as const)('"%s" of a server that sends no parts is read', ([detail, pointer, expected]) => {
-  const errors = [{ pointer, detail: 'is bad' }];
-  const problem = { type: '', title: '', status: 422, code: '', requestId: '', detail, errors };
-  const error = new TrustMonitorError('input.invalid', readDetail(problem));
-  expect([error.message, toPlainError(error).message]).toEqual([detail, expected]);
 });

@@ -1,10 +1,10 @@
 /** What the message of one outage says about the others of its group. */
 import type { Item, OtherMembers, SharedEnd } from '@trustmonitor/alerting';
 import type { Fact, Story } from '@trustmonitor/channels';
-import { formatSpan, formatTimestamp, outageLength } from '@trustmonitor/protocol';
+import { formatSpan, formatTimestamp } from '@trustmonitor/protocol';
 import { MAX_TITLE, writeHeadline } from './headline.ts';
 import type { LocalTime } from './local-time.ts';
-import { fact, findStart, type Span } from './story-facts.ts';
+import { fact, findStart, measureSpan, type Span } from './story-facts.ts';
 
 export interface GroupFields {
   /** Its incident group, and why it is a member. Absent while it is alone. */
@@ -63,10 +63,7 @@ export function describeSharedEnd(
     return null;
   const ownStartMs = Date.parse(findStart(message));
   const startMs = Math.min(ownStartMs, end.sinceMs);
-  const ownMs = outageLength(
-    { ...message, openedAt: message.since, resolvedAt: null },
-    Date.parse(message.at),
-  );
+  const ownMs = measureSpan(message, message.at);
   const length = formatSpan(ownStartMs - startMs + ownMs + end.laterMs);
   const rest = end.monitors.flatMap(({ how, count, first: { name } }) => {
     if (how === 'recovered') return [];

@@ -27,24 +27,29 @@ export function formatUtc(at: Timestamp): string {
 }
 
 export type Span = Pick<Story, 'since' | 'at'> &
-  Pick<IncidentResource, 'beganAt' | 'endedAt' | 'outageMs' | 'unobservedMs'> & {
+  Partial<Pick<IncidentResource, 'beganAt' | 'endedAt' | 'outageMs' | 'unobservedMs'>> & {
     readonly notifiedAt?: Timestamp;
   };
 
 export const findStart = ({ beganAt, since }: Span): Timestamp => beganAt ?? since;
 
+/** In ms. A stored message may have its length without its start. */
+export function measureSpan(
+  { since, beganAt, endedAt = null, ...span }: Span,
+  now: Timestamp,
+): number {
+  if (beganAt === undefined && span.outageMs !== undefined) return span.outageMs;
+  return outageLength({ ...span, beganAt: beganAt ?? since, endedAt }, Date.parse(now));
+}
+
 /** `1 h 5 min` */
 export const formatLength = (span: Span): string =>
-  formatSpan(
-    outageLength(
-      { ...span, openedAt: span.since, resolvedAt: null },
-      Date.parse(span.notifiedAt ?? span.at),
-    ),
-  );
+  formatSpan(measureSpan(span, span.notifiedAt ?? span.at));
 
 /** `4 min, of which 2 min 26 s were planned`, for an outage that has outlasted its maintenance. */
 export function formatWholeLength(span: Span): string {
-  const plannedMs = plannedLength({ ...span, openedAt: span.since, resolvedAt: null });
+  const { beganAt, endedAt = null } = span;
+  const plannedMs = beganAt === undefined ? 0 : plannedLength({ ...span, beganAt, endedAt });
   if (plannedMs === 0 || span.outageMs === undefined) return formatLength(span);
   return `${formatSpan(span.outageMs)}, of which ${formatSpan(plannedMs)} were planned`;
 }

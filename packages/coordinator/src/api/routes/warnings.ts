@@ -15,7 +15,12 @@ import Type from 'typebox';
 import type { ApiContext, Router } from '../http/context.ts';
 import { endpoints } from '../http/endpoints.ts';
 import { BY_UUID, paginate } from '../http/pagination.ts';
-import { DEPRECATED_ANSWERING, Answers, ESCALATE_SUMMARY, openAlertStores } from './answer-alerts.ts';
+import {
+  DEPRECATED_ANSWERING,
+  Answers,
+  ESCALATE_SUMMARY,
+  openAlertStores,
+} from './answer-alerts.ts';
 import { loadAlertDetail } from './alerts/show.ts';
 import { found } from '../../platform/runtime/input-errors.ts';
 import {

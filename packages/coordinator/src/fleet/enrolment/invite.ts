@@ -32,7 +32,7 @@ export async function createJoinToken(
   claims: JoinTokenClaims,
   actor: Actor,
   { database, keyRings: { ring } }: Deps,
-): Promise<Omit<JoinTokenResource, 'command'>> {
+): Promise<Omit<JoinTokenResource, 'command' | 'install' | 'container'>> {
   const { region, agent = null } = input;
   const { limit, ttlSeconds } = readTerms(input);
   if (limit !== null) requireRoom(ring, region, limit);

@@ -5,7 +5,6 @@ import {
   listGroupChanges,
   listResponses,
   outageLength,
-  outageStart,
   spanOfGroup,
   type IncidentGroupResource,
   type IncidentResource,
@@ -64,7 +63,7 @@ function listMembers(members: readonly IncidentResource[], nowMs: number): strin
   const names = new Map(members.map(({ monitor, monitorName }) => [monitor, monitorName]));
   const lines = members.slice(0, MAX_LISTED).map((one) => {
     const why = members.length === 1 ? '' : ` (${escape(explainMember(one, names))})`;
-    return `- ${escape(one.monitorName)}${why}: ${showLength(outageLength(one, nowMs))} from ${showTime(outageStart(one))}`;
+    return `- ${escape(one.monitorName)}${why}: ${showLength(outageLength(one, nowMs))} from ${showTime(one.beganAt)}`;
   });
   const more = members.length - lines.length;
   return [...lines, ...(more > 0 ? [`- and ${more} more`] : [])].join('\n');

@@ -50,7 +50,7 @@ export function trafficFamilies(all: readonly Signals[]): Family[] {
     signal(
       'trustmonitor_traffic_failure_ratio',
       'Share of requests that failed, were abandoned or were passed over',
-      (one) => one.failureRate ?? null,
+      (one) => one.failureRate,
     ),
     gauge(
       'trustmonitor_traffic_latency_seconds',

@@ -56,11 +56,7 @@ export async function watchGate(question: Question, watch: Watch): Promise<GateD
   const live = new LiveRules(watch.terminal, timeoutMs, override);
   const startedAt = performance.now();
   const elapsedMs = (): number => Math.floor(performance.now() - startedAt);
-  let isOlderServer = false;
-  const ask = (): Question => ({
-    ...question,
-    ...describePeriod(watch, elapsedMs(), isOlderServer),
-  });
+  const ask = (): Question => ({ ...question, ...describePeriod(watch, elapsedMs()) });
   const judge = (answer: GatePreview): GateOutcome => override?.judge(answer) ?? answer.outcome;
   const isFinal = (answer: GatePreview): boolean => {
     const { ms, requests, isWarmingUp } = findMissing(answer, watch, elapsedMs());
@@ -86,13 +82,6 @@ export async function watchGate(question: Question, watch: Watch): Promise<GateD
       }
       showProgress(preview);
     } catch (error) {
-      if (!isOlderServer && isUnknownField(error)) {
-        isOlderServer = true;
-        watch.terminal.say(
-          'The server is older than 0.10.0, so it ignores failed checks and warm-ups.',
-        );
-        continue;
-      }
       if (
         !isTrustMonitorError(error) ||
         isLast ||
@@ -106,18 +95,11 @@ export async function watchGate(question: Question, watch: Watch): Promise<GateD
   }
 }
 
-const isUnknownField = (error: unknown): boolean =>
-  isTrustMonitorError(error) &&
-  error.code === 'input.invalid' &&
-  /checksMs|minTimeMs/.test(`${error.where ?? ''} ${error.message}`);
-
 function describePeriod(
   { isGathering, judgesChecks, minMs, timeoutMs }: Watch,
   elapsedMs: number,
-  isOlderServer: boolean,
 ): Partial<Question> {
   const watchedMs = Math.min(elapsedMs, MAX_GATE_WINDOW_MS);
-  if (isOlderServer) return isGathering ? { watchedMs } : {};
   const minTimeMs = Math.min(minMs, timeoutMs);
   const least = minTimeMs === DEFAULT_MIN_WATCH_MS ? {} : { minTimeMs };
   if (isGathering) return { watchedMs, ...least };
@@ -125,7 +107,7 @@ function describePeriod(
 }
 
 function findMissing(
-  { facts, isConclusive, missingRequests }: GatePreview,
+  { facts, isConclusive, missingRequests = 0 }: GatePreview,
   { isGathering, minMs, override }: Watch,
   elapsedMs: number,
 ): Missing {
@@ -135,8 +117,7 @@ function findMissing(
   const needsMore = isConclusive === false && isGathering && override === undefined;
   return {
     ms: Math.max(0, leastMs - judgedMs),
-    // An older server does not count them.
-    requests: needsMore ? (missingRequests ?? 1) : 0,
+    requests: needsMore ? missingRequests : 0,
     isWarmingUp: needsMore && missingRequests === 0,
   };
 }

@@ -6,7 +6,7 @@ import { isAboutWatchedChecks, type GateOutcome, type GatePreview } from '@trust
 import { TOO_FEW_REQUESTS, isAboutRequests } from '../gate/outcome.ts';
 
 const NAMES_RULE = /^\w+\.\w+: /;
-/** As the built-in rules and gate.rego say it, and only of a canary within its limit. Before 0.10.0, a semicolon preceded it. */
+/** As the built-in rules and gate.rego say it, and only of a canary within its limit. */
 const SLOWER = /^traffic\.latency: .*(?::|are) slower than the others$/;
 
 const isAboutFix = (reason: string): boolean =>

@@ -44,13 +44,7 @@ It also declares the true start of each incident whose records leave out a signe
 
 async function declareMovedStarts(options: ChangeOptions, context: Context): Promise<void> {
   const api = await connectApi(options, context.settings);
-  const { declared } = await api
-    .post('/v1/log/moved-starts', MovedStartsResource)
-    .catch((error: unknown) => {
-      // An earlier release has no such route.
-      if (isTrustMonitorError(error, 'not_found')) return { declared: [] };
-      throw error;
-    });
+  const { declared } = await api.post('/v1/log/moved-starts', MovedStartsResource);
   for (const { incident, monitor, beganAt } of declared) {
     context.terminal.say(
       `Late results had moved the start of incident ${incident} of ${monitor} past a signed failure. Its records now state that it began at ${beganAt}.`,

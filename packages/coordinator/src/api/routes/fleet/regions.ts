@@ -98,7 +98,7 @@ export async function fitToTeams(
   const hidden = await listHiddenRegions(db, reach);
   return regions.flatMap((one) => {
     const team = teams.get(one.region);
-    const sharesMachineWith = (one.sharesMachineWith ?? []).filter((other) => !hidden.has(other));
+    const sharesMachineWith = one.sharesMachineWith.filter((other) => !hidden.has(other));
     return hidden.has(one.region)
       ? []
       : { ...one, ...(team !== undefined && { team }), sharesMachineWith };

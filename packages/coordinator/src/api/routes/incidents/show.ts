@@ -10,8 +10,6 @@ import {
 import {
   isAboutUsers,
   formatTimestamp,
-  outageEnd,
-  outageStart,
   type IncidentAlert,
   type IncidentDetail,
   type IncidentResource,
@@ -164,12 +162,12 @@ export async function loadIncidentDetail(
   const proofLink = await selectProofLink(db, id);
   // The impact on users follows the monitor's current definition.
   const monitor = await selectMonitor(db, incident.monitor);
-  const endedAt = outageEnd(shown);
+  const { endedAt } = shown;
   const current = monitor
     ? await usersFindings(
         db,
         monitor.definition,
-        Date.parse(outageStart(shown)),
+        Date.parse(shown.beganAt),
         endedAt === null ? null : Date.parse(endedAt),
       )
     : [];

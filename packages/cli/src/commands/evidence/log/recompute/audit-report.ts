@@ -105,7 +105,6 @@ async function recompute(
   const holdMs = findHoldMs(report) + memberHoldMs;
   const startMs = findResultsStartMs(report) - memberHoldMs;
   const kept = await client.period(formatTimestamp(startMs), report.to);
-  if (kept === null) return giveUp(opened, 'the server shows no results: it needs release 0.8.0');
   const keptMs = Date.parse(kept.keptFrom);
   const needed = { ...period, fromMs: Math.max(startMs, keptMs) + LONGEST_ROUND_MS };
   const audited = keptMs <= startMs ? period : { ...period, fromMs: needed.fromMs + holdMs };

@@ -35,8 +35,6 @@ export async function openComposite(
 ): Promise<Composite> {
   if (!isComposite) return { rules: new Map(), members: [] };
   const log = await client.composite(report.monitor, report.from, report.to);
-  if (log === null)
-    throw unusable('the server shows no members of a composite: it needs release 0.9.0');
   if (new Set(log.members.map(({ monitor }) => monitor)).size < log.members.length)
     throw unusable('the server lists a member twice');
   // A rule counts only for the revisions that have its digest.
