@@ -106,7 +106,7 @@ async function incident() {
   });
   await call('POST', `/v1/incidents/${found[0].id}/notes`, { note: 'We look into it.' });
   await call('POST', `/v1/incidents/${found[0].id}/ack`, {});
-  run('demo', 'mend');
+  run('demo', 'restore');
   const isOver = async () =>
     (await call('GET', '/v1/incidents')).data.every(({ resolvedAt }) => resolvedAt !== null);
   await until('its end', isOver);

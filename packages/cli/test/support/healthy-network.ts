@@ -33,7 +33,7 @@ export const SYSTEM: SystemResource = {
     ],
   },
   lastResort: { hasDeadManSwitch: true, agents: [] },
-  evidence: { level: 3, sentence: 'Outsiders witness the log.', raise: null, notes: [] },
+  evidence: { level: 3, sentence: 'Signed.', raise: null, notes: [] },
   endings: [],
   jobs: [],
   broker: { connected: true, rttMs: 1 },

@@ -116,12 +116,13 @@ test('the figure of the last minute leaves out the step in which the agent start
 });
 
 test('traffic opens on the service whose requests fail', () => {
+  const recent = (requests: number, failed: number) => ({ requests, outcomes: { failed, abandoned: 0 } });
   const sources = [
     { service: 'archive', recent: null },
-    { service: 'auth', recent: { requests: 900, errors: 0 } },
-    { service: 'blog', recent: { requests: 2, errors: 1 } },
-    { service: 'shop', stage: 'stable', recent: { requests: 9_000, errors: 0 } },
-    { service: 'shop', stage: 'canary', recent: { requests: 300, errors: 90 } },
+    { service: 'auth', recent: recent(900, 0) },
+    { service: 'blog', recent: recent(2, 1) },
+    { service: 'shop', stage: 'stable', recent: recent(9_000, 0) },
+    { service: 'shop', stage: 'canary', recent: recent(300, 90) },
   ];
   expect(rankServices(sources as TrafficSource[])).toEqual(['shop', 'blog', 'auth', 'archive']);
 });

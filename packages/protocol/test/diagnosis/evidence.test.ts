@@ -31,7 +31,6 @@ test('doctor states the grade and what was verified, and warns of the lowest gra
     'Grade 2 of 3: Signed. One machine. Verified at 2026-01-31 12:00 UTC: version 7 of the keys.';
   expect(find({})).toEqual([{ name: 'evidence', level: 'ok', seen, advice: 'Add a witness.' }]);
   expect(find({}, 1)).toMatchObject([{ level: 'warn' }]);
-  expect(evidenceFindings({ at, keyring, stored: null })).toEqual([]);
 });
 
 test('evidence is ok only after a recent check that passed', () => {

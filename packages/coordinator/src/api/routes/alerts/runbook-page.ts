@@ -60,7 +60,7 @@ export function renderRunbook(text: string, reading: Reading): string {
 const withMonitor = (text: string, { monitor }: Reading): string =>
   monitor === null
     ? text
-    : text.replaceAll(/(?<=trustmonitor (?:rounds|incidents \w+) )checkout\b/g, monitor);
+    : text.replaceAll(/(?<=trustmonitor (?:rounds|(?:alerts|incidents) \w+) )checkout\b/g, monitor);
 
 /** With a `reading`, commands become buttons. Their links are relative, which holds under any sub-path. */
 function render(text: string, reading: Reading | null): Markup {
