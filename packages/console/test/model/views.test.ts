@@ -116,7 +116,10 @@ test('the figure of the last minute leaves out the step in which the agent start
 });
 
 test('traffic opens on the service whose requests fail', () => {
-  const recent = (requests: number, failed: number) => ({ requests, outcomes: { failed, abandoned: 0 } });
+  const recent = (requests: number, failed: number) => ({
+    requests,
+    outcomes: { failed, abandoned: 0 },
+  });
   const sources = [
     { service: 'archive', recent: null },
     { service: 'auth', recent: recent(900, 0) },

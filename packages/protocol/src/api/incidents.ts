@@ -155,9 +155,15 @@ export function measureOutage(
 }
 
 /** For "lasted": `measureOutage` of an incident as the API sends it. */
-export function outageLength({ beganAt, endedAt, outageMs, unobservedMs }: Timed, nowMs: number): number {
+export function outageLength(
+  { beganAt, endedAt, outageMs, unobservedMs }: Timed,
+  nowMs: number,
+): number {
   const endedAtMs = endedAt === null ? null : Date.parse(endedAt);
-  return measureOutage({ beganAtMs: Date.parse(beganAt), endedAtMs, outageMs, unobservedMs }, nowMs);
+  return measureOutage(
+    { beganAtMs: Date.parse(beganAt), endedAtMs, outageMs, unobservedMs },
+    nowMs,
+  );
 }
 
 /** The failing time in maintenance that `outageLength` leaves out of an outage that is over, in ms. 0 below a second. */

@@ -303,8 +303,9 @@ describe('the document', () => {
       expect(answer.text).toBe('');
       return;
     }
-    const [type = '', content] = Object.entries(described?.content ?? {})[0] ?? [];
-    expect(answer.type).toContain(type);
+    const [type = ''] = answer.type.split(';');
+    expect(Object.keys(described?.content ?? {})).toContain(type);
+    const content = described?.content?.[type];
     expect([...Compile(content!.schema).Errors(answer.body)]).toEqual([]);
   });
 });
