@@ -83,14 +83,13 @@ export const VIOLATIONS = [
     `export const sql = "definition #>> '{check,type}'";`,
     `export const header = 'trustmonitor-number';`,
     `export const takesPings = ({ check }) => check.type === 'heartbeat';`,
-    `import { isComposite } from '@trustmonitor/protocol';`,
-    `export { isComposite } from '../../protocol/src/check-definitions/codec/released.ts';`,
+    `export { decodeCheck } from '../../protocol/src/check-definitions/codec/public.ts';`,
   ].map((line) => ({
     rule: 'only-the-codec',
     file: 'packages/coordinator/src/main.ts',
     line,
     needs: {
-      'packages/protocol/src/check-definitions/codec/released.ts': 'export const isComposite = 1;',
+      'packages/protocol/src/check-definitions/codec/public.ts': 'export const decodeCheck = 1;',
     },
   })),
   planted('tests-mirror-sources', 'packages/bus/test/astray/one.test.ts', '../../src/inner.ts'),

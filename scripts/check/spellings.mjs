@@ -32,12 +32,6 @@ const FOR_READERS = [
   ],
 ];
 
-/** Matches an import of anything that the codec keeps only because a release exported it. */
-function matchReleased(read) {
-  const names = [...read(`${CODEC}released.ts`).matchAll(/^export \w+ (\w+)/gm)];
-  return new RegExp(`^import [^;]*\\b(?:${names.map(([, name]) => name).join('|')})\\b`, 'm');
-}
-
 /**
  * No other source reads a spelling, or imports any file of the codec but `index.ts`.
  * @param {string} baseDir
@@ -45,18 +39,17 @@ function matchReleased(read) {
  * @returns {{ rule: string, text: string }[]}
  */
 export function checkSpellings(baseDir, modules) {
-  if (!modules.some(({ source }) => source === `${CODEC}released.ts`)) return [];
+  if (!modules.some(({ source }) => source === `${CODEC}public.ts`)) return [];
   const read = (source) => readFileSync(join(baseDir, source), 'utf8').replace(COMMENT, '');
   const functions = readdirSync(join(baseDir, SQL_SOURCES), { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.sql'))
     .map((path) => ({ source: SQL_SOURCES + path, dependencies: [] }));
-  const forAll = [...FOR_ALL, [matchReleased(read), 'call decodeCheck']];
   return [...modules, ...functions]
     .filter(({ source }) => /^packages\/\w+\/src\//.test(source))
     .filter(({ source }) => !source.startsWith(CODEC) && !SQL_CODEC.includes(source))
     .flatMap(({ source, dependencies }) => {
       const text = read(source);
-      const found = [...forAll, ...(READERS.test(source) ? FOR_READERS : [])].flatMap(
+      const found = [...FOR_ALL, ...(READERS.test(source) ? FOR_READERS : [])].flatMap(
         ([pattern, advice]) => {
           const [match] = pattern.exec(text) ?? [];
           return match ? `reads a spelling (${match.replace(/\s+/g, ' ')}); ${advice}` : [];

@@ -18,7 +18,12 @@ import { CHANNELS, PINGS, ROUTED, ROUTING, SETTINGS, listTargets, servePages } f
 import { NOT_BUILT, releasedProgram } from './program.ts';
 
 /** By their reason, as in `target stream: up -> down`. */
-const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {};
+const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
+  'These judgements are always on': [
+    'target lenient-http2: up -> down',
+    'target lenient-header: up -> down',
+  ],
+};
 
 const folder = await mkdtemp(join(tmpdir(), 'tm-behaviour-'));
 const [site, elsewhere] = [await startHttpTarget(), await startHttpTarget()];

@@ -35,6 +35,13 @@ export function listTargets(site: URL, closedPort: number): Record<string, objec
     redirects: at('/hops/8'),
     'five-redirects': { ...at('/hops/8'), http: { maxRedirects: 5 } },
     'header-across-redirect': { ...at('/away'), http: { headers: KEY } },
+    'lenient-http2': { ...at('/'), http: { version: '2' }, strict: { plainHttp2: false } },
+    'lenient-header': {
+      ...at('/away'),
+      http: { headers: KEY },
+      strict: { secretDetection: false },
+    },
+    'lenient-stall': { ...at('/stall'), strict: { wholeBody: false } },
     journey: {
       type: 'journey',
       steps: [{ name: 'Open', request: { ...at('/away'), headers: KEY, version: '2' } }],

@@ -1,5 +1,5 @@
 /** A turn over the alerts that are due gives the same result as a turn over all of them. */
-import * as router from '@trustmonitor/alerting';
+import * as router from '@trustmonitor/alerting/routing';
 import { test } from 'vitest';
 import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { startRouter } from './holds/incremental.ts';

@@ -1,5 +1,6 @@
 /** Five clients with limited channels, in the random nights of `holds.test.ts`. */
-import * as router from '@trustmonitor/alerting';
+import type { ChannelFacts } from '@trustmonitor/alerting';
+import * as router from '@trustmonitor/alerting/routing';
 import { expect, test } from 'vitest';
 import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { playClients } from './holds/clients.ts';
@@ -32,21 +33,28 @@ const broken = (change: (...input: Input) => Input): Router => ({
   ...router,
   route: (...input) => router.route(...change(...input)),
 });
-const withOnly = (only: router.ChannelFacts['only']): Router =>
+const withOnly = (only: ChannelFacts['only']): Router =>
   broken((state, moment, config) => {
     const changed = [...config.channels].map(([id, one]) => [
       id,
       one.only ? { ...one, only } : one,
     ]);
-    return [
-      state,
-      moment,
-      { ...config, channels: new Map(changed as [string, router.ChannelFacts][]) },
-    ];
+    return [state, moment, { ...config, channels: new Map(changed as [string, ChannelFacts][]) }];
   });
 const takingClientsForResponders = broken((state, moment, config) => {
   const alerts = [...state.alerts].map(([key, alert]) => {
-    const receivers = router.receiversOf(alert).map(({ isLimited: _isLimited, ...one }) => one);
+    const receivers = alert.receivers.map((one): router.Receiver =>
+      router.isListener(one)
+        ? {
+            ...one,
+            role: 'responder',
+            afterMs: 0,
+            pages: [],
+            remindEveryMs: null,
+            quietHours: null,
+          }
+        : one,
+    );
     return [key, router.withReceivers(alert, receivers)] as const;
   });
   return [{ ...state, alerts: new Map(alerts) }, moment, config];

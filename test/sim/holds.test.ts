@@ -1,6 +1,7 @@
 /** A page is held only while somebody knows: the router before an independent judge. */
 // @module-tag scenario
-import * as router from '@trustmonitor/alerting';
+import * as alerting from '@trustmonitor/alerting';
+import * as router from '@trustmonitor/alerting/routing';
 import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import type { KindOfAlert } from '../../packages/coordinator/src/alerting/alerts/kinds.ts';
@@ -21,7 +22,7 @@ interface Scene {
   /** How many moves come before the shop fails. */
   readonly failsAfter: number;
   readonly gapMs: number;
-  readonly facts?: Partial<router.AlertFacts>;
+  readonly facts?: Partial<alerting.AlertFacts>;
 }
 
 function play({ moves, route, isChained, failsAfter, gapMs, facts }: Scene): string[] {
@@ -67,13 +68,13 @@ const listBreaches = (scenes: readonly Scene[]): string[] =>
 
 /** The stages that hold something in a night with this move alone. */
 function listReached(move: string): string[] {
-  const spies = router.STAGES.map((stage) => {
+  const spies = alerting.STAGES.map((stage) => {
     const [field] = Object.entries(stage).find(([, value]) => typeof value === 'function')!;
     return vi.spyOn(stage as unknown as Record<string, (...all: Given[]) => Given | null>, field);
   });
   for (const failsAfter of [0, 1])
     play({ moves: [move], route: 'wakes', isChained: false, failsAfter, gapMs: 20_000 });
-  const reached = router.STAGES.filter((_, i) => {
+  const reached = alerting.STAGES.filter((_, i) => {
     const { calls, results } = spies[i]!.mock;
     return results.some(({ value }, n) => isHold(calls[n]![0]!, value as Given | null));
   });
@@ -81,14 +82,14 @@ function listReached(move: string): string[] {
   return reached.map(({ name }) => name);
 }
 
-type Given = Partial<Pick<router.RoutingConfig, 'spares'> & { why: string; steps: string[] }>;
+type Given = Partial<Pick<alerting.RoutingConfig, 'spares'> & { why: string; steps: string[] }>;
 const isHold = (input: Given, output: Given | null): boolean =>
   output?.why !== undefined ||
   (output?.spares?.size ?? 0) > 0 ||
   (output?.steps?.length ?? 0) < (input.steps?.length ?? 0);
 
 const REACHED = Object.keys(MOVES).map((move) => ({ move, stages: listReached(move) }));
-const STAGES = router.STAGES.map(({ name }) => ({
+const STAGES = alerting.STAGES.map(({ name }) => ({
   name,
   moves: REACHED.filter(({ stages }) => stages.includes(name)).map(({ move }) => move),
 }));
@@ -117,7 +118,7 @@ const KINDS = {
   blind: { kind: 'notice', verdict: null, notice: { channels: ['chat'] }, covers: ['shop'] },
   burn: { kind: 'slo', verdict: null },
   source: { kind: 'warning', verdict: null, source: 'prometheus' },
-} as const satisfies Record<KindOfAlert, Partial<router.AlertFacts>>;
+} as const satisfies Record<KindOfAlert, Partial<alerting.AlertFacts>>;
 
 test.for(Object.entries(KINDS))('each hold of an alert of the kind %s', ([, facts]) => {
   const scenes = HOLDING.flatMap((move) => listScenes([move, 'acknowledge']));

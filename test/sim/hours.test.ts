@@ -1,5 +1,5 @@
 /** The judge of pages on nights in which a route's hours begin and end, and the clocks change in between. */
-import * as router from '@trustmonitor/alerting';
+import * as router from '@trustmonitor/alerting/routing';
 import { expect, test } from 'vitest';
 import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { DAYS } from './holds/days.ts';

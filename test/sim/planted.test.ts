@@ -51,7 +51,7 @@ async function plant(file: string, from: string, to: string): Promise<Router> {
   expect(parts, `${file} must have "${from}" once`).toHaveLength(2);
   const { outputFiles } = await build({
     stdin: {
-      contents: `export { route, splitOff, applyHours } from './index.ts';`,
+      contents: `export { route, splitOff } from './routing/index.ts'; export { applyHours } from './index.ts';`,
       resolveDir: SOURCE,
     },
     bundle: true,

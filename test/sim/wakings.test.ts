@@ -1,5 +1,6 @@
 /** Who is woken how often in ordinary nights, and the broken routers that the judge must refuse. */
-import * as router from '@trustmonitor/alerting';
+import type { RoutingConfig, Send } from '@trustmonitor/alerting';
+import * as router from '@trustmonitor/alerting/routing';
 import { expect, test } from 'vitest';
 import { NIGHTS, playNight, type Name } from './holds/nights.ts';
 import type { Router } from './holds/world.ts';
@@ -10,7 +11,7 @@ test.for(Object.keys(NIGHTS) as Name[])('%s', (name) => {
   expect(play(name, router)).toBe('');
 });
 
-const withSends = (change: (send: router.Send) => router.Send[]): Router => ({
+const withSends = (change: (send: Send) => Send[]): Router => ({
   ...router,
   route(...given) {
     const routed = router.route(...given);
@@ -18,7 +19,7 @@ const withSends = (change: (send: router.Send) => router.Send[]): Router => ({
   },
 });
 
-const ignoring = (changes: Partial<router.RoutingConfig>): Router => ({
+const ignoring = (changes: Partial<RoutingConfig>): Router => ({
   ...router,
   route: (state, moment, config) => router.route(state, moment, { ...config, ...changes }),
 });

@@ -24,22 +24,15 @@ export const WORLDS: Record<string, (seed: number, by: Router) => unknown> = {
 
 type Fields = Record<string, unknown>;
 
-/** The two flags of a stored receiver that every release ignores there. */
-const isIgnored = (field: string, of: Fields): boolean =>
-  (field === 'wasAckNotified' && of['knowsAck'] === true) ||
-  (field === 'isCovered' && of['knows'] === 'nothing');
-
 /** Whether both would be stored alike. It runs in each turn, for which `toEqual` is too slow. */
 function areAlike(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (a instanceof Map && b instanceof Map) return areAlike([...a], [...b]);
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
   const [ours, theirs] = [a as Fields, b as Fields];
-  for (const field in ours)
-    if (!areAlike(ours[field], theirs[field]) && !isIgnored(field, ours)) return false;
+  for (const field in ours) if (!areAlike(ours[field], theirs[field])) return false;
   for (const field in theirs)
-    if (ours[field] === undefined && theirs[field] !== undefined && !isIgnored(field, ours))
-      return false;
+    if (ours[field] === undefined && theirs[field] !== undefined) return false;
   return true;
 }
 

@@ -1,7 +1,6 @@
 export { PHASE_NAMES, changesSince, type Seen } from './changes/changes.ts';
 export { causeOf } from './cause/cause.ts';
 export type {
-  DeployedBefore,
   Neighbour,
   PlannedWork,
   RegionFinding,
@@ -17,7 +16,6 @@ export {
   type Effect,
 } from './monitor-lifecycle/changes.ts';
 export {
-  LIVES,
   closingOf,
   lifeOf,
   type Closing,
@@ -38,10 +36,9 @@ export {
 } from './baseline/latency.ts';
 export {
   maintenanceOf,
-  type InMaintenance,
   type PlannedWindow,
 } from './maintenance/maintenance-of.ts';
-export { isReadDifferently, nextJobRun, nextRun, requireRuns, type CronSchedule } from './cron.ts';
+export { isReadDifferently, nextJobRun, nextRun, requireRuns, } from './cron.ts';
 export {
   longestOccurrenceMs,
   nextOccurrence,
@@ -68,10 +65,9 @@ export {
   spendingOf,
   type BadSlice,
   type IncidentSpan,
-  type IncidentSpending,
 } from './slo/incidents.ts';
 export { addMeasured, indicatorOf, type Measured } from './slo/measured.ts';
-export { gridOf, measuredIn, startOf, type Grid, type Segments } from './slo/windows.ts';
+export { gridOf, measuredIn, startOf, type Grid, } from './slo/windows.ts';
 export {
   budgetWords,
   burningWords,
@@ -122,7 +118,7 @@ export {
   type CallerState,
 } from './flood/offences.ts';
 export { brokenWords, type Observed } from './traffic/rules.ts';
-export { findHarmedPeriod, type HarmedPeriod } from './traffic/harmed-period.ts';
+export { findHarmedPeriod, } from './traffic/harmed-period.ts';
 export { usersFound, type UsersFound, type UsersRequests } from './traffic/users.ts';
 export { latencyQuantile } from './gate/latencies.ts';
 export {
@@ -173,7 +169,6 @@ export {
   oddFormsOf,
   restoredShape,
   type FormSample,
-  type OpenShapeAnomaly,
   type ShapeState,
 } from './shape/shape.ts';
 export { facetSummariesOf } from './shape/summary.ts';
@@ -195,7 +190,6 @@ export { findTurns, type Irregular } from './rota/infer-from-calendar.ts';
 export { instantOf, instantOn, wallTimeOf } from './wall-time.ts';
 export { isDependent, relate, type Sign } from './incident-groups/relate.ts';
 export { writeFullName } from './monitor-lifecycle/full-name.ts';
-export { wouldInhibit as wouldCover } from './routing/forecast.ts';
 export { dropPending } from './routing/grouping/batches.ts';
 export {
   askDependencies,
@@ -212,11 +206,9 @@ export type {
   Callee,
   ChannelFacts,
   Contact,
-  Contact as Responder,
   DependencyAnswer,
   DependencyQuestion,
   FormerDestination,
-  Mute,
   OwnRoute,
   RoutingConfig,
   Silence,
@@ -226,12 +218,11 @@ export type {
 export type {
   AckScope,
   AlertChange,
-  AlertChange as News,
   AlertFacts,
 } from './routing/model/facts.ts';
 export { isLowUrgency, isOutage, isRegionalOutage, readRecordId } from './routing/model/kinds.ts';
 export type { Item, ItemStep, OtherMembers, Send, SharedEnd } from './routing/model/message.ts';
-export { ruleOf, type Suppression, type Suppression as Hold } from './routing/model/receiver.ts';
+export { ruleOf, type Suppression } from './routing/model/receiver.ts';
 export type { InheritedAck } from './routing/model/state.ts';
 export { maySee, reaches } from './routing/receivers/callees.ts';
 export {
@@ -241,39 +232,6 @@ export {
 } from './routing/receivers/find-receivers.ts';
 export { applyHours, listHoursChanges } from './routing/receivers/route-hours.ts';
 export { FIRST_MEMORY_EVENT } from './routing/stored/carry-over.ts';
-export {
-  announceIncident,
-  carryInto,
-  carryOver,
-  escalate,
-  findReceivers,
-  findSpares,
-  forecast,
-  hasNextStep,
-  hasRead,
-  listDependencyQuestions,
-  listPages,
-  listRechecks,
-  listResponding,
-  logOf,
-  mergeInto,
-  NO_ALERTS,
-  receiversOf,
-  reminderAt,
-  reportReceivers,
-  route,
-  splitOff,
-  withReceivers,
-  withStoredEvents,
-  type AlertState,
-  type CarriedAlert,
-  type Forecast,
-  type GroupState,
-  type Receiver,
-  type Receiver as Track,
-  type Routed,
-  type RoutingState,
-} from './routing/released.ts';
 export { JUST_BEFORE_MS, explainPeriod, type Happening } from './look-back/explain.ts';
 export { explainSums, type RegionSum } from './look-back/explain-sums.ts';
 export {
@@ -294,7 +252,6 @@ export {
   type PageNews,
   type Notification,
   type Page,
-  type PageRules,
 } from './pages/pages.ts';
 export {
   routePast,

@@ -34,7 +34,7 @@ import {
   witnessSubject,
   standingJobsParser,
   standingJobsSubject,
-  type Beat,
+  type Keepalive,
   type BeatReply,
   type Capture,
   type Job,
@@ -250,7 +250,7 @@ export function onCapture(
 }
 
 /** Sends a keepalive and waits for the coordinator's time. Throws `nats.unavailable`. */
-export async function requestBeat(bus: Bus, beat: Beat, timeoutMs: number): Promise<BeatReply> {
+export async function requestBeat(bus: Bus, beat: Keepalive, timeoutMs: number): Promise<BeatReply> {
   const data = await bus.request(beatSubject(beat.region, beat.agent), encode(beat), timeoutMs);
   return beatReplyParser.parseJson(decoder.decode(data), 'heartbeat reply');
 }
@@ -258,7 +258,7 @@ export async function requestBeat(bus: Bus, beat: Beat, timeoutMs: number): Prom
 /** Answers keepalives. The broker authenticates the subject, so the sender must match it. */
 export function onBeat(
   bus: Bus,
-  handle: (beat: Beat) => BeatReply,
+  handle: (beat: Keepalive) => BeatReply,
   onMalformed: OnMalformed,
 ): Subscription {
   return listen(bus, allBeats, beatParser, onMalformed, (beat, delivery) => {

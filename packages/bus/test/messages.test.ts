@@ -18,7 +18,7 @@ import {
   TrustMonitorError,
   formatTimestamp,
   receiptSubject,
-  type Beat,
+  type Keepalive,
   type Job,
   type Receipt,
   type ShortJob,
@@ -87,7 +87,7 @@ function job(round: number): Job {
   };
 }
 
-const beat = (agent: string): Beat => ({
+const beat = (agent: string): Keepalive => ({
   v: 1,
   network: 'test-net',
   agent,
@@ -209,8 +209,8 @@ describe('keepalives', () => {
   });
 
   test('in another agent’s name are reported and get no answer', async () => {
-    const received: Beat[] = [];
-    const answer = (each: Beat) => {
+    const received: Keepalive[] = [];
+    const answer = (each: Keepalive) => {
       received.push(each);
       return { v: 1 as const, receivedAt: formatTimestamp(0) };
     };

@@ -148,7 +148,6 @@ export {
   openedMs,
   resolvedMs,
   incidentSpansOf,
-  incidentSpansOf as standingsOf,
   type IncidentSteps,
 } from './uptime/incident-spans.ts';
 export { parseUptimeStatement, signUptime } from './uptime/statement.ts';

@@ -296,9 +296,6 @@ export { writtenSlo } from './resources/written-slo.ts';
 export { HeadersInput, TextInput, TlsInput } from './check-definitions/input.ts';
 export { exposedSecrets, shownValues } from './monitors/exposed-secrets.ts';
 export { badField, DurationInput, requireTimezone } from './parsing/bad-field.ts';
-
-/** Exported by 0.3.0. Nothing uses it: a secret is bound to its whole check. */
-export const ALSO_REACHED = 'steps that reach ';
 export { describeDependents, describeHold } from './api/hold-words.ts';
 export {
   describeLoopback,

@@ -7,12 +7,11 @@ export { initialState, nextWake, step, suspend } from './step.ts';
 export { OPENS_WITHIN_MS, roundOf, spareIdAt } from './overlap-timeouts.ts';
 export { LONGEST_HOLD_MS } from './late-answers.ts';
 export { isHolding } from './unchanged.ts';
-export { awaitsConfirmation, confirmsChange, onlyLooks } from './urgency.ts';
+export { confirmsChange } from './urgency.ts';
 export { regionsOutside } from './lan.ts';
-export { isVetoed, isVetoed as isHeldBack } from './second-opinion.ts';
+export { isVetoed } from './second-opinion.ts';
 export { isRegionalOutage, listAffected, listRegionsIn, listUnobserved } from './affected.ts';
 export { hasNeverReached } from './refusals.ts';
-export { REGIONAL_OUTAGE_AFTER_MS } from './regions.ts';
 export { replay } from './replay.ts';
 export type {
   Effect,
@@ -38,7 +37,6 @@ export type {
   Regional,
   RegionChange,
   ConfirmedState,
-  ConfirmedState as Standing,
   Streak,
   UnknownEpisode,
 } from './types.ts';

@@ -24,7 +24,7 @@ import type {
   Sight,
 } from './types.ts';
 
-export const REGIONAL_OUTAGE_AFTER_MS = 60_000;
+const REGIONAL_OUTAGE_AFTER_MS = 60_000;
 const OUTAGE_GROUPS = 2;
 /** Beside one dead group, two chance failures a minute apart must not page. At 1 %, four in a row are one in 10^8. */
 const OUTAGE_VOTES = 4;

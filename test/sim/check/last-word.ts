@@ -1,5 +1,6 @@
 /** I12: the committed incidents go through the alert router, and its last messages must be true. */
-import { NO_ALERTS, route, type AlertChange, type RoutingConfig } from '@trustmonitor/alerting';
+import type { AlertChange, RoutingConfig } from '@trustmonitor/alerting';
+import { NO_ALERTS, route } from '@trustmonitor/alerting/routing';
 import type { Verdict } from '@trustmonitor/protocol';
 import { incidentFacts } from '../../../packages/coordinator/src/alerting/messages/facts.ts';
 import type { Committed } from '../model/store.ts';

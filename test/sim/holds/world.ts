@@ -1,6 +1,6 @@
 /** Targets, people and inboxes around a router. It does what a coordinator does, and records the night for the judge. */
-import type * as Alerting from '@trustmonitor/alerting';
-import type { AlertChange, AlertFacts, RoutingConfig, RoutingState } from '@trustmonitor/alerting';
+import type { AlertChange, AlertFacts, RoutingConfig } from '@trustmonitor/alerting';
+import type { AlertState, route, RoutingState, splitOff } from '@trustmonitor/alerting/routing';
 import { applyHours } from '@trustmonitor/alerting';
 import { goesWith } from './composites.ts';
 import { configure, select, type Watched } from './configure.ts';
@@ -17,8 +17,11 @@ import {
 } from './people.ts';
 import type { Setup } from './setup.ts';
 
-export type Router = Pick<typeof Alerting, 'route' | 'splitOff'> &
-  Partial<Pick<typeof Alerting, 'applyHours'>>;
+export interface Router {
+  readonly route: typeof route;
+  readonly splitOff: typeof splitOff;
+  readonly applyHours?: typeof applyHours;
+}
 
 /** In this world a fault reaches all that it will within a minute. What breaks later is another. */
 const SPREAD_MS = MINUTE;
@@ -292,7 +295,7 @@ export class World {
     return Math.max(0, ...Object.values(this.#setup.batching ?? {}));
   }
 
-  #store(alerts: readonly Alerting.AlertState[]): void {
+  #store(alerts: readonly AlertState[]): void {
     const changed = alerts.map((one) => [one.facts.key, one] as const);
     this.#state = { ...this.#state, alerts: new Map([...this.#state.alerts, ...changed]) };
   }

@@ -1,12 +1,6 @@
 /** Takes a night through the real router, with people who may acknowledge their first page. */
-import {
-  NO_ALERTS,
-  route,
-  type AlertChange,
-  type ChannelFacts,
-  type Item,
-  type RoutingConfig,
-} from '@trustmonitor/alerting';
+import type { AlertChange, ChannelFacts, Item, RoutingConfig } from '@trustmonitor/alerting';
+import { NO_ALERTS, route } from '@trustmonitor/alerting/routing';
 import { EPOCH_MS, Simulation } from '../kernel/simulation.ts';
 import { MINUTE, NIGHT_MS, TEAMS, type Outage } from './draw.ts';
 

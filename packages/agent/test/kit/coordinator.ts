@@ -22,7 +22,7 @@ import {
   coordinatorPermissions,
   formatTimestamp,
   resultsOfShard,
-  type Beat,
+  type Keepalive,
   type Job,
   type Receipt,
   type Result,
@@ -45,7 +45,7 @@ export class TestCoordinator {
 
   /** Every verified delivery, in arrival order. */
   readonly deliveries: OpenedBatch[] = [];
-  readonly beats: Beat[] = [];
+  readonly beats: Keepalive[] = [];
   readonly subjects: number[] = [];
   /** For each delivery, whether it came compressed. */
   readonly compressed: boolean[] = [];
@@ -155,7 +155,7 @@ export class TestCoordinator {
     return { network: this.network, key: (kid: string) => this.#keys.get(kid) };
   }
 
-  #beat(beat: Beat) {
+  #beat(beat: Keepalive) {
     this.beats.push(beat);
     const drained = this.drained.has(beat.agent);
     return {

@@ -1,4 +1,4 @@
-/** The router's model, and the functions that take or return it. `released.ts` has them for the stored form. */
+/** The router's model, and the functions that take or return it. */
 export { escalate, hasNextStep } from './escalate.ts';
 export { firstDelayMs, listPages, nextPageAt, reminderAt } from './escalation/clock.ts';
 export { listRechecks } from './escalation/recheck.ts';

@@ -1,18 +1,7 @@
 /** A test harness for the router: controls time and incidents, and records notifications. */
 import type { Monitor, Verdict } from '@trustmonitor/protocol';
-import {
-  NO_ALERTS,
-  escalate,
-  route,
-  type AlertFacts,
-  type AlertState,
-  type ItemStep,
-  type InheritedAck,
-  type OtherMembers,
-  type AlertChange,
-  type RoutingConfig,
-  type RoutingState,
-} from '../../src/index.ts';
+import type { AlertFacts, ItemStep, InheritedAck, OtherMembers, AlertChange, RoutingConfig } from '../../src/index.ts';
+import { NO_ALERTS, escalate, fromStoredAlert, fromStoredGroup, fromStoredMonitor, route, toStoredAlert, toStoredGroup, type AlertState, type RoutingState } from '../../src/routing/index.ts';
 
 export const SECOND = 1_000;
 export const MINUTE = 60 * SECOND;
@@ -121,7 +110,7 @@ export class Bench {
 
   holdOf(key: string, channel = 'ops') {
     const alert = this.state.alerts.get(key);
-    return alert?.tracks.find((track) => track.channel === channel)?.held ?? null;
+    return alert?.receivers.find((one) => one.channel === channel)?.hold ?? null;
   }
 
   /** Returns the time of the next timer. */
@@ -130,9 +119,9 @@ export class Bench {
     const { atMs } = this;
     const routed = route(this.state, { atMs, news }, this.config);
     this.state = {
-      alerts: revived(routed.state.alerts),
-      groups: revived(routed.state.groups),
-      monitors: revived(routed.state.monitors),
+      alerts: revived(routed.state.alerts, toStoredAlert, fromStoredAlert),
+      groups: revived(routed.state.groups, toStoredGroup, fromStoredGroup),
+      monitors: revived(routed.state.monitors, (memory) => memory, fromStoredMonitor),
     };
     this.nextAtMs = routed.nextAtMs;
     this.inheritedAcks = routed.inheritedAcks;
@@ -146,8 +135,13 @@ export class Bench {
   }
 }
 
-function revived<T>(map: ReadonlyMap<string, T>): Map<string, T> {
-  return new Map(JSON.parse(JSON.stringify([...map])) as [string, T][]);
+function revived<T, Stored>(
+  map: ReadonlyMap<string, T>,
+  write: (value: T) => Stored,
+  read: (stored: Stored) => T,
+): Map<string, T> {
+  const revive = (value: T): T => read(JSON.parse(JSON.stringify(write(value))) as Stored);
+  return new Map([...map].map(([key, value]) => [key, revive(value)]));
 }
 
 function factsOf(key: string, { monitor, ...facts }: Facts = {}): AlertFacts {

@@ -2,7 +2,7 @@
 import type { Routing } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { channelsFor, defaultChannels } from '../../src/routing/receivers/callees.ts';
-import { findReceivers } from '../../src/index.ts';
+import { findReceivers } from '../../src/routing/index.ts';
 import type { ChannelFacts, RoutingConfig } from '../../src/routing/model/config.ts';
 import type { AlertFacts } from '../../src/routing/model/facts.ts';
 

@@ -1,11 +1,7 @@
 /** What the router did without the database is neither repeated nor lost when that is back. */
 import { describe, expect, test } from 'vitest';
-import {
-  announceIncident,
-  carryOver,
-  FIRST_MEMORY_EVENT,
-  withStoredEvents,
-} from '../../src/index.ts';
+import { FIRST_MEMORY_EVENT } from '../../src/index.ts';
+import { announceIncident, carryOver, withStoredEvents } from '../../src/routing/index.ts';
 import { SECOND, T0 } from './bench.ts';
 import {
   ack,
@@ -108,7 +104,7 @@ describe('an alert that comes back from memory', () => {
       given(open('a')),
       carry('a', open('a'), resolve('a')),
       wait(),
-      shows('a', { held: { ends: 'it fails again' } }),
+      shows('a', { hold: { ends: 'it fails again' } }),
       resolve('a'),
     ],
     [
@@ -129,7 +125,7 @@ describe('an alert that comes back from memory', () => {
       'keeps the time of a later page under another key',
       given(open('a')),
       carry('a#2', wait(5), open('a#2')),
-      shows('a', { toldAtMs: T0 + 5 * SECOND }),
+      shows('a', { state: { lastAtMs: T0 + 5 * SECOND } }),
     ],
     [
       'is sent again if it is a warning that the store still has',
@@ -164,7 +160,7 @@ describe('an alert that comes back from memory', () => {
       open('a'),
       resolve('a'),
       carry('a#2', silence('other'), open('a#2'), resolve('a#2')),
-      shows('a', { firstToldAtMs: T0 }),
+      shows('a', { firstSentAtMs: T0 }),
     ],
     [
       'still outlasts its fault without the peers that recovered',
@@ -200,7 +196,7 @@ test('only the events of memory are replaced by a stored one', () => {
     newest: 0,
     acknowledged: { id: 2 },
     over: { id: 3 },
-    tracks: [{ told: 0 }, { told: null }],
+    receivers: [{ state: { eventId: 0 } }, { state: { status: 'pending' } }],
   });
 });
 

@@ -1,6 +1,6 @@
 /** What an open alert does at each event, and when its steps change. */
 import { describe, expect, test } from 'vitest';
-import { hasNextStep, route } from '../../src/index.ts';
+import { hasNextStep, route } from '../../src/routing/index.ts';
 import { HOUR, MINUTE, SECOND, T0 } from './bench.ts';
 import {
   ack,
@@ -227,7 +227,7 @@ describe('events', () => {
       given(open('a'), ack('a')),
       wait(1),
       update('a', PARTIAL),
-      shows('a', { toldAtMs: T0, told: 3 }),
+      shows('a', { state: { lastAtMs: T0, eventId: 3 } }),
     ],
     [
       'announce a second acknowledgement if it expires',
@@ -301,7 +301,7 @@ describe('events', () => {
       'show no hold where nothing is due',
       given(open('a')),
       silence('a'),
-      shows('a', { held: null }),
+      shows('a', { hold: null }),
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
 });

@@ -1,6 +1,7 @@
 /** When the outage of a dependency holds a page. The judge in test/sim draws the combinations. */
 import { expect, test } from 'vitest';
-import { reportReceivers, type ChannelFacts } from '../../src/index.ts';
+import type { ChannelFacts } from '../../src/index.ts';
+import { reportReceivers } from '../../src/routing/index.ts';
 import { Bench, HOUR, MINUTE, SECOND, T0 } from './bench.ts';
 
 const to = (notify: string, afterMs = 0) => ({
@@ -100,7 +101,7 @@ test('a hold can be read after the outage has ended during an edit', () => {
   bench.set({ version: '2' });
   bench.resolve('shop');
   expect(reportReceivers(bench.ended[0])).toMatchObject([
-    { held: { kind: 'silence', who: 'ada' } },
+    { hold: { kind: 'silence', who: 'ada' } },
   ]);
 });
 
@@ -110,7 +111,7 @@ test('a hold can be read after the page was sent', () => {
   bench.open('shop', SHOP);
   bench.wait(HOUR);
   expect(reportReceivers(bench.state.alerts.get('shop'))).toMatchObject([
-    { held: null, firstToldAtMs: T0 + HOUR, lastHold: { by: 'db', who: 'ada' } },
+    { hold: null, firstSentAtMs: T0 + HOUR, lastHold: { by: 'db', who: 'ada' } },
   ]);
 });
 

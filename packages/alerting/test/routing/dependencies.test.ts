@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { forecast, listDependencyQuestions, type DependencyAnswer } from '../../src/index.ts';
+import type { DependencyAnswer } from '../../src/index.ts';
+import { forecast, listDependencyQuestions } from '../../src/routing/index.ts';
 import { Bench, HOUR, SECOND, T0 } from './bench.ts';
 
 const FAILED_AT = T0 - 5 * SECOND;
@@ -40,7 +41,7 @@ test('a forecast does not wait for a healthy dependency', () => {
   const bench = newBench({});
   bench.open('shop', shop);
   const { facts } = bench.state.alerts.get('shop')!;
-  expect(forecast(facts, bench.config, T0).receivers).toMatchObject([{ held: null }]);
+  expect(forecast(facts, bench.config, T0).receivers).toMatchObject([{ hold: null }]);
 });
 
 describe('a regional failure of a dependency', () => {

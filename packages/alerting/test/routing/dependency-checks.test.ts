@@ -1,6 +1,6 @@
 /** When a page waits for the check of a dependency. */
 import { describe, expect, test } from 'vitest';
-import { listDependencyQuestions } from '../../src/index.ts';
+import { listDependencyQuestions } from '../../src/routing/index.ts';
 import { MINUTE, T0 } from './bench.ts';
 import {
   configure,

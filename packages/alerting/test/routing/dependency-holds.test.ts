@@ -53,7 +53,7 @@ describe('a dependency that is down', () => {
       'covers if a person has acknowledged it, and its dependent gets time to follow',
       given(open('db', to('hook')), ack('db')),
       open('a', ON_DB),
-      shows('a', { held: { who: 'ada' } }),
+      shows('a', { hold: { who: 'ada' } }),
       given(resolve('db')),
       wait(),
       'sms opened a after 65 s',
@@ -222,13 +222,13 @@ describe('a dependency that is down', () => {
       'names the one that woke somebody, if it is held itself',
       given(open('host'), open('db', ON_HOSTS)),
       open('a', ON_DB),
-      shows('a', { held: { by: 'host' } }),
+      shows('a', { hold: { by: 'host' } }),
     ],
     [
       'covers if it is acknowledged, although it is held itself',
       given(open('host'), open('db', ON_HOSTS), ack('db')),
       open('a', ON_DB),
-      shows('a', { held: { by: 'db' } }),
+      shows('a', { hold: { by: 'db' } }),
     ],
     [
       'covers nothing once it is paused',
@@ -321,7 +321,7 @@ describe('a dependency that fails in regions', () => {
       given(open('db#1 db#2', IN_EU, REGIONAL, to('pd'))),
       open('a', ON_DB, IN_EU),
       given(resolve('db#1')),
-      shows('a', { held: { alert: 'db#2' } }),
+      shows('a', { hold: { alert: 'db#2' } }),
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
 });

@@ -106,13 +106,13 @@ describe('an edit', () => {
       'that makes all of Wednesday quiet holds the page until midnight',
       notify('sms', { quietHours: { from: '00:00', to: '00:00', timezone: 'UTC', days: ['wed'] } }),
       open('a'),
-      shows('a', { held: { untilMs: T0 + 12 * HOUR } }),
+      shows('a', { hold: { untilMs: T0 + 12 * HOUR } }),
     ],
     [
       'that deletes a channel takes it off the alert',
       given(open('a')),
       set({ channels: new Map() }),
-      (bench) => expect(read(bench, 'a').tracks).toEqual([]),
+      (bench) => expect(read(bench, 'a').receivers).toEqual([]),
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
 });
@@ -240,7 +240,7 @@ describe('a former destination', () => {
       'that had the end stays on record',
       notify('pd'),
       given(open('a b', SAME), resolve('a'), move('pd')),
-      shows('a', { toldAtMs: T0 }),
+      shows('a', { state: { lastAtMs: T0 } }),
     ],
     [
       'gets no end from a member that never paged it',

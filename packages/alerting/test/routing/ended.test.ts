@@ -71,7 +71,7 @@ describe('an alert that has ended', () => {
       resolve('a'),
       notify('sms pd'),
       'pd opened b',
-      shows('a', { held: { kind: 'quiet_hours' } }, 'pd'),
+      shows('a', { hold: { kind: 'quiet_hours' } }, 'pd'),
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
 });

@@ -1,5 +1,6 @@
 /** One escalation and one acknowledgement for an episode, through flaps, silences and composites. */
 import { describe, expect, test } from 'vitest';
+import { isResponder } from '../../src/routing/index.ts';
 import { HOUR, MINUTE, SECOND, T0 } from './bench.ts';
 import { SITE, watching } from './site.ts';
 import {
@@ -89,9 +90,9 @@ describe('a flapping monitor', () => {
       STEP,
       FLAPS,
       store((bench) => {
-        const { tracks, settings, ...alert } = read(bench, 'flapping/a');
-        const first = tracks.filter(({ afterMs }) => afterMs === 0);
-        return [{ ...alert, tracks: first, settings: settings!.replace('+steps', '') }];
+        const { receivers, settings, ...alert } = read(bench, 'flapping/a');
+        const first = receivers.filter((one) => isResponder(one) && one.afterMs === 0);
+        return [{ ...alert, receivers: first, settings: settings!.replace('+steps', '') }];
       }),
       wait(120),
       'boss escalated flapping/a after 120 s',

@@ -212,7 +212,7 @@ test('an alert that 0.6.0 stored is paged by the steps that are ahead, and by no
   bench.open('x');
   bench.wait(15 * MINUTE);
   // That release kept only the first step of a channel.
-  expect(Object.keys(bench.state.alerts.get('x')!.tracks[0]!)).not.toContain('pages');
+  expect(Object.keys(bench.state.alerts.get('x')!.receivers[0]!)).not.toContain('pages');
   const escalate = [step(10, BEN), step(20, BEN)];
   bench.set({ version: 'new', tree: completeRouting({ notify: [BEN], escalate }) });
   bench.wait(0);

@@ -107,7 +107,7 @@ describe('acknowledgements', () => {
       given(open('a', SAME), ackGroup('a'), open('b c', SAME), ack('b c')),
       resolve('a'),
       wait(),
-      shows('b', { held: { by: 'a' } }),
+      shows('b', { hold: { by: 'a' } }),
     ],
     [
       "a colleague's does not keep an inherited one alive",

@@ -1,6 +1,6 @@
 /** When a channel gets the last message of a group, and what that says. */
 import { describe, expect, test } from 'vitest';
-import { route } from '../../src/index.ts';
+import { route } from '../../src/routing/index.ts';
 import { HOUR, MINUTE, T0 } from './bench.ts';
 import { SPARES } from './site.ts';
 import {
@@ -239,7 +239,7 @@ describe('the last message', () => {
       'that of a composite is still owed while its spare is down',
       SPARES,
       given(open('a', { settleMs: HOUR }), open('site'), resolve('site'), wait(300)),
-      shows('site', { knows: 'open' }, 'chat'),
+      shows('site', { state: { status: 'firing' } }, 'chat'),
     ],
     [
       'it names the members that outlast the fault to one who is not paged for them yet',

@@ -1,6 +1,7 @@
 /** Which outages join an incident group, and how they escalate in it. */
 import { describe, expect, test } from 'vitest';
-import { relate, route } from '../../src/index.ts';
+import { relate } from '../../src/index.ts';
+import { route } from '../../src/routing/index.ts';
 import { HOUR, MINUTE, T0 } from './bench.ts';
 import {
   ack,

@@ -1,13 +1,7 @@
 /** Which incidents form a group, and what each channel gets for it. The simulator draws whole nights. */
 import { expect, test } from 'vitest';
-import {
-  mergeInto,
-  relate,
-  reportReceivers,
-  splitOff,
-  type AlertState,
-  type RoutingConfig,
-} from '../../src/index.ts';
+import { relate, type RoutingConfig } from '../../src/index.ts';
+import { mergeInto, reportReceivers, splitOff, type AlertState } from '../../src/routing/index.ts';
 import { Bench, HOUR, MINUTE, SECOND, T0 } from './bench.ts';
 
 const at = (place: string, failure = '502') => ({
@@ -304,7 +298,7 @@ test('a covered page is not reported as notified, and keeps its reason', () => {
   const bench = start({}, 'a', 'b');
   for (const key of ['b', 'a']) bench.resolve(key);
   expect(reportReceivers(bench.ended.find(({ facts }) => facts.key === 'b'))).toMatchObject([
-    { firstToldAtMs: null, toldAtMs: null, held: { kind: 'inhibition', by: 'a' } },
+    { firstSentAtMs: null, state: { status: 'pending' }, hold: { kind: 'inhibition', by: 'a' } },
   ]);
 });
 

@@ -87,10 +87,10 @@ describe('a notice', () => {
     [
       'is not repeated if 0.8.0 opened it without receivers',
       open('n', NOTICE, SENT),
-      store((bench) => [{ ...read(bench, 'n'), tracks: [], settings: '' }]),
+      store((bench) => [{ ...read(bench, 'n'), receivers: [], settings: '' }]),
       wait(1),
       set({}),
-      shows('n', { toldAtMs: T0 }),
+      shows('n', { state: { lastAtMs: T0 } }),
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
 });

@@ -2,6 +2,7 @@
 import { completeRouting } from '@trustmonitor/protocol';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { isFiring } from '../../src/routing/index.ts';
 import type { Silence } from '../../src/index.ts';
 import { Bench, HOUR, MINUTE, SECOND, T0, type Delivered } from './bench.ts';
 
@@ -131,13 +132,13 @@ function simulate(tree: ReturnType<typeof completeRouting>, actions: readonly Ac
   return story;
 }
 
-function byTrack(delivered: readonly Delivered[]): Delivered[][] {
-  const tracks = new Map<string, Delivered[]>();
+function byReceiver(delivered: readonly Delivered[]): Delivered[][] {
+  const receivers = new Map<string, Delivered[]>();
   for (const one of delivered) {
     const name = `${one.channel} ${one.alert}`;
-    tracks.set(name, [...(tracks.get(name) ?? []), one]);
+    receivers.set(name, [...(receivers.get(name) ?? []), one]);
   }
-  return [...tracks.values()];
+  return [...receivers.values()];
 }
 
 const isFirst = ({ step }: Delivered): boolean => step === 'opened' || step === 'escalated';
@@ -148,7 +149,7 @@ describe('in every sequence,', () => {
       fc.property(...stories, (tree, actions) => {
         const story = simulate(tree, actions);
         story.end();
-        for (const track of byTrack(story.bench.delivered)) {
+        for (const track of byReceiver(story.bench.delivered)) {
           const isIncident = !track[0]!.alert.startsWith('flapping/');
           if (!isIncident) continue;
           expect(track.map(isFirst).indexOf(true)).toBe(0);
@@ -172,15 +173,15 @@ describe('in every sequence,', () => {
         const { bench, open } = simulate(tree, actions);
         const pending = [...bench.state.groups.values()].flatMap((group) => group.pending);
         for (const key of open) {
-          const tracks = bench.state.alerts.get(key)!.tracks;
-          expect(tracks.length).toBeGreaterThan(0);
-          for (const { channel, knows, held } of tracks) {
+          const { receivers } = bench.state.alerts.get(key)!;
+          expect(receivers.length).toBeGreaterThan(0);
+          for (const { channel, state, hold } of receivers) {
             const isNotified = bench.delivered.some(
               (delivered) =>
                 delivered.channel === channel && delivered.alert === key && isFirst(delivered),
             );
             const isPending = pending.some((item) => item.alert === key);
-            if (knows === 'nothing') expect(held).not.toBeNull();
+            if (state.status === 'pending') expect(hold).not.toBeNull();
             else expect(isNotified || isPending).toBe(true);
           }
         }
@@ -199,7 +200,7 @@ describe('in every sequence,', () => {
           if (alert.acknowledged !== null) continue;
           const isDependent =
             key.startsWith('api') && story.open.some((one) => one.startsWith('db'));
-          if (!isDependent) expect(alert.tracks.every(({ knows }) => knows === 'open')).toBe(true);
+          if (!isDependent) expect(alert.receivers.every(isFiring)).toBe(true);
         }
       }),
       runs,
@@ -284,10 +285,10 @@ describe('in every sequence,', () => {
         const bench = new Bench();
         bench.emit(...order.map((i) => ['opened', `m${i}`] as const));
         bench.emit(...order.toReversed().map((i) => ['resolved', `m${i}`] as const));
-        for (const track of byTrack(bench.delivered)) {
+        for (const track of byReceiver(bench.delivered)) {
           expect(track.map(({ step }) => step)).toEqual(['opened', 'resolved']);
         }
-        expect(byTrack(bench.delivered)).toHaveLength(16);
+        expect(byReceiver(bench.delivered)).toHaveLength(16);
       }),
       { numRuns: 30 },
     );

@@ -1,14 +1,7 @@
 /** Whom people, rotations and volunteers stand for, and what a forecast says of them. */
 import { describe, expect, test } from 'vitest';
-import {
-  findAckTimeoutMs,
-  findReceivers,
-  forecast,
-  isMuted,
-  ruleOf,
-  wouldCover,
-  type Callee,
-} from '../../src/index.ts';
+import { findAckTimeoutMs, isMuted, ruleOf, type Callee } from '../../src/index.ts';
+import { findReceivers, forecast, wouldInhibit } from '../../src/routing/index.ts';
 import { HOUR, MINUTE, T0 } from './bench.ts';
 import {
   configure,
@@ -165,7 +158,7 @@ test.each([
   ['pd', true],
   ['chat', false],
 ])('a dependency that notifies %s would cover a page: %s', (channel, isCovered) => {
-  expect(wouldCover({ ...facts, ...to(channel) }, facts, start().config, T0)).toBe(isCovered);
+  expect(wouldInhibit({ ...facts, ...to(channel) }, facts, start().config, T0)).toBe(isCovered);
 });
 
 test.each([

@@ -1,6 +1,6 @@
 /** What a split or a merge does to the pages of a group. */
 import { describe, expect, test } from 'vitest';
-import { splitOff } from '../../src/index.ts';
+import { splitOff } from '../../src/routing/index.ts';
 import { SECOND, T0 } from './bench.ts';
 import {
   ack,
@@ -100,8 +100,8 @@ describe('splitting and merging', () => {
     [
       'a split leaves the record of a recovered member',
       given(open('a b c d e', SAME), resolve('b c'), split('b'), split('a')),
-      shows('b', { held: { by: 'a' } }),
-      shows('c', { held: { by: 'a' } }),
+      shows('b', { hold: { by: 'a' } }),
+      shows('c', { hold: { by: 'a' } }),
     ],
     [
       'a merge does not put a member back into the fault that it outlasted',

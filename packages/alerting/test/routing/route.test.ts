@@ -222,7 +222,7 @@ describe('is held, and notified when the reason ends:', () => {
     bench.resolve('a');
     bench.wait(HOUR);
     expect(bench.takeSent()).toEqual([]);
-    expect(bench.ended[0]?.tracks[0]?.held?.kind).toBe('silence');
+    expect(bench.ended[0]?.receivers[0]?.hold?.kind).toBe('silence');
   });
 
   test('the recovery of a notified alert is still sent', () => {

@@ -18,7 +18,7 @@ describe('a shared symptom', () => {
       'names its own monitor if the incidents ended together',
       given(open('a b'), resolve('a b')),
       open('a#w', SYMPTOM, { about: ['b'] }),
-      shows('a#w', { held: { by: 'a' } }),
+      shows('a#w', { hold: { by: 'a' } }),
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
 });

@@ -1,6 +1,6 @@
 /** When the outage of a member only warns. */
 import { describe, expect, test } from 'vitest';
-import { findSpares } from '../../src/index.ts';
+import { findSpares } from '../../src/routing/index.ts';
 import { HOUR, T0 } from './bench.ts';
 import { rule, SITE, SPARES, UNWATCHED, watching } from './site.ts';
 import {

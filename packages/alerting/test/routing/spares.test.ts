@@ -1,12 +1,7 @@
 /** A composite takes a member's page only while it can page itself. */
 import { expect, test } from 'vitest';
-import {
-  reportReceivers,
-  type ChannelFacts,
-  type RoutingConfig,
-  type Subject,
-  type WatchingComposite,
-} from '../../src/index.ts';
+import type { ChannelFacts, RoutingConfig, Subject, WatchingComposite } from '../../src/index.ts';
+import { reportReceivers } from '../../src/routing/index.ts';
 import { Bench, HOUR, MINUTE, T0 } from './bench.ts';
 
 const SITE: WatchingComposite = {
@@ -152,7 +147,7 @@ test("a spare's pagers are reported as held, also afterwards", () => {
   const bench = benchOf();
   bench.open('web-1');
   bench.resolve('web-1');
-  expect(reportReceivers(bench.ended[0]).map(({ channel, held }) => [channel, held?.by])).toEqual([
+  expect(reportReceivers(bench.ended[0]).map(({ channel, hold }) => [channel, hold?.by])).toEqual([
     ['chat', undefined],
     ['pager', 'site'],
     ['boss', 'site'],

@@ -93,7 +93,7 @@ describe('a step', () => {
       store((bench) => [
         {
           ...read(bench, 'a'),
-          tracks: read(bench, 'a').tracks.map((one) => ({ ...one, againAtMs: T0 + MINUTE })),
+          receivers: read(bench, 'a').receivers.map((one) => ({ ...one, nextPageAtMs: T0 + MINUTE })),
         },
       ]),
       set({}),
@@ -116,7 +116,7 @@ describe('a step', () => {
       'has no time until the first page is sent',
       notify('sms', { ...later('boss', 100), ...QUIET }),
       open('a'),
-      shows('a', { held: { kind: 'escalation', untilMs: null } }, 'boss'),
+      shows('a', { hold: { kind: 'escalation', untilMs: null } }, 'boss'),
     ],
     [
       'keeps its time if a warning becomes urgent before it',
@@ -189,7 +189,7 @@ describe("a person's later channel", () => {
       notify('person:ada', later('boss', 600)),
       given(open('a'), escalate('a')),
       wait(),
-      shows('a', { held: { why: 'it was passed on to the next step' } }, 'sms'),
+      shows('a', { hold: { why: 'it was passed on to the next step' } }, 'sms'),
     ],
     [
       'is paged by hand if it is also the next step',

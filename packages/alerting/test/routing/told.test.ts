@@ -1,6 +1,7 @@
 /** What follows from the record of who was told of which outage. */
 import { describe, expect, test } from 'vitest';
-import { listRechecks, type RoutingConfig } from '../../src/index.ts';
+import type { RoutingConfig } from '../../src/index.ts';
+import { listRechecks } from '../../src/routing/index.ts';
 import { MINUTE, T0 } from './bench.ts';
 import {
   ack,
@@ -88,7 +89,7 @@ describe('an outage that grows', () => {
       store(({ state }) =>
         [...state.alerts.values()].map((one) => ({
           ...one,
-          tracks: one.tracks.map((track) => ({ ...track, isMentioned: undefined })),
+          receivers: one.receivers.map((track) => ({ ...track, isMentioned: undefined })),
         })),
       ),
       wait(),

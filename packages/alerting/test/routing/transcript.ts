@@ -3,15 +3,8 @@
  * alphabet. An action without any must send nothing.
  */
 import { expect } from 'vitest';
-import {
-  mergeInto,
-  reportReceivers,
-  splitOff,
-  type AlertState,
-  type ChannelFacts,
-  type RoutingConfig,
-  type Subject,
-} from '../../src/index.ts';
+import type { ChannelFacts, RoutingConfig, Subject } from '../../src/index.ts';
+import { mergeInto, reportReceivers, splitOff, type AlertState } from '../../src/routing/index.ts';
 import { Bench, HOUR, SECOND } from './bench.ts';
 
 type Action = (bench: Bench) => unknown;

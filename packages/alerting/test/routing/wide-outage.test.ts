@@ -1,7 +1,8 @@
 /** A wide outage compares no alert with all others. */
 import type { CompositeRule, Dependency } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { NO_ALERTS, route, type AlertChange, type Subject } from '../../src/index.ts';
+import type { AlertChange, Subject } from '../../src/index.ts';
+import { NO_ALERTS, route } from '../../src/routing/index.ts';
 import { Bench, T0 } from './bench.ts';
 
 /** How often selectors and lists of members are read while all services fail, and in the turn after that. */

@@ -16,7 +16,7 @@ import {
   formatTimestamp,
   resultSubject,
   shardOf,
-  type Beat,
+  type Keepalive,
   type BeatReply,
   type Job,
   type Receipt,
@@ -170,13 +170,13 @@ export class HandAgent {
     return this.receipts.filter(({ batch }) => batch === digest);
   }
 
-  async beat(changes: Partial<Beat> = {}): Promise<BeatReply> {
+  async beat(changes: Partial<Keepalive> = {}): Promise<BeatReply> {
     const reply = await requestBeat(this.bus, this.beatOf(changes), PATIENCE_MS);
     if (!reply.drained) this.lastSeenAt = reply.receivedAt;
     return reply;
   }
 
-  beatOf(changes: Partial<Beat> = {}): Beat {
+  beatOf(changes: Partial<Keepalive> = {}): Keepalive {
     const now = formatTimestamp(Date.now());
     return {
       v: 1,

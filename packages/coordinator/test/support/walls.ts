@@ -1,5 +1,5 @@
 /** The teams `shop` and `blog`, and everything that shop sees, may edit and is notified of. */
-import { NO_ALERTS, route } from '@trustmonitor/alerting';
+import { NO_ALERTS, route } from '@trustmonitor/alerting/routing';
 import type { MonitorResource, Routing } from '@trustmonitor/protocol';
 import { afterAll, expect } from 'vitest';
 import { incidentFacts } from '../../src/alerting/messages/facts.ts';
@@ -124,7 +124,7 @@ export async function buildWalls(network: TestNetwork) {
     const news = open.map((one, id) => ({ id, step: 'opened' as const, facts: inboundFacts(one) }));
     const config = (await readRouting(database, atMs)).configAt(atMs);
     const { alerts } = route(NO_ALERTS, { atMs, news }, config).state;
-    return [...alerts.values()].flatMap(({ tracks }) => tracks.map(({ channel }) => channel));
+    return [...alerts.values()].flatMap(({ receivers }) => receivers.map(({ channel }) => channel));
   }
 
   async function readFields(path: string, ...fields: string[]) {

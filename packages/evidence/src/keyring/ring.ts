@@ -147,16 +147,6 @@ export class TrustedKeyRing implements KeySource {
     return revokedAtLogSize === null && !this.#setAside.has(kid);
   }
 
-  /** @deprecated The released name of `trustedKeysOf`. */
-  standingKeysOf(role: KeyRole): KeyRing['keys'] {
-    return this.trustedKeysOf(role);
-  }
-
-  /** @deprecated The released name of `isTrusted`. */
-  isStanding(key: Pick<RingKey, 'kid' | 'revokedAtLogSize'>): boolean {
-    return this.isTrusted(key);
-  }
-
   /** Whether an agent of this name has a vote key that was not revoked. */
   hasAgent(name: string): boolean {
     return this.regionOf(name) !== null;

@@ -1,4 +1,4 @@
-/** What agents have learned since the first release. They announce it in `Beat.laterChecks`. */
+/** What agents have learned since the first release. They announce it in `Keepalive.laterChecks`. */
 import type { Assertion } from '../assertions/assertion.ts';
 import {
   checkKindOf,

@@ -50,7 +50,7 @@ export type OverdueProbe = Static<typeof OverdueProbe>;
 export const MAX_OVERDUE_PROBES = 200;
 
 /** An agent's keepalive, sent as a request so that the reply measures the clock offset. */
-export const Beat = Strict({
+export const Keepalive = Strict({
   v: Type.Literal(1),
   network: Slug,
   agent: Slug,
@@ -100,9 +100,7 @@ export const Beat = Strict({
   /** The agent's current broker credential, if it needs one. */
   credential: Type.Optional(Strict({ nkey: Nkey, expiresAt: Timestamp })),
 });
-export type Beat = Static<typeof Beat>;
-/** The name in the manual and in new code. `Beat` is the released one. */
-export type Keepalive = Beat;
+export type Keepalive = Static<typeof Keepalive>;
 
 export const BeatReply = Strict({
   v: Type.Literal(1),
@@ -126,5 +124,5 @@ export const BeatReply = Strict({
 });
 export type BeatReply = Static<typeof BeatReply>;
 
-export const beatParser = messageParserOf(Beat);
+export const beatParser = messageParserOf(Keepalive);
 export const beatReplyParser = messageParserOf(BeatReply);

@@ -41,7 +41,7 @@ export const Job = Strict({
   routine: Type.Optional(Type.Boolean()),
   /** From `issuedAt`: how long a plain `up` may wait to share a batch. */
   holdMs: Type.Optional(Millis),
-  /** From `issuedAt`: a probe without a result by then is reported in `Beat.overdue`. Only for agents with `OVERDUE_ABILITY`. */
+  /** From `issuedAt`: a probe without a result by then is reported in `Keepalive.overdue`. Only for agents with `OVERDUE_ABILITY`. */
   overdueAfterMs: Type.Optional(Millis),
   /** Like `holdMs`, for another result that changes nothing: a failure of this kind or, with null, a slow `up`. */
   holdUnchanged: Type.Optional(Strict({ failure: Nullable(Type.String()), forMs: Millis })),

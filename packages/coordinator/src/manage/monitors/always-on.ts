@@ -24,7 +24,11 @@ import {
   type DefinitionRow,
 } from '../../platform/store/revisions.ts';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
-import { COORDINATOR_VERSION, RUN_AGAIN, selectCoordinatorsBelow } from '../../platform/store/upgrade.ts';
+import {
+  COORDINATOR_VERSION,
+  RUN_AGAIN,
+  selectCoordinatorsBelow,
+} from '../../platform/store/upgrade.ts';
 
 type Name = (typeof ALWAYS_ON)[number];
 
@@ -117,8 +121,7 @@ function completeAgain(
   const { monitor, secrets } = completeMonitorWithSecrets(input);
   // A journey's secrets are named by the position that their step once had.
   const taken = Object.keys(secrets).find((name) => Object.hasOwn(sealedSecrets, name));
-  if (taken !== undefined)
-    throw new Error(`two secrets would have the name ${taken}`);
+  if (taken !== undefined) throw new Error(`two secrets would have the name ${taken}`);
   return { monitor: { ...definition, check: monitor.check }, secrets };
 }
 

@@ -1,5 +1,5 @@
 /** After any edits and deletions, an outage notifies those whom the forecast named, or a gap was announced. */
-import { NO_ALERTS, forecast, route, type Routed } from '@trustmonitor/alerting';
+import { NO_ALERTS, firstDelayMs, forecast, route, type Routed } from '@trustmonitor/alerting/routing';
 import { DAY_MS, GAPS_HEADER, type PlanResult } from '@trustmonitor/protocol';
 import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
@@ -136,7 +136,7 @@ async function foresee(id: string, atMs: number): Promise<Record<string, number>
   const callees = NAMES.filter((name) => name.includes(':'));
   const config = buildConfig(await readSettings(database), callees, atMs);
   const { receivers } = forecast(watched.facts, config, atMs);
-  return Object.fromEntries(receivers.map((track) => [track.channel, track.afterMs]));
+  return Object.fromEntries(receivers.map((one) => [one.channel, firstDelayMs(one)]));
 }
 
 const listSilent = async (): Promise<string[]> =>

@@ -1,5 +1,5 @@
 /** Each coordinator gives its routine jobs to its own part of a region's agents, so that they sign few batches. */
-import { DIRECT_SHORT_JOBS_ABILITY, type Beat } from '@trustmonitor/protocol';
+import { DIRECT_SHORT_JOBS_ABILITY, type Keepalive } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { choosePreferredAgent } from '../../../src/core/agents/preferred-agent.ts';
@@ -39,8 +39,8 @@ test('the broker chooses for a lone coordinator, and for a lone agent', () => {
 const network = await testNetwork(
   ['eu-1', 'eu-2'].map((agent) => ({ agent, region: 'eu', group: 'a' })),
 );
-const NEW: Partial<Beat> = { directJobs: true, laterChecks: [DIRECT_SHORT_JOBS_ABILITY] };
-const said = new Map<string, Partial<Beat>>([['eu-2', NEW]]);
+const NEW: Partial<Keepalive> = { directJobs: true, laterChecks: [DIRECT_SHORT_JOBS_ABILITY] };
+const said = new Map<string, Partial<Keepalive>>([['eu-2', NEW]]);
 const beating = setInterval(() => {
   for (const agent of network.agents) agent.beat(said.get(agent.keys.agent)).catch(() => undefined);
 }, 500);

@@ -1,5 +1,5 @@
 /** Jobs that name their check by digest, and what happens when an agent lacks the definition. */
-import { formatTimestamp, type Beat } from '@trustmonitor/protocol';
+import { formatTimestamp, type Keepalive } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
@@ -14,11 +14,11 @@ const { api } = network;
 const [eu, us] = [network.agent('eu-1'), network.agent('us-1')];
 
 const SEASONED = { shortJobs: true, startedAt: formatTimestamp(Date.now() - 3_600_000) };
-let said: Partial<Beat> = {};
+let said: Partial<Keepalive> = {};
 const beating = setInterval(() => void eu.beat(said).catch(() => undefined), 1_000);
 afterAll(() => clearInterval(beating));
 
-async function watchFromEu(id: string, beat: Partial<Beat>): Promise<void> {
+async function watchFromEu(id: string, beat: Partial<Keepalive>): Promise<void> {
   said = beat;
   await eu.beat(said);
   network.voteAll(id, 'up');

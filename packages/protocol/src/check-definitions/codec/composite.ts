@@ -26,7 +26,7 @@ const DEGRADED_AFTER_MS = DEGRADED_COMPOSITE_MS - 1;
 
 const ruleParser = parserOf(CompositeRule);
 
-export function decodeRule([first]: CheckCommon['assertions']): CompositeRule | null {
+function decodeRule([first]: CheckCommon['assertions']): CompositeRule | null {
   if (first?.subject !== 'body') return null;
   try {
     return ruleParser.parse(JSON.parse(first.value));

@@ -20,4 +20,3 @@ export {
   type StepRules,
   type VendorChoice,
 } from './index.ts';
-export * from './released.ts';

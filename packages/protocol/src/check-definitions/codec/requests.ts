@@ -38,10 +38,10 @@ export type DecodedJourney = Omit<WithAssertions<JourneyCheck>, 'journey'> & {
 const findDefaultLimit = ({ classes }: RetryPolicy): number =>
   classes.includes(MARK) ? DEFAULT_MAX_REDIRECTS : STANDS_FOR_DEFAULT;
 
-export const decodeLimit = (maxRedirects: number, retries: RetryPolicy): number | null =>
+const decodeLimit = (maxRedirects: number, retries: RetryPolicy): number | null =>
   maxRedirects === findDefaultLimit(retries) ? null : maxRedirects;
 
-export const hasCacheHeader = ({ headers }: Pick<SignedSettings, 'headers'>): boolean =>
+const hasCacheHeader = ({ headers }: Pick<SignedSettings, 'headers'>): boolean =>
   headers[CACHE_HEADER] === 'bypass';
 
 function decodeSettings(http: SignedSettings, retries: RetryPolicy): RequestSettings {

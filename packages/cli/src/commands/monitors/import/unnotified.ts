@@ -1,5 +1,6 @@
 /** Asks the router which imported monitors would notify nobody, on a server that has only what the import brings. */
-import { forecast, type AlertFacts, type RoutingConfig } from '@trustmonitor/alerting';
+import type { AlertFacts, RoutingConfig } from '@trustmonitor/alerting';
+import { forecast } from '@trustmonitor/alerting/routing';
 import type { Imported } from '@trustmonitor/import';
 import { SILENT_LABEL } from '@trustmonitor/protocol';
 import { plural } from '../../../platform/output/words.ts';

@@ -73,10 +73,10 @@ export async function insertStagedMessage(db: Queryable, payload: object): Promi
   return rows[0]?.id ?? '';
 }
 
-/** Whether it was taken, and so is deleted. A coordinator of an earlier release takes it by giving it up. */
+/** Whether it was taken, and so is deleted. */
 export async function settleStagedMessage(db: Queryable, id: string): Promise<boolean> {
   const { rows } = await db.query(
-    `delete from outbox where id = $1 and channel = $2 and coalesce(delivered_at, given_up_at) is not null
+    `delete from outbox where id = $1 and channel = $2 and delivered_at is not null
      returning ${UNFLUSHED}`,
     [id, SELF_CHECK_CHANNEL],
   );
