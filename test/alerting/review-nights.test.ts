@@ -1,5 +1,6 @@
 /** The review's counts equal the inboxes of the simulated nights, whose messages the coordinator writes and reads back. */
-import * as router from '@trustmonitor/alerting';
+import { findPages, readSends } from '@trustmonitor/alerting';
+import * as router from '@trustmonitor/alerting/routing';
 import {
   DAY_MS,
   formatTimestamp,
@@ -102,10 +103,10 @@ async function compare(play: (by: Router) => void): Promise<void> {
 
   // A trial of an edit counts the router's output, which is never stored.
   const sent = turns.flatMap(({ given: [, { atMs }, { channels }], routed }) =>
-    router.readSends(routed.sends, atMs, channels),
+    readSends(routed.sends, atMs, channels),
   );
   const counts: Record<string, number> = {};
-  for (const { inbox } of router.findPages(sent, { countsChats: false })) {
+  for (const { inbox } of findPages(sent, { countsChats: false })) {
     const who = inbox.person ?? inbox.channel;
     counts[who] = (counts[who] ?? 0) + 1;
   }

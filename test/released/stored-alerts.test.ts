@@ -2,7 +2,7 @@
 // @module-tag main
 import * as model from '@trustmonitor/alerting/routing';
 import { expect, test } from 'vitest';
-import { readDump, VERSIONS } from './recorded.ts';
+import { isBefore, readDump, VERSIONS } from './recorded.ts';
 
 /** The column `state` of each row of a table, in the release's dump. */
 function readStates<State>(version: string, table: string): State[] {
@@ -28,3 +28,19 @@ test.for(VERSIONS)('a round trip changes no alert and no group of %s', (version)
     groups,
   );
 });
+
+test.for(VERSIONS)(
+  'the alerts of %s get the fields that they lack, and nothing else',
+  (version) => {
+    const alerts = readStates<model.StoredAlert>(version, 'alert').map(model.fromStoredAlert);
+    const changed = model.completeEarlierAlerts(alerts);
+    expect(changed.length > 0).toBe(isBefore(version, '0.10.0'));
+    for (const alert of changed) {
+      const before = alerts.find(({ facts }) => facts.key === alert.facts.key);
+      expect(asStored(alert)).toMatchObject(asStored(before) as object);
+      expect(alert.receivers.map(({ isMentioned }) => isMentioned)).not.toContain(undefined);
+      if (alert.acknowledged !== null) expect(alert.acknowledged).toHaveProperty('severity');
+    }
+    expect(model.completeEarlierAlerts(changed)).toEqual([]);
+  },
+);

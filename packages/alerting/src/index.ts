@@ -1,12 +1,6 @@
 export { PHASE_NAMES, changesSince, type Seen } from './changes/changes.ts';
 export { causeOf } from './cause/cause.ts';
-export type {
-  Neighbour,
-  PlannedWork,
-  RegionFinding,
-  Scene,
-  Witness,
-} from './cause/scene.ts';
+export type { Neighbour, PlannedWork, RegionFinding, Scene, Witness } from './cause/scene.ts';
 export { detectFlapping, settleFlapping, type FlapRule, type FlapState } from './flapping.ts';
 export { isWorse, SEVERITIES, severityOf, type Severity } from './severity.ts';
 export {
@@ -34,11 +28,8 @@ export {
   type LatencySample,
   type LatencyState,
 } from './baseline/latency.ts';
-export {
-  maintenanceOf,
-  type PlannedWindow,
-} from './maintenance/maintenance-of.ts';
-export { isReadDifferently, nextJobRun, nextRun, requireRuns, } from './cron.ts';
+export { maintenanceOf, type PlannedWindow } from './maintenance/maintenance-of.ts';
+export { isReadDifferently, nextJobRun, nextRun, requireRuns } from './cron.ts';
 export {
   longestOccurrenceMs,
   nextOccurrence,
@@ -61,13 +52,9 @@ export {
 export { FORECAST_SPANS_MS, forecastBurnMs } from './slo/burn-forecast.ts';
 export { budgetOf, type Budget } from './slo/budget.ts';
 export { BURN_PAIRS, BURN_WINDOWS_MS, type BurnPair, type BurnPairName } from './slo/burn.ts';
-export {
-  spendingOf,
-  type BadSlice,
-  type IncidentSpan,
-} from './slo/incidents.ts';
+export { spendingOf, type BadSlice, type IncidentSpan } from './slo/incidents.ts';
 export { addMeasured, indicatorOf, type Measured } from './slo/measured.ts';
-export { gridOf, measuredIn, startOf, type Grid, } from './slo/windows.ts';
+export { gridOf, measuredIn, startOf, type Grid } from './slo/windows.ts';
 export {
   budgetWords,
   burningWords,
@@ -118,7 +105,7 @@ export {
   type CallerState,
 } from './flood/offences.ts';
 export { brokenWords, type Observed } from './traffic/rules.ts';
-export { findHarmedPeriod, } from './traffic/harmed-period.ts';
+export { findHarmedPeriod } from './traffic/harmed-period.ts';
 export { usersFound, type UsersFound, type UsersRequests } from './traffic/users.ts';
 export { latencyQuantile } from './gate/latencies.ts';
 export {
@@ -215,11 +202,7 @@ export type {
   Subject,
   WatchingComposite,
 } from './routing/model/config.ts';
-export type {
-  AckScope,
-  AlertChange,
-  AlertFacts,
-} from './routing/model/facts.ts';
+export type { AckScope, AlertChange, AlertFacts } from './routing/model/facts.ts';
 export { isLowUrgency, isOutage, isRegionalOutage, readRecordId } from './routing/model/kinds.ts';
 export type { Item, ItemStep, OtherMembers, Send, SharedEnd } from './routing/model/message.ts';
 export { ruleOf, type Suppression } from './routing/model/receiver.ts';

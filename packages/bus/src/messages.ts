@@ -250,7 +250,11 @@ export function onCapture(
 }
 
 /** Sends a keepalive and waits for the coordinator's time. Throws `nats.unavailable`. */
-export async function requestBeat(bus: Bus, beat: Keepalive, timeoutMs: number): Promise<BeatReply> {
+export async function requestBeat(
+  bus: Bus,
+  beat: Keepalive,
+  timeoutMs: number,
+): Promise<BeatReply> {
   const data = await bus.request(beatSubject(beat.region, beat.agent), encode(beat), timeoutMs);
   return beatReplyParser.parseJson(decoder.decode(data), 'heartbeat reply');
 }

@@ -5,6 +5,7 @@
  * name is stored, and it never runs again.
  */
 import { sealStoredAddresses } from './alerting/channels/address-sealer.ts';
+import { completeOpenAlerts } from './alerting/routing/earlier-alerts.ts';
 import type { Common } from './common.ts';
 import { convertMinutes } from './history/rollups/convert-minutes.ts';
 import { convertTimelines } from './history/timeline/convert.ts';
@@ -23,6 +24,7 @@ export async function convertStoredData(deps: Common): Promise<void> {
     minutes: () => convertMinutes(database),
     // The name `timelines` is taken: releases that stored it could still write such spans afterwards.
     'legacy-spans': () => convertTimelines(database, deps.clock()),
+    'open-alerts': () => completeOpenAlerts(database),
     'paused-incidents': () => closePausedIncidents(deps),
     addresses: () => sealStoredAddresses(database, deps.secretBox),
     judgements: () => turnOnJudgements(deps),

@@ -29,6 +29,7 @@ export {
   withStoredEvents,
   type CarriedAlert,
 } from './stored/carry-over.ts';
+export { completeEarlierAlerts } from './stored/earlier-alerts.ts';
 export {
   fromStoredAlert,
   fromStoredGroup,

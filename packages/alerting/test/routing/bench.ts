@@ -1,7 +1,25 @@
 /** A test harness for the router: controls time and incidents, and records notifications. */
 import type { Monitor, Verdict } from '@trustmonitor/protocol';
-import type { AlertFacts, ItemStep, InheritedAck, OtherMembers, AlertChange, RoutingConfig } from '../../src/index.ts';
-import { NO_ALERTS, escalate, fromStoredAlert, fromStoredGroup, fromStoredMonitor, route, toStoredAlert, toStoredGroup, type AlertState, type RoutingState } from '../../src/routing/index.ts';
+import type {
+  AlertFacts,
+  ItemStep,
+  InheritedAck,
+  OtherMembers,
+  AlertChange,
+  RoutingConfig,
+} from '../../src/index.ts';
+import {
+  NO_ALERTS,
+  escalate,
+  fromStoredAlert,
+  fromStoredGroup,
+  fromStoredMonitor,
+  route,
+  toStoredAlert,
+  toStoredGroup,
+  type AlertState,
+  type RoutingState,
+} from '../../src/routing/index.ts';
 
 export const SECOND = 1_000;
 export const MINUTE = 60 * SECOND;

@@ -1,5 +1,6 @@
 /** Who hears of a problem of the monitoring itself. */
 import { describe, expect, test } from 'vitest';
+import { completeEarlierAlerts } from '../../src/routing/index.ts';
 import { SECOND, T0 } from './bench.ts';
 import {
   configure,
@@ -87,10 +88,12 @@ describe('a notice', () => {
     [
       'is not repeated if 0.8.0 opened it without receivers',
       open('n', NOTICE, SENT),
-      store((bench) => [{ ...read(bench, 'n'), receivers: [], settings: '' }]),
+      store((bench) => completeEarlierAlerts([{ ...read(bench, 'n'), receivers: [] }])),
       wait(1),
       set({}),
       shows('n', { state: { lastAtMs: T0 } }),
+      resolve('n'),
+      'hook resolved n',
     ],
   ])('%s', (_, ...lines) => expect(play(lines)).toEqual(lines));
 });

@@ -93,7 +93,10 @@ describe('a step', () => {
       store((bench) => [
         {
           ...read(bench, 'a'),
-          receivers: read(bench, 'a').receivers.map((one) => ({ ...one, nextPageAtMs: T0 + MINUTE })),
+          receivers: read(bench, 'a').receivers.map((one) => ({
+            ...one,
+            nextPageAtMs: T0 + MINUTE,
+          })),
         },
       ]),
       set({}),

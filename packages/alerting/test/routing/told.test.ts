@@ -1,7 +1,7 @@
 /** What follows from the record of who was told of which outage. */
 import { describe, expect, test } from 'vitest';
 import type { RoutingConfig } from '../../src/index.ts';
-import { listRechecks } from '../../src/routing/index.ts';
+import { completeEarlierAlerts, listRechecks } from '../../src/routing/index.ts';
 import { MINUTE, T0 } from './bench.ts';
 import {
   ack,
@@ -84,13 +84,15 @@ describe('an outage that grows', () => {
       'sms opened b after 65 s',
     ],
     [
-      'is no text if the previous release has counted it',
+      'is no text if an earlier release has counted it',
       given(open('a b c d', SAME)),
       store(({ state }) =>
-        [...state.alerts.values()].map((one) => ({
-          ...one,
-          receivers: one.receivers.map((track) => ({ ...track, isMentioned: undefined })),
-        })),
+        completeEarlierAlerts(
+          [...state.alerts.values()].map((one) => ({
+            ...one,
+            receivers: one.receivers.map((track) => ({ ...track, isMentioned: undefined })),
+          })),
+        ),
       ),
       wait(),
     ],

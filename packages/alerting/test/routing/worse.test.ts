@@ -1,6 +1,7 @@
 /** Alerts that get worse after being acknowledged. */
 import { completeRouting, type RoutingInput } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
+import { completeEarlierAlerts } from '../../src/routing/index.ts';
 import { Bench, HOUR, MINUTE, T0 } from './bench.ts';
 
 const treeOf = (input: RoutingInput) => completeRouting({ groupInterval: 0, ...input });
@@ -114,7 +115,8 @@ describe('an acknowledged alert that gets worse', () => {
     bench.emit(['acknowledged', 'a', less]);
     const alert = bench.state.alerts.get('a')!;
     const { id, atMs } = alert.acknowledged!;
-    const alerts = new Map([['a', { ...alert, acknowledged: { id, atMs } }]]);
+    const [stored] = completeEarlierAlerts([{ ...alert, acknowledged: { id, atMs } as never }]);
+    const alerts = new Map([['a', stored!]]);
     bench.state = { ...bench.state, alerts };
     bench.emit(['updated', 'a']);
     expect(bench.takeSent()).toContain('pager opened a');

@@ -10,14 +10,15 @@ import { isObserved } from './observed.ts';
 
 /** The member must be no worse, of the same teams, and routed to the person who acknowledged or to nobody new. */
 export function answersFor(peer: AlertState, alert: AlertState, config: RoutingConfig): boolean {
-  const { isForGroup = false, by, severity = peer.facts.severity } = peer.acknowledged ?? {};
+  if (peer.acknowledged === null) return false;
+  const { isForGroup = false, by, severity, isOfSpare } = peer.acknowledged;
   if (alert.member?.wasAcknowledged) return false;
   if (findStandIn(alert.facts, config)?.outage === peer.facts.key) return true;
   if (isPartOf(peer.facts, alert.facts, config) || areStrangers(peer, alert, config)) return false;
   if (!isForGroup && !isPartOf(alert.facts, peer.facts, config)) return false;
   if (isWorse(alert.facts.severity, severity) || nameTeams(peer) !== nameTeams(alert)) return false;
   // The acknowledgement of a warning does not answer for an outage.
-  if (peer.acknowledged?.isOfSpare && findStandIn(alert.facts, config) === undefined) return false;
+  if (isOfSpare && findStandIn(alert.facts, config) === undefined) return false;
   const routed = listResponders(alert).map(({ channel }) => channel);
   return (
     routed.some((channel) => by !== undefined && config.channels.get(channel)?.owner === by) ||

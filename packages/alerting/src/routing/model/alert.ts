@@ -7,7 +7,7 @@ import { isFiring, isPending, isResponder, type Receiver, type Responder } from 
 
 export interface AlertState {
   readonly facts: AlertFacts;
-  /** The settings version of its receivers. Earlier releases did not store it. */
+  /** The settings version of its receivers. Without it, the next turn rebuilds them. */
   readonly settings?: string;
   /** For a spare: the id of the composite that inhibited it when its receivers were found. */
   readonly standIn?: string | undefined;
@@ -69,8 +69,8 @@ export interface Acknowledged extends AckScope {
   readonly id: number;
   /** When the escalation stopped. An acknowledgement that replaces another keeps it. */
   readonly atMs: number;
-  /** The severity at that time. Earlier releases did not store it. */
-  readonly severity?: Severity;
+  /** The severity at that time. */
+  readonly severity: Severity;
   /** Who made it, as in the audit log. */
   readonly by?: string;
   /** It answers only a spare's warning, so it ends when the outage pages: see `holds/spares.ts`. */

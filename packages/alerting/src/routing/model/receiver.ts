@@ -69,8 +69,8 @@ interface Log {
   /** Why a notification that is due was not sent. */
   readonly hold: Suppression | null;
   readonly lastHold?: PastHold | undefined;
-  /** A message of its group has named or counted this alert. Undefined if an earlier release stored it. */
-  readonly isMentioned?: boolean | undefined;
+  /** A message of its group has named or counted this alert. */
+  readonly isMentioned: boolean;
   /** For a pager: the key under which it has the alert, if that is a warning's. See `turn/continuation.ts`. */
   readonly knownAs?: string | undefined;
   /** Its next update is news only to these recipients, who were added to the channel. */

@@ -44,7 +44,7 @@ export function keepMatchingRoutes(tree: Routing): Routing {
   return { ...tree, routes };
 }
 
-/** Marks the receivers that an earlier release has notified, or the direct way. */
+/** Marks the receivers that got the notice before the router did. */
 export function withSent(
   receivers: readonly Receiver[],
   { id, facts: { notice } }: Pick<AlertChange, 'id' | 'facts'>,

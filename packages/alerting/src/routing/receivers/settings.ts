@@ -7,7 +7,6 @@ import { isPending, isResponder } from '../model/receiver.ts';
 import { findStandIn, listSpares } from '../model/stand-in.ts';
 import { findReceivers } from './find-receivers.ts';
 import { follows } from './listeners.ts';
-import { withSent } from './notices.ts';
 import { mergeReceivers } from './reroute.ts';
 
 function subjectOf(
@@ -73,7 +72,7 @@ function settingsOf(facts: AlertFacts, config: RoutingConfig) {
   const spares = listSpares(facts, config).map(
     ({ id }) => `+${id}@${config.subjects.get(id)?.revision}`,
   );
-  // Earlier releases gave a flapping alert no steps, so theirs must be rebuilt.
+  // `+steps` is stored. A flapping alert without it has no steps yet, and is rebuilt.
   const more = [...spares, facts.kind === 'flapping' ? '+steps' : ''].join('');
   return {
     settings: `${config.version} ${subjectOf(facts, config)?.revision ?? ''}${more}`,
@@ -91,10 +90,7 @@ export function upToDate(alert: AlertState, config: RoutingConfig, atMs: number)
 export function applySettings(alert: AlertState, config: RoutingConfig, atMs: number): AlertState {
   const settings = settingsOf(alert.facts, config);
   const facts = currentFacts(alert.facts, config);
-  const routed = mergeReceivers(alert, facts, config, atMs);
-  // The router of 0.8.0 opens a notice without receivers.
-  const merged =
-    alert.receivers.length > 0 ? routed : withSent(routed, { id: alert.newest, facts }, atMs);
+  const merged = mergeReceivers(alert, facts, config, atMs);
   // What was not sent during the outage keeps its reason.
   const receivers =
     alert.over === null

@@ -5,7 +5,7 @@
  */
 import { findReceiver, mapReceivers, type AlertState } from '../model/alert.ts';
 import type { RoutingConfig } from '../model/config.ts';
-import { isDeduplicated, isPending, lastNotifiedAt, type Receiver } from '../model/receiver.ts';
+import { isDeduplicated, isPending, type Receiver } from '../model/receiver.ts';
 
 /** How long news of a growing outage waits for more. Monitors at the default interval have all been checked by then. */
 export const SUMMARY_AFTER_MS = 60_000;
@@ -33,24 +33,4 @@ export function withMention(alert: AlertState, channel: string): AlertState {
   const receiver = findReceiver(alert, channel);
   if (receiver === undefined || wasTold(receiver)) return alert;
   return mapReceivers(alert, (one) => (one === receiver ? { ...one, isMentioned: true } : one));
-}
-
-/** The previous release keeps no mentions. Each of its messages counted the members that had opened by then. */
-export function recallMentions(wave: readonly AlertState[]): AlertState[] {
-  const isUnknown = (one: Receiver): boolean => one.isMentioned === undefined;
-  const unknown = wave.filter((alert) => alert.receivers.some(isUnknown));
-  const sentAtMs = new Map<string, number>();
-  for (const one of unknown.length === 0
-    ? []
-    : wave.flatMap(({ receivers }) => receivers).filter(hadMessage)) {
-    const ms = Math.max(lastNotifiedAt(one) ?? 0, sentAtMs.get(one.channel) ?? 0);
-    sentAtMs.set(one.channel, ms);
-  }
-  return unknown.map((alert) => {
-    const recall = (one: Receiver): Receiver => ({
-      ...one,
-      isMentioned: alert.openedAtMs <= (sentAtMs.get(one.channel) ?? -1),
-    });
-    return mapReceivers(alert, (one) => (isUnknown(one) ? recall(one) : one));
-  });
 }

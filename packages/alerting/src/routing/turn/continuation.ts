@@ -122,7 +122,7 @@ function withAckOf(
 ): AlertState {
   const { acknowledged, facts } = warning;
   if (acknowledged === null || incident.acknowledged !== null) return incident;
-  if (isWorse(incident.facts.severity, acknowledged.severity ?? facts.severity)) return incident;
+  if (isWorse(incident.facts.severity, acknowledged.severity)) return incident;
   return {
     ...acknowledge(incident, { id: acknowledged.id, step: 'acknowledged', facts }, config, atMs),
     acknowledged: { ...acknowledged, carriedFrom: facts.key },

@@ -42,12 +42,8 @@ function findEpisode({ alerts }: Turn, { facts }: AlertState): AlertState | unde
 export function joinEpisode(turn: Turn, outage: AlertState): AlertState {
   const episode = findEpisode(turn, outage);
   if (episode === undefined) return outage;
-  const { acknowledged, facts } = episode;
-  if (
-    acknowledged === null ||
-    isWorse(outage.facts.severity, acknowledged.severity ?? facts.severity)
-  )
-    return outage;
+  const { acknowledged } = episode;
+  if (acknowledged === null || isWorse(outage.facts.severity, acknowledged.severity)) return outage;
   // Its author answered for the group, and may never have heard of this monitor.
   if (acknowledged.isInherited && listResponders(episode).every(isPending)) return outage;
   return { ...outage, acknowledged };

@@ -11,7 +11,6 @@ import { notify } from '../notifications/notify.ts';
 import { sendBatch } from '../notifications/send.ts';
 import { withdrawPages } from '../notifications/withdraw.ts';
 import { hasNewTeam, upToDate } from '../receivers/settings.ts';
-import { recallMentions } from '../told/told.ts';
 import { putAlert, setAlert, wakeAt, type Turn } from '../turn-state.ts';
 import { followWarning, indexWarning } from './continuation.ts';
 import { notifyOfEpisode } from './episode.ts';
@@ -64,8 +63,6 @@ export const STEPS: readonly Step[] = [
   step('find spares', once, (turn) => {
     turn.config = withoutSpared(turn.config, turn.alerts, turn);
   }),
-  // Mentions are worked out from the receivers as they were stored, which the next step rebuilds.
-  step('recall mentions', eachWave, (turn, wave) => setAll(turn, recallMentions(wave))),
   // Events and timers must meet the settings in force, not those of the alert's start.
   step('apply settings', eachAlert, refreshAlert),
   // Only the new settings show which member has left a channel.

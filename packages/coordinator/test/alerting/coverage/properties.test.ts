@@ -1,5 +1,11 @@
 /** After any edits and deletions, an outage notifies those whom the forecast named, or a gap was announced. */
-import { NO_ALERTS, firstDelayMs, forecast, route, type Routed } from '@trustmonitor/alerting/routing';
+import {
+  NO_ALERTS,
+  firstDelayMs,
+  forecast,
+  route,
+  type Routed,
+} from '@trustmonitor/alerting/routing';
 import { DAY_MS, GAPS_HEADER, type PlanResult } from '@trustmonitor/protocol';
 import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';

@@ -11,6 +11,7 @@ import { selectNoticeAlerts } from '../../../src/alerting/messages/notice-alerts
 import { fitNotice } from '../../../src/alerting/messages/withheld.ts';
 import { Blindness } from '../../../src/alerting/self-monitoring/notices/blindness.ts';
 import { upsertRouting } from '../../../src/alerting/messages/routing-table.ts';
+import { completeOpenAlerts } from '../../../src/alerting/routing/earlier-alerts.ts';
 import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
 import { DirectNotices } from '../../../src/alerting/self-monitoring/notices/direct-notices.ts';
 import {
@@ -310,6 +311,7 @@ test('a notice that the router of 0.8.0 took after a rollback is not repeated', 
   expect(await take()).toContain('chat failing broker.away');
   expect(await pass(20)).toEqual([]);
   await database.query(`update alert set state = state || '{"tracks": [], "settings": "old"}'`);
+  await completeOpenAlerts(database);
   expect(await pass(20)).toEqual([]);
   bus.connected = true;
   expect(await pass(40)).toEqual(['chat recovered broker.away']);
