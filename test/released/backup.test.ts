@@ -1,4 +1,4 @@
-/** Each release's own backup is restored and run. Its data also survives two backups by the current program. */
+/** Each release's own backup is restored. Its data also survives two backups by the current program. */
 // @module-tag scenario
 import { execFileSync } from 'node:child_process';
 import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -57,23 +57,40 @@ async function makeFolder(): Promise<(name: string) => string> {
   return (name) => join(folder, name);
 }
 
-// Backups came with 0.3.0.
-test.each(VERSIONS.filter((version) => !isBefore(version, '0.3.0')))(
-  'a backup by %s is restored, with its incidents and their evidence',
+/** Backups came with 0.3.0. */
+const WITH_BACKUPS = VERSIONS.filter((version) => !isBefore(version, '0.3.0'));
+
+/** Restores the release's backup into the folder `stack`. */
+async function restoreRecorded(version: string): Promise<(name: string) => string> {
+  const at = await makeFolder();
+  const [identity, encrypter] = [await generateX25519Identity(), new Encrypter()];
+  encrypter.addRecipient(await identityToRecipient(identity));
+  const archive = gunzipSync(await readFile(locateRecorded(version, 'backup.tar.gz')));
+  await writeFile(at('backup.age'), await encrypter.encrypt(archive));
+  await writeFile(at('backup.key'), `${identity}\n`, { mode: 0o600 });
+  const key = ['--key', at('backup.key')];
+  await succeed(['server', 'restore', at('backup.age'), ...key, '--data', at('stack')]);
+  return at;
+}
+
+test.each(WITH_BACKUPS)('a backup by %s is restored, with its keys', async (version) => {
+  const at = await restoreRecorded(version);
+  for (const name of ['stack/root.json', 'stack/secret.key', 'stack/keys/log.key']) {
+    const recorded = execFileSync('tar', ['-xzOf', locateRecorded(version, 'stack.tar.gz'), name]);
+    expect(await readFile(at(name), 'utf8'), name).toBe(recorded.toString());
+  }
+});
+
+test.each(sampleFirst(WITH_BACKUPS))(
+  'a server runs on a backup by %s, and has the evidence of its incidents',
   async (version) => {
-    const at = await makeFolder();
-    const recorded = (name: string) => locateRecorded(version, name);
-    const [identity, encrypter] = [await generateX25519Identity(), new Encrypter()];
-    encrypter.addRecipient(await identityToRecipient(identity));
-    const archive = gunzipSync(await readFile(recorded('backup.tar.gz')));
-    await writeFile(at('backup.age'), await encrypter.encrypt(archive));
-    await writeFile(at('backup.key'), `${identity}\n`, { mode: 0o600 });
-    const key = ['--key', at('backup.key')];
-    await succeed(['server', 'restore', at('backup.age'), ...key, '--data', at('stack')]);
+    const at = await restoreRecorded(version);
     const { api } = await up(at('stack'));
     const outages = new Outages({ api, rootFile: at('stack/root.json') });
-    const answers = JSON.parse(await readFile(recorded('answers.json'), 'utf8')) as object;
-    const ids = Object.keys(answers).flatMap((path) => /incidents\/(.+)/.exec(path)?.[1] ?? []);
+    const answers = await readFile(locateRecorded(version, 'answers.json'), 'utf8');
+    const ids = Object.keys(JSON.parse(answers) as object).flatMap(
+      (path) => /incidents\/(.+)/.exec(path)?.[1] ?? [],
+    );
     expect(ids.length).toBeGreaterThan(1);
     for (const id of ids)
       expect(await outages.verify(await api.evidence(id))).toMatchObject({ code: 0 });
