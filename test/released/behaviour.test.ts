@@ -119,13 +119,11 @@ async function judgeCorpus(api: ApiClient): Promise<Record<string, string>> {
 }
 
 const released = releasedProgram();
-const script = (part: string) => join(folder, `${part}.mjs`);
-const install = (part: string, main = '') =>
-  writeFile(script(part), `import ${JSON.stringify(pathToFileURL(main))};`);
-await Promise.all([
-  install('coordinator', released?.coordinator),
-  install('agent', released?.agent),
-]);
+const coordinatorScript = join(folder, 'coordinator.mjs');
+const install = (main = '') =>
+  writeFile(coordinatorScript, `import ${JSON.stringify(pathToFileURL(main))};`);
+await install(released?.coordinator);
+let agentScript = released?.agent ?? '';
 const settings = Object.fromEntries(
   Object.entries(SETTINGS).map(([name, { value }]) => [name, value]),
 );
@@ -134,8 +132,8 @@ const network =
   (await startNetwork({
     members: [{ region: 'eu', group: 'provider' }],
     databaseUrl: (await createTestDatabase()).url,
-    coordinatorScript: script('coordinator'),
-    agentScript: script('agent'),
+    coordinatorScript,
+    agentScript: () => agentScript,
     env: (name) => (name === 'coordinator' ? settings : {}),
   }));
 const isSkipped = because(NOT_BUILT, network === null);
@@ -159,12 +157,12 @@ test.skipIf(isSkipped)('an upgrade changes only what is listed', async () => {
   });
 
   await network!.coordinator.end('SIGTERM');
-  await install('coordinator', COORDINATOR);
+  await install(COORDINATOR);
   await network!.startCoordinator();
   // The agent of the release is still asked.
   expect(await judgeTarget(api, 'plain-http2')).toBe(before['target plain-http2']);
   await network!.agent('eu').end('SIGTERM');
-  await install('agent', AGENT);
+  agentScript = AGENT;
   network!.startAgent('eu');
   const applied = await command(CLI, 'apply', FILE);
   expect(applied).toContain('unchanged');

@@ -2,6 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { withJitter } from '@trustmonitor/testkit/jitter';
+import { PREVIOUS_CHECKOUT } from '../../scripts/judges/releases.mjs';
 
 const LOG_LINES_KEPT = 200;
 
@@ -28,9 +29,10 @@ export class TestProcess {
   ) {
     this.#name = name;
     const [command = process.execPath, ...rest] = [...wrapper, process.execPath, script, ...args];
+    // An agent's default canaries are outside the machine. The previous release has none, and refuses `off`.
+    const canaries = script.startsWith(PREVIOUS_CHECKOUT) ? {} : { TM_CANARIES: 'off' };
     this.#child = spawn(command, rest, {
-      // An agent's default canaries are outside the machine.
-      env: withJitter(name, { PATH: process.env['PATH'], TM_CANARIES: 'off', ...env }),
+      env: withJitter(name, { PATH: process.env['PATH'], ...canaries, ...env }),
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     children.add(this.#child);
