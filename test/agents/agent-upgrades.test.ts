@@ -23,7 +23,7 @@ const api = new ApiClient(
 );
 const erp = await startTarget();
 const SITES = ['corp', 'depot'];
-const OLD = '0.8.9';
+const OLD = '0.11.0';
 
 /** Both give the exit code, and then what was said. */
 async function onServer(...words: string[]): Promise<string> {
@@ -105,7 +105,7 @@ test('an upgrade needs consent, and halts at a release that does not start', asy
   );
   await expect
     .poll(() => manage('corp', 'status'), { interval: 1_000 })
-    .toMatch(/^0 [^]*release +0\.8\.9[^]*did not get ready/);
+    .toMatch(/^0 [^]*release +0\.11\.0[^]*did not get ready/);
 });
 
 test('the Regions page shows the halt and the self-tests, and fits a phone', async ({ skip }) => {
@@ -125,14 +125,14 @@ test('the Regions page shows the halt and the self-tests, and fits a phone', asy
 
 test('a second run upgrades both, and a rollback stays until its owner ends it', async () => {
   expect(await onServer('agents', 'upgrade')).toMatch(/^0 [^]*Upgraded 2 of 2 agents/);
-  expect(await manage('corp', 'upgrade 0.7.0')).toMatch(/^1 .*no release 0\.7\.0.* 0\.8\.9/);
-  const back: unknown = expect.stringMatching(/^0 Rolled back from \S+ to 0\.8\.9\+0\. \w+ votes/);
+  expect(await manage('corp', 'upgrade 0.7.0')).toMatch(/^1 .*no release 0\.7\.0.* 0\.11\.0/);
+  const back: unknown = expect.stringMatching(/^0 Rolled back from \S+ to 0\.11\.0\+0\. \w+ votes/);
   expect(
     await Promise.all([manage('corp', 'rollback'), manage('depot', `upgrade ${OLD}`)]),
   ).toEqual([back, back]);
   expect(await manage('corp', 'rollback')).toMatch(/^1 .*rolled back already/);
   await expect.poll(plan).toMatch(/rolled back.*rolled back/);
-  expect(await manage('corp', 'upgrade')).toMatch(/^0 Upgraded from 0\.8\.9/);
+  expect(await manage('corp', 'upgrade')).toMatch(/^0 Upgraded from 0\.11\.0/);
   expect(await manage('corp', 'logs 200')).toContain('the server asks for an upgrade');
   await manage('corp', 'stop');
   expect(await manage('corp', 'status')).toMatch(/^1 [^]*stopped/);

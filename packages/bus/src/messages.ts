@@ -289,7 +289,6 @@ export function onWitnessRequest(
   );
 }
 
-/** Only for agents that announce `TAIL_ABILITY`. */
 export function sendTailRequest(bus: Bus, agent: string, request: TailRequest): boolean {
   return bus.publish(witnessSubject(agent), encode(request));
 }

@@ -114,7 +114,7 @@ async function start(
 
   // Which agents are online or drained, and who else votes.
   const fleet = await openFleet(common, config, run);
-  const { roster, clocks, repeaters } = fleet;
+  const { roster, drains, clocks, repeaters } = fleet;
   const { push, listening, borrowed } = await openVoters(common, config, closing, offer);
 
   // What agents report beside their votes: screenshots of failures, and users' requests.
@@ -137,9 +137,9 @@ async function start(
     router,
     chats,
     alerting.chatEditor,
-    new AgentUpgrader({ database, bus, keyRings, roster, clock, log }),
+    new AgentUpgrader({ database, bus, keyRings, roster, drains, clock, log }),
     new CatchUp({ ...common, repeaters, lagMs }),
-    ...notifyingTasks(common, config, { direct, onQueued, clocks, own, chats }, mail),
+    ...notifyingTasks(common, config, { direct, onQueued, clocks, own, chats, roster }, mail),
   ];
 
   // Schedule, dispatch, intake, decide, record: the loop over this coordinator's shards.

@@ -113,7 +113,8 @@ export function notifyingTasks(
     clocks,
     own,
     chats,
-  }: Required<Pick<NoticeWatchDeps, 'direct' | 'onQueued' | 'clocks' | 'own' | 'chats'>>,
+    roster,
+  }: Required<Pick<NoticeWatchDeps, 'direct' | 'onQueued' | 'clocks' | 'own' | 'chats' | 'roster'>>,
   mail: MailQueue,
 ): LeaderTask[] {
   return [
@@ -125,6 +126,7 @@ export function notifyingTasks(
       secretBox,
       expiries,
       clocks,
+      roster,
       own,
       chats,
       direct,

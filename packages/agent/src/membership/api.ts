@@ -23,6 +23,7 @@ const LARGE = { maxBytes: 64 * 2 ** 20, timeoutMs: 60_000 };
 type Options = ClientOptions &
   Partial<typeof LARGE> & { readonly onWarning?: ((warning: string) => void) | undefined };
 
+/** A coordinator of 0.11.0 refuses a join without the second. */
 const HEADERS = { 'content-type': 'application/json', [GATEWAY.abilityHeader]: '1' };
 
 /** `apiUrl` may have a sub-path. */

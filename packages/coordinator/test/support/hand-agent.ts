@@ -13,7 +13,9 @@ import {
 } from '@trustmonitor/bus';
 import { sealBatch, type SealedBatch, type Signer } from '@trustmonitor/evidence';
 import {
+  AGENT_ABILITIES,
   formatTimestamp,
+  OLDEST_AGENT,
   resultSubject,
   shardOf,
   type Keepalive,
@@ -48,6 +50,7 @@ export class HandAgent {
   lastSeenAt: string | null = null;
   readonly #behaviours = new Map<string, Behaviour>();
   readonly #last = new Map<string, Job>();
+  readonly #checks = new Map<string, Job['check']>();
   /** How to send each batch again that has no receipt yet, by its digest. */
   readonly #unreceipted = new Map<string, () => void>();
   #seq = 0;
@@ -70,9 +73,15 @@ export class HandAgent {
       keys.region,
       (job) => agent.#take(job),
       fail,
-      (jobs) => agent.shortJobs.push(...jobs),
+      (jobs) => agent.#takeShort(jobs),
     );
-    onDirectJob(bus, keys.agent, (job) => agent.#take(job), fail);
+    onDirectJob(
+      bus,
+      keys.agent,
+      (job) => agent.#take(job),
+      fail,
+      (jobs) => agent.#takeShort(jobs),
+    );
     const note = (receipt: Receipt): void => {
       agent.receipts.push(receipt);
       agent.#unreceipted.delete(receipt.batch);
@@ -183,7 +192,8 @@ export class HandAgent {
       network: NETWORK,
       agent: this.keys.agent,
       region: this.keys.region,
-      version: '0.0.0-test',
+      version: `${OLDEST_AGENT}+test`,
+      laterChecks: [...AGENT_ABILITIES],
       sentAt: now,
       startedAt: now,
       skewMs: 0,
@@ -211,7 +221,22 @@ export class HandAgent {
     return sealed;
   }
 
+  /** As agents do, it completes them from the definitions that it has seen. */
+  #takeShort(jobs: readonly ShortJob[]): void {
+    this.shortJobs.push(...jobs);
+    for (const job of jobs) {
+      const check = this.#checks.get(job.check);
+      if (check !== undefined) this.#take({ ...job, check });
+    }
+  }
+
+  /** So that it cannot run short jobs. */
+  forgetChecks(): void {
+    this.#checks.clear();
+  }
+
   #take(job: Job): void {
+    this.#checks.set(job.check.digest, job.check);
     this.#last.set(job.monitor, job);
     const behaviour = this.#behaviours.get(job.monitor);
     if (behaviour === undefined) {

@@ -41,7 +41,7 @@ export class StandingAgent {
       [...this.#lists].map(([shard, { digest }]) => [shard, digest]),
     );
     const repeats = { digests, isDelivering: this.spool.length > 0, failed: this.failed.splice(0) };
-    await this.hand.beat({ version: '0.9.0', startedAt: this.#startedAt, repeats });
+    await this.hand.beat({ startedAt: this.#startedAt, repeats });
   }
 
   /** Spools the results of a minute at most, since a batch must be sealed soon after its rounds. */

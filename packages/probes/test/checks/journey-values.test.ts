@@ -1,6 +1,6 @@
 /** Generated values and repeated steps. */
 import { json } from 'node:stream/consumers';
-import { abilitiesFor, type StepInput, writtenMonitor } from '@trustmonitor/protocol';
+import { type StepInput, writtenMonitor } from '@trustmonitor/protocol';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { describe, expect, it } from 'vitest';
 import { generate } from '../../src/http/generated-values.ts';
@@ -101,7 +101,7 @@ describe('saving', () => {
   const save = (step: Omit<StepInput, 'name'>) =>
     validateMonitor({ name: 'shop', ...journey(first, { name: 'Next', ...step }) }, {});
 
-  it('keeps what was written, and asks for agents that can run it', () => {
+  it('keeps what was written', () => {
     const step = {
       repeatEvery: '1s',
       generate: { code: { type: 'totp', key: KEY } },
@@ -116,9 +116,6 @@ describe('saving', () => {
       first,
       { name: 'Next', ...step, generate: generated },
     ]);
-    expect(abilitiesFor(monitor.check).join(' ')).toBe(
-      'journey idempotent step-generate step-repeat step-submit save-css save-convert',
-    );
   });
 
   const { request } = first;

@@ -1,6 +1,5 @@
 /** TCP scripts with bytes, on the start of PostgreSQL's protocol (SSLRequest). */
 import { TLSSocket } from 'node:tls';
-import { abilitiesFor } from '@trustmonitor/protocol';
 import {
   makeAuthority,
   makeCertificate,
@@ -37,7 +36,6 @@ it('sends the bytes as written, and reaches the certificate', async () => {
   );
   expect((await probeAt(database(port))).failure).toBeNull();
   expect(received).toEqual([8, 8, 80_877_103]);
-  expect(abilitiesFor(checkOf(database(port)).check)).toEqual(['tcp-bytes']);
 });
 
 it('shows other bytes in hexadecimal', async () => {

@@ -1,6 +1,5 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { abilitiesFor } from '@trustmonitor/protocol';
 import { encode } from 'dns-packet';
 import { expect, it, onTestFinished } from 'vitest';
 import { createGuard } from '../../src/index.ts';
@@ -40,7 +39,6 @@ it('waits for the matching datagram, which assertions read', async () => {
   const monitor = { ...at(port, { send: 'wie?', expect: 'größe' }), assertions: ['size == 13'] };
   expect((await probeAt(monitor)).failure).toBeNull();
   expect(received.map(String)).toEqual(['wie?']);
-  expect(abilitiesFor(checkOf(monitor).check)).toEqual(['udp']);
 });
 
 it('speaks a binary protocol', async () => {

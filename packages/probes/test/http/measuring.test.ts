@@ -1,7 +1,7 @@
 /** Streams, phases, and reasons that name the setting to change. */
 import { createGzip } from 'node:zlib';
 import { makeAuthority, makeCertificate, startHttpTarget } from '@trustmonitor/testkit/targets';
-import { abilitiesFor, formatAssertion, parseAssertion } from '@trustmonitor/protocol';
+import { formatAssertion, parseAssertion } from '@trustmonitor/protocol';
 import { describe, expect, it } from 'vitest';
 import { startDnsServer } from '../support/dns-server.ts';
 import { checkOf, probeAt, using, wordAtDeadline } from '../support/probing.ts';
@@ -154,8 +154,6 @@ describe('a header as a number', () => {
       value: 'age < 300',
     });
     expect(formatAssertion(line)).toBe('header(age) < 300');
-    const { check } = checkOf({ url: 'http://shop.test/' });
-    expect(abilitiesFor(check, { warn: [line] })).toEqual(['header-number']);
     expect(() => parseAssertion('header(age) < 5m')).toThrow('a number without quotes or a unit');
   });
 });

@@ -3,7 +3,6 @@ import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { abilitiesFor } from '@trustmonitor/protocol';
 import { closedPort, makeCertificate, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { expect, it } from 'vitest';
 import { createGuard } from '../../src/index.ts';
@@ -68,7 +67,6 @@ it('fetches one token for many checks and steps, and only new agents are asked',
   const journey: Monitored = { type: 'journey', steps: [{ name: 'Read', request }] };
   for (const one of [monitor(more), monitor(more), journey]) {
     expect((await probeAt(one)).failure).toBeNull();
-    expect(abilitiesFor(checkOf(one).check)).toContain('oauth2');
     expect(JSON.stringify(checkOf(one).check)).not.toContain(SECRET);
   }
   expect(forms).toEqual([

@@ -2,10 +2,9 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { abilitiesFor } from '@trustmonitor/protocol';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { expect, it, onTestFinished } from 'vitest';
-import { checkOf, probeAt, using } from '../support/probing.ts';
+import { probeAt, using } from '../support/probing.ts';
 
 const http = { version: '2' } as const;
 
@@ -20,7 +19,6 @@ it('speaks HTTP/2 with prior knowledge, on agents that can', async () => {
   const url = await plainHttp2();
   const attempt = await probeAt({ url, http, assertions: ['body == "ok"'] });
   expect(attempt).toMatchObject({ failure: null, response: { httpVersion: '2' } });
-  expect(abilitiesFor(checkOf({ url, http }).check)).toEqual(['plain-http2']);
 });
 
 it('takes nothing but a redirect from a server that only knows 1.1', async () => {

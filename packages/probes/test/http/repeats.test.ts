@@ -1,5 +1,4 @@
 /** A retry never sends a request twice that the target may have acted on. */
-import { abilitiesFor } from '@trustmonitor/protocol';
 import { closedPort, startHttpTarget } from '@trustmonitor/testkit/targets';
 import { expect, it } from 'vitest';
 import { attemptsAt, checkOf, type Monitored, using, wordFor } from '../support/probing.ts';
@@ -44,7 +43,6 @@ it('retries a POST that the monitor calls idempotent, on agents that know the fi
   const monitor: Monitored = { url, http: { method: 'POST', idempotent: true } };
   await words(monitor);
   expect(lines).toEqual(['POST /', 'POST /']);
-  expect(abilitiesFor(checkOf(monitor).check)).toEqual(['idempotent']);
   expect(checkOf({ url, http: { idempotent: false } })).toEqual(checkOf({ url }));
 });
 

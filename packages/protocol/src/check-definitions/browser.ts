@@ -16,7 +16,7 @@ import {
   locatorOf,
   stepMillis,
 } from './browser-steps.ts';
-import { decodeCheck, encodeCheck, type DecodedBrowser } from './codec/index.ts';
+import { decodeCheck, encodeCheck } from './codec/index.ts';
 import type { TargetInput } from './input.ts';
 import type { Embedded } from './embedded.ts';
 import { checkKind, PROBE_SUBJECTS, type Completion } from './kind.ts';
@@ -24,11 +24,6 @@ import { badField, missing, refuseFields } from '../parsing/bad-field.ts';
 
 /** Starting the browser and taking a screenshot are part of the timeout. */
 const MIN_TIMEOUT_MS = 5_000;
-
-/** For `block`, `device`, `optional`, `popup` and `wait`, nested frames, `*` in an expected URL, and assertions on the status. */
-export const BROWSER_RULES_ABILITY = 'browser-rules';
-/** For `exact` beside an expected URL or title. */
-export const EXACT_PAGE_ABILITY = 'browser-exact-page';
 
 const VIEWPORTS = { desktop: { width: 1_280, height: 720 }, phone: { width: 390, height: 844 } };
 
@@ -115,14 +110,6 @@ function embeddedIn(definition: BrowserCheck): Embedded[] {
   ];
 }
 
-const needsRules = ({ assertions, browser: { block, device, steps } }: DecodedBrowser): boolean =>
-  (block ?? device) !== undefined ||
-  steps.some(({ optional, popup, waitMs }) => (optional ?? popup ?? waitMs) !== undefined) ||
-  assertions.some(({ subject }) => subject === 'status') ||
-  steps.some(
-    (step) => locatorOf(step)?.frame?.includes(' >> ') || step.expect?.url?.includes('/*'),
-  );
-
 export const BROWSER = checkKind('browser', {
   label: 'Browser',
   hint: 'a page with its scripts, and clicks',
@@ -154,12 +141,6 @@ export const BROWSER = checkKind('browser', {
     return `${firstPageOf(check)} (browser${count === 1 ? '' : `, ${count} steps`})`;
   },
   urlsOf: (check) => browserStepsOf(check).flatMap(({ open }) => open ?? []),
-  abilitiesOf: (check) => [
-    ...(needsRules(decodeCheck(check)) ? [BROWSER_RULES_ABILITY] : []),
-    ...(check.browser.steps.some((step) => step.expect?.exact && !locatorOf(step))
-      ? [EXACT_PAGE_ABILITY]
-      : []),
-  ],
   stepsOf: (check) =>
     browserStepsOf(check).map((step, i) => ({ name: browserStepName(step, i), assertions: [] })),
   embeddedIn,

@@ -53,7 +53,7 @@ export function listRequests(check: Check): readonly (DecodedHttp | DecodedStep)
 export const serviceEndpointsOf = (check: CheckDefinition): readonly HostAndPort[] =>
   checkKindOf(check).serviceOf?.(check).endpoints ?? [];
 
-/** Types added after the first release. Agents get them only if their keepalives announce support. */
+/** Types added after the first release. Their evidence has a later format. */
 export const LATER_CHECK_TYPES: readonly CheckType[] = CHECK_KINDS.filter(
   ({ since }) => since !== '0.1.0',
 )

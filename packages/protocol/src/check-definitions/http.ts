@@ -98,9 +98,6 @@ function writtenAuth(auth: HttpAuth | null): Fields | null {
 export const embeddedInAuth = (auth: HttpAuth | null, at: string): Embedded[] =>
   auth?.scheme === 'oauth2' ? embeddedInOAuth2(auth.oauth2, at) : [];
 
-/** Older agents demand `serverName` of every host that a redirect leads to, and vote down on a healthy site. */
-export const OWN_SERVER_ABILITY = 'own-server';
-
 export const HTTP = checkKind('http', {
   label: 'Website',
   hint: 'HTTP or HTTPS',
@@ -129,8 +126,6 @@ export const HTTP = checkKind('http', {
     '/http/auth/password': '/http/auth/basic/password',
   },
   requestsOf: (check) => [check],
-  preferredAbilityOf: ({ http }) =>
-    http.followRedirects && http.tls.serverName !== null ? OWN_SERVER_ABILITY : undefined,
   describeTarget: ({ url }) => url,
   embeddedIn: ({ url, http }) => [
     { pointer: '/url', url },

@@ -157,10 +157,8 @@ interface Behaviour<Input, Check> {
   serviceOf?(check: Check): Service;
   /** Only for a look-up whose answer shows in which network the target is. */
   nameQueryOf?(check: Check): NameQuery;
-  /** What agents must announce for its own settings: see `messages/abilities.ts`. */
+  /** What agents must announce, if the previous release lacks the type or one of these settings: see `messages/abilities.ts`. */
   abilitiesOf?(check: Check): readonly string[];
-  /** Regions whose agents lack it are left out, unless none of the monitor's regions has it. */
-  preferredAbilityOf?(check: Check): string | undefined;
   /** Pointer prefixes that differ between the definition and the input. */
   readonly writtenAt?: Readonly<Record<string, string>>;
 }

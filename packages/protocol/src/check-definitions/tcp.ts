@@ -34,8 +34,6 @@ export const TcpStep = Type.Union([
 ]);
 export type TcpStep = Static<typeof TcpStep>;
 
-const isByteStep = (step: TcpStep): boolean => 'sendHex' in step || 'expectHex' in step;
-
 /** A connection, and optionally a conversation over it. */
 export const TcpCheck = Strict({
   type: Type.Literal('tcp'),
@@ -92,9 +90,6 @@ function completeTcp(
   };
 }
 
-/** An agent with this ability runs `sendHex` and `expectHex`. */
-export const TCP_BYTES_ABILITY = 'tcp-bytes';
-
 export const TCP = checkKind('tcp', {
   label: 'Port',
   hint: 'TCP',
@@ -116,7 +111,6 @@ export const TCP = checkKind('tcp', {
   complete: (input, { common, secrets, ipFamily }) =>
     completeTcp(input, { ipFamily, ...input.tcp }, common, secrets),
   written: ({ tcp }) => ({ tcp: withoutNull(tcp) }),
-  abilitiesOf: ({ tcp }) => (tcp.script.some(isByteStep) ? [TCP_BYTES_ABILITY] : []),
   mayHaveSideEffects: ({ tcp }) => tcp.script.some((step) => 'send' in step || 'sendHex' in step),
   describeTarget: describeEndpoint,
   embeddedIn: ({ tcp }) => [

@@ -5,12 +5,8 @@ import { writtenText } from '../parsing/text.ts';
 import { builtInPlugin, decodeAs, encodeCheck, MAX_COMPONENTS } from './codec/index.ts';
 import type { TargetInput } from './input.ts';
 import { checkKind } from './kind.ts';
-import { findKnownVendor } from './known-vendors.ts';
 import { looksSecret } from './looks-secret.ts';
 import { PluginCheck } from './plugin.ts';
-
-/** An agent with this ability reads the known vendors, their regions, and RSS and Atom. */
-export const VENDOR_FEEDS_ABILITY = 'vendor-feeds';
 
 const ComponentsInput = Type.Array(writtenText(Type.String({ minLength: 1, maxLength: 200 })), {
   maxItems: MAX_COMPONENTS,
@@ -107,11 +103,5 @@ export const VENDOR = checkKind('vendor', {
       names.length === 0 ? '' : `${word} ${names.join(', ')} `;
     return `status ${list('of', components)}${list('in', regions)}at ${url}`;
   },
-  abilitiesOf(check) {
-    const { url, regions } = readPage(check);
-    return regions.length > 0 || findKnownVendor(url) !== null ? [VENDOR_FEEDS_ABILITY] : [];
-  },
-  // An address does not tell whether its feed is RSS, or one that earlier agents misjudge.
-  preferredAbilityOf: () => VENDOR_FEEDS_ABILITY,
   embeddedIn: (check) => [{ pointer: '/url', url: readPage(check).url }],
 });

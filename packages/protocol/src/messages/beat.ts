@@ -49,7 +49,10 @@ const OverdueProbe = Strict({ monitor: Slug, round: Uuid7 });
 export type OverdueProbe = Static<typeof OverdueProbe>;
 export const MAX_OVERDUE_PROBES = 200;
 
-/** An agent's keepalive, sent as a request so that the reply measures the clock offset. */
+/**
+ * An agent's keepalive, sent as a request so that the reply measures the clock offset. Later fields are optional, so that
+ * an agent of any release is heard and can be told to upgrade.
+ */
 export const Keepalive = Strict({
   v: Type.Literal(1),
   network: Slug,
@@ -65,11 +68,10 @@ export const Keepalive = Strict({
   queued: Count,
   spooledBatches: Count,
   loopDelayUs: Micros,
-  /** Confirms a drain. Older agents omit it. */
+  /** Confirms a drain. */
   drained: Type.Optional(Type.Boolean()),
-  /** Whether it also takes jobs in its own inbox; older agents do not. */
+  /** Both are always true. Only coordinators of 0.11.0 read them. */
   directJobs: Type.Optional(Type.Boolean()),
-  /** Whether it takes short jobs; older agents do not. */
   shortJobs: Type.Optional(Type.Boolean()),
   /** Monitors whose short job it could not run: their coordinator sends the whole job to its inbox. */
   missingChecks: Type.Optional(Type.Array(Slug, { maxItems: MAX_SHORT_JOBS })),
@@ -77,11 +79,11 @@ export const Keepalive = Strict({
   overdue: Type.Optional(Type.Array(OverdueProbe, { maxItems: MAX_OVERDUE_PROBES })),
   /** Kinds of checks that it cannot run, such as `icmp` without a usable `ping`; absent for none. */
   unsupported: Type.Optional(Type.Array(Slug, { maxItems: 32 })),
-  /** The supported check types added after the first release. */
+  /** See `abilities.ts`. */
   laterChecks: Type.Optional(Type.Array(Slug, { maxItems: 64 })),
-  /** Plugins that its operator has listed; absent from older agents, which run none. */
+  /** Plugins that its operator has listed. */
   plugins: Type.Optional(Type.Array(Slug, { maxItems: MAX_BEAT_PLUGINS })),
-  /** Why it cannot run browser checks; null if it can. Absent from older agents. */
+  /** Why it cannot run browser checks; null if it can. */
   noBrowser: Type.Optional(Nullable(Type.String({ maxLength: 300 }))),
   /** Addresses that its checks may come from, so that no other agent bans them. */
   addresses: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 16 })),
@@ -89,13 +91,11 @@ export const Keepalive = Strict({
   shortages: Type.Optional(Type.Array(Shortage, { maxItems: 8 })),
   /** Only when they have changed, and now and then for coordinators that are new. */
   diagnostics: Type.Optional(AgentDiagnostics),
-  /** Votes on jobs that are `unrecorded`. Absent from older agents, which take no such jobs. */
+  /** Votes on jobs that are `unrecorded`. */
   unrecorded: Type.Optional(Type.Array(UnrecordedVote, { maxItems: MAX_UNRECORDED_VOTES })),
-  /** The results behind those votes. Agents before 0.8.0 omit them, and such coordinators ignore them. */
+  /** The results behind those votes. */
   unrecordedResults: Type.Optional(Type.Array(Result, { maxItems: MAX_UNRECORDED_VOTES })),
-  /** Older agents omit it, and are sent no orders. */
   lastResort: Type.Optional(LastResortReport),
-  /** Older agents omit it, and are sent no standing jobs. */
   repeats: Type.Optional(RepeatReport),
   /** The agent's current broker credential, if it needs one. */
   credential: Type.Optional(Strict({ nkey: Nkey, expiresAt: Timestamp })),
@@ -109,15 +109,12 @@ export const BeatReply = Strict({
   receivedAt: Timestamp,
   /** The coordinator whose clock gave `receivedAt`. */
   coordinator: Type.Optional(CoordinatorId),
-  /**
-   * Whether the agent is drained. Older coordinators omit it, which leaves the state unchanged; older agents ignore
-   * it.
-   */
+  /** Whether the agent is to take no jobs. */
   drained: Type.Optional(Type.Boolean()),
   lastResort: Type.Optional(LastResortOrders),
   /** It decides repeated rounds. After a reply without this, the agent drops its standing jobs. */
   repeats: Type.Optional(Type.Boolean()),
-  /** While the server has former names, for agents with `MOVE_ABILITY`. */
+  /** While the server has former names. */
   move: Type.Optional(ServerMove),
   /** A newer credential, when the agent's will soon expire. */
   credential: Type.Optional(Type.String({ maxLength: 8_192 })),

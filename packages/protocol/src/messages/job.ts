@@ -41,11 +41,11 @@ export const Job = Strict({
   routine: Type.Optional(Type.Boolean()),
   /** From `issuedAt`: how long a plain `up` may wait to share a batch. */
   holdMs: Type.Optional(Millis),
-  /** From `issuedAt`: a probe without a result by then is reported in `Keepalive.overdue`. Only for agents with `OVERDUE_ABILITY`. */
+  /** From `issuedAt`: a probe without a result by then is reported in `Keepalive.overdue`. */
   overdueAfterMs: Type.Optional(Millis),
   /** Like `holdMs`, for another result that changes nothing: a failure of this kind or, with null, a slow `up`. */
   holdUnchanged: Type.Optional(Strict({ failure: Nullable(Type.String()), forMs: Millis })),
-  /** Asks for no probe, but for the round's result without a wait. Only for agents with `HOLD_ABILITY`. */
+  /** Asks for no probe, but for the round's result without a wait. */
   endsHold: Type.Optional(Type.Boolean()),
   check: Strict({
     /** `sha256(JCS(definition))`; the agent refuses a job whose digest does not fit. */

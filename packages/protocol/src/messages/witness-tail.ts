@@ -1,6 +1,6 @@
 /**
  * The tail of the log: what witnesses keep of it, and give back after a restore. These messages
- * share the subjects of cosigning, and go only to agents that announce `TAIL_ABILITY`.
+ * share the subjects of cosigning.
  */
 import Type, { type Static } from 'typebox';
 import { LogPlace } from '../evidence-schemas/bundle.ts';
@@ -77,7 +77,6 @@ const TAIL_REQUESTS = {
     places: Type.Optional(Type.Array(LogPlace)),
   }),
   cross: GapCrossing,
-  /** These two go only to agents that announce `RINGS_ABILITY`. */
   ring: Strict({ v, kind: Type.Literal('ring'), ...SealedRing.properties }),
   giveRing: Strict({ v, kind: Type.Literal('give-ring'), version: Count }),
 };

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import {
-  abilitiesFor,
   Bundle,
   completeMonitor,
   completeMonitorWithSecrets,
@@ -96,7 +95,6 @@ test('later settings are signed in the fields of format 5, written back, and kep
     browser: 'browser' in plain && { ...plain.browser, mask },
   });
   expect(writtenMonitor(monitor)).toMatchObject(input);
-  expect(abilitiesFor(monitor.check)).toEqual([...abilitiesFor(plain), 'browser-rules']);
 });
 
 test('a status among the defaults is not for browsers', () => {

@@ -2,7 +2,6 @@
 import { expect, test } from 'vitest';
 import { checkKindOf, targetOf } from '../../src/check-definitions/check.ts';
 import { isTrustMonitorError } from '../../src/errors.ts';
-import { abilitiesFor } from '../../src/messages/abilities.ts';
 import { completeMonitorWithSecrets } from '../../src/monitors/complete-monitor.ts';
 import { exposedSecrets } from '../../src/monitors/exposed-secrets.ts';
 import { monitorInputParser, type MonitorInput } from '../../src/monitors/monitor-input.ts';
@@ -66,7 +65,6 @@ test.each<[MonitorInput, type: string, target: string]>([
     plugin: { name: `trustmonitor-${type}` },
   });
   expect([targetOf(monitor.check), monitor.name]).toEqual([target, target]);
-  expect(abilitiesFor(monitor.check)).toEqual([type]);
   expect(JSON.stringify(monitor)).not.toContain('hush');
   expect(JSON.stringify(secrets).includes('hush')).toBe(JSON.stringify(input).includes('hush'));
   expect(exposedSecrets(monitor)).toEqual([]);
@@ -99,7 +97,6 @@ test.each<[MonitorInput, earlier: string, object]>([
   const signed = 'plugin' in monitor.check ? Object.entries(monitor.check.plugin.arguments) : [];
   expect(signed.flatMap(([name, value]) => (name.includes('_') ? [] : value))).toEqual([earlier]);
   expect(read(input)).toMatchObject(service);
-  expect(abilitiesFor(monitor.check)).toContain('service-options');
   expect(writtenMonitor(monitor)).toMatchObject(input);
 });
 

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import {
-  abilitiesFor,
   completeMonitor,
   subjectNameOf,
   testRunOf,
@@ -16,7 +15,6 @@ test('is signed as a plugin, needs agents that know it, and is written as it was
   expect(subjectNameOf(monitor.check)).toBe(
     'plugin:trustmonitor-vendor?component1=API&component2=Cards, 3DS&url=https://status.example',
   );
-  expect(abilitiesFor(monitor.check)).toEqual(['vendor']);
   expect(writtenMonitor(monitor)).toEqual(input);
   expect(writtenMonitor(completeMonitor(PAGE))).toEqual(PAGE);
 });
@@ -24,9 +22,6 @@ test('is signed as a plugin, needs agents that know it, and is written as it was
 test('regions, and the vendors with formats of their own, need agents that read them', () => {
   const input = { ...PAGE, vendorRegions: ['us-east-1', 'West Europe'] };
   expect(writtenMonitor(completeMonitor(input))).toEqual(input);
-  for (const one of [input, { ...PAGE, url: 'https://Slack-Status.com' }]) {
-    expect(abilitiesFor(completeMonitor(one).check)).toEqual(['vendor', 'vendor-feeds']);
-  }
 });
 
 test.each([

@@ -7,7 +7,6 @@ import { machineId } from '@trustmonitor/bus';
 import { canonicalText } from '@trustmonitor/evidence';
 import {
   channelKindOf,
-  REPEAT_ABILITY,
   type LastResortOrder,
   type LastResortOrders,
   type LastResortReport,
@@ -31,7 +30,7 @@ const TURNS = ['sender', 'standby'] as const;
 interface Deps extends TaskDeps {
   readonly secretBox: SecretBox;
   readonly apiUrl: string;
-  readonly roster: Pick<AgentRoster, 'isAlive' | 'announces'>;
+  readonly roster: Pick<AgentRoster, 'isAlive'>;
 }
 
 export class LastResortAssigner extends BackgroundJob<Deps> {
@@ -91,9 +90,7 @@ export class LastResortAssigner extends BackgroundJob<Deps> {
         const turns = channelKindOf(channel.type).traits.mergesByKey ? TURNS : TURNS.slice(0, 1);
         const role = turns[this.#inTurn(channel).indexOf(agent)] ?? 'reserve';
         const vapid = channel.type === 'webpush' && { vapid: vapidKeysOf(secretBox) };
-        const monitors =
-          this.deps.roster.announces(agent, REPEAT_ABILITY) === true &&
-          this.#visible.get(channel.id);
+        const monitors = this.#visible.get(channel.id);
         return { channel, role, apiUrl, ...vapid, ...(monitors && { monitors }) };
       });
     if (orders.length === 0) return { digest: '', orders };

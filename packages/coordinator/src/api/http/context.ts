@@ -48,7 +48,7 @@ export interface ApiContext extends CalmDeps {
   readonly borrowed: BorrowedPlaces;
   readonly lastResort: Pick<LastResortAssigner, 'agents' | 'machines'>;
   /** Drained agents and regions. Refresh after a change. */
-  readonly drains: Pick<DrainPoller, 'look' | 'regions'>;
+  readonly drains: Pick<DrainPoller, 'look' | 'regions' | 'agents'>;
   readonly keyRings: KeyRings;
   readonly secretBox: SecretBox;
   /** The key that records are signed with. */

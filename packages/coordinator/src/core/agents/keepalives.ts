@@ -2,7 +2,6 @@
 import { onBeat, type Bus } from '@trustmonitor/bus';
 import {
   formatTimestamp,
-  MOVE_ABILITY,
   type BeatReply,
   type Keepalive,
   type LastResortOrders,
@@ -17,7 +16,7 @@ import type { Revocations } from './revocations.ts';
 import type { AgentRoster } from './roster.ts';
 
 export interface KeepaliveDeps extends Pick<TaskDeps, 'clock' | 'log'> {
-  readonly roster: Pick<AgentRoster, 'note'>;
+  readonly roster: Pick<AgentRoster, 'note' | 'isOutdated'>;
   readonly repeaters: { note(keepalive: Keepalive, nowMs: number): void };
   readonly revocations: Pick<Revocations, 'statusOf'>;
   readonly bus: Bus;
@@ -57,13 +56,14 @@ export function answerKeepalives(deps: KeepaliveDeps): () => void {
 
 function answer(keepalive: Keepalive, deps: KeepaliveDeps): BeatReply {
   const { me, roster, revocations, drains, keyRings, move, clock, onStranger } = deps;
-  const { agent, laterChecks = [] } = keepalive;
+  const { agent } = keepalive;
   const nowMs = clock();
   const status = revocations.statusOf(keepalive);
   if (status !== 'revoked') roster.note(keepalive, nowMs);
   const isInRing = keyRings.ring.hasAgent(agent);
+  const mayWork = status !== 'revoked' && isInRing && !roster.isOutdated(agent);
   // An agent names the failures of a gap only until it is answered, and after a start its status is still `unknown`.
-  if (status !== 'revoked' && isInRing) deps.repeaters.note(keepalive, nowMs);
+  if (mayWork) deps.repeaters.note(keepalive, nowMs);
   if (status === 'unknown' && !isInRing) onStranger(keepalive);
   return {
     v: 1,
@@ -72,10 +72,10 @@ function answer(keepalive: Keepalive, deps: KeepaliveDeps): BeatReply {
     ...(keepalive.repeats && { repeats: true }),
     // An agent that joined after a restored backup is not in the key ring, so its votes are refused.
     // Unless it is drained, it takes its region's jobs all the same.
-    drained: status === 'revoked' || !isInRing || drains.agents.has(agent),
+    drained: !mayWork || drains.agents.has(agent),
     ...(status === 'enrolled' && answerEnrolled(keepalive, nowMs, deps)),
     ...(keyRings.ring.isPrivate(keepalive.region) && { private: true }),
-    ...(move && laterChecks.includes(MOVE_ABILITY) && { move }),
+    ...(move && { move }),
   };
 }
 

@@ -6,15 +6,13 @@ import {
   CHECK_KINDS,
   checkKindOf,
   CONTAINER_SOCKET_PLUGIN,
-  DIRECT_SHORT_JOBS_ABILITY,
   fnv1a,
   isEphemeral,
+  isNewerVersion,
   isPush,
-  matchRegions,
-  OVERDUE_ABILITY,
+  OLDEST_AGENT,
   parseTimestamp,
   readSignedType,
-  WARN_ABILITY,
   type AgentDiagnostics,
   type CheckDefinition,
   type Job,
@@ -54,12 +52,15 @@ export class AgentRoster {
   readonly #full = new Set<string>();
   /** Agents that have announced every ability. Usually all, which keeps `unaware` cheap. */
   readonly #upToDate = new Set<string>();
+  /** Agents of a release before the previous one. They are told to take no jobs. */
+  readonly #outdated = new Set<string>();
   /** Regions with a dead connection at the broker, as of the last keepalive. */
   #withDeadConnection = NONE;
 
   constructor(known: Map<string, AgentStatus>, deps: RosterDeps) {
     this.#deps = deps;
     this.#statuses = known;
+    for (const status of known.values()) this.#noteVersion(status);
   }
 
   /** Ignores agents outside the key ring, which could exhaust memory, and invalid start times. */
@@ -76,6 +77,7 @@ export class AgentRoster {
       spooledBatches: keepalive.spooledBatches,
     };
     this.#statuses.set(keepalive.agent, status);
+    this.#noteVersion(status);
     this.#deps.writer.add(status);
     this.#keepalives.set(
       keepalive.agent,
@@ -91,6 +93,11 @@ export class AgentRoster {
       this.#full.add(keepalive.agent);
     else this.#full.delete(keepalive.agent);
     this.#withDeadConnection = this.#findDeadConnections();
+  }
+
+  #noteVersion({ agent, version }: AgentStatus): void {
+    if (isNewerVersion(OLDEST_AGENT, version)) this.#outdated.add(agent);
+    else this.#outdated.delete(agent);
   }
 
   /**
@@ -147,9 +154,30 @@ export class AgentRoster {
     return this.#keepalives.get(agent)?.drained === true && this.isAlive(agent);
   }
 
+  isOutdated(agent: string): boolean {
+    return this.#outdated.has(agent);
+  }
+
+  /** Those that are online. */
+  listOutdated(): string[] {
+    const { ring } = this.#deps.keyRings;
+    return [...this.#outdated]
+      .filter((agent) => this.isAlive(agent) && ring.hasAgent(agent))
+      .toSorted();
+  }
+
+  /** Whether it has sent a keepalive to this coordinator, and is not outdated. */
+  isCurrent(agent: string): boolean {
+    return this.#keepalives.has(agent) && !this.#outdated.has(agent);
+  }
+
+  takesJobs(agent: string): boolean {
+    return this.isAlive(agent) && !this.hasConfirmedDrain(agent) && !this.#outdated.has(agent);
+  }
+
   /**
    * Picks one agent for a job while the region's subject is exposed, or if only some
-   * can run it, store its result, or prove it; null lets the broker choose. Agents of release 0.1.0 are reachable only through the region.
+   * can run it, store its result, or prove it; null lets the broker choose.
    * `state` is the monitor's once it has asked; absent for a job that never becomes evidence.
    */
   chooseAgent(
@@ -164,12 +192,9 @@ export class AgentRoster {
       return null;
     const agents = this.#deps.keyRings.ring
       .voters()
-      .filter((one) => one.region === region)
+      .filter((one) => one.region === region && !this.#outdated.has(one.agent))
       .map(({ agent }) => agent);
-    const direct = agents.filter(
-      (agent) => this.#keepalives.get(agent)?.directJobs ?? isEphemeral({ agent }),
-    );
-    const ready = direct.filter((agent) => this.isAlive(agent) && !this.hasConfirmedDrain(agent));
+    const ready = agents.filter((agent) => this.takesJobs(agent));
     const equipped = ready.filter((agent) => canRun(this.#keepalives.get(agent), definition));
     const withRoom = prefer(equipped, (agent) => !this.#full.has(agent));
     const able = prefer(withRoom, (agent) => !needsVouched || !unvouched.agents.has(agent));
@@ -177,8 +202,7 @@ export class AgentRoster {
     const isReserved = needsVouched && able.some((agent) => !unvouched.agents.has(agent));
     if (!isExposed && !isReserved && (able.length === 0 || able.length === ready.length))
       return null;
-    if (ready.length === 0 && direct.length < agents.length) return null;
-    const among = [able, ready].find(({ length }) => length > 0) ?? direct;
+    const among = [able, ready].find(({ length }) => length > 0) ?? agents;
     return among[fnv1a(round + issuedAt) % among.length] ?? null;
   }
 
@@ -188,8 +212,7 @@ export class AgentRoster {
       return false;
     const { ring } = this.#deps.keyRings;
     const { agents, regions } = findUnvouched(ring);
-    const canProve = (agent: string): boolean =>
-      !agents.has(agent) && this.isAlive(agent) && !this.hasConfirmedDrain(agent);
+    const canProve = (agent: string): boolean => !agents.has(agent) && this.takesJobs(agent);
     const without = round.members.filter(
       ({ region }) =>
         regions.has(region) &&
@@ -205,10 +228,8 @@ export class AgentRoster {
   keepsChecksSince(region: string): number {
     if (this.#isExposed(region)) return Infinity;
     const starts = [...this.#statuses.values()]
-      .filter((status) => status.region === region && this.isAlive(status.agent))
-      .map(({ agent, startedAtMs }) =>
-        this.#keepalives.get(agent)?.shortJobs ? startedAtMs : Infinity,
-      );
+      .filter((status) => status.region === region && this.takesJobs(status.agent))
+      .map(({ agent, startedAtMs }) => (this.#keepalives.has(agent) ? startedAtMs : Infinity));
     return starts.length === 0 ? Infinity : Math.max(...starts);
   }
 
@@ -219,21 +240,11 @@ export class AgentRoster {
     return keepalive === undefined ? null : (keepalive.shortages ?? []);
   }
 
-  /** Whether the region has online agents, and all of them can vote without storing anything. */
-  takesUnrecordedJobs(region: string): boolean {
-    const keepalives = [...this.#keepalives.values()].filter(
-      (keepalive) =>
-        keepalive.region === region &&
-        this.isAlive(keepalive.agent) &&
-        !this.hasConfirmedDrain(keepalive.agent),
-    );
-    return keepalives.length > 0 && keepalives.every(({ unrecorded }) => unrecorded !== undefined);
-  }
-
-  /** Null until its first keepalive to this coordinator. */
-  announces(agent: string, ability: string): boolean | null {
-    const keepalive = this.#keepalives.get(agent);
-    return keepalive === undefined ? null : (keepalive.laterChecks ?? []).includes(ability);
+  /** Whether an agent of the region that takes jobs has been heard. */
+  hears(region: string): boolean {
+    return this.#keepalives
+      .values()
+      .some((one) => one.region === region && this.takesJobs(one.agent));
   }
 
   /** Why the agents of these regions have no browser: each reason once. */
@@ -256,27 +267,23 @@ export class AgentRoster {
   }
 
   /**
-   * Regions with an agent too old for this check. It would drop or misjudge such jobs, and the
-   * broker may give it any of the region's jobs.
+   * Regions in which the broker could give the job to an agent that is too old for it, and those that have only outdated
+   * agents. Such an agent would drop or misjudge the job.
    */
   unaware(monitor: Monitor): ReadonlySet<string> {
     if (!this.#hasOlderAgent()) return NONE;
-    const required = abilitiesFor(monitor.check, monitor);
-    const preferredAbility = checkKindOf(monitor.check).preferredAbilityOf?.(monitor.check);
-    if (preferredAbility === undefined) return this.#lacking(required);
-    const older = this.#lacking([...required, preferredAbility]);
-    if (older.size === 0) return NONE;
-    const { ring } = this.#deps.keyRings;
-    const agents = [...this.#keepalives.values()].map(({ agent, region }) => ({
-      agent,
-      region,
-      private: ring.isPrivate(region),
-    }));
-    const hasNewer = matchRegions(monitor.regions, agents).some(
-      ({ agent, region }) =>
-        !older.has(region) && this.isAlive(agent) && !this.hasConfirmedDrain(agent),
-    );
-    return hasNewer ? older : this.#lacking(required);
+    const abilities = abilitiesFor(monitor.check);
+    const regions = new Set<string>();
+    for (const [agent, { region }] of this.#statuses) {
+      if (!this.isAlive(agent)) continue;
+      const announced = this.#keepalives.get(agent)?.laterChecks ?? [];
+      const isInQueue = !this.hasConfirmedDrain(agent);
+      const isUnaware = this.#outdated.has(agent)
+        ? isInQueue || !this.hears(region)
+        : isInQueue && !abilities.every((ability) => announced.includes(ability));
+      if (isUnaware) regions.add(region);
+    }
+    return regions;
   }
 
   /**
@@ -290,39 +297,31 @@ export class AgentRoster {
     return [...this.#statuses.keys()].some(isAwaited) && this.unaware(monitor).size > 0;
   }
 
-  /** Whether all of a region's agents take `Job.warn`. */
-  takesWarn(region: string): boolean {
-    return !this.#lacking([WARN_ABILITY]).has(region);
-  }
-
-  /** The regions in which every agent that may get a job would say when its probe is overdue. */
+  /** The regions in which every agent that may get a job was just heard, and so would say when its probe is overdue. */
   listReporting(): string[] {
     const nowMs = this.#deps.clock();
     const regions = new Map<string, boolean>();
     for (const { agent, region, lastSeenAtMs } of this.#statuses.values()) {
-      if (!this.isAlive(agent) || this.hasConfirmedDrain(agent)) continue;
-      const reports =
-        nowMs - lastSeenAtMs <= RECENT_MS && this.announces(agent, OVERDUE_ABILITY) === true;
+      if (!this.takesJobs(agent)) continue;
+      const reports = nowMs - lastSeenAtMs <= RECENT_MS && this.#keepalives.has(agent);
       regions.set(region, reports && regions.get(region) !== false);
     }
     return [...regions.keys()].filter((region) => regions.get(region));
   }
 
-  /** The region's agents that were just heard, by name. Empty if one of them cannot be sent short jobs directly. */
+  /** The region's agents that were just heard, by name. Empty if one of them has no voting key there. */
   listAddressable(region: string): string[] {
     const nowMs = this.#deps.clock();
     const agents = [...this.#statuses.values()]
       .filter((one) => one.region === region && nowMs - one.lastSeenAtMs <= RECENT_MS)
       .map(({ agent }) => agent)
-      .filter((agent) => !this.hasConfirmedDrain(agent));
+      .filter((agent) => this.takesJobs(agent));
     const { ring } = this.#deps.keyRings;
     // Jobs carry secrets, so the key ring must confirm the region that a keepalive claims.
     const voters = new Set(
       ring.voters().flatMap((one) => (one.region === region ? one.agent : [])),
     );
-    const isAddressable = (agent: string): boolean =>
-      voters.has(agent) && this.announces(agent, DIRECT_SHORT_JOBS_ABILITY) === true;
-    return agents.every(isAddressable) ? agents.toSorted() : [];
+    return agents.every((agent) => voters.has(agent)) ? agents.toSorted() : [];
   }
 
   readDiagnostics(agent: string): AgentDiagnostics | undefined {
@@ -337,20 +336,10 @@ export class AgentRoster {
 
   #hasOlderAgent(): boolean {
     for (const agent of this.#statuses.keys()) {
-      if (!this.#upToDate.has(agent) && this.isAlive(agent)) return true;
+      if ((this.#outdated.has(agent) || !this.#upToDate.has(agent)) && this.isAlive(agent))
+        return true;
     }
     return false;
-  }
-
-  #lacking(abilities: readonly string[]): ReadonlySet<string> {
-    if (abilities.length === 0) return NONE;
-    const regions = new Set<string>();
-    for (const [agent, { region }] of this.#statuses) {
-      const announced = this.#keepalives.get(agent)?.laterChecks ?? [];
-      const hasAll = abilities.every((ability) => announced.includes(ability));
-      if (!hasAll && this.isAlive(agent) && !this.hasConfirmedDrain(agent)) regions.add(region);
-    }
-    return regions;
   }
 
   /** Regions in which no online agent can run this check. */
@@ -358,7 +347,7 @@ export class AgentRoster {
     if (!needsProgram(check) && !this.#unsupported.has(readSignedType(check))) return NONE;
     const [able, unable] = [new Set<string>(), new Set<string>()];
     for (const [agent, { region }] of this.#statuses) {
-      if (!this.isAlive(agent)) continue;
+      if (!this.isAlive(agent) || this.#outdated.has(agent)) continue;
       (canRun(this.#keepalives.get(agent), check) ? able : unable).add(region);
     }
     for (const region of able) unable.delete(region);

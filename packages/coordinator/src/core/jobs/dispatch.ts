@@ -26,7 +26,7 @@ export interface Sender {
 
 export interface DispatchContext extends Sender {
   readonly bus: Bus;
-  readonly roster: Pick<AgentRoster, 'chooseAgent' | 'takesWarn'>;
+  readonly roster: Pick<AgentRoster, 'chooseAgent'>;
   readonly log: Logger;
   /** Whether agents must test their own connection (their canaries) again before reporting a failure. */
   readonly recheckCanaries?: boolean;
@@ -79,8 +79,7 @@ export function holdMs(intervalMs: number, expiresInMs: number, atMs = 0): numbe
 
 export function buildJobs(
   { scheduled, effect }: MonitorEffect<Ask>,
-  context: Omit<DispatchContext, 'bus' | 'log' | 'roster'> &
-    Partial<Pick<DispatchContext, 'roster'>>,
+  context: Omit<DispatchContext, 'bus' | 'log' | 'roster'>,
 ): Job[] {
   const { network, coordinator, owned, results } = context;
   const recheckCanaries =
@@ -109,7 +108,7 @@ export function buildJobs(
     ...describeHold(effect, scheduled.definition.intervalMs),
     check: { digest: scheduled.checkDigest, definition: scheduled.definition.check },
     secrets: scheduled.secrets,
-    ...(warn !== undefined && context.roster?.takesWarn(region) === true ? { warn } : {}),
+    ...(warn !== undefined ? { warn } : {}),
     ...(context.isUnrecorded !== true && writeJobValues(scheduled.definition)),
     ...pickForAgents(scheduled.definition),
     resultFormat: RESULT_FORMAT,

@@ -1,5 +1,4 @@
 /** Sends short jobs to agents that should have the definition, and full jobs on request. */
-import { HOLD_ABILITY } from '@trustmonitor/protocol';
 import { choosePreferredAgent } from '../agents/preferred-agent.ts';
 import type { AgentRoster } from '../agents/roster.ts';
 import type { KeyRings } from '../keys/keyrings.ts';
@@ -22,7 +21,7 @@ export interface JobSenderDeps extends Pick<DispatchContext, 'bus' | 'log' | 'is
   readonly sender: Sender;
   readonly roster: Pick<
     AgentRoster,
-    'chooseAgent' | 'takesWarn' | 'keepsChecksSince' | 'announces' | 'listAddressable'
+    'chooseAgent' | 'keepsChecksSince' | 'isCurrent' | 'listAddressable'
   >;
   readonly scheduler: Pick<Scheduler, 'get' | 'pacer'>;
   readonly ownership: { readonly owned: Epochs };
@@ -103,7 +102,7 @@ export class JobSender {
     const jobs = buildHoldEnds(ended, sender);
     for (const { agent, region } of keyRings.ring.voters()) {
       const job = jobs.find((one) => one.region === region);
-      if (job && roster.announces(agent, HOLD_ABILITY) === true) sendFull(job, agent, context);
+      if (job && roster.isCurrent(agent)) sendFull(job, agent, context);
     }
   }
 

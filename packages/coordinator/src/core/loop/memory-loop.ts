@@ -23,7 +23,7 @@ import { emptyStats } from './loop-stats.ts';
 
 export interface MemoryLoopDeps extends TaskDeps, Pick<JobSenderDeps, 'bus' | 'sender'> {
   readonly keyRings: Pick<KeyRings, 'current' | 'refresh' | 'members' | 'ring'>;
-  readonly roster: JobSenderDeps['roster'] & Pick<AgentRoster, 'takesUnrecordedJobs'>;
+  readonly roster: JobSenderDeps['roster'] & Pick<AgentRoster, 'hears'>;
   readonly secretBox: SecretBox;
   readonly time: DecisionLoopDeps['time'];
   readonly exclusions: Exclusions;
@@ -69,7 +69,7 @@ export class MemoryLoop {
       leases: { isFresh: true, shardCount: 0, silentMs: 0, wake: nothing },
       writer: MEMORY_WRITER,
       jobs: new JobSender({ ...shared, isUnrecorded: true }),
-      exclusions: withoutOldAgents(deps),
+      exclusions: withoutSilentRegions(deps),
       // Receipts, pings and second opinions need the database.
       receipts: { answer: nothing, answerParts: nothing },
       heartbeats: null,
@@ -149,16 +149,16 @@ export class MemoryLoop {
   }
 }
 
-/** Agents before 0.3.0 would answer with signed batches. */
-function withoutOldAgents({ exclusions, keyRings, roster }: MemoryLoopDeps): Exclusions {
+/** Without the database there is no quarantine, so a region that is not heard counts as drained. */
+function withoutSilentRegions({ exclusions, keyRings, roster }: MemoryLoopDeps): Exclusions {
   return {
     get regions() {
       return exclusions.regions;
     },
     get drained() {
       const regions = keyRings.members.map(({ region }) => region);
-      const old = regions.filter((region) => !roster.takesUnrecordedJobs(region));
-      return new Set([...exclusions.drained, ...old]);
+      const silent = regions.filter((region) => !roster.hears(region));
+      return new Set([...exclusions.drained, ...silent]);
     },
     unable: (check) => exclusions.unable?.(check) ?? new Set(),
     unaware: (monitor) => exclusions.unaware?.(monitor) ?? new Set(),

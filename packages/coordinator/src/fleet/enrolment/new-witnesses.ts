@@ -4,7 +4,7 @@
  * still derive the policy from the key ring, so a coordinator cannot drop one this way.
  */
 import { mayWitness, type TrustedKeyRing } from '@trustmonitor/evidence';
-import { RINGS_ABILITY, type Keepalive } from '@trustmonitor/protocol';
+import type { Keepalive } from '@trustmonitor/protocol';
 import type { Logger } from 'pino';
 import type { AgentRoster } from '../../core/agents/roster.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
@@ -15,13 +15,10 @@ const RETRY_MS = 30_000;
 const PATIENCE_MS = 120_000;
 const MAX_STRANGERS = 1_000;
 
-const keepsRings = ({ laterChecks = [] }: Keepalive): boolean =>
-  laterChecks.includes(RINGS_ABILITY);
-
 interface Deps {
   readonly keyRings: Pick<KeyRings, 'ring'>;
   readonly enrolment: Pick<Enrolment, 'addWitness'>;
-  readonly roster: Pick<AgentRoster, 'announces'>;
+  readonly roster: Pick<AgentRoster, 'isCurrent' | 'isOutdated'>;
   /** Takes back the key rings that the agent has beyond ours. False if it does not answer. */
   readonly recoverRings: (agent: string) => Promise<boolean>;
   readonly log: Logger;
@@ -43,9 +40,8 @@ export class NewWitnesses {
   }
 
   /** It may have joined after a restored backup, and be the only one that knows. */
-  noteStranger(keepalive: Keepalive): void {
-    const { agent } = keepalive;
-    if (!keepsRings(keepalive) || performance.now() < (this.#strangers.get(agent) ?? 0)) return;
+  noteStranger({ agent }: Keepalive): void {
+    if (performance.now() < (this.#strangers.get(agent) ?? 0)) return;
     if (this.#strangers.size >= MAX_STRANGERS) this.#strangers.clear();
     this.#strangers.set(agent, performance.now() + RETRY_MS);
     this.#deps.recoverRings(agent).catch((error: unknown) => {
@@ -92,10 +88,9 @@ export class NewWitnesses {
       .trustedKeysOf('agent-witness')
       .flatMap((key) => key.agent ?? []);
     const answers = await Promise.all(
-      [agent, ...witnesses].map(async (one) => {
-        const keeps = roster.announces(one, RINGS_ABILITY);
-        return keeps === true ? recoverRings(one) : keeps === false;
-      }),
+      [agent, ...witnesses].map(async (one) =>
+        roster.isCurrent(one) ? await recoverRings(one) : roster.isOutdated(one),
+      ),
     );
     return answers.every(Boolean);
   }

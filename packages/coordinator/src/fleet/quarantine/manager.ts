@@ -55,10 +55,7 @@ export interface QuarantineDeps extends TaskDeps, CalmDeps {
   /** Drained regions are neither evaluated nor sent jobs. */
   readonly drains: { readonly regions: ReadonlySet<string> };
   /** The agents' capabilities. */
-  readonly roster: Pick<
-    AgentRoster,
-    'unable' | 'unaware' | 'awaitsAbilities' | 'chooseAgent' | 'takesWarn'
-  >;
+  readonly roster: Pick<AgentRoster, 'unable' | 'unaware' | 'awaitsAbilities' | 'chooseAgent'>;
   /** Whether this coordinator's leases are valid. */
   readonly isFresh: () => boolean;
   readonly newRoundId: (atMs: number) => Uuid7;

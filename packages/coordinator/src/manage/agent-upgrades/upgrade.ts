@@ -13,6 +13,7 @@
  */
 import {
   HOUR_MS,
+  isNewerVersion,
   type AgentDiagnostics,
   type AgentUpgradeResource,
   type AgentUpgradeStep,
@@ -34,6 +35,7 @@ export interface SeenAgent {
   readonly startedAtMs: number;
   readonly lastSeenAtMs: number;
   readonly isAlive: boolean;
+  /** By an operator. An outdated agent takes no jobs either, but does after its upgrade. */
   readonly isDrained: boolean;
   readonly diagnostics: AgentDiagnostics | undefined;
 }
@@ -84,18 +86,14 @@ export function mayStartUnattended(last: Upgrade | null, version: string, nowMs:
   return !isHeld(last, version) && nowMs - (last.startedAtMs ?? 0) >= UNATTENDED_AFTER_MS;
 }
 
-/** Builds of one version are equal. */
-const isNewer = (a: string, b: string): boolean =>
-  a.replace(/[+-].*/, '').localeCompare(b.replace(/[+-].*/, ''), 'en', { numeric: true }) > 0;
-
 function whySkipped(agent: SeenAgent, version: string): string | null {
   const { isAlive, isDrained, diagnostics } = agent;
   const byHand = 'run `trustmonitor-agent upgrade` on its machine';
   if (!isAlive) return 'it is offline';
   if (agent.version === version) return 'it has this version already';
-  if (isNewer(agent.version ?? '', version)) return 'it is newer than the server';
+  if (isNewerVersion(agent.version ?? '', version)) return 'it is newer than the server';
   if (diagnostics === undefined) {
-    return isNewer('0.9.0', agent.version ?? '')
+    return isNewerVersion('0.9.0', agent.version ?? '')
       ? `agents before 0.9.0 cannot be asked: ${byHand}, unless its daily auto-upgrade is on`
       : 'it has not reported to this coordinator yet: try again in a minute';
   }

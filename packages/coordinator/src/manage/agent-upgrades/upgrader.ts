@@ -92,7 +92,7 @@ export class AgentUpgrader extends BackgroundJob<UpgradeDeps & { readonly bus: B
     const members = [{ region, group }];
     const id = makeUuid7(this.deps.clock(), randomBytes(10));
     const check = { id, definition: STAGED_MONITOR, secrets: {}, members, asked: members };
-    const roster = { chooseAgent: () => agent, takesWarn: () => false };
+    const roster = { chooseAgent: () => agent };
     let hasVoted = false;
     await new CheckRun(check, { ...this.deps, roster }, (event) => {
       hasVoted ||=

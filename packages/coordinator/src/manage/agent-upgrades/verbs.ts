@@ -19,9 +19,10 @@ import { hasWork, isHeld, planUpgrade, type SeenAgent, type Upgrade } from './up
 export interface UpgradeDeps extends TaskDeps {
   readonly keyRings: KeyRings;
   readonly roster: AgentRoster;
+  readonly drains: { readonly agents: ReadonlySet<string> };
 }
 
-export function listSeenAgents({ keyRings, roster }: UpgradeDeps): SeenAgent[] {
+export function listSeenAgents({ keyRings, roster, drains }: UpgradeDeps): SeenAgent[] {
   const keys = keyRings.ring
     .trustedKeysOf('agent-vote')
     .filter((key) => !isPush(key) && !isFunction(key));
@@ -38,7 +39,7 @@ export function listSeenAgents({ keyRings, roster }: UpgradeDeps): SeenAgent[] {
         startedAtMs,
         lastSeenAtMs,
         isAlive: roster.isAlive(agent),
-        isDrained: roster.hasConfirmedDrain(agent),
+        isDrained: drains.agents.has(agent),
         diagnostics: roster.readDiagnostics(agent),
       };
     },

@@ -100,29 +100,6 @@ UMask=0077
 WantedBy=multi-user.target
 `;
 
-/** The scripts of 0.8.0 and earlier fetch this unit and its timer for `auto-upgrade on`. */
-const UPGRADE = `[Unit]
-Description=Upgrade the TrustMonitor agent to the version of its server
-
-[Service]
-Type=oneshot
-# A stopped agent stays stopped.
-ExecCondition=systemctl --@SCOPE@ --quiet is-active trustmonitor-agent
-ExecStart="@BASE@/current/manage" upgrade
-`;
-
-/** Randomised over the day, so that regions do not restart together. */
-const UPGRADE_TIMER = `[Unit]
-Description=Daily upgrade of the TrustMonitor agent
-
-[Timer]
-OnCalendar=daily
-RandomizedDelaySec=23h
-
-[Install]
-WantedBy=timers.target
-`;
-
 const AGENT_ENV = `# Settings of the agent; docs/configuration.md has all of them.
 # Private networks that the agent may check. Default: none.
 #TM_ALLOW_TARGETS=10.20.0.0/16
@@ -147,8 +124,6 @@ export const SERVICE_FILES = {
   'system-unit': `${SERVICE}${HARDENED}\n[Install]\nWantedBy=multi-user.target\n`,
   // Without root: runs while the user is logged in, or with `loginctl enable-linger`.
   'user-unit': `${SERVICE}Environment="TM_DATA_DIR=@DATA@"\nUMask=0077\n\n[Install]\nWantedBy=default.target\n`,
-  'upgrade-unit': UPGRADE,
-  'upgrade-timer': UPGRADE_TIMER,
   'ban-helper-unit': BAN_HELPER,
   'browser-socket': BROWSER_SOCKET,
   'browser-unit': BROWSER_SERVICE,

@@ -36,7 +36,7 @@ const SETTLE_MS = 1_000;
 
 interface CheckDeps {
   readonly bus: Bus;
-  readonly roster: Pick<AgentRoster, 'chooseAgent' | 'takesWarn'>;
+  readonly roster: Pick<AgentRoster, 'chooseAgent'>;
   readonly keyRings: KeyRings;
   readonly clock: Clock;
 }
@@ -145,7 +145,7 @@ export class CheckRun {
       expiresInMs: definition.check.timeoutMs,
       check: { digest: this.#digest, definition: definition.check },
       secrets,
-      ...(warn !== undefined && this.#deps.roster.takesWarn(region) ? { warn } : {}),
+      ...(warn !== undefined ? { warn } : {}),
       ...writeJobValues(definition),
       ...(listsFields && { listsFields }),
       ...(lenient && { lenient }),

@@ -66,11 +66,6 @@ test('it fails without a quorum, while the API stays ready; then one message nam
   network.vote(ONE_OFF, { eu: 'down' });
   expect(await watching(/too few regions vote.*no vote from ap, us$/)).toBe(503);
   expect((await ready('?scope=api')).status).toBe(200);
-  // As after an upgrade from 0.2.0.
-  await sql.rows("insert into kept_behaviour values ('readyz_for_balancers')");
-  expect(await ready()).toMatchObject({ status: 200, body: { status: 'failing' } });
-  expect((await ready('?scope=all')).status).toBe(503);
-  await sql.rows('delete from kept_behaviour');
   await until('the reason', async () => {
     return (await sql.rows(`select from last_watched where reason is not null`)).length > 0;
   });

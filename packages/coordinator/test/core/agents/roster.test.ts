@@ -28,7 +28,7 @@ function choose({ phase = 'primary', required = 2, partialOpens = false, lost = 
   const startedAt = new Date(T0).toISOString();
   for (const { agent, region } of [...AGENTS, ...GHOSTS]) {
     if (agent !== lost)
-      roster.note({ agent, region, startedAt, directJobs: true } as Keepalive, T0);
+      roster.note({ agent, region, startedAt, version: '0.11.0' } as Keepalive, T0);
   }
   const job = {
     region: own.region,

@@ -1,93 +1,92 @@
-/** Released agents get no job that they would refuse or misjudge. */
-import { AGENT_ABILITIES } from '@trustmonitor/protocol';
+/** An agent gets no job that it would refuse or misjudge, and one from before the previous release gets none. */
+import {
+  AGENT_ABILITIES,
+  checkKindOf,
+  type Keepalive,
+  type NoticeResource,
+} from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { testNetwork } from '../../support/network.ts';
 
-const network = await testNetwork([
-  { agent: 'eu-1', region: 'eu', group: 'a' },
-  { agent: 'us-1', region: 'us', group: 'b' },
-]);
+const network = await testNetwork(
+  [
+    { agent: 'eu-1', region: 'eu', group: 'a' },
+    { agent: 'us-1', region: 'us', group: 'b' },
+  ],
+  { movesClock: true },
+);
 await network.start();
-const { api } = network;
-const [current, released] = [network.agent('eu-1'), network.agent('us-1')];
+const [current, other] = [network.agent('eu-1'), network.agent('us-1')];
 
-const beat = () =>
-  Promise.all([
-    current.beat({ laterChecks: [...AGENT_ABILITIES], addresses: ['192.0.2.7'] }),
-    released.beat({ laterChecks: ['journey', 'plugin', 'vendor'] }),
-  ]);
+/** As if the previous release could not check Redis. */
+const [NEW_ABILITY = '', ...EARLIER] = AGENT_ABILITIES;
+const REDIS = { url: 'redis://cache.example' };
+const kind = checkKindOf((await network.api.create('cache', { ...REDIS, enabled: false })).check);
+kind.abilitiesOf = () => [NEW_ABILITY];
+afterAll(() => Reflect.deleteProperty(kind, 'abilitiesOf'));
+
+let said: Partial<Keepalive> = { laterChecks: EARLIER };
+const beat = () => Promise.all([current.beat({ addresses: ['192.0.2.7'] }), other.beat(said)]);
 beforeAll(beat);
-const beating = setInterval(() => void beat().catch(() => undefined), 1_000);
-afterAll(() => clearInterval(beating));
 
-test('warn lines go only to agents that take them, and the others still check', async () => {
-  await api.create('warned', { warn: ['latency < 1s'] });
-  expect((await current.nextJob('warned')).warn).toMatchObject([{ subject: 'latency' }]);
-  expect(await released.nextJob('warned')).not.toHaveProperty('warn');
-});
-
-test.each([
-  ['final-url', { assertions: ['url contains "/app"'] }],
-  ['header-number', { assertions: ['header(age) < 300'] }],
-  ['bypass', { http: { cache: 'bypass' } }],
-  ['redis', { url: 'redis://cache.example' }],
-])('a released agent is not asked for %s', async (id, settings) => {
+async function listMembers(id: string, settings: object = {}): Promise<string[]> {
+  await beat();
   network.voteAll(id, 'up');
-  await api.create(id, settings);
-  await api.verdict(id, 'up');
-  expect(released.lastJob(id)).toBeNull();
-});
+  await network.api.create(id, settings);
+  await network.api.verdict(id, 'up');
+  const [round] = (await network.api.rounds(id)).data;
+  return round!.members.map(({ region }) => region);
+}
 
-test('a released agent checks a monitor with a `serverName` only if no other can', async () => {
-  const http = { tls: { serverName: 'www.shop.example' } };
-  for (const id of ['node-a', 'node-b', 'node-c', 'node-d']) {
-    await api.create(id, { http });
-    await current.nextJob(id);
-    expect(released.lastJob(id)).toBeNull();
-  }
-  await api.create('node-there', { http, regions: ['us'] });
-  await released.nextJob('node-there');
-});
+async function readNotices(): Promise<string[]> {
+  await beat();
+  const { data } = await network.api.get<{ data: NoticeResource[] }>('/v1/notices');
+  return data.flatMap(({ subject, detail }) => (subject === 'outdated agents' ? detail : []));
+}
 
-test('a released agent reads a status page only if no other can, and never one that it does not know', async () => {
-  const put = async (id: string, more: object) => {
-    const vendor = { name: id, type: 'vendor', url: 'https://status.example', ...more };
-    return (await api.call('PUT', `/v1/monitors/${id}`, { body: vendor })).body;
-  };
-  // Several, because the id decides which region is asked first.
-  for (const id of ['page-a', 'page-b', 'page-c', 'page-d']) {
-    await put(id, {});
-    await current.nextJob(id);
-    expect(released.lastJob(id)).toBeNull();
-  }
-  await put('page-there', { regions: ['us'] });
-  await released.nextJob('page-there');
-  expect(await put('cloud', { regions: ['us'], vendorRegions: ['us-east-1'] })).toMatchObject({
-    unable: expect.stringContaining('update them'),
+test('an agent of the previous release is left out only of checks that it cannot run', async () => {
+  expect(await listMembers('plain')).toEqual(['eu', 'us']);
+  expect(await listMembers('redis', REDIS)).toEqual(['eu']);
+  expect(other.lastJob('redis')).toBeNull();
+  expect(await network.api.create('there', { ...REDIS, regions: ['us'] })).toMatchObject({
+    unable: expect.stringContaining('trustmonitor agents upgrade'),
   });
+  expect(await beat()).toMatchObject([{ drained: false }, { drained: false }]);
 });
 
 test("the API lists an agent's addresses", async () => {
-  const { body } = await api.call('GET', '/v1/agents/eu-1');
+  const { body } = await network.api.call('GET', '/v1/agents/eu-1');
   expect(body).toMatchObject({ addresses: ['192.0.2.7'] });
 });
 
 test('after a restart, a check waits to hear who can run it, and does not lose its verdict', async () => {
-  clearInterval(beating);
   await beat();
   await network.stored();
   await network.restart();
   network.voteAll('early', 'up');
-  network.voteAll('plain', 'up');
-  await network.api.create('early', {
-    url: 'redis://cache.example',
-    interval: '30s',
-    timeout: '20s',
-  });
-  await network.api.create('plain', {});
-  await network.api.verdict('plain', 'up');
+  network.voteAll('usual', 'up');
+  await network.api.create('early', { ...REDIS, interval: '30s', timeout: '20s' });
+  await network.api.create('usual', {});
+  await network.api.verdict('usual', 'up');
   await beat();
   await network.api.verdict('early', 'up');
   const { data } = await network.api.rounds('early');
   expect(data.filter(({ votes }) => votes.length === 0)).toEqual([]);
+});
+
+test('an older agent gets no jobs, and raises a notice until it is upgraded', async () => {
+  await network.api.pauseAll();
+  for (const drained of [false, true]) {
+    said = { version: '0.10.0+49c880fe', drained };
+    expect(await beat()).toMatchObject([{ drained: false }, { drained: true }]);
+    expect(await listMembers(`drained-${drained}`)).toEqual(['eu']);
+    expect(other.lastJob(`drained-${drained}`)).toBeNull();
+  }
+  expect(await network.fastForwardUntil('the notice', async () => (await readNotices())[0])).toBe(
+    'Agents older than 0.11.0 get no checks: us-1. Run `trustmonitor agents upgrade`',
+  );
+
+  said = { version: '0.11.0+f3ac53c2' };
+  expect(await listMembers('upgraded')).toEqual(['eu', 'us']);
+  await network.fastForwardUntil('its end', async () => (await readNotices()).length === 0);
 });

@@ -13,11 +13,7 @@ const [full, other] = [network.agent('eu-1'), network.agent('eu-2')];
 
 const FULL = { shortages: [{ kind: 'disk', detail: 'the disk is full' }] };
 let ofOther = {};
-const beat = () =>
-  Promise.all([
-    full.beat({ directJobs: true, ...FULL }),
-    other.beat({ directJobs: true, ...ofOther }),
-  ]);
+const beat = () => Promise.all([full.beat({ ...FULL }), other.beat({ ...ofOther })]);
 const beating = setInterval(() => void beat().catch(() => undefined), 1_000);
 afterAll(() => clearInterval(beating));
 

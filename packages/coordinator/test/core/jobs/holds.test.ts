@@ -1,5 +1,5 @@
 /** Which jobs let an unchanged result wait in its agent, and who is told when it must not wait any longer. */
-import { AGENT_ABILITIES, type Job } from '@trustmonitor/protocol';
+import type { Job } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
 import { testNetwork, THREE } from '../../support/network.ts';
@@ -14,8 +14,8 @@ test('a requested round holds nothing', async () => {
   expect(network.agent('eu-1').lastJob('asked')).not.toHaveProperty('holdUnchanged');
 });
 
-test('a scheduled round holds until the next is requested, and only agents that can hold are told', async () => {
-  await network.agent('eu-1').beat({ laterChecks: [...AGENT_ABILITIES] });
+test('a scheduled round holds until the next is requested, and the agents that were heard are told', async () => {
+  await network.agent('eu-1').beat();
   const jobs: Job[] = [];
   network.behave('shop', (job) => {
     jobs.push(job);
@@ -31,17 +31,15 @@ test('a scheduled round holds until the next is requested, and only agents that 
   expect(ofRound.filter(({ endsHold }) => endsHold)).toMatchObject([{ region: 'eu' }]);
 });
 
-test('only a region that reports overdue probes holds a plain up, and its report asks the other regions', async () => {
+test('only a region that was just heard holds a plain up, and its report asks the other regions', async () => {
   const jobs: Job[] = [];
   const reporter = network.agent('us-1');
-  await network.agent('eu-1').beat();
-  const keepalive = { laterChecks: [...AGENT_ABILITIES] };
-  const timer = setInterval(() => void reporter.beat(keepalive), 500);
+  const timer = setInterval(() => void reporter.beat(), 500);
   onTestFinished(() => clearInterval(timer));
   network.behave('blog', (job) => {
     jobs.push(job);
     if (job.overdueAfterMs === undefined) return job.endsHold === true ? null : 'up';
-    void reporter.beat({ ...keepalive, overdue: [{ monitor: job.monitor, round: job.round }] });
+    void reporter.beat({ overdue: [{ monitor: job.monitor, round: job.round }] });
     return null;
   });
   await network.api.create('blog', { mode: 'rotate', interval: '5s', timeout: '4s' });

@@ -1,5 +1,4 @@
 /** Each coordinator gives its routine jobs to its own part of a region's agents, so that they sign few batches. */
-import { DIRECT_SHORT_JOBS_ABILITY, type Keepalive } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { choosePreferredAgent } from '../../../src/core/agents/preferred-agent.ts';
@@ -39,10 +38,8 @@ test('the broker chooses for a lone coordinator, and for a lone agent', () => {
 const network = await testNetwork(
   ['eu-1', 'eu-2'].map((agent) => ({ agent, region: 'eu', group: 'a' })),
 );
-const NEW: Partial<Keepalive> = { directJobs: true, laterChecks: [DIRECT_SHORT_JOBS_ABILITY] };
-const said = new Map<string, Partial<Keepalive>>([['eu-2', NEW]]);
 const beating = setInterval(() => {
-  for (const agent of network.agents) agent.beat(said.get(agent.keys.agent)).catch(() => undefined);
+  for (const agent of network.agents) agent.beat().catch(() => undefined);
 }, 500);
 afterAll(() => clearInterval(beating));
 
@@ -58,7 +55,7 @@ async function countSenders(): Promise<number[]> {
   });
 }
 
-test('two agents each work for one of two coordinators, once both can be addressed', async () => {
+test('two agents each work for one of two coordinators', async () => {
   await network.start();
   await network.start();
   for (let i = 0; i < 16; i += 1) {
@@ -74,7 +71,5 @@ test('two agents each work for one of two coordinators, once both can be address
     );
     return shares.length === 2 && shares.every(({ n }) => n === 8);
   });
-  await expect.poll(countSenders).toEqual([2, 2]);
-  said.set('eu-1', NEW);
   await expect.poll(countSenders).toEqual([1, 1]);
 });

@@ -13,7 +13,7 @@ beforeEach(() => network.showLogsOnFailure());
 const { api } = network;
 const [eu, us] = [network.agent('eu-1'), network.agent('us-1')];
 
-const SEASONED = { shortJobs: true, startedAt: formatTimestamp(Date.now() - 3_600_000) };
+const SEASONED = { startedAt: formatTimestamp(Date.now() - 3_600_000) };
 let said: Partial<Keepalive> = {};
 const beating = setInterval(() => void eu.beat(said).catch(() => undefined), 1_000);
 afterAll(() => clearInterval(beating));
@@ -31,6 +31,7 @@ const shortJobs = (id: string) => eu.shortJobs.filter(({ monitor }) => monitor =
 test('a steady monitor gets short jobs, and only the assigned region can fetch the full job', async () => {
   await watchFromEu('steady', SEASONED);
   const [short, whole] = await until('a short job that is sent again whole', async () => {
+    eu.forgetChecks();
     const newest = shortJobs('steady').at(-1);
     await us.beat({ missingChecks: ['steady'] });
     await eu.beat({ ...said, missingChecks: ['steady', 'no-such-monitor'] });
@@ -41,11 +42,9 @@ test('a steady monitor gets short jobs, and only the assigned region can fetch t
   expect(us.lastJob('steady')).toBeNull();
 });
 
-test.each([
-  ['older', { startedAt: SEASONED.startedAt }],
-  ['restarted', { shortJobs: true, startedAt: formatTimestamp(Date.now() + 3_600_000) }],
-])('an agent that is %s gets full jobs', async (id, beat) => {
-  await watchFromEu(id, beat);
+test('an agent that has just started gets full jobs', async () => {
+  const id = 'restarted';
+  await watchFromEu(id, { startedAt: formatTimestamp(Date.now() + 3_600_000) });
   await until('a steady round', () => (eu.lastJob(id)?.phase === 'primary' ? true : null));
   expect(shortJobs(id)).toEqual([]);
 });

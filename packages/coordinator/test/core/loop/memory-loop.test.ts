@@ -51,7 +51,7 @@ function startLoop(
     bus: { publish },
     sender: { network: 'test', coordinator: 'me' },
     keyRings: { members, ring, current: { members, ring } },
-    roster: { takesUnrecordedJobs: () => true, chooseAgent: () => null, keepsChecksSince: () => 0 },
+    roster: { hears: () => true, chooseAgent: () => null, keepsChecksSince: () => 0 },
     exclusions: { regions: new Set(), drained: new Set() },
     findOutage: () => null,
     onDecided,

@@ -270,7 +270,7 @@ test('an unstorable keepalive does not block the others', async () => {
     'select agent, version from agent_status order by agent',
   );
   expect(rows).toEqual([
-    { agent: 'ap-1', version: '0.0.0-test' },
+    { agent: 'ap-1', version: '0.11.0+test' },
     { agent: 'eu-1', version: '1.2.3' },
   ]);
 });

@@ -202,10 +202,10 @@ describe('an agent that is revoked', () => {
 describe('a machine that stays connected', () => {
   test('gets no job of its region once it is revoked', async () => {
     const [kept, revoked] = [network.agent('us-1'), network.agent('us-2')];
-    expect(await revoked.beat({ directJobs: true })).toMatchObject({ drained: false });
+    expect(await revoked.beat()).toMatchObject({ drained: false });
     await revoke('us-2');
-    expect(await revoked.beat({ directJobs: true })).toMatchObject({ drained: true });
-    expect(await kept.beat({ directJobs: true })).toMatchObject({ drained: false });
+    expect(await revoked.beat()).toMatchObject({ drained: true });
+    expect(await kept.beat()).toMatchObject({ drained: false });
     // It ignores the answer, and reads all that is sent to the region.
     const overheard: string[] = [];
     revoked.bus.subscribe(jobSubject('us'), ({ data }) =>

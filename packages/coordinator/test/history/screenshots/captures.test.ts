@@ -1,13 +1,7 @@
 /** Browser checks go to agents with a browser, and only what their votes sign is shown. */
 import { createHash, randomBytes } from 'node:crypto';
 import { requestCapture } from '@trustmonitor/bus';
-import {
-  AGENT_ABILITIES,
-  DAY_MS,
-  makeUuid7,
-  type CaptureResource,
-  type ResultV2,
-} from '@trustmonitor/protocol';
+import { DAY_MS, makeUuid7, type CaptureResource, type ResultV2 } from '@trustmonitor/protocol';
 import { afterAll, expect, test } from 'vitest';
 import { expireCaptures } from '../../../src/history/screenshots/index.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';
@@ -30,8 +24,6 @@ const beat = () =>
   Promise.all(
     [honest, plain, lying].map((agent) =>
       agent.beat({
-        laterChecks: [...AGENT_ABILITIES],
-        directJobs: true,
         noBrowser: agent === plain ? 'None.' : null,
       }),
     ),

@@ -25,7 +25,8 @@ const asked = new Set<string>();
 
 for (const agent of network.agents) {
   const usual = agent.beatOf.bind(agent);
-  let own: Partial<Keepalive> = { startedAt: usual().startedAt };
+  // Too old for jobs, and so told to drain.
+  let own: Partial<Keepalive> = { startedAt: usual().startedAt, version: '0.10.0', drained: true };
   vi.spyOn(agent, 'beatOf').mockImplementation((changes) => usual({ ...own, ...changes }));
   const restart = ({ startedAt }: Pick<Keepalive, 'startedAt'>): void => {
     if (startedAt !== own.startedAt) return;

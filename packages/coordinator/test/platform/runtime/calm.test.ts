@@ -1,11 +1,5 @@
 /** What 100 monitors cost the database, and what ends a coordinator's calm. */
-import {
-  HOLD_ABILITY,
-  ONE_OFF,
-  OVERDUE_ABILITY,
-  RESULT_BEAT_MS,
-  type Job,
-} from '@trustmonitor/protocol';
+import { ONE_OFF, RESULT_BEAT_MS, type Job } from '@trustmonitor/protocol';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
 import { backgroundJob, listJobs } from '../../../src/platform/runtime/background-job.ts';
@@ -31,7 +25,7 @@ const answer = (job: Job) =>
 network.voteAll(ONE_OFF, 'down');
 beforeEach(() => network.showLogsOnFailure());
 
-const keepalive = { startedAt, laterChecks: [HOLD_ABILITY, OVERDUE_ABILITY] };
+const keepalive = { startedAt };
 const mayWait = (job: Job) =>
   failing.has(job.monitor) ? job.holdUnchanged !== undefined : job.overdueAfterMs !== undefined;
 const countBeats = () => Math.floor(Date.now() / RESULT_BEAT_MS);

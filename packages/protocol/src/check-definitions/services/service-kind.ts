@@ -38,9 +38,6 @@ export const LOGIN_FIELDS = {
 };
 export const TLS_FIELD = { tls: Type.Optional(TlsInput) };
 
-/** An agent with this ability reads what `LaterRules` adds. */
-export const SERVICE_OPTIONS_ABILITY = 'service-options';
-
 const VALUE_SUBJECTS: readonly Subject[] = ['body', 'json', 'jsonSchema', 'size'];
 const SECRET_FIELD = /^(?:password|privacyPassword|community)$/;
 const SENT_FIELD = /^(?:query|command)$/;
@@ -119,7 +116,6 @@ export function serviceKind<const T extends ServiceType, F extends TProperties>(
     describeTarget: (definition) => publicAddress(decode(definition).service.url),
     embeddedIn: (definition) => [{ pointer: `/${type}/tls`, tls: serviceOf(definition).tls }],
     serviceOf,
-    abilitiesOf: (definition) => (decode(definition).fallback ? [SERVICE_OPTIONS_ABILITY] : []),
   });
 }
 

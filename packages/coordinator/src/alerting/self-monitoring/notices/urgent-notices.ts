@@ -28,6 +28,7 @@ import { stepsPassed, type Ending } from '../expiry/expiries.ts';
 import { lostRegionNotices } from './lost-notices.ts';
 import { isSame, type FiringNotice, type Notice } from './notices.ts';
 import { weighOwnFaults } from './own-faults.ts';
+import { findOutdatedAgents, type KnownAgents } from './outdated-agents.ts';
 import { refusalNotices } from './refusal-notices.ts';
 import { shortageNotices, type Machine } from './shortage-notices.ts';
 import { listSome } from '../../../platform/runtime/text.ts';
@@ -74,6 +75,7 @@ export interface NoticeDeps {
   /** Expiring certificates and keys, if they are tracked. */
   readonly expiries?: { readonly known: readonly Ending[] };
   readonly clocks?: ComparedClocks;
+  readonly roster?: KnownAgents;
 }
 
 /** One statement while all is well. */
@@ -118,6 +120,7 @@ export async function findNotices(
   return [
     ...(await brokerNotices(deps, known, { cutOff, lost, drained })).filter(isNews),
     ...wrongClocks(deps, nowMs),
+    ...(deps.roster === undefined ? [] : findOutdatedAgents(deps.roster, keyRings)),
     ...withheldRegions([...quarantine.values()], lost, nowMs),
     ...quarantinedIn(quarantine).map(quarantinedRegion).filter(isNews),
     ...shortages,

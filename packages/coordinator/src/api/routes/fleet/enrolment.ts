@@ -1,11 +1,9 @@
 /** Enrols and revokes agents, renews their broker credentials, and publishes key rings. */
-import type { IncomingHttpHeaders } from 'node:http';
 import { verifyWithNkey } from '@trustmonitor/bus';
 import { decodeBase64, encodeUtf8, withoutPin } from '@trustmonitor/evidence';
 import {
   CredentialRequest,
   CredentialResource,
-  GATEWAY,
   JoinRequest,
   JoinedResource,
   KeyRingInput,
@@ -15,7 +13,6 @@ import {
   Strict,
   TrustMonitorError,
   credentialRequestText,
-  isGatewayUrl,
   parseTimestamp,
   VOUCH_ADVICE,
   WARNING_HEADER,
@@ -48,7 +45,6 @@ export function enrolmentRoutes(app: Router, context: ApiContext): void {
     body: JoinRequest,
     response: { 201: JoinedResource },
     handler: async (request, reply) => {
-      requireWayToBroker(request.headers, context);
       const actor = actorOf(request, 'join token');
       const enrolled = await enrolment.join(request.body, actor).catch(blameCaller);
       // A header, because released agents refuse fields that they do not know.
@@ -106,19 +102,6 @@ function joinRegionRoutes(app: Router, context: ApiContext): void {
     response: { 200: Strict({ regions: Type.Array(Slug), rootKey: RootKeyState }) },
     handler: () => ({ regions: [...enrolment.regions], rootKey: rootKeyState(context) }),
   });
-}
-
-/** Before the token is spent: a released agent would join, and then never connect. */
-function requireWayToBroker(headers: IncomingHttpHeaders, { settings }: ApiContext): void {
-  if (!isGatewayUrl(settings.natsAdvertise) || GATEWAY.abilityHeader in headers) return;
-  const address = `${new URL(settings.publicUrl).hostname}:4222`;
-  throw new TrustMonitorError(
-    'join.refused',
-    'this server’s broker is reached over WebSocket, which this release of the agent cannot do',
-    {
-      hint: `Run the install line of "trustmonitor agents add". Or keep this release: add TM_NATS_ADVERTISE=tls://${address} to the server's server.env and run "trustmonitor server restart", or start "trustmonitor up" with TM_NATS_ADVERTISE=nats://${address}. The token was not used.`,
-    },
-  );
 }
 
 function describeStepLeft({ agent }: Enrolled, { keyRings }: ApiContext): string {

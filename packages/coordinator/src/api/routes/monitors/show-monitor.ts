@@ -113,7 +113,7 @@ function showRegionStates(
 
 function whyUnable(check: CheckDefinition, isOld: boolean, noBrowser: readonly string[]): string {
   const { type, program } = checkKindOf(check);
-  if (isOld) return `The agents do not know checks of type ${type} yet: update them.`;
+  if (isOld) return 'The agents are too old for this check: run `trustmonitor agents upgrade`.';
   const lack = program?.describeLack(check, noBrowser);
   return lack ?? `No region can run checks of type ${type}.`;
 }

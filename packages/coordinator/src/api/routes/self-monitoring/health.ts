@@ -5,7 +5,6 @@ import { stretchIfStarved, within } from '@trustmonitor/timeouts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { errorText } from '../../../platform/runtime/errors.ts';
-import { keepsBehaviour } from '../../../platform/store/kept-behaviour.ts';
 
 export function healthRoutes(app: Router, context: ApiContext): void {
   const api = endpoints(app, 'health');
@@ -26,9 +25,7 @@ export function healthRoutes(app: Router, context: ApiContext): void {
     handler: async ({ query }, reply) => {
       const health = await healthOf(context, query.scope);
       const isReady =
-        health.status === 'ok' ||
-        (query.scope === 'api' && (await isUseful(context))) ||
-        (query.scope === undefined && (await sparesBalancer(health, context)));
+        health.status === 'ok' || (query.scope === 'api' && (await isUseful(context)));
       return reply.status(isReady ? 200 : 503).send(health);
     },
   });
@@ -43,15 +40,6 @@ async function isUseful(context: ApiContext): Promise<boolean> {
   const { loop, bus, pingIntake, directory, isBeingReplaced } = context;
   if (loop.canWrite || isBeingReplaced()) return true;
   return bus.connected ? !(await pingIntake.hasWritingPeer()) : directory.pages.size > 0;
-}
-
-/** A load balancer that was set up for 0.2.0 asks without a scope, and must not drop the API when agents are lost. */
-async function sparesBalancer(
-  { checks }: HealthResource,
-  { database }: ApiContext,
-): Promise<boolean> {
-  if (checks.some(({ name, ok }) => !ok && name !== 'watching')) return false;
-  return keepsBehaviour(database, 'readyz_for_balancers').catch(() => false);
 }
 
 export async function healthOf(context: ApiContext, scope: Scope = 'all'): Promise<HealthResource> {

@@ -14,8 +14,6 @@ import {
 import { nodeVerifier } from '@trustmonitor/evidence/node';
 import {
   MAX_LOST_RECORDS,
-  RINGS_ABILITY,
-  TAIL_ABILITY,
   formatTimestamp,
   parseTimestamp,
   type Envelope,
@@ -52,12 +50,12 @@ export async function findGap(
   // First, since they may name other witnesses.
   const keepers = keyRings.ring
     .voters()
-    .filter(({ agent }) => roster.isAlive(agent) && roster.announces(agent, RINGS_ABILITY));
+    .filter(({ agent }) => roster.isAlive(agent) && roster.isCurrent(agent));
   await Promise.all(keepers.map(({ agent }) => recoverRings(agent, deps)));
   const { witnesses, others, policy } = transparency.identity;
   const alive = witnesses.map(({ agent }) => agent).filter((agent) => roster.isAlive(agent));
-  const able = alive.filter((agent) => roster.announces(agent, TAIL_ABILITY));
-  const outdated = alive.filter((agent) => roster.announces(agent, TAIL_ABILITY) === false);
+  const able = alive.filter((agent) => roster.isCurrent(agent));
+  const outdated = alive.filter((agent) => roster.isOutdated(agent));
   const tails = (await Promise.all(able.map((agent) => askForTail(bus, agent)))).flatMap(
     (tail) => tail ?? [],
   );

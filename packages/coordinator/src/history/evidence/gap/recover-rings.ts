@@ -30,7 +30,7 @@ interface Recovered extends RingCopy {
   readonly ring: TrustedKeyRing;
 }
 
-/** Only for an agent that announces `RINGS_ABILITY`. Returns whether it answered. */
+/** Returns whether the agent answered. */
 export async function recoverRings(agent: string, deps: FailedCommitDeps): Promise<boolean> {
   const { bus, database, keyRings, secretBox } = deps;
   const own = keyRings.ring;

@@ -9,7 +9,7 @@ import {
   parseNote,
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
-import { RINGS_ABILITY, TAIL_ABILITY, TAIL_PAGE, type GapCrossing } from '@trustmonitor/protocol';
+import { TAIL_PAGE, type GapCrossing } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
 import { selectCheckpointPage, selectCosignedPlaces } from '../../../platform/store/checkpoints.ts';
 import { consistencyPath, placesOf } from '../log/proofs.ts';
@@ -27,7 +27,7 @@ const MAX_HANDED = 1_000;
 const SHOW_EVERY_MS = 10_000;
 
 export interface TailDeps extends FailedCommitDeps, Pick<MembersDeps, 'enrolment'> {
-  readonly roster: Pick<AgentRoster, 'announces' | 'isAlive'>;
+  readonly roster: Pick<AgentRoster, 'isCurrent' | 'isOutdated' | 'isAlive'>;
 }
 
 const sizeOf = (note: string): number => parseCheckpoint(parseNote(note).text).size;
@@ -49,14 +49,10 @@ export class TailSender {
   /** Call when the leaves from `from` up to `to` have been cosigned. */
   async handOver(witnesses: readonly Witness[], from: number, to: number): Promise<void> {
     const { bus, database, roster, secretBox } = this.#deps;
-    const able = witnesses.filter(({ agent }) => roster.announces(agent, TAIL_ABILITY));
+    const able = witnesses.filter(({ agent }) => roster.isCurrent(agent));
     if (able.length === 0) return;
     this.#handMembers(able);
-    this.#rings.handTo(
-      able
-        .map(({ agent }) => agent)
-        .filter((agent) => roster.isAlive(agent) && roster.announces(agent, RINGS_ABILITY)),
-    );
+    this.#rings.handTo(able.map(({ agent }) => agent).filter((agent) => roster.isAlive(agent)));
     const logged = await selectRecordsBetween(database, { from, to, limit: MAX_HANDED });
     for (let at = 0; at < logged.length; at += TAIL_PAGE) {
       const records = logged.slice(at, at + TAIL_PAGE).map(({ index, digest, envelope }) => ({
@@ -88,12 +84,11 @@ export class TailSender {
   /** Does not wait for the root: until then, a revoked agent would vote and read secrets. */
   async #recallMembers({ agent }: Witness): Promise<void> {
     const { bus, roster } = this.#deps;
-    if (this.#asked.has(agent) || !roster.announces(agent, TAIL_ABILITY)) return;
+    if (this.#asked.has(agent) || !roster.isCurrent(agent)) return;
     this.#asked.add(agent);
     try {
       // Revoking an agent again would fork the key ring, so its versions come first.
-      const isSilent =
-        roster.announces(agent, RINGS_ABILITY) && !(await recoverRings(agent, this.#deps));
+      const isSilent = !(await recoverRings(agent, this.#deps));
       const page = isSilent ? null : await askForPage(bus, agent, 0);
       if (page === null) this.#asked.delete(agent);
       else await recallMembers([page.members], this.#deps);
@@ -108,7 +103,7 @@ export class TailSender {
     const { bus, keyRings, roster, clock } = this.#deps;
     const { agent } = witness;
     const ring = declaringRing(keyRings.ring);
-    if (ring === null || !roster.announces(agent, TAIL_ABILITY)) return;
+    if (ring === null || !roster.isCurrent(agent)) return;
     const key = `${agent} ${ring.version}`;
     if (Math.abs(clock() - (this.#shownAtMs.get(key) ?? 0)) < SHOW_EVERY_MS) return;
     const crossing = await this.#crossing(witness, ring, note);
