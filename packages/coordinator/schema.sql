@@ -116,7 +116,7 @@ begin
   select level, tile, string_agg(hash, '' order by at)
     from unnest(new_levels, new_places, new_hashes) as node (level, at, hash), lateral (select at / 256) as its (tile)
    group by level, tile
-  having level > 0 or max(at) % 256 = 255 or needs_open_tile()
+  having level > 0 or max(at) % 256 = 255
       or (select true from log_tile t where t.level = 0 and t.idx = tile)
   on conflict (level, idx) do update set hashes = log_tile.hashes || excluded.hashes;
   update log_state set size = first_index + cardinality(leaf_bodies), frontier = heads;
@@ -246,24 +246,6 @@ AS $function$
        order by number desc limit 1) as latest on latest.round > stored.steady_round
    where stored.monitor = monitor_id offset 0
 $function$;
-
-CREATE OR REPLACE FUNCTION public.forget_claim()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-begin
-  new.claim := null;
-  return new;
-end $function$;
-
-CREATE OR REPLACE FUNCTION public.forget_teams()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-begin
-  new.teams := null;
-  return new;
-end $function$;
 
 CREATE OR REPLACE FUNCTION public.hash_leaves(tile bigint)
  RETURNS bytea
@@ -445,17 +427,6 @@ begin
      order by id for key share;
 end $function$;
 
-CREATE OR REPLACE FUNCTION public.needs_open_tile()
- RETURNS boolean
- LANGUAGE plpgsql
-AS $function$
-begin
-  return exists (select from coordinator where version < 9)
-      or exists (select from migration upgraded, migration created
-                  where upgraded.name = '0270_open_tile.sql' and created.name = '0002_log.sql'
-                    and upgraded.applied_at > greatest(created.applied_at, clock_timestamp() - interval '1 hour'));
-end $function$;
-
 CREATE OR REPLACE FUNCTION public.network_time(seconds double precision)
  RETURNS timestamp with time zone
  LANGUAGE sql
@@ -487,35 +458,6 @@ begin
   insert into turn as before (coordinator, last) values (coordinator_id, turn_number)
   on conflict (coordinator) do update set last = excluded.last where before.last < excluded.last;
   return found;
-end $function$;
-
-CREATE OR REPLACE FUNCTION public.outbox_keys(message jsonb)
- RETURNS text[]
- LANGUAGE plpgsql
- IMMUTABLE
-AS $function$
-begin
-  return array_remove(coalesce(case
-    when message ->> 'type' = 'alerts.grouped' then
-      (select array_agg(key) from jsonb_array_elements(message -> 'alerts') as one,
-              unnest(outbox_keys(one)) as key)
-    when message ? 'incident' then array[message ->> 'incident']
-    when message ->> 'type' in ('monitor.flapping', 'monitor.settled') then
-      array['flapping/' || (message #>> '{monitor,id}')]
-    when message ->> 'type' in ('monitor.anomalous', 'monitor.normal') then
-      array['anomaly/' || (message ->> 'kind') || '/' || (message #>> '{monitor,id}')]
-    when message ->> 'type' in ('slo.burning', 'slo.recovered') then
-      array['slo/' || (message ->> 'slo') || '/' || (message ->> 'sli')]
-    when message ->> 'type' in ('monitoring.unknown', 'monitoring.restored') then
-      array['monitoring.unknown']
-    when message ->> 'type' in ('monitoring.failing', 'monitoring.recovered') then
-      case when message -> 'subjects' = '[]' then array[message ->> 'topic'] else
-        (select array_agg((message ->> 'topic') || '/' || subject)
-           from jsonb_array_elements_text(message -> 'subjects') as subject) end
-    when message ->> 'type' = 'monitoring.agents_flagged' then
-      (select array_agg('agent/' || (agent ->> 'agent'))
-         from jsonb_array_elements(message -> 'agents') as agent)
-  end, array[message ->> 'type']), null);
 end $function$;
 
 CREATE OR REPLACE FUNCTION public.pack_histogram()
@@ -558,9 +500,6 @@ begin
   if exists (select from required_version where version > new.version) then
     raise 'this coordinator is too old for the database, which has been upgraded: upgrade it too';
   end if;
-  if new.version < 8 and exists (select from private_region) then
-    raise 'this release would send every monitor to the private regions: remove them with 0.8.0 first, or make them public';
-  end if;
   return new;
 end $function$;
 
@@ -580,8 +519,8 @@ AS $function$
 begin
   if not is_flushed then set local synchronous_commit = off; end if;
   with registered as (
-    insert into coordinator (id, name, broker, version, reads_sheets, reads_sealed_addresses, expires_at)
-    values (coordinator_id, coordinator_name, broker_state, coordinator_version, true, true,
+    insert into coordinator (id, name, broker, version, expires_at)
+    values (coordinator_id, coordinator_name, broker_state, coordinator_version,
             clock_timestamp() + make_interval(secs => ttl_seconds))
     on conflict (id) do update set broker = excluded.broker, expires_at = excluded.expires_at
     returning id, broker, broker_server as server, hears_quorum as "hearsQuorum"),
@@ -637,32 +576,6 @@ begin
   return new;
 end $function$;
 
-CREATE OR REPLACE FUNCTION public.set_outbox_error_code()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-begin
-  new.error_code := case
-    when new.last_error = 'withheld: the person may no longer see this alert' then 'withheld'
-    when new.last_error = 'superseded: a newer message about the same alert was sent first' then 'superseded'
-    when new.last_error = 'not answered, and not called again: the alert no longer waits for it' then 'not_redialled'
-    when new.last_error in ('not sent: the alert was resolved or acknowledged before its page arrived',
-                            'not called: the alert was acknowledged first') then 'not_owed'
-    when new.last_error = 'held: its monitor is silenced, in maintenance, or flapping and up for now' then 'held'
-    when new.is_redial and new.last_error ~ '(no-answer|busy|took the call \(.*\))$' then 'unanswered'
-  end;
-  return new;
-end $function$;
-
-CREATE OR REPLACE FUNCTION public.set_outbox_keys()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-begin
-  new.keys := outbox_keys(new.payload);
-  return new;
-end $function$;
-
 CREATE OR REPLACE FUNCTION public.settle_all_cohorts()
  RETURNS void
  LANGUAGE plpgsql
@@ -712,20 +625,6 @@ begin
     from clock_anchor other
    where other.coordinator <> coordinator_name
      and other.coordinator = any (array(select name from coordinator where expires_at > clock_timestamp()));
-end $function$;
-
-CREATE OR REPLACE FUNCTION public.store_open_tile()
- RETURNS trigger
- LANGUAGE plpgsql
-AS $function$
-declare
-  tile bigint;
-begin
-  select size / 256 into tile from log_state for update;
-  insert into log_tile (level, idx, hashes)
-  select 0, tile, hashes from hash_leaves(tile) as hashes where hashes is not null
-  on conflict do nothing;
-  return null;
 end $function$;
 
 CREATE OR REPLACE FUNCTION public.take_outbox_turn()
@@ -1173,7 +1072,6 @@ CREATE TABLE coordinator (
   CONSTRAINT coordinator_pkey PRIMARY KEY (id),
   CONSTRAINT coordinator_broker_check CHECK (broker = ANY (ARRAY['there'::text, 'doubtful'::text, 'away'::text]))
 );
-CREATE CONSTRAINT TRIGGER store_open_tile AFTER INSERT ON coordinator DEFERRABLE INITIALLY DEFERRED FOR EACH ROW WHEN (new.version < 9) EXECUTE FUNCTION store_open_tile();
 CREATE TRIGGER refuse_older_coordinator BEFORE INSERT ON coordinator FOR EACH ROW EXECUTE FUNCTION refuse_older_coordinator();
 
 CREATE TABLE coordinator_state (
@@ -1767,7 +1665,6 @@ CREATE TABLE maintenance_window (
   lease_until timestamp with time zone,
   CONSTRAINT maintenance_window_pkey PRIMARY KEY (id)
 );
-CREATE TRIGGER window_reselected BEFORE UPDATE OF definition ON maintenance_window FOR EACH ROW WHEN ((old.definition -> 'selector'::text) <> (new.definition -> 'selector'::text)) EXECUTE FUNCTION forget_claim();
 
 CREATE TABLE migration (
   name text NOT NULL,
@@ -1802,7 +1699,6 @@ CREATE INDEX monitor_unclaimed ON monitor USING btree (id) WHERE teams IS NULL;
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON monitor FOR EACH ROW EXECUTE FUNCTION count_change();
 CREATE TRIGGER count_truncation AFTER TRUNCATE ON monitor FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 CREATE TRIGGER monitor_changed AFTER INSERT OR UPDATE ON monitor FOR EACH ROW EXECUTE FUNCTION tell_monitor_changed();
-CREATE TRIGGER monitor_revised BEFORE UPDATE OF revision ON monitor FOR EACH ROW WHEN (old.revision <> new.revision) EXECUTE FUNCTION forget_teams();
 
 CREATE TABLE monitor_anomaly (
   monitor text NOT NULL,
@@ -1939,7 +1835,7 @@ CREATE TABLE outbox (
   given_up_at timestamp with time zone,
   number bigint NOT NULL GENERATED ALWAYS AS IDENTITY,
   incidents uuid[],
-  keys text[],
+  keys text[] DEFAULT '{}'::text[],
   recipients text[],
   is_inbound boolean NOT NULL DEFAULT false,
   phase text,
@@ -1959,10 +1855,8 @@ CREATE INDEX outbox_due ON outbox USING btree (next_attempt_at) WHERE delivered_
 CREATE INDEX outbox_given_up ON outbox USING btree (given_up_at) WHERE given_up_at IS NOT NULL;
 CREATE INDEX outbox_waiting ON outbox USING btree (channel, next_attempt_at, number) WHERE delivered_at IS NULL AND given_up_at IS NULL;
 CREATE TRIGGER outbox_done AFTER UPDATE OF delivered_at, given_up_at ON outbox FOR EACH ROW WHEN (new.delivered_at IS NOT NULL OR new.given_up_at IS NOT NULL) EXECUTE FUNCTION leave_outbox_turn();
-CREATE TRIGGER outbox_error_without_code BEFORE UPDATE OF last_error ON outbox FOR EACH ROW WHEN (NOT new.error_code IS DISTINCT FROM old.error_code AND (old.error_code IS NULL OR new.last_error IS DISTINCT FROM old.last_error)) EXECUTE FUNCTION set_outbox_error_code();
 CREATE TRIGGER outbox_gone AFTER DELETE ON outbox FOR EACH ROW WHEN (old.delivered_at IS NULL AND old.given_up_at IS NULL) EXECUTE FUNCTION leave_outbox_turn();
 CREATE TRIGGER outbox_waits AFTER INSERT ON outbox FOR EACH ROW WHEN (new.delivered_at IS NULL AND new.given_up_at IS NULL) EXECUTE FUNCTION take_outbox_turn();
-CREATE TRIGGER outbox_without_keys BEFORE INSERT ON outbox FOR EACH ROW WHEN (new.keys IS NULL) EXECUTE FUNCTION set_outbox_keys();
 
 CREATE TABLE outbox_question (
   message uuid NOT NULL,
@@ -2515,7 +2409,7 @@ CREATE TABLE sla (
   monitor text NOT NULL,
   definition jsonb NOT NULL,
   next_from timestamp with time zone NOT NULL,
-  saved_until timestamp with time zone NOT NULL,
+  saved_until timestamp with time zone,
   error text,
   presentation jsonb NOT NULL DEFAULT '{}'::jsonb,
   keeps_results boolean NOT NULL DEFAULT false,
@@ -2564,7 +2458,6 @@ CREATE TABLE slo (
 CREATE INDEX slo_by_owner ON slo USING btree (owner, id) WHERE owner IS NOT NULL;
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON slo FOR EACH ROW EXECUTE FUNCTION count_change();
 CREATE TRIGGER count_truncation AFTER TRUNCATE ON slo FOR EACH STATEMENT EXECUTE FUNCTION count_change();
-CREATE TRIGGER slo_reselected BEFORE UPDATE OF definition ON slo FOR EACH ROW WHEN ((old.definition -> 'selector'::text) <> (new.definition -> 'selector'::text)) EXECUTE FUNCTION forget_claim();
 
 CREATE TABLE slo_alert (
   slo text NOT NULL,
@@ -2625,7 +2518,6 @@ CREATE TABLE status_page (
 );
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON status_page FOR EACH ROW EXECUTE FUNCTION count_change();
 CREATE TRIGGER count_truncation AFTER TRUNCATE ON status_page FOR EACH STATEMENT EXECUTE FUNCTION count_change();
-CREATE TRIGGER page_reselected BEFORE UPDATE OF definition ON status_page FOR EACH ROW WHEN ((old.definition -> 'groups'::text) <> (new.definition -> 'groups'::text)) EXECUTE FUNCTION forget_claim();
 CREATE UNIQUE INDEX status_page_by_domain ON status_page USING btree ((definition ->> 'domain'::text));
 
 CREATE TABLE status_page_mailing (

@@ -49,7 +49,6 @@ describe.skipIf(because('needs Linux and gcc', !canShiftClocks))('wrong clocks',
 
   async function expectNothingLost(): Promise<void> {
     expect((await network.api.call('GET', `/v1/rounds/${firstRounds[0]?.id}`)).status).toBe(200);
-    expect(await sql.count('sla_day', `starts_at > '${new Date().toISOString()}'`)).toBe(0);
     expect(await sql.count('report', 'true')).toBe(0);
   }
 

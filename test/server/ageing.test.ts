@@ -88,7 +88,7 @@ describe.skipIf(because('needs Linux and gcc', !canShiftClocks))('an ageing serv
 
       expect(await sql.count('any_round', 'true')).toBeGreaterThan(0);
       expect(await sql.count('incident', 'resolved_at is not null')).toBe(eras + 1);
-      expect(await sql.count('sla', `saved_until > '${dayOf(server.trueMs)}'`)).toBe(0);
+      expect(await sql.count('sla', `next_from > '${dayOf(server.trueMs)}'`)).toBe(0);
       const days = await sql.rows<{ at: Date }>(
         "select at from verdict_day where monitor = 'shop'",
       );

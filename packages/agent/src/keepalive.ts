@@ -2,7 +2,6 @@
 import { requestBeat, ServerSearch, type Bus } from '@trustmonitor/bus';
 import {
   MAX_BEAT_PLUGINS,
-  BUILT_IN_PLUGINS,
   AGENT_ABILITIES,
   formatTimestamp,
   parseTimestamp,
@@ -148,8 +147,7 @@ function compose(options: KeepaliveOptions, startedAt: string): Keepalive {
     unrecorded: [],
     laterChecks: [...AGENT_ABILITIES],
     ...(options.unsupported.length === 0 ? {} : { unsupported: [...options.unsupported] }),
-    // An older coordinator takes these types for plugins.
-    plugins: [...options.plugins, ...BUILT_IN_PLUGINS.keys()].slice(0, MAX_BEAT_PLUGINS),
+    plugins: [...options.plugins].slice(0, MAX_BEAT_PLUGINS),
     noBrowser: options.noBrowser,
     addresses: publicAddresses(options.bus.address),
     ...(claims === undefined ? {} : { credential: claims }),

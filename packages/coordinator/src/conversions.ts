@@ -6,6 +6,7 @@
  */
 import { sealStoredAddresses } from './alerting/channels/address-sealer.ts';
 import { completeOpenAlerts } from './alerting/routing/earlier-alerts.ts';
+import { convertNotices } from './alerting/self-monitoring/notices/convert.ts';
 import type { Common } from './common.ts';
 import { convertMinutes } from './history/rollups/convert-minutes.ts';
 import { convertTimelines } from './history/timeline/convert.ts';
@@ -26,6 +27,7 @@ export async function convertStoredData(deps: Common): Promise<void> {
     'legacy-spans': () => convertTimelines(database, deps.clock()),
     'open-alerts': () => completeOpenAlerts(database),
     'paused-incidents': () => closePausedIncidents(deps),
+    notices: () => convertNotices(deps),
     addresses: () => sealStoredAddresses(database, deps.secretBox),
     judgements: () => turnOnJudgements(deps),
   });

@@ -25,7 +25,7 @@ export interface LaneOptions {
   /** The message of a batch from disk; null when it is lost. */
   readonly read: (batch: KeptBatch) => Promise<Uint8Array | null>;
   /** False if the broker is disconnected. */
-  readonly send: (message: Uint8Array, isFirst: boolean) => boolean;
+  readonly send: (message: Uint8Array) => boolean;
   /** Milliseconds to wait for a receipt after sending for the nth time. */
   readonly patienceMs: (sendCount: number) => number;
 }
@@ -36,7 +36,6 @@ export type Sent = Readonly<Pick<InFlight, 'batch' | 'message'>>;
 interface InFlight {
   readonly batch: KeptBatch;
   readonly message: Uint8Array;
-  wasSent: boolean;
   /** Since the broker or the coordinator came back. */
   sendCount: number;
   resendAt: number;
@@ -132,14 +131,13 @@ export class Lane {
   }
 
   #launch(batch: KeptBatch, message: Uint8Array, now: number): void {
-    const entry: InFlight = { batch, message, wasSent: false, sendCount: 0, resendAt: now };
+    const entry: InFlight = { batch, message, sendCount: 0, resendAt: now };
     this.#inFlight.set(batch.seq, entry);
     this.#send(entry, now);
   }
 
   #send(entry: InFlight, now: number): boolean {
-    if (!this.#options.send(entry.message, !entry.wasSent)) return false;
-    entry.wasSent = true;
+    if (!this.#options.send(entry.message)) return false;
     entry.sendCount += 1;
     entry.resendAt = now + this.#options.patienceMs(entry.sendCount);
     return true;

@@ -42,8 +42,6 @@ const JITTER = 0.75 + Math.random() / 2;
 export class Report {
   readonly #options: ReportOptions;
   readonly #lanes = new Map<number, Lane>();
-  /** Shards whose last receipt came from a coordinator that reads compressed batches. */
-  readonly #compressing = new Set<number>();
   readonly #limited: ReturnType<typeof limitLog>;
   readonly #subscription: { unsubscribe(): void };
   /** Runs while a batch lacks its receipt. */
@@ -143,18 +141,16 @@ export class Report {
     const lane = new Lane({
       window: isRepeated ? REPEATED.window : WINDOW,
       read: (batch) => spool.read(batch),
-      send: (message, isFirst) => this.#send(shard, message, isFirst),
+      send: (message) => this.#send(shard, message),
       patienceMs,
     });
     this.#lanes.set(key, lane);
     return lane;
   }
 
-  #send(shard: number, message: Uint8Array, isFirst: boolean): boolean {
+  #send(shard: number, message: Uint8Array): boolean {
     const { bus, agent } = this.#options;
-    // No receipt came: the shard may have moved to an older coordinator.
-    if (!isFirst) this.#compressing.delete(shard);
-    const compresses = this.#compressing.has(shard) && message.length >= COMPRESS_FROM_BYTES;
+    const compresses = message.length >= COMPRESS_FROM_BYTES;
     return sendBatch(bus, shard, agent, compresses ? compress(message) : message);
   }
 
@@ -164,12 +160,10 @@ export class Report {
     this.#notifyIfDrained();
   }
 
-  #receipted({ seq, batch: digest, status, reason, compression }: Receipt): void {
+  #receipted({ seq, batch: digest, status, reason }: Receipt): void {
     const sent = this.#takeOut(seq, digest);
     // A second receipt of a batch that was sent twice, or one for a batch not sent yet.
     if (sent === null) return;
-    if (compression === true) this.#compressing.add(sent.batch.shard);
-    else this.#compressing.delete(sent.batch.shard);
     const { spool, onCommitted } = this.#options;
     if (status === 'committed') {
       if (onCommitted === null) spool.settle(sent.batch);

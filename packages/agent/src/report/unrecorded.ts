@@ -31,7 +31,7 @@ export function collectUnrecorded(send: (votes: Unrecorded) => void) {
   };
 }
 
-/** All that coordinators before 0.8.0 read. */
+/** A coordinator of 0.11.0 reads the results only if these come with them. */
 function toVote({ monitor, round, outcome, failure }: Result): UnrecordedVote {
   return { monitor, round, vote: outcome, reason: failure?.detail.slice(0, 200) ?? '' };
 }

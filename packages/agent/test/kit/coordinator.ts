@@ -49,8 +49,6 @@ export class TestCoordinator {
   readonly subjects: number[] = [];
   /** For each delivery, whether it came compressed. */
   readonly compressed: boolean[] = [];
-  /** Whether receipts allow compression. */
-  compression = false;
   /** Verified traffic reports, by id. */
   readonly traffic = new Map<string, TrafficReport>();
   readonly trafficDetails: TrafficDetails[] = [];
@@ -133,7 +131,6 @@ export class TestCoordinator {
       batch: batch.digest,
       status,
       reason,
-      ...(this.compression && { compression: true }),
     });
   }
 

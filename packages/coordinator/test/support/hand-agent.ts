@@ -15,7 +15,7 @@ import { sealBatch, type SealedBatch, type Signer } from '@trustmonitor/evidence
 import {
   AGENT_ABILITIES,
   formatTimestamp,
-  OLDEST_AGENT,
+  PREVIOUS_RELEASE,
   resultSubject,
   shardOf,
   type Keepalive,
@@ -192,7 +192,7 @@ export class HandAgent {
       network: NETWORK,
       agent: this.keys.agent,
       region: this.keys.region,
-      version: `${OLDEST_AGENT}+test`,
+      version: `${PREVIOUS_RELEASE}+test`,
       laterChecks: [...AGENT_ABILITIES],
       sentAt: now,
       startedAt: now,

@@ -1,8 +1,8 @@
 /** Which agents get jobs, and what only the newest of them can do. They announce that in `laterChecks` of their keepalives. */
 import { checkKindOf, type CheckDefinition } from '../check-definitions/check.ts';
 
-/** The previous release. Older agents get no jobs. */
-export const OLDEST_AGENT = '0.11.0';
+/** The oldest that runs beside this one. Older agents get no jobs. */
+export const PREVIOUS_RELEASE = '0.11.0';
 
 /** Builds of one version are equal. */
 export const isNewerVersion = (a: string, b: string): boolean =>

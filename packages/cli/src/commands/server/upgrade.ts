@@ -4,9 +4,10 @@
  *     copied beside the old one -> backed up -> switched -> ready: done
  *                                                        -> not ready: switched back -> ready again
  *
- * A rollback keeps the database: a restored copy would lack leaves that witnesses have cosigned.
+ * A rollback keeps the database: a restored copy would lack leaves that witnesses have cosigned. Only the previous release
+ * can run on it, so a failed upgrade from an older one names the command that restores the backup instead.
  */
-import { TrustMonitorError } from '@trustmonitor/protocol';
+import { isNewerVersion, PREVIOUS_RELEASE, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import type { Context } from '../../platform/context.ts';
 import { EXIT } from '../../platform/exit.ts';
@@ -18,7 +19,6 @@ import {
   currentRelease,
   isBefore030,
   keepReleases,
-  startOnTrial,
   switchTo,
   tolerateMigrations,
 } from '../../supervisor/server/release.ts';
@@ -33,7 +33,7 @@ export function command(context: Context): Command {
   return new Command('upgrade')
     .option('--no-backup', 'do not back up first')
     .option(...rootOption)
-    .addHelpText('after', '\nExit codes: 0 upgraded   1 it failed to start and was rolled back')
+    .addHelpText('after', '\nExit codes: 0 upgraded   1 it failed to start')
     .action(({ root, backup }: RootOption & { backup: boolean }) =>
       upgradeServer(placesOf(root), backup, context),
     );
@@ -67,14 +67,17 @@ async function upgradeServer(
   const wasStopped = (await service.state()) === 'stopped';
   const definition = service.file === null ? null : await readIfExists(service.file);
   try {
-    await startOnTrial(places, release, before, async () => {
-      await switchTo(places, release);
-      await service.install();
-      // A stopped server may have moved to another machine, and two servers would fork the log.
-      if (!wasStopped) await restartServer(service, places);
-    });
+    await switchTo(places, release);
+    await service.install();
+    // A stopped server may have moved to another machine, and two servers would fork the log.
+    if (!wasStopped) await restartServer(service, places);
   } catch (error) {
     terminal.say(`${release}: ${error instanceof Error ? error.message : String(error)}`);
+    context.exitCode = EXIT.failed;
+    if (!wasStopped && isNewerVersion(PREVIOUS_RELEASE, before)) {
+      terminal.say(asInstalled(describeWayBack(before, goBack), settings));
+      return;
+    }
     await tolerateMigrations(places, before, release);
     await switchTo(places, before);
     if (service.file !== null && definition !== null)
@@ -82,7 +85,6 @@ async function upgradeServer(
     if (!wasStopped) await restartServer(service, places);
     await keepReleases(places, [before]);
     terminal.say(`Rolled back to ${before}.`);
-    context.exitCode = EXIT.failed;
     return;
   }
   await keepReleases(places, [before, release]);
@@ -90,6 +92,15 @@ async function upgradeServer(
     `Upgraded from ${before} to ${release}.${wasStopped ? ' The server stays stopped.' : ''}`,
   );
   if (goBack !== null) terminal.say(asInstalled(`To go back: \`${goBack}\``, settings));
+}
+
+function describeWayBack(before: string, goBack: string | null): string {
+  const back =
+    goBack === null ? 'restore a backup from before the upgrade' : `go back: \`${goBack}\``;
+  return (
+    `Not rolled back, because ${before} cannot run on the upgraded database. ` +
+    `Fix the cause and run \`trustmonitor server restart\`, or ${back}`
+  );
 }
 
 async function carrySettings(

@@ -110,24 +110,6 @@ export async function tolerateMigrations(
   await writeAtomically(file, before + later.map((name) => `${name}\n`).join(''), 0o644);
 }
 
-/**
- * Runs `start`. If `before` is older than 0.10.0, `release` meanwhile writes no history that `before` could not read; see the
- * coordinator's `upgrade.ts`.
- */
-export async function startOnTrial(
-  { releases }: Places,
-  release: string,
-  before: string,
-  start: () => Promise<unknown>,
-): Promise<void> {
-  const mark = join(releases, release, MIGRATIONS, 'on-trial.txt');
-  if (!existsSync(join(releases, before, MIGRATIONS, '0312_delivery_chosen_at.sql')))
-    await writeAtomically(mark, `${before}\n`, 0o644);
-  await start();
-  // After a failure the mark stays, because the server may still be running.
-  await rm(mark, { force: true });
-}
-
 /** By the first migration of 0.3.0. */
 export const isBefore030 = ({ releases }: Places, release: string): boolean =>
   !existsSync(join(releases, release, MIGRATIONS, '0059_warnings.sql'));

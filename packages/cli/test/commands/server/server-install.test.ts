@@ -98,18 +98,5 @@ test(
       `server run --settings ${places.settings}`,
     );
     expect(await databaseUrlOf(places)).toBe(DATABASE_URL);
-
-    // Going back to a release whose help names no such option.
-    await writeWithFolder(places.settings, "TM_NETWORK='acme'\n");
-    await writeWithFolder(
-      programOf(places)[0] ?? '',
-      '#!/bin/sh\nshift; printf %s "$TM_NETWORK $*"',
-      0o755,
-    );
-    await service.install('0.2.0+0');
-    expect(calls.at(-1)?.[0]).toBe(`${places.releases}/0.2.0+0/node`);
-    expect(execFileSync('python3', ['-c', launch, service.file ?? '']).toString()).toBe(
-      'acme server run',
-    );
   },
 );

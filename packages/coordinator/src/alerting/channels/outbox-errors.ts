@@ -1,6 +1,6 @@
 /**
  * The outbox's errors that code acts on. Code reads `error_code`, and `last_error` is only shown to people.
- * Any other failure has no code. `set-outbox-error-code.sql` adds the code where an earlier release writes only the text.
+ * Any other failure has no code.
  */
 import { failedDelivery, type FailedDelivery } from '@trustmonitor/channels';
 

@@ -85,11 +85,11 @@ function answerEnrolled(
   deps: KeepaliveDeps,
 ): Pick<BeatReply, 'credential' | 'lastResort'> {
   const { credentials, onKeepalive, onMissingChecks, onUnrecordedVotes, lastResortOrders } = deps;
-  const { agent, missingChecks, unrecorded = [], lastResort: report } = keepalive;
+  const { agent, missingChecks, lastResort: report } = keepalive;
   onKeepalive(keepalive, nowMs);
   if (missingChecks !== undefined) onMissingChecks(agent, missingChecks);
   if (keepalive.overdue !== undefined) deps.onOverdue(keepalive.overdue);
-  if (unrecorded.length > 0) onUnrecordedVotes(keepalive);
+  if (keepalive.unrecordedResults !== undefined) onUnrecordedVotes(keepalive);
   const credential = credentials?.forKeepalive(keepalive);
   const lastResort = report && lastResortOrders(agent, report);
   return { ...(lastResort && { lastResort }), ...(credential !== undefined && { credential }) };

@@ -10,7 +10,7 @@ import {
   isEphemeral,
   isNewerVersion,
   isPush,
-  OLDEST_AGENT,
+  PREVIOUS_RELEASE,
   parseTimestamp,
   readSignedType,
   type AgentDiagnostics,
@@ -96,7 +96,7 @@ export class AgentRoster {
   }
 
   #noteVersion({ agent, version }: AgentStatus): void {
-    if (isNewerVersion(OLDEST_AGENT, version)) this.#outdated.add(agent);
+    if (isNewerVersion(PREVIOUS_RELEASE, version)) this.#outdated.add(agent);
     else this.#outdated.delete(agent);
   }
 
@@ -259,6 +259,7 @@ export class AgentRoster {
     return this.#keepalives.get(agent)?.noBrowser ?? null;
   }
 
+  /** Agents of 0.11.0 also announce the built-in types as plugins. */
   listPlugins(agent: string): readonly string[] {
     const announced = this.#keepalives.get(agent)?.plugins ?? [];
     return announced.filter(

@@ -129,7 +129,7 @@ export class MemoryLoop {
     const { keyRings, clock } = this.#deps;
     const voter = keyRings.ring.voters().find(({ agent }) => agent === keepalive.agent);
     if (voter === undefined) return;
-    this.#loop.offerUnsigned(readUnsigned(keepalive, voter.region, this.#scheduler, clock()));
+    this.#loop.offerUnsigned(readUnsigned(keepalive, voter.region, clock()));
   }
 
   /** The next rounds then confirm whatever the router has missed, be it an outage or a recovery. */

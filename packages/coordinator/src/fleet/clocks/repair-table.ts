@@ -62,8 +62,7 @@ export async function hasFutureTimes(db: Queryable, { limit }: Times): Promise<b
   const { rows } = await db.query<{ there: boolean }>(
     `select ${signs.join(' or ')}
          or exists (select from outbox
-                     where delivered_at is null and given_up_at is null and created_at > $1)
-         or exists (select from sla join sla_day using (monitor) where starts_at > $1) as there`,
+                     where delivered_at is null and given_up_at is null and created_at > $1) as there`,
     [limit],
   );
   return rows[0]?.there === true;
@@ -117,17 +116,14 @@ export async function pullDeadlines(tx: Queryable, { now, limit }: Times): Promi
   );
 }
 
-/** Forgets SLA days that were closed before they had ended, and the emails about their months. */
-export async function reopenSlaDays(tx: Queryable, today: Date, { limit }: Times): Promise<void> {
+/** Opens the months of SLAs again that were closed before they had ended, and forgets the emails about them. */
+export async function reopenSlaMonths(tx: Queryable, today: Date, { limit }: Times): Promise<void> {
   await tx.query(
     `with reopened as (
-       update sla set saved_until = $1, next_from = least(next_from, $1)
-        where saved_until > $2
-          and (saved_until > next_from
-               or exists (select from sla_delivery d where d.monitor = sla.monitor and ends_at > $2)
-               or exists (select from report r where r.monitor = sla.monitor and ends_at > $2))
-       returning monitor),
-     days as (delete from sla_day where starts_at >= $1 and monitor in (table reopened))
+       update sla set next_from = $1
+        where next_from > $2
+          and (exists (select from sla_delivery d where d.monitor = sla.monitor and ends_at > $2)
+               or exists (select from report r where r.monitor = sla.monitor and ends_at > $2)))
      delete from sla_delivery where ends_at > $2`,
     [today, limit],
   );

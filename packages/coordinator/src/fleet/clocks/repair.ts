@@ -13,7 +13,7 @@ import {
   clampStates,
   hasFutureTimes,
   pullDeadlines,
-  reopenSlaDays,
+  reopenSlaMonths,
   selectClockDefaults,
   setNetworkDefaults,
 } from './repair-table.ts';
@@ -34,7 +34,7 @@ export async function repairFutureTimes(
   const rows = await database.transaction(async (tx) => {
     await settleAllCohorts(tx);
     const today = new Date(Math.floor(nowMs / DAY_MS) * DAY_MS);
-    await reopenSlaDays(tx, today, times);
+    await reopenSlaMonths(tx, today, times);
     await pullDeadlines(tx, times);
     return (await clampStates(tx, times)) + (await clampColumns(tx, times));
   });

@@ -129,7 +129,7 @@ export class Probation {
 }
 
 function takesProbation({ definition: { check }, state }: ScheduledMonitor): boolean {
-  // Steps have side effects, and old agents do not support them.
+  // Steps have side effects.
   if (!takesExtraChecks(check) || checkKindOf(check).stepsOf !== undefined) return false;
   // A target without a verdict may be limiting the rate of checks.
   return state.verdict !== null && state.unknown === null;

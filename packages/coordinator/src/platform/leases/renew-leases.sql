@@ -1,4 +1,5 @@
--- 0.7.0 calls this too, without a version. It still reads "isBesideOlder", and two flags of its peers.
+-- "isBesideOlder" and the default are unused. They stay, because 0.11.0 installs its own body after a rollback, which
+-- `create or replace` allows only with the same parameters.
 create or replace function renew_leases(
   coordinator_id text, coordinator_name text, broker_state text, ttl_seconds float8, live_seconds float8,
   is_flushed boolean, coordinator_version smallint default 7,
@@ -7,8 +8,8 @@ create or replace function renew_leases(
 begin
   if not is_flushed then set local synchronous_commit = off; end if;
   with registered as (
-    insert into coordinator (id, name, broker, version, reads_sheets, reads_sealed_addresses, expires_at)
-    values (coordinator_id, coordinator_name, broker_state, coordinator_version, true, true,
+    insert into coordinator (id, name, broker, version, expires_at)
+    values (coordinator_id, coordinator_name, broker_state, coordinator_version,
             clock_timestamp() + make_interval(secs => ttl_seconds))
     on conflict (id) do update set broker = excluded.broker, expires_at = excluded.expires_at
     returning id, broker, broker_server as server, hears_quorum as "hearsQuorum"),

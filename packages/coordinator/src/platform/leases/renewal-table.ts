@@ -6,10 +6,10 @@ import type { BrokerState } from './broker-link.ts';
 import type { Registration } from './coordinators-table.ts';
 import type { LeaseRow, LiveCoordinator } from './plan.ts';
 
-/** Null for a coordinator of the previous release, and absent while its functions are installed. */
+/** Null until the coordinator has stored it. */
 interface StoredHearing {
-  readonly server?: string | null;
-  readonly hearsQuorum?: boolean | null;
+  readonly server: string | null;
+  readonly hearsQuorum: boolean | null;
 }
 
 export interface Renewal {

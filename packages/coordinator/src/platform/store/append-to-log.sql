@@ -43,7 +43,7 @@ begin
   select level, tile, string_agg(hash, '' order by at)
     from unnest(new_levels, new_places, new_hashes) as node (level, at, hash), lateral (select at / 256) as its (tile)
    group by level, tile
-  having level > 0 or max(at) % 256 = 255 or needs_open_tile()
+  having level > 0 or max(at) % 256 = 255
       or (select true from log_tile t where t.level = 0 and t.idx = tile)
   on conflict (level, idx) do update set hashes = log_tile.hashes || excluded.hashes;
   update log_state set size = first_index + cardinality(leaf_bodies), frontier = heads;

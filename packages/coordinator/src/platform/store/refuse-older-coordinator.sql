@@ -4,8 +4,5 @@ begin
   if exists (select from required_version where version > new.version) then
     raise 'this coordinator is too old for the database, which has been upgraded: upgrade it too';
   end if;
-  if new.version < 8 and exists (select from private_region) then
-    raise 'this release would send every monitor to the private regions: remove them with 0.8.0 first, or make them public';
-  end if;
   return new;
 end $$;

@@ -1,7 +1,6 @@
 /**
  * SLAs. The column `monitor` is a row's key: a monitor's id, or `slas/ID` for an SLA with a selector, which has `id` and `spec`.
  * `next_from` is a time on the clocks of the SLA's zone, so that it names the same month to a release without zones.
- * `saved_until` and `sla_day` serve only earlier releases, which keep an SLA's days there.
  */
 import type { Span } from '@trustmonitor/evidence';
 import type { Claim, NamedSla, OwnerName, Sla } from '@trustmonitor/protocol';
@@ -65,8 +64,8 @@ export async function upsertSla(
   fromMs: number,
 ): Promise<void> {
   await tx.query(
-    `insert into sla (monitor, definition, next_from, saved_until, presentation, keeps_results)
-     values ($1, $2, $3, $3, $4, $5)
+    `insert into sla (monitor, definition, next_from, presentation, keeps_results)
+     values ($1, $2, $3, $4, $5)
      on conflict (monitor) do update
        set definition = excluded.definition, presentation = excluded.presentation, keeps_results = excluded.keeps_results`,
     [monitor, definition, new Date(fromMs), { timezone, statusPage }, keepResults],
@@ -91,8 +90,8 @@ export async function upsertNamedSla(
 ): Promise<void> {
   await changeClient(tx, `sla/${definition.id}`, () =>
     tx.query(
-      `insert into sla (monitor, id, spec, owner, claim, keeps_results, next_from, saved_until, definition)
-     values ('slas/' || $1, $1, $2, $3, $4, $5, $6, $6, '{"credits": []}')
+      `insert into sla (monitor, id, spec, owner, claim, keeps_results, next_from, definition)
+     values ('slas/' || $1, $1, $2, $3, $4, $5, $6, '{"credits": []}')
      on conflict (monitor) do update
        set spec = excluded.spec, owner = excluded.owner, claim = excluded.claim, keeps_results = excluded.keeps_results`,
       [definition.id, definition, owner, claim, definition.keepResults ?? false, new Date(fromMs)],
@@ -153,9 +152,8 @@ export async function closeMonth(
 ): Promise<void> {
   await db.query(
     `with moved as (
-       update sla set next_from = $3, saved_until = greatest(saved_until, $3), error = null
-        where monitor = $1 and next_from = $2 returning coalesce(spec, definition) as definition),
-     dropped as (delete from sla_day where monitor = $1 and starts_at < $3)
+       update sla set next_from = $3, error = null
+        where monitor = $1 and next_from = $2 returning coalesce(spec, definition) as definition)
      insert into sla_delivery (monitor, starts_at, ends_at, recipient, due_at, monitors, parts)
      select $1, $5, $6, jsonb_array_elements_text(definition #> '{email,to}'), $4, $7, $8 from moved
       where cardinality($7::text[]) > 0`,

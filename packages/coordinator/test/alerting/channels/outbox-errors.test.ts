@@ -1,4 +1,4 @@
-/** Releases up to 0.10.0 write an error's text without its code, before an upgrade and during one. */
+/** Releases up to 0.10.0 wrote an error's text without its code. */
 import { createTestDatabase } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { selectFailingChannels } from '../../../src/alerting/channels/deliveries-table.ts';
@@ -38,14 +38,6 @@ test('the errors of earlier releases get their codes, and a code needs no partic
   expect(Object.fromEntries(rows.map(({ text, code }) => [text, code]))).toEqual(RELEASED);
 
   const id = rows[0]?.id ?? '';
-  for (const [text, code] of Object.entries(RELEASED)) {
-    const written = await database.query(
-      'update outbox set last_error = $2 where id = $1 returning error_code as code',
-      [id, text],
-    );
-    expect(written.rows, text).toEqual([{ code }]);
-  }
-
   const failure = { error: 'other words', retryInSeconds: null, refusedFor: null };
   await markFailed(database, { id, attempts: 0 }, { ...failure, code: 'superseded' });
   expect(await selectFailingChannels(database, 'all')).toEqual([]);

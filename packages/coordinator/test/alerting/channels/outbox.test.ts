@@ -135,22 +135,8 @@ test('a failing message blocks only messages with the same key', async () => {
   ]);
 });
 
-test('messages from the previous release get the same ordering keys', async () => {
-  const released = PAYLOADS.filter(({ type }) => !type.startsWith('warning.'));
-  const messages = [...released, incidentMessage({ type: 'incident.updated' })];
-  for (const message of messages) await enqueue(database, ['now'], message);
-  for (const message of messages) {
-    await sql.rows('insert into outbox (channel, payload) values ($1, $2)', ['before', message]);
-  }
-  const rowsOf = (channel: string) =>
-    sql.rows('select payload, keys from outbox where channel = $1 order by number', [channel]);
-  const now = await rowsOf('now');
-  expect(now).toHaveLength(messages.length);
-  // The release before wrote texts as they were given.
-  const plain: unknown = JSON.parse(JSON.stringify(await rowsOf('before')), (_, value: unknown) =>
-    typeof value === 'string' ? cleanText(value, 'lines') : value,
-  );
-  expect(plain).toEqual(now);
+test('a group is ordered by the keys of its incidents', async () => {
+  await enqueue(database, ['now'], GROUP);
   const [group] = await sql.rows<{ incidents: string[]; keys: string[] }>(
     `select incidents, keys from outbox where channel = 'now' and incidents is not null`,
   );

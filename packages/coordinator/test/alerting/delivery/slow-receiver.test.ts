@@ -203,8 +203,8 @@ test('past the outbox, a retry that gets no greeting gives way to its recovery',
 /** A message that has failed often, and whose next retry is an hour away. */
 async function restAfterFailures(channel: string, message: Message): Promise<void> {
   await database.query(
-    `insert into outbox (channel, payload, attempts, phase, created_at, next_attempt_at)
-     values ($1, $2, 9, 'backoff', now() - interval '1 hour', now() + interval '1 hour')`,
+    `insert into outbox (channel, payload, keys, attempts, phase, created_at, next_attempt_at)
+     values ($1, $2, array[$2::jsonb ->> 'incident'], 9, 'backoff', now() - interval '1 hour', now() + interval '1 hour')`,
     [channel, message],
   );
 }

@@ -10,6 +10,7 @@ import { monitoringMessageOf } from '../../../src/alerting/messages/kinds/unknow
 import { selectNoticeAlerts } from '../../../src/alerting/messages/notice-alerts-table.ts';
 import { fitNotice } from '../../../src/alerting/messages/withheld.ts';
 import { Blindness } from '../../../src/alerting/self-monitoring/notices/blindness.ts';
+import { convertNotices } from '../../../src/alerting/self-monitoring/notices/convert.ts';
 import { upsertRouting } from '../../../src/alerting/messages/routing-table.ts';
 import { completeOpenAlerts } from '../../../src/alerting/routing/earlier-alerts.ts';
 import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
@@ -257,6 +258,14 @@ test('a silence that names a notice holds it', async () => {
   expect(await pass(20)).toEqual(['chat failing broker.away']);
 });
 
+const convert = () =>
+  convertNotices({
+    database,
+    keyRings: { members: [], voters: [] },
+    clock: () => now,
+    apiUrl: 'https://tm.example',
+  });
+
 test.for([0, 40])(
   'a notice that 0.8.0 has sent, and that lasts %i s more, gets only its recovery',
   async (seconds) => {
@@ -264,6 +273,7 @@ test.for([0, 40])(
       `insert into notice (topic, subject, detail, blinds, told, began_at) values ('broker.away', '', '', true, true, $1)`,
       [new Date(now)],
     );
+    await convert();
     bus.connected = false;
     expect(await pass(seconds)).toEqual([]);
     bus.connected = true;
@@ -276,6 +286,7 @@ test('a notice that 0.8.0 has ended gets no second recovery', async () => {
   expect(await pass(60)).toEqual(['chat failing broker.away']);
   bus.connected = true;
   await database.query('update notice set ended_at = began_at');
+  await convert();
   restart();
   expect(await pass(20)).toEqual([]);
   expect((await database.query('select from alert where ended_at is null')).rows).toEqual([]);

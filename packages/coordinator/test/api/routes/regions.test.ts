@@ -48,9 +48,6 @@ const plan = async (region: string, body: object) =>
   (await api.call<RegionPlan>('POST', `/v1/regions/${region}/plan`, { body })).body;
 const seenBy = async (as: ApiClient) =>
   (await as.get<List<RegionResource>>('/v1/regions')).data.map(({ region }) => region);
-/** As 0.7.0 does it, for no time. */
-const registerOlder = () =>
-  sql.rows("select from renew_leases('older', 'older', 'there', 0, 0, true)");
 
 test('a plan says how quorums change, and what would be refused', async () => {
   for (const id of ['shop', 'billing', 'strict', ...AT_SITE]) network.voteAll(id, 'up');
@@ -73,7 +70,7 @@ test('a plan says how quorums change, and what would be refused', async () => {
   await api.pauseAll();
 });
 
-test('a private region gets only the monitors that name it, and keeps 0.7.0 from starting', async () => {
+test('a private region gets only the monitors that name it', async () => {
   expect(await send('PATCH', 'regions/office', { private: true })).toBe('ok');
   await api.create('billing', { ...SLOW, ...SECRET, ...IT });
   for (const id of AT_SITE) await api.create(id, { ...SLOW, ...IT, regions: ['office'] });
@@ -85,10 +82,6 @@ test('a private region gets only the monitors that name it, and keeps 0.7.0 from
   expect(await send('POST', 'monitors', quick('wild', { regions: ['off*'] }))).toMatch(
     'needs its exact name',
   );
-
-  // As an operator does before going back.
-  await sql.rows('delete from required_version');
-  await expect(registerOlder()).rejects.toThrow('private regions');
 });
 
 test('only its team sees and uses it', async () => {
@@ -161,7 +154,6 @@ test('a lost line is one alert, to its team', async () => {
 test('it becomes public again, and is removed once no monitor needs it', async () => {
   expect(await send('PATCH', 'regions/office', { private: false })).toBe('ok');
   expect(await api.get('/v1/regions/office')).not.toHaveProperty('team');
-  await registerOlder();
   expect(await plan('office', { action: 'remove' })).toMatchObject({ named: AT_SITE });
   expect(await send('POST', 'regions/office/remove', {})).toMatch('would get no verdict');
   await api.pauseAll();

@@ -40,7 +40,7 @@ async function listMembers(id: string, settings: object = {}): Promise<string[]>
 
 async function readNotices(): Promise<string[]> {
   await beat();
-  const { data } = await network.api.get<{ data: NoticeResource[] }>('/v1/notices');
+  const { data } = await network.api.get<{ data: NoticeResource[] }>('/v1/notices?state=open');
   return data.flatMap(({ subject, detail }) => (subject === 'outdated agents' ? detail : []));
 }
 

@@ -19,11 +19,7 @@ const members = ['eu', 'local', 'us'].map((region) => ({ region, group: region }
 const ring = { voters: () => members.map(({ region }) => ({ agent: region, region })) };
 
 /** `answer` returns null for silence. An old agent sends only its vote. */
-function startLoop(
-  monitors: ScheduledMonitor[],
-  answer: (job: Job) => Partial<ResultV2> | null,
-  isOld = false,
-) {
+function startLoop(monitors: ScheduledMonitor[], answer: (job: Job) => Partial<ResultV2> | null) {
   let nowMs = T0;
   const jobs: Job[] = [];
   const verdicts: string[] = [];
@@ -42,7 +38,7 @@ function startLoop(
     loop.takeVotes({
       agent: region,
       unrecorded,
-      ...(!isOld && { unrecordedResults: [result] }),
+      unrecordedResults: [result],
     } as Keepalive);
   };
   const onDecided: MemoryLoopDeps['onDecided'] = ({ rounds }) =>
@@ -80,31 +76,27 @@ function healthy(
   return { ...scheduled, state: { ...scheduled.state, standing: 'up', verdict: 'up', ...known } };
 }
 
-test.each([false, true])(
-  'regions outside a private network confirm no outage (old agents: %s)',
-  async (isOld) => {
-    const known = {
-      lan: { finds: 'redirected', reached: [] },
-      outside: { regions: ['eu', 'us'], askAt: T0 },
-    } as const;
-    const failure = {
-      class: 'dns_nxdomain',
-      attribution: 'resolver',
-      detail: 'no such name',
-    } as const;
-    const { jobs, verdicts, pass } = startLoop(
-      [healthy('nas', { url: 'http://nas.lan/' }, known)],
-      ({ region }) => (region === 'local' ? {} : { outcome: 'down', failure }),
-      isOld,
-    );
-    for (const rounds of [1, 2, 3]) {
-      await pass(10);
-      await until('the round', () => verdicts.length >= rounds);
-    }
-    expect(jobs).toContainEqual(expect.objectContaining({ region: 'eu', unrecorded: true }));
-    expect(new Set(verdicts)).toEqual(new Set(['up']));
-  },
-);
+test('regions outside a private network confirm no outage', async () => {
+  const known = {
+    lan: { finds: 'redirected', reached: [] },
+    outside: { regions: ['eu', 'us'], askAt: T0 },
+  } as const;
+  const failure = {
+    class: 'dns_nxdomain',
+    attribution: 'resolver',
+    detail: 'no such name',
+  } as const;
+  const { jobs, verdicts, pass } = startLoop(
+    [healthy('nas', { url: 'http://nas.lan/' }, known)],
+    ({ region }) => (region === 'local' ? {} : { outcome: 'down', failure }),
+  );
+  for (const rounds of [1, 2, 3]) {
+    await pass(10);
+    await until('the round', () => verdicts.length >= rounds);
+  }
+  expect(jobs).toContainEqual(expect.objectContaining({ region: 'eu', unrecorded: true }));
+  expect(new Set(verdicts)).toEqual(new Set(['up']));
+});
 
 test('no region checks until a target’s Retry-After has passed', async () => {
   const { jobs, verdicts, pass } = startLoop([healthy('limited')], () => ({

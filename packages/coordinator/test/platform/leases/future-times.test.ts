@@ -19,7 +19,7 @@ afterAll(() => Promise.all([database.close(), sql.close()]));
 const NOW = Date.UTC(2040, 5, 15, 9);
 const FUTURE = Date.UTC(2048, 5, 15, 9);
 
-test('states, heartbeat deadlines and SLA days are brought back to today', async () => {
+test('states, heartbeat deadlines and SLA months are brought back to today', async () => {
   await insertMonitor(database, 'shop');
   const state = { clock: FUTURE, rotation: 7, unknown: { since: FUTURE }, earlier: NOW - 5 };
   await sql.rows(
@@ -28,20 +28,20 @@ test('states, heartbeat deadlines and SLA days are brought back to today', async
   );
   await sql.rows(`
     insert into heartbeat (monitor, window_ms, due_at) values ('shop', 60000, '2048-06-15Z');
-    insert into sla values ('shop', '{}', '2040-06-01Z', '2041-09-20Z');
-    insert into sla_day
-    select 'shop', day, '{}' from generate_series('2040-06-01Z'::timestamptz, '2041-09-19Z', '24 h') day`);
+    insert into sla (monitor, definition, next_from) values ('shop', '{}', '2041-09-01Z');
+    insert into sla_delivery (monitor, starts_at, ends_at, recipient, due_at)
+    values ('shop', '2041-08-01Z', '2041-09-01Z', 'ops@example.org', '2041-09-01Z')`);
   await repairFutureTimes(database, NOW, pino({ level: 'silent' }));
   const [found] = await sql.rows(
-    'select state, last_round_at, due_at, saved_until from monitor_state, heartbeat, sla',
+    'select state, last_round_at, due_at, next_from from monitor_state, heartbeat, sla',
   );
   expect(found).toEqual({
     state: { clock: NOW, rotation: 7, unknown: { since: NOW }, earlier: NOW - 5 },
     last_round_at: new Date(NOW),
     due_at: new Date(NOW + 60_000),
-    saved_until: new Date('2040-06-15Z'),
+    next_from: new Date('2040-06-15Z'),
   });
-  expect(await sql.count('sla_day')).toBe(14);
+  expect(await sql.count('sla_delivery')).toBe(0);
 });
 
 test.each([true, false])(

@@ -8,7 +8,6 @@ import { joined } from '../../support/people.ts';
 import { firing } from '../../support/sources.ts';
 import { BLOG, RUNNING, SHOP, buildWalls, makeJob, makePage, send } from '../../support/walls.ts';
 import { isLongRun } from '../../../../../test/support/long-run.ts';
-import { claimUnclaimed } from '../../../src/platform/teams/review.ts';
 
 const network = await testNetwork();
 await network.start();
@@ -331,24 +330,4 @@ test('what an earlier release stored gets the teams that it has there', async ()
   expect(await network.api.get('/v1/silences?state=open')).toMatchObject({
     data: [{ teams: ['shop'] }],
   });
-});
-
-test('the edits of an earlier release during a rolling upgrade are followed', async () => {
-  await database.transaction(async (tx) => {
-    await tx.query(
-      `insert into team (id, name, selector) values ('leads', 'Leads', '{"groups": ["leads"]}')`,
-    );
-    await tx.query(`update status_page set definition = $1 where id = 'sales'`, [
-      makePage('sales', { groups: ['leads'] }),
-    ]);
-    await tx.query(
-      `insert into monitor_revision (monitor, revision, definition, check_digest, sealed_secrets)
-       select monitor, 2, definition || '{"group": "leads"}', check_digest, sealed_secrets
-         from monitor_revision where monitor = 'cart'`,
-    );
-    await tx.query(`update monitor set revision = 2 where id = 'cart'`);
-  });
-  await claimUnclaimed(database);
-  expect([await readTeams('cart'), await readTeams('crm')]).toEqual([['leads'], ['leads']]);
-  expect(await listShown(network.api, 'sales')).toEqual(['cart', 'crm']);
 });

@@ -158,7 +158,7 @@ async function restoreServer(
     throw error;
   });
   await swapFiles(backup, target, files, note).finally(unlock);
-  const caveat = await service.install(release);
+  const caveat = await service.install();
   await switchTo(places, release);
   await writeCommand(places, settings.commandName);
   await writeDatabaseState(paths, 'used');

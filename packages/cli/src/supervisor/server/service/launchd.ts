@@ -26,9 +26,9 @@ export function launchdService(places: Places, { domain, folder, caller, run }: 
   return {
     logCommand: `tail ${logFileOf(places)}`,
     file,
-    async install(release) {
+    async install() {
       const user = domain === 'system' ? await handOver(places, caller, run) : null;
-      await writeWithFolder(file, jobOf(places, await commandFor(places, release, run), user));
+      await writeWithFolder(file, jobOf(places, user));
       return user === null ? 'The server runs while you are logged in.' : null;
     },
     async start() {
@@ -64,24 +64,8 @@ async function handOver(places: Places, caller: string | undefined, run: Tool): 
   return user;
 }
 
-/** Releases up to 0.2.0 have no `--settings`: a shell reads the file, which is written for one. */
-async function commandFor(
-  places: Places,
-  release: string | undefined,
-  run: Tool,
-): Promise<string[]> {
-  const command = [...programOf(places), 'server', 'run'];
-  if (release !== undefined) {
-    const [node = '', ...script] = programOf({ current: join(places.releases, release) });
-    const help = await run(node, ...script, 'server', 'run', '--help');
-    if (!help.includes('--settings')) {
-      return ['/bin/sh', '-c', 'set -a; . "$0"; exec "$@"', places.settings, ...command];
-    }
-  }
-  return [...command, '--settings', places.settings];
-}
-
-function jobOf(places: Places, command: readonly string[], user: string | null): string {
+function jobOf(places: Places, user: string | null): string {
+  const command = [...programOf(places), 'server', 'run', '--settings', places.settings];
   const text = (value: string): string =>
     `<string>${value.replaceAll('&', '&amp;').replaceAll('<', '&lt;')}</string>`;
   const path = '/opt/homebrew/bin:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin';

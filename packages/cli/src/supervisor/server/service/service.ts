@@ -12,11 +12,8 @@ export interface Service {
   readonly logCommand: string;
   /** Its unit or job file, if any. */
   readonly file: string | null;
-  /**
-   * Enables it at boot. Returns instructions if the operator has to do more. `release` names the one
-   * that it will run, if that may be an earlier one than this program.
-   */
-  install(release?: string): Promise<string | null>;
+  /** Enables it at boot. Returns instructions if the operator has to do more. */
+  install(): Promise<string | null>;
   start(): Promise<void>;
   /** Resolves when its processes have ended. */
   stop(): Promise<void>;

@@ -1,5 +1,5 @@
 /** Names the agents that get no jobs, because they are older than the previous release. */
-import { isPush, OLDEST_AGENT } from '@trustmonitor/protocol';
+import { isPush, PREVIOUS_RELEASE } from '@trustmonitor/protocol';
 import type { AgentRoster } from '../../../core/agents/roster.ts';
 import type { KeyRings } from '../../../core/keys/keyrings.ts';
 import { listSome } from '../../../platform/runtime/text.ts';
@@ -16,7 +16,7 @@ export function findOutdatedAgents(
   if (outdated.length === 0) return [];
   const blinds = !voters.some((one) => !isPush(one) && roster.takesJobs(one.agent));
   const detail =
-    `Agents older than ${OLDEST_AGENT} get no checks${blinds ? ', so outages go unnoticed' : ''}: ` +
+    `Agents older than ${PREVIOUS_RELEASE} get no checks${blinds ? ', so outages go unnoticed' : ''}: ` +
     `${listSome(outdated)}. Run \`trustmonitor agents upgrade\``;
   return [{ topic: 'selfcheck.failing', subject: 'outdated agents', detail, blinds }];
 }

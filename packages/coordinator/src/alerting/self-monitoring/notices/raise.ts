@@ -3,10 +3,9 @@
  *
  *     to be notified ---------------------------> its alert opens, or is updated
  *     the same while the router is stuck -------> queued past it; its alert opens as sent
- *     notified by 0.8.0, and so without alert --> its alert opens as sent
  *     its text has changed ---------------------> its alert is reworded without a message
  *     ended ------------------------------------> its alert is resolved
- *     replaced, or ended by 0.8.0 --------------> its alert is resolved without a message
+ *     replaced ---------------------------------> its alert is resolved without a message
  */
 import type { Voter } from '@trustmonitor/evidence';
 import type { Queryable } from '../../../platform/store/database.ts';
@@ -20,7 +19,6 @@ import {
 import { selectNoticeAlerts, type NoticeAlert } from '../../messages/notice-alerts-table.ts';
 import { groupMessages } from '../../messages/message.ts';
 import type { AlertMessage } from '../../messages/story.ts';
-import { readAwaitingChannels } from '../../on-call/notice-channels.ts';
 import { writeOpening } from '../../delivery/notice-event.ts';
 import { writeEnd, writeStart, type Situation } from './message.ts';
 import {
@@ -34,26 +32,17 @@ import { sendOwedRecoveries } from './owed-recoveries.ts';
 
 interface Scene extends Situation {
   readonly voters: readonly Voter[];
-  /** Until then, another coordinator kept the notices. */
-  readonly onDutyAtMs: number;
   readonly isRouterStuck: boolean;
 }
 
 /** Call under the lock of the notices. Returns the messages that are news. */
 export async function raiseAlerts(
   tx: Queryable,
-  before: readonly FiringNotice[],
   { notify, ended, failing }: Evaluation,
   scene: Scene,
 ): Promise<AlertMessage[]> {
   const teams = await selectRegionTeams(tx);
   const findTeam = (notice: Notice) => teams.get(findRegion(notice, scene.voters));
-  await catchUp(
-    tx,
-    before.filter(({ isNotified }) => isNotified),
-    findTeam,
-    scene,
-  );
   const open = new Map((await selectNoticeAlerts(tx)).map((one) => [one.facts.key, one]));
   const events: NewAlertEvent[] = [];
   const direct: DirectNotice[] = [];
@@ -115,37 +104,10 @@ async function enqueuePastRouter(tx: Queryable, all: readonly DirectNotice[], sc
 }
 
 /** See `joinNoticeDrafts`. */
-const SILENT = { isSilent: true };
-
-/** Releases up to 0.8.0 send notices without alerts. This follows what one did before an upgrade, or between a rollback and the next. */
-async function catchUp(
-  tx: Queryable,
-  notified: readonly FiringNotice[],
-  findTeam: (notice: Notice) => string | undefined,
-  scene: Scene,
-): Promise<void> {
-  const open = await selectNoticeAlerts(tx);
-  const events = open
-    .filter(({ message }) => Date.parse(message.at) <= scene.onDutyAtMs)
-    .filter(({ facts }) => !notified.some((one) => keyOf(one) === facts.key))
-    .map(({ facts, message }): NewAlertEvent => ({
-      step: 'resolved',
-      facts,
-      message: { ...message, ...SILENT },
-    }));
-  for (const notice of notified) {
-    const isDirect = notice.channels !== undefined && findTeam(notice) === undefined;
-    if (isDirect || open.some(({ facts }) => facts.key === keyOf(notice))) continue;
-    const { facts, ...event } = await writeOpening(tx, writeStart(notice, scene), findTeam(notice));
-    const awaiting = await readAwaitingChannels(tx, [facts.key]);
-    const channels = notice.channels ?? [...facts.notice.channels, ...awaiting];
-    events.push({ ...event, facts: { ...facts, notice: { channels, isSent: true } } });
-  }
-  await insertAlertEvents(tx, events);
-}
+export const SILENT = { isSilent: true };
 
 /** Empty if it is not about one region. */
-function findRegion({ topic, subject, isShared }: Notice, voters: readonly Voter[]): string {
+export function findRegion({ topic, subject, isShared }: Notice, voters: readonly Voter[]): string {
   if (topic.startsWith('region.')) return subject;
   if (isShared === true) return '';
   const [machine] = subject.split(', ');

@@ -97,8 +97,6 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
   readonly #reconnection = new Reconnection();
   readonly #sites = new LostSites();
   readonly #blindness = new Blindness();
-  /** Its first check since it took the duty, which compares the alerts with the notices. */
-  #onDutyAtMs: number | null = null;
   #pending: readonly Pending[] = [];
   #nextCheckAt = 0;
   #slowAtMs = -Infinity;
@@ -117,7 +115,6 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
   /** Forgets pending problems: another coordinator may have had the duty in between. */
   override start(): void {
     this.#pending = [];
-    this.#onDutyAtMs = null;
     this.#nextCheckAt = 0;
     this.#slowAtMs = -Infinity;
     this.deps.direct.hasWatch = true;
@@ -200,12 +197,10 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
     const preview = evaluate(all, { pending: this.#pending, failing: stored }, nowMs);
     this.#pending = preview.pending;
     const messages =
-      this.#onDutyAtMs === null ||
       hasChanges(preview, stored) ||
       [unknown.named, unknown.quietly, unknown.together].flat().length > 0
         ? await database.transaction((tx) => this.#commit(tx, problems, nowMs))
         : [];
-    this.#onDutyAtMs ??= nowMs;
     this.#direct.reset();
     if (messages.length > 0) onQueued();
     for (const { type, links: _links, ...facts } of messages) {
@@ -273,12 +268,11 @@ export class NoticeWatch extends BackgroundJob<NoticeWatchDeps> {
       ...unknown.notices,
     ];
     const after = evaluate(all, before, nowMs);
-    const messages = await raiseAlerts(tx, before.failing, after, {
+    const messages = await raiseAlerts(tx, after, {
       unknown: { ...(await describeCovered(tx, unknown)), isAnyLeft: await hasUnknown(tx) },
       members: keyRings.members,
       voters: keyRings.voters,
       pending: after.pending,
-      onDutyAtMs: this.#onDutyAtMs ?? nowMs,
       isRouterStuck: own?.isUnrouted === true,
       nowMs,
       apiUrl,
