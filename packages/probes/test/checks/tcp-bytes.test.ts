@@ -7,7 +7,7 @@ import {
   startRawTarget,
 } from '@trustmonitor/testkit/targets';
 import { expect, it } from 'vitest';
-import { checkOf, type Monitored, probeAt, using } from '../support/probing.ts';
+import { type Monitored, probeAt, using } from '../support/probing.ts';
 
 const issuer = makeAuthority();
 const { certificate, key } = makeCertificate({ commonName: 'db', names: ['localhost'], issuer });

@@ -4,7 +4,7 @@ import { makeAuthority, makeCertificate, startHttpTarget } from '@trustmonitor/t
 import { formatAssertion, parseAssertion } from '@trustmonitor/protocol';
 import { describe, expect, it } from 'vitest';
 import { startDnsServer } from '../support/dns-server.ts';
-import { checkOf, probeAt, using, wordAtDeadline } from '../support/probing.ts';
+import { probeAt, using, wordAtDeadline } from '../support/probing.ts';
 
 describe('a stream', () => {
   it.each([

@@ -32,7 +32,7 @@ export interface Outage {
   readonly isPlanned: boolean;
   /** The maintenance in which its checks began to fail; of several in a row, the last. */
   readonly maintenance?: MaintenanceSpan;
-  /** Its down and partial time, also in maintenance. Absent while it is open, or its past awaits the backfill. */
+  /** Its down and partial time, also in maintenance. Absent while it is open. */
   readonly outageMs?: number;
   /** The times between its start and its end that no check saw, and their sum. Absent if there are none. */
   readonly unobserved?: readonly Span[];

@@ -1,5 +1,4 @@
 /** The outbox with two couriers: exclusive claims, and ordering by key. */
-import { cleanText } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { afterAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { ClaimKeeper } from '../../../src/alerting/delivery/claim-keeper.ts';
@@ -16,7 +15,7 @@ import {
 } from '../../../src/alerting/channels/outbox-table.ts';
 import { insertIncidents } from '../../../src/platform/store/incidents.ts';
 import { Sql, testStore } from '../../support/database.ts';
-import { incidentMessage, GROUP, INCIDENT, PAYLOADS } from '../../support/messages.ts';
+import { GROUP, INCIDENT, PAYLOADS } from '../../support/messages.ts';
 import { incidentRow, insertMonitor } from '../../support/rows.ts';
 
 const store = await testStore();

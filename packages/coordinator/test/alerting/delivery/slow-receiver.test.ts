@@ -202,11 +202,14 @@ test('past the outbox, a retry that gets no greeting gives way to its recovery',
 
 /** A message that has failed often, and whose next retry is an hour away. */
 async function restAfterFailures(channel: string, message: Message): Promise<void> {
-  await database.query(
-    `insert into outbox (channel, payload, keys, attempts, phase, created_at, next_attempt_at)
-     values ($1, $2, array[$2::jsonb ->> 'incident'], 9, 'backoff', now() - interval '1 hour', now() + interval '1 hour')`,
-    [channel, message],
-  );
+  await database.transaction(async (tx) => {
+    await enqueue(tx, [channel], message);
+    await tx.query(
+      `update outbox set attempts = 9, phase = 'backoff', created_at = now() - interval '1 hour',
+                       next_attempt_at = now() + interval '1 hour' where channel = $1`,
+      [channel],
+    );
+  });
 }
 
 test('a message about several things loses only those that are superseded', () => {
