@@ -1,5 +1,6 @@
 /** One fault has taken the verdicts of many monitors, or they have one again. */
 import {
+  formatSpan,
   formatTimestamp,
   type Timestamp,
   type Uuid7,
@@ -60,9 +61,10 @@ export function monitoringMessageOf(
   apiUrl: string,
 ): MonitoringMessage {
   const { count, sinceMs, monitors, silentRegions, reason, isAnyLeft = false } = unknowns;
+  const after = sinceMs === null ? '' : ` after ${formatSpan(nowMs - sinceMs)}`;
   const restored = isAnyLeft
-    ? 'Checks get through again, but some monitors have no verdict yet'
-    : 'All monitors have a verdict again';
+    ? `Checks get through again${after}, but some monitors have no verdict yet`
+    : `All monitors have a verdict again${after}`;
   const isRestored = count === 0;
   return {
     type: isRestored ? 'monitoring.restored' : 'monitoring.unknown',
@@ -124,16 +126,17 @@ export const UNKNOWN: AlertKind<MonitoringMessage> = {
   describe(message, time) {
     const { unknown, monitors, silentRegions, reason = null, links } = message;
     const more = unknown > monitors.length ? ` and ${unknown - monitors.length} more` : '';
+    const isOver = message.type === 'monitoring.restored';
     return {
-      lead: describeSpan(message, false, time),
+      lead: describeSpan(message, isOver, time),
       facts:
         monitors.length === 0
           ? []
           : [fact('First affected', monitors.join(', ') + more), ...factIf('Reason', reason)],
-      fields: [...listFact('No answer from', silentRegions), ...timeFacts(message, false)],
+      fields: [...listFact('No answer from', silentRegions), ...timeFacts(message, isOver)],
       links: linksTo({ Agents: links.agents, Runbook: links.runbook }),
       severity: message.unchecked ? 'critical' : 'error',
-      alert: message.type === 'monitoring.restored' ? 'close' : 'open',
+      alert: isOver ? 'close' : 'open',
       keys: ['monitoring.unknown'],
     };
   },

@@ -19,10 +19,16 @@ export const writeStart = (notice: FiringNotice, now: Situation): AnyNotice =>
   failingMessages([notice], now.nowMs, now.apiUrl)[0] ??
   writeUnknown(now, now.unknown.count || (notice.size ?? 1));
 
-export function writeEnd(notice: FiringNotice, now: Situation): AnyNotice {
+/** `sinceMs`: the start that its alert has named. */
+export function writeEnd(
+  notice: FiringNotice,
+  now: Situation,
+  sinceMs = notice.sinceMs,
+): AnyNotice {
   const { topic, subject } = notice;
   const [message] = recoveredMessages([notice], now.nowMs, now.apiUrl);
-  if (message === undefined) return writeUnknown(now, 0);
+  if (message === undefined)
+    return writeUnknown({ ...now, unknown: { ...now.unknown, sinceMs } }, 0);
   // Clocks that are off alike share a notice, which is named after one of them.
   if (topic === 'clock.wrong' && !now.pending.some((one) => one.topic === topic))
     return { ...message, summary: 'All clocks agree again' };

@@ -63,7 +63,7 @@ export async function raiseAlerts(
     const known = open.get(keyOf(notice));
     if (known === undefined) continue;
     const message = {
-      ...writeEnd(notice, scene),
+      ...writeEnd(notice, scene, Math.min(notice.sinceMs, Date.parse(known.message.since))),
       notice: known.message.notice,
       ...(replaced.has(notice.subject) && SILENT),
     };

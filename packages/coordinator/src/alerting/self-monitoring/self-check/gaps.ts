@@ -31,6 +31,8 @@ const PAUSED = 'the machine was paused, or its clock was set forward';
 export interface Watching extends GapEnd {
   /** What this process saw fail since it last watched. */
   readonly failure: string | null;
+  /** That failure was one of verdicts, while everything else worked. */
+  readonly lackedOnlyVerdicts: boolean;
   readonly time: Pick<TimeDoubts, 'wasLeftBehind'>;
 }
 
@@ -61,7 +63,9 @@ export async function recordWatching(
     const span = { fromMs: sinceMs, toMs: nowMs };
     const wasAnnounced = await hasAlertSpanning(tx, UNKNOWN_MONITORS, span, gapMs);
     const news = { ...message, ...(wasAnnounced && { wasAnnounced }) };
-    if (!(await holdGap(tx, news))) await raiseOneOff(tx, news);
+    // The end of that alert says how long it lasted.
+    const isSaid = wasAnnounced && now.lackedOnlyVerdicts;
+    if (!(await holdGap(tx, news)) && !isSaid) await raiseOneOff(tx, news);
     return message;
   });
 }

@@ -60,7 +60,7 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
   /** Since when the same stage has failed. */
   #stageSince = 0;
   /** The first confirmed failure since watching was last recorded. */
-  #cause: string | null = null;
+  #cause: Pick<Failure, 'stage' | 'detail'> | null = null;
   #fullDisks = 0;
   #hasNewVerdict = false;
   /** Called once, when the first run passes. */
@@ -190,8 +190,8 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
     const { failing } = this;
     if (failing === null) return;
     if (this.#cause === null) log.error(failure, 'the self-check fails');
-    this.#cause ??= failing;
-    const stored = updateGapReason(database, this.#cause).catch(() => undefined);
+    this.#cause ??= { stage: failure.stage, detail: failing };
+    const stored = updateGapReason(database, this.#cause.detail).catch(() => undefined);
     await finishesWithin(this.#times.stageMs, stored);
   }
 
@@ -199,8 +199,14 @@ export class SelfCheck extends BackgroundJob<SelfCheckDeps> {
   async #record(): Promise<void> {
     const { database, clock, apiUrl, inMemory, time, log } = this.deps;
     if (time.isAboutToMove()) return;
-    const now = { nowMs: clock(), gapMs: this.#times.gapMs, failure: this.#cause, apiUrl };
-    const recorded = recordWatching(database, { ...now, inMemory, time }).then(
+    const now = {
+      nowMs: clock(),
+      gapMs: this.#times.gapMs,
+      failure: this.#cause?.detail ?? null,
+      apiUrl,
+    };
+    const lackedOnlyVerdicts = this.#cause?.stage === 'verdicts';
+    const recorded = recordWatching(database, { ...now, lackedOnlyVerdicts, inMemory, time }).then(
       (gap) => {
         this.#cause = null;
         if (gap === null) return;
