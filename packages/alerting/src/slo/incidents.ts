@@ -34,10 +34,8 @@ export function spendingOf(
   incidents: readonly IncidentSpan[],
 ): IncidentSpending {
   const byIncident = new Map(incidents.map(({ id }) => [id, 0]));
-  const byMonitor = new Map<string, IncidentSpan[]>();
-  for (const incident of incidents.toSorted((a, b) => a.fromMs - b.fromMs)) {
-    byMonitor.set(incident.monitor, [...(byMonitor.get(incident.monitor) ?? []), incident]);
-  }
+  const oldestFirst = incidents.toSorted((a, b) => a.fromMs - b.fromMs);
+  const byMonitor = Map.groupBy(oldestFirst, ({ monitor }) => monitor);
   let besideMs = 0;
   for (const slice of slices) {
     let restMs = slice.badMs;

@@ -35,9 +35,7 @@ export function withdrawPages(turn: Turn, [key, batch]: [string, GroupState]): v
   const { isPaging = false, only } = turn.config.channels.get(channel) ?? {};
   if (former !== undefined || !isPaging || only !== undefined) return;
   const dropped = new Set<Item>();
-  const byAlert = new Map<string, Item[]>();
-  for (const item of pending) byAlert.set(item.alert, [...(byAlert.get(item.alert) ?? []), item]);
-  for (const [alertKey, items] of byAlert) {
+  for (const [alertKey, items] of Map.groupBy(pending, ({ alert }) => alert)) {
     const own = findAddressed(turn.alerts.get(alertKey), channel);
     for (const item of own ? withdraw(turn, own, items) : []) dropped.add(item);
   }
