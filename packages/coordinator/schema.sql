@@ -1506,6 +1506,18 @@ CREATE TABLE limited_channel (
 CREATE TRIGGER count_change AFTER INSERT OR DELETE OR UPDATE ON limited_channel FOR EACH ROW EXECUTE FUNCTION count_change();
 CREATE TRIGGER count_truncation AFTER TRUNCATE ON limited_channel FOR EACH STATEMENT EXECUTE FUNCTION count_change();
 
+CREATE TABLE limited_monitor (
+  monitor text NOT NULL,
+  name text NOT NULL,
+  server text NOT NULL,
+  requests integer,
+  learned jsonb,
+  need double precision NOT NULL,
+  per_second double precision,
+  longest_wait_ms double precision NOT NULL,
+  CONSTRAINT limited_monitor_pkey PRIMARY KEY (monitor)
+);
+
 CREATE TABLE listening (
   only_row boolean NOT NULL DEFAULT true,
   heard_until timestamp with time zone NOT NULL,

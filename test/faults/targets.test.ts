@@ -11,7 +11,7 @@ import { limitFor, say, scaled, promisedMs } from './support/scale.ts';
 import { DOWN, UP } from './support/truth.ts';
 import { REGIONS, startWorld } from './support/world.ts';
 
-// The targets stand for many servers, but share one address, whose checks would be paced.
+// The targets stand for many servers, but share one address, whose first checks would be paced.
 const world = await startWorld({
   env: (name) => (name === 'coordinator' ? { TM_SERVER_RATE: '10000' } : {}),
 });

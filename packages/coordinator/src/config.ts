@@ -85,6 +85,7 @@ export interface CoordinatorConfig extends ApiSettings, TrustSettings {
   /** The target number of shards. It never decreases. */
   readonly shards: number;
   /** The requests a second that checks may send to one server, unless their schedule needs more. */
+  /** The ceiling for any one server; Infinity if there is none. */
   readonly serverRequestsPerSecond: number;
   readonly retention: Retention;
   /** The operator's word that today is this day, in UTC. */
@@ -105,6 +106,11 @@ export interface CoordinatorConfig extends ApiSettings, TrustSettings {
 
 const MAX_SERVER_RATE = 100_000;
 const LOG_LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
+
+const serverRate = (env: Environment): number =>
+  valueOf(env, 'TM_SERVER_RATE') === 'auto'
+    ? Infinity
+    : wholeNumber(env, 'TM_SERVER_RATE', MAX_SERVER_RATE, 1);
 
 /** Reads and checks all settings; throws one `config.invalid` that names every bad variable. */
 export function readConfig(env: Environment): CoordinatorConfig {
@@ -145,7 +151,7 @@ export function readConfig(env: Environment): CoordinatorConfig {
     secretKeyFile: () =>
       given(env, 'TM_SECRET_KEY_FILE') ?? join(dirname(adminTokenFile()), 'secret.key'),
     shards: () => Number(oneOf(env, 'TM_SHARDS', SHARD_CHOICES)),
-    serverRequestsPerSecond: () => wholeNumber(env, 'TM_SERVER_RATE', MAX_SERVER_RATE, 1),
+    serverRequestsPerSecond: () => serverRate(env),
     confirmedDate: () => readConfirmedDate(env),
     retention: () =>
       readAll({

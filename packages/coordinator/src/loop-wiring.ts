@@ -27,7 +27,9 @@ import type { Queryable } from './platform/store/database.ts';
 import { notify } from './platform/store/notifications.ts';
 import { WarningEvaluator, type WarningEvaluatorDeps } from './alerting/warnings/evaluator.ts';
 import { storeWarningsInPostgres } from './alerting/warnings/store.ts';
+import { LimitKeeper } from './core/rounds/pacing/limit-keeper.ts';
 import { Pacer } from './core/rounds/pacing/pacer.ts';
+import { sendSilence, takeSilence } from './core/rounds/pacing/silence-signal.ts';
 import { Scheduler } from './core/rounds/scheduler.ts';
 import type { Decisions } from './core/rounds/decisions.ts';
 import { UndecidedThrottle } from './core/rounds/undecided-throttle.ts';
@@ -104,6 +106,8 @@ export function wireLoop(common: Common, config: CoordinatorConfig, deps: LoopDe
     // A recovery that was held before a restart would be confirmed by the first round.
     await recoveries.run();
     begin(recoveries, closing);
+    await share.limits.run();
+    begin(share.limits, closing);
     const rules = { exclusions: quarantine, secondOpinions: deps.borrowed };
     begin(new StandingJobSender({ ...common, ...deps, ...share, ...rules }), closing);
     begin(loop, closing);
@@ -122,10 +126,23 @@ interface Share {
   readonly ownership: ShardOwnership;
   readonly leases: LeaseManager;
   readonly stats: LoopStats;
+  readonly limits: LimitKeeper;
 }
 
 function createShare(
-  { pool, leaseDatabase, sockets, bus, brokerLink, secretBox, me, calm, clock, log }: Common,
+  {
+    database,
+    pool,
+    leaseDatabase,
+    sockets,
+    bus,
+    brokerLink,
+    secretBox,
+    me,
+    calm,
+    clock,
+    log,
+  }: Common,
   { serverRequestsPerSecond }: CoordinatorConfig,
   { leaderTasks, leaseTimes, roster, listeners }: LoopDeps,
   loop: () => DecisionLoop,
@@ -133,10 +150,13 @@ function createShare(
   const wake = (): void => loop().wake();
   const stats = emptyStats();
   // Coordinators share a server's monitors as they share the shards.
-  const pacer = new Pacer(
-    (): number => (serverRequestsPerSecond * Math.max(1, ownership.owned.size)) / leases.shardCount,
-  );
+  const pacer = new Pacer({
+    ceiling: serverRequestsPerSecond,
+    share: (): number => Math.max(1, ownership.owned.size) / leases.shardCount,
+    askForSilence: (server, forMs) => sendSilence({ database, log }, me.id, server, forMs),
+  });
   const scheduler = new Scheduler(secretBox, pacer);
+  const limits = new LimitKeeper({ database, scheduler, clock, log });
   const ownership = new ShardOwnership({
     database: pool.inLane('deciding'),
     scheduler,
@@ -146,7 +166,10 @@ function createShare(
         loop().offer({ agent, shard, message, arrivedAtMs: clock() }),
       ),
     onChange: wake,
-    onTaken: listeners.onShardTaken,
+    onTaken() {
+      limits.noteShardTaken();
+      listeners.onShardTaken();
+    },
     clock,
     log,
   });
@@ -163,7 +186,7 @@ function createShare(
     calm,
     log,
   });
-  return { scheduler, ownership, leases, stats };
+  return { scheduler, ownership, leases, stats, limits };
 }
 
 /** Returns a function that says what arrives over the broker, and tries another broker if that is too little. */
@@ -317,7 +340,7 @@ function hastenElsewhere(database: Queryable, monitor: string, log: Logger): voi
 }
 
 function listenToPeers(
-  { pool, address, signals, me, calm, log }: Common,
+  { pool, address, signals, me, calm, clock, log }: Common,
   { scheduler, ownership, leases }: Share,
   { push, listeners: { onAlert } }: LoopDeps,
 ): PeerNotifications {
@@ -343,6 +366,7 @@ function listenToPeers(
       },
       member: (id) => hastenComposites(id, 'state'),
       hasten: (id) => ownership.hasten(id),
+      silence: (payload) => takeSilence(scheduler.pacer, me.id, payload, clock()),
     },
   });
 }

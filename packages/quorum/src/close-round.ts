@@ -12,7 +12,7 @@ import { followRegions, settleRegions } from './regions.ts';
 import { forgetOverruled, isVetoed, planFor, applyVeto, weighOpinion } from './second-opinion.ts';
 import { applyRound } from './confirm-change.ts';
 import { decideRound } from './decide-round.ts';
-import { pauseAfter } from './turned-away.ts';
+import { pauseAfter, wasCrowdedOut } from './turned-away.ts';
 import type { ClosedRound, MonitorState, OpenRound, Opinion } from './types.ts';
 import { isHolding } from './unchanged.ts';
 
@@ -57,6 +57,11 @@ function hasSilent({ asked, votes }: OpenRound): boolean {
 
 /** Closes the round, unless borrowed places must verify its verdict first. */
 export function close(draft: Draft, round: OpenRound, verdict: Verdict): void {
+  if (verdict === 'unknown' && wasCrowdedOut(round)) {
+    const pastRounds = withPastRound(draft.state, round);
+    change(draft, { round: null, pastRounds, wantsRoundAt: draft.state.clock });
+    return;
+  }
   const own = closedAs(draft.state, round, verdict);
   const { borrowed } = round;
   const plan = borrowed === undefined ? own : planFor(draft, own, borrowed);

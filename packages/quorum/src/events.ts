@@ -32,8 +32,14 @@ export type EngineEvent =
       readonly borrowed?: Borrowed | undefined;
       /** Asks every region, although the monitor is healthy. */
       readonly asksAll?: boolean | undefined;
-      /** The round has waited for its server, so a round that confirms nothing asks one region if it can. */
-      readonly isHostCrowded?: boolean | undefined;
+      /** Its server has few requests to spare, so a round that confirms nothing asks one region if it can. */
+      readonly isSparing?: boolean | undefined;
+      /** It repeats a refused round with as few requests as possible, also under `mode: all`. */
+      readonly isAlone?: boolean | undefined;
+      /** If it begins with all regions, it asks them one by one, this far apart. */
+      readonly apartMs?: number | undefined;
+      /** It closely follows other requests to its server: see `turned-away.ts`. */
+      readonly isCrowded?: boolean | undefined;
       /** How long a vote that changes nothing may wait in its agent; absent if somebody awaits the round. */
       readonly longestHoldMs?: number | undefined;
       /** The regions whose agents say when a probe is overdue. */
@@ -100,6 +106,8 @@ export type Effect =
       /** `hedge`: the primary is late. `ahead`: the round has not opened yet. */
       readonly early?: 'hedge' | 'ahead';
       readonly hold?: Omit<Hold, 'dueAt'>;
+      /** A refusal may be our own doing, so the agent is to abstain on it. */
+      readonly isCrowded?: true;
     }
   /** Tell the agents of `regions` to send their votes without waiting. */
   | {

@@ -12,6 +12,8 @@ export { regionsOutside } from './lan.ts';
 export { isVetoed } from './second-opinion.ts';
 export { isRegionalOutage, listAffected, listRegionsIn, listUnobserved } from './affected.ts';
 export { hasNeverReached } from './refusals.ts';
+export { describeCrowding } from './turned-away.ts';
+export { rotates } from './whom-to-ask.ts';
 export { replay } from './replay.ts';
 export type {
   Effect,

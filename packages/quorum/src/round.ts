@@ -6,6 +6,7 @@
  *     primary  -- a plain up --------------------------> closed    `up`
  *     primary  -- the votes so far decide -------------> closed    there is no other region
  *     primary  -- a rate limit (`turned-away.ts`) -----> closed    `unknown`
+ *     either   -- a crowded round is refused ----------> none      dropped, and another is wanted at once
  *     primary  -- the first of them abstains ----------> primary   ask the next one in turn
  *     primary  -- any other vote, or it is late -------> verify    ask all others; votes stay
  *     verify   -- half time, some silent --------------> verify    ask those again
@@ -15,6 +16,8 @@
  *
  * With `spacingMs`, a round stays `primary`, and the first region that reaches the target closes it. Only one that is
  * silent, or abstains for a reason of its own, is followed by the next.
+ *
+ * With `apartMs`, a round that begins in `verify` asks one region after another, and stays open until it has asked all.
  *
  * Before it closes with a failure or a recovery, a round may ask borrowed places: see `second-opinion.ts`.
  *
@@ -33,12 +36,13 @@ import { leaves, membersInside } from './outside-regions.ts';
 import { hasAskedAll, spareIdAt } from './overlap-timeouts.ts';
 import { NO_ANSWER } from './second-opinion.ts';
 import { requiredOf } from './decide-round.ts';
-import { deferWhilePaused, isRateLimited, wasReached } from './turned-away.ts';
+import { deferWhilePaused, describeCrowding, isRateLimited, wasReached } from './turned-away.ts';
 import type { CountedVote, Hold, MonitorState, OpenRound, Phase } from './types.ts';
 import { endHold, isHolding, isUnchanged, planHold } from './unchanged.ts';
 import { close, closeIfDecided, takeOpinion } from './close-round.ts';
 import { countVote } from './accept-vote.ts';
 import {
+  firstPrimary,
   inOrder,
   nextPrimary,
   rotates,
@@ -60,11 +64,12 @@ export function openRound(draft: Draft, due: RoundDue): void {
   const members = inOrder(inside.members);
   const required = requiredOf(state.config.policy.quorum, inside.members);
   const unasked = unaskedOf(members, withRefused(state, due), required);
-  const asksOne =
-    isSpaced(state) || (rotates(state, due) && !inside.asksAll && due.asksAll !== true);
-  const primary = asksOne ? nextPrimary(members, unasked, state.rotation) : undefined;
+  const mustAskAll = due.asksAll === true || (inside.asksAll && due.isAlone !== true);
+  const asksOne = isSpaced(state) || (rotates(state, due) && !mustAskAll);
+  const primary = asksOne ? firstPrimary(state, members, unasked) : undefined;
   const first = primary ? [primary] : members.filter(({ region }) => !unasked.includes(region));
-  const hold = planHold(state, due, first);
+  const apartMs = first.length > 1 ? due.apartMs : undefined;
+  const hold = apartMs === undefined ? planHold(state, due, first) : undefined;
   const round: OpenRound = {
     id: due.round,
     openedAt: at,
@@ -80,6 +85,8 @@ export function openRound(draft: Draft, due: RoundDue): void {
     askedAt: at,
     ...(due.borrowed && { borrowed: due.borrowed }),
     ...(hold && { hold }),
+    ...(apartMs !== undefined && { apartMs, patient: true }),
+    ...(due.isCrowded === true && { isCrowded: true }),
   };
   change(draft, { round, wantsRoundAt: null });
   // Without members, or with fewer groups than k, there is nothing to ask for.
@@ -98,6 +105,7 @@ export function castVotes(draft: Draft, round: Uuid7, votes: readonly CountedVot
     endHold(draft, hold.failure !== undefined);
   const { round: open } = draft.state;
   if (open?.id !== round || counted.length === 0 || open.borrowing !== undefined) return;
+  if (open.apartMs !== undefined && !hasAskedAll(open)) return;
   if (isSpaced(draft.state)) closeOrPassOn(draft, open);
   else if (open.phase === 'primary' && counted.some(isPlainUp)) close(draft, open, 'up');
   else if (open.phase === 'primary' && isRateLimited(open)) close(draft, open, 'unknown');
@@ -184,7 +192,8 @@ export function resendWhenDue(draft: Draft): void {
   const expiresInMs = round.deadlineAt - draft.state.config.settleMs - at;
   change(draft, { round: { ...round, resendAt: null } });
   if (expiresInMs <= 0) return;
-  emit(draft, { type: 'ask', round: round.id, phase: 'verify', regions, at, expiresInMs });
+  const job = { round: round.id, regions, at, expiresInMs, ...describeCrowding(round) };
+  emit(draft, { type: 'ask', phase: 'verify', ...job });
 }
 
 /** Starts a phase: `regions`, or all that were not asked yet, get a job. */
@@ -192,9 +201,14 @@ function ask(draft: Draft, round: OpenRound, phase: Phase, regions?: readonly st
   const { clock: at, config } = draft.state;
   const isLeft = (region: string): boolean =>
     !round.asked.includes(region) && !round.unasked.includes(region);
-  const asking = regions ?? round.members.map(({ region }) => region).filter(isLeft);
+  const left = regions ?? round.members.map(({ region }) => region).filter(isLeft);
+  const nextAt = round.apartMs !== undefined && left.length > 1 ? at + round.apartMs : null;
+  const asking = nextAt === null ? left : left.slice(0, 1);
   const asked = [...round.asked, ...asking];
-  const times = timesOf(draft.state, phase);
+  const times =
+    nextAt === null
+      ? timesOf(draft.state, phase)
+      : { askedAt: at, resendAt: null, deadlineAt: nextAt };
   // Regions that are asked later are waited for.
   const hold = round.hold && (round.asked.length === 0 ? round.hold : { ...round.hold, forMs: 0 });
   const resendAt = times.resendAt && Math.max(times.resendAt, hold?.dueAt ?? 0);
@@ -209,6 +223,7 @@ function ask(draft: Draft, round: OpenRound, phase: Phase, regions?: readonly st
     at,
     expiresInMs: config.jobMs,
     ...(round.hedged !== undefined && { early: 'hedge' }),
+    ...describeCrowding(round),
     ...(hold !== undefined && hold.forMs > 0 && { hold: withoutDueAt(hold) }),
   });
 }

@@ -4,6 +4,9 @@
  * Such a round shows `unknown` if it stays undecided, but the monitoring works, so it is no
  * `monitoring.unknown`. It must not cause more requests either: the round is not repeated, a rate
  * limit is not passed on to every region, and no round opens before `Retry-After` has passed.
+ *
+ * A crowded round closely follows our other requests to the same server, so its refusal may be our own doing. Agents
+ * abstain on it, also on a 503. If that leaves the round undecided, it is dropped, and the coordinator repeats it alone.
  */
 import { change, type Draft } from './draft.ts';
 import type { ClosedRound, CountedVote, OpenRound } from './types.ts';
@@ -18,10 +21,21 @@ export function wasReached(round: Pick<ClosedRound, 'votes'>): boolean {
 }
 
 /** Whether more regions would only add to the limit. One limit without a wait may be for one address. */
-export function isRateLimited({ votes }: OpenRound): boolean {
+export function isRateLimited({ votes, isCrowded }: OpenRound): boolean {
   if (votes.some(({ vote }) => vote !== 'abstain')) return false;
   const limited = votes.filter(({ turnedAway }) => turnedAway === 'rate_limited');
-  return limited.length > 1 || limited.some((vote) => waitOf(vote) > 0);
+  return limited.length > 1 || limited.some((vote) => isCrowded === true || waitOf(vote) > 0);
+}
+
+/** Whether an undecided round is dropped. A refusal that says how long to wait is obeyed instead. */
+export function wasCrowdedOut({ votes, isCrowded }: OpenRound): boolean {
+  const limited = votes.filter(({ turnedAway }) => turnedAway === 'rate_limited');
+  return isCrowded === true && limited.length > 0 && limited.every((vote) => waitOf(vote) === 0);
+}
+
+/** For the round's next jobs. After a failure, the other regions say what they see. */
+export function describeCrowding({ votes, isCrowded }: OpenRound): Pick<OpenRound, 'isCrowded'> {
+  return isCrowded === true && votes.every(({ vote }) => vote !== 'down') ? { isCrowded } : {};
 }
 
 /** Starts the pause that a closed round's answers ask for, unless it would delay another outage. */

@@ -158,6 +158,10 @@ export interface OpenRound {
   readonly ahead?: readonly OpenRound[];
   /** It was late and got no spare id, or only its agent was late, so it waits for its deadline. */
   readonly patient?: boolean;
+  /** It closely followed other requests to its server: see `turned-away.ts`. */
+  readonly isCrowded?: true;
+  /** Its regions are asked one by one, because their server takes only so many requests at once. */
+  readonly apartMs?: number;
   readonly hold?: Hold;
   readonly borrowed?: Borrowed | undefined;
   readonly borrowing?: Borrowing;

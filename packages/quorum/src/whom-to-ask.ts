@@ -1,9 +1,8 @@
 /** Which of a round's members are asked, and which one first. */
-import type { Member } from '@trustmonitor/protocol';
+import { OWN_REGION, type Member } from '@trustmonitor/protocol';
 import { hasUnsettledRegion, listRegionsIn } from './affected.ts';
 import { confirmedStateOf } from './confirmed-state.ts';
 import type { EngineEvent, Excluded } from './events.ts';
-import { hasOwn } from './outside-regions.ts';
 import type { MonitorState } from './types.ts';
 
 export type RoundDue = Extract<EngineEvent, { type: 'round.due' }>;
@@ -52,11 +51,24 @@ export function nextPrimary(
   return undefined;
 }
 
+/** Only the server's own agent shows whether a new target is in a network that other regions cannot reach. */
+export function firstPrimary(
+  { verdict, rotation }: MonitorState,
+  members: readonly Member[],
+  unasked: readonly string[],
+): Member | undefined {
+  const own = verdict === null ? members.findIndex(({ region }) => region === OWN_REGION) : -1;
+  return nextPrimary(members, unasked, own < 0 ? rotation : own);
+}
+
 /** One region's vote is enough only while the monitor is fully healthy. */
-export function rotates(state: MonitorState, due: RoundDue): boolean {
+export function rotates(
+  state: MonitorState,
+  { isSparing = false, isAlone = false }: Pick<RoundDue, 'isSparing' | 'isAlone'>,
+): boolean {
   const { config, verdict, streak, unknown, grey, intermittent } = state;
-  // Only a round of all regions shows which of them cannot reach a target in the server's own network.
-  const countsAsUp = verdict === null && due.isHostCrowded === true && !hasOwn(due.members);
+  const spares = isSparing || isAlone;
+  const countsAsUp = verdict === null && spares;
   // A target that turns regions away must not get more requests than a healthy one.
   const isHealthy =
     unknown === null
@@ -64,6 +76,7 @@ export function rotates(state: MonitorState, due: RoundDue): boolean {
       : unknown.turnedAway === true && confirmedStateOf(state) === 'up';
   // A crowded server may owe its passing failures to our own requests.
   const looks = grey.score > 0 || (intermittent !== undefined && unknown === null);
-  const isSuspect = streak !== null || (looks && due.isHostCrowded !== true);
-  return config.mode === 'rotate' && isHealthy && !isSuspect && !hasUnsettledRegion(state);
+  const isSuspect = streak !== null || (looks && !spares);
+  const mayRotate = config.mode === 'rotate' || isAlone;
+  return mayRotate && isHealthy && !isSuspect && !hasUnsettledRegion(state);
 }

@@ -43,7 +43,7 @@ test('a suspicion asks one region while its host has no turn free, and a failure
   const askedAfter = (round: string) =>
     new Monitor({ lookMs: 2_000, mode: 'rotate' })
       .play(RETRIED, round)
-      .open(100, { isHostCrowded: true }).asked;
+      .open(100, { isSparing: true }).asked;
   expect([UP, DOWN].map(askedAfter)).toEqual(['a', 'a b c']);
 });
 

@@ -19,9 +19,7 @@ test.each([
 
 test('a first round asks all regions, or one if its host is crowded', () => {
   expect(new Monitor({ mode: 'rotate' }, 'a b c d e').open(0).asked).toBe('a b c d e');
-  expect(new Monitor({ mode: 'rotate' }, 'a b c d e').open(0, { isHostCrowded: true }).asked).toBe(
-    'a',
-  );
+  expect(new Monitor({ mode: 'rotate' }, 'a b c d e').open(0, { isSparing: true }).asked).toBe('a');
 });
 
 test('a job is sent again only while it has time left', () => {

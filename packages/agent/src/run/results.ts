@@ -41,7 +41,7 @@ export function resultsOf(
   return attempts.map((attempt, index) => {
     const final = index === attempts.length - 1;
     const place = { attempt: index + 1, final, selfCheck: fitness.selfCheck };
-    const seen = final ? asJudged(attempt, fitness) : attempt;
+    const seen = final ? unlessCrowdedOut(job, asJudged(attempt, fitness)) : attempt;
     const result = cleanStrings(
       compose(job, final ? onMachine(seen, reporter) : seen, place, reporter),
     );
@@ -140,6 +140,18 @@ function asJudged(attempt: Attempt, { unfit: own, steps, isTargets }: Fitness): 
     attempt.failure === null ? 'up' : `${attempt.failure.class}: ${attempt.failure.detail}`;
   const detail = `${own.detail}; the probe saw ${saw}`.slice(0, 500);
   return { ...attempt, outcome: 'abstain', failure: { ...own, detail } };
+}
+
+/** What rate limits answer. nginx's answers 503 unless it is told otherwise. */
+const REFUSALS: ReadonlySet<number | null | undefined> = new Set([429, 503]);
+
+/** A signed failure counts as downtime in every audit, so a refusal that may be our own doing is not signed as one. */
+function unlessCrowdedOut({ crowded }: AdmittedJob, attempt: Attempt): Attempt {
+  const status = attempt.response?.status;
+  if (crowded !== true || attempt.outcome !== 'down' || !REFUSALS.has(status)) return attempt;
+  const detail = `HTTP ${status} right after other checks of the same server, which may be its rate limit`;
+  const failure: Failure = { class: 'rate_limited', attribution: 'network', detail };
+  return { ...attempt, outcome: 'abstain', failure };
 }
 
 function faulty(job: AdmittedJob, place: AttemptFields, reporter: Reporter): Result {

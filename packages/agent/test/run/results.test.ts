@@ -38,6 +38,18 @@ describe('results', () => {
     expect(named(attempt())).toEqual([undefined]);
   });
 
+  test.each([
+    [503, true, 'abstain'],
+    [429, true, 'abstain'],
+    [500, true, 'down'],
+    [503, false, 'down'],
+  ])('for HTTP %i, if crowded is %s, vote %s', (status, crowded, outcome) => {
+    const refused = { ...failed('a'), response: { ...emptyResponse(), status } };
+    const [result] = resultsOf({ ...job, resultFormat: 2, crowded }, [refused], fit, reporter);
+    const name = outcome === 'down' ? 'protocol_error' : 'rate_limited';
+    expect(result).toMatchObject({ outcome, failure: { class: name }, response: { status } });
+  });
+
   test('are one for each attempt, and the last is final', () => {
     const results = resultsOf(job, [failed('a'), failed('b'), attempt()], fit, reporter);
     expect(results.map(({ attempt: n, final, outcome }) => [n, final, outcome])).toEqual([

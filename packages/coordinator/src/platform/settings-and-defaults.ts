@@ -96,8 +96,8 @@ const STORAGE = {
     what: '16, 32, 64, 128 or 256: at least [four for each coordinator](own-servers.md#more-shards).',
   },
   TM_SERVER_RATE: {
-    fallback: '8',
-    what: 'How many requests a second the checks may [send to one server](reference/monitors.md#many-monitors-on-one-server).',
+    fallback: 'auto',
+    what: 'The most requests a second that checks [send to one server](reference/monitors.md#many-monitors-on-one-server). `auto` sets no ceiling.',
   },
   ...RETENTION_SETTINGS,
   TM_CONFIRM_DATE: {

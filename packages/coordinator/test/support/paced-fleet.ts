@@ -4,13 +4,14 @@ import { suspend } from '@trustmonitor/quorum';
 import { advanceMonitor, noteOverdue } from '../../src/core/rounds/advance-monitor.ts';
 import { Decisions } from '../../src/core/rounds/decisions.ts';
 import type { Ask } from '../../src/core/rounds/effects.ts';
-import { Pacer } from '../../src/core/rounds/pacing/pacer.ts';
+import { Pacer, UNPACED } from '../../src/core/rounds/pacing/pacer.ts';
 import { Scheduler } from '../../src/core/rounds/scheduler.ts';
 import { TimerHeap } from '../../src/core/rounds/timer-heap.ts';
 import { SecretBox } from '../../src/platform/runtime/secret-box.ts';
 import { monitorOf, T0 } from './scheduled.ts';
 
-export type Reply = 'up' | 'down' | 'hangs' | 'silent';
+/** `busy` is a 503, from a limit or from a site that fails. */
+export type Reply = 'up' | 'down' | 'busy' | 'hangs' | 'silent';
 
 export interface Request {
   readonly monitor: string;
@@ -24,7 +25,10 @@ interface Options {
   /** How many redirects a check follows. */
   readonly redirects?: (atMs: number) => number;
   readonly addressOf?: (monitor: string) => string;
-  readonly leastPerSecond?: number;
+  readonly ceiling?: number;
+  readonly isUnpaced?: boolean;
+  /** Another coordinator has half of the monitors, and is asked for silence. */
+  readonly peer?: (server: string, forMs: number) => void;
 }
 
 /** nginx's `limit_req` with `nodelay`: the excess leaks at the rate, and a request that would overfill it is refused. */
@@ -32,7 +36,7 @@ export function limitRate(perSecond: number, burst: number) {
   let [excess, lastMs] = [0, -Infinity];
   return (_monitor: string, atMs: number): Reply => {
     const next = Math.max(0, excess - ((atMs - lastMs) * perSecond) / 1_000 + 1);
-    if (next > burst) return 'down';
+    if (next > burst) return 'busy';
     [excess, lastMs] = [next, atMs];
     return 'up';
   };
@@ -44,6 +48,9 @@ export class PacedFleet {
   readonly requests: Request[] = [];
   readonly opened: { monitor: string; atMs: number }[] = [];
   readonly closed: { monitor: string; openedAt: number }[] = [];
+  readonly resolved: { monitor: string; atMs: number }[] = [];
+  /** Signed failures, each of which an audit takes for downtime. */
+  readonly failures: { monitor: string; atMs: number }[] = [];
   missedRounds = 0;
   readonly #options: Options;
   readonly #lastRoundAt = new Map<string, number>();
@@ -62,10 +69,12 @@ export class PacedFleet {
     for (let i = first; i < first + count; i += 1) this.#watch(monitorOf(`site${i}`, settings(i)));
   }
 
-  /** Open rounds and addresses are lost. */
+  /** Open rounds are lost, and so are the addresses of servers without a limit. */
   restart(downMs: number): void {
     const all = [...this.scheduler.all()];
+    const stored = this.scheduler.pacer.listLimited(this.nowMs);
     this.scheduler = this.#newScheduler();
+    this.scheduler.pacer.recall(stored);
     this.pause(downMs);
     for (const { definition, state } of all)
       this.#watch(definition, suspend({ ...state, round: null }));
@@ -91,8 +100,9 @@ export class PacedFleet {
   }
 
   #newScheduler(): Scheduler {
-    const { leastPerSecond } = this.#options;
-    const pacer = leastPerSecond === undefined ? undefined : new Pacer(() => leastPerSecond);
+    const { ceiling = Infinity, isUnpaced = false, peer } = this.#options;
+    const pacer = new Pacer({ ceiling, ...(peer && { share: () => 0.5, askForSilence: peer }) });
+    if (isUnpaced) pacer.admit = () => UNPACED;
     return new Scheduler(new SecretBox(Buffer.alloc(32)), pacer);
   }
 
@@ -136,8 +146,11 @@ export class PacedFleet {
       this.closed.push({ monitor: scheduled.definition.id, openedAt: effect.round.openedAt });
     }
     for (const { scheduled, effect } of decisions.incidents)
-      if (effect.step === 'open')
-        this.opened.push({ monitor: scheduled.definition.id, atMs: nowMs });
+      if (effect.step !== 'update')
+        (effect.step === 'open' ? this.opened : this.resolved).push({
+          monitor: scheduled.definition.id,
+          atMs: nowMs,
+        });
   }
 
   #nextBytes(): Uint8Array {
@@ -155,7 +168,7 @@ export class PacedFleet {
     this.#eventsAt.set(id, atMs);
   }
 
-  #probe(monitor: string, region: string, { round, hold, expiresInMs }: Ask): void {
+  #probe(monitor: string, region: string, { round, hold, expiresInMs, isCrowded }: Ask): void {
     if (this.#taken.has(round + region)) return;
     this.#taken.add(round + region);
     const { nowMs } = this;
@@ -174,8 +187,10 @@ export class PacedFleet {
     const doneAt = nowMs + (reply === 'hangs' ? expiresInMs : 10 + (fnv1a(round + region) % 30));
     const beatAt = Math.ceil(doneAt / RESULT_BEAT_MS) * RESULT_BEAT_MS;
     const isHeld = reply === 'up' && hold !== undefined && overdueAfterMs !== undefined;
+    const cast = reply === 'up' ? 'up' : reply === 'busy' && isCrowded ? 'abstain' : 'down';
+    if (cast === 'down') this.failures.push({ monitor, atMs: nowMs });
     const vote = (decisions: Decisions) =>
-      this.#vote(decisions, { monitor, region, round }, reply === 'up' ? 'up' : 'down', redirects);
+      this.#vote(decisions, { monitor, region, round }, cast, redirects);
     if (isHeld) this.#at(Math.min(beatAt, nowMs + hold.forMs), vote, `held ${round}${region}`);
     else this.#at(doneAt, vote);
   }
@@ -183,10 +198,11 @@ export class PacedFleet {
   #vote(
     decisions: Decisions,
     { monitor, region, round }: Record<'monitor' | 'region' | 'round', string>,
-    vote: 'up' | 'down',
+    vote: 'up' | 'down' | 'abstain',
     redirects: number,
   ): void {
-    const cast = { agent: region, region, vote, slow: false, tookMs: 20 };
+    const turnedAway = vote === 'abstain' && ({ turnedAway: 'rate_limited' } as const);
+    const cast = { agent: region, region, vote, slow: false, tookMs: 20, ...turnedAway };
     const event = { type: 'vote', at: this.nowMs, round, ...cast } as const;
     const effects = decisions.apply(this.scheduler.get(monitor)!, event);
     const address = this.#options.addressOf?.(monitor) ?? '192.0.2.1';
@@ -195,7 +211,8 @@ export class PacedFleet {
       addresses: [address],
       redirects: Array.from({ length: redirects }),
     };
-    const result = { v: 2, monitor, round, outcome: vote, response };
+    const failure = turnedAway ? { class: 'rate_limited' } : null;
+    const result = { v: 2, monitor, round, outcome: vote, failure, response };
     const counted = effects.some(({ type }) => type === 'vote.counted');
     decisions.results.push({ result, counted } as never);
   }

@@ -30,6 +30,7 @@ export const NOTICE_TOPICS = [
   'evidence.failing',
   'evidence.limit',
   'chat.disconnected',
+  'server.limited',
 ] as const;
 
 export const NoticeTopic = Type.Enum(NOTICE_TOPICS);

@@ -66,6 +66,8 @@ export const Job = Strict({
   lenient: Type.Optional(Lenient),
   /** A failure counts only if the canaries pass a fresh check after this job arrived. */
   recheckCanaries: Type.Optional(Type.Boolean()),
+  /** It closely follows other requests to the same server, so abstain on a 429 or a 503. An older agent ignores this. */
+  crowded: Type.Optional(Type.Boolean()),
   /** Set while the monitor is healthy: on failure, also collect diagnostic findings. */
   investigate: Type.Optional(Type.Boolean()),
   /** Trace the path even on success, because another region cannot connect. */

@@ -10,7 +10,12 @@ import {
   type Job,
   type ShortJob,
 } from '@trustmonitor/protocol';
-import { confirmedStateOf, LONGEST_HOLD_MS, type MonitorState } from '@trustmonitor/quorum';
+import {
+  confirmedStateOf,
+  describeCrowding,
+  LONGEST_HOLD_MS,
+  type MonitorState,
+} from '@trustmonitor/quorum';
 import type { Logger } from 'pino';
 import type { AgentRoster } from '../agents/roster.ts';
 import type { ResultRow } from '../../platform/store/rounds/index.ts';
@@ -114,6 +119,7 @@ export function buildJobs(
     resultFormat: RESULT_FORMAT,
     ...(isFirst ? { investigate: true } : {}),
     ...(context.isUnrecorded === true ? { unrecorded: true } : {}),
+    ...(effect.isCrowded === true ? { crowded: true } : {}),
     ...(tracePath ? { tracePath } : {}),
     ...(recheckCanaries ? { recheckCanaries } : {}),
   }));
@@ -208,6 +214,7 @@ export function dispatchAgain(
     regions: [region],
     at: round.askedAt,
     expiresInMs: config.jobMs,
+    ...describeCrowding(round),
   };
   for (const job of buildJobs({ scheduled, effect }, context))
     sendFull({ ...job, routine: true }, agent, context);

@@ -1,14 +1,14 @@
 /** What happens when a monitor is due: the open round's deadline passes, or the next round opens. */
 import { isProbed, type Member, type OverdueProbe, type Uuid7 } from '@trustmonitor/protocol';
-import { isHolding, spareIdAt, type Excluded } from '@trustmonitor/quorum';
+import { isHolding, rotates, spareIdAt, type Excluded } from '@trustmonitor/quorum';
 import type { Decisions } from './decisions.ts';
+import type { Restraint } from './pacing/paced-monitor.ts';
+import { UNPACED, type Admission } from './pacing/pacer.ts';
 import { chooseRegions, type Exclusions, type SecondOpinionSource } from './round-members.ts';
 import { isTick, missedTicks, nextTick, unchangedHoldMs } from './schedule.ts';
-import { hasAskedEarly, isSteady, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
+import { hasAskedEarly, type ScheduledMonitor, type Scheduler } from './scheduler.ts';
 
 const AWAIT_ABILITIES_MS = 1_000;
-/** A round that has waited so long for its server asks as few regions as it can. */
-const CROWDED_MS = 1_000;
 
 export interface RoundDeps {
   readonly scheduler: Pick<Scheduler, 'get' | 'pacer' | 'roomForConfirmingRounds'>;
@@ -66,15 +66,15 @@ function openWhenAdmitted(
   const awaitsAbilities = deps.exclusions.awaitsAbilities?.(definition) === true;
   const chosen = chooseRegions(definition, deps.enrolled, deps.exclusions);
   const regions = chosen.members.length;
-  const asks = isSteady(state) && definition.mode === 'rotate' ? 1 : regions;
-  const waitedMs =
+  const countAsked = (restraint: Restraint): number => (rotates(state, restraint) ? 1 : regions);
+  const admission =
     state.round === null && !awaitsAbilities
-      ? deps.scheduler.pacer.admit({ definition, state, nextTickAt, regions, asks }, nowMs)
-      : 0;
-  if (waitedMs === null) return;
-  if (nextTickAt <= nowMs) scheduleNextTick(decisions, scheduled, nowMs, waitedMs);
+      ? deps.scheduler.pacer.admit({ definition, state, nextTickAt, regions, countAsked }, nowMs)
+      : UNPACED;
+  if (admission === null) return;
+  if (nextTickAt <= nowMs) scheduleNextTick(decisions, scheduled, nowMs, admission.waitedMs);
   if (awaitsAbilities) postponeRound(decisions, scheduled, nowMs + AWAIT_ABILITIES_MS);
-  else openRound(decisions, scheduled, { ...chosen, waitedMs }, nowMs, deps);
+  else openRound(decisions, scheduled, { ...chosen, admission }, nowMs, deps);
 }
 
 function postponeRound(
@@ -137,13 +137,14 @@ function scheduleNextTick(
 function openRound(
   decisions: Decisions,
   scheduled: ScheduledMonitor,
-  asking: ReturnType<typeof chooseRegions> & { readonly waitedMs: number },
+  asking: ReturnType<typeof chooseRegions> & { readonly admission: Admission },
   nowMs: number,
   { reporting, secondOpinions, newRoundId }: RoundDeps,
 ): void {
   const { definition } = scheduled;
   const asksAll = scheduled.asksAll === true || decisions.recoveries?.needsQuorum(definition.id);
-  const { members, quarantined, drained, waitedMs } = asking;
+  const { members, quarantined, drained, admission } = asking;
+  const { waitedMs, isSparing, isAlone, isCrowded, apartMs } = admission;
   // The engine's time may be ahead of a clock that was set back; the id must match it.
   const at = Math.max(nowMs, decisions.read(scheduled).state.clock);
   const round = newRoundId(at);
@@ -154,8 +155,12 @@ function openRound(
     round,
     borrowed,
     asksAll,
-    isHostCrowded: waitedMs >= CROWDED_MS,
-    longestHoldMs: asksAll === true ? 0 : longestHoldMs(scheduled, nowMs - waitedMs),
+    isSparing,
+    isAlone,
+    isCrowded,
+    apartMs,
+    longestHoldMs:
+      asksAll === true || admission.isAwaited ? 0 : longestHoldMs(scheduled, nowMs - waitedMs),
     reporting,
     members,
     quarantined,

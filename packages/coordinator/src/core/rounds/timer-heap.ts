@@ -17,6 +17,11 @@ export class TimerHeap {
     return this.#heap[0]?.at ?? null;
   }
 
+  /** Key of the earliest entry. */
+  get first(): string | undefined {
+    return this.#heap[0]?.key;
+  }
+
   /** Sets when `key` is due, replacing what was set before. */
   set(key: string, at: number): void {
     let entry = this.#entries.get(key);

@@ -20,8 +20,8 @@ export function readRefusal({ outcome, failure, response, startedAt }: Result): 
   const askedMs = asks ? retryAfterMs(response, parseTimestamp(startedAt)) : 0;
   const waitMs = Math.min(askedMs, MAX_RETRY_AFTER_MS);
   const name = failure?.class;
-  if (waitMs > 0 && response?.status === 503 && !isTurnedAway(name))
-    return { unavailableMs: waitMs };
-  const wait = waitMs > 0 ? { retryAfterMs: waitMs } : null;
+  const isUnavailable = response?.status === 503 && name !== 'feed_unreadable';
+  const asked = isUnavailable ? { unavailableMs: waitMs } : { retryAfterMs: waitMs };
+  const wait = waitMs > 0 ? asked : null;
   return outcome === 'abstain' && isTurnedAway(name) ? { turnedAway: name, ...wait } : wait;
 }

@@ -78,7 +78,7 @@ export class StandingJobSender extends BackgroundJob<Deps> {
     const inputs = JSON.stringify([
       [
         scheduler.version,
-        scheduler.pacer.unresolved,
+        scheduler.pacer.version,
         keyRings.ring.version,
         shards,
         ...exclusions.regions,
@@ -98,7 +98,7 @@ export class StandingJobSender extends BackgroundJob<Deps> {
 
   /** Returns how many monitors did not fit. */
   async #assign(agents: readonly Repeater[]): Promise<number> {
-    const { scheduler, keyRings, log } = this.deps;
+    const { scheduler, keyRings, clock, log } = this.deps;
     const candidates = listCandidates(agents, keyRings);
     const lists = new Map<string, List>();
     const leftOut = new Set<string>();
@@ -111,7 +111,7 @@ export class StandingJobSender extends BackgroundJob<Deps> {
         regions: regions.length,
       };
     });
-    const timesOf = planRepeats(repeated, scheduler.pacer);
+    const timesOf = planRepeats(repeated, scheduler.pacer, clock());
     await mapInSlices(repeated, ({ scheduled, asked }) => {
       if (asked.length === 0) return;
       const { definition, shard, revision, checkDigest } = scheduled;

@@ -9,6 +9,8 @@ export const CHANNELS = {
   member: 'tm_member',
   /** A monitor needs an immediate round. The payload is its id. */
   hasten: 'tm_hasten',
+  /** A check must come alone at a server. The payload is that of `silence-signal.ts`. */
+  silence: 'tm_silence',
   /** A coordinator joined, left or released a shard. */
   lease: 'tm_lease',
   /** An alert needs routing, or the routing rules changed. */

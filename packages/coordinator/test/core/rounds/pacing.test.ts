@@ -1,4 +1,4 @@
-/** Our own checks stay below a server's rate limit, and that costs neither a check nor a page's time. */
+/** A server that has never refused us is hardly slowed: that costs neither a check nor a page's time. */
 import { describe, expect, test } from 'vitest';
 import { planRepeats } from '../../../src/core/rounds/pacing/repeats.ts';
 import { nextTick } from '../../../src/core/rounds/schedule.ts';
@@ -8,8 +8,6 @@ const ONE = ['eu'];
 const THREE = ['ap', 'eu', 'us'];
 const MINUTE_MS = 60_000;
 
-const countRefused = ({ requests }: PacedFleet) =>
-  requests.filter(({ reply }) => reply === 'down').length;
 const listVerdicts = ({ scheduler }: PacedFleet) =>
   new Set([...scheduler.all()].map(({ state }) => state.verdict));
 
@@ -35,7 +33,7 @@ describe.each([
     ['URLs of one name', (i: number) => ({ url: `https://shop.example/${i}` })],
     ['URLs of one address', (i: number) => ({ url: `https://192.0.2.1/${i}` })],
     ['names that are checked every five minutes', () => ({ interval: '5m' })],
-  ])('100 %s are never refused', (_what, settings) => {
+  ])('100 %s never fail', (_what, settings) => {
     const limited = limitRate(10, 5);
     let isStopped = false;
     const reply = (monitor: string, atMs: number) =>
@@ -44,7 +42,7 @@ describe.each([
     const refused: Record<string, number> = {};
     const after = (what: string, forMs = 3 * MINUTE_MS) => {
       fleet.run(forMs);
-      refused[what] = countRefused(fleet);
+      refused[what] = fleet.failures.length;
     };
     fleet.add(100, settings);
     after('an import', 80_000);
@@ -63,76 +61,6 @@ describe.each([
     expect(Object.entries(refused).filter(([, count]) => count > 0)).toEqual([]);
     expect(listVerdicts(fleet)).toEqual(new Set(['up']));
   });
-
-  test('a burst that was refused is not kept going by the rounds that follow it', () => {
-    const limited = limitRate(10, 5);
-    let refusesUntil = 0;
-    const fleet = new PacedFleet({
-      regions,
-      reply: (monitor, atMs) => (atMs < refusesUntil ? 'down' : limited(monitor, atMs)),
-    });
-    fleet.add(100);
-    fleet.run(2 * MINUTE_MS);
-    refusesUntil = fleet.nowMs + 4_500;
-    fleet.run(4_500);
-    const refused = countRefused(fleet);
-    fleet.run(5 * MINUTE_MS);
-    expect(refused).toBeGreaterThan(8);
-    expect([countRefused(fleet), fleet.opened, fleet.missedRounds]).toEqual([refused, [], 0]);
-  });
-
-  test('100 names that redirect open no incident, and once known are never refused', () => {
-    const fleet = new PacedFleet({ regions, reply: limitRate(10, 5), redirects: () => 1 });
-    fleet.add(100);
-    fleet.run(80_000);
-    // A first check is paid for as one request.
-    const refused = countRefused(fleet);
-    expect(refused).toBeLessThanOrEqual(1);
-    fleet.run(4 * MINUTE_MS);
-    for (const { definition } of [...fleet.scheduler.all()].slice(0, 20))
-      fleet.scheduler.hasten(definition.id, fleet.nowMs);
-    fleet.run(5 * MINUTE_MS);
-    expect([countRefused(fleet), fleet.opened]).toEqual([refused, []]);
-    expect(listVerdicts(fleet)).toEqual(new Set(['up']));
-  });
-
-  test('names that begin to redirect while the queue is full are never refused', () => {
-    let fromMs = Infinity;
-    const redirects = (atMs: number) => Number(atMs >= fromMs);
-    const fleet = new PacedFleet({ regions, reply: limitRate(10, 5), redirects });
-    fleet.add(100);
-    fleet.run(2 * MINUTE_MS);
-    fleet.pause(40_000);
-    fromMs = fleet.nowMs;
-    fleet.run(5 * MINUTE_MS);
-    expect([countRefused(fleet), fleet.opened]).toEqual([0, []]);
-    expect(listVerdicts(fleet)).toEqual(new Set(['up']));
-  });
-
-  test.each([false, true])('a server that is back is not overrun (restart: %s)', (restarts) => {
-    const limited = limitRate(10, 5);
-    let isDown = false;
-    const reply = (monitor: string, atMs: number) => (isDown ? 'down' : limited(monitor, atMs));
-    const fleet = new PacedFleet({ regions, reply });
-    fleet.add(100);
-    fleet.run(2 * MINUTE_MS);
-    isDown = true;
-    fleet.run(50_000);
-    if (restarts) fleet.restart(8_000);
-    fleet.run(40_000);
-    isDown = false;
-    const failed = countRefused(fleet);
-    fleet.run(2 * MINUTE_MS);
-    expect(countRefused(fleet)).toBe(failed);
-    expect(listVerdicts(fleet)).toEqual(new Set(['up']));
-  });
-
-  test('without pacing, the same import opens incidents', () => {
-    const fleet = new PacedFleet({ regions, reply: limitRate(10, 5), leastPerSecond: 100_000 });
-    fleet.add(100);
-    fleet.run(MINUTE_MS);
-    expect(fleet.opened.length).toBeGreaterThan(20);
-  });
 });
 
 describe.each([
@@ -140,11 +68,11 @@ describe.each([
   ['three regions', THREE],
 ])('with %s', (_name, regions) => {
   /** From the failure of some monitors until each of their incidents. */
-  function pageTimes(count: number, fails: (i: number) => Reply, leastPerSecond?: number) {
+  function pageTimes(count: number, fails: (i: number) => Reply, isUnpaced = false) {
     let failsAt = Infinity;
     const reply = (monitor: string, atMs: number) =>
       atMs < failsAt ? 'up' : fails(Number(monitor.slice(4)));
-    const fleet = new PacedFleet({ regions, reply, ...(leastPerSecond && { leastPerSecond }) });
+    const fleet = new PacedFleet({ regions, reply, isUnpaced });
     fleet.add(count);
     fleet.run(90_000);
     failsAt = fleet.nowMs;
@@ -154,12 +82,12 @@ describe.each([
 
   test.each([
     ['down', 100],
-    ['hangs', 4_000],
+    ['hangs', 100],
   ] as const)(
     'a thousand names behind one address lose no check, and the first page is on time: all %s',
     (reply, lastByMs) => {
       const { fleet, failsAt, times } = pageTimes(1_000, () => reply);
-      const unpaced = pageTimes(1_000, () => reply, 100_000).times;
+      const unpaced = pageTimes(1_000, () => reply, true).times;
       expect(times).toHaveLength(1_000);
       expect(times[0]).toBeLessThan(unpaced[0]! + 100);
       expect(times.at(-1)).toBeLessThan(unpaced.at(-1)! + lastByMs);
@@ -169,7 +97,7 @@ describe.each([
   );
 
   test('twelve URLs that answer 503 are down, and delay no page for four that hang', () => {
-    const { times } = pageTimes(300, (i) => (i < 12 ? 'down' : i < 16 ? 'hangs' : 'up'));
+    const { times } = pageTimes(300, (i) => (i < 12 ? 'busy' : i < 16 ? 'hangs' : 'up'));
     expect(times).toHaveLength(16);
     expect(times.at(-1)).toBeLessThan(48_000);
   });
@@ -216,25 +144,26 @@ describe.each([
 });
 
 test.each([
-  [100, 1, 30_000],
-  [100, 3, 37_500],
-  [1_000, 3, 30_000],
+  [1, Infinity, 30_000],
+  [3, Infinity, 30_000],
+  [3, 8, 37_500],
+  [3, 2, 150_000],
 ])(
-  '%i names that %i regions repeat while they are cut off are checked every %i ms',
-  (count, regions, everyMs) => {
-    const fleet = new PacedFleet({ regions: THREE.slice(0, regions), reply: () => 'up' });
-    fleet.add(count);
+  '100 names that %i regions repeat while they are cut off, at a rate of %d, are checked every %i ms',
+  (regions, ceiling, everyMs) => {
+    const fleet = new PacedFleet({ regions: THREE.slice(0, regions), reply: () => 'up', ceiling });
+    fleet.add(100);
     fleet.run(MINUTE_MS);
     const all = [...fleet.scheduler.all()].map(({ definition }) => ({ definition, regions }));
-    const timesOf = planRepeats(all, fleet.scheduler.pacer);
+    const timesOf = planRepeats(all, fleet.scheduler.pacer, fleet.nowMs);
     const times = all.map(({ definition }) => timesOf(definition));
     expect(new Set(times.map((one) => one.everyMs))).toEqual(new Set([everyMs]));
     const offsets = times.map(({ offsetMs }) => offsetMs);
-    if (everyMs === 30_000) {
+    if (regions === 1) {
       expect(offsets).toEqual(all.map(({ definition }) => nextTick(definition.id, everyMs, -1)));
       return;
     }
-    const limited = limitRate(10, 5);
+    const limited = limitRate(Math.min(ceiling, 10), 5);
     const replies = offsets
       .toSorted((a, b) => a - b)
       .flatMap((atMs) => THREE.map(() => limited('', atMs)));

@@ -101,6 +101,7 @@ const RECOVERED: Readonly<Record<NoticeTopic, string>> = {
   'backup.failing': 'Backups are made again',
   'subscribers.failing': 'Subscribers are emailed again',
   'chat.disconnected': 'Buttons in the chat work again',
+  'server.limited': 'The checks fit into their server’s rate again',
   'report.failing': 'Monthly reports are signed and sent again',
 };
 
@@ -266,13 +267,14 @@ export const NOTICE: AlertKind<NoticeMessage> = {
   describe(message, time) {
     const { topic, subjects, links } = message;
     const isOver = message.type === 'monitoring.recovered';
-    // Visitors can cause the first, and must not be able to wake the team. The next three can wait for the day.
+    // Visitors can cause the first, and must not be able to wake the team. The next four can wait for the day.
     // The last lasts seconds, and its outages page for themselves.
     const isQuiet = [
       'subscribers.failing',
       'paging.gap',
       'evidence.limit',
       'chat.disconnected',
+      'server.limited',
       'fleet.held',
     ].includes(topic);
     return {

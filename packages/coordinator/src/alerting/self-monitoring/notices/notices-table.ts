@@ -5,6 +5,7 @@
 import type { NoticeTopic, Uuid7 } from '@trustmonitor/protocol';
 import { UNKNOWN_MONITORS, isSame, type FiringNotice } from './notices.ts';
 import { unknownNotices } from './unknown-monitors.ts';
+import { longestWaitMs } from '../../../core/rounds/pacing/limits-table.ts';
 import { OVERDUE } from '../../../core/rounds/punctuality.ts';
 import { FAILING_CHANNELS } from '../../channels/mail/login-table.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
@@ -156,7 +157,7 @@ export async function countOverdue(db: Queryable, nowMs: number): Promise<number
                                where monitor = q.id and revision = q.revision limit 1) as r
       where (r.definition ->> 'enabled')::boolean
         and greatest(q.last_round_at, q.paused_until, r.created_at) < $1::timestamptz - make_interval(
-              secs => (interval_ms + $3 + least(interval_ms,
+              secs => (interval_ms + $3 + ${longestWaitMs('q.id')} + least(interval_ms,
                          greatest($2, $4 * (r.definition -> 'check' ->> 'timeoutMs')::float8))) / 1000)`,
     [new Date(nowMs), OVERDUE.lateMs, OVERDUE.graceMs, OVERDUE.timeouts],
   );

@@ -5,6 +5,7 @@ import type { Queryable } from '../../../platform/store/database.ts';
 import { withChannelNames } from '../../on-call/people.ts';
 import { findBackupNotices } from './backup-notices.ts';
 import { findDiscardNotices } from './discard-notices.ts';
+import { findLimitNotices } from './limit-notices.ts';
 import {
   selectGivenUp,
   selectStuckChannels,
@@ -39,6 +40,7 @@ export async function findSlowNotices(
     selectStuckChannels(poll, new Date(nowMs - STUCK_AFTER_MS)),
     findEvidenceNotices(poll, timestampUrls),
     findFailingPages(poll),
+    findLimitNotices(poll, known),
     findBacklogs(poll, known),
     findDiscardNotices(poll, known, nowMs),
     findBackupNotices(together(database), nowMs),

@@ -54,5 +54,8 @@ function lookFor(
   return [{ ...words(checks), reason, regions }];
 }
 
-const isRefused = ({ final, outcome, failure }: Result, failureClass: string): boolean =>
-  final && outcome === 'abstain' && failure?.class === failureClass;
+function isRefused({ final, outcome, failure, response }: Result, failureClass: string): boolean {
+  // Only a crowded check abstains on a 503, and the pacer deals with that.
+  if (failureClass === 'rate_limited' && response?.status === 503) return false;
+  return final && outcome === 'abstain' && failure?.class === failureClass;
+}

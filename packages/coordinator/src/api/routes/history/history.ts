@@ -12,6 +12,7 @@ import {
   formatTimestamp,
   parseTimestamp,
 } from '@trustmonitor/protocol';
+import { selectLongestWaitMs } from '../../../core/rounds/pacing/limits-table.ts';
 import { isOverdue, measurePunctuality } from '../../../core/rounds/punctuality.ts';
 import { nextTick } from '../../../core/rounds/schedule.ts';
 import { selectHistorySubject } from '../../../history/uptime/subject-table.ts';
@@ -98,7 +99,7 @@ async function scheduleOf(
     nextTickAt: enabled
       ? formatTimestamp(nextTick(definition.id, definition.intervalMs, nowMs))
       : null,
-    overdue: isOverdue(definition, quietSince, nowMs),
+    overdue: isOverdue(definition, quietSince + (await selectLongestWaitMs(db, id)), nowMs),
     since: formatTimestamp(over.fromMs),
     ...found,
     missed: enabled ? found.missed : 0,

@@ -1,123 +1,116 @@
 /**
- * Decides when a round that is due may open, so that our own checks never meet a server's rate limit.
+ * Decides when a round that is due may open, and learns each server's rate limit from its refusals.
  *
- * Each server has one budget of requests (`servers.ts`). A round that finds it spent waits in the server's queue:
+ * A round that may not open yet (`server.ts`) waits in its server's queue:
  *
- *     urgent     it confirms a change, or somebody has asked for it
+ *     paging     it confirms a failure or a refusal
+ *     urgent     it confirms another change, or somebody has asked for it
  *     scheduled  its tick has come
- *     ongoing    the same during an incident, when no first page depends on it
  *     extra      a first round, an overdue one, or a look for intermittent failures; at its next tick it is scheduled
  *
- * An open round never waits, so each probe has its whole timeout. The requests that it adds are taken from the budget too.
- * Extra rounds come in thousands after an import or a pause, so they first pass a budget that protects the agents.
+ * A round that closely follows others to its server is crowded. If it is refused, with 429 or 503, its agent abstains and
+ * the engine drops it. The next round then comes alone. If that fails too, it counts. If it passes, the refusal was our
+ * own doing, and the server is slowed down (`limit.ts`).
+ *
+ * An open round never waits, so each probe has its whole timeout. Extra rounds come in thousands after an import or a
+ * pause, so they first pass a gate that protects the agents.
  */
-import { isProbed, type Monitor, type Result, type Uuid7 } from '@trustmonitor/protocol';
-import { confirmsChange, type MonitorState } from '@trustmonitor/quorum';
-import { SETTINGS } from '../../../platform/settings-and-defaults.ts';
-import { isTick, nextTick } from '../schedule.ts';
+import { isProbed, uuid7Time, type Monitor, type Result, type Uuid7 } from '@trustmonitor/protocol';
+import type { MonitorState } from '@trustmonitor/quorum';
 import { TimerHeap } from '../timer-heap.ts';
+import { countRequests, isAddress, readAddress, readEndpoint } from './endpoint.ts';
+import { ExtraGate, type Demand, type Gate } from './gate.ts';
+import { isForgotten } from './limit.ts';
+import { describeLimited, type LimitedMonitor } from './limited-monitor.ts';
 import {
-  computeNeed,
-  countRequests,
-  isAddress,
-  NO_NEED,
-  readAddress,
-  readEndpoint,
-  Server,
-  UnknownServer,
-  type Endpoint,
-  type Need,
-} from './servers.ts';
+  beginWait,
+  createPaced,
+  estimateRequests,
+  hasOpenRefusal,
+  isBelievedToFail,
+  noteFailure,
+  noteState,
+  ON_TIME_MS,
+  placeOf,
+  rankRound,
+  RANKS,
+  type DueRound,
+  type PacedMonitor,
+  type Restraint,
+  type Wait,
+} from './paced-monitor.ts';
+import { findExtraRate, Server, silenceMs, UnknownServer, type Surroundings } from './server.ts';
 
 /** Extra rounds start at this rate, or so that those of all monitors would start within this time. */
-const EXTRA = { perSecond: 100, allWithinSeconds: 5 };
-/** A tick that is older was missed, as during a restart. */
-const ON_TIME_MS = 1_000;
-/** A place in a queue is a rank and then a time, which is less than this. */
-const RANK_SPAN = 1e13;
-const RANKS = { urgent: 0, scheduled: 1, ongoing: 2, extra: 3 } as const;
+const AGENTS = { perSecond: 100, allWithinSeconds: 5 };
+/** A scheduled round waits no longer for the other names that are not resolved. */
+const UNKNOWN_PATIENCE_MS = 5_000;
 /** Addresses of names that no monitor has any more are dropped once there are this many. */
 const MOST_UNUSED_NAMES = 1_000;
 
-export interface DueRound {
-  readonly definition: Monitor;
-  readonly state: MonitorState;
-  readonly nextTickAt: number;
-  /** How many regions it has, and how many it will probably ask. */
-  readonly regions: number;
-  readonly asks: number;
+export interface Admission extends Restraint {
+  readonly waitedMs: number;
+  /** A refusal of the round may be our own doing. */
+  readonly isCrowded: boolean;
+  /** Its votes should not wait in their agents. */
+  readonly isAwaited: boolean;
+  /** Between its regions, if their server has a limit. */
+  readonly apartMs?: number | undefined;
 }
+
+export const UNPACED: Admission = {
+  waitedMs: 0,
+  isSparing: false,
+  isAlone: false,
+  isCrowded: false,
+  isAwaited: false,
+};
 
 /** The jobs that a turn has sent, and the results that it has received. */
 interface Turn {
   readonly asks: readonly {
     readonly scheduled: { readonly definition: Pick<Monitor, 'id'> };
-    readonly effect: { readonly regions: readonly string[] };
+    readonly effect: { readonly regions: readonly string[]; readonly at: number };
   }[];
   readonly results: readonly { readonly result: Result; readonly counted: boolean }[];
 }
 
-interface Wait {
-  readonly sinceMs: number;
-  /** The monitor's first tick after `sinceMs`. */
-  readonly tickAt: number;
-  rank: number;
-  hasPassedAgents: boolean;
-  /** Null from when it is called until it is admitted or queued again. */
-  queue: Server | null;
-}
-
-interface PacedMonitor {
-  readonly id: string;
-  readonly endpoint: Endpoint;
-  readonly name: string;
-  server: Server;
-  /** Its part of the server's need. */
-  need: Need;
-  /** For one check, as last seen. */
-  requests: number;
-  /** Checks that were paid for when its round was admitted. */
-  prepaid: number;
-  /** How many regions were asked last. */
-  asked: number;
-  hasIncident: boolean;
-  isRequested: boolean;
-  wait: Wait | null;
-}
-
-class Agents extends Server {
-  override perSecond(): number {
-    return Math.max(EXTRA.perSecond, this.monitors / EXTRA.allWithinSeconds);
-  }
-}
-
 export class Pacer {
-  readonly #leastPerSecond: () => number;
+  readonly #around: Surroundings;
   /** The key of the server that each name led to last. */
   readonly #lastSeen: Map<string, string>;
   readonly #monitors = new Map<string, PacedMonitor>();
-  readonly #unknown = new UnknownServer('unknown');
-  readonly #agents = new Agents('agents');
-  readonly #servers = new Map<string, Server>(
-    [this.#unknown, this.#agents].map((one) => [one.key, one]),
+  /** Requests of one check, for stored monitors that have not been added yet. */
+  readonly #recalled = new Map<string, number>();
+  readonly #servers = new Map<string, Server>();
+  readonly #unknown: UnknownServer = new UnknownServer(
+    'unknown',
+    () => Math.max(findExtraRate(this.#around, this.#monitors.size), 2 * this.#unknown.need),
+    UNKNOWN_PATIENCE_MS,
   );
-  /** When the servers that have a queue can admit a round. */
+  readonly #agents = new ExtraGate('agents', () =>
+    Math.max(AGENTS.perSecond, this.#monitors.size / AGENTS.allWithinSeconds),
+  );
+  /** When the gates that have a queue can admit a round. */
   readonly #freeAt = new TimerHeap();
-  /** Of the latest round. A new monitor's are not known before its own. */
+  #edits = 0;
+  /** Of the latest round. A monitor's own are not known before its first. */
   #regions = 1;
 
-  /** `leastPerSecond` is this coordinator's share of what any server is taken to bear. */
-  constructor(
-    leastPerSecond = (): number => Number(SETTINGS.TM_SERVER_RATE.fallback),
-    lastSeen = new Map<string, string>(),
-  ) {
-    this.#leastPerSecond = leastPerSecond;
+  constructor(around: Partial<Surroundings> = {}, lastSeen = new Map<string, string>()) {
+    this.#around = {
+      ceiling: Infinity,
+      share: () => 1,
+      askForSilence: () => undefined,
+      limits: new Map(),
+      ...around,
+    };
     this.#lastSeen = lastSeen;
   }
 
-  /** A pacer without monitors that knows the same addresses. */
+  /** A pacer without monitors that knows the same addresses and limits. */
   fork(): Pacer {
-    return new Pacer(this.#leastPerSecond, new Map(this.#lastSeen));
+    return new Pacer(this.#around, new Map(this.#lastSeen));
   }
 
   /** When `takeCalled` next has a monitor; null if none waits. */
@@ -125,23 +118,20 @@ export class Pacer {
     return this.#freeAt.earliest;
   }
 
-  /** How many monitors have no known server. */
-  get unresolved(): number {
-    return this.#unknown.monitors;
+  /** Differs after a name is first resolved, or a refusal is explained. */
+  get version(): number {
+    return this.#edits;
   }
 
   add(definition: Monitor, state: MonitorState): void {
     const { id, check } = definition;
     const endpoint = isProbed(check) ? readEndpoint(check) : null;
     if (endpoint === null) return;
-    const name = `${endpoint.host} ${endpoint.port}`;
-    const server = this.#findServer({ endpoint, name });
-    const paced = { id, endpoint, name, server, need: NO_NEED, requests: 1, prepaid: 0, asked: 0 };
-    const monitor = { ...paced, hasIncident: false, isRequested: false, wait: null };
+    const known = { requests: this.#recalled.get(id) ?? null, regions: this.#regions };
+    const monitor = createPaced(definition, state, { endpoint, ...known });
+    this.#recalled.delete(id);
     this.#monitors.set(id, monitor);
-    this.#agents.monitors += 1;
-    server.monitors += 1;
-    this.#update(monitor, definition, state, this.#regions);
+    this.#follow(monitor);
   }
 
   remove(id: string): void {
@@ -150,7 +140,6 @@ export class Pacer {
     this.#dequeue(monitor);
     this.#leaveServer(monitor);
     this.#monitors.delete(id);
-    this.#agents.monitors -= 1;
   }
 
   /** Makes the monitor's next round urgent. */
@@ -172,77 +161,145 @@ export class Pacer {
   /** If the monitor is in a queue: when it must ask again without being called, which may be never. */
   waitsUntil(id: string): number | undefined {
     const wait = this.#monitors.get(id)?.wait;
-    if (!wait?.queue) return undefined;
-    return wait.rank === RANKS.extra ? wait.tickAt : Infinity;
+    if (!wait?.gate) return undefined;
+    return wait.dueAtMs === Infinity ? wait.tickAt : Infinity;
   }
 
   /** Whether other monitors of its server fail too, or might if they did not have to wait. */
   mayFailWidely(id: string): boolean {
     const server = this.#monitors.get(id)?.server;
-    return server !== undefined && (!server.isIdle || server.isFailing);
+    if (server === undefined) return false;
+    return (server ?? this.#unknown).first !== undefined || server?.isFailing === true;
   }
 
-  /** The monitor's server and its rate. Null if the server is not known, or is sent twice as much anyway. */
-  readLimit(id: string): { server: string; perSecond: number; requests: number } | null {
-    const [monitor, perSecond] = [this.#monitors.get(id), this.#leastPerSecond()];
-    if (monitor === undefined || monitor.server === this.#unknown) return null;
-    const { server, requests } = monitor;
-    return server.need.full > 2 * perSecond ? null : { server: server.key, perSecond, requests };
+  /** The monitor's server, this coordinator's rate there, and the requests of a check. Null if the server is not known. */
+  readRate(
+    id: string,
+    nowMs: number,
+  ): { server: string; perSecond: number; requests: number } | null {
+    const { server, requests } = this.#monitors.get(id) ?? {};
+    if (!server) return null;
+    const perSecond = Math.min(server.readLimit(nowMs), server.readRate(nowMs));
+    return { server: server.key, perSecond, requests: requests ?? server.mostRequests };
   }
 
-  /** How long the round has waited, if it may open now. Otherwise it is queued, and the answer is null. */
-  admit(round: DueRound, nowMs: number): number | null {
-    const { definition, state, regions, asks } = round;
+  listLimited(nowMs: number): LimitedMonitor[] {
+    const { limits, ceiling } = this.#around;
+    for (const [key, limit] of limits) if (isForgotten(limit, nowMs)) limits.delete(key);
+    if (limits.size === 0 && ceiling === Infinity) return [];
+    return [...this.#monitors.values()].flatMap(
+      (one) => describeLimited(one, this.#around, nowMs) ?? [],
+    );
+  }
+
+  /** Takes up what was stored, unless this pacer knows better. */
+  recall(stored: readonly LimitedMonitor[]): void {
+    const { limits } = this.#around;
+    for (const { monitor: id, name, server, requests, limit } of stored) {
+      if (!this.#lastSeen.has(name)) this.#lastSeen.set(name, server);
+      if (limit !== null && limit.changedAtMs > (limits.get(server)?.changedAtMs ?? -Infinity))
+        limits.set(server, limit);
+      const monitor = this.#monitors.get(id);
+      if (monitor !== undefined) {
+        monitor.requests ??= requests;
+        this.#follow(monitor);
+      } else if (requests !== null) this.#recalled.set(id, requests);
+    }
+  }
+
+  /** Null if the round may not open now. It is then queued. */
+  admit(round: DueRound, nowMs: number): Admission | null {
+    const { definition, state, regions, countAsked } = round;
     const monitor = this.#monitors.get(definition.id);
-    if (monitor === undefined) return 0;
-    this.#regions = regions;
+    if (monitor === undefined) return UNPACED;
     this.#dequeue(monitor);
-    this.#update(monitor, definition, state, regions);
+    this.#regions = regions;
+    noteState(monitor, definition, state, regions);
+    this.#follow(monitor);
+    const { id, server } = monitor;
     const wait = (monitor.wait ??= beginWait(definition, nowMs));
-    wait.rank = Math.min(wait.rank, rankRound(round, monitor.isRequested, wait, nowMs));
-    const place = placeOf(wait, state);
-    if (wait.rank === RANKS.extra && !wait.hasPassedAgents) {
-      if (!this.#pass(this.#agents, monitor, place, 1, nowMs)) return null;
+    const waitedMs = Math.max(0, nowMs - wait.sinceMs);
+    const isBelieved = isBelievedToFail(monitor, nowMs);
+    const isAlone = !isBelieved && hasOpenRefusal(monitor);
+    const isSparing = waitedMs >= ON_TIME_MS || (server?.readLimit(nowMs) ?? Infinity) < Infinity;
+    const asked = countAsked({ isSparing, isAlone });
+    const mayPage = state.incident === null;
+    const isLifted = mayPage && server?.mayBeDown === true;
+    const rank = isAlone || isLifted ? RANKS.paging : rankRound(round, monitor, wait, nowMs);
+    if (rank !== RANKS.extra) wait.dueAtMs = Math.min(wait.dueAtMs, nowMs);
+    const each = estimateRequests(monitor);
+    const limit = isLifted ? Infinity : (server?.readLimit(nowMs) ?? Infinity);
+    const apartMs = asked > 1 && limit < Infinity ? Math.ceil((each * 1_000) / limit) : undefined;
+    const requests = apartMs === undefined ? asked * each : each;
+    const demand = {
+      id,
+      place: placeOf(rank, wait, state),
+      requests,
+      dueAtMs: wait.dueAtMs,
+      isAlone,
+      mayPage,
+    };
+    const isCrowded =
+      monitor.isHttp &&
+      !(isBelieved || isAlone) &&
+      (server?.isCrowded(requests, nowMs) ?? this.#monitors.size > 1);
+    if (rank === RANKS.extra && !wait.hasPassedAgents) {
+      if (!this.#pass(this.#agents, { ...demand, requests: 1 }, wait, nowMs)) return null;
       wait.hasPassedAgents = true;
     }
-    if (!this.#pass(monitor.server, monitor, place, asks * monitor.requests, nowMs)) return null;
-    monitor.prepaid = asks;
+    if (!this.#pass(server ?? this.#unknown, demand, wait, nowMs)) return null;
+    if (apartMs !== undefined) server?.noteAdded((asked - 1) * each, nowMs);
+    if (waitedMs >= ON_TIME_MS) server?.noteWait(nowMs);
+    monitor.round = isAlone ? 'alone' : isCrowded ? 'crowded' : 'plain';
+    monitor.admitted = asked;
+    monitor.admittedAtMs = nowMs;
     monitor.isRequested = false;
     monitor.wait = null;
-    return Math.max(0, nowMs - wait.sinceMs);
+    const isAwaited = mayPage && server?.awaitsPass === true;
+    return { waitedMs, isSparing, isAlone, isCrowded, isAwaited, apartMs };
   }
 
   /** Monitors at the head of their queues, which should ask to be admitted again. */
   takeCalled(nowMs: number, limit: number): string[] {
     const called: string[] = [];
     for (const key of this.#freeAt.takeDue(nowMs, limit)) {
-      const server = this.#servers.get(key);
+      const gate = [this.#unknown, this.#agents].find((one) => one.key === key);
+      const server = gate ?? this.#servers.get(key);
       if (server === undefined) continue;
-      called.push(...server.takeFirst(this.#rateOf(server, nowMs), nowMs, limit - called.length));
+      called.push(...server.takeReady(nowMs, limit - called.length));
       this.#scheduleCall(server, nowMs);
     }
     for (const id of called) {
       const wait = this.#monitors.get(id)?.wait;
-      if (wait) wait.queue = null;
+      if (wait) wait.gate = null;
     }
     return called;
+  }
+
+  /** Another coordinator waits to come alone at this server. */
+  keepSilent(key: string, forMs: number, isSenior: boolean, nowMs: number): void {
+    const server = this.#servers.get(key);
+    if (server === undefined) return;
+    server.keepSilent(nowMs + forMs, isSenior);
+    this.#scheduleCall(server, nowMs);
   }
 
   /** A probe that hangs shows a server that is down ten seconds before its vote does. */
   noteOverdue(id: string, round: Uuid7): void {
     const monitor = this.#monitors.get(id);
-    if (monitor !== undefined) noteVote(monitor, { outcome: 'down', round });
+    const atMs = uuid7Time(round);
+    if (monitor?.hasIncident === false) monitor.server?.noteFailure(id, atMs, atMs);
   }
 
-  /** Takes a turn's jobs from the budgets, and learns from its votes. */
+  /** Counts the jobs that a turn has added to open rounds, and learns from its votes. */
   observe({ asks, results }: Turn, nowMs: number): void {
     for (const { scheduled, effect } of asks) {
       const monitor = this.#monitors.get(scheduled.definition.id);
       if (monitor === undefined) continue;
-      const checks = effect.regions.length - monitor.prepaid;
-      monitor.prepaid = 0;
-      monitor.asked = effect.regions.length;
-      if (checks !== 0) this.#spend(monitor.server, checks * monitor.requests, nowMs);
+      const added = Math.max(0, effect.regions.length - monitor.admitted);
+      monitor.admitted -= effect.regions.length - added;
+      if (added > 0 || effect.at > monitor.admittedAtMs)
+        monitor.server?.noteAdded(added * estimateRequests(monitor), nowMs, !monitor.hasIncident);
     }
     for (const { result, counted } of results) {
       const monitor = counted ? this.#monitors.get(result.monitor) : undefined;
@@ -252,130 +309,96 @@ export class Pacer {
   }
 
   #learn(monitor: PacedMonitor, vote: Result, nowMs: number): void {
-    const { endpoint, name, server: before } = monitor;
+    const { id, endpoint, name, refusal } = monitor;
+    const isRefused = vote.failure?.class === 'rate_limited';
     const address = readAddress(vote);
     if (address !== undefined) this.#lastSeen.set(name, `${address} ${endpoint.port}`);
-    else if (vote.outcome !== 'abstain' && !this.#lastSeen.has(name))
+    else if ((vote.outcome !== 'abstain' || isRefused) && !this.#lastSeen.has(name))
       this.#lastSeen.set(name, name);
-    const [paid, made] = [monitor.requests, countRequests(vote)];
     // A check that fails may stop before its last request.
-    if (vote.outcome === 'up' || made > paid) monitor.requests = made;
-    this.#followServer(monitor);
-    // The round was paid for before its server was known.
-    if (before === this.#unknown && monitor.server !== before)
-      this.#spend(monitor.server, monitor.asked * monitor.requests, nowMs);
-    else if (made > paid) this.#spend(monitor.server, monitor.asked * (made - paid), nowMs);
-    noteVote(monitor, vote);
-  }
-
-  #pass(
-    server: Server,
-    monitor: PacedMonitor,
-    place: number,
-    requests: number,
-    nowMs: number,
-  ): boolean {
-    if (!server.isPaced || server.admits(place, requests, this.#rateOf(server, nowMs), nowMs)) {
-      this.#spend(server, requests, nowMs);
-      return true;
-    }
-    server.enqueue(monitor.id, place);
-    if (monitor.wait !== null) monitor.wait.queue = server;
-    this.#scheduleCall(server, nowMs);
-    return false;
-  }
-
-  #spend(server: Server, requests: number, nowMs: number): void {
-    server.spend(requests, this.#rateOf(server, nowMs), nowMs);
+    const made = countRequests(vote);
+    if (vote.outcome === 'up') monitor.requests = made;
+    this.#follow(monitor);
+    const { server } = monitor;
+    if (server === null) return;
+    server.mostRequests = Math.max(server.mostRequests, made);
+    server.noteAnswer(id);
+    const openedAtMs = uuid7Time(vote.round);
+    if (vote.outcome === 'up') {
+      monitor.failingSinceMs = null;
+      server.notePass(openedAtMs);
+      if (refusal !== null && openedAtMs > refusal.openedAtMs) this.#explain(monitor, nowMs);
+    } else if (isRefused && monitor.round === 'crowded') {
+      const wasAtRate = openedAtMs - this.#unknown.sentAtMs > silenceMs(server.mostRequests);
+      monitor.refusal = { openedAtMs, wasAtRate };
+      // A busy agent may have sent it much later than its round opened.
+      server.noteAdded(0, nowMs);
+    } else if (isRefused || vote.outcome === 'down') noteFailure(monitor, server, vote, nowMs);
     this.#scheduleCall(server, nowMs);
   }
 
-  #scheduleCall(server: Server, nowMs: number): void {
-    if (server.isIdle) this.#freeAt.delete(server.key);
-    else {
-      const freeAt = server.freeAt(this.#rateOf(server, nowMs), nowMs);
-      this.#freeAt.set(server.key, Math.max(nowMs, freeAt));
+  #explain(monitor: PacedMonitor, nowMs: number): void {
+    const { id, server, refusal } = monitor;
+    if (refusal !== null && hasOpenRefusal(monitor)) {
+      server?.explainRefusals({ monitor: id, wasAtRate: refusal.wasAtRate }, nowMs);
+      this.#edits += 1;
     }
+    monitor.refusal = null;
   }
 
-  #rateOf(server: Server, nowMs: number): number {
-    return server.perSecond(this.#leastPerSecond(), nowMs);
+  #pass(gate: Gate, demand: Demand, wait: Wait, nowMs: number): boolean {
+    const hasPassed = gate.admit(demand, nowMs);
+    if (!hasPassed) wait.gate = gate;
+    this.#scheduleCall(gate, nowMs);
+    return hasPassed;
+  }
+
+  #scheduleCall(gate: Gate, nowMs: number): void {
+    const { first } = gate;
+    if (first === undefined) {
+      this.#freeAt.delete(gate.key);
+      return;
+    }
+    const opensAt = Math.max(nowMs, Math.ceil(gate.opensAt(first, 0, nowMs)));
+    this.#freeAt.set(gate.key, opensAt);
+    if (gate instanceof Server && gate.needsSilence(first, nowMs))
+      gate.beginSilence(opensAt, nowMs);
   }
 
   #dequeue({ id, wait }: PacedMonitor): void {
-    if (!wait?.queue) return;
-    wait.queue.remove(id);
-    if (wait.queue.isIdle) this.#freeAt.delete(wait.queue.key);
-    wait.queue = null;
+    if (!wait?.gate) return;
+    wait.gate.remove(id);
+    if (wait.gate.first === undefined) this.#freeAt.delete(wait.gate.key);
+    wait.gate = null;
   }
 
-  #update(monitor: PacedMonitor, definition: Monitor, state: MonitorState, regions: number): void {
-    this.#followServer(monitor);
-    const isServerKnown = monitor.server !== this.#unknown;
-    const { requests } = monitor;
-    const need = computeNeed(definition, state, { regions, requests, isServerKnown });
-    monitor.server.replaceNeed(monitor.need, need);
+  /** Updates the need of the monitor's server. Unless it is in a queue, it first moves to where its name led last. */
+  #follow(monitor: PacedMonitor): void {
+    const { endpoint, name, wait } = monitor;
+    const key = this.#lastSeen.get(name) ?? (isAddress(endpoint) ? name : undefined);
+    if (key !== undefined && key !== monitor.server?.key && !wait?.gate) {
+      if (monitor.server === null) this.#edits += 1;
+      this.#leaveServer(monitor);
+      monitor.server = this.#servers.get(key) ?? new Server(key, this.#around, this.#unknown);
+      monitor.server.monitors += 1;
+      this.#servers.set(key, monitor.server);
+    }
+    const need = monitor.checksPerSecond * estimateRequests(monitor);
+    (monitor.server ?? this.#unknown).need += need - monitor.need;
     monitor.need = need;
-    monitor.hasIncident = state.incident !== null;
   }
 
-  /** Moves the monitor to the server that its name led to last, unless it is in a queue. */
-  #followServer(monitor: PacedMonitor): void {
-    if (monitor.wait?.queue) return;
-    const server = this.#findServer(monitor);
-    if (server === monitor.server) return;
-    this.#leaveServer(monitor);
-    monitor.server = server;
-    server.monitors += 1;
-    server.replaceNeed(NO_NEED, monitor.need);
-  }
-
-  #findServer({ endpoint, name }: Pick<PacedMonitor, 'endpoint' | 'name'>): Server {
-    const key = this.#lastSeen.get(name) ?? (isAddress(endpoint) ? name : this.#unknown.key);
-    const server = this.#servers.get(key) ?? new Server(key);
-    this.#servers.set(key, server);
-    return server;
-  }
-
-  #leaveServer({ server, need }: PacedMonitor): void {
+  #leaveServer(monitor: PacedMonitor): void {
+    const { server, need } = monitor;
+    (server ?? this.#unknown).need -= need;
+    monitor.need = 0;
+    if (server === null) return;
     server.monitors -= 1;
-    server.replaceNeed(need, NO_NEED);
-    if (server.monitors === 0 && server !== this.#unknown) this.#servers.delete(server.key);
+    if (server.monitors === 0) this.#servers.delete(server.key);
   }
 
   #dropUnusedNames(): void {
     const used = new Set(Array.from(this.#monitors.values(), ({ name }) => name));
     for (const name of this.#lastSeen.keys()) if (!used.has(name)) this.#lastSeen.delete(name);
   }
-}
-
-/** A monitor that is known to be down says nothing about the others of its server. */
-function noteVote(monitor: PacedMonitor, vote: Pick<Result, 'outcome' | 'round'>): void {
-  if (!monitor.hasIncident || vote.outcome === 'up') monitor.server.noteVote(vote);
-}
-
-function beginWait({ id, intervalMs }: Monitor, nowMs: number): Wait {
-  const tickAt = nextTick(id, intervalMs, nowMs);
-  return { sinceMs: nowMs, tickAt, rank: RANKS.extra, hasPassedAgents: false, queue: null };
-}
-
-function rankRound(
-  { definition, state, nextTickAt }: DueRound,
-  isRequested: boolean,
-  { tickAt }: Wait,
-  nowMs: number,
-): number {
-  if (isRequested || confirmsChange(state)) return RANKS.urgent;
-  const isOnTime = nextTickAt <= nowMs && nowMs - nextTickAt < ON_TIME_MS;
-  if (tickAt > nowMs && !(isOnTime && isTick(definition, nextTickAt))) return RANKS.extra;
-  return state.incident === null ? RANKS.scheduled : RANKS.ongoing;
-}
-
-/**
- * Of the extra rounds, those of open incidents go first, and then those whose ticks are furthest away. That also mixes the
- * names of an import, which often lists one server after another.
- */
-function placeOf({ rank, sinceMs, tickAt }: Wait, { incident }: MonitorState): number {
-  if (rank !== RANKS.extra) return rank * RANK_SPAN + sinceMs;
-  return rank * RANK_SPAN + (incident === null ? RANK_SPAN - tickAt : 0);
 }

@@ -1,15 +1,11 @@
 /**
  * When agents that are cut off repeat their checks. Every region then checks every monitor, and no pacer can step in.
- * So the monitors of a server that this would bring near its rate get evenly spaced ticks, and a longer interval if need be.
+ * So the monitors of a busy server get evenly spaced ticks, and an interval that is long enough for its rate.
  */
 import type { Monitor } from '@trustmonitor/protocol';
 import { nextTick } from '../schedule.ts';
+import { GENTLE_PER_SECOND } from './limit.ts';
 import type { Pacer } from './pacer.ts';
-
-/** Up to this share of a server's rate, or with fewer monitors, the usual ticks are spread well enough. */
-const CROWDED = { share: 0.5, monitors: 10 };
-/** A verdict holds for two intervals, and the first repeated check may come half an interval late. */
-const LONGEST_STRETCH = 1.5;
 
 export interface RepeatTimes {
   readonly everyMs: number;
@@ -25,21 +21,25 @@ interface Repeated {
 /** Returns a function that gives each monitor's times. */
 export function planRepeats(
   all: readonly Repeated[],
-  pacer: Pick<Pacer, 'readLimit'>,
+  pacer: Pick<Pacer, 'readRate'>,
+  nowMs: number,
 ): (monitor: Repeated['definition']) => RepeatTimes {
   const limited = all.flatMap((one) => {
-    const limit = pacer.readLimit(one.definition.id);
+    const limit = pacer.readRate(one.definition.id, nowMs);
     return limit === null ? [] : { ...one, ...limit };
   });
   const planned = new Map<string, RepeatTimes>();
   for (const monitors of Map.groupBy(limited, ({ server }) => server).values()) {
-    const share = monitors.reduce(
-      (sum, { definition, regions, requests, perSecond }) =>
-        sum + (regions * requests * 1_000) / definition.intervalMs / perSecond,
+    const need = monitors.reduce(
+      (sum, { definition, regions, requests }) =>
+        sum + (regions * requests * 1_000) / definition.intervalMs,
       0,
     );
-    if (share <= CROWDED.share || monitors.length < CROWDED.monitors) continue;
-    const stretch = Math.min(Math.max(1, share), LONGEST_STRETCH);
+    const perSecond = monitors[0]?.perSecond ?? Infinity;
+    // Below this, the usual ticks are spread well enough.
+    const isBusy = need > (perSecond === Infinity ? GENTLE_PER_SECOND : perSecond / 2);
+    if (!isBusy || monitors.length < 2) continue;
+    const stretch = Math.max(1, need / perSecond);
     for (const [intervalMs, same] of Map.groupBy(
       monitors,
       ({ definition }) => definition.intervalMs,

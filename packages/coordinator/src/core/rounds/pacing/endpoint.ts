@@ -1,0 +1,36 @@
+/** Which server a check goes to, and how many requests it makes there. */
+import { isIP } from 'node:net';
+import {
+  readSignedType,
+  serviceEndpointsOf,
+  type CheckDefinition,
+  type Result,
+} from '@trustmonitor/protocol';
+import { readHost } from '../private-targets.ts';
+
+/** A name or an address, with the port. Two ports are two services, except that HTTP and HTTPS are one. */
+export interface Endpoint {
+  readonly host: string;
+  readonly port: string;
+}
+
+export function readEndpoint(check: CheckDefinition): Endpoint | null {
+  const host = readHost(check)?.replace(/^\[|\]$/g, '');
+  if (host === undefined) return null;
+  if ('url' in check) return { host, port: URL.parse(check.url)?.port ?? '' };
+  const port = 'port' in check ? check.port : serviceEndpointsOf(check)[0]?.port;
+  return { host, port: port === 80 || port === 443 ? '' : `${port ?? readSignedType(check)}` };
+}
+
+export const isAddress = ({ host }: Endpoint): boolean => isIP(host) !== 0;
+
+/** The lowest, so that a name with several addresses stays with one server. */
+export function readAddress({ response }: Result): string | undefined {
+  return response?.addresses.toSorted()[0] ?? response?.address ?? undefined;
+}
+
+/** Requests that a check has made: one for each redirect and step. */
+export function countRequests(result: Result): number {
+  const steps = result.v === 1 ? 1 : (result.steps?.length ?? 1);
+  return steps + (result.response?.redirects.length ?? 0);
+}
