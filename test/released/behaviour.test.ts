@@ -19,6 +19,7 @@ import { NOT_BUILT, releasedProgram } from './program.ts';
 
 /** By their reason, as in `target stream: up -> down`. */
 const DIFFERENCES: Readonly<Record<string, readonly string[]>> = {
+  'Only a known success is a success': ['ping ?status=maybe: ok -> fail'],
   'These judgements are always on': [
     'target lenient-http2: up -> down',
     'target lenient-header: up -> down',
