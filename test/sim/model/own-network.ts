@@ -1,9 +1,9 @@
 /** An agent's resolver, IPv4 and IPv6. The product's own rule says which of them it tests after a failure. */
 import { FAILURE_CLASSES, type CheckDefinition, type FailureClass } from '@trustmonitor/protocol';
-import { listSuspects, type Suspect } from '../../../packages/agent/src/vitals/suspects.ts';
+import { findSuspects, type Family } from '../../../packages/agent/src/vitals/controls/suspects.ts';
 import { Canaries } from './canaries.ts';
 
-export type Part = Exclude<Suspect, 'nameServers'>;
+export type Part = Family | 'names';
 
 /** The one target that has no IPv4 address. All others have both. */
 export const IPV6_URL = 'https://v6.example.test/';
@@ -32,9 +32,10 @@ export class OwnNetwork {
       failure: { class: name, attribution: FAILURE_CLASSES[name].attribution, detail: '' },
       phases: { connectUs: null },
       response: name === 'dns_failure' ? null : { address: addresses.at(-1), addresses },
-    } as Parameters<typeof listSuspects>[0];
-    return listSuspects(attempt, check)
-      ?.filter((part) => part !== 'nameServers')
-      .find((part) => !this.#tests[part].heard(!this.broken.has(part), beganAt, now));
+    } as Parameters<typeof findSuspects>[0];
+    const suspects = findSuspects(attempt, check);
+    if (suspects === null) return undefined;
+    const part = suspects.lookup === null ? (suspects.families[0] ?? 'ipv4') : 'names';
+    return this.#tests[part].heard(!this.broken.has(part), beganAt, now) ? undefined : part;
   }
 }
