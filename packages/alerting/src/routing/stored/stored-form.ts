@@ -74,7 +74,7 @@ export function toStoredAlert({ receivers, spared, standIn, ...alert }: AlertSta
   };
 }
 
-export function fromStoredReceiver(stored: StoredReceiver): Receiver {
+function fromStoredReceiver(stored: StoredReceiver): Receiver {
   const { knows, told, firstToldAtMs, toldAtMs, knowsAck, wasAckNotified, isCovered, ...others } =
     stored;
   const { isLimited, held, receiver, isLeft, againAtMs, readyAtMs, ...same } = others;
@@ -120,7 +120,7 @@ const NO_PAGES = {
   quietHours: null,
 } as const;
 
-export function toStoredReceiver(given: Receiver): StoredReceiver {
+function toStoredReceiver(given: Receiver): StoredReceiver {
   const all = isResponder(given) ? given : { ...given, ...NO_PAGES, nextPageAtMs: undefined };
   const { role: _role, state, hold, destination, isUnrouted, nextPageAtMs, ...same } = all;
   const common = {

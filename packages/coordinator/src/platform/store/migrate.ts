@@ -7,7 +7,7 @@ import { lock } from './advisory-locks.ts';
 import type { Database, Queryable } from './database.ts';
 import { isDeadlock } from './faults.ts';
 
-export const MIGRATIONS = new URL('../../../migrations/', import.meta.url);
+const MIGRATIONS = new URL('../../../migrations/', import.meta.url);
 /** The build joins the source's `.sql` files into this one. */
 const FUNCTIONS = new URL('../../../dist/functions.sql', import.meta.url);
 /** Migrations lock many tables, so they can deadlock with a coordinator of the previous release. */

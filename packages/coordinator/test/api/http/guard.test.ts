@@ -8,7 +8,7 @@ import {
   type CallerPolicy,
 } from '@trustmonitor/alerting';
 import { describe, expect, test } from 'vitest';
-import { subjectOf } from '../../../src/api/http/defence/caller.ts';
+import { subjectOf } from '../../../src/api/http/caller.ts';
 import { POLICY } from '../../../src/api/http/defence/bans.ts';
 
 const SMALL: CallerPolicy = {

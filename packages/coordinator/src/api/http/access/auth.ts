@@ -8,7 +8,7 @@ import { useSession } from '../../../manage/sign-in/sessions-table.ts';
 import { insertToken, type StoredToken } from '../../../platform/accounts/tokens-table.ts';
 import { databaseFor } from '../admission.ts';
 import type { ApiContext } from '../context.ts';
-import { actorOf } from '../defence/caller.ts';
+import { actorOf } from '../caller.ts';
 import { isOverHttps, sessionIdOf } from '../cookie.ts';
 import { requireSameOrigin } from '../same-origin.ts';
 import type { TokenCache } from '../../../manage/sign-in/token-cache.ts';

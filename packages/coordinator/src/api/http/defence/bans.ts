@@ -12,7 +12,7 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { TokenCache } from '../../../manage/sign-in/token-cache.ts';
 import { presentedToken, scopeOf } from '../access/auth.ts';
 import { runWhileOpen } from '../run-while-open.ts';
-import { mayBeBanned } from './caller.ts';
+import { mayBeBanned } from '../caller.ts';
 import type { Guard } from './guard.ts';
 import { WINDOW_MS } from './rate-limits.ts';
 

@@ -3,7 +3,7 @@ import rateLimit from '@fastify/rate-limit';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { ApiContext } from '../context.ts';
 import { limitExceeded, type ApiLimits } from '../rate-and-size-limits.ts';
-import { addressOf, subjectOf } from './caller.ts';
+import { addressOf, subjectOf } from '../caller.ts';
 import { SharedCounts, type Counted } from './shared-counts.ts';
 import { runWhileOpen } from '../run-while-open.ts';
 

@@ -27,7 +27,7 @@ import { rootKeyState } from '../../../fleet/regions/root-key.ts';
 import { KEYS_BODY, ORDINARY_BODY } from '../../http/body/rules.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { actorOf } from '../../http/defence/caller.ts';
+import { actorOf } from '../../http/caller.ts';
 
 const Path = Strict({ agent: Slug });
 /** The clock skew allowed in a renewal request. */

@@ -6,7 +6,7 @@ import { hashToken } from '../../../platform/runtime/token.ts';
 import { orRemembered } from '../../../platform/store/or-remembered.ts';
 import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
-import { actorOf } from '../../http/defence/caller.ts';
+import { actorOf } from '../../http/caller.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { deviceCookie, isDeviceOf, isOverHttps, sessionIdOf } from '../../http/cookie.ts';
 import { requireSameOrigin } from '../../http/same-origin.ts';

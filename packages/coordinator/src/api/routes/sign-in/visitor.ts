@@ -1,7 +1,7 @@
 /** Describes the browser behind a request. */
 import type { FastifyRequest } from 'fastify';
 import type { ApiContext } from '../../http/context.ts';
-import { actorOf } from '../../http/defence/caller.ts';
+import { actorOf } from '../../http/caller.ts';
 import { deviceOf, type Visitor } from '../../../manage/sign-in/visitor.ts';
 import { requireSameOrigin } from '../../http/same-origin.ts';
 

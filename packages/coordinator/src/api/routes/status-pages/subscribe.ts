@@ -24,7 +24,7 @@ import {
 } from '../../../publishing/status-pages/tables/subscribers-table.ts';
 import { admit } from './access.ts';
 import { formOf, sendForm, type PagePath } from './visit.ts';
-import { guessPublicClient } from '../../http/defence/caller.ts';
+import { guessPublicClient } from '../../http/caller.ts';
 import { FORM_BODY } from '../../http/body/rules.ts';
 import { PUBLIC_PAGE } from '../../http/browser.ts';
 import type { ApiContext, Router } from '../../http/context.ts';

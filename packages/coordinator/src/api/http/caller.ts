@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { clientName } from '@trustmonitor/alerting';
 import type { FastifyRequest } from 'fastify';
-import type { Actor } from '../../../platform/store/audit.ts';
+import type { Actor } from '../../platform/store/audit.ts';
 
 declare module 'fastify' {
   interface FastifyRequest {
