@@ -1,5 +1,6 @@
 /** The sticky header of a group's page: what is wrong, and the actions on all of its members. */
 import {
+  measureGroup,
   spanOfGroup,
   type IncidentGroupResource,
   type IncidentResource,
@@ -8,20 +9,20 @@ import { useState } from 'react';
 import { acknowledge } from '../api/actions.ts';
 import { reloadAll } from '../api/resource.ts';
 import { labelAcknowledge, needsAnswer } from '../model/incident-group.ts';
+import { useNow } from '../model/now.ts';
 import { shortReason } from '../model/reason.ts';
-import { clockOf, lasted, plural, regionShare } from '../model/words.ts';
+import { clockOf, lasted, plural, regionShare, roughly } from '../model/words.ts';
 import { Link } from '../navigation.tsx';
 import { AckControls, AckUntil } from '../parts/acknowledgement.tsx';
 import { ActionButton } from '../parts/act.tsx';
 import { EscalateButton } from '../parts/escalate.tsx';
 import { Mark } from '../parts/mark.tsx';
 import { Person } from '../parts/person.tsx';
-import { Since } from '../parts/time.tsx';
 import { paths } from '../routes.ts';
 import { useMay } from '../session.tsx';
 import { PostUpdate } from '../status-pages/post-update.tsx';
 import { Opened, TextForm } from './head.tsx';
-import { toneOf } from './outage.tsx';
+import { toneOf, Unobserved } from './outage.tsx';
 import { tellCause } from './tell-cause.ts';
 
 interface HeadProps {
@@ -123,6 +124,7 @@ function nameSome(members: readonly IncidentResource[]): string {
 
 function Summary({ group: { members }, lead }: HeadProps) {
   const { beganAt, endedAt } = spanOfGroup(members);
+  const { lengthMs, unobservedMs } = measureGroup(members, useNow());
   const { reason, regionsDown, regions } = lead;
   const { acknowledged } = lead;
   const waiting = members.filter(needsAnswer);
@@ -131,11 +133,8 @@ function Summary({ group: { members }, lead }: HeadProps) {
     <>
       <p>
         {endedAt === null ? 'Since' : 'From'} {clockOf(new Date(beganAt))}, for{' '}
-        {endedAt === null ? (
-          <Since at={beganAt} />
-        ) : (
-          lasted(Date.parse(endedAt) - Date.parse(beganAt))
-        )}
+        {endedAt === null ? roughly(lengthMs) : lasted(lengthMs)}
+        {unobservedMs > 0 && <Unobserved incident={{ unobservedMs }} />}
         {' · '}
         <b>{shortReason(reason)}</b> in {regionShare(regionsDown.length, regions.length)}
         {acknowledged !== null && (

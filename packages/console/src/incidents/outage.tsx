@@ -28,7 +28,7 @@ export function Planned({ incident }: { readonly incident: IncidentResource }) {
 export function Unobserved({
   incident: { unobservedMs },
 }: {
-  readonly incident: IncidentResource;
+  readonly incident: Pick<IncidentResource, 'unobservedMs'>;
 }) {
   if (unobservedMs === undefined) return null;
   return (

@@ -7,6 +7,7 @@ import {
   type Proof,
 } from '@trustmonitor/evidence';
 import type { EvidenceFile, Unpacked } from '@trustmonitor/evidence/files';
+import { labelAmendment } from '@trustmonitor/protocol';
 import { card, keyCard } from './cards.ts';
 import { checksOf, limitsOf } from './checks.ts';
 import { definitions, element, markOf, type Mark } from './dom.ts';
@@ -138,7 +139,10 @@ function listDetails({ kind, report }: Proof): (readonly [string, string])[] {
   ] as const;
   if (kind === 'incident') {
     const { incident, policy, amendment } = report.statement.predicate;
-    const manual = amendment === undefined ? [] : [['By hand', amendment.reason] as const];
+    const manual =
+      amendment === undefined
+        ? []
+        : [[labelAmendment(report.statement.predicate), amendment.reason] as const];
     return [...common, ['Incident', incident], ['Quorum', policy.quorum], ...manual];
   }
   const { predicate } = report.statement;

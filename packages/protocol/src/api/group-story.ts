@@ -1,6 +1,6 @@
 /** What happened to the members of an incident group, as the console and the write-up tell it. */
 import { describeGroupReason } from './incident-groups.ts';
-import type { IncidentResource, TimelineEntry } from './incidents.ts';
+import { outageLength, type IncidentResource, type TimelineEntry } from './incidents.ts';
 
 type Members = readonly IncidentResource[];
 
@@ -14,6 +14,18 @@ export function spanOfGroup(members: Members): { beganAt: string; endedAt: strin
     beganAt: members.map(({ beganAt }) => beganAt).sort()[0] ?? '',
     endedAt: ends.length < members.length ? null : (ends.sort().at(-1) ?? null),
   };
+}
+
+/** The length of that span, and the time that it leaves out. Our own gaps hit all members at once, so the longest counts. */
+export function measureGroup(
+  members: Members,
+  nowMs: number,
+): { lengthMs: number; unobservedMs: number } {
+  const { beganAt, endedAt } = spanOfGroup(members);
+  const spanMs = (endedAt === null ? nowMs : Date.parse(endedAt)) - Date.parse(beganAt);
+  const gapMs = Math.max(...members.map((one) => one.unobservedMs ?? 0));
+  const lengthMs = Math.max(spanMs - gapMs, ...members.map((one) => outageLength(one, nowMs)));
+  return { lengthMs, unobservedMs: spanMs - lengthMs };
 }
 
 interface GroupChange {

@@ -62,7 +62,13 @@ export * from './alerts.ts';
 export { GAP_KINDS, GapResource } from './gaps.ts';
 export { ChannelSample, ChannelSampleInput } from './channel-sample.ts';
 export { EscalationResource, RoutingPreview, RoutingPreviewInput } from './routing-preview.ts';
-export { explainMember, listGroupChanges, listResponses, spanOfGroup } from './group-story.ts';
+export {
+  explainMember,
+  listGroupChanges,
+  listResponses,
+  measureGroup,
+  spanOfGroup,
+} from './group-story.ts';
 export * from './csv-tables.ts';
 export * from './look-back.ts';
 export * from './alert-review.ts';

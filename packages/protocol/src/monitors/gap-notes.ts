@@ -85,3 +85,7 @@ export function findUnobservedNote(
 ): Extract<GapNote, { kind: 'unobserved' }> | undefined {
   return steps.map(readGapNote).findLast((note) => note?.kind === 'unobserved');
 }
+
+/** For an amendment's reason. No person writes a note about a gap. */
+export const labelAmendment = (predicate: IncidentPredicate): string =>
+  readGapNote(predicate) === null ? 'By hand' : 'Note';

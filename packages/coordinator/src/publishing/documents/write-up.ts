@@ -4,6 +4,7 @@ import {
   formatSpan,
   listGroupChanges,
   listResponses,
+  measureGroup,
   outageLength,
   spanOfGroup,
   type IncidentGroupResource,
@@ -47,12 +48,14 @@ export function draftWriteUp(group: IncidentGroupResource, nowMs: number): strin
 function summarise({ members, timeline }: IncidentGroupResource, nowMs: number): string {
   const { beganAt, endedAt } = spanOfGroup(members);
   const since = (atMs: number): string => showLength(atMs - Date.parse(beganAt));
+  const { lengthMs, unobservedMs } = measureGroup(members, nowMs);
+  const gap = unobservedMs > 0 ? ` (${showLength(unobservedMs)} more not observed)` : '';
   const { monitorName = '', reason = '' } = members[0] ?? {};
   const others = new Set(members.map(({ monitor }) => monitor)).size - 1;
   const [ack] = timeline.flatMap((entry) => (entry.type === 'acknowledged' ? entry : []));
   return [
     `${escape(monitorName)} failed (${escape(reason)})${others > 0 ? `, and ${others} more with it` : ''}.`,
-    `The outage began at ${showTime(beganAt)}, and ${endedAt === null ? `is still open after ${since(nowMs)}` : `lasted ${since(Date.parse(endedAt))}`}.`,
+    `The outage began at ${showTime(beganAt)}, and ${endedAt === null ? 'is still open after' : 'lasted'} ${showLength(lengthMs)}${gap}.`,
     ack === undefined
       ? 'Nobody acknowledged it.'
       : `${escape(ack.actor)} acknowledged it after ${since(Date.parse(ack.at))}.`,

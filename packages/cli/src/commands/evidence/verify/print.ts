@@ -26,6 +26,7 @@ import {
   type IncidentStatement,
   type UptimeStatement,
   isPush,
+  labelAmendment,
 } from '@trustmonitor/protocol';
 import { gradeLines } from '../../../platform/output/grade.ts';
 import type { Paint } from '../../../platform/output/paint.ts';
@@ -163,7 +164,9 @@ function factsOf(
     { name: 'Monitor', text: monitor },
     { name: 'Target', text: target },
     { name: 'Step', text: step },
-    ...(amendment === undefined ? [] : [{ name: 'By hand', text: printable(amendment.reason) }]),
+    ...(amendment === undefined
+      ? []
+      : [{ name: labelAmendment(counted), text: printable(amendment.reason) }]),
     { name: 'Verdict', text: verdict, colour: COLOUR_OF_VERDICT[verdict] },
     ...(amendment === undefined ? [votes] : []),
     ...(counted.relayed ?? []).map(({ vote, group, relay, measurement }) => ({

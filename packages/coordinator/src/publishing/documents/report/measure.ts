@@ -32,6 +32,8 @@ export interface Outage extends Span {
   readonly lastedMs: number;
   /** The further time in which no check saw the service. */
   readonly unobservedMs: number;
+  /** The part of `lastedMs` that no check saw, which reports before 0.12.0 counted. */
+  readonly assumedMs: number;
   /** What no record proves of it. */
   readonly unsigned: UnsignedPart | null;
   /** It has signed records, which the report's file cannot hold. */
@@ -73,12 +75,9 @@ export async function measureReport(
   const exact = ranges.length === 0 ? null : await readSpans(database, ranges, signedMs);
   const outages = await mapInSlices(apart, (incident) => {
     const range = intersection(incident, period);
-    const timeline = overrule(
-      clip(exact?.spans(monitor) ?? [], range),
-      { ...incident, unobserved },
-      range,
-    );
-    return measureOutage(incident, timeline, period, excluded);
+    const stored = clip(exact?.spans(monitor) ?? [], range);
+    const timeline = overrule(stored, { ...incident, unobserved }, range);
+    return measureOutage(incident, { stored, timeline }, period, excluded);
   });
   return {
     slots: await mapInSlices(slots, (slot) => measureTimeline(whole, excluded, slot)),
@@ -130,7 +129,7 @@ function overrule(
 
 function measureOutage(
   incident: Incident,
-  timeline: Timeline,
+  { stored, timeline }: { readonly stored: Timeline; readonly timeline: Timeline },
   period: Span,
   excluded: readonly Span[],
 ): Outage | null {
@@ -154,6 +153,11 @@ function measureOutage(
     isPartial: down === 0,
     lastedMs,
     unobservedMs: sumUnobserved(gaps, whole)?.totalMs ?? 0,
+    assumedMs:
+      sumUnobserved(
+        counted.flatMap((span) => listUnobserved(stored, span)),
+        whole,
+      )?.totalMs ?? 0,
     unsigned: incident.unsigned,
     hasOwnFile: incident.hasOwnFile,
     rest: isOutside ? 'outside' : isPlanned ? 'maintenance' : null,

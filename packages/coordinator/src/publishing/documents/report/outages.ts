@@ -69,6 +69,7 @@ export function listOutages(
       ...(seen.size === 1 ? seen : []),
       isPartial ? 'It failed only in some places, which is not counted as downtime.' : '',
       describeUnobserved(parts.map(({ unobservedMs }) => unobservedMs)),
+      describeAssumed(parts.map(({ assumedMs }) => assumedMs)),
       ...new Set(
         parts.map(({ unsigned }) => (unsigned === null ? '' : describeUnsigned(unsigned))),
       ),
@@ -103,6 +104,11 @@ const describeOwnFile = (incident: string): string =>
 const describeUnobserved = (lengthsMs: readonly number[]): string =>
   lengthsMs.some((ms) => ms > 0)
     ? `For ${showLongest(lengthsMs)} more, the service was not observed, which is not counted.`
+    : '';
+
+const describeAssumed = (lengthsMs: readonly number[]): string =>
+  lengthsMs.some((ms) => ms > 0)
+    ? `The service was not observed for ${showLongest(lengthsMs)} of this time, so the outage may have been shorter.`
     : '';
 
 const nameServices = (some: readonly Service[], all: readonly Service[]): string =>
