@@ -20,7 +20,7 @@ const ASK_AGAIN_MS = 600_000;
 /** A region that left by silence or by abstaining may only have been starting, or busy. */
 const IN_DOUBT = { firstMs: 5_000, factor: 4 };
 
-export const hasOwn = (members: readonly Member[]): boolean =>
+const hasOwn = (members: readonly Member[]): boolean =>
   members.some(({ region }) => region === OWN_REGION);
 
 /** The members of a round that opens. With `asksAll`, some of them are on trial. */

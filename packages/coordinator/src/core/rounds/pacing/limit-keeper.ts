@@ -2,11 +2,11 @@
 import type { TaskDeps } from '../../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 import { BEAT_MS } from '../../../platform/runtime/tick.ts';
-import type { Scheduler } from '../scheduler.ts';
 import { deleteLimited, selectLimited, upsertLimited } from './limits-table.ts';
+import type { Pacer } from './pacer.ts';
 
 interface Deps extends TaskDeps {
-  readonly scheduler: Pick<Scheduler, 'get' | 'pacer'>;
+  readonly scheduler: { readonly pacer: Pacer; get(monitor: string): unknown };
 }
 
 export class LimitKeeper extends BackgroundJob<Deps> {
