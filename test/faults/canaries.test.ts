@@ -8,7 +8,7 @@ import { afterAll, beforeEach, expect, test } from 'vitest';
 import { showLogsOnFailure } from '../support/network.ts';
 import { expectInvariants, footprint, type Footprint } from './support/invariants.ts';
 import { promisedMs } from './support/scale.ts';
-import { DOWN, UP } from './support/truth.ts';
+import { UP } from './support/truth.ts';
 import { REGIONS, incidentOf, startWorld, verdict, watch, votesOf } from './support/world.ts';
 
 const BLACK_HOLE: Toxics = { timeout: { timeoutMs: 0 } };
@@ -46,8 +46,8 @@ test('fault 7: outbound traffic of one region is black-holed', async () => {
   );
   expect(await votesOf(world, 'steady', 'eu-west', since)).not.toContain('down');
   await verdict(world, 'steady', 'up');
-  // The other two regions still reach a quorum.
-  truth.set('failing', DOWN);
+  // The other two regions still reach a quorum. An error response would also count in the third, since it got there.
+  truth.set('failing', { is: 'hanging' });
   const incident = await incidentOf(world, 'failing', 'open');
   expect(incident.regionsDown).toEqual(['ap-south', 'us-east']);
   ways.get('eu-west')!.heal();
