@@ -30,7 +30,7 @@ An incident's updates stop in time, after a warning and with room for its end (s
 A monitor gets no more regions than a record holds, after a warning (signing/record-limits.ts):
   - IncidentStatement.predicate.members 64
   - IncidentStatement.predicate.votes 1024
-A report that exceeds it is not signed, and a shorter period works (reports/readable.ts, history.ts, maintenance.ts):
+A report that exceeds it is not signed, and a shorter period works (reports/readable.ts, history.ts, maintenance.ts, unobserved.ts):
   - MAX_RECORD_BYTES 1048576
   - ReportFile.incidents 2048
   - ReportFile.maintenance 1024
@@ -39,6 +39,7 @@ A report that exceeds it is not signed, and a shorter period works (reports/read
   - UptimeStatement.predicate.history.revisions 2048
   - UptimeStatement.predicate.incidents 2048
   - UptimeStatement.predicate.maintenance 1024
+  - UptimeStatement.predicate.unobserved 4096
 The writers above each keep to a share of the file, and the server verifies its newest files (evidence-checker.ts):
   - MAX_BUNDLE_BYTES 67108864
   - MAX_BUNDLE_CONTAINERS 500000

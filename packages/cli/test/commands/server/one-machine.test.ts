@@ -50,7 +50,7 @@ test('regions on one machine are named once, if several of them are shown', asyn
   const regions = [
     { region: 'eu', sharesMachineWith: ['us'] },
     { region: 'us', sharesMachineWith: ['eu'] },
-    { region: 'sa' },
+    { region: 'sa', sharesMachineWith: [] },
   ] as RegionResource[];
   const said: string[] = [];
   const api = { regions: () => Promise.resolve(regions) };

@@ -15,12 +15,15 @@ function started() {
     hasAgent: () => true,
     isPrivate: () => false,
   };
-  const state = { keepsRings: null as boolean | null, answers: true };
+  const state = { release: null as 'current' | 'outdated' | null, answers: true };
   let steps: string[] = [];
   const witnesses = new NewWitnesses({
     keyRings: { ring },
     log: { warn: () => steps.push('warn') },
-    roster: { announces: (agent: string) => agent === 'new' || state.keepsRings },
+    roster: {
+      isCurrent: (agent: string) => agent === 'new' || state.release === 'current',
+      isOutdated: (agent: string) => agent === 'old' && state.release === 'outdated',
+    },
     enrolment: { addWitness: (agent: string) => Promise.resolve(steps.push(`add ${agent}`)) },
     recoverRings(agent: string) {
       steps.push(`ask ${agent}`);
@@ -39,16 +42,16 @@ function started() {
 test('no witness is added before the others have given back their key rings', async () => {
   const { state, keepalive } = started();
   expect(await keepalive()).toEqual(['ask new']);
-  Object.assign(state, { keepsRings: true, answers: false });
+  Object.assign(state, { release: 'current', answers: false });
   expect(await keepalive()).toEqual(['ask new', 'ask old']);
   state.answers = true;
   expect(await keepalive()).toEqual(['ask new', 'ask old', 'add new']);
   expect(await keepalive()).toEqual([]);
 });
 
-test('a witness that keeps no key rings is not waited for', async () => {
+test('an outdated witness is not waited for', async () => {
   const { state, keepalive } = started();
-  state.keepsRings = false;
+  state.release = 'outdated';
   expect(await keepalive()).toEqual(['ask new', 'add new']);
 });
 
