@@ -169,10 +169,10 @@ describe.skipIf(because(why ?? '', why !== null))('own faults', () => {
     for (const row of sampleFirst(FAULTS, 2))
       test(row.name, (context) => play(row, setup, context).finally(() => internet.heal()));
 
-    if (setup === 'three regions') return;
     describe.concurrent('behind', { tags: 'long' }, () => {
       afterAll(() => internet.heal());
-      for (const row of LIMITED) test(row.name, (context) => play(row, setup, context));
+      const rows = setup === 'three regions' ? LIMITED.slice(0, 2) : LIMITED;
+      for (const row of rows) test(row.name, (context) => play(row, setup, context));
     });
   });
 });
