@@ -77,7 +77,7 @@ async function store(turns: readonly Turn[]): Promise<void> {
       readMessages: () => Promise.resolve(events),
       loadCompletions: () => Promise.resolve((message: AlertMessage) => message),
     };
-    const drafts = await writeMessages(routed as never, input as never, deps as never);
+    const drafts = await writeMessages(routed, input as never, deps as never);
     for (const { channel, alerts } of drafts.filter((one) => CHANNELS.has(one.channel))) {
       const messages = alerts.map(({ message }) => message);
       const at = formatTimestamp(atMs + shiftMs);

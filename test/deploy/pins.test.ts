@@ -4,7 +4,6 @@ import { globSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { PINNED_NATS_SERVER } from '@trustmonitor/servers';
 import { startHttpTarget } from '@trustmonitor/testkit/targets';
 import { expect, onTestFinished, test } from 'vitest';
@@ -66,7 +65,11 @@ test('a newer release is named, but neither a candidate nor one outside a kept s
     'deploy/Dockerfile',
     'deploy/compose/compose.yaml',
   ];
-  const failure = await promisify(execFile)(process.execPath, [script], { env }).catch((e) => e);
+  const failure = await new Promise<{ code: unknown; stdout: string }>((resolve) => {
+    execFile(process.execPath, [script], { env }, (error, stdout) =>
+      resolve({ code: error?.code, stdout }),
+    );
+  });
   expect(failure.code).toBe(1);
   expect(failure.stdout.trimEnd().split('\n')).toEqual([
     ...files.map((file) => `- ${file} pins nats-server ${PINNED_NATS_SERVER}, and 2.100.1 is out.`),

@@ -112,7 +112,7 @@ describe.skipIf(because('Chromium is not installed', executablePath === null))(
         row: { planned: true, downMs: 0 },
         summary: { status: { indicator: 'maintenance' }, incidents: [] },
       });
-      expect(planned.incident.beganAt! < planned.incident.openedAt).toBe(true);
+      expect(planned.incident.beganAt < planned.incident.openedAt).toBe(true);
       expect(planned.index).toContain('Maintenance is under way');
       expect(planned.badge).toContain('maintenance');
       expect(planned.list).toContain('open: maintenance');

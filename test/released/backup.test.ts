@@ -7,10 +7,11 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { createTestDatabase, testNatsBinary } from '@trustmonitor/testkit';
 import { closedPort, freePort } from '@trustmonitor/testkit/targets';
-import { Encrypter, generateX25519Identity, identityToRecipient } from 'age-encryption';
+import { Encrypter, identityToRecipient } from 'age-encryption';
 import pg from 'pg';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
+import { createBackupKey } from '../../packages/cli/src/supervisor/backup/key.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { succeed } from '../support/installed.ts';
 import { sampleFirst } from '../support/long-run.ts';
@@ -63,7 +64,7 @@ const WITH_BACKUPS = VERSIONS.filter((version) => !isBefore(version, '0.3.0'));
 /** Restores the release's backup into the folder `stack`. */
 async function restoreRecorded(version: string): Promise<(name: string) => string> {
   const at = await makeFolder();
-  const [identity, encrypter] = [await generateX25519Identity(), new Encrypter()];
+  const [identity, encrypter] = [await createBackupKey(), new Encrypter()];
   encrypter.addRecipient(await identityToRecipient(identity));
   const archive = gunzipSync(await readFile(locateRecorded(version, 'backup.tar.gz')));
   await writeFile(at('backup.age'), await encrypter.encrypt(archive));

@@ -150,7 +150,7 @@ describe.skipIf(because(NOT_BUILT, released === null))('the previous verifier', 
     await soon('it to wait for a slot, with the token that it kept', () =>
       back.log.includes('at its limit'),
     );
-    await tm('agents', 'tokens', 'delete', us.id!);
+    await tm('agents', 'tokens', 'delete', us.id);
     await soon('the token’s agents to stop', () => !back.isRunning && !successor.isRunning);
     expect(successor.log).toContain('was revoked');
     await expectAccepted(first);

@@ -7,8 +7,8 @@
 // @module-tag long
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { identityOf, makeCertificate } from '@trustmonitor/servers';
-import { generateX25519Identity } from 'age-encryption';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
+import { createBackupKey } from '../../packages/cli/src/supervisor/backup/key.ts';
 import { NOT_BUILT } from '../released/program.ts';
 import { VERSIONS } from '../released/recorded.ts';
 import { sharedClock } from './support/clock.ts';
@@ -285,7 +285,7 @@ test('a backup of an hour ago is restored, after bad copies and a restore that w
 
   await server.sh('head -c -100 backups/*.age > cut.age');
   await expect(server.sh(`${RESTORE} cut.age`)).rejects.toThrow('truncated');
-  await server.put('/root/other.key', await generateX25519Identity());
+  await server.put('/root/other.key', await createBackupKey());
   await expect(server.sh(`${RESTORE} --key other.key backups/*.age`)).rejects.toThrow(
     'another key',
   );

@@ -29,7 +29,7 @@ const KINDS = [
 ];
 
 export function credentialFindings({
-  endings = [],
+  endings,
   at,
 }: Pick<SystemResource, 'endings' | 'at'>): Finding[] {
   return endings.flatMap(({ name, endsAt }) => {

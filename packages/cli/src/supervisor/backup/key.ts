@@ -13,10 +13,14 @@ import { pathsOf, type StackPaths } from '../../platform/data-folder/paths.ts';
 import { findKey } from './key-id.ts';
 import { giveToOwnerOf } from './owner.ts';
 
+/** X25519, because the `age` of stable distributions cannot open a backup with a post-quantum key. */
+// oxlint-disable-next-line typescript/no-deprecated
+export const createBackupKey = (): Promise<string> => generateX25519Identity();
+
 /** Creates it on first use. */
 export async function ensureBackupKey({ backupKeyFile, root }: StackPaths): Promise<string> {
   if (!existsSync(backupKeyFile)) {
-    const text = `# Opens the backups of a TrustMonitor server.\n${await generateX25519Identity()}\n`;
+    const text = `# Opens the backups of a TrustMonitor server.\n${await createBackupKey()}\n`;
     await writeAtomically(backupKeyFile, text, 0o600);
     await giveToOwnerOf(root, backupKeyFile);
   }

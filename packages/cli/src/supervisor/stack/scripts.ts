@@ -32,7 +32,7 @@ export function runScript(
   args: readonly string[] = [],
 ): Promise<ExitCode> {
   if (process.platform !== 'win32')
-    process.execve!(process.execPath, [process.execPath, script, ...args], env);
+    process.execve?.(process.execPath, [process.execPath, script, ...args], env);
   const child = spawn(process.execPath, [script, ...args], { env, stdio: 'inherit' });
   const forward = (signal: NodeJS.Signals): void => void child.kill(signal);
   for (const signal of FORWARDED_SIGNALS) process.on(signal, forward);

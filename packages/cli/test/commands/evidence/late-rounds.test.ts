@@ -214,7 +214,7 @@ test.each([...Object.entries(OUTAGES), ['either', OUTAGES['within']!] as const])
     );
     for (const [i, one] of incidents.entries()) {
       const beganS = id === 'worse' ? PARTIAL_S : outages[i]![0];
-      expect(Math.abs(Date.parse(one.beganAt!) - at(beganS))).toBeLessThan(2 * INTERVAL_MS);
+      expect(Math.abs(Date.parse(one.beganAt) - at(beganS))).toBeLessThan(2 * INTERVAL_MS);
       if (id === 'either') expect(one.unsigned).toBe('all');
       else await expectVerified(network, one.id);
     }

@@ -115,7 +115,7 @@ describe.each(MONITORS)('%s', (id) => {
     // The last verdict stands for two intervals.
     expect(unobservedMs).toBeGreaterThanOrEqual(OFF_MS - 20_000);
     expect(incident.outageMs).toBe(lengthMs);
-    const spanMs = Date.parse(incident.endedAt!) - Date.parse(incident.beganAt!);
+    const spanMs = Date.parse(incident.endedAt!) - Date.parse(incident.beganAt);
     expect(lengthMs + unobservedMs).toBe(spanMs);
   });
 

@@ -17,8 +17,8 @@ import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
-import { generateX25519Identity } from 'age-encryption';
 import { expect, onTestFinished, test } from 'vitest';
+import { createBackupKey } from '../../../src/supervisor/backup/key.ts';
 import { findBackupNotices } from '../../../../coordinator/src/alerting/self-monitoring/notices/backup-notices.ts';
 import { selectBackupStatus } from '../../../../coordinator/src/platform/backups/backup-table.ts';
 import { openDatabase } from '../../../../coordinator/src/platform/store/database.ts';
@@ -106,7 +106,7 @@ test('a truncated, changed or wrong-key backup is refused before anything is tou
     join(folder, 'other'),
     join(folder, 'new'),
   ];
-  await writeFile(otherKey, await generateX25519Identity());
+  await writeFile(otherKey, await createBackupKey());
   const changed = Buffer.from(whole).fill(0, whole.length - 40, whole.length - 30);
   for (const [bytes, keyFile, reason] of [
     [whole.subarray(0, -1), key, 'is truncated'],
@@ -124,7 +124,7 @@ test('a truncated, changed or wrong-key backup is refused before anything is tou
 });
 
 test('an archive that ends at the border of a chunk is whole; one that is cut there is not', async () => {
-  const key = await generateX25519Identity();
+  const key = await createBackupKey();
   // With the 1,536 bytes of tar, this fills three chunks.
   const entry = { name: 'a', body: randomBytes(3 * 65_536 - 1_536), mode: 0o600 };
   const whole = await buffer(writeArchive(Readable.from([entry]), key));
@@ -139,7 +139,7 @@ test('an archive that ends at the border of a chunk is whole; one that is cut th
 });
 
 test('a source that breaks off leaves bytes that are no backup', async () => {
-  const key = await generateX25519Identity();
+  const key = await createBackupKey();
   async function* entries() {
     yield await Promise.resolve({ name: 'a', body: randomBytes(300_000) });
     throw new Error('connection lost');

@@ -115,7 +115,7 @@ test('a recovery without the database says that the records end later, and the A
   await network.fastForwardUnstored(30_000);
   proxy.restore();
   const { beganAt, outageMs, unobservedMs } = await api.incidentOf('wiki', 'resolved');
-  expect(outageMs).toBeLessThanOrEqual(recoveredAtMs - Date.parse(beganAt!));
+  expect(outageMs).toBeLessThanOrEqual(recoveredAtMs - Date.parse(beganAt));
   expect(unobservedMs).toBeGreaterThanOrEqual(30_000);
 });
 

@@ -305,8 +305,7 @@ describe('the document', () => {
     }
     const [type = ''] = answer.type.split(';');
     expect(Object.keys(described?.content ?? {})).toContain(type);
-    const content = described?.content?.[type];
-    expect([...Compile(content!.schema).Errors(answer.body)]).toEqual([]);
+    expect([...Compile(described!.content![type]!.schema).Errors(answer.body)]).toEqual([]);
   });
 });
 

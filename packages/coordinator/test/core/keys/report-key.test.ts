@@ -74,7 +74,7 @@ test('a new key is used without a restart; without one nothing is signed, but al
   expect(alerts).toHaveLength(1);
 
   saveSigner(network.keys.reportKeyFile, fresh);
-  await until('the new key to be used', async () => (await reportKey())?.kid === fresh.kid);
+  await until('the new key to be used', async () => (await reportKey()).kid === fresh.kid);
   await expectVerified(network, await incidentOf('signed'));
 });
 

@@ -155,7 +155,7 @@ test('a coordinator without the operator’s key warns, and still tracks expirie
   );
   const withoutId = (name: string) => name.replace(/ \(.*\)/, '');
   const watched = async () => {
-    const { endings = [] } = await network.api.get<SystemResource>('/v1/system');
+    const { endings } = await network.api.get<SystemResource>('/v1/system');
     return endings.map(({ name }) => withoutId(name)).filter((name) => /token|leaf/.test(name));
   };
   const patiently = { timeout: 120_000, interval: 250 };

@@ -203,11 +203,11 @@ test('any coordinator reports the jobs of all that are alive', async () => {
   const stored = async () => (await network.api.get<SystemResource>('/v1/system')).stored;
   const name = await until(
     'the first coordinator',
-    async () => (await stored())?.replicas?.[0]?.name,
+    async () => (await stored())?.replicas[0]?.name,
   );
   await until('the router to have run', async () => {
     const { jobs } = await network.api.get<SystemResource>('/v1/system');
-    return jobs?.find((one) => one.name === 'route-alerts')?.lastSuccessAt;
+    return jobs.find((one) => one.name === 'route-alerts')?.lastSuccessAt;
   });
   await network.start();
   const job = {

@@ -8,7 +8,7 @@ test('a name or a title cannot begin a line of its own', async () => {
   const written = await writeCalendar({ product: 'Test', name: text, entries }, 0);
   expect(written.replaceAll('\r\n', '')).not.toMatch(/[\r\n]/);
   expect(written).toMatch(/^X-WR-CALNAME:a\\, b\\; c\\\\\\nEND:VEVENT/m);
-  const events = new ICAL.Component(ICAL.parse(written)).getAllSubcomponents('vevent');
+  const events = ICAL.Component.fromString(written).getAllSubcomponents('vevent');
   expect(events.map((one) => one.getFirstPropertyValue('summary'))).toEqual([
     expect.stringMatching(/^a, b; c\\\nEND:VEVENT.?X:y$/s),
   ]);

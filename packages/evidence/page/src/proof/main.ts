@@ -129,7 +129,10 @@ function showState(text: string, kind: 'wait' | 'fail'): void {
 }
 
 async function start(): Promise<void> {
-  if (OLD_BROWSER !== null) return showState(OLD_BROWSER, 'wait');
+  if (OLD_BROWSER !== null) {
+    showState(OLD_BROWSER, 'wait');
+    return;
+  }
   try {
     const given = await fetchProof();
     if (given === null) {

@@ -21,7 +21,7 @@ export async function printJoinCommands(
   if (empty.length > 0)
     terminal.say('\nRun one command on a machine in each region, within an hour:');
   for (const region of empty) {
-    const { install = '' } = await api.invite({ region });
+    const { install } = await api.invite({ region });
     terminal.print(`\n# ${region}\n${install}`);
   }
   return empty;
