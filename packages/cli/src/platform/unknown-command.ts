@@ -5,13 +5,14 @@ import { printable } from './output/printable.ts';
 
 /** What other tools call our commands. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {
-  list: ['ls'],
-  show: ['get', 'describe', 'view', 'info', 'inspect'],
+  list: ['ls', 'now'],
+  show: ['get', 'describe', 'view', 'info', 'inspect', 'schedule'],
   add: ['create', 'new', 'invite', 'declare'],
-  edit: ['update', 'set', 'change', 'patch', 'rename'],
+  edit: ['update', 'set', 'change', 'patch', 'rename', 'write', 'roles'],
   delete: ['remove', 'rm', 'del', 'cancel', 'revoke', 'lift', 'retract', 'end'],
   allow: ['add'],
   disallow: ['remove', 'delete'],
+  restore: ['mend', 'fix'],
   ack: ['acknowledge'],
   pause: ['disable'],
   resume: ['enable', 'unpause'],
@@ -31,6 +32,7 @@ const NOUNS = new Map([
   ['pause', 'monitors pause'],
   ['resume', 'monitors resume'],
   ['invite', 'users add'],
+  ['audit', 'log audit, or gate decisions'],
   ['backup', 'server backup'],
   ['restore', 'server restore'],
   ['install', 'server install'],
