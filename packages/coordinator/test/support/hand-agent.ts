@@ -244,7 +244,8 @@ export class HandAgent {
       return;
     }
     const answer = behaviour(job, this);
-    if (answer === null) return;
+    // The end of a hold asks for no probe, and a second vote in its round would be signed but not stored.
+    if (answer === null || job.endsHold === true) return;
     if (job.unrecorded === true)
       this.#voteUnsigned(
         typeof answer === 'string' ? [this.resultOf(job, { outcome: answer })] : answer,
