@@ -153,9 +153,10 @@ describe.skipIf(because(missing, missing !== ''))('a hostile page', () => {
       '/': (_request, response) => void held.then(() => response.end('Done')),
     });
     const browsing = browse(browsers, { url: site, browser: { stepTimeout: '1m' } });
-    await expect.poll(renderers).not.toEqual([]);
-    const [renderer = ''] = await renderers();
-    await expect.poll(() => read(renderer, 'status')).toMatch(/^Seccomp:\s+2$/m);
+    // The renderer of the first blank page ends, so each poll lists them again.
+    await expect
+      .poll(async () => read((await renderers())[0] ?? 'none', 'status'))
+      .toMatch(/^Seccomp:\s+2$/m);
     const { pids } = await sizeOf(process.pid, 1_000);
     const browser = pids.findLast(
       (pid) =>

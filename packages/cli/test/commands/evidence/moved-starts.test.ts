@@ -112,8 +112,8 @@ test('a log in which they did passes its audit once that is declared, and says s
 
   const declare = async () => {
     const { stderr } = await run('continue');
-    // The command goes on to look for a gap, and only real agents can answer that.
-    expect(stderr).toContain('too few witnesses can say what they have seen');
+    // The command goes on to look for a gap.
+    expect(stderr).toContain('no entries are missing');
     return stderr;
   };
   expect(await declare()).toContain(`incident ${id} of moved`);

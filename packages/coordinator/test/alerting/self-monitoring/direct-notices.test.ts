@@ -153,16 +153,20 @@ test('a check that is late blames the database only if its connections hang', as
   const sql = new Sql(url);
   onTestFinished(() => sql.close());
   receiver.react('/hook', status(200));
+  // The shared one remembers the notices, and would not read the locked table.
+  const fresh = await openDatabase({ url, poolSize: 8 });
+  onTestFinished(() => fresh.close());
   const all = (['overloaded', 'hanging'] as const).map((congestion) => {
-    const direct = new DirectNotices({ database, log });
-    return { direct, by: watch(database, direct, congestion) };
+    const direct = new DirectNotices({ database: fresh, log });
+    return { direct, by: watch(fresh, direct, congestion) };
   });
   const release = await sql.lock('notice');
   for (const _ of ['begins', 'lasts']) {
     now += 60_000;
     await Promise.all(all.map(({ by }) => by.look()));
   }
-  expect(all.map(({ direct }) => direct.list('database.away').length)).toEqual([0, 1]);
+  const notices = all.map(({ direct }) => direct.list('database.away').length);
   await release();
   await Promise.all(all.map(({ by }) => by.look()));
+  expect(notices).toEqual([0, 1]);
 });
