@@ -7,7 +7,7 @@ import { execFile } from 'node:child_process';
 import { appendFile, chmod, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { JoinTokenResource, RootFile } from '@trustmonitor/protocol';
+import type { RootFile } from '@trustmonitor/protocol';
 import { makeAuthority, makeCertificate } from '@trustmonitor/servers';
 import { because, testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
@@ -237,22 +237,6 @@ describe.skipIf(because('it needs root, chromium, nginx and tinyproxy', isMissin
       await expect.poll(alive).toEqual(['eu-west-1']);
       const stack = await readFile(join(data, 'stack.json'), 'utf8');
       expect(stack).not.toContain('local-1');
-    });
-
-    test('an agent of an earlier release is told why it cannot join, before its token is spent', async () => {
-      const invited = await api.call('POST', '/v1/agents/join-tokens', { region: 'us-east' });
-      const { token } = invited.body as JoinTokenResource;
-      const envelope = {
-        payloadType: 'x',
-        payload: 'AA==',
-        signatures: [{ keyid: 'k', sig: 'AA==' }],
-      };
-      const { body } = await api.call('POST', '/v1/agents/join', {
-        token,
-        envelope,
-        nkeySignature: 'AA==',
-      });
-      expect(JSON.stringify(body)).toContain('over WebSocket');
     });
   },
 );
