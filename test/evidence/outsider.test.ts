@@ -195,7 +195,7 @@ test('an SLA is set from the command line, and needs an email channel to be sent
     /^0\nCredits +10 % below 99.9 %, 25 % below 99 %/,
   );
   expect(await asAdmin('sla edit shop --min-coverage 99.5 --agreed current')).toMatch(
-    /^0\n.*Minimum coverage +99.5 %\nAgreed revisions +1\n/s,
+    /^0\nChanged SLA shop:\n +minCoverage: 99.5\n +agreedRevisions: \[1\]\n/,
   );
   expect(await asAdmin('sla edit shop --agreed 7')).toMatch(/^[^0].*shop has no revision 7/s);
   const { status, body } = await api.call('PUT', '/v1/monitors/shop/sla', {
