@@ -1,7 +1,7 @@
 /** The CPU time of the list of gaps at 10,000 monitors: see docs/benchmarks/paging.md. */
 import { readFile } from 'node:fs/promises';
 import { expect, test } from 'vitest';
-import { GapList } from '../../packages/coordinator/src/alerting/coverage/gap-list.ts';
+import { GapList } from '../../packages/coordinator/src/notifying/coverage/gap-list.ts';
 import { openDatabase } from '../../packages/coordinator/src/platform/store/database.ts';
 import { Reach } from '../../packages/coordinator/src/platform/teams/index.ts';
 import { change, dailyTurns, idle } from '../../packages/coordinator/test/support/gaps.ts';

@@ -6,7 +6,19 @@ import { posix } from 'node:path';
  * stands for the folders that are not named. Loose files in `src/` have no place, but join no circle either.
  */
 const ORDERS = {
-  coordinator: ['platform', 'core', 'fleet', 'history', 'alerting', 'publishing', 'manage', 'api'],
+  coordinator: [
+    'platform',
+    'core',
+    'fleet',
+    'history',
+    'messages',
+    'recipients',
+    'alerting',
+    'notifying',
+    'publishing',
+    'manage',
+    'api',
+  ],
   cli: ['platform', ['supervisor', 'discovery', 'terraform'], 'commands'],
   console: ['model', 'api', 'parts', '*', 'shell'],
 };

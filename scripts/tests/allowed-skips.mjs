@@ -14,7 +14,7 @@ export const ALLOWED_SKIPS = {
   'test/faults/starved-start.test.ts': ['needs the CPU controller of cgroups'],
 
   // The test does not apply to a row of its table.
-  'packages/coordinator/test/alerting/channels/providers.test.ts': [
+  'packages/coordinator/test/recipients/channels/providers.test.ts': [
     'the channel sends only a summary',
   ],
 };

@@ -9,9 +9,9 @@ import {
 } from '@trustmonitor/protocol';
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { groupMessages } from '../../packages/coordinator/src/alerting/messages/message.ts';
-import type { AlertMessage } from '../../packages/coordinator/src/alerting/messages/story.ts';
-import { writeMessages } from '../../packages/coordinator/src/alerting/routing/router.ts';
+import { groupMessages } from '../../packages/coordinator/src/messages/message.ts';
+import type { AlertMessage } from '../../packages/coordinator/src/messages/story.ts';
+import { writeMessages } from '../../packages/coordinator/src/notifying/routing/router.ts';
 import type { List } from '../../packages/coordinator/test/support/api-client.ts';
 import { startInboxes } from '../../packages/coordinator/test/support/inboxes.ts';
 import { incidentMessage } from '../../packages/coordinator/test/support/messages.ts';

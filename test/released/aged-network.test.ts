@@ -19,7 +19,7 @@ import { nodeVerifier, readVerifyPage } from '@trustmonitor/evidence/node';
 import type { SignedRing, SystemResource } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
-import { SELF_CHECK_TIMES } from '../../packages/coordinator/src/alerting/self-monitoring/self-check/self-check.ts';
+import { SELF_CHECK_TIMES } from '../../packages/coordinator/src/notifying/self-monitoring/self-check/self-check.ts';
 import { Ageing } from '../../packages/coordinator/test/support/ageing.ts';
 import { THREE, testNetwork } from '../../packages/coordinator/test/support/network.ts';
 import { findChromium, startChromium } from '../support/chromium.ts';

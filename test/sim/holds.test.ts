@@ -4,7 +4,7 @@ import * as alerting from '@trustmonitor/alerting';
 import * as router from '@trustmonitor/alerting/routing';
 import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
-import type { KindOfAlert } from '../../packages/coordinator/src/alerting/alerts/kinds.ts';
+import type { KindOfAlert } from '../../packages/coordinator/src/notifying/alerts/kinds.ts';
 import { isLongRun, listSeeds } from '../support/long-run.ts';
 import { ROUTES, type Route } from './holds/configure.ts';
 import { judge } from './holds/judge.ts';

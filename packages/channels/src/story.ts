@@ -1,6 +1,6 @@
 /**
  * A message in a neutral form: plain text with untrusted parts, which each format must escape. The coordinator
- * writes the words, in its `alerting/messages/kinds/`.
+ * writes the words, in its `messages/kinds/`.
  */
 import type { Severity } from '@trustmonitor/alerting';
 import type { Timestamp } from '@trustmonitor/protocol';

@@ -1,5 +1,5 @@
 -- Parts of the monitoring that fail, or did: one row from when it is sure until it is over.
--- See src/alerting/self-monitoring/notices/notices.ts.
+-- See src/notifying/self-monitoring/notices/notices.ts.
 create table notice (
   id        uuid primary key default uuid7(),
   topic     text not null,

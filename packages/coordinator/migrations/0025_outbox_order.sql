@@ -1,7 +1,7 @@
 -- Messages of a channel that are about the same arrive in their order; about what is not the same, none
 -- waits for another, however long that is refused.
 
--- What a message is about, as its story names it (src/alerting/messages/story.ts): an incident, a topic, an
+-- What a message is about, as its story names it (src/messages/story.ts): an incident, a topic, an
 -- objective, an agent. Messages of one channel that share a key keep their order.
 alter table outbox add column keys text[];
 

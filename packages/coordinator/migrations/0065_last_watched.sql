@@ -1,4 +1,4 @@
--- When monitoring was last known to work. See src/alerting/self-monitoring/self-check/gaps.ts.
+-- When monitoring was last known to work. See src/notifying/self-monitoring/self-check/gaps.ts.
 create table last_watched (
   one       boolean primary key default true check (one),
   at        timestamptz not null,

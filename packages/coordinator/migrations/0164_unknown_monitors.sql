@@ -1,5 +1,5 @@
 -- The monitors that have no verdict now: why, and how that was announced. A row goes when its monitor has a
--- verdict again. See src/alerting/self-monitoring/notices/unknown-monitors.ts.
+-- verdict again. See src/notifying/self-monitoring/notices/unknown-monitors.ts.
 create table unknown_monitor (
   monitor    text primary key,
   seen_at    timestamptz not null default now(),

@@ -1,5 +1,5 @@
 -- Incidents of which people may have been notified otherwise than the database says, as after a failover that lost
--- commits. The next checks settle them: see src/alerting/repair/repair.ts. The incident itself may be lost.
+-- commits. The next checks settle them: see src/notifying/repair/repair.ts. The incident itself may be lost.
 create table doubted_incident (
   incident uuid primary key,
   monitor text not null,

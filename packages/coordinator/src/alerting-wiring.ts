@@ -1,26 +1,26 @@
 /** Composes the way from an alert to a person, and the checks that this way works. */
-import { ChatEditor } from './alerting/chat/editor.ts';
-import { ChatListener } from './alerting/chat/listener.ts';
+import { ChatEditor } from './notifying/chat/editor.ts';
+import { ChatListener } from './notifying/chat/listener.ts';
 import { DependencyAsker } from './alerting/dependencies/asker.ts';
-import { OutboxSender, type Attempt } from './alerting/delivery/outbox-sender.ts';
-import type { SentPages } from './alerting/repair/sent-pages.ts';
-import { storedAlerts } from './alerting/routing/stored-alerts.ts';
-import { OverduePages } from './alerting/delivery/overdue-pages.ts';
-import { AlertRouter } from './alerting/routing/router.ts';
-import { recallAlerts } from './alerting/in-memory/recall.ts';
-import { readSnapshot } from './alerting/in-memory/snapshot.ts';
-import { StoreSwitch } from './alerting/in-memory/store-switch.ts';
-import { type Unstored, orGiveUp } from './alerting/in-memory/unstored.ts';
-import { linksOf } from './alerting/messages/links.ts';
+import { OutboxSender, type Attempt } from './notifying/delivery/outbox-sender.ts';
+import type { SentPages } from './notifying/repair/sent-pages.ts';
+import { storedAlerts } from './notifying/routing/stored-alerts.ts';
+import { OverduePages } from './notifying/delivery/overdue-pages.ts';
+import { AlertRouter } from './notifying/routing/router.ts';
+import { recallAlerts } from './notifying/in-memory/recall.ts';
+import { readSnapshot } from './notifying/in-memory/snapshot.ts';
+import { StoreSwitch } from './notifying/in-memory/store-switch.ts';
+import { type Unstored, orGiveUp } from './notifying/in-memory/unstored.ts';
+import { linksOf } from './messages/links.ts';
 import { TrustScorer } from './alerting/agent-flags/trust-scorer.ts';
-import { DeadMan } from './alerting/self-monitoring/dead-man.ts';
-import { DirectNotices } from './alerting/self-monitoring/notices/direct-notices.ts';
-import type { FiringNotice } from './alerting/self-monitoring/notices/notices.ts';
-import type { SelfCheckTimes } from './alerting/self-monitoring/self-check/self-check.ts';
+import { DeadMan } from './notifying/self-monitoring/dead-man.ts';
+import { DirectNotices } from './notifying/self-monitoring/notices/direct-notices.ts';
+import type { FiringNotice } from './notifying/self-monitoring/notices/notices.ts';
+import type { SelfCheckTimes } from './notifying/self-monitoring/self-check/self-check.ts';
 import {
   SelfMonitoring,
   type SelfMonitoringDeps,
-} from './alerting/self-monitoring/self-monitoring.ts';
+} from './notifying/self-monitoring/self-monitoring.ts';
 import type { HeldPings } from './fleet/heartbeats/ping-intake.ts';
 import type { Common } from './common.ts';
 import type { CoordinatorConfig } from './config.ts';

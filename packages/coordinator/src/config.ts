@@ -12,7 +12,7 @@ import {
   MAX_AUTHORITIES,
 } from '@trustmonitor/protocol';
 import { EndpointError, tracesUrlIn } from '@trustmonitor/tracing';
-import type { DeadManSettings } from './alerting/self-monitoring/dead-man.ts';
+import type { DeadManSettings } from './notifying/self-monitoring/dead-man.ts';
 import type { GateSettings } from './publishing/deploy-gate/gate.ts';
 import { readStages } from './publishing/deploy-gate/stages-file.ts';
 import { readLimits } from './api/http/rate-and-size-limits.ts';
@@ -41,7 +41,7 @@ import type { Retention } from './platform/retention-periods.ts';
 import { SETTINGS, type DefaultedName } from './platform/settings-and-defaults.ts';
 import { invalid } from './platform/runtime/setting-problem.ts';
 import { listHosts } from './platform/store/database-url.ts';
-import { PLACEHOLDERS } from './alerting/messages/links.ts';
+import { PLACEHOLDERS } from './messages/links.ts';
 import type { ApiSettings, DemoSettings } from './api/http/settings.ts';
 
 export interface CoordinatorConfig extends ApiSettings, TrustSettings {

@@ -4,9 +4,9 @@
  * Each conversion may be interrupted, and several coordinators may run it at the same time. Once it has ended, its
  * name is stored, and it never runs again.
  */
-import { sealStoredAddresses } from './alerting/channels/address-sealer.ts';
-import { completeOpenAlerts } from './alerting/routing/earlier-alerts.ts';
-import { convertNotices } from './alerting/self-monitoring/notices/convert.ts';
+import { sealStoredAddresses } from './recipients/channels/address-sealer.ts';
+import { completeOpenAlerts } from './notifying/routing/earlier-alerts.ts';
+import { convertNotices } from './notifying/self-monitoring/notices/convert.ts';
 import type { Common } from './common.ts';
 import { convertMinutes } from './history/rollups/convert-minutes.ts';
 import { convertTimelines } from './history/timeline/convert.ts';

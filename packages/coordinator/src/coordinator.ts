@@ -20,20 +20,20 @@ import { openRemoteWrite } from './publishing/metrics/remote-write/remote-write.
 import { keepCitedNotes } from './history/evidence/log/cited-notes.ts';
 import { takeCaptures } from './history/screenshots/index.ts';
 import { CauseAnalyser } from './alerting/causes/analyser.ts';
-import { SentPages } from './alerting/repair/sent-pages.ts';
+import { SentPages } from './notifying/repair/sent-pages.ts';
 import { Roller } from './history/rollups/roller.ts';
 import { RoundTracer } from './publishing/metrics/traces/round-tracer.ts';
 import { COORDINATOR_VERSION } from './platform/runtime/version.ts';
 import {
   SELF_CHECK_TIMES,
   type SelfCheckTimes,
-} from './alerting/self-monitoring/self-check/self-check.ts';
-import type { SelfMonitoring } from './alerting/self-monitoring/self-monitoring.ts';
-import { Unstored } from './alerting/in-memory/unstored.ts';
+} from './notifying/self-monitoring/self-check/self-check.ts';
+import type { SelfMonitoring } from './notifying/self-monitoring/self-monitoring.ts';
+import { Unstored } from './notifying/in-memory/unstored.ts';
 import { takeTraffic } from './alerting/traffic/intake.ts';
 import { convertStoredData } from './conversions.ts';
 import { openCommon, type Common } from './common.ts';
-import { MailQueue } from './alerting/channels/mail/queue.ts';
+import { MailQueue } from './recipients/channels/mail/queue.ts';
 import { historyTasks, notifyingTasks } from './leader-task-lists.ts';
 import { serve } from './serve.ts';
 import { CatchUp } from './alerting/catch-up/catch-up.ts';

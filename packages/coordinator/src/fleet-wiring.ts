@@ -1,5 +1,5 @@
 /** Composes what the coordinator knows of its agents, and the voters that are no agents. */
-import { LastResortAssigner } from './alerting/self-monitoring/last-resort.ts';
+import { LastResortAssigner } from './notifying/self-monitoring/last-resort.ts';
 import { reportMissingPing } from './alerting/warnings/missing-ping.ts';
 import type { Common } from './common.ts';
 import type { CoordinatorConfig } from './config.ts';

@@ -2,7 +2,7 @@
 export {
   notifyCoordinatorDown,
   type CoordinatorDown,
-} from './alerting/self-monitoring/notices/coordinator-down.ts';
+} from './notifying/self-monitoring/notices/coordinator-down.ts';
 export { BROWSER_SERVICE, BROWSER_SOCKET } from './manage/installer/browser.ts';
 export { COORDINATOR_SETTINGS } from './platform/settings-and-defaults.ts';
 export { ensureSharedSecrets } from './platform/runtime/shared-secrets.ts';

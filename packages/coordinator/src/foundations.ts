@@ -25,7 +25,7 @@ import { BrokerLink } from './platform/leases/broker-link.ts';
 import { SignalRelay } from './platform/leases/signal-relay.ts';
 import type { DatabaseAddress, LastHost } from './platform/store/connector.ts';
 import { DatabaseSockets } from './platform/store/sockets.ts';
-import { Expiries, type ExpiriesDeps } from './alerting/self-monitoring/expiry/expiries.ts';
+import { Expiries, type ExpiriesDeps } from './notifying/self-monitoring/expiry/expiries.ts';
 import { KeyRingPoller } from './core/keys/keyring-poller.ts';
 import { loadKeyRings, type KeyRings } from './core/keys/keyrings.ts';
 import { ReportKey } from './core/keys/report-key.ts';

@@ -1,9 +1,9 @@
 export { readConfig, type CoordinatorConfig } from './config.ts';
-export { RUNBOOK_NAMES } from './alerting/messages/runbooks.ts';
+export { RUNBOOK_NAMES } from './messages/runbooks.ts';
 export {
   notifyCoordinatorDown,
   type CoordinatorDown,
-} from './alerting/self-monitoring/notices/coordinator-down.ts';
+} from './notifying/self-monitoring/notices/coordinator-down.ts';
 export { startCoordinator, type RunningCoordinator } from './coordinator.ts';
 export { BROWSER_SERVICE, BROWSER_SOCKET } from './manage/installer/browser.ts';
 export { COORDINATOR_SETTINGS, type SettingDescription } from './platform/settings-and-defaults.ts';

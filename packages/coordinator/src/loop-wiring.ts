@@ -17,7 +17,7 @@ import { LeaseManager, type LeaseTimes } from './platform/leases/lease-manager.t
 import { PeerNotifications } from './platform/leases/peer-notifications.ts';
 import { shardSplitter } from './platform/leases/splitter.ts';
 import { ShardOwnership } from './core/loop/shard-ownership.ts';
-import { linksOf } from './alerting/messages/links.ts';
+import { linksOf } from './messages/links.ts';
 import { QuarantineManager, type QuarantineDeps } from './fleet/quarantine/manager.ts';
 import { IncidentAnnouncer } from './alerting/incidents/announcer.ts';
 import { JobSender, type JobSenderDeps } from './core/jobs/job-sender.ts';

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { until } from '@trustmonitor/testkit/until';
 import { expect } from 'vitest';
-import { SELF_CHECK_CHANNEL } from '../../../packages/coordinator/src/alerting/channels/outbox-table.ts';
+import { SELF_CHECK_CHANNEL } from '../../../packages/coordinator/src/recipients/channels/outbox-table.ts';
 import { isLongRun } from '../../support/long-run.ts';
 import { CLI } from '../../support/program.ts';
 import { say, promisedMs } from './scale.ts';

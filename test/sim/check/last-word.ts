@@ -2,7 +2,7 @@
 import type { AlertChange, RoutingConfig } from '@trustmonitor/alerting';
 import { NO_ALERTS, route } from '@trustmonitor/alerting/routing';
 import type { Verdict } from '@trustmonitor/protocol';
-import { incidentFacts } from '../../../packages/coordinator/src/alerting/messages/facts.ts';
+import { incidentFacts } from '../../../packages/coordinator/src/messages/facts.ts';
 import type { Committed } from '../model/store.ts';
 import { Breach } from './breach.ts';
 

@@ -1,7 +1,7 @@
 /** Draws a night: monitors of two teams, and faults that overlap. The real engine says when each incident opens and ends. */
 import type { AlertFacts, Sign } from '@trustmonitor/alerting';
 import { completeMonitor } from '@trustmonitor/protocol';
-import { incidentFacts } from '../../../packages/coordinator/src/alerting/messages/facts.ts';
+import { incidentFacts } from '../../../packages/coordinator/src/messages/facts.ts';
 import type { Rng } from '../kernel/rng.ts';
 import { settingOf, TimedRun } from '../stats/timed-run.ts';
 

@@ -1,13 +1,13 @@
 /** Raises and resolves one alert of each kind. Detectors that need hours of history are skipped: their reports are made here. */
 import { formatTimestamp, HOUR_MS, type Monitor, type NoticeTopic } from '@trustmonitor/protocol';
 import { onTestFinished } from 'vitest';
-import type { KindOfAlert } from '../../src/alerting/alerts/kinds.ts';
-import { insertAlertEvents } from '../../src/alerting/messages/alerts-table.ts';
-import { burnFacts } from '../../src/alerting/messages/facts.ts';
-import { anomalyMessageOf } from '../../src/alerting/messages/kinds/anomaly.ts';
-import { failingMessages } from '../../src/alerting/messages/kinds/notice.ts';
-import type { SloMessage } from '../../src/alerting/messages/kinds/slo.ts';
-import { writeOpening } from '../../src/alerting/delivery/notice-event.ts';
+import type { KindOfAlert } from '../../src/notifying/alerts/kinds.ts';
+import { insertAlertEvents } from '../../src/messages/alerts-table.ts';
+import { burnFacts } from '../../src/messages/facts.ts';
+import { anomalyMessageOf } from '../../src/messages/kinds/anomaly.ts';
+import { failingMessages } from '../../src/messages/kinds/notice.ts';
+import type { SloMessage } from '../../src/messages/kinds/slo.ts';
+import { writeOpening } from '../../src/alerting/notices/notice-event.ts';
 import { reportAnomaly } from '../../src/alerting/warnings/anomaly.ts';
 import { reportBurns } from '../../src/alerting/warnings/burn.ts';
 import { reportProblems } from '../../src/alerting/warnings/report.ts';

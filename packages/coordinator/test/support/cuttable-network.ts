@@ -1,7 +1,7 @@
 /** A running network whose database a test can cut off. Call it at the top of a file. */
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll } from 'vitest';
-import { SELF_CHECK_TIMES } from '../../src/alerting/self-monitoring/self-check/self-check.ts';
+import { SELF_CHECK_TIMES } from '../../src/notifying/self-monitoring/self-check/self-check.ts';
 import { listJobs } from '../../src/platform/runtime/background-job.ts';
 import { testNetwork } from './network.ts';
 import { startPostgresProxy, type PostgresProxy } from './postgres-proxy.ts';

@@ -1,6 +1,6 @@
 /** `deliver`, with a test key. */
-import { deliver as deliverWith } from '../../src/alerting/channels/registry.ts';
-import { vapidKeysOf } from '../../src/alerting/channels/vapid.ts';
+import { deliver as deliverWith } from '../../src/recipients/channels/registry.ts';
+import { vapidKeysOf } from '../../src/recipients/channels/vapid.ts';
 import { SecretBox } from '../../src/platform/runtime/secret-box.ts';
 
 export const VAPID = vapidKeysOf(new SecretBox(Buffer.alloc(32, 7)));

@@ -1,5 +1,5 @@
 /** Runs one round of a job that offers mail, up to the last mail. */
-import { MailQueue } from '../../src/alerting/channels/mail/queue.ts';
+import { MailQueue } from '../../src/recipients/channels/mail/queue.ts';
 
 export async function runWithMail<Parts extends ConstructorParameters<typeof MailQueue>[0]>(
   Job: new (deps: Parts & { mail: MailQueue }) => { run(): Promise<void> },

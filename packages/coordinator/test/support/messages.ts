@@ -1,9 +1,9 @@
 /** One message of each type, with names that attempt markup, mention and header injection. */
 import { formatTimestamp, type Uuid7 } from '@trustmonitor/protocol';
-import type { GroupMessage, Message as Payload } from '../../src/alerting/messages/story.ts';
-import type { IncidentMessage } from '../../src/alerting/messages/kinds/incident.ts';
-import { anomalyMessageOf } from '../../src/alerting/messages/kinds/anomaly.ts';
-import type { Message } from '../../src/alerting/channels/registry.ts';
+import type { GroupMessage, Message as Payload } from '../../src/messages/story.ts';
+import type { IncidentMessage } from '../../src/messages/kinds/incident.ts';
+import { anomalyMessageOf } from '../../src/messages/kinds/anomaly.ts';
+import type { Message } from '../../src/recipients/channels/registry.ts';
 import { monitorOf } from './scheduled.ts';
 
 const at = formatTimestamp(Date.parse('2026-01-31T12:00:00Z'));

@@ -1,11 +1,11 @@
 /** Fixtures for the tests of self-monitoring. */
 import { pino } from 'pino';
-import { AlertRouter } from '../../src/alerting/routing/router.ts';
-import { selectFailing } from '../../src/alerting/self-monitoring/notices/notices-table.ts';
+import { AlertRouter } from '../../src/notifying/routing/router.ts';
+import { selectFailing } from '../../src/notifying/self-monitoring/notices/notices-table.ts';
 import type { Database, Queryable } from '../../src/platform/store/database.ts';
-import { insertAlertEvents } from '../../src/alerting/messages/alerts-table.ts';
-import type { AnyNotice } from '../../src/alerting/messages/kinds/notice.ts';
-import { writeOpening } from '../../src/alerting/delivery/notice-event.ts';
+import { insertAlertEvents } from '../../src/messages/alerts-table.ts';
+import type { AnyNotice } from '../../src/messages/kinds/notice.ts';
+import { writeOpening } from '../../src/alerting/notices/notice-event.ts';
 import { Calm } from '../../src/platform/runtime/calm.ts';
 
 export async function insertUnknownMonitor(database: Queryable, now: number, id = 'blind') {

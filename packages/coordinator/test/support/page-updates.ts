@@ -1,5 +1,5 @@
 /** The job that sends news to subscribers, with a mail queue of its own. */
-import { MailQueue } from '../../src/alerting/channels/mail/queue.ts';
+import { MailQueue } from '../../src/recipients/channels/mail/queue.ts';
 import { PageUpdates } from '../../src/publishing/status-pages/subscribers/page-updates.ts';
 
 type Deps = Omit<ConstructorParameters<typeof PageUpdates>[0], 'mail'>;

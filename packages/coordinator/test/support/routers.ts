@@ -1,13 +1,13 @@
 /** The router over either store. Both take their events from the database, and leave their messages in its outbox. */
 import { expect } from 'vitest';
-import { insertOutboxInOrder } from '../../src/alerting/channels/outbox-table.ts';
-import { prepareMessage } from '../../src/alerting/delivery/enqueue.ts';
-import { MemoryStore } from '../../src/alerting/in-memory/memory-store.ts';
-import { readSnapshot, type Snapshot } from '../../src/alerting/in-memory/snapshot.ts';
-import { groupMessages } from '../../src/alerting/messages/message.ts';
-import { PostgresStore } from '../../src/alerting/routing/postgres-store.ts';
-import { AlertRouter, type AlertRouterDeps } from '../../src/alerting/routing/router.ts';
-import type { Draft, RoutingStore } from '../../src/alerting/routing/store.ts';
+import { insertOutboxInOrder } from '../../src/recipients/channels/outbox-table.ts';
+import { prepareMessage } from '../../src/notifying/delivery/enqueue.ts';
+import { MemoryStore } from '../../src/notifying/in-memory/memory-store.ts';
+import { readSnapshot, type Snapshot } from '../../src/notifying/in-memory/snapshot.ts';
+import { groupMessages } from '../../src/messages/message.ts';
+import { PostgresStore } from '../../src/notifying/routing/postgres-store.ts';
+import { AlertRouter, type AlertRouterDeps } from '../../src/notifying/routing/router.ts';
+import type { Draft, RoutingStore } from '../../src/notifying/routing/store.ts';
 import { Calm } from '../../src/platform/runtime/calm.ts';
 
 export const STORES = ['PostgreSQL', 'memory'] as const;

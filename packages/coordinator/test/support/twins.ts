@@ -12,17 +12,17 @@ import {
   type Routing,
 } from '@trustmonitor/protocol';
 import { EngineRun, initialState, listIncidents, type ClosedRound } from '@trustmonitor/quorum';
-import type { Settings } from '../../src/alerting/coverage/settings.ts';
-import { Budget } from '../../src/alerting/what-if/budget.ts';
-import { imagineAlert, type PastAlert } from '../../src/alerting/what-if/cases.ts';
-import { routeAlerts } from '../../src/alerting/what-if/compare.ts';
-import { assessEdit, listLatencyLimits } from '../../src/alerting/what-if/edits.ts';
-import type { ReadRound } from '../../src/alerting/what-if/judge-again.ts';
-import { buildPastSettings, withEdits } from '../../src/alerting/what-if/past-settings.ts';
-import type { Past } from '../../src/alerting/what-if/past.ts';
-import { listSent } from '../../src/alerting/what-if/sent.ts';
-import { measureAftermathMs } from '../../src/alerting/what-if/stretches.ts';
-import { replayPast } from '../../src/alerting/what-if/try-edit.ts';
+import type { Settings } from '../../src/notifying/coverage/settings.ts';
+import { Budget } from '../../src/notifying/what-if/budget.ts';
+import { imagineAlert, type PastAlert } from '../../src/notifying/what-if/cases.ts';
+import { routeAlerts } from '../../src/notifying/what-if/compare.ts';
+import { assessEdit, listLatencyLimits } from '../../src/notifying/what-if/edits.ts';
+import type { ReadRound } from '../../src/notifying/what-if/judge-again.ts';
+import { buildPastSettings, withEdits } from '../../src/notifying/what-if/past-settings.ts';
+import type { Past } from '../../src/notifying/what-if/past.ts';
+import { listSent } from '../../src/notifying/what-if/sent.ts';
+import { measureAftermathMs } from '../../src/notifying/what-if/stretches.ts';
+import { replayPast } from '../../src/notifying/what-if/try-edit.ts';
 import { buildEngineConfig } from '../../src/core/rounds/engine-config.ts';
 import { nextTick } from '../../src/core/rounds/schedule.ts';
 import { readVote } from '../../src/core/votes/read-vote.ts';

@@ -2,8 +2,8 @@
 import { NO_ALERTS, route } from '@trustmonitor/alerting/routing';
 import type { MonitorResource, Routing } from '@trustmonitor/protocol';
 import { afterAll, expect } from 'vitest';
-import { incidentFacts } from '../../src/alerting/messages/facts.ts';
-import { readRouting } from '../../src/alerting/routing/config.ts';
+import { incidentFacts } from '../../src/messages/facts.ts';
+import { readRouting } from '../../src/notifying/routing/config.ts';
 import { inboundFacts } from '../../src/alerting/warnings/inbound.ts';
 import { selectInboundOf } from '../../src/alerting/warnings/warnings-table.ts';
 import { newRoundId } from '../../src/core/rounds/round-id.ts';

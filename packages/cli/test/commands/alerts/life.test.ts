@@ -3,8 +3,8 @@ import type { AlertDetail, AlertResource, RoleGrant } from '@trustmonitor/protoc
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
-import { findAlertId, KINDS_OF_ALERT } from '../../../../coordinator/src/alerting/alerts/kinds.ts';
-import { SELF_CHECK_TIMES } from '../../../../coordinator/src/alerting/self-monitoring/self-check/self-check.ts';
+import { findAlertId, KINDS_OF_ALERT } from '../../../../coordinator/src/notifying/alerts/kinds.ts';
+import { SELF_CHECK_TIMES } from '../../../../coordinator/src/notifying/self-monitoring/self-check/self-check.ts';
 import { listJobs } from '../../../../coordinator/src/platform/runtime/background-job.ts';
 import { prepareAlerts } from '../../../../coordinator/test/support/alert-kinds.ts';
 import type { ApiClient, List } from '../../../../coordinator/test/support/api-client.ts';

@@ -19,7 +19,7 @@ import { buffer } from 'node:stream/consumers';
 import { because, createTestDatabase } from '@trustmonitor/testkit';
 import { expect, onTestFinished, test } from 'vitest';
 import { createBackupKey } from '../../../src/supervisor/backup/key.ts';
-import { findBackupNotices } from '../../../../coordinator/src/alerting/self-monitoring/notices/backup-notices.ts';
+import { findBackupNotices } from '../../../../coordinator/src/notifying/self-monitoring/notices/backup-notices.ts';
 import { selectBackupStatus } from '../../../../coordinator/src/platform/backups/backup-table.ts';
 import { openDatabase } from '../../../../coordinator/src/platform/store/database.ts';
 import { template } from '../../../../coordinator/test/support/database.ts';

@@ -11,13 +11,13 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { lockTrust, upsertTrust, type StoredTrust } from '../../fleet/trust/trust-table.ts';
 import type { Observation } from '../../core/votes/agent-conduct.ts';
-import { writeFlags } from '../messages/kinds/agent-flags.ts';
+import { writeFlags } from '../../messages/kinds/agent-flags.ts';
 import { agreementOf, doubtfulMonitors, rescore, unknownScore } from '../../fleet/trust/score.ts';
 import { auditFlags, isFlagged } from '../../fleet/trust/flags.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { selectRegionTeams } from '../../platform/store/private-regions.ts';
-import { raiseOneOff } from '../delivery/notice-event.ts';
+import { raiseOneOff } from '../notices/notice-event.ts';
 import { ONLY_SETTINGS, type CalmDeps } from '../../platform/runtime/calm.ts';
 
 /** Bounds the buffer while the database is down; the oldest are dropped. */

@@ -2,7 +2,7 @@
 import type { Estimate } from '@trustmonitor/alerting';
 import type { AnomalyKind } from '@trustmonitor/protocol';
 import type { ScheduledMonitor } from '../../core/rounds/scheduler.ts';
-import { endReason, type AnomalyEnd } from '../messages/kinds/anomaly.ts';
+import { endReason, type AnomalyEnd } from '../../messages/kinds/anomaly.ts';
 
 /** The start or end of an anomaly, waiting to be stored and published. */
 export interface AnomalyChange {

@@ -18,7 +18,7 @@ import { anomalyPolicyOf, isPush, type AnomalyKind, type Monitor } from '@trustm
 import type { Clock } from '../../platform/runtime/clock.ts';
 import type { Decisions } from '../../core/rounds/decisions.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
-import type { LinkSettings } from '../messages/links.ts';
+import type { LinkSettings } from '../../messages/links.ts';
 import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import type { Epochs } from '../../platform/leases/lease-table.ts';
 import { lockOwnedShards } from '../../platform/leases/lease-table.ts';

@@ -1,11 +1,11 @@
 /** Stores the start or end of an anomaly, with its live event and its warning. */
 import { anomalyModeOf, formatTimestamp, type LiveEvent } from '@trustmonitor/protocol';
-import type { LinkSettings } from '../messages/links.ts';
+import type { LinkSettings } from '../../messages/links.ts';
 import { deleteAnomaly, insertAnomaly } from '../../platform/store/anomalies.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { insertEvents } from '../../platform/store/events.ts';
 import { reportAnomaly } from '../warnings/index.ts';
-import { anomalyMessageOf, type AnomalyMessage } from '../messages/kinds/anomaly.ts';
+import { anomalyMessageOf, type AnomalyMessage } from '../../messages/kinds/anomaly.ts';
 import type { AnomalyChange } from './changes.ts';
 
 export async function writeChanges(

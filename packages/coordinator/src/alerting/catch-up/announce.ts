@@ -2,16 +2,16 @@
 import { MINUTE_MS } from '@trustmonitor/protocol';
 import { readTimelines } from '../../history/timeline/timelines.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { raiseOneOff, writeOpening } from '../delivery/notice-event.ts';
-import { reachOfChannel } from '../delivery/team-message.ts';
-import { insertAlertEvents } from '../messages/alerts-table.ts';
+import { raiseOneOff, writeOpening } from '../notices/notice-event.ts';
+import { reachOfChannel } from '../../recipients/channels/channel-reach.ts';
+import { insertAlertEvents } from '../../messages/alerts-table.ts';
 import {
   withFindings,
   writeCutOff,
   type Coverage,
   type FoundOutage,
   type GapMessage,
-} from '../messages/kinds/gap.ts';
+} from '../../messages/kinds/gap.ts';
 import { selectWaiting, selectWatchedSince, takeFindings, takeHeldGaps } from './findings-table.ts';
 
 const LONGEST_WAIT_MS = 5 * MINUTE_MS;

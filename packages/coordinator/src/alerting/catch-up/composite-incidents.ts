@@ -22,9 +22,9 @@ import { resetIncidentInState } from '../../platform/store/monitor-states.ts';
 import { selectMonitor } from '../../platform/store/monitors.ts';
 import { notify } from '../../platform/store/notifications.ts';
 import { selectMarkedSpans, type MarkedSpan } from '../../platform/store/timeline.ts';
-import { insertAlertEvents } from '../messages/alerts-table.ts';
-import { restateIncident, withRelapse } from '../messages/announce.ts';
-import { storedFacts } from '../messages/facts.ts';
+import { insertAlertEvents } from '../../messages/alerts-table.ts';
+import { restateIncident, withRelapse } from '../../messages/announce.ts';
+import { storedFacts } from '../../messages/facts.ts';
 import {
   recordPastOutage,
   type CompositeDeps,

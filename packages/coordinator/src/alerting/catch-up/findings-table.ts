@@ -5,7 +5,7 @@ import type { Queryable } from '../../platform/store/database.ts';
 import { hasRows } from '../../platform/store/has-rows.ts';
 import { RESTORED } from '../../platform/store/restored.ts';
 import { epochMs } from '../../platform/store/sql-time.ts';
-import type { FoundOutage, GapMessage } from '../messages/kinds/gap.ts';
+import type { FoundOutage, GapMessage } from '../../messages/kinds/gap.ts';
 
 export interface Finding extends Span {
   readonly monitor: string;

@@ -5,8 +5,8 @@ import { findUnseenEndMs } from '../../history/late-rounds/spans.ts';
 import type { Outcome } from '../../history/late-rounds/store-replay.ts';
 import { selectExcludedTimes } from '../../history/maintenance/occurrences-table.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
-import { lockAlertTurn, raiseAlertTurn } from '../messages/alerts-table.ts';
-import type { FoundOutage } from '../messages/kinds/gap.ts';
+import { lockAlertTurn, raiseAlertTurn } from '../../messages/alerts-table.ts';
+import type { FoundOutage } from '../../messages/kinds/gap.ts';
 import type { CompositeOutcome } from './composite-incidents.ts';
 import { noteIncidentEnd, type Finding } from './findings-table.ts';
 

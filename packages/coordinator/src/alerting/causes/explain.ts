@@ -22,8 +22,8 @@ import {
   type Result,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { reasonIn } from '../messages/reason.ts';
-import { describeJobOutput } from '../messages/server-says.ts';
+import { reasonIn } from '../../messages/reason.ts';
+import { describeJobOutput } from '../../messages/server-says.ts';
 import {
   selectLastDeployments,
   type StoredDeployment,

@@ -1,9 +1,9 @@
 /** Explains the incidents that the decision loop commits, and queues their alerts. */
 import type { Verdict } from '@trustmonitor/protocol';
-import { insertAlertEvents } from '../messages/alerts-table.ts';
-import { announcementOf, summarise, withRelapse } from '../messages/announce.ts';
-import { ALERT_STEPS, incidentFacts } from '../messages/facts.ts';
-import type { LinkSettings } from '../messages/links.ts';
+import { insertAlertEvents } from '../../messages/alerts-table.ts';
+import { announcementOf, summarise, withRelapse } from '../../messages/announce.ts';
+import { ALERT_STEPS, incidentFacts } from '../../messages/facts.ts';
+import type { LinkSettings } from '../../messages/links.ts';
 import { lookAround } from '../causes/around.ts';
 import { explain, type Opened } from '../causes/explain.ts';
 import {

@@ -7,9 +7,9 @@
 import type { Closing } from '@trustmonitor/alerting';
 import type { Signer } from '@trustmonitor/evidence';
 import { TrustMonitorError, formatTimestamp, mayRepeat, type Uuid7 } from '@trustmonitor/protocol';
-import { insertAlertEvents } from '../messages/alerts-table.ts';
-import { closingMessageOf, type CloseReason } from '../messages/announce.ts';
-import { storedFacts } from '../messages/facts.ts';
+import { insertAlertEvents } from '../../messages/alerts-table.ts';
+import { closingMessageOf, type CloseReason } from '../../messages/announce.ts';
+import { storedFacts } from '../../messages/facts.ts';
 import { requireNewestRing } from '../../core/keys/keyrings.ts';
 import type { Clock } from '../../platform/runtime/clock.ts';
 import { digestOfState } from '../../platform/runtime/state-digest.ts';

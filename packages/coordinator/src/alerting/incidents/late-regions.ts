@@ -13,10 +13,10 @@ import {
   rewordAlerts,
   selectLatestNews,
   type NewAlertEvent,
-} from '../messages/alerts-table.ts';
-import { withAffected } from '../messages/announce.ts';
-import { incidentFacts } from '../messages/facts.ts';
-import { isIncident } from '../messages/kinds/incident.ts';
+} from '../../messages/alerts-table.ts';
+import { withAffected } from '../../messages/announce.ts';
+import { incidentFacts } from '../../messages/facts.ts';
+import { isIncident } from '../../messages/kinds/incident.ts';
 
 export async function addLateRegions(tx: Queryable, all: readonly LateNews[]): Promise<void> {
   if (all.length === 0) return;

@@ -3,7 +3,7 @@ import { SERVICE_LABEL, TRAFFIC_STEP_MS, type Uuid7 } from '@trustmonitor/protoc
 import type { IncidentEffect, MonitorEffect } from '../../core/rounds/effects.ts';
 import { addOutages } from '../../history/timeline/outages.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { usersSentence } from '../messages/incident-details.ts';
+import { usersSentence } from '../../messages/incident-details.ts';
 import { findReporting, usersFindings } from '../traffic/users.ts';
 
 /** The sentence of each recovery among the steps, by its incident. */

@@ -6,7 +6,7 @@ import type { StoredSlo } from './slos-table.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { requireOwnChannels, type Reach } from '../../platform/teams/index.ts';
-import { requireCallees } from '../on-call/own-alerts.ts';
+import { requireCallees } from '../../recipients/on-call/own-alerts.ts';
 
 /** Returns its teams. Throws for monitors or recipients that the caller cannot choose. */
 export async function admitSlo(db: Queryable, reach: Reach, slo: Slo, stored: StoredSlo | null) {

@@ -2,9 +2,9 @@
 import type { Budget } from '@trustmonitor/alerting';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Database } from '../../platform/store/database.ts';
-import { insertAlertEvents, type NewAlertEvent } from '../messages/alerts-table.ts';
-import { budgetKey } from '../messages/facts.ts';
-import { writeExhausted } from '../messages/kinds/slo.ts';
+import { insertAlertEvents, type NewAlertEvent } from '../../messages/alerts-table.ts';
+import { budgetKey } from '../../messages/facts.ts';
+import { writeExhausted } from '../../messages/kinds/slo.ts';
 import { deleteExhausted, insertExhausted, selectExhausted } from './exhausted-table.ts';
 import { measure, slisOf, type Measurement, type Sli } from './measurement.ts';
 import { buildSloFacts } from './notify.ts';

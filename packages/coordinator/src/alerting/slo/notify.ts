@@ -6,13 +6,13 @@ import {
   type BurnNews,
   type BurnPair,
 } from '@trustmonitor/alerting';
-import { burnFacts, burnKey, commonOf } from '../messages/facts.ts';
+import { burnFacts, burnKey, commonOf } from '../../messages/facts.ts';
 import {
   insertAlertEvents,
   linkWarnings,
   rewordAlerts,
   type NewAlertEvent,
-} from '../messages/alerts-table.ts';
+} from '../../messages/alerts-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectFailingMonitors } from '../../platform/store/monitor-states.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
@@ -22,7 +22,7 @@ import { findCauses } from './causes.ts';
 import { replaceBurns, type StoredBurn } from './slo-alerts-table.ts';
 import { selectOutageAgesMs } from './slos-table.ts';
 import { measure, type Measurement } from './measurement.ts';
-import { findPresentRate, writeBurn, type SloMessage } from '../messages/kinds/slo.ts';
+import { findPresentRate, writeBurn, type SloMessage } from '../../messages/kinds/slo.ts';
 import type { Objective } from './objectives.ts';
 import { countsRequests } from './requests.ts';
 import { inFull, spentOf, targetOf } from './status.ts';

@@ -1,8 +1,8 @@
 /** What the router needs to know of burns, which change without an event. */
 import { burnPairOf, type BurnCauses } from '@trustmonitor/alerting';
 import type { Queryable } from '../../platform/store/database.ts';
-import { burnKey } from '../messages/facts.ts';
-import { projectBurn, type BurnFigures, type SloMessage } from '../messages/kinds/slo.ts';
+import { burnKey } from '../../messages/facts.ts';
+import { projectBurn, type BurnFigures, type SloMessage } from '../../messages/kinds/slo.ts';
 import { measureLookbackMs } from './lookback.ts';
 import { selectBurns } from './slo-alerts-table.ts';
 

@@ -9,8 +9,12 @@ import {
 import { ownerAfter, type Resource } from '../../platform/resources/index.ts';
 import { lockSlos, selectSlos, updateSloOwners, type StoredSlo } from './slos-table.ts';
 import { removeSlo, requireSloChannels, writeSlo, claimSlo } from './write.ts';
-import { requireCallees, requireColleagues, unknownInSection } from '../on-call/own-alerts.ts';
-import { rotationsAfter } from '../on-call/resource.ts';
+import {
+  requireCallees,
+  requireColleagues,
+  unknownInSection,
+} from '../../recipients/on-call/own-alerts.ts';
+import { rotationsAfter } from '../../recipients/on-call/resource.ts';
 import { requireOwnChannels } from '../../platform/teams/index.ts';
 
 export const SLOS: Resource<SloInput, Slo, StoredSlo> = {

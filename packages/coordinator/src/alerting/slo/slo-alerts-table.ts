@@ -3,7 +3,7 @@ import type { BurnAlertState, BurnCauses } from '@trustmonitor/alerting';
 import type { SliStatus } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { dateOf } from '../../platform/store/sql-time.ts';
-import type { BurnFigures } from '../messages/kinds/slo.ts';
+import type { BurnFigures } from '../../messages/kinds/slo.ts';
 
 export interface StoredBurn {
   readonly slo: string;

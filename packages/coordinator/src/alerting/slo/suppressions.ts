@@ -2,8 +2,8 @@
 import { receiversOf } from '@trustmonitor/alerting/routing';
 import { formatTimestamp, type SloDetail, type SloResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import { selectAlert } from '../messages/alerts-table.ts';
-import { burnKey } from '../messages/facts.ts';
+import { selectAlert } from '../../messages/alerts-table.ts';
+import { burnKey } from '../../messages/facts.ts';
 
 export async function readSuppressions(
   db: Queryable,

@@ -1,7 +1,7 @@
 /**
  * Evaluates burn rates every minute and raises alerts. It runs on one coordinator at a time; if two
  * overlap, a table lock serialises them. `packages/alerting/src/slo/burn-alert.ts` decides when to
- * alert, and `alerting/routing/` routes.
+ * alert, and `notifying/routing/` routes.
  *
  * Most budgets are skipped: only monitors with bad time in the last hours, or a recent slow response,
  * can start to burn. Burning budgets are evaluated until they recover. Traffic budgets are always

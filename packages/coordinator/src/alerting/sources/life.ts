@@ -18,8 +18,8 @@ import { newRoundId } from '../../core/rounds/round-id.ts';
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { rewordAlerts } from '../messages/alerts-table.ts';
-import { loadAckEnds } from '../on-call/ack-end.ts';
+import { rewordAlerts } from '../../messages/alerts-table.ts';
+import { loadAckEnds } from '../../recipients/on-call/ack-end.ts';
 import {
   inboundFacts,
   storeSteps,

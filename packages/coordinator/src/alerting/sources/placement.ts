@@ -9,7 +9,10 @@ import {
 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectTeams } from '../../platform/teams/index.ts';
-import { loadNamedEscalations, type NamedEscalation } from '../on-call/escalation-teams.ts';
+import {
+  loadNamedEscalations,
+  type NamedEscalation,
+} from '../../recipients/on-call/escalation-teams.ts';
 
 type Labels = Readonly<Record<string, string>>;
 

@@ -1,12 +1,12 @@
 /** Raises monitors' alerts for traffic problems. */
 import { SERVICE_LABEL, formatDuration, type TrafficBanResource } from '@trustmonitor/protocol';
-import { isAlertOpen } from '../messages/alerts-table.ts';
-import { anomalyKey } from '../messages/facts.ts';
+import { isAlertOpen } from '../../messages/alerts-table.ts';
+import { anomalyKey } from '../../messages/facts.ts';
 import type { Database, Queryable } from '../../platform/store/database.ts';
 import { reportAnomaly } from '../warnings/index.ts';
 import { selectAlerting } from './traffic-table.ts';
 import { markNotified, selectNotifiedBans } from './bans/bans-table.ts';
-import { writeTrafficAlert, type TrafficNews } from '../messages/kinds/anomaly.ts';
+import { writeTrafficAlert, type TrafficNews } from '../../messages/kinds/anomaly.ts';
 
 interface NotifyDeps {
   readonly database: Database;

@@ -2,7 +2,7 @@
 import { NOT_BANNED, SERVICE_LABEL, TRAFFIC_STEP_MS, type Monitor } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { notifyOfTraffic, notifyOfBans } from './alerts.ts';
-import type { TrafficNews } from '../messages/kinds/anomaly.ts';
+import type { TrafficNews } from '../../messages/kinds/anomaly.ts';
 import {
   selectAlerting,
   selectTrafficMonitors,

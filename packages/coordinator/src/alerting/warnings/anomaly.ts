@@ -1,10 +1,10 @@
 /** Anomalies that notify are warnings. They keep their own message types and alert keys. */
 import type { Monitor } from '@trustmonitor/protocol';
-import { insertAlertEvents, isAlertOpen } from '../messages/alerts-table.ts';
-import { anomalyKey, warningFacts } from '../messages/facts.ts';
+import { insertAlertEvents, isAlertOpen } from '../../messages/alerts-table.ts';
+import { anomalyKey, warningFacts } from '../../messages/facts.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { reportProblems } from './report.ts';
-import type { AnomalyMessage } from '../messages/kinds/anomaly.ts';
+import type { AnomalyMessage } from '../../messages/kinds/anomaly.ts';
 
 /** Notifies of every `monitor.anomalous`, and of a `monitor.normal` whose alert is open. */
 export async function reportAnomaly(

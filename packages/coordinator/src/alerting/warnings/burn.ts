@@ -7,9 +7,9 @@ import type { Selectable, Uuid7 } from '@trustmonitor/protocol';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { BURN } from '../messages/as-warning.ts';
-import { burnKey, commonOf } from '../messages/facts.ts';
-import { nameBurn, type SloMessage } from '../messages/kinds/slo.ts';
+import { BURN } from '../../messages/as-warning.ts';
+import { burnKey, commonOf } from '../../messages/facts.ts';
+import { nameBurn, type SloMessage } from '../../messages/kinds/slo.ts';
 import { selectOpenBurns, upsertWarnings, type StoredWarning } from './warnings-table.ts';
 
 export interface OpenBurn {

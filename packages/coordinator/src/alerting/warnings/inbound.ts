@@ -4,9 +4,9 @@ import { selectableOfSource, type InboundDetails } from '@trustmonitor/protocol'
 import { partsOf } from '../../platform/runtime/parts.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import { insertAlertEvents, type NewAlertEvent } from '../messages/alerts-table.ts';
-import type { InboundMessage } from '../messages/kinds/inbound.ts';
-import { writeWarning } from '../messages/kinds/warning.ts';
+import { insertAlertEvents, type NewAlertEvent } from '../../messages/alerts-table.ts';
+import type { InboundMessage } from '../../messages/kinds/inbound.ts';
+import { writeWarning } from '../../messages/kinds/warning.ts';
 import { upsertWarnings, type InboundWarning } from './warnings-table.ts';
 
 export interface InboundStep {

@@ -2,9 +2,9 @@
 import { cleanText, type Monitor, type Uuid7 } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectEverSelectable } from '../../platform/teams/index.ts';
-import { insertAlertEvents } from '../messages/alerts-table.ts';
-import { warningFacts } from '../messages/facts.ts';
-import { warningMessage } from '../messages/kinds/warning.ts';
+import { insertAlertEvents } from '../../messages/alerts-table.ts';
+import { warningFacts } from '../../messages/facts.ts';
+import { warningMessage } from '../../messages/kinds/warning.ts';
 import type { WarningEvent } from './kind.ts';
 import {
   hasWarning,

@@ -10,10 +10,10 @@
  */
 import type { AlertChange } from '@trustmonitor/alerting';
 import { cleanText, type Monitor } from '@trustmonitor/protocol';
-import { insertAlertEvents, rewordAlerts } from '../messages/alerts-table.ts';
-import { warningFacts } from '../messages/facts.ts';
-import type { AlertMessage } from '../messages/story.ts';
-import { warningMessage } from '../messages/kinds/warning.ts';
+import { insertAlertEvents, rewordAlerts } from '../../messages/alerts-table.ts';
+import { warningFacts } from '../../messages/facts.ts';
+import type { AlertMessage } from '../../messages/story.ts';
+import { warningMessage } from '../../messages/kinds/warning.ts';
 import { newRoundId } from '../../core/rounds/round-id.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Queryable } from '../../platform/store/database.ts';

@@ -3,7 +3,7 @@ import type { Registration } from '../../platform/leases/coordinators-table.ts';
 import { lockOwnedShards, type Epochs } from '../../platform/leases/lease-table.ts';
 import { lock } from '../../platform/store/advisory-locks.ts';
 import type { Database } from '../../platform/store/database.ts';
-import type { LinkSettings } from '../messages/links.ts';
+import type { LinkSettings } from '../../messages/links.ts';
 import type { WarningKind } from './kind.ts';
 import { WARNING_KINDS } from './kinds/index.ts';
 import { withLastPasses } from './last-pass.ts';

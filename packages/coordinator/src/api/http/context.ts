@@ -1,5 +1,5 @@
 /** The parts of the coordinator that routes may use. */
-import type { LastResortAssigner } from '../../alerting/self-monitoring/last-resort.ts';
+import type { LastResortAssigner } from '../../notifying/self-monitoring/last-resort.ts';
 import type { Bus } from '@trustmonitor/bus';
 import type { Logger } from 'pino';
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
@@ -16,9 +16,9 @@ import type { Credentials } from '../../core/agents/credentials.ts';
 import type { GateStats } from '../../publishing/deploy-gate/stats.ts';
 import type { Enrolment } from '../../fleet/enrolment/enrolment.ts';
 import type { Transparency } from '../../history/evidence/log/transparency.ts';
-import type { Expiries } from '../../alerting/self-monitoring/expiry/expiries.ts';
-import type { MemoryAlerts } from '../../alerting/in-memory/memory-alerts.ts';
-import type { SelfCheck } from '../../alerting/self-monitoring/self-check/self-check.ts';
+import type { Expiries } from '../../notifying/self-monitoring/expiry/expiries.ts';
+import type { MemoryAlerts } from '../../notifying/in-memory/memory-alerts.ts';
+import type { SelfCheck } from '../../notifying/self-monitoring/self-check/self-check.ts';
 import type { ReportKey } from '../../core/keys/report-key.ts';
 import type { KeyRings } from '../../core/keys/keyrings.ts';
 import type { Metrics } from '../../publishing/metrics/metrics.ts';

@@ -18,8 +18,8 @@ import {
   type MonitorInput,
 } from '@trustmonitor/protocol';
 import type { FastifyInstance, FastifyRequest, RouteOptions } from 'fastify';
-import { gatherGaps } from '../../alerting/coverage/gaps.ts';
-import { recordConfirmed } from '../../alerting/self-monitoring/notices/paging-gaps.ts';
+import { gatherGaps } from '../../notifying/coverage/gaps.ts';
+import { recordConfirmed } from '../../notifying/self-monitoring/notices/paging-gaps.ts';
 import { showLosses } from '../../manage/references/loss.ts';
 import {
   readAfter,

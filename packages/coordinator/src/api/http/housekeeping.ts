@@ -2,13 +2,13 @@
 import { ALERT_DAYS } from '../../platform/retention-periods.ts';
 import type { FastifyInstance } from 'fastify';
 import { pruneWarnings } from '../../alerting/warnings/warnings-table.ts';
-import { pruneCarried } from '../../alerting/messages/carried-table.ts';
-import { pruneAlerts } from '../../alerting/messages/alerts-table.ts';
+import { pruneCarried } from '../../messages/carried-table.ts';
+import { pruneAlerts } from '../../messages/alerts-table.ts';
 import { pruneTrafficBans } from '../../alerting/traffic/bans/bans-table.ts';
 import { pruneBans } from '../../manage/bans/bans-table.ts';
 import { pruneEvents } from '../../platform/store/events.ts';
 import { pruneIdempotency } from './idempotency-table.ts';
-import { pruneNotices } from '../../alerting/self-monitoring/notices/notices-table.ts';
+import { pruneNotices } from '../../notifying/self-monitoring/notices/notices-table.ts';
 import { pruneSessions, pruneSignInCodes } from '../../manage/sign-in/sessions-table.ts';
 import type { ApiContext } from './context.ts';
 import { emitLostAgents } from '../../publishing/events/agent-watch.ts';
@@ -16,7 +16,7 @@ import { pruneCredentials } from '../../platform/accounts/credentials-table.ts';
 import { backgroundJob, type PlainJob } from '../../platform/runtime/background-job.ts';
 import { runWhileOpen } from './run-while-open.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
-import { pruneFormers } from '../../alerting/channels/former-table.ts';
+import { pruneFormers } from '../../recipients/channels/former-table.ts';
 import { LONG_REST_MS, ONLY_SETTINGS } from '../../platform/runtime/calm.ts';
 
 const EVENT_HOURS = 1;

@@ -1,7 +1,7 @@
 /** The settings that routes read. */
 import type { InstallerSettings } from '../../manage/installer/line.ts';
 import type { GateSettings } from '../../publishing/deploy-gate/gate.ts';
-import type { ShownSettings } from '../../alerting/self-monitoring/shown-settings.ts';
+import type { ShownSettings } from '../../notifying/self-monitoring/shown-settings.ts';
 import type { OidcSettings } from '../../manage/sign-in/oidc/settings.ts';
 import type { TlsSettings } from './tls-settings.ts';
 import type { ApiLimits } from './rate-and-size-limits.ts';

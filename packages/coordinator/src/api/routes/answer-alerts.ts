@@ -1,12 +1,12 @@
 /** Applies a verb to the alert in a request's path. The routes of alerts, incidents and warnings all come here. */
 import { readAckInput, TrustMonitorError, type Escalated } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { withPeers, type Alert, type AlertStore } from '../../alerting/alerts/alert.ts';
-import { keepWithin } from '../../alerting/alerts/rights.ts';
-import { inEitherStore } from '../../alerting/alerts/stores.ts';
-import { acknowledge, escalate, unacknowledge } from '../../alerting/alerts/verbs.ts';
-import { isColleague } from '../../alerting/on-call/unreached.ts';
-import { storedAlerts } from '../../alerting/routing/stored-alerts.ts';
+import { withPeers, type Alert, type AlertStore } from '../../notifying/alerts/alert.ts';
+import { keepWithin } from '../../notifying/alerts/rights.ts';
+import { inEitherStore } from '../../notifying/alerts/stores.ts';
+import { acknowledge, escalate, unacknowledge } from '../../notifying/alerts/verbs.ts';
+import { isColleague } from '../../recipients/on-call/unreached.ts';
+import { storedAlerts } from '../../notifying/routing/stored-alerts.ts';
 import { notFound } from '../../platform/runtime/input-errors.ts';
 import { OTHER_CHANNEL } from '../../platform/teams/index.ts';
 import { outOfReach, reachIn } from '../http/access/teams.ts';

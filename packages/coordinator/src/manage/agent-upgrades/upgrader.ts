@@ -6,7 +6,7 @@ import { formatTimestamp, isTrustMonitorError, makeUuid7 } from '@trustmonitor/p
 import {
   STAGED_MONITOR,
   isStagedVote,
-} from '../../alerting/self-monitoring/self-check/staged-outage.ts';
+} from '../../notifying/self-monitoring/self-check/staged-outage.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { BEAT_MS } from '../../platform/runtime/tick.ts';
 import { COORDINATOR_VERSION as VERSION } from '../../platform/runtime/version.ts';

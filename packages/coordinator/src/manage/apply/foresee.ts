@@ -21,23 +21,23 @@ import {
   type Source,
   type StatusPage,
 } from '@trustmonitor/protocol';
-import { selectRoutedMonitors } from '../../alerting/coverage/coverage-table.ts';
-import { noteLostChannels } from '../../alerting/coverage/lost-channels.ts';
-import { noteUnpaged } from '../../alerting/coverage/own-paging.ts';
+import { selectRoutedMonitors } from '../../notifying/coverage/coverage-table.ts';
+import { noteLostChannels } from '../../notifying/coverage/lost-channels.ts';
+import { noteUnpaged } from '../../notifying/coverage/own-paging.ts';
 import {
   noteHandovers,
   writePlanNotes,
   type PlannedMonitor,
-} from '../../alerting/coverage/plan-notes.ts';
-import { readSettings, withTree, type Settings } from '../../alerting/coverage/settings.ts';
+} from '../../notifying/coverage/plan-notes.ts';
+import { readSettings, withTree, type Settings } from '../../notifying/coverage/settings.ts';
 import {
   personalId,
   storedChannelsOf,
   withChannels,
   type Person,
-} from '../../alerting/on-call/people.ts';
-import { readPersonalChannel } from '../../alerting/on-call/personal-input.ts';
-import type { StoredRotation } from '../../alerting/on-call/rotations-table.ts';
+} from '../../recipients/on-call/people.ts';
+import { readPersonalChannel } from '../../recipients/on-call/personal-input.ts';
+import type { StoredRotation } from '../../recipients/on-call/rotations-table.ts';
 import { claimSlo } from '../../alerting/slo/write.ts';
 import type { PlanRun } from '../../platform/resources/index.ts';
 import {
@@ -46,7 +46,7 @@ import {
   type StoredChannel,
 } from '../../platform/store/channels.ts';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { PersonalRow } from '../../alerting/on-call/people-table.ts';
+import type { PersonalRow } from '../../recipients/on-call/people-table.ts';
 import type { Loss } from '../references/loss.ts';
 import { REFERRING, type Referrer, type Referrers } from '../references/referrers.ts';
 import { readBefore, reviewEdit, withMonitors, type Review } from '../references/review.ts';

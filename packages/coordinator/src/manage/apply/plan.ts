@@ -21,8 +21,8 @@ import {
   type SloChange,
   type MaintenanceWindow,
 } from '@trustmonitor/protocol';
-import { CHANNELS } from '../../alerting/channels/resource.ts';
-import { ROUTING } from '../../alerting/routing/routing.ts';
+import { CHANNELS } from '../../recipients/channels/resource.ts';
+import { ROUTING } from '../../notifying/routing/routing.ts';
 import { WINDOWS } from '../../history/maintenance/resource.ts';
 import { withStableIds } from '../../history/maintenance/stable-ids.ts';
 import { foreseeExtensions, type Change } from '../../history/maintenance/windows.ts';
@@ -46,8 +46,8 @@ import { selectChannels, selectChannelsOwned } from '../../platform/store/channe
 import type { Queryable } from '../../platform/store/database.ts';
 import { STATUS_PAGES } from '../../publishing/status-pages/definitions/resource.ts';
 import { NAMED_SLAS } from '../../publishing/sla/resource.ts';
-import { ROTATIONS } from '../../alerting/on-call/resource.ts';
-import { PERSONAL_CHANNELS } from '../../alerting/on-call/filed-channels.ts';
+import { ROTATIONS } from '../../recipients/on-call/resource.ts';
+import { PERSONAL_CHANNELS } from '../../recipients/on-call/filed-channels.ts';
 import { selectSelectable, type TeamMonitor } from '../../platform/store/selectable-table.ts';
 import type { PreparedMonitor } from '../monitors/monitor-secrets.ts';
 import { publishedBy } from '../../publishing/status-pages/definitions/published.ts';

@@ -1,8 +1,8 @@
 /** Tries a file's edits of monitors and of the routing on the past. */
 import { ROUTING_KIND, type PlanResult, type Replay } from '@trustmonitor/protocol';
-import type { Settings } from '../../alerting/coverage/settings.ts';
-import { Budget } from '../../alerting/what-if/budget.ts';
-import { tryEdits } from '../../alerting/what-if/try-edit.ts';
+import type { Settings } from '../../notifying/coverage/settings.ts';
+import { Budget } from '../../notifying/what-if/budget.ts';
+import { tryEdits } from '../../notifying/what-if/try-edit.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectMonitors } from '../../platform/store/monitors.ts';
 import { settingsAfter, type Planned } from './foresee.ts';

@@ -1,6 +1,6 @@
 /** Says in a plan which messages a `title` or `text` at the top of a wording is for. */
 import { CHANNEL_KIND, ROUTING_KIND, type Channel, type Routing } from '@trustmonitor/protocol';
-import { describeScopes } from '../../alerting/messages/wording/scope.ts';
+import { describeScopes } from '../../messages/wording/scope.ts';
 import { listSome } from '../../platform/runtime/text.ts';
 import type { Planned } from './foresee.ts';
 

@@ -1,8 +1,8 @@
 /** What belongs to the client of a group, and what it shares with others. */
 import { isEverything, isSelected, selectsMonitors, type Uuid7 } from '@trustmonitor/protocol';
 import { selectSharedIncidents } from '../../alerting/incidents/proof-links-table.ts';
-import { listUsers } from '../../alerting/channels/recipient-users.ts';
-import { CHANNELS } from '../../alerting/channels/resource.ts';
+import { listUsers } from '../../recipients/channels/recipient-users.ts';
+import { CHANNELS } from '../../recipients/channels/resource.ts';
 import { selectLiveWindows } from '../../history/maintenance/maintenance-table.ts';
 import { WINDOWS } from '../../history/maintenance/resource.ts';
 import { selectOne } from '../../platform/resources/index.ts';

@@ -4,8 +4,8 @@ import {
   type ClientRemoval,
   type ClientRemovalInput,
 } from '@trustmonitor/protocol';
-import { forgetDestinations } from '../../alerting/channels/former-table.ts';
-import { CHANNELS } from '../../alerting/channels/resource.ts';
+import { forgetDestinations } from '../../recipients/channels/former-table.ts';
+import { CHANNELS } from '../../recipients/channels/resource.ts';
 import { endProofLink } from '../../alerting/incidents/share-proof.ts';
 import { changeSigned } from '../../alerting/incidents/signed-change.ts';
 import { removeOne, type Run } from '../../platform/resources/index.ts';

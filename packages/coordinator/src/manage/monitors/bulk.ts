@@ -13,11 +13,11 @@ import {
   type Monitor,
   type Routing,
 } from '@trustmonitor/protocol';
-import { addEscalation, findEscalation } from '../../alerting/coverage/escalation-fix.ts';
-import { readRoutingConfig } from '../../alerting/routing/config.ts';
-import { listEscalations, requireOwnEscalation } from '../../alerting/routing/escalations.ts';
+import { addEscalation, findEscalation } from '../../notifying/coverage/escalation-fix.ts';
+import { readRoutingConfig } from '../../notifying/routing/config.ts';
+import { listEscalations, requireOwnEscalation } from '../../notifying/routing/escalations.ts';
 import { isDeepStrictEqual } from 'node:util';
-import { requireDependencies, requireUnneeded } from '../../alerting/routing/dependencies.ts';
+import { requireDependencies, requireUnneeded } from '../../notifying/routing/dependencies.ts';
 import { changeSigned } from '../../alerting/incidents/signed-change.ts';
 import { selectSelectable } from '../../platform/store/selectable-table.ts';
 import { newlyPublished } from '../../publishing/status-pages/definitions/places.ts';
@@ -39,7 +39,7 @@ import {
   placeMonitors,
   type Reach,
 } from '../../platform/teams/index.ts';
-import { requireCallees } from '../../alerting/on-call/own-alerts.ts';
+import { requireCallees } from '../../recipients/on-call/own-alerts.ts';
 import type { Applying, Run } from '../../platform/resources/index.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import { lockClaims } from '../../platform/teams/review.ts';

@@ -14,8 +14,8 @@ import {
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
 import type { SignedChange } from '../../alerting/incidents/signed-change.ts';
-import { ROUTING } from '../../alerting/routing/routing.ts';
-import { selectOpenSilences, updateSilenceMatch } from '../../alerting/routing/silences-table.ts';
+import { ROUTING } from '../../notifying/routing/routing.ts';
+import { selectOpenSilences, updateSilenceMatch } from '../../notifying/routing/silences-table.ts';
 import { writeSource } from '../../alerting/sources/change.ts';
 import { selectSources } from '../../alerting/sources/sources-table.ts';
 import { runningWindows } from '../../history/maintenance/running.ts';

@@ -1,12 +1,12 @@
 /** Monitors in a monitors file. */
 import { MONITOR_KIND, type MonitorInput } from '@trustmonitor/protocol';
-import { requireOwnEscalation } from '../../alerting/routing/escalations.ts';
+import { requireOwnEscalation } from '../../notifying/routing/escalations.ts';
 import {
   faultyDependencies,
   requireDependencies,
   requireUnneeded,
   type DependencyChange,
-} from '../../alerting/routing/dependencies.ts';
+} from '../../notifying/routing/dependencies.ts';
 import type { Applying, Resource } from '../../platform/resources/index.ts';
 import { lockMonitors, selectMonitors, type StoredMonitor } from '../../platform/store/monitors.ts';
 import { requireKept, type PreparedMonitor } from './monitor-secrets.ts';
@@ -24,8 +24,8 @@ import {
   requireCallees,
   requireColleagues,
   unknownInSection,
-} from '../../alerting/on-call/own-alerts.ts';
-import { rotationsAfter } from '../../alerting/on-call/resource.ts';
+} from '../../recipients/on-call/own-alerts.ts';
+import { rotationsAfter } from '../../recipients/on-call/resource.ts';
 import { requireWritable, type Reach } from '../../platform/teams/index.ts';
 
 export const MONITORS: Resource<MonitorInput, PreparedMonitor, StoredMonitor, Applying & Writer> = {

@@ -31,12 +31,12 @@ import {
   type Asker,
   type User,
 } from '../sign-in/accounts/users.ts';
-import { selectPeople } from '../../alerting/on-call/people-table.ts';
-import { endOverridesOf } from '../../alerting/on-call/rotations-table.ts';
-import { selectAlertsBy } from '../../alerting/alerts/lives-table.ts';
-import { keepWithin } from '../../alerting/alerts/rights.ts';
-import { unacknowledge } from '../../alerting/alerts/verbs.ts';
-import { alertsInTransaction } from '../../alerting/routing/stored-alerts.ts';
+import { selectPeople } from '../../recipients/on-call/people-table.ts';
+import { endOverridesOf } from '../../recipients/on-call/rotations-table.ts';
+import { selectAlertsBy } from '../../notifying/alerts/lives-table.ts';
+import { keepWithin } from '../../notifying/alerts/rights.ts';
+import { unacknowledge } from '../../notifying/alerts/verbs.ts';
+import { alertsInTransaction } from '../../notifying/routing/stored-alerts.ts';
 
 export interface Admin extends Asker {
   readonly actor: Actor;

@@ -5,7 +5,7 @@ import {
   type ConfinedSelector,
   type GapResource,
 } from '@trustmonitor/protocol';
-import { selectChangeMark } from '../../alerting/coverage/coverage-table.ts';
+import { selectChangeMark } from '../../notifying/coverage/coverage-table.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { maySee, toHolder, type FindReach, type Holder } from './loss.ts';

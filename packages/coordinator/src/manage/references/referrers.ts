@@ -1,6 +1,6 @@
 /** The resources that select monitors, read through their descriptions. */
 import { confine, listSelectors, type ConfinedSelector } from '@trustmonitor/protocol';
-import { CHANNELS } from '../../alerting/channels/resource.ts';
+import { CHANNELS } from '../../recipients/channels/resource.ts';
 import { SLOS } from '../../alerting/slo/resource.ts';
 import { WINDOWS } from '../../history/maintenance/resource.ts';
 import type { Change } from '../../history/maintenance/windows.ts';

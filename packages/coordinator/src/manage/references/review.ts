@@ -8,9 +8,9 @@ import {
   type Monitor,
 } from '@trustmonitor/protocol';
 import { isDeepStrictEqual } from 'node:util';
-import { selectRoutedMonitors } from '../../alerting/coverage/coverage-table.ts';
-import { reviewChange, type Opened, type Side as Paging } from '../../alerting/coverage/review.ts';
-import { readSettings } from '../../alerting/coverage/settings.ts';
+import { selectRoutedMonitors } from '../../notifying/coverage/coverage-table.ts';
+import { reviewChange, type Opened, type Side as Paging } from '../../notifying/coverage/review.ts';
+import { readSettings } from '../../notifying/coverage/settings.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectMonitors } from '../../platform/store/monitors.ts';

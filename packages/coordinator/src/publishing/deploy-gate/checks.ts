@@ -20,7 +20,7 @@ import {
   isProbed,
   type Result,
 } from '@trustmonitor/protocol';
-import { reasonIn } from '../../alerting/messages/reason.ts';
+import { reasonIn } from '../../messages/reason.ts';
 import { selectDeploymentsWithin } from '../../history/deployments/deployments-table.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import {

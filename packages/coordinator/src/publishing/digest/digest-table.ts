@@ -1,7 +1,7 @@
 /** Recipients of the weekly digest, and the rows that it is made of. */
 import type { Uuid7, WeeklyDigest, WeeklyDigestInput } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { Outcome } from '../../alerting/channels/mail/queue.ts';
+import type { Outcome } from '../../recipients/channels/mail/queue.ts';
 
 interface Recipient {
   readonly address: string;

@@ -1,6 +1,6 @@
 /** Offers the mail queue the digest of the last week, once for each recipient. */
-import type { MailQueue, WaitingMail } from '../../alerting/channels/mail/queue.ts';
-import { writeDigest, type Week } from '../../alerting/messages/kinds/digest.ts';
+import type { MailQueue, WaitingMail } from '../../recipients/channels/mail/queue.ts';
+import { writeDigest, type Week } from '../../messages/kinds/digest.ts';
 import type { TaskDeps } from '../../platform/leases/leader-tasks.ts';
 import { BackgroundJob } from '../../platform/runtime/background-job.ts';
 import { claimRecipient, recordDigest, selectNextRecipient } from './digest-table.ts';

@@ -5,10 +5,10 @@ import { readTimelines } from '../../history/timeline/timelines.ts';
 import { mapInSlices } from '../../platform/runtime/yield.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectWarningsSince } from '../../alerting/warnings/index.ts';
-import { tallySubjects } from '../../alerting/review/review.ts';
-import { loadPages } from '../../alerting/review/stored-pages.ts';
+import { tallySubjects } from '../../notifying/review/review.ts';
+import { loadPages } from '../../notifying/review/stored-pages.ts';
 import { Reach } from '../../platform/teams/index.ts';
-import { sumTimes, WEEK_MS, type Time, type Week } from '../../alerting/messages/kinds/digest.ts';
+import { sumTimes, WEEK_MS, type Time, type Week } from '../../messages/kinds/digest.ts';
 import { selectDigestMonitors } from './digest-table.ts';
 
 /** 5 January 1970. */

@@ -1,5 +1,5 @@
 /** Gauges of the stored state, identical on every coordinator. */
-import { IS_UNDELIVERED } from '../../alerting/channels/outbox-errors.ts';
+import { IS_UNDELIVERED } from '../../recipients/channels/outbox-errors.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { polled } from '../../platform/store/has-rows.ts';
 

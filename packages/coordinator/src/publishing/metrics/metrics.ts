@@ -3,7 +3,7 @@ import { parseTimestamp, readSignedType, uuid7Time } from '@trustmonitor/protoco
 import { within } from '@trustmonitor/timeouts';
 import { coalesce } from '../../platform/runtime/coalesce.ts';
 import type { LoopStats } from '../../core/loop/loop-stats.ts';
-import type { Ending } from '../../alerting/self-monitoring/expiry/expiries.ts';
+import type { Ending } from '../../notifying/self-monitoring/expiry/expiries.ts';
 import type { GateStats } from '../deploy-gate/stats.ts';
 import { selectFirstOmitted, selectGauges, type StoredGauges } from './gauges-table.ts';
 import { listMembers, type ScheduledMonitor, type Scheduler } from '../../core/rounds/scheduler.ts';

@@ -6,7 +6,7 @@ import {
   shownState,
   type ShownState,
 } from '@trustmonitor/protocol';
-import { selectOpenSilences } from '../../alerting/routing/silences-table.ts';
+import { selectOpenSilences } from '../../notifying/routing/silences-table.ts';
 import { readMaintenanceState } from '../../history/uptime/maintenance-state.ts';
 import type { Queryable } from '../../platform/store/database.ts';
 import { selectFlapping, selectStatesNotUp } from '../../platform/store/monitor-lists.ts';

@@ -1,7 +1,7 @@
 /** The emails of monthly reports: one for each recipient, retried until a server takes it. */
 import type { ReportPresentation, SlaResource } from '@trustmonitor/protocol';
 import type { Queryable } from '../../platform/store/database.ts';
-import type { Outcome } from '../../alerting/channels/mail/queue.ts';
+import type { Outcome } from '../../recipients/channels/mail/queue.ts';
 import type { Part } from '../../platform/store/tenures/index.ts';
 
 export interface ReportDelivery {

@@ -20,8 +20,8 @@ import {
   type SelectionDeps,
 } from '../reports/selection.ts';
 import type { ReportDelivery } from './deliveries-table.ts';
-import { sendInTurn, type MailDeps } from '../../alerting/channels/mail/turn.ts';
-import type { Mail } from '../../alerting/channels/send-mail.ts';
+import { sendInTurn, type MailDeps } from '../../recipients/channels/mail/turn.ts';
+import type { Mail } from '../../recipients/channels/send-mail.ts';
 
 /** For all the mails of one request, whose user is waiting. */
 const REQUEST_MS = 120_000;

@@ -18,7 +18,7 @@ import {
   selectDueChannels,
   selectNextDelivery,
 } from './deliveries-table.ts';
-import type { MailQueue, WaitingMail } from '../../alerting/channels/mail/queue.ts';
+import type { MailQueue, WaitingMail } from '../../recipients/channels/mail/queue.ts';
 import { writeReportMail } from './email.ts';
 import { findExcess, selectMembers } from './members.ts';
 import {

@@ -2,7 +2,7 @@
 import { shardOf } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, expect, test } from 'vitest';
-import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
+import { SELF_CHECK_TIMES } from '../../../src/notifying/self-monitoring/self-check/self-check.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startPostgresProxy, type PostgresProxy } from '../../support/postgres-proxy.ts';
 import { startReceiver } from '../../support/receiver.ts';

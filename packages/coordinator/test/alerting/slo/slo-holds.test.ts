@@ -10,10 +10,10 @@ import {
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { pino } from 'pino';
 import { expect, test } from 'vitest';
-import { insertAlertEvents } from '../../../src/alerting/messages/alerts-table.ts';
-import { burnFacts } from '../../../src/alerting/messages/facts.ts';
-import type { SloMessage } from '../../../src/alerting/messages/kinds/slo.ts';
-import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
+import { insertAlertEvents } from '../../../src/messages/alerts-table.ts';
+import { burnFacts } from '../../../src/messages/facts.ts';
+import type { SloMessage } from '../../../src/messages/kinds/slo.ts';
+import { insertSilence } from '../../../src/notifying/routing/silences-table.ts';
 import { readOpenBurns, withCurrentFigures } from '../../../src/alerting/slo/open-burns.ts';
 import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';
 import { SloWatch } from '../../../src/alerting/slo/watch.ts';

@@ -9,16 +9,16 @@ import { loadObjectives, type SloSelection } from '../../../src/alerting/slo/obj
 import { budgetSpending } from '../../../src/alerting/slo/spending.ts';
 import { statusesOf } from '../../../src/alerting/slo/status.ts';
 import { SloWatch } from '../../../src/alerting/slo/watch.ts';
-import { buildStory } from '../../../src/alerting/messages/story.ts';
-import type { SloMessage } from '../../../src/alerting/messages/kinds/slo.ts';
+import { buildStory } from '../../../src/messages/story.ts';
+import type { SloMessage } from '../../../src/messages/kinds/slo.ts';
 import { markMonitorsDeleted } from '../../../src/platform/store/monitors.ts';
 import { insertRevisions } from '../../../src/platform/store/revisions.ts';
 import { ensurePartitionsBetween } from '../../../src/platform/store/partitions.ts';
 import { insertResults } from '../../../src/platform/store/rounds/index.ts';
-import { insertSilence } from '../../../src/alerting/routing/silences-table.ts';
+import { insertSilence } from '../../../src/notifying/routing/silences-table.ts';
 import { insertTimedRounds } from '../../support/timeline.ts';
 import { upsertSlo } from '../../../src/alerting/slo/slos-table.ts';
-import { loadToldAlerts } from '../../../src/alerting/delivery/told-alerts.ts';
+import { loadToldAlerts } from '../../../src/notifying/delivery/told-alerts.ts';
 import {
   selectWarningPage,
   type WarningFilter,
@@ -28,9 +28,9 @@ import { Sql, testStore } from '../../support/database.ts';
 import { routerOverBoth } from '../../support/routers.ts';
 import { insertMaintenance, newId, resultOf, roundRow } from '../../support/rows.ts';
 import { monitorOf } from '../../support/scheduled.ts';
-import { storedAlerts } from '../../../src/alerting/routing/stored-alerts.ts';
-import { describeAlert } from '../../../src/alerting/alerts/kinds.ts';
-import { acknowledgeMessage } from '../../../src/alerting/delivery/ack-link.ts';
+import { storedAlerts } from '../../../src/notifying/routing/stored-alerts.ts';
+import { describeAlert } from '../../../src/notifying/alerts/kinds.ts';
+import { acknowledgeMessage } from '../../../src/notifying/delivery/ack-link.ts';
 import { Calm } from '../../../src/platform/runtime/calm.ts';
 
 const CLOSED_PORT = await closedPort();

@@ -3,8 +3,8 @@
 import type { PlanResult, SourceResource, WarningDetail } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, beforeEach, expect, test } from 'vitest';
-import { claimOutbox, insertOutbox } from '../../../src/alerting/channels/outbox-table.ts';
-import { buildStory, type Message } from '../../../src/alerting/messages/story.ts';
+import { claimOutbox, insertOutbox } from '../../../src/recipients/channels/outbox-table.ts';
+import { buildStory, type Message } from '../../../src/messages/story.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { joined } from '../../support/people.ts';

@@ -1,8 +1,8 @@
 /** What a recovery says about users' requests, and where its trace leads. */
 import { TRAFFIC_STEP_MS as STEP, formatTimestamp, traceIdOf } from '@trustmonitor/protocol';
 import { beforeEach, expect, test } from 'vitest';
-import type { IncidentMessage } from '../../../src/alerting/messages/kinds/incident.ts';
-import { buildStory } from '../../../src/alerting/messages/story.ts';
+import type { IncidentMessage } from '../../../src/messages/kinds/incident.ts';
+import { buildStory } from '../../../src/messages/story.ts';
 import { reportRequests } from '../../support/traffic.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
 

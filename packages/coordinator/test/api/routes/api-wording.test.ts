@@ -2,7 +2,7 @@
 import type { CreatedToken, PlanResult, WordingPreview } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { readSnapshot } from '../../../src/alerting/in-memory/snapshot.ts';
+import { readSnapshot } from '../../../src/notifying/in-memory/snapshot.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { THREE, testNetwork } from '../../support/network.ts';
 import { PROVIDERS } from '../../support/providers.ts';

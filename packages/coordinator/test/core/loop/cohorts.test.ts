@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import pino from 'pino';
 import { afterAll, afterEach, expect, test } from 'vitest';
 import { IncidentAnnouncer } from '../../../src/alerting/incidents/announcer.ts';
-import { countOverdue } from '../../../src/alerting/self-monitoring/notices/notices-table.ts';
+import { countOverdue } from '../../../src/notifying/self-monitoring/notices/notices-table.ts';
 import { CohortSettler } from '../../../src/core/loop/cohort-settler.ts';
 import { Cohorts } from '../../../src/core/loop/cohorts.ts';
 import { commitTurn } from '../../../src/core/loop/commit.ts';

@@ -2,7 +2,7 @@
 import type { CreatedToken } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
-import { findLastingOutages } from '../../../src/alerting/self-monitoring/notices/unrecorded-table.ts';
+import { findLastingOutages } from '../../../src/notifying/self-monitoring/notices/unrecorded-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { newToken } from '../../../src/platform/runtime/token.ts';
 import { testNetwork } from '../../support/network.ts';

@@ -6,9 +6,12 @@ import {
   claimOutbox,
   insertOutbox,
   markDelivered,
-} from '../../../src/alerting/channels/outbox-table.ts';
-import { claimQuestions, insertQuestions } from '../../../src/alerting/channels/questions-table.ts';
-import { claimReceipts, insertReceipts } from '../../../src/alerting/channels/receipts-table.ts';
+} from '../../../src/recipients/channels/outbox-table.ts';
+import {
+  claimQuestions,
+  insertQuestions,
+} from '../../../src/recipients/channels/questions-table.ts';
+import { claimReceipts, insertReceipts } from '../../../src/recipients/channels/receipts-table.ts';
 import { ClockSkewDetector, NetworkTime } from '../../../src/fleet/clocks/index.ts';
 import { Calm } from '../../../src/platform/runtime/calm.ts';
 import { onNetworkTime } from '../../../src/platform/store/network-time.ts';

@@ -2,7 +2,7 @@
 import type { IncidentDetail, MonitorResource, PingResource } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { quoteServer } from '../../../src/alerting/messages/server-says.ts';
+import { quoteServer } from '../../../src/messages/server-says.ts';
 import { hashToken, newToken } from '../../../src/platform/runtime/token.ts';
 import { DAILY, PATIENT, QUICK, heartbeatsOf, pathOf } from '../../support/heartbeats.ts';
 import { THREE, testNetwork } from '../../support/network.ts';

@@ -10,7 +10,7 @@ import {
 } from '../../../../evidence/test/fixture/authority.ts';
 import { Timestamper } from '../../../src/history/evidence/timestamps/timestamper.ts';
 import { selectTimestampsOver } from '../../../src/history/evidence/timestamps/timestamps-table.ts';
-import { findEvidenceNotices } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
+import { findEvidenceNotices } from '../../../src/notifying/self-monitoring/notices/slow-notices.ts';
 import { insertCheckpoint } from '../../../src/platform/store/checkpoints.ts';
 import type { LogKind } from '../../../src/platform/store/log.ts';
 import { testStore } from '../../support/database.ts';

@@ -1,6 +1,6 @@
 /** The checks of an edit read the monitors around the edited one, however many others there are. */
 import { expect, onTestFinished, test } from 'vitest';
-import { faultyDependencies } from '../../../src/alerting/routing/dependencies.ts';
+import { faultyDependencies } from '../../../src/notifying/routing/dependencies.ts';
 import { readBefore, reviewEdit, withMonitors } from '../../../src/manage/references/review.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { selectMonitors } from '../../../src/platform/store/monitors.ts';

@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { pino, type Logger } from 'pino';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
-import { upsertCoordinatorState } from '../../../src/alerting/self-monitoring/coordinator-state-table.ts';
+import { upsertCoordinatorState } from '../../../src/notifying/self-monitoring/coordinator-state-table.ts';
 import {
   BackgroundJob,
   DONE,

@@ -1,7 +1,7 @@
 /** What 100 monitors cost the database, and what ends a coordinator's calm. */
 import { ONE_OFF, RESULT_BEAT_MS, type Job } from '@trustmonitor/protocol';
 import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { SELF_CHECK_TIMES } from '../../../src/alerting/self-monitoring/self-check/self-check.ts';
+import { SELF_CHECK_TIMES } from '../../../src/notifying/self-monitoring/self-check/self-check.ts';
 import { backgroundJob, listJobs } from '../../../src/platform/runtime/background-job.ts';
 import { Calm, type Topic } from '../../../src/platform/runtime/calm.ts';
 import { countLeast, prepareCensus, takeCensus } from '../../support/census.ts';

@@ -3,7 +3,7 @@ import { mayHaveLostRegions } from '../../../src/fleet/quarantine/lost-regions.t
 import {
   hasRoutingChanged,
   markRead,
-} from '../../../src/alerting/in-memory/routing-changes-table.ts';
+} from '../../../src/notifying/in-memory/routing-changes-table.ts';
 import { upsertAgentStatuses } from '../../../src/platform/store/agents.ts';
 import { insertAudit, SYSTEM } from '../../../src/platform/store/audit.ts';
 import type { Queryable } from '../../../src/platform/store/database.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
-import { insertOutbox, claimOutbox } from '../../../src/alerting/channels/outbox-table.ts';
+import { insertOutbox, claimOutbox } from '../../../src/recipients/channels/outbox-table.ts';
 import { openDatabase, type Database } from '../../../src/platform/store/database.ts';
 import { renew } from '../../../src/platform/leases/renewal-table.ts';
 import { lockOwnedShards, noteTurn, takeShards } from '../../../src/platform/leases/lease-table.ts';

@@ -12,7 +12,7 @@ const TABLE = { table: 'Object.keys(TABLES)', cutoffDay: '[20000]' };
 
 /** The values of parameters that other files pass, by file and function. */
 const GIVEN: Readonly<Record<string, Given>> = {
-  'alerting/channels/address-sealer-table.ts swapChannel': { isPersonal: '[true, false]' },
+  'recipients/channels/address-sealer-table.ts swapChannel': { isPersonal: '[true, false]' },
   'platform/store/rollups/rollups-table.ts deleteRows': { level: 'Object.keys(DELETE_ROWS)' },
   'platform/store/rollups/rollups-table.ts replaceRows': LEVEL,
   'fleet/heartbeats/heartbeats-table.ts updateHeartbeat': { kind: 'Object.keys(EFFECTS)' },
@@ -67,9 +67,9 @@ const LEFT_OUT = [
 
 /** These delete what they are asked to, and read `$now` for another purpose than a row's age. */
 const DELETE_BESIDE_NOW = [
-  'alerting/channels/questions-table.ts askAgain',
-  'alerting/channels/receipts-table.ts closeReceipt',
-  'alerting/on-call/rotations-table.ts endOverridesOf',
+  'recipients/channels/questions-table.ts askAgain',
+  'recipients/channels/receipts-table.ts closeReceipt',
+  'recipients/on-call/rotations-table.ts endOverridesOf',
   'fleet/enrolment/join-tokens-table.ts deleteJoinToken',
   'manage/sign-in/sessions-table.ts takeSignInCode',
   'platform/store/channels.ts upsertLimited',
@@ -80,8 +80,8 @@ const DELETE_BESIDE_NOW = [
 /** These may name the columns of `monitor_state` that signs of life leave stale. */
 const READ_STALE_TIMES = [
   // By `LAST_ROUNDS`, which adds the signs.
-  'alerting/self-monitoring/notices/blind-table.ts selectBlind',
-  'alerting/self-monitoring/notices/notices-table.ts countOverdue',
+  'notifying/self-monitoring/notices/blind-table.ts selectBlind',
+  'notifying/self-monitoring/notices/notices-table.ts countOverdue',
   // The repair also searches the signs, and settles them before it writes.
   'fleet/clocks/repair-table.ts clampColumns',
   'fleet/clocks/repair-table.ts hasFutureTimes',

@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
-import { sealChannel } from '../../../src/alerting/channels/channels.ts';
+import { sealChannel } from '../../../src/recipients/channels/channels.ts';
 import { replaceRecipients, selectDigest } from '../../../src/publishing/digest/digest-table.ts';
 import { DigestSender } from '../../../src/publishing/digest/sender.ts';
 import { SecretBox } from '../../../src/platform/runtime/secret-box.ts';

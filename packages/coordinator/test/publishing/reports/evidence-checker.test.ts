@@ -9,7 +9,7 @@ import { decodeUtf8, parseUptimeStatement, payloadOf } from '@trustmonitor/evide
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect, test } from 'vitest';
 import { agentOf, ringKey } from '../../../../evidence/test/fixture/network.ts';
-import { findSlowNotices } from '../../../src/alerting/self-monitoring/notices/slow-notices.ts';
+import { findSlowNotices } from '../../../src/notifying/self-monitoring/notices/slow-notices.ts';
 import { loadKeyRings } from '../../../src/core/keys/keyrings.ts';
 import { predicateOf } from '../../../src/history/evidence/evidence.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';

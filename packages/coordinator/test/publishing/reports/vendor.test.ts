@@ -10,7 +10,7 @@ import { expect, test } from 'vitest';
 import { AGENTS, network, REPORT } from '../../../../evidence/test/fixture/network.ts';
 import { contextOf, using } from '../../../../probes/test/support/probing.ts';
 import { IncidentAnnouncer } from '../../../src/alerting/incidents/announcer.ts';
-import { readVendorLines } from '../../../src/alerting/routing/vendor-lines.ts';
+import { readVendorLines } from '../../../src/notifying/routing/vendor-lines.ts';
 import { KeyRings } from '../../../src/core/keys/keyrings.ts';
 import { commitTurn } from '../../../src/core/loop/commit.ts';
 import { Decisions } from '../../../src/core/rounds/decisions.ts';

@@ -1,7 +1,7 @@
 /** An operator adds subscribers, with a real mail server. */
 import type { AddedSubscribers, AuditResource, PageSubscriber } from '@trustmonitor/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { findFailingPages } from '../../../src/alerting/self-monitoring/notices/subscribers-table.ts';
+import { findFailingPages } from '../../../src/notifying/self-monitoring/notices/subscribers-table.ts';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { openPageUpdates } from '../../support/page-updates.ts';

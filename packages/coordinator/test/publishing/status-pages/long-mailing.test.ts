@@ -1,6 +1,6 @@
 /** Mail to so many subscribers that the news change, or the coordinator restarts, before all have it. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { MailQueue } from '../../../src/alerting/channels/mail/queue.ts';
+import { MailQueue } from '../../../src/recipients/channels/mail/queue.ts';
 import { openSecretBox } from '../../../src/platform/runtime/secret-box.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { openPageUpdates } from '../../support/page-updates.ts';

@@ -1,6 +1,6 @@
 /** What visitors and operators learn when too many subscriptions are unconfirmed. */
 import { afterAll, expect, test } from 'vitest';
-import { findFailingPages } from '../../../src/alerting/self-monitoring/notices/subscribers-table.ts';
+import { findFailingPages } from '../../../src/notifying/self-monitoring/notices/subscribers-table.ts';
 import { openDatabase } from '../../../src/platform/store/database.ts';
 import { testNetwork } from '../../support/network.ts';
 import { startSmtp } from '../../support/smtp.ts';

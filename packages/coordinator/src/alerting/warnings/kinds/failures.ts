@@ -1,6 +1,6 @@
 /** Words for what the regions of a round saw. */
 import { failureSeen, warningsOf, type Result } from '@trustmonitor/protocol';
-import { reasonIn } from '../../messages/reason.ts';
+import { reasonIn } from '../../../messages/reason.ts';
 
 /** The results that voted and saw a failure, by region. */
 export function failedVotes(results: readonly Result[]): Result[] {

@@ -1,6 +1,6 @@
 /** Many requests fail, although the monitor is not down. The engine runs the test, because it schedules the rounds. */
 import type { Result } from '@trustmonitor/protocol';
-import { reasonIn } from '../../messages/reason.ts';
+import { reasonIn } from '../../../messages/reason.ts';
 import { warningKind } from '../kind.ts';
 
 /** The requests since the first failure. */

@@ -1,7 +1,7 @@
 /** The words of the warning in `region.ts`. */
 import { withoutRegions } from '@trustmonitor/protocol';
 import { hasNeverReached } from '@trustmonitor/quorum';
-import { nameRegions } from '../../messages/regions.ts';
+import { nameRegions } from '../../../messages/regions.ts';
 import type { SeenRound, WarningDetails } from '../kind.ts';
 import { describeFailures, failedVotes } from './failures.ts';
 

@@ -18,11 +18,11 @@ import {
   listRegionsIn,
   listUnobserved,
 } from '@trustmonitor/quorum';
-import { describeUnobserved } from '../../messages/regions.ts';
+import { describeUnobserved } from '../../../messages/regions.ts';
 import { warningKind, type SeenRound, type WarningDetails } from '../kind.ts';
 import { beginnings, judgeLasting, type Suspects } from '../lasting.ts';
 import { describeOwnLink, describePartial, describeRefusal } from './region-words.ts';
-import { readSigns } from '../../messages/signs.ts';
+import { readSigns } from '../../../messages/signs.ts';
 
 /** A fault of the own link is not published, so a short one needs no message. */
 const OWN_LINK_MS = 180_000;

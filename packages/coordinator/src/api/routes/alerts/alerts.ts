@@ -13,10 +13,10 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { isOpen } from '../../../alerting/alerts/alert.ts';
-import { keepWithin } from '../../../alerting/alerts/rights.ts';
-import { inEitherStore } from '../../../alerting/alerts/stores.ts';
-import { nameAcknowledger } from '../../../alerting/messages/story-facts.ts';
+import { isOpen } from '../../../notifying/alerts/alert.ts';
+import { keepWithin } from '../../../notifying/alerts/rights.ts';
+import { inEitherStore } from '../../../notifying/alerts/stores.ts';
+import { nameAcknowledger } from '../../../messages/story-facts.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';

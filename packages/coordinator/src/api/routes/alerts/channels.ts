@@ -16,13 +16,13 @@ import type { StoredToken } from '../../../platform/accounts/tokens-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { reachIn } from '../../http/access/teams.ts';
-import { previewWording } from '../../../alerting/preview/preview-wording.ts';
+import { previewWording } from '../../../notifying/preview/preview-wording.ts';
 import { keeping } from '../../http/pagination.ts';
 import { etagOfState } from '../../http/preconditions.ts';
-import { vapidKeysOf } from '../../../alerting/channels/vapid.ts';
-import { isApproved, requireDeletable } from '../../../alerting/channels/change-channel.ts';
+import { vapidKeysOf } from '../../../recipients/channels/vapid.ts';
+import { isApproved, requireDeletable } from '../../../recipients/channels/change-channel.ts';
 import { ResourceRoutes } from '../../http/resources/routes.ts';
-import { CHANNELS } from '../../../alerting/channels/resource.ts';
+import { CHANNELS } from '../../../recipients/channels/resource.ts';
 
 const Path = Strict({ id: Slug });
 

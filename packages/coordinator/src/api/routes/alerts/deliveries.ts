@@ -14,14 +14,14 @@ import {
 import {
   selectDeliveryPage,
   type StoredDelivery,
-} from '../../../alerting/channels/deliveries-table.ts';
-import { requireChannel } from '../../../alerting/channels/change-channel.ts';
-import { sampleMessages } from '../../../alerting/preview/sample-messages.ts';
-import { buildStory, type Message } from '../../../alerting/messages/story.ts';
+} from '../../../recipients/channels/deliveries-table.ts';
+import { requireChannel } from '../../../recipients/channels/change-channel.ts';
+import { sampleMessages } from '../../../notifying/preview/sample-messages.ts';
+import { buildStory, type Message } from '../../../messages/story.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { paginate } from '../../http/pagination.ts';
-import { sendTest, testSettings } from '../../../alerting/channels/test-channel.ts';
+import { sendTest, testSettings } from '../../../recipients/channels/test-channel.ts';
 
 const Path = Strict({ id: Slug });
 const BY_NUMBER = { key: 'number', pattern: /^[1-9]\d{0,15}$/ } as const;

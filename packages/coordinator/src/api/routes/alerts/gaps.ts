@@ -1,6 +1,6 @@
 /** The gaps in who is notified, and the selectors that have stopped matching. */
 import { GapResource, PageOf } from '@trustmonitor/protocol';
-import { GapList } from '../../../alerting/coverage/gap-list.ts';
+import { GapList } from '../../../notifying/coverage/gap-list.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';

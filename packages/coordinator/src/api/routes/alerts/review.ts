@@ -14,8 +14,8 @@ import {
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
 import Type, { type Static } from 'typebox';
-import { listBehind, showBehind } from '../../../alerting/review/behind-figure.ts';
-import { keepPeriod, loadReview } from '../../../alerting/review/review.ts';
+import { listBehind, showBehind } from '../../../notifying/review/behind-figure.ts';
+import { keepPeriod, loadReview } from '../../../notifying/review/review.ts';
 import { invalidInput } from '../../../platform/runtime/input-errors.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';

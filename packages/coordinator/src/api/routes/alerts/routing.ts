@@ -11,10 +11,10 @@ import {
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { reachIn } from '../../http/access/teams.ts';
-import { listEscalations } from '../../../alerting/routing/escalations.ts';
-import { previewRouting } from '../../../alerting/preview/preview-routing.ts';
+import { listEscalations } from '../../../notifying/routing/escalations.ts';
+import { previewRouting } from '../../../notifying/preview/preview-routing.ts';
 import { ResourceRoutes } from '../../http/resources/routes.ts';
-import { ROUTING } from '../../../alerting/routing/routing.ts';
+import { ROUTING } from '../../../notifying/routing/routing.ts';
 
 export function routingRoutes(app: Router, context: ApiContext): void {
   const { database, clock } = context;

@@ -3,7 +3,7 @@
  * browsers, and as Markdown to programs.
  */
 import { readFile } from 'node:fs/promises';
-import { RUNBOOK_NAMES } from '../../../alerting/messages/runbooks.ts';
+import { RUNBOOK_NAMES } from '../../../messages/runbooks.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 import { PUBLIC_PAGE, secured } from '../../http/browser.ts';
 import type { Router } from '../../http/context.ts';

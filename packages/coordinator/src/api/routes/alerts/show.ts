@@ -9,27 +9,27 @@ import {
   type Alert,
   type AlertQuery,
   type AlertStore,
-} from '../../../alerting/alerts/alert.ts';
-import { describeAlert } from '../../../alerting/alerts/kinds.ts';
+} from '../../../notifying/alerts/alert.ts';
+import { describeAlert } from '../../../notifying/alerts/kinds.ts';
 import {
   foldAlerts,
   isSpare,
   matchesQuery,
   toLine,
   type Line,
-} from '../../../alerting/alerts/list.ts';
-import { isWithin, keepWithin } from '../../../alerting/alerts/rights.ts';
-import { tellWhatIsNext, tellWhoKnows, type Reader } from '../../../alerting/alerts/standing.ts';
-import { listPaged } from '../../../alerting/alerts/verbs.ts';
-import { isIncident } from '../../../alerting/messages/kinds/incident.ts';
-import { hasWarning } from '../../../alerting/messages/kinds/warning.ts';
-import { isColleague } from '../../../alerting/on-call/unreached.ts';
+} from '../../../notifying/alerts/list.ts';
+import { isWithin, keepWithin } from '../../../notifying/alerts/rights.ts';
+import { tellWhatIsNext, tellWhoKnows, type Reader } from '../../../notifying/alerts/standing.ts';
+import { listPaged } from '../../../notifying/alerts/verbs.ts';
+import { isIncident } from '../../../messages/kinds/incident.ts';
+import { hasWarning } from '../../../messages/kinds/warning.ts';
+import { isColleague } from '../../../recipients/on-call/unreached.ts';
 import type { Memberships, Reach } from '../../../platform/teams/index.ts';
 import { keeping, paginate, type Page } from '../../http/pagination.ts';
 import { redactHold, redactReceiver } from '../incidents/limits.ts';
 import { showHold, showReceiver } from '../incidents/show.ts';
-import { runbookOf } from '../../../alerting/messages/story-facts.ts';
-import { countOthers } from '../../../alerting/messages/group-words.ts';
+import { runbookOf } from '../../../messages/story-facts.ts';
+import { countOthers } from '../../../messages/group-words.ts';
 
 const BY_PLACE = { key: 'place', pattern: /^\d[\da-f-]{36}$/ } as const;
 const MAX_NAMED = 10;

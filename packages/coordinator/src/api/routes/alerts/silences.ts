@@ -10,14 +10,17 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { previewSilence } from '../../../alerting/preview/preview-silence.ts';
-import { silenceWarnings } from '../../../alerting/routing/silence-warnings.ts';
+import { previewSilence } from '../../../notifying/preview/preview-silence.ts';
+import { silenceWarnings } from '../../../notifying/routing/silence-warnings.ts';
 import { selectSelectable } from '../../../platform/store/selectable-table.ts';
-import { selectSilencePage, type StoredSilence } from '../../../alerting/routing/silences-table.ts';
+import {
+  selectSilencePage,
+  type StoredSilence,
+} from '../../../notifying/routing/silences-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { keeping, paginate, BY_UUID } from '../../http/pagination.ts';
-import { createSilence, stopSilence, requireSilence } from '../../../alerting/routing/silences.ts';
+import { createSilence, stopSilence, requireSilence } from '../../../notifying/routing/silences.ts';
 import { ofClaimed, reachIn } from '../../http/access/teams.ts';
 import { showTeams } from '../../../platform/teams/index.ts';
 import { listSilenceable } from '../../../alerting/sources/silenceable.ts';

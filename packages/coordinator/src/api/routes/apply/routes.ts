@@ -19,7 +19,7 @@ import { validateInSlices } from './validate-plan.ts';
 import { applyPlan } from '../../../manage/apply/apply.ts';
 import { Plan, scopesToApply } from '../../../manage/apply/plan.ts';
 import { reachIn } from '../../http/access/teams.ts';
-import { recordConfirmed } from '../../../alerting/self-monitoring/notices/paging-gaps.ts';
+import { recordConfirmed } from '../../../notifying/self-monitoring/notices/paging-gaps.ts';
 import { confirmsGaps, refusesGaps, requireNoGaps, showTo } from '../../http/gap-review.ts';
 import { describeRun, holdsThroughout } from '../../http/resources/run.ts';
 import { stopHolding } from '../../../platform/store/held-commit.ts';

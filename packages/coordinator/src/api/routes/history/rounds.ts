@@ -23,7 +23,7 @@ import {
   type StoredRound,
   type StoredWarnings,
 } from '../../../platform/store/rounds/index.ts';
-import { fillTraceUrl } from '../../../alerting/messages/links.ts';
+import { fillTraceUrl } from '../../../messages/links.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { paginate, BY_UUID, TimeRange, timeRangeOf } from '../../http/pagination.ts';

@@ -23,7 +23,7 @@ import { loadIncident, showUntil } from './show.ts';
 import { ofIncident, redactorFor } from './limits.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import type { FastifyRequest } from 'fastify';
-import type { Alert, AlertStore } from '../../../alerting/alerts/alert.ts';
+import type { Alert, AlertStore } from '../../../notifying/alerts/alert.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { correctOutage } from '../../../alerting/incidents/correct-outage.ts';

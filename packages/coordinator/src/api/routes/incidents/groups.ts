@@ -7,7 +7,7 @@ import {
   Strict,
   Uuid7,
 } from '@trustmonitor/protocol';
-import { mergeIncidents, splitIncident } from '../../../alerting/routing/regroup.ts';
+import { mergeIncidents, splitIncident } from '../../../notifying/routing/regroup.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { draftWriteUp } from '../../../publishing/documents/write-up.ts';
 import { reachIn } from '../../http/access/teams.ts';

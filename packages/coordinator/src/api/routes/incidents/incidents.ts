@@ -37,7 +37,7 @@ import { loadIncidents, loadIncidentDetail } from './show.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { ofIncident, redactAlerts, redactTimeline, redactorFor } from './limits.ts';
-import { withChannelNames } from '../../../alerting/on-call/people.ts';
+import { withChannelNames } from '../../../recipients/on-call/people.ts';
 import { prepareOwn } from '../../../history/evidence/verify-own.ts';
 import { requireShareable } from '../../../publishing/reports/other-clients.ts';
 

@@ -7,10 +7,10 @@ import {
   type AlertState,
 } from '@trustmonitor/alerting/routing';
 import { formatTimestamp, type IncidentGroupResource, type Uuid7 } from '@trustmonitor/protocol';
-import { selectDeliveriesOf } from '../../../alerting/channels/deliveries-table.ts';
+import { selectDeliveriesOf } from '../../../recipients/channels/deliveries-table.ts';
 import { loadGroupMembers } from '../../../alerting/incidents/group-members.ts';
-import { selectRoutedAlerts } from '../../../alerting/messages/alerts-table.ts';
-import { withChannelNames } from '../../../alerting/on-call/people.ts';
+import { selectRoutedAlerts } from '../../../messages/alerts-table.ts';
+import { withChannelNames } from '../../../recipients/on-call/people.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import {

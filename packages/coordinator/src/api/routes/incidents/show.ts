@@ -22,7 +22,7 @@ import {
   selectDeliveriesOf,
   type KeyedDelivery,
   type StoredDelivery,
-} from '../../../alerting/channels/deliveries-table.ts';
+} from '../../../recipients/channels/deliveries-table.ts';
 import {
   selectAcks,
   selectIncidentNotes,
@@ -37,10 +37,10 @@ import { found } from '../../../platform/runtime/input-errors.ts';
 import type { ApiContext } from '../../http/context.ts';
 import { showPlace } from '../evidence/show-checkpoint.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
-import { selectAlert } from '../../../alerting/messages/alerts-table.ts';
+import { selectAlert } from '../../../messages/alerts-table.ts';
 import { roundsOf, predicateOf } from '../../../history/evidence/evidence.ts';
 import { selectMonitor } from '../../../platform/store/monitors.ts';
-import { usersSentence } from '../../../alerting/messages/incident-details.ts';
+import { usersSentence } from '../../../messages/incident-details.ts';
 import { usersFindings } from '../../../alerting/traffic/users.ts';
 import { addOutages, type Outage } from '../../../history/timeline/outages.ts';
 import { loadGroupMembers } from '../../../alerting/incidents/group-members.ts';

@@ -6,8 +6,8 @@ import {
   type Monitor,
   type Uuid7,
 } from '@trustmonitor/protocol';
-import { MARGIN_MS, fillTraceUrl, fillUrl } from '../../../alerting/messages/links.ts';
-import { linksTo } from '../../../alerting/messages/story-facts.ts';
+import { MARGIN_MS, fillTraceUrl, fillUrl } from '../../../messages/links.ts';
+import { linksTo } from '../../../messages/story-facts.ts';
 import type { StoredIncident } from '../../../platform/store/incidents.ts';
 import type { ApiContext } from '../../http/context.ts';
 

@@ -6,7 +6,7 @@ import { changeMonitors, previewBulk, selectedIds } from '../../../manage/monito
 import { reachFor, requireScope } from '../../http/access/auth.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { createSilence } from '../../../alerting/routing/silences.ts';
+import { createSilence } from '../../../notifying/routing/silences.ts';
 import { reachIn } from '../../http/access/teams.ts';
 import { showTo } from '../../http/gap-review.ts';
 import { describeSingleRun } from '../../http/resources/run.ts';

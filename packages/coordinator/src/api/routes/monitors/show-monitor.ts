@@ -14,7 +14,7 @@ import {
   type MonitorRevisionResource,
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { showUnconfirmed } from '../../../alerting/messages/second-opinion.ts';
+import { showUnconfirmed } from '../../../messages/second-opinion.ts';
 import type { MaintenanceState } from '../../../history/uptime/maintenance-state.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { withTeams, type StoredMonitor } from '../../../platform/store/monitors.ts';

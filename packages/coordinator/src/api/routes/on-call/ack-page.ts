@@ -1,11 +1,11 @@
 /** The page behind a link that acknowledges. It stands alone, so that it loads at once on a phone. */
 import { hash } from 'node:crypto';
 import { escapeHtml } from '@trustmonitor/channels';
-import type { AckLink } from '../../../alerting/delivery/ack-link.ts';
-import { isOpen, isWaiting, type Alert } from '../../../alerting/alerts/alert.ts';
-import { isIncident } from '../../../alerting/messages/kinds/incident.ts';
-import type { LocalTime } from '../../../alerting/messages/local-time.ts';
-import { findStart, nameAcknowledger } from '../../../alerting/messages/story-facts.ts';
+import type { AckLink } from '../../../notifying/delivery/ack-link.ts';
+import { isOpen, isWaiting, type Alert } from '../../../notifying/alerts/alert.ts';
+import { isIncident } from '../../../messages/kinds/incident.ts';
+import type { LocalTime } from '../../../messages/local-time.ts';
+import { findStart, nameAcknowledger } from '../../../messages/story-facts.ts';
 import { PAGE_LOOK } from '../../http/browser.ts';
 
 const STYLE = `

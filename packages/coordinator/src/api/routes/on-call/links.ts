@@ -15,9 +15,9 @@ import {
   inStoreOf,
   openLink,
   type AckLink,
-} from '../../../alerting/delivery/ack-link.ts';
-import type { Person } from '../../../alerting/on-call/people.ts';
-import { calendarAt } from '../../../alerting/on-call/own-calendar.ts';
+} from '../../../notifying/delivery/ack-link.ts';
+import type { Person } from '../../../recipients/on-call/people.ts';
+import { calendarAt } from '../../../recipients/on-call/own-calendar.ts';
 import { ACK_POLICY, ackPage, type Asking } from './ack-page.ts';
 import type { Actor } from '../../../platform/store/audit.ts';
 import { openAlertStores } from '../answer-alerts.ts';

@@ -11,23 +11,26 @@ import {
   formatTimestamp,
   type ShiftResource,
 } from '@trustmonitor/protocol';
-import { describeRotationGap } from '../../../alerting/coverage/rotation-warning.ts';
-import { readKnown, type Known } from '../../../alerting/routing/config.ts';
+import { describeRotationGap } from '../../../notifying/coverage/rotation-warning.ts';
+import { readKnown, type Known } from '../../../notifying/routing/config.ts';
 import { selectSealedChannels } from '../../../platform/store/channels.ts';
 import { idIn, outOfReach, reachIn, type TeamGuard } from '../../http/access/teams.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
-import { usersOfRotation } from '../../../alerting/on-call/rotations.ts';
-import { findPerson, loadPeople, whyUnreachable } from '../../../alerting/on-call/people.ts';
-import { selectRotations, type StoredRotation } from '../../../alerting/on-call/rotations-table.ts';
-import { addOverride, removeOverride } from '../../../alerting/on-call/rotations.ts';
+import { usersOfRotation } from '../../../recipients/on-call/rotations.ts';
+import { findPerson, loadPeople, whyUnreachable } from '../../../recipients/on-call/people.ts';
+import {
+  selectRotations,
+  type StoredRotation,
+} from '../../../recipients/on-call/rotations-table.ts';
+import { addOverride, removeOverride } from '../../../recipients/on-call/rotations.ts';
 import {
   AHEAD_MS,
   membersOf,
   nameOf,
   nextShiftOf,
   shiftsOf,
-} from '../../../alerting/on-call/schedule.ts';
+} from '../../../recipients/on-call/schedule.ts';
 import { CHANGES_SETTINGS } from '../../http/gap-review.ts';
 
 /** They swap only among its members, and learn nothing of who else has an account. */

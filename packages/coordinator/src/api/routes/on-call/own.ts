@@ -11,16 +11,16 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import type { FastifyRequest } from 'fastify';
-import { selectFailingChannels } from '../../../alerting/channels/deliveries-table.ts';
+import { selectFailingChannels } from '../../../recipients/channels/deliveries-table.ts';
 import { showDelivery } from '../alerts/deliveries.ts';
 import Type from 'typebox';
-import { linkChatUser, unlinkChatUser } from '../../../alerting/on-call/chat-users.ts';
-import { listWays } from '../../../alerting/on-call/personal-input.ts';
+import { linkChatUser, unlinkChatUser } from '../../../recipients/on-call/chat-users.ts';
+import { listWays } from '../../../recipients/on-call/personal-input.ts';
 import { selectChannels } from '../../../platform/store/channels.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { found } from '../../../platform/runtime/input-errors.ts';
-import { calendarUrl } from '../../../alerting/on-call/own-calendar.ts';
+import { calendarUrl } from '../../../recipients/on-call/own-calendar.ts';
 import {
   NO_SENDER,
   addOwnChannel,
@@ -32,10 +32,10 @@ import {
   setShiftNotice,
   testOwnChannel,
   type Self,
-} from '../../../alerting/on-call/own-channels.ts';
-import type { Person } from '../../../alerting/on-call/people.ts';
+} from '../../../recipients/on-call/own-channels.ts';
+import type { Person } from '../../../recipients/on-call/people.ts';
 import { CHANGES_SETTINGS } from '../../http/gap-review.ts';
-import { findOwnPaging } from '../../../alerting/coverage/own-paging.ts';
+import { findOwnPaging } from '../../../notifying/coverage/own-paging.ts';
 
 const Path = Strict({ id: Slug });
 const AddQuery = Strict({

@@ -13,19 +13,22 @@ import { endpoints } from '../../http/endpoints.ts';
 import { etagOfState } from '../../http/preconditions.ts';
 import { notFound } from '../../../platform/runtime/input-errors.ts';
 import type { StoredToken } from '../../../platform/accounts/tokens-table.ts';
-import { readCalendar } from '../../../alerting/on-call/calendar-reader.ts';
-import { planConversion } from '../../../alerting/on-call/conversion.ts';
-import { loadPeople } from '../../../alerting/on-call/people.ts';
-import { selectRotations, type StoredRotation } from '../../../alerting/on-call/rotations-table.ts';
-import { HIDDEN_PATH, requireRotation } from '../../../alerting/on-call/rotations.ts';
+import { readCalendar } from '../../../recipients/on-call/calendar-reader.ts';
+import { planConversion } from '../../../recipients/on-call/conversion.ts';
+import { loadPeople } from '../../../recipients/on-call/people.ts';
+import {
+  selectRotations,
+  type StoredRotation,
+} from '../../../recipients/on-call/rotations-table.ts';
+import { HIDDEN_PATH, requireRotation } from '../../../recipients/on-call/rotations.ts';
 import {
   selectFiled,
   PERSONAL_CHANNELS,
   type Filed,
-} from '../../../alerting/on-call/filed-channels.ts';
+} from '../../../recipients/on-call/filed-channels.ts';
 import { amongAll, ResourceRoutes } from '../../http/resources/routes.ts';
 import type { FastifyRequest } from 'fastify';
-import { ROTATIONS } from '../../../alerting/on-call/resource.ts';
+import { ROTATIONS } from '../../../recipients/on-call/resource.ts';
 import { afterCommit } from '../../../platform/store/held-commit.ts';
 
 const Path = Strict({ id: Slug });

@@ -4,7 +4,7 @@ import Type from 'typebox';
 import {
   selectNoticePage,
   type StoredNotice,
-} from '../../../alerting/self-monitoring/notices/notices-table.ts';
+} from '../../../notifying/self-monitoring/notices/notices-table.ts';
 import type { ApiContext, Router } from '../../http/context.ts';
 import { endpoints } from '../../http/endpoints.ts';
 import { paginate, BY_UUID } from '../../http/pagination.ts';

@@ -1,6 +1,6 @@
 /** A summary of the whole network. */
 import { StatusResource, formatTimestamp } from '@trustmonitor/protocol';
-import { countFlapping } from '../../../alerting/messages/alerts-table.ts';
+import { countFlapping } from '../../../messages/alerts-table.ts';
 import { countInMaintenance } from '../../../history/maintenance/running.ts';
 import { countOpenIncidents } from '../../../platform/store/incidents.ts';
 import { selectDrains } from '../../../fleet/drains/drains-table.ts';

@@ -11,7 +11,7 @@ import {
   TrafficSource,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { fillTraceUrl, fillUrl } from '../../../alerting/messages/links.ts';
+import { fillTraceUrl, fillUrl } from '../../../messages/links.ts';
 import { selectExemplars, type StoredExemplar } from '../../../alerting/traffic/exemplars-table.ts';
 import { selectFloodSpans } from '../../../alerting/traffic/traffic-table.ts';
 import { trafficOf, trafficSources } from '../../../alerting/traffic/figures.ts';

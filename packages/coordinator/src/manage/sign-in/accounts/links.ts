@@ -1,8 +1,8 @@
 /** Creates and mails the one-time links with which a person chooses how to sign in. */
 import type { Uuid7 } from '@trustmonitor/protocol';
 import { within } from '@trustmonitor/timeouts';
-import { sendInTurn } from '../../../alerting/channels/mail/turn.ts';
-import { writeSignInLink } from '../../../alerting/messages/kinds/sign-in-link.ts';
+import { sendInTurn } from '../../../recipients/channels/mail/turn.ts';
+import { writeSignInLink } from '../../../messages/kinds/sign-in-link.ts';
 import { findAccount, type Account } from '../../../platform/accounts/index.ts';
 import { hashToken, newSecret } from '../../../platform/runtime/token.ts';
 import { insertAudit, type Actor } from '../../../platform/store/audit.ts';

@@ -1,7 +1,7 @@
 /** A report as an email: its first page, with the PDF, the signed file and the root file attached. */
 import type { Letter } from '@trustmonitor/channels';
 import type { RootFile } from '@trustmonitor/protocol';
-import { attachLogo } from '../../../alerting/channels/send-mail.ts';
+import { attachLogo } from '../../../recipients/channels/send-mail.ts';
 import { markup, said, type Markup } from '../../../platform/runtime/markup.ts';
 import {
   BAR_STATES,

@@ -1,12 +1,12 @@
 /** Notes a visitor's wish to subscribe, and sends the link that confirms it. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { newSecret } from '../../../platform/runtime/token.ts';
-import { toRefusal } from '../../../alerting/channels/mail/queue.ts';
-import { sendInTurn, showError } from '../../../alerting/channels/mail/turn.ts';
+import { toRefusal } from '../../../recipients/channels/mail/queue.ts';
+import { sendInTurn, showError } from '../../../recipients/channels/mail/turn.ts';
 import { postMessage } from './deliver.ts';
 import { recordOutcome } from './outcome.ts';
 import { markHeld, requestSubscription, type Destination } from '../tables/subscribers-table.ts';
-import { acceptUnconfirmed, NotSent } from '../../../alerting/channels/send-mail.ts';
+import { acceptUnconfirmed, NotSent } from '../../../recipients/channels/send-mail.ts';
 import { confirmationMessage } from './confirmation.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';

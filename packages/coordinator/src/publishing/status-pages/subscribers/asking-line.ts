@@ -1,5 +1,5 @@
 /** A page's invitations, or its confirmations that could not be mailed at once, as a line of the mail queue. */
-import type { Line, WaitingMail } from '../../../alerting/channels/mail/queue.ts';
+import type { Line, WaitingMail } from '../../../recipients/channels/mail/queue.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import { selectToAsk, type Asking } from '../tables/mailing-table.ts';
 import { selectStatusPage } from '../tables/status-pages-table.ts';

@@ -1,10 +1,7 @@
 /** The messages that ask somebody to confirm a subscription. Pure. */
 import type { StatusPage } from '@trustmonitor/protocol';
 import { addressOf } from '../definitions/address.ts';
-import {
-  writeConfirmation,
-  writeInvitation,
-} from '../../../alerting/messages/kinds/subscription.ts';
+import { writeConfirmation, writeInvitation } from '../../../messages/kinds/subscription.ts';
 import { describeSubscription } from './subscription.ts';
 import type { Message } from './deliver.ts';
 

@@ -2,7 +2,7 @@
 import { escapeTags, exchange, NoAnswer, renderText, type Letter } from '@trustmonitor/channels';
 import type { StatusPage } from '@trustmonitor/protocol';
 import { postToSubscriber } from '../../../platform/runtime/outside.ts';
-import { NotConfirmed, NotSent } from '../../../alerting/channels/send-mail.ts';
+import { NotConfirmed, NotSent } from '../../../recipients/channels/send-mail.ts';
 import type { SecretBox } from '../../../platform/runtime/secret-box.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import { openUrl } from '../definitions/subscriber-kinds.ts';

@@ -1,6 +1,6 @@
 /** One round of a page's news: who is behind, and what each of them is sent. */
 import { DAY_MS, type StatusPage } from '@trustmonitor/protocol';
-import type { Outcome } from '../../../alerting/channels/mail/queue.ts';
+import type { Outcome } from '../../../recipients/channels/mail/queue.ts';
 import type { Clock } from '../../../platform/runtime/clock.ts';
 import { startSlices } from '../../../platform/runtime/yield.ts';
 import type { Database } from '../../../platform/store/database.ts';

@@ -1,5 +1,5 @@
 /** Records what became of a message to a subscriber. Only the receiver's permanent refusal suspends. */
-import type { Outcome } from '../../../alerting/channels/mail/queue.ts';
+import type { Outcome } from '../../../recipients/channels/mail/queue.ts';
 import { insertAudit, SYSTEM } from '../../../platform/store/audit.ts';
 import type { Database } from '../../../platform/store/database.ts';
 import {

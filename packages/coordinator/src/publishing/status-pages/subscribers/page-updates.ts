@@ -8,9 +8,9 @@
 import { SLOW_MS } from '@trustmonitor/channels';
 import { finishesWithin } from '@trustmonitor/timeouts';
 import type { Logger } from 'pino';
-import { toRefusal } from '../../../alerting/channels/mail/queue.ts';
-import type { Line, MailQueue, WaitingMail } from '../../../alerting/channels/mail/queue.ts';
-import { acceptUnconfirmed } from '../../../alerting/channels/send-mail.ts';
+import { toRefusal } from '../../../recipients/channels/mail/queue.ts';
+import type { Line, MailQueue, WaitingMail } from '../../../recipients/channels/mail/queue.ts';
+import { acceptUnconfirmed } from '../../../recipients/channels/send-mail.ts';
 import { BackgroundJob } from '../../../platform/runtime/background-job.ts';
 import { polled } from '../../../platform/store/has-rows.ts';
 import {

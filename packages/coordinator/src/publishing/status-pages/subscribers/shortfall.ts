@@ -6,7 +6,7 @@ import {
   findBudget,
   findLogin,
   isEmail,
-} from '../../../alerting/channels/mail/login.ts';
+} from '../../../recipients/channels/mail/login.ts';
 import { selectMailChannels } from '../../../platform/store/channels.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { countRecipients } from '../tables/mailing-table.ts';

@@ -1,7 +1,7 @@
 /** What all messages to one subscriber share: the page's look and words, and their own links. Pure. */
 import type { StatusPage } from '@trustmonitor/protocol';
-import { attachLogo } from '../../../alerting/channels/send-mail.ts';
-import type { Subscription } from '../../../alerting/messages/kinds/subscription.ts';
+import { attachLogo } from '../../../recipients/channels/send-mail.ts';
+import type { Subscription } from '../../../messages/kinds/subscription.ts';
 import { addressOf } from '../definitions/address.ts';
 import { wordsOf } from '../languages/index.ts';
 import { fill, isolated } from '../view/words.ts';

@@ -1,7 +1,7 @@
 /** The news for one subscriber as messages. Pure. */
 import type { Passage } from '@trustmonitor/channels';
 import { MINUTE_MS, formatTimestamp, type StatusPage } from '@trustmonitor/protocol';
-import { writeNews, type News } from '../../../alerting/messages/kinds/subscription.ts';
+import { writeNews, type News } from '../../../messages/kinds/subscription.ts';
 import { markup } from '../../../platform/runtime/markup.ts';
 import { addressOf } from '../definitions/address.ts';
 import { renderMarkdown, stripMarkdown } from '../render/markdown.ts';

@@ -1,6 +1,6 @@
 /** A declared incident stands for one incident group. Naming outages merges them, and removing one splits it off. */
 import type { StatusPage, Uuid7 } from '@trustmonitor/protocol';
-import { mergeIncidents, splitIncident } from '../../../alerting/routing/regroup.ts';
+import { mergeIncidents, splitIncident } from '../../../notifying/routing/regroup.ts';
 import { invalidInput } from '../../../platform/runtime/input-errors.ts';
 import type { Queryable } from '../../../platform/store/database.ts';
 import { selectDeclaredList } from '../tables/declared-table.ts';

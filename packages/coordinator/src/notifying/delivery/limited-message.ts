@@ -1,0 +1,60 @@
+/** Fits a message to a limited channel, by its `only` at the time of each attempt. */
+import { isSelected, targetOf, type Selectable, type Selector } from '@trustmonitor/protocol';
+import type { Queryable } from '../../platform/store/database.ts';
+import { selectWithChecks } from '../../platform/store/selectable-table.ts';
+import { Tenures } from '../../platform/store/tenures/index.ts';
+import type { Reach } from '../../platform/teams/index.ts';
+import { isIncident } from '../../messages/kinds/incident.ts';
+import { beginAtArrival, listNamedMonitors } from '../../messages/limited.ts';
+import { prepareAlert } from '../../messages/prepare.ts';
+import { groupMessages } from '../../messages/message.ts';
+import type { AlertMessage, Message } from '../../messages/story.ts';
+import { findStart } from '../../messages/story-facts.ts';
+import { findFormerName } from './team-message.ts';
+
+/** Null if it gets nothing of it. `reach`: the teams that the channel belongs to. */
+export async function limitedMessage(
+  db: Queryable,
+  message: Message,
+  only: Selector,
+  reach: Reach,
+): Promise<Message | null> {
+  const all = (message.type === 'alerts.grouped' ? message.alerts : [message]) as AlertMessage[];
+  const isTheirs = (monitor: Selectable): boolean =>
+    isSelected(monitor, only) && reach.has({ teams: monitor.teams ?? [] });
+  const named = await selectWithChecks(db, all.flatMap(listNamedMonitors));
+  const own = new Map(
+    named.filter(isTheirs).map(({ id, name, check }) => [id, { name, target: targetOf(check) }]),
+  );
+  const tenures = await Tenures.readMoved(
+    db,
+    named.flatMap(({ id, hasMoved }) => (hasMoved ? id : [])),
+  );
+  const fitted = [];
+  for (const whole of all) {
+    const alert = keepOwnTime(whole, tenures, isTheirs);
+    const view = { of: 'limited', findOwn: (id: string) => own.get(id) } as const;
+    let seen = prepareAlert(alert, view);
+    // Only a message without details needs the former name, which costs a statement.
+    if (seen?.type === 'alert.withheld')
+      seen = prepareAlert(alert, {
+        ...view,
+        formerName: await findFormerName(db, alert, isTheirs),
+      });
+    if (seen !== null) fitted.push(seen);
+  }
+  return fitted.length === 0 ? null : groupMessages(fitted, Date.parse(message.at));
+}
+
+/** Leaves out the time of an outage before its monitor was handed to the channel's client. */
+function keepOwnTime(
+  alert: AlertMessage,
+  tenures: Tenures,
+  isTheirs: (monitor: Selectable) => boolean,
+): AlertMessage {
+  if (!isIncident(alert)) return alert;
+  const { id } = alert.monitor;
+  if (tenures.findHandoverMs(id, Date.parse(findStart(alert))) === null) return alert;
+  const arrivedMs = tenures.list(id).findLast((one) => !isTheirs(one))?.toMs ?? Infinity;
+  return arrivedMs === Infinity ? alert : beginAtArrival(alert, arrivedMs);
+}
