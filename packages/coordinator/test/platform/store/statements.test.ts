@@ -67,26 +67,26 @@ const LEFT_OUT = [
 
 /** These delete what they are asked to, and read `$now` for another purpose than a row's age. */
 const DELETE_BESIDE_NOW = [
-  'recipients/channels/questions-table.ts askAgain',
-  'recipients/channels/receipts-table.ts closeReceipt',
-  'recipients/on-call/rotations-table.ts endOverridesOf',
   'fleet/enrolment/join-tokens-table.ts deleteJoinToken',
   'manage/sign-in/sessions-table.ts takeSignInCode',
   'platform/store/channels.ts upsertLimited',
   'platform/store/channels.ts upsertShared',
   'publishing/status-pages/tables/subscribers-table.ts confirmSubscription',
+  'recipients/channels/questions-table.ts askAgain',
+  'recipients/channels/receipts-table.ts closeReceipt',
+  'recipients/on-call/rotations-table.ts endOverridesOf',
 ];
 
 /** These may name the columns of `monitor_state` that signs of life leave stale. */
 const READ_STALE_TIMES = [
-  // By `LAST_ROUNDS`, which adds the signs.
-  'notifying/self-monitoring/notices/blind-table.ts selectBlind',
-  'notifying/self-monitoring/notices/notices-table.ts countOverdue',
   // The repair also searches the signs, and settles them before it writes.
   'fleet/clocks/repair-table.ts clampColumns',
   'fleet/clocks/repair-table.ts hasFutureTimes',
   // It copies one time to another that a sign moves with it.
   'history/timeline/legacy-table.ts markUntracedRounds',
+  // By `LAST_ROUNDS`, which adds the signs.
+  'notifying/self-monitoring/notices/blind-table.ts selectBlind',
+  'notifying/self-monitoring/notices/notices-table.ts countOverdue',
 ];
 
 const statements = findStatements();
