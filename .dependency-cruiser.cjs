@@ -46,9 +46,19 @@ const MAY_IMPORT = {
     'outbound',
     'channels',
   ],
+  // 4: the programs behind the `trustmonitor` command
+  'cli-base': [
+    ...['protocol', 'evidence', 'alerting', 'import', 'probes', 'timeouts', 'locks', 'outbound'],
+    ...['coordinator', 'client'],
+  ],
+  supervisor: [
+    ...['protocol', 'evidence', 'import', 'bus', 'servers', 'timeouts', 'locks', 'outbound'],
+    ...['agent', 'coordinator', 'client', 'cli-base'],
+  ],
+  auditor: ['protocol', 'evidence', 'cli-base'],
   cli: [
-    ...['protocol', 'quorum', 'evidence', 'alerting', 'import', 'probes', 'bus', 'servers'],
-    ...['timeouts', 'locks', 'outbound', 'agent', 'coordinator', 'client'],
+    ...['protocol', 'evidence', 'alerting', 'import', 'probes', 'bus', 'servers', 'locks'],
+    ...['outbound', 'agent', 'coordinator', 'client', 'cli-base', 'supervisor', 'auditor'],
   ],
   // 3: web
   client: [],
@@ -92,8 +102,11 @@ module.exports = {
       from: { path: '^packages/([^/]+)/' },
       to: {
         path: '^packages/(?!$1/)',
-        pathNot:
+        pathNot: [
           '^packages/[^/]+/src/(((yaml|diagnosis|monitors-file|platform/backups|borrowed|node|validate|files|sigstore|x509|routing)/)?index|for-commands)\\.ts$',
+          // They export each module, because an index would make every command load the whole package.
+          '^packages/(cli-base|supervisor|auditor)/src/',
+        ],
       },
     },
     {

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { pathsOf } from '../../packages/cli/dist/platform/data-folder/paths.js';
+import { pathsOf } from '../../packages/cli-base/dist/data-folder/paths.js';
 import { runCoordinator } from '../storage/coordinator.mjs';
 import {
   DAY_MS,

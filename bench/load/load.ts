@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fnv1a } from '@trustmonitor/protocol';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
-import { lightly } from '../../packages/cli/src/supervisor/stack/memory.ts';
+import { lightly } from '../../packages/supervisor/src/stack/memory.ts';
 import { readJournal } from '../../packages/coordinator/src/platform/store/rounds/journal-table.ts';
 import { ROUND_COLUMNS } from '../../packages/coordinator/src/platform/store/rounds/rounds.ts';
 import type { StoredRound } from '../../packages/coordinator/src/platform/store/rounds/index.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { publicNkey } from '../../packages/bus/dist/index.js';
-import { pathsOf } from '../../packages/cli/dist/platform/data-folder/paths.js';
+import { pathsOf } from '../../packages/cli-base/dist/data-folder/paths.js';
 import { findNatsServer, startNatsServer } from '../../packages/servers/dist/index.js';
 
 const ROOT = join(import.meta.dirname, '../..');

@@ -26,9 +26,8 @@ export const PROGRAM = join(ROOT, 'dist/program');
 
 const ENTRIES = {
   'packages/cli/dist/main': 'packages/cli/dist/main.js',
-  'packages/cli/dist/supervisor/demo-target/main':
-    'packages/cli/dist/supervisor/demo-target/main.js',
-  'packages/cli/dist/supervisor/chores/main': 'packages/cli/dist/supervisor/chores/main.js',
+  'packages/supervisor/dist/demo-target/main': 'packages/supervisor/dist/demo-target/main.js',
+  'packages/supervisor/dist/chores/main': 'packages/supervisor/dist/chores/main.js',
   'packages/cli/dist/verifier/verifier': 'packages/cli/dist/commands/evidence/verify/verifier.js',
 };
 const SHARED = 'packages/shared';

@@ -15,7 +15,9 @@ const OUTPUT = join(CLI, 'dist/verifier');
 const BUNDLE = 'verifier.js';
 
 const SOURCES = [
-  ...['cli', 'evidence', 'protocol', 'quorum'].map((name) => `packages/${name}/src`),
+  ...['cli', 'cli-base', 'auditor', 'evidence', 'protocol', 'quorum'].map(
+    (name) => `packages/${name}/src`,
+  ),
   'packages/evidence/page',
   'packages/cli/verifier',
   'package-lock.json',

@@ -19,7 +19,7 @@ const ORDERS = {
     'manage',
     'api',
   ],
-  cli: ['platform', ['supervisor', 'discovery', 'terraform'], 'commands'],
+  cli: ['platform', ['discovery', 'terraform'], 'commands'],
   console: ['model', 'api', 'parts', '*', 'shell'],
 };
 

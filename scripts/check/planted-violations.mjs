@@ -19,6 +19,9 @@ const PACKAGES = [
   'servers',
   'agent',
   'coordinator',
+  'cli-base',
+  'supervisor',
+  'auditor',
   'cli',
   'client',
   'console',
@@ -53,7 +56,7 @@ export const VIOLATIONS = [
   planted('vitest-in-testkit', 'packages/bus/src/main.ts', 'vitest'),
   planted('store-in-coordinator', 'packages/agent/src/main.ts', 'pg'),
   plantedUpwards('coordinator', 'core', 'fleet'),
-  plantedUpwards('cli', 'supervisor', 'commands'),
+  plantedUpwards('cli', 'terraform', 'commands'),
   plantedUpwards('console', 'parts', 'monitors'),
   planted('folder-order', 'packages/coordinator/src/ungrouped/main.ts', '../inner.ts'),
   {

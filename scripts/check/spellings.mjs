@@ -10,7 +10,8 @@ const SQL_CODEC = ['check-columns.ts', 'is-composite.sql'].map(
 const PUBLIC_INDEX = 'packages/protocol/src/index.ts';
 
 /** Packages that carry a definition, but neither define its format, verify it nor probe it. */
-const READERS = /^packages\/(?:alerting|channels|cli|console|coordinator|import)\//;
+const READERS =
+  /^packages\/(?:alerting|auditor|channels|cli|cli-base|console|coordinator|import|supervisor)\//;
 
 const COMMENT = /^\s*(?:\/\/|--|\/?\*).*$/gm;
 
@@ -45,7 +46,7 @@ export function checkSpellings(baseDir, modules) {
     .filter((path) => path.endsWith('.sql'))
     .map((path) => ({ source: SQL_SOURCES + path, dependencies: [] }));
   return [...modules, ...functions]
-    .filter(({ source }) => /^packages\/\w+\/src\//.test(source))
+    .filter(({ source }) => /^packages\/[^/]+\/src\//.test(source))
     .filter(({ source }) => !source.startsWith(CODEC) && !SQL_CODEC.includes(source))
     .flatMap(({ source, dependencies }) => {
       const text = read(source);

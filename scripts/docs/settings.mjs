@@ -1,6 +1,6 @@
 // The tables of docs/configuration.md, from the descriptions of settings.
 import { AGENT_SETTINGS, JOIN_TOKEN_SETTING } from '../../packages/agent/dist/config.js';
-import { COMMAND_SETTINGS } from '../../packages/cli/dist/platform/setting-list.js';
+import { COMMAND_SETTINGS } from '../../packages/cli-base/dist/setting-list.js';
 import { COORDINATOR_SETTINGS } from '../../packages/coordinator/dist/platform/settings-and-defaults.js';
 import { code, tableOf } from './markdown.mjs';
 

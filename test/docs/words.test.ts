@@ -42,6 +42,7 @@ test.each<[string, Retired]>([
   ['packages/console/src', RETIRED_IN_PAGES],
   ['packages/evidence/page/src', RETIRED_IN_PAGES],
   ['packages/cli/src/commands', RETIRED],
+  ['packages/auditor/src', RETIRED],
 ])('the text of %s', (folder, retired) => {
   const found = listFiles(folder, /\.tsx?$/).flatMap((file) => {
     const source = read(file);

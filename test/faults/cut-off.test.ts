@@ -15,7 +15,7 @@ import { because } from '@trustmonitor/testkit';
 import { startInternet, whyNoInternet } from '@trustmonitor/testkit/internet';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, test } from 'vitest';
-import type { ReportAudit } from '../../packages/cli/src/commands/evidence/log/recompute/audit-report.ts';
+import type { ReportAudit } from '../../packages/auditor/src/recompute/audit-report.ts';
 import { tm } from '../../packages/cli/test/support/harness.ts';
 import { NOT_BUILT, releasedProgram } from '../released/program.ts';
 import { isLongRun, SEED } from '../support/long-run.ts';

@@ -13,7 +13,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import {
   certificateFiles,
   ensureCertificate,
-} from '../../packages/cli/src/supervisor/server/certificate.ts';
+} from '../../packages/supervisor/src/server/certificate.ts';
 import { scratchFolder } from '../../packages/cli/test/support/harness.ts';
 import { locateRecorded } from './recorded.ts';
 

@@ -5,18 +5,18 @@
 // @module-tag scenario
 import { globSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { because } from '@trustmonitor/testkit';
 import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type * as traffic from '../../packages/agent/src/traffic/settings.ts';
-import type * as commands from '../../packages/cli/src/commands/index.ts';
-import type * as files from '../../packages/cli/src/platform/monitors-file/load.ts';
-import type * as terminal from '../../packages/cli/src/platform/output/terminal.ts';
-import type * as runner from '../../packages/cli/src/platform/run.ts';
-import type * as settings from '../../packages/cli/src/platform/settings.ts';
+import * as traffic from '../../packages/agent/src/traffic/settings.ts';
+import * as commands from '../../packages/cli/src/commands/index.ts';
+import * as files from '../../packages/cli-base/src/monitors-file/load.ts';
+import * as terminal from '../../packages/cli-base/src/output/terminal.ts';
+import * as runner from '../../packages/cli/src/platform/run.ts';
+import * as settings from '../../packages/cli-base/src/settings.ts';
 import { CapturedStream, scratchFolder } from '../../packages/cli/test/support/harness.ts';
 import {
   listExchanges,
@@ -26,13 +26,10 @@ import { testNetwork } from '../../packages/coordinator/test/support/network.ts'
 import { NOT_BUILT, releasedProgram } from './program.ts';
 import { CHANGED_EXAMPLES } from './removed.ts';
 
-type Program = typeof commands &
-  typeof files &
-  typeof terminal &
-  typeof runner &
-  typeof settings &
-  typeof traffic;
+const TODAY = { ...traffic, ...commands, ...files, ...terminal, ...runner, ...settings };
+type Program = typeof TODAY;
 
+/** Where the previous release has the same modules. */
 const MODULES = [
   'agent/dist/traffic/settings',
   'cli/dist/commands/index',
@@ -126,10 +123,7 @@ describe.skipIf(because(NOT_BUILT, released === null))('the previous manual', as
   const cwd = released.folder;
   const read = (path: string) => readFileSync(join(cwd, path), 'utf8');
   const pages = globSync(['README.md', 'docs/**/*.md', 'deploy/**/*.md'], { cwd }).toSorted();
-  const [before, now] = [
-    await loadProgram(cwd),
-    await loadProgram(resolve(import.meta.dirname, '../..')),
-  ];
+  const [before, now] = [await loadProgram(cwd), TODAY];
   const network = await testNetwork();
   await network.start();
 

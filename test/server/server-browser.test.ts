@@ -6,16 +6,16 @@ import { appendFile, readdir, readFile } from 'node:fs/promises';
 import { findBrowserPrograms, findProgram } from '@trustmonitor/probes';
 import { because } from '@trustmonitor/testkit';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { placesOf } from '../../packages/cli/src/platform/data-folder/installed-server.ts';
+import { placesOf } from '../../packages/cli-base/src/data-folder/installed-server.ts';
 import {
   addBrowserUnits,
   removeBrowserUnits,
-} from '../../packages/cli/src/supervisor/server/service/browser-units.ts';
+} from '../../packages/supervisor/src/server/service/browser-units.ts';
 import {
   writeWithFolder,
   type Tool,
-} from '../../packages/cli/src/supervisor/server/service/service.ts';
-import { unitOf } from '../../packages/cli/src/supervisor/server/service/unit.ts';
+} from '../../packages/supervisor/src/server/service/service.ts';
+import { unitOf } from '../../packages/supervisor/src/server/service/unit.ts';
 import { missing, serve } from '../../packages/probes/test/support/browsing.ts';
 import { installNetwork, trustmonitor } from '../support/installed.ts';
 

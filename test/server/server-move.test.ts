@@ -7,7 +7,7 @@ import { createTestDatabase, testNatsBinary } from '@trustmonitor/testkit';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
-import { parseEnvFile } from '../../packages/cli/src/platform/data-folder/env-file.ts';
+import { parseEnvFile } from '../../packages/cli-base/src/data-folder/env-file.ts';
 import { Sql } from '../../packages/coordinator/test/support/database.ts';
 import { ApiClient } from '../support/api-client.ts';
 import { installNetwork, succeed, trustmonitor } from '../support/installed.ts';

@@ -8,7 +8,7 @@
 import { DAY_MS, HOUR_MS } from '@trustmonitor/protocol';
 import { identityOf, makeCertificate } from '@trustmonitor/servers';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { createBackupKey } from '../../packages/cli/src/supervisor/backup/key.ts';
+import { createBackupKey } from '../../packages/supervisor/src/backup/key.ts';
 import { NOT_BUILT } from '../released/program.ts';
 import { VERSIONS } from '../released/recorded.ts';
 import { sharedClock } from './support/clock.ts';

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { programOf } from './commands/index.ts';
 import { runProcess } from './platform/run.ts';
-import { installedData } from './platform/data-folder/installed-server.ts';
+import { installedData } from '@trustmonitor/cli-base/data-folder/installed-server';
 
 export async function start(): Promise<void> {
   // `up` starts a separate stack and never uses a server's data.

@@ -9,10 +9,7 @@ import { freePort } from '@trustmonitor/testkit/targets';
 import { afterAll, expect, test } from 'vitest';
 import { currentProgram } from '../../../test/support/current-programs.ts';
 import { isLongRun } from '../../../test/support/long-run.ts';
-import {
-  certificateFiles,
-  ensureCertificate,
-} from '../../cli/src/supervisor/server/certificate.ts';
+import { certificateFiles, ensureCertificate } from '../../supervisor/src/server/certificate.ts';
 import { testNetwork } from '../../coordinator/test/support/network.ts';
 import { writeClients } from '../src/generate/write.ts';
 

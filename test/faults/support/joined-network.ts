@@ -9,7 +9,7 @@ import type { Internet } from '@trustmonitor/testkit/internet';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { until } from '@trustmonitor/testkit/until';
 import { afterAll, expect } from 'vitest';
-import { pathsOf } from '../../../packages/cli/src/platform/data-folder/paths.ts';
+import { pathsOf } from '../../../packages/cli-base/src/data-folder/paths.ts';
 import { template } from '../../../packages/coordinator/test/support/database.ts';
 import { ApiClient } from '../../support/api-client.ts';
 import { succeed } from '../../support/installed.ts';

@@ -7,7 +7,7 @@ import { createServer, type AddressInfo } from 'node:net';
 export const PROVIDER_HOST = import.meta.filename;
 
 if (import.meta.main) {
-  const { readSettings } = await import('../../../packages/cli/dist/platform/settings.js');
+  const { readSettings } = await import('../../../packages/cli-base/dist/settings.js');
   const { servePlugin } = await import('../../../packages/cli/dist/terraform/plugin.js');
   const { createProvider } = await import('../../../packages/cli/dist/terraform/provider.js');
   const settings = readSettings(process.env, '0.0.0', PROVIDER_HOST);

@@ -1,6 +1,6 @@
 /** `trustmonitor completion bash|zsh|fish` */
 import { Argument, Command } from 'commander';
-import type { Context } from '../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 
 const SCRIPTS = { bash, zsh, fish };
 type Shell = keyof typeof SCRIPTS;

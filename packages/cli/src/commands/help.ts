@@ -1,7 +1,7 @@
 /** The first help, which fits a screen of 80 by 24, and `trustmonitor help [all|COMMAND]`. */
 import { Command } from 'commander';
-import type { Context } from '../platform/context.ts';
-import { COMMAND_SETTINGS } from '../platform/setting-list.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { COMMAND_SETTINGS } from '@trustmonitor/cli-base/setting-list';
 
 const EVERYDAY = [
   'up',

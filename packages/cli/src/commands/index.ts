@@ -1,6 +1,6 @@
 /** All commands, in the order of `help all`. */
 import { Command } from 'commander';
-import type { Context } from '../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { listReferences } from '../platform/names/references.ts';
 import { formatFirstHelp, helpCommand } from './help.ts';
 

@@ -1,7 +1,7 @@
 /** Runs a pass after each change of the source, and at an interval for verdicts and grace times. */
 import { isTrustMonitorError } from '@trustmonitor/protocol';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ApiClient } from '../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { Heartbeat } from './heartbeat.ts';
 import { Reconciler, type Rules } from './reconcile.ts';
 import type { Source, Watcher } from './source.ts';

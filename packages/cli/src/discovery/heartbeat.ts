@@ -9,7 +9,7 @@ import {
   slugOf,
 } from '@trustmonitor/protocol';
 import { hash } from 'node:crypto';
-import type { ApiClient } from '../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 
 const MIN_PERIOD_MS = 60_000;
 /** Long enough for a restart or an upgrade of the discoverer, or of its source. */

@@ -1,12 +1,12 @@
 /** `--print`: what is deployed now, as a monitors file. */
 import { validateMonitor } from '@trustmonitor/probes/validate';
 import { MONITOR_KIND } from '@trustmonitor/protocol';
-import type { Context } from '../platform/context.ts';
-import { EXIT } from '../platform/exit.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { printSecretNames } from '../platform/monitors-file/secret-names.ts';
 import { exportFile, yamlOf } from '../platform/monitors-file/write.ts';
-import { printable } from '../platform/output/printable.ts';
-import { plural } from '../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import { originOf, type Source } from './source.ts';
 import { findMonitors } from './wanted.ts';
 

@@ -9,7 +9,7 @@
  */
 import { route } from '@trustmonitor/client';
 import { BulkResult, isTrustMonitorError, MonitorResource } from '@trustmonitor/protocol';
-import type { ApiClient } from '../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { originOf, type Outcome, type Snapshot, type Source } from './source.ts';
 import {
   findMonitors,

@@ -11,7 +11,7 @@ import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { Document, LineCounter } from 'yaml';
 import { SourceDocument, type Fault, at, readSection } from '@trustmonitor/import/monitors-file';
-import { CHECKS } from '../platform/monitors-file/checks.ts';
+import { CHECKS } from '@trustmonitor/cli-base/monitors-file/checks';
 import { misspelledIn, readLabels, type Fields, type LabelSet } from './labels.ts';
 import { addressOf, distinct, isPublic, USUAL_PORTS } from './routes.ts';
 import { originOf, type Deployed, type Route } from './source.ts';

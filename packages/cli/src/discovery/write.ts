@@ -5,7 +5,7 @@ import {
   type MonitorChange,
   type TrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { ApiClient } from '../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { fieldName, parsePointer } from '@trustmonitor/import/monitors-file';
 import type { Remark, Wanted } from './wanted.ts';
 

@@ -1,12 +1,12 @@
 /** A connection for commands that can change who is notified. */
 import { TrustMonitorError, isTrustMonitorError } from '@trustmonitor/protocol';
-import type { Context } from './context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { isConfirmed, isInteractive } from './input/confirm.ts';
-import { printable } from './output/printable.ts';
-import type { Terminal } from './output/terminal.ts';
-import { ApiClient } from './api/client.ts';
-import { locateApi, type ApiOptions } from './api/locate.ts';
-import { transportTo, type Transport } from './api/transport.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
+import { ApiClient } from '@trustmonitor/cli-base/api/client';
+import { locateApi, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import { transportTo, type Transport } from '@trustmonitor/cli-base/api/transport';
 
 /** A person is asked before a write opens a gap. A script's write goes through, with a warning. */
 export async function connectToChange(

@@ -1,9 +1,9 @@
 /** Runs a commander program and sets the exit code. */
 import { CommanderError, type Command, Help } from 'commander';
-import type { Context } from './context.ts';
-import { EXIT, ReportedError, type ExitCode } from './exit.ts';
-import { terminalOn } from './output/terminal.ts';
-import { readSettings } from './settings.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT, ReportedError, type ExitCode } from '@trustmonitor/cli-base/exit';
+import { terminalOn } from '@trustmonitor/cli-base/output/terminal';
+import { readSettings } from '@trustmonitor/cli-base/settings';
 
 /** Runs a program on the process's own arguments. Never throws. */
 export async function runProcess(

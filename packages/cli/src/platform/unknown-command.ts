@@ -1,7 +1,7 @@
 /** Says what a word that is no command may have meant. */
 import { nearest } from '@trustmonitor/protocol';
 import { Help, type Command } from 'commander';
-import { printable } from './output/printable.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 
 /** What other tools call our commands. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {

@@ -1,8 +1,8 @@
 /** For the commands that follow `docker run -d`, which returns before the stack is ready. */
-import type { Context } from './context.ts';
-import { isStackStarting, stackIdleClock } from './data-folder/starting.ts';
-import { until } from './until.ts';
-import { localPaths, type ApiOptions } from './api/locate.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { isStackStarting, stackIdleClock } from '@trustmonitor/cli-base/data-folder/starting';
+import { until } from '@trustmonitor/cli-base/until';
+import { localPaths, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
 
 const START_LIMIT_MS = 300_000;
 

@@ -1,9 +1,9 @@
 /** Says how many witnesses can still be lost, or what blocks the log and how to get out. */
 import { WitnessesResource, isTrustMonitorError } from '@trustmonitor/protocol';
 import { describeWitnesses } from '@trustmonitor/protocol/diagnosis';
-import { connectApi } from './api/client.ts';
-import type { ApiOptions } from './api/locate.ts';
-import type { Context } from './context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { asInstalled } from './output/report-error.ts';
 
 /** After a change of the key ring, which has succeeded whatever the answer is. */

@@ -2,7 +2,7 @@
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { homeFolder } from '../platform/settings.ts';
+import { homeFolder } from '@trustmonitor/cli-base/settings';
 
 /** Nobody can publish under this host, so a machine without the provider downloads no stranger's. */
 export const SOURCE = 'terraform.local/trustmonitor/trustmonitor';

@@ -1,7 +1,7 @@
 /** Answers Terraform's calls. */
 import { parsePointer } from '@trustmonitor/import/monitors-file';
 import { isTrustMonitorError, parserOf, TrustMonitorError } from '@trustmonitor/protocol';
-import type { Settings } from '../platform/settings.ts';
+import type { Settings } from '@trustmonitor/cli-base/settings';
 import { destroyResource, writeResource } from './change.ts';
 import { hasUnknown, pack, parseSaved, unpack } from './cty.ts';
 import { describeError, describeFault } from './diagnostics.ts';

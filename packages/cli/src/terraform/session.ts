@@ -9,8 +9,8 @@ import {
 } from '@trustmonitor/protocol';
 import { randomBytes } from 'node:crypto';
 import Type, { type Static } from 'typebox';
-import { connectApi, type ApiClient } from '../platform/api/client.ts';
-import type { Settings } from '../platform/settings.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Settings } from '@trustmonitor/cli-base/settings';
 import type { Run } from './run.ts';
 
 const text = (description: string) => Type.Optional(Type.String({ minLength: 1, description }));

@@ -2,7 +2,7 @@ import { ERROR_CATALOGUE, type ErrorCode } from '@trustmonitor/protocol';
 import { describe, expect, test } from 'vitest';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EXIT } from '../../src/platform/exit.ts';
+import { EXIT } from '../../../cli-base/src/exit.ts';
 import { exitCodeOf } from '../../src/platform/output/report-error.ts';
 import { page, problem, tmWith } from '../support/fake-api.ts';
 import { scratchFolder, tm } from '../support/harness.ts';

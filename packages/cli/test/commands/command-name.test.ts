@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { execSync } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { commandNameOf, readSettings } from '../../src/platform/settings.ts';
+import { commandNameOf, readSettings } from '../../../cli-base/src/settings.ts';
 import { scratchFolder } from '../support/harness.ts';
-import { hideFromGit } from '../../src/platform/data-folder/files.ts';
+import { hideFromGit } from '../../../cli-base/src/data-folder/files.ts';
 
 test('a command on PATH is called by its name', async () => {
   const here = await scratchFolder();

@@ -2,8 +2,8 @@
 import { RESOURCE_KINDS, SLA_KIND, TEAM_KIND } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
 import { programOf } from '../../src/commands/index.ts';
-import type { Context } from '../../src/platform/context.ts';
-import { EXIT } from '../../src/platform/exit.ts';
+import type { Context } from '../../../cli-base/src/context.ts';
+import { EXIT } from '../../../cli-base/src/exit.ts';
 import { VERBS } from '../../src/platform/verbs/noun.ts';
 import { nounOf } from '../../src/platform/verbs/view.ts';
 import { tm } from '../support/harness.ts';

@@ -7,11 +7,11 @@ import { programOf } from '../../src/commands/index.ts';
 import { ACTING_TOOLS } from '../../src/commands/mcp/acting-tools.ts';
 import { READING_TOOLS } from '../../src/commands/mcp/reading-tools.ts';
 import { runTool } from '../../src/commands/mcp/tool.ts';
-import { ApiClient } from '../../src/platform/api/client.ts';
-import { EXIT } from '../../src/platform/exit.ts';
+import { ApiClient } from '../../../cli-base/src/api/client.ts';
+import { EXIT } from '../../../cli-base/src/exit.ts';
 import { findKind, NAMED_KINDS, placeholderOf } from '../../src/platform/names/references.ts';
-import { terminalOn } from '../../src/platform/output/terminal.ts';
-import { readSettings } from '../../src/platform/settings.ts';
+import { terminalOn } from '../../../cli-base/src/output/terminal.ts';
+import { readSettings } from '../../../cli-base/src/settings.ts';
 import { nounOf } from '../../src/platform/verbs/view.ts';
 import { CapturedStream, tm } from '../support/harness.ts';
 

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import { describe, expect, test } from 'vitest';
 import { readdirSync, readFileSync } from 'node:fs';
 import { programOf } from '../../src/commands/index.ts';
-import type { Context } from '../../src/platform/context.ts';
+import type { Context } from '../../../cli-base/src/context.ts';
 
 const FOLDER = new URL('../../../../docs/runbooks/', import.meta.url);
 const FILES = readdirSync(FOLDER)
@@ -100,9 +100,7 @@ test('the page of installations names only units, services and commands that exi
   const named = (pattern: RegExp) =>
     [...page.matchAll(pattern)].flatMap(([, names = '']) => names.split(' '));
   const units = [
-    /const NAME = '([\w-]+)/.exec(
-      source('packages/cli/src/supervisor/server/service/systemd.ts'),
-    )?.[1],
+    /const NAME = '([\w-]+)/.exec(source('packages/supervisor/src/server/service/systemd.ts'))?.[1],
     ...readdirSync(new URL('../../deploy/systemd/', FOLDER)).map((file) =>
       file.replace('.service', ''),
     ),

@@ -7,8 +7,8 @@ import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
 import { testNetwork } from '../../../coordinator/test/support/network.ts';
 import { joined } from '../../../coordinator/test/support/people.ts';
 import { startReceiver } from '../../../coordinator/test/support/receiver.ts';
-import { ApiClient } from '../../src/platform/api/client.ts';
-import { EXIT } from '../../src/platform/exit.ts';
+import { ApiClient } from '../../../cli-base/src/api/client.ts';
+import { EXIT } from '../../../cli-base/src/exit.ts';
 import { nounOf, takesId } from '../../src/platform/verbs/view.ts';
 import { scratchFolder, tm } from '../support/harness.ts';
 

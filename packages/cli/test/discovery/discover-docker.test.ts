@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import { DockerDaemon } from '../../../../test/support/docker-daemon.ts';
 import { findMonitors } from '../../src/discovery/wanted.ts';
-import { EXIT } from '../../src/platform/exit.ts';
+import { EXIT } from '../../../cli-base/src/exit.ts';
 import { scratchFolder, tm } from '../support/harness.ts';
 
 type Labels = Record<string, string>;

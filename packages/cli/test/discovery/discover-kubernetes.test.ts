@@ -5,7 +5,7 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import { expect, test } from 'vitest';
 import { KINDS, PREFIX, type KubeObject } from '../../src/discovery/kubernetes/kinds.ts';
 import { findMonitors } from '../../src/discovery/wanted.ts';
-import { EXIT } from '../../src/platform/exit.ts';
+import { EXIT } from '../../../cli-base/src/exit.ts';
 import { scratchFolder, tm } from '../support/harness.ts';
 
 type Written = Pick<KubeObject, 'spec' | 'status'> & { annotations?: Record<string, string> };

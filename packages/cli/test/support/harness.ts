@@ -4,10 +4,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { programOf } from '../../src/commands/index.ts';
-import type { Context } from '../../src/platform/context.ts';
-import { terminalOn, type Sink } from '../../src/platform/output/terminal.ts';
+import type { Context } from '../../../cli-base/src/context.ts';
+import { terminalOn, type Sink } from '../../../cli-base/src/output/terminal.ts';
 import { runProgram } from '../../src/platform/run.ts';
-import { readSettings } from '../../src/platform/settings.ts';
+import { readSettings } from '../../../cli-base/src/settings.ts';
 
 export interface Ran {
   readonly code: number;

@@ -1,6 +1,6 @@
 /** An agent's state in a few words. */
 import { SELF_TESTS, isForecast, type AgentResource, type Shortage } from '@trustmonitor/protocol';
-import type { Cell } from '../../platform/output/table.ts';
+import type { Cell } from '@trustmonitor/cli-base/output/table';
 
 const STATES = {
   alive: { text: 'alive', colour: 'green' },

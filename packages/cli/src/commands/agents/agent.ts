@@ -4,11 +4,11 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { askOrRead, firstLineOf } from '../../platform/input/secrets.ts';
-import { agentScript, runScript } from '../../supervisor/stack/scripts.ts';
-import { hideFromGit } from '../../platform/data-folder/files.ts';
-import { quoted } from '../../platform/quoted.ts';
+import { agentScript, runScript } from '@trustmonitor/supervisor/stack/scripts';
+import { hideFromGit } from '@trustmonitor/cli-base/data-folder/files';
+import { quoted } from '@trustmonitor/cli-base/quoted';
 
 const DEFAULT_DATA = 'trustmonitor-agent';
 /** The data folder of the packaged service, used if one of `UNITS` exists. */

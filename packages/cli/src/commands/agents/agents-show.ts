@@ -9,11 +9,11 @@ import {
   type AgentDiagnostics,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import type { Fact } from '../../platform/output/table.ts';
-import { ago } from '../../platform/output/words.ts';
+import type { Fact } from '@trustmonitor/cli-base/output/table';
+import { ago } from '@trustmonitor/cli-base/output/words';
 import { stateCell } from './agent-state.ts';
 
 export function showCommand(context: Context): Command {

@@ -6,12 +6,12 @@ import {
   type AgentUpgradeStep,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
-import { EXIT } from '../../platform/exit.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { printable } from '../../platform/output/printable.ts';
-import { plural } from '../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { plural } from '@trustmonitor/cli-base/output/words';
 
 const PATH = '/v1/agent-upgrade';
 const POLL_MS = 1_000;

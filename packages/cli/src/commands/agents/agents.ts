@@ -2,13 +2,13 @@
 import { route } from '@trustmonitor/client';
 import { KeyRingResource, isForecast, type AgentResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
-import type { Cell } from '../../platform/output/table.ts';
-import { ago, percent } from '../../platform/output/words.ts';
+import type { Cell } from '@trustmonitor/cli-base/output/table';
+import { ago, percent } from '@trustmonitor/cli-base/output/words';
 import { reportWitnesses } from '../../platform/witnesses.ts';
 import { stateCell } from './agent-state.ts';
 import { showCommand } from './agents-show.ts';

@@ -3,10 +3,10 @@ import { route, type Route } from '@trustmonitor/client';
 import { DrainResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import type { Context } from '../../platform/context.ts';
-import { EXIT } from '../../platform/exit.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { withApi } from '../../platform/input/options.ts';
 
 type DrainKind = 'region' | 'agent';

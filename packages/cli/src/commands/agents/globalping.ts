@@ -1,8 +1,8 @@
 /** `trustmonitor globalping`, and its `on` and `off` */
 import { BorrowedPlacesResource, GlobalpingResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 
 export function command(context: Context): Command {

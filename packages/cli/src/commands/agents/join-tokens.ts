@@ -9,16 +9,16 @@ import {
   type JoinTokenResource,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import {
   positiveInteger,
   withApi,
   withApiData,
   type ApiDataOptions,
 } from '../../platform/input/options.ts';
-import { instant, plural } from '../../platform/output/words.ts';
+import { instant, plural } from '@trustmonitor/cli-base/output/words';
 import { withVerbs } from '../../platform/verbs/noun.ts';
 
 interface InviteOptions extends ApiDataOptions {

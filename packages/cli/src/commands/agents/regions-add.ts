@@ -11,9 +11,9 @@ import {
   type KeyRing,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
 import { announcePlan } from '../../platform/api/region-plan.ts';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { dryRunOption, findRootKey, withSigning, type RegionOptions } from './regions-options.ts';
 import { jsonOption, withApi, votingGroupOption } from '../../platform/input/options.ts';
 

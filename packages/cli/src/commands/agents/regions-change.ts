@@ -3,9 +3,9 @@ import { route } from '@trustmonitor/client';
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import { KeyRingResource, TrustMonitorError, type KeyRing } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
 import { announcePlan } from '../../platform/api/region-plan.ts';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { isDeferred, withRoot } from '../evidence/keys/options.ts';
 import { dryRunOption, findRootKey, withSigning, type RegionOptions } from './regions-options.ts';
 

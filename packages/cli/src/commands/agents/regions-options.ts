@@ -1,9 +1,9 @@
 /** What the commands that change a region share. */
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import { localPaths } from '../../platform/api/locate.ts';
-import type { Context } from '../../platform/context.ts';
-import { readIfExists } from '../../platform/data-folder/files.ts';
+import { localPaths } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { readIfExists } from '@trustmonitor/cli-base/data-folder/files';
 import { withApi } from '../../platform/input/options.ts';
 import type { ChangeOptions } from '../evidence/keys/options.ts';
 

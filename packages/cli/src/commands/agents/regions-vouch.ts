@@ -7,10 +7,10 @@ import {
   type KeyRing,
 } from '@trustmonitor/protocol';
 import { canonicalBytes, digestOf } from '@trustmonitor/evidence';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import { localPaths, type ApiOptions } from '../../platform/api/locate.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import { localPaths, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import { nullIfWithheld } from '../../platform/api/withheld.ts';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { reportWitnesses } from '../../platform/witnesses.ts';
 import { openChain, type Chain } from '../evidence/keys/chain.ts';
 import { Invitations } from '../evidence/keys/invited/invitations.ts';

@@ -2,10 +2,10 @@
 import { route } from '@trustmonitor/client';
 import { RegionResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import type { Cell, Column } from '../../platform/output/table.ts';
+import type { Cell, Column } from '@trustmonitor/cli-base/output/table';
 import { addRegionCommand, waitCommand } from './regions-add.ts';
 import { drainCommand, undrainCommand } from './drains.ts';
 import { removeRegionCommand, setRegionCommand } from './regions-change.ts';

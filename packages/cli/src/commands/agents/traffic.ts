@@ -2,13 +2,13 @@
 import { tryLog, tryTrafficFile, type LogTrial } from '@trustmonitor/agent';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
-import { EXIT } from '../../platform/exit.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { jsonOption, type JsonOption } from '../../platform/input/options.ts';
-import { printable } from '../../platform/output/printable.ts';
-import type { Column, Fact } from '../../platform/output/table.ts';
-import type { Terminal } from '../../platform/output/terminal.ts';
-import { instant, plural } from '../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import type { Column, Fact } from '@trustmonitor/cli-base/output/table';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
+import { instant, plural } from '@trustmonitor/cli-base/output/words';
 
 interface Options extends JsonOption {
   readonly format?: string;

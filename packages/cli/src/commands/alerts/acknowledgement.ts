@@ -1,10 +1,10 @@
 /** `ack`, `unack` and `escalate`, which `alerts`, `incidents` and `warnings` share. */
 import type { AlertResource, Escalated } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { instant } from '../../platform/output/words.ts';
+import { instant } from '@trustmonitor/cli-base/output/words';
 
 export const describeAck = (by: string, until: string | undefined): string =>
   `by ${by}${until === undefined ? '' : ` until ${instant(until)}`}`;

@@ -9,16 +9,16 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withMonitor } from '../../platform/names/resolve.ts';
 import { isUuid } from '../../platform/input/incident-id.ts';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { chooseLimit, withPeriod, type PeriodOptions } from '../../platform/input/period.ts';
 import { periodQuery } from '../../platform/input/times.ts';
 import { printCsv } from '../../platform/output/csv.ts';
-import type { Column, Fact } from '../../platform/output/table.ts';
-import { instant } from '../../platform/output/words.ts';
+import type { Column, Fact } from '@trustmonitor/cli-base/output/table';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { answerCommands, type Answerable } from './acknowledgement.ts';
 import { printAlerts } from './incidents.ts';
 import { reviewCommand } from './review.ts';

@@ -2,7 +2,7 @@
 import { route } from '@trustmonitor/client';
 import { CORRECTION_NAMES, CorrectionList, type CorrectionKind } from '@trustmonitor/protocol';
 import { Option, type Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { incidentCommand } from './incident-command.ts';
 
 const HELP = `

@@ -5,8 +5,8 @@ import {
   SilencePreview,
   type Selector,
 } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../platform/api/client.ts';
-import type { Terminal } from '../../platform/output/terminal.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 
 export async function sayDependents(
   api: ApiClient,

@@ -1,6 +1,6 @@
 /** Finds the alert to acknowledge, also while the server has no database. */
 import { FiringAlert } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { isUuid } from '../../platform/input/incident-id.ts';
 
 /** `given` is an id, `latest` or a monitor. Memory can be a second behind, and a read-only database far more, so the newer id wins. */

@@ -1,7 +1,7 @@
 /** What the subcommands of `trustmonitor incidents` share. */
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 

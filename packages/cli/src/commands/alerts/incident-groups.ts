@@ -6,7 +6,7 @@ import {
   IncidentResource,
 } from '@trustmonitor/protocol';
 import type { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { resolveIncident } from '../../platform/input/incident-id.ts';
 import { incidentCommand } from './incident-command.ts';
 

@@ -8,14 +8,14 @@ import {
   type IncidentResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { chooseLimit, withPeriod, type PeriodOptions } from '../../platform/input/period.ts';
 import { periodQuery } from '../../platform/input/times.ts';
 import { printCsv } from '../../platform/output/csv.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
-import { instant } from '../../platform/output/words.ts';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { mentionDeclared } from '../status-pages/incident-commands.ts';
 
 interface ListOptions extends ApiDataOptions, PeriodOptions {

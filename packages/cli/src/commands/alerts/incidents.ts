@@ -16,10 +16,10 @@ import {
   IncidentResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
-import type { Fact } from '../../platform/output/table.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import type { Fact } from '@trustmonitor/cli-base/output/table';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
-import { instant, regionShare, warningText } from '../../platform/output/words.ts';
+import { instant, regionShare, warningText } from '@trustmonitor/cli-base/output/words';
 import { incidentCommand } from './incident-command.ts';
 import { formatLength, listCommand, withFilters } from './incident-list.ts';
 import { groupCommand, mergeCommand, splitCommand } from './incident-groups.ts';

@@ -16,14 +16,14 @@ import {
   type Selector,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
-import type { ExitCode } from '../../platform/exit.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
+import type { ExitCode } from '@trustmonitor/cli-base/exit';
 import { withApi } from '../../platform/input/options.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import type { Terminal } from '../../platform/output/terminal.ts';
-import { printable } from '../../platform/output/printable.ts';
-import { instant, plural } from '../../platform/output/words.ts';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { instant, plural } from '@trustmonitor/cli-base/output/words';
 import { runProgram, SIGNALS } from '../deployments/rollout/user-command.ts';
 import {
   drawWindowId,

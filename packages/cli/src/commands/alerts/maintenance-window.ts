@@ -9,7 +9,7 @@ import {
   type Selector,
 } from '@trustmonitor/protocol';
 import { Option, type Command } from 'commander';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import {
   readSelector,
   selectorWords,

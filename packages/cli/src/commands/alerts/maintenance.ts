@@ -12,11 +12,11 @@ import {
   inputParserOf,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import type { Column } from '../../platform/output/table.ts';
-import { instant } from '../../platform/output/words.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { sayDependents } from './dependents.ts';
 import { runCommand } from './maintenance-run.ts';
 import {

@@ -14,13 +14,13 @@ import {
 import { Command } from 'commander';
 import { stringify } from 'yaml';
 import { connectToChange } from '../../platform/ask-first.ts';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { timeOf } from '../../platform/input/times.ts';
-import { printable } from '../../platform/output/printable.ts';
-import type { Column } from '../../platform/output/table.ts';
-import { instant } from '../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { withVerbs } from '../../platform/verbs/noun.ts';
 
 interface OverrideOptions extends ApiDataOptions {

@@ -1,7 +1,7 @@
 /** `trustmonitor routing` */
 import { ROUTING_KIND } from '@trustmonitor/protocol';
 import type { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { View } from '../../platform/verbs/view.ts';
 

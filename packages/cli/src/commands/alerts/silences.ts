@@ -10,8 +10,8 @@ import {
   type SilenceInput,
 } from '@trustmonitor/protocol';
 import { Command, InvalidArgumentError } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { isConfirmed } from '../../platform/input/confirm.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import {
@@ -20,9 +20,9 @@ import {
   withSelector,
   type SelectorOptions,
 } from '../../platform/input/selector.ts';
-import type { Column } from '../../platform/output/table.ts';
-import type { Terminal } from '../../platform/output/terminal.ts';
-import { instant } from '../../platform/output/words.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { sayDependents } from './dependents.ts';
 import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
 

@@ -13,9 +13,9 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import type { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
-import type { Cell, Column, Fact } from '../../platform/output/table.ts';
-import { instant, percent, plural } from '../../platform/output/words.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import type { Cell, Column, Fact } from '@trustmonitor/cli-base/output/table';
+import { instant, percent, plural } from '@trustmonitor/cli-base/output/words';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { View } from '../../platform/verbs/view.ts';
 import { readSelector, withSelector, type SelectorOptions } from '../../platform/input/selector.ts';

@@ -11,11 +11,11 @@ import {
   pickBy,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import type { Column } from '../../platform/output/table.ts';
-import { instant } from '../../platform/output/words.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, View } from '../../platform/verbs/view.ts';
 import type { Fields } from '../../platform/verbs/view.ts';

@@ -11,11 +11,11 @@ import {
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { answerCommands, describeAck, type Answerable } from './acknowledgement.ts';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import type { Column, Fact } from '../../platform/output/table.ts';
-import { instant } from '../../platform/output/words.ts';
+import type { Column, Fact } from '@trustmonitor/cli-base/output/table';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { findToAcknowledge } from './firing.ts';
 import { printAlerts } from './incidents.ts';
 import { withVerbs } from '../../platform/verbs/noun.ts';

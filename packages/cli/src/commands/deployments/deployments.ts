@@ -2,12 +2,12 @@
 import { route } from '@trustmonitor/client';
 import { DeploymentFinish, DeploymentOutcome, DeploymentResource } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { periodQuery } from '../../platform/input/times.ts';
-import type { Column } from '../../platform/output/table.ts';
-import { instant, lasted } from '../../platform/output/words.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import { instant, lasted } from '@trustmonitor/cli-base/output/words';
 import { runCommand, withRelease, type ReleaseOptions } from './run.ts';
 import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
 

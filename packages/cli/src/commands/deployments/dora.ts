@@ -1,11 +1,11 @@
 /** `trustmonitor dora --service S` */
 import { DoraMetrics, formatSpan } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { periodQuery } from '../../platform/input/times.ts';
-import { instant, percent, plural } from '../../platform/output/words.ts';
+import { instant, percent, plural } from '@trustmonitor/cli-base/output/words';
 
 interface Options extends ApiDataOptions {
   readonly service: string;

@@ -1,10 +1,10 @@
 /** `trustmonitor deployments run` */
 import { cleanText } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import type { Context } from '../../platform/context.ts';
-import type { ExitCode } from '../../platform/exit.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
+import type { ExitCode } from '@trustmonitor/cli-base/exit';
 import { withApi } from '../../platform/input/options.ts';
 import {
   overrideOption,

@@ -1,13 +1,13 @@
 /** `trustmonitor evidence ID` */
 import { isTrustMonitorError, describeUnvouched, VOUCH_ADVICE } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi } from '../../platform/input/options.ts';
-import { printable } from '../../platform/output/printable.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import { refuseTerminal, writeOutput } from '../../platform/output/write-output.ts';
-import { until } from '../../platform/until.ts';
+import { until } from '@trustmonitor/cli-base/until';
 import { INCIDENT_ARGUMENT, resolveIncident } from '../../platform/input/incident-id.ts';
 
 const FORMATS = ['json', 'pdf', 'cosign', 'sigstore', 'tlog-proof'] as const;

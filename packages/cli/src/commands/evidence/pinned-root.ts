@@ -7,11 +7,11 @@ import {
   rootNamedBy,
 } from '@trustmonitor/evidence';
 import { TrustMonitorError, type RootFile, type SignedRing } from '@trustmonitor/protocol';
-import { localPaths, locatePublicApi, type ApiOptions } from '../../platform/api/locate.ts';
-import { LogClient } from '../../platform/api/log-client.ts';
-import { transportTo } from '../../platform/api/transport.ts';
-import { readRootFile } from '../../platform/input/files.ts';
-import type { Settings } from '../../platform/settings.ts';
+import { localPaths, locatePublicApi, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import { LogClient } from '@trustmonitor/cli-base/api/log-client';
+import { transportTo } from '@trustmonitor/cli-base/api/transport';
+import { readRootFile } from '@trustmonitor/cli-base/input/files';
+import type { Settings } from '@trustmonitor/cli-base/settings';
 import { readKnownRoot } from './verify/root.ts';
 
 type Options = ApiOptions & { readonly root?: string };

@@ -2,9 +2,9 @@
 import { route } from '@trustmonitor/client';
 import { ReportList, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi } from '../../platform/input/options.ts';
 import { timeOf } from '../../platform/input/times.ts';
 import { refuseTerminal, writeOutput } from '../../platform/output/write-output.ts';

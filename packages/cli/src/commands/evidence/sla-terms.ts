@@ -8,7 +8,7 @@ import {
   type SlaResource,
 } from '@trustmonitor/protocol';
 import { type Command, InvalidArgumentError } from 'commander';
-import { instant } from '../../platform/output/words.ts';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import type { Fields } from '../../platform/verbs/view.ts';
 
 export interface TermFlags {

@@ -8,9 +8,9 @@ import {
   SLA_KIND,
 } from '@trustmonitor/protocol';
 import { type Command, InvalidArgumentError } from 'commander';
-import type { ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
-import { megabytes } from '../../platform/output/words.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { megabytes } from '@trustmonitor/cli-base/output/words';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, Fields, View } from '../../platform/verbs/view.ts';
 import {

@@ -1,7 +1,7 @@
 /** `trustmonitor slas`: one signed report each month for all monitors that a selector matches. */
 import { NAMED_SLA_KIND, type NamedSlaResource } from '@trustmonitor/protocol';
 import type { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { readSelector, withSelector, type SelectorOptions } from '../../platform/input/selector.ts';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, View } from '../../platform/verbs/view.ts';

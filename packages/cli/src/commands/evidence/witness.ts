@@ -7,7 +7,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import pino from 'pino';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 
 interface Options {
   readonly name?: string;

@@ -15,7 +15,7 @@ import {
   Uuid7,
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { targetFrom } from '../monitors/check/target.ts';
 import { Changes, planOf, summarisePlan } from './changes.ts';
 import { summariseResult } from './summaries.ts';

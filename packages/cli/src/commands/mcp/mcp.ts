@@ -1,8 +1,8 @@
 /** `trustmonitor mcp` */
 import { Command, InvalidArgumentError } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi } from '../../platform/input/options.ts';
 import { ACTIONS, type Action } from './tool.ts';
 

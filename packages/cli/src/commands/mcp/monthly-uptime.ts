@@ -1,7 +1,7 @@
 /** The uptime of many monitors in a calendar month. */
 import { route } from '@trustmonitor/client';
 import { formatTimestamp, TrustMonitorError, UptimeOverview } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { cutList } from './summaries.ts';
 
 const findMonthStart = (date: Date, monthsLater: number): string =>

@@ -8,7 +8,7 @@ import { finished } from 'node:stream/promises';
 import { type CallToolResult, fromJsonSchema, McpServer } from '@modelcontextprotocol/server';
 import { serveStdio } from '@modelcontextprotocol/server/stdio';
 import { isTrustMonitorError } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { toPlainError } from '../../platform/output/plain-error.ts';
 import { ACTING_TOOLS } from './acting-tools.ts';
 import { READING_TOOLS } from './reading-tools.ts';

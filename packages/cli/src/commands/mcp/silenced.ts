@@ -6,7 +6,7 @@ import {
   SilenceResource,
   type Selector,
 } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { cutList } from './summaries.ts';
 
 export async function readSilenced(api: ApiClient, limit: number): Promise<object> {

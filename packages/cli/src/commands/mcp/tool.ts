@@ -1,7 +1,7 @@
 /** The description of a tool that `trustmonitor mcp` offers. */
 import { parserOf } from '@trustmonitor/protocol';
 import Type, { type Static, type TObject } from 'typebox';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { withMonitor } from '../../platform/names/resolve.ts';
 
 /** What must be allowed by name. A check counts, because it sends requests to any address. */

@@ -2,18 +2,18 @@
 import { DEFAULT_OWNER, TrustMonitorError, type PlanInput } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { connectToChange } from '../../platform/ask-first.ts';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { ownerName, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import {
   type LoadedMonitors,
   summarise,
   withMovedOwners,
 } from '@trustmonitor/import/monitors-file';
-import { printable } from '../../platform/output/printable.ts';
-import { instant } from '../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { listHints } from '../../platform/monitors-file/hints.ts';
 import { renderChanges } from '../../platform/monitors-file/print-plan.ts';
-import { loadOrReport, sendOrReport } from '../../platform/monitors-file/send.ts';
+import { loadOrReport, sendOrReport } from '@trustmonitor/cli-base/monitors-file/send';
 
 const PLAN_HELP = `
 Examples:

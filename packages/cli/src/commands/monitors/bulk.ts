@@ -7,9 +7,9 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { connectToChange } from '../../platform/ask-first.ts';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import {
   filterMonitors,
   withFilter,
@@ -17,7 +17,7 @@ import {
 } from '../../platform/input/monitor-filter.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { readSelector } from '../../platform/input/selector.ts';
-import { plural } from '../../platform/output/words.ts';
+import { plural } from '@trustmonitor/cli-base/output/words';
 
 const ACTIONS = {
   pause: ['paused', 'Paused', 'stop checking monitors, and close their open incidents'],

@@ -9,11 +9,11 @@ import {
   type RoundResource,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
-import { EXIT } from '../../platform/exit.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { verdictCell } from '../../platform/output/words.ts';
+import { verdictCell } from '@trustmonitor/cli-base/output/words';
 
 const POLL_MS = 1_000;
 /** Confirming rounds can follow the requested one between two polls. */

@@ -11,13 +11,13 @@ import { join } from 'node:path';
 import { access, constants } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import Type from 'typebox';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { connectToChange } from '../../platform/ask-first.ts';
-import type { Context } from '../../platform/context.ts';
-import { EXIT } from '../../platform/exit.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { isConfirmed, isInteractive } from '../../platform/input/confirm.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { printable } from '../../platform/output/printable.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import { writeOutput } from '../../platform/output/write-output.ts';
 import { whenWitnessed } from '../evidence/evidence.ts';
 

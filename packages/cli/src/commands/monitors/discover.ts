@@ -1,14 +1,14 @@
 /** `trustmonitor discover SOURCE` */
 import { parseDuration } from '@trustmonitor/protocol';
 import { Command, InvalidArgumentError } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import type { ClusterOptions } from '../../discovery/kubernetes/index.ts';
 import type { Source, Watcher } from '../../discovery/source.ts';
 import { ownerName, withApi } from '../../platform/input/options.ts';
-import { printable } from '../../platform/output/printable.ts';
-import { listenForStop } from '../../supervisor/stack/stop-request.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { listenForStop } from '@trustmonitor/supervisor/stack/stop-request';
 
 const DOCKER_HELP = `
 Examples:

@@ -15,13 +15,13 @@ import {
   type ResourceKind,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { ownerName, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { at } from '@trustmonitor/import/monitors-file';
 import { printSecretNames } from '../../platform/monitors-file/secret-names.ts';
 import { exportFile, yamlOf, type Exported } from '../../platform/monitors-file/write.ts';
-import { plural } from '../../platform/output/words.ts';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import { writeOutput } from '../../platform/output/write-output.ts';
 
 const HELP = `

@@ -15,13 +15,13 @@ import {
   type RoundResource,
 } from '@trustmonitor/protocol';
 import type { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, collect } from '../../platform/input/options.ts';
 import { DEMO_LIMIT, isDemo } from '../../platform/output/demo-limit.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
-import { printable } from '../../platform/output/printable.ts';
-import type { Cell, Fact } from '../../platform/output/table.ts';
-import { ago, verdictCell, warningText } from '../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import type { Cell, Fact } from '@trustmonitor/cli-base/output/table';
+import { ago, verdictCell, warningText } from '@trustmonitor/cli-base/output/words';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, View } from '../../platform/verbs/view.ts';
 import {

@@ -7,15 +7,15 @@ import {
   PastCheck,
   type Phase,
 } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import type { JsonOption } from '../../platform/input/options.ts';
 import { chooseLimit, type PeriodOptions } from '../../platform/input/period.ts';
 import { periodQuery } from '../../platform/input/times.ts';
 import { printCsv } from '../../platform/output/csv.ts';
-import { printable } from '../../platform/output/printable.ts';
-import type { Column } from '../../platform/output/table.ts';
-import type { Terminal } from '../../platform/output/terminal.ts';
-import { milliseconds } from '../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
+import { milliseconds } from '@trustmonitor/cli-base/output/words';
 
 export const USUAL_LIMIT = 20;
 

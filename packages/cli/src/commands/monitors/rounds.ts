@@ -2,13 +2,13 @@
 import { route } from '@trustmonitor/client';
 import { MonitorResource, type RoundResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { positiveInteger, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { withPeriod } from '../../platform/input/period.ts';
 import { mentionSharedMachines } from '../../platform/output/shared-machines.ts';
-import type { Cell, Column } from '../../platform/output/table.ts';
-import { agreement, instant, verdictCell } from '../../platform/output/words.ts';
+import type { Cell, Column } from '@trustmonitor/cli-base/output/table';
+import { agreement, instant, verdictCell } from '@trustmonitor/cli-base/output/words';
 import { USUAL_LIMIT, asksForChecks, printChecks, type CheckOptions } from './past-checks.ts';
 
 type Options = ApiDataOptions & CheckOptions;

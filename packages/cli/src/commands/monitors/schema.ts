@@ -1,6 +1,6 @@
 /** `trustmonitor schema` */
 import { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { publishedSchema } from '@trustmonitor/import/monitors-file';
 
 const HELP = `

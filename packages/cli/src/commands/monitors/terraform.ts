@@ -1,7 +1,7 @@
 /** `trustmonitor terraform install|serve` */
 import { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
-import { commandScript } from '../../supervisor/stack/scripts.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { commandScript } from '@trustmonitor/supervisor/stack/scripts';
 import { installProvider, SOURCE } from '../../terraform/install.ts';
 
 const HELP = `

@@ -2,10 +2,10 @@
 import { route } from '@trustmonitor/client';
 import { formatDuration, IMPORT_OWNER, Tuning } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { printable } from '../../platform/output/printable.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import { renderReplay } from '../../platform/output/replay.ts';
 
 export function tuneCommand(context: Context): Command {

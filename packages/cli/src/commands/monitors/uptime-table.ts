@@ -2,14 +2,14 @@
 import { route } from '@trustmonitor/client';
 import { formatSpan, UPTIME_CSV, UptimeOverview, type MonitorUptime } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { withPeriod, type PeriodOptions } from '../../platform/input/period.ts';
 import { periodQuery } from '../../platform/input/times.ts';
 import { printCsv } from '../../platform/output/csv.ts';
-import type { Column } from '../../platform/output/table.ts';
-import { instant, percent } from '../../platform/output/words.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import { instant, percent } from '@trustmonitor/cli-base/output/words';
 
 interface Options extends ApiDataOptions, PeriodOptions {
   readonly group?: string;

@@ -1,9 +1,9 @@
 /** A monitor's recent uptime, as lines of `monitors show`. */
 import { route } from '@trustmonitor/client';
 import { formatSpan, Uptime } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../platform/api/client.ts';
-import type { Fact } from '../../platform/output/table.ts';
-import { percent } from '../../platform/output/words.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Fact } from '@trustmonitor/cli-base/output/table';
+import { percent } from '@trustmonitor/cli-base/output/words';
 
 const PERIODS = [
   { window: '24h', words: '24 hours' },

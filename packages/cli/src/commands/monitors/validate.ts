@@ -1,16 +1,16 @@
 /** `trustmonitor validate PATH` */
 import { allowAnyStatus, betterAsWarnings, completeMonitor } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
-import { EXIT } from '../../platform/exit.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { jsonOption, type JsonOption } from '../../platform/input/options.ts';
 import type { LoadedMonitors } from '@trustmonitor/import/monitors-file';
 import { listHints } from '../../platform/monitors-file/hints.ts';
-import { loadMonitors } from '../../platform/monitors-file/load.ts';
+import { loadMonitors } from '@trustmonitor/cli-base/monitors-file/load';
 import { findRevealed, type Revealed } from '../../platform/monitors-file/revealed.ts';
-import { nameFile } from '../../platform/read-within.ts';
-import { plural } from '../../platform/output/words.ts';
-import { reportFaults } from '../../platform/monitors-file/send.ts';
+import { nameFile } from '@trustmonitor/cli-base/read-within';
+import { plural } from '@trustmonitor/cli-base/output/words';
+import { reportFaults } from '@trustmonitor/cli-base/monitors-file/send';
 
 const HELP = `
 Examples:

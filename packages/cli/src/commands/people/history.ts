@@ -8,11 +8,11 @@ import {
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { connectToChange } from '../../platform/ask-first.ts';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import { printable } from '../../platform/output/printable.ts';
-import { instant } from '../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { describeField } from '../../platform/monitors-file/print-plan.ts';
 
 interface Options extends ApiDataOptions {

@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { connectToChange } from '../../platform/ask-first.ts';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import {
   selectorWords,
@@ -17,8 +17,8 @@ import {
   type SelectorOptions,
   readSelector,
 } from '../../platform/input/selector.ts';
-import type { Column } from '../../platform/output/table.ts';
-import { plural } from '../../platform/output/words.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { View } from '../../platform/verbs/view.ts';
 

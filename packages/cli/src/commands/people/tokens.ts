@@ -9,12 +9,12 @@ import {
   parseDuration,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { timeOf } from '../../platform/input/times.ts';
-import type { Column } from '../../platform/output/table.ts';
-import { ago } from '../../platform/output/words.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import { ago } from '@trustmonitor/cli-base/output/words';
 import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
 
 interface CreateOptions extends ApiDataOptions {

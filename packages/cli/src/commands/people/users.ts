@@ -11,13 +11,13 @@ import {
 } from '@trustmonitor/protocol';
 import { Command, InvalidArgumentError } from 'commander';
 import { connectToChange } from '../../platform/ask-first.ts';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { isConfirmed } from '../../platform/input/confirm.ts';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import type { Column } from '../../platform/output/table.ts';
-import type { Terminal } from '../../platform/output/terminal.ts';
-import { instant, plural } from '../../platform/output/words.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
+import { instant, plural } from '@trustmonitor/cli-base/output/words';
 import { printForOthers } from '../../platform/output/link.ts';
 import { showRowCommand, withVerbs } from '../../platform/verbs/noun.ts';
 import { findNamed, noSuch } from '../../platform/names/match.ts';

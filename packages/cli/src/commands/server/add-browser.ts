@@ -1,15 +1,15 @@
 /** `trustmonitor server add-browser`: lets the server's own agent run browser checks. */
 import { findBrowser, findBrowserPrograms, findProgram } from '@trustmonitor/probes';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { Context } from '../../platform/context.ts';
-import type { Places } from '../../platform/data-folder/installed-server.ts';
-import { pathsOf } from '../../platform/data-folder/paths.ts';
-import { restartServer } from '../../supervisor/server/restart.ts';
-import { addBrowserUnits } from '../../supervisor/server/service/browser-units.ts';
-import { serviceOf } from '../../supervisor/server/service/choose.ts';
-import { runTool } from '../../supervisor/server/service/service.ts';
-import { readSettingsFile } from '../../supervisor/server/settings-file.ts';
-import { hasOwnAgent } from '../../supervisor/stack/own-agent.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import type { Places } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
+import { restartServer } from '@trustmonitor/supervisor/server/restart';
+import { addBrowserUnits } from '@trustmonitor/supervisor/server/service/browser-units';
+import { serviceOf } from '@trustmonitor/supervisor/server/service/choose';
+import { runTool } from '@trustmonitor/supervisor/server/service/service';
+import { readSettingsFile } from '@trustmonitor/supervisor/server/settings-file';
+import { hasOwnAgent } from '@trustmonitor/supervisor/stack/own-agent';
 
 export async function addBrowser(places: Places, { settings, terminal }: Context): Promise<void> {
   if (!hasOwnAgent(pathsOf(places.data)))

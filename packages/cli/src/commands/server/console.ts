@@ -1,9 +1,9 @@
 /** `trustmonitor console` */
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import { waitForStart } from '../../platform/wait-for-start.ts';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi } from '../../platform/input/options.ts';
 
 export function command(context: Context): Command {

@@ -2,23 +2,23 @@
 import { outbound } from '@trustmonitor/outbound';
 import { DEMO_ENDING, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import {
   describeState,
   parseState,
   type DemoMode,
   type DemoState,
-} from '../../supervisor/demo-target/modes.ts';
-import { readSecret } from '../../supervisor/demo-target/target-files.ts';
+} from '@trustmonitor/supervisor/demo-target/modes';
+import { readSecret } from '@trustmonitor/supervisor/demo-target/target-files';
 import { dataOption, jsonOption, type JsonOption } from '../../platform/input/options.ts';
-import { readDemoEnd, requestDemoEnd } from '../../platform/data-folder/demo-end.ts';
-import { hasDemoAgents } from '../../supervisor/stack/members.ts';
-import { pathsOf } from '../../platform/data-folder/paths.ts';
-import { readStackFile } from '../../platform/data-folder/stack-file.ts';
-import { connectApi } from '../../platform/api/client.ts';
-import type { ApiOptions } from '../../platform/api/locate.ts';
-import { until } from '../../platform/until.ts';
-import { DEMO_MONITOR_ID } from '../../supervisor/stack/demo.ts';
+import { readDemoEnd, requestDemoEnd } from '@trustmonitor/cli-base/data-folder/demo-end';
+import { hasDemoAgents } from '@trustmonitor/supervisor/stack/members';
+import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
+import { readStackFile } from '@trustmonitor/cli-base/data-folder/stack-file';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import { until } from '@trustmonitor/cli-base/until';
+import { DEMO_MONITOR_ID } from '@trustmonitor/supervisor/stack/demo';
 
 interface Options extends JsonOption {
   readonly data?: string;

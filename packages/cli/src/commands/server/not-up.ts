@@ -1,10 +1,10 @@
 /** The first lines of `trustmonitor status`: the monitors that are not up. */
 import type { IncidentResource, MonitorResource } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { stateOf, type MonitorState } from '../../platform/input/monitor-filter.ts';
-import { renderTable } from '../../platform/output/table.ts';
-import { COLOUR_OF_VERDICT, lasted, plural } from '../../platform/output/words.ts';
+import { renderTable } from '@trustmonitor/cli-base/output/table';
+import { COLOUR_OF_VERDICT, lasted, plural } from '@trustmonitor/cli-base/output/words';
 
 const MAX_ROWS = 20;
 const MAX_ROUNDS = 100;

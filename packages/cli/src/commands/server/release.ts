@@ -12,12 +12,12 @@ import {
   type RootFile,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
-import { EXIT } from '../../platform/exit.ts';
-import { readBounded, readRootFile } from '../../platform/input/files.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
+import { readBounded, readRootFile } from '@trustmonitor/cli-base/input/files';
 import { dataOption, knownRootOption } from '../../platform/input/options.ts';
-import { writeAtomically } from '../../platform/data-folder/files.ts';
-import { pathsOf } from '../../platform/data-folder/paths.ts';
+import { writeAtomically } from '@trustmonitor/cli-base/data-folder/files';
+import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
 import { readKnownRoot } from '../evidence/verify/root.ts';
 import { rootSigners } from '../evidence/keys/change.ts';
 import type { ChangeOptions } from '../evidence/keys/options.ts';

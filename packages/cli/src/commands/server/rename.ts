@@ -1,13 +1,13 @@
 /** `trustmonitor server rename URL` */
 import { hostsOf, TrustMonitorError } from '@trustmonitor/protocol';
-import type { Context } from '../../platform/context.ts';
-import { certificateFiles, hostOf } from '../../supervisor/server/certificate.ts';
-import { FORMER_NAME_DAYS } from '../../supervisor/server/former-names.ts';
-import type { Places } from '../../platform/data-folder/installed-server.ts';
-import { addressOf, publicAddress } from '../../supervisor/server/plan.ts';
-import { restartServer } from '../../supervisor/server/restart.ts';
-import { serviceOf } from '../../supervisor/server/service/choose.ts';
-import { changeSettings, readSettingsFile } from '../../supervisor/server/settings-file.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { certificateFiles, hostOf } from '@trustmonitor/supervisor/server/certificate';
+import { FORMER_NAME_DAYS } from '@trustmonitor/supervisor/server/former-names';
+import type { Places } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { addressOf, publicAddress } from '@trustmonitor/supervisor/server/plan';
+import { restartServer } from '@trustmonitor/supervisor/server/restart';
+import { serviceOf } from '@trustmonitor/supervisor/server/service/choose';
+import { changeSettings, readSettingsFile } from '@trustmonitor/supervisor/server/settings-file';
 
 export async function renameServer(
   address: string,

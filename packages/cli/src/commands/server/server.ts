@@ -3,25 +3,25 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import type { BackupOptions } from './backup/backup.ts';
 import type { RestoreOptions } from './backup/restore.ts';
 import type { MoveOptions } from './move/move.ts';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import {
   collectRegion,
   dataOption,
   rootOption,
   type RootOption,
 } from '../../platform/input/options.ts';
-import { databaseUrlOf, POSTGRES_PORT } from '../../supervisor/server/database-url.ts';
-import { parseEnvFile } from '../../platform/data-folder/env-file.ts';
+import { databaseUrlOf, POSTGRES_PORT } from '@trustmonitor/supervisor/server/database-url';
+import { parseEnvFile } from '@trustmonitor/cli-base/data-folder/env-file';
 import type { InstallOptions } from './install/install.ts';
-import { placesOf, type Places } from '../../platform/data-folder/installed-server.ts';
-import { restartServer } from '../../supervisor/server/restart.ts';
-import { serviceOf } from '../../supervisor/server/service/choose.ts';
+import { placesOf, type Places } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { restartServer } from '@trustmonitor/supervisor/server/restart';
+import { serviceOf } from '@trustmonitor/supervisor/server/service/choose';
 import {
   ignoredSettings,
   readSettingsFile,
   readSettingsText,
-} from '../../supervisor/server/settings-file.ts';
-import { commandScript, runScript } from '../../supervisor/stack/scripts.ts';
+} from '@trustmonitor/supervisor/server/settings-file';
+import { commandScript, runScript } from '@trustmonitor/supervisor/stack/scripts';
 
 export function command(context: Context): Command {
   const { settings, terminal } = context;
@@ -67,7 +67,7 @@ export function command(context: Context): Command {
     .option('--settings <file>', 'read this server.env first')
     .action(async ({ settings: file }: { settings?: string }) => {
       if (file === undefined)
-        return (await import('../../supervisor/run-server.ts')).runServer(context);
+        return (await import('@trustmonitor/supervisor/run-server')).runServer(context);
       // In a new process, because Node.js reads some of the settings when it starts.
       const { values } = parseEnvFile(await readSettingsText({ settings: file, scope: 'folder' }));
       const env = { ...settings.environment, ...Object.fromEntries(values) };

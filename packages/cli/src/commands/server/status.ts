@@ -1,13 +1,13 @@
 /** `trustmonitor status` */
 import { type HealthResource, NoticeResource, WarningResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
 import { queryReplicas, type Replica } from '../../platform/api/replicas.ts';
-import type { Context } from '../../platform/context.ts';
-import { EXIT } from '../../platform/exit.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import type { Fact } from '../../platform/output/table.ts';
-import { plural } from '../../platform/output/words.ts';
+import type { Fact } from '@trustmonitor/cli-base/output/table';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import { printNotUp, type Watched } from './not-up.ts';
 
 export function command(context: Context): Command {

@@ -3,13 +3,13 @@ import { Command } from 'commander';
 import { existsSync } from 'node:fs';
 import { rm, rmdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import type { Context } from '../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { rootOption, type RootOption } from '../../platform/input/options.ts';
 import { removeCommand } from './install/command-file.ts';
-import { placesOf, type Places } from '../../platform/data-folder/installed-server.ts';
-import { pathsOf } from '../../platform/data-folder/paths.ts';
-import { serviceOf } from '../../supervisor/server/service/choose.ts';
-import { readSettingsFile } from '../../supervisor/server/settings-file.ts';
+import { placesOf, type Places } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
+import { serviceOf } from '@trustmonitor/supervisor/server/service/choose';
+import { readSettingsFile } from '@trustmonitor/supervisor/server/settings-file';
 
 const OF_UP =
   '`npm start` and `trustmonitor up` install nothing. To remove their data, stop them and delete their data folder, by default .trustmonitor.';

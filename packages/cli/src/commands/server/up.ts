@@ -1,16 +1,19 @@
 /** `trustmonitor up` */
 import { Command, InvalidArgumentError } from 'commander';
-import { localPaths } from '../../platform/api/locate.ts';
-import { keepBackingUp } from '../../supervisor/backup/daily.ts';
-import type { Context } from '../../platform/context.ts';
+import { localPaths } from '@trustmonitor/cli-base/api/locate';
+import { keepBackingUp } from '@trustmonitor/supervisor/backup/daily';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { dataOption } from '../../platform/input/options.ts';
-import { openChores } from '../../supervisor/stack/chores/open.ts';
-import { awaitEndRequest } from '../../supervisor/stack/demo-end.ts';
-import { DEFAULT_HTTP_ADDRESS, parseHttpAddress } from '../../supervisor/stack/http-address.ts';
-import { requireServerPlatform } from '../../supervisor/stack/require-platform.ts';
-import { runStack } from '../../supervisor/stack/runtime.ts';
-import { startStack, type StartOptions } from '../../supervisor/stack/start.ts';
-import { renderTour } from '../../supervisor/stack/tour.ts';
+import { openChores } from '@trustmonitor/supervisor/stack/chores/open';
+import { awaitEndRequest } from '@trustmonitor/supervisor/stack/demo-end';
+import {
+  DEFAULT_HTTP_ADDRESS,
+  parseHttpAddress,
+} from '@trustmonitor/supervisor/stack/http-address';
+import { requireServerPlatform } from '@trustmonitor/supervisor/stack/require-platform';
+import { runStack } from '@trustmonitor/supervisor/stack/runtime';
+import { startStack, type StartOptions } from '@trustmonitor/supervisor/stack/start';
+import { renderTour } from '@trustmonitor/supervisor/stack/tour';
 
 export function command(context: Context): Command {
   return new Command('up')

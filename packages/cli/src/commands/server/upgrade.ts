@@ -9,11 +9,11 @@
  */
 import { isNewerVersion, PREVIOUS_RELEASE, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import type { Context } from '../../platform/context.ts';
-import { EXIT } from '../../platform/exit.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { rootOption, type RootOption } from '../../platform/input/options.ts';
 import { asInstalled } from '../../platform/output/report-error.ts';
-import { placesOf, type Places } from '../../platform/data-folder/installed-server.ts';
+import { placesOf, type Places } from '@trustmonitor/cli-base/data-folder/installed-server';
 import {
   addRelease,
   currentRelease,
@@ -21,13 +21,13 @@ import {
   keepReleases,
   switchTo,
   tolerateMigrations,
-} from '../../supervisor/server/release.ts';
-import { restartServer } from '../../supervisor/server/restart.ts';
-import { serviceOf } from '../../supervisor/server/service/choose.ts';
-import { ignoredSettings, readSettingsFile } from '../../supervisor/server/settings-file.ts';
-import { readIfExists, writeAtomically } from '../../platform/data-folder/files.ts';
-import { unitFileOf } from '../../supervisor/server/service/systemd.ts';
-import { upgradeSettings } from '../../supervisor/server/upgrade-settings.ts';
+} from '@trustmonitor/supervisor/server/release';
+import { restartServer } from '@trustmonitor/supervisor/server/restart';
+import { serviceOf } from '@trustmonitor/supervisor/server/service/choose';
+import { ignoredSettings, readSettingsFile } from '@trustmonitor/supervisor/server/settings-file';
+import { readIfExists, writeAtomically } from '@trustmonitor/cli-base/data-folder/files';
+import { unitFileOf } from '@trustmonitor/supervisor/server/service/systemd';
+import { upgradeSettings } from '@trustmonitor/supervisor/server/upgrade-settings';
 
 export function command(context: Context): Command {
   return new Command('upgrade')
@@ -58,7 +58,7 @@ async function upgradeServer(
   }
   for (const warning of await ignoredSettings(places)) terminal.say(warning);
   // Also without a backup now: the daily ones would otherwise get a key that nobody has.
-  const { handOutBackupKey } = await import('../../supervisor/backup/key.ts');
+  const { handOutBackupKey } = await import('@trustmonitor/supervisor/backup/key');
   if (await handOutBackupKey(places)) {
     terminal.say(`Move the key of this server's backups off the machine: ${places.backupKey}`);
   }

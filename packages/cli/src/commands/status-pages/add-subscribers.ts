@@ -8,11 +8,11 @@ import {
   type SubscriberTable,
 } from '@trustmonitor/import';
 import { AddedSubscribers, PageComponentList, TrustMonitorError } from '@trustmonitor/protocol';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import type { ApiDataOptions } from '../../platform/input/options.ts';
-import { printable } from '../../platform/output/printable.ts';
-import { plural } from '../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import { readSourceFile } from '../monitors/import/read-texts.ts';
 
 export interface SubscriberOptions extends ApiDataOptions {

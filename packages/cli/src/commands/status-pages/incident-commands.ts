@@ -11,12 +11,12 @@ import {
   type DeclaredIncidentChanges,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { readTextFile } from '../../platform/read-within.ts';
-import { connectApi, type ApiClient } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { readTextFile } from '@trustmonitor/cli-base/read-within';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
 import { timeOf } from '../../platform/input/times.ts';
-import { instant } from '../../platform/output/words.ts';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import {
   INCIDENT_ARGUMENT,
   isUuid,

@@ -9,16 +9,16 @@ import {
   STATUS_PAGE_KIND,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../platform/api/client.ts';
-import type { Context } from '../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { collect, withApiData, type ApiDataOptions } from '../../platform/input/options.ts';
-import type { Column } from '../../platform/output/table.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
 import type { SubscriberOptions } from './add-subscribers.ts';
 import { writeFiles } from './write-files.ts';
-import { plural } from '../../platform/output/words.ts';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import { resourceCommand } from '../../platform/verbs/resource.ts';
 import type { Call, View } from '../../platform/verbs/view.ts';
-import { printable } from '../../platform/output/printable.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 
 export function command(context: Context): Command {
   const view: View<StatusPage> = {

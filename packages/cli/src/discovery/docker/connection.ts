@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { join } from 'node:path';
 import type { Environment } from '@trustmonitor/import/monitors-file';
-import { homeFolder } from '../../platform/settings.ts';
+import { homeFolder } from '@trustmonitor/cli-base/settings';
 import { Endpoint } from '../endpoint.ts';
 
 const USUAL_HOST =

@@ -7,8 +7,8 @@ import type { RequestOptions } from 'node:https';
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import type { Environment } from '@trustmonitor/import/monitors-file';
-import { readTextFile } from '../../platform/read-within.ts';
-import { homeFolder } from '../../platform/settings.ts';
+import { readTextFile } from '@trustmonitor/cli-base/read-within';
+import { homeFolder } from '@trustmonitor/cli-base/settings';
 import { Endpoint } from '../endpoint.ts';
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';

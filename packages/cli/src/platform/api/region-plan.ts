@@ -1,7 +1,7 @@
 /** Says what a change of a region does, before it is made. */
 import { route } from '@trustmonitor/client';
 import { RegionPlan, TrustMonitorError, type RegionPlanInput } from '@trustmonitor/protocol';
-import type { ApiClient } from './client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 
 /** Throws `input.invalid` if the change is refused. */
 export async function announcePlan(

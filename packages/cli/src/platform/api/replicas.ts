@@ -1,8 +1,11 @@
 /** Queries the readiness of each coordinator of the local stack. */
-import type { Settings } from '../settings.ts';
-import { readStackFile, type CoordinatorDescription } from '../data-folder/stack-file.ts';
-import { readinessAt } from './client.ts';
-import { localPaths, type ApiOptions } from './locate.ts';
+import type { Settings } from '@trustmonitor/cli-base/settings';
+import {
+  readStackFile,
+  type CoordinatorDescription,
+} from '@trustmonitor/cli-base/data-folder/stack-file';
+import { readinessAt } from '@trustmonitor/cli-base/api/client';
+import { localPaths, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
 
 export interface Replica extends CoordinatorDescription {
   readonly ready: boolean;

@@ -1,6 +1,6 @@
 /** Asks before a far-reaching step, where a person can answer. */
 import { createInterface } from 'node:readline/promises';
-import type { Terminal } from '../output/terminal.ts';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 
 export const isInteractive = (terminal: Terminal): boolean =>
   terminal.stdoutIsTerminal && process.stdin.isTTY;

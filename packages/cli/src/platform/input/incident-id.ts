@@ -1,6 +1,6 @@
 /** An incident's id as people give it. */
 import { parserOf, TrustMonitorError, Uuid7 } from '@trustmonitor/protocol';
-import type { ApiClient } from '../api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { withMonitor } from '../names/resolve.ts';
 
 const uuid = parserOf(Uuid7);

@@ -1,7 +1,7 @@
 /** Options shared by several commands. */
 import type { Delegation } from '@trustmonitor/protocol';
 import { InvalidArgumentError, type Command, Option } from 'commander';
-import type { ApiOptions } from '../api/locate.ts';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
 
 export const dataOption = ['--data <dir>', 'data folder of the local stack (TM_DATA_DIR)'] as const;
 export const jsonOption = ['--json', 'print JSON'] as const;

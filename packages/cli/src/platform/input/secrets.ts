@@ -1,6 +1,6 @@
 /** Reads secrets from a prompt or a file, never from arguments, which other users can see. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { readTextFile } from '../read-within.ts';
+import { readTextFile } from '@trustmonitor/cli-base/read-within';
 import { createInterface } from 'node:readline';
 import { Writable } from 'node:stream';
 

@@ -12,10 +12,10 @@ import {
   nameMonitors,
   takenFrom,
 } from '@trustmonitor/import/monitors-file';
-import type { Colour, Paint } from '../output/paint.ts';
-import { printable } from '../output/printable.ts';
+import type { Colour, Paint } from '@trustmonitor/cli-base/output/paint';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import { renderReplay } from '../output/replay.ts';
-import { renderTable, type Column } from '../output/table.ts';
+import { renderTable, type Column } from '@trustmonitor/cli-base/output/table';
 
 /** The change of any resource. */
 type Change = SloChange;

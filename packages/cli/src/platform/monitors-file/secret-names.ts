@@ -1,5 +1,5 @@
 /** Prepares generated files: secrets become variable references, and other text stays literal. */
-import type { Terminal } from '../output/terminal.ts';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 
 /** A secret, and the variable that its value is expected in. */
 export interface NamedSecret {

@@ -1,6 +1,6 @@
 /** Chooses the resource that an id or a name means. */
 import { nearest, TrustMonitorError } from '@trustmonitor/protocol';
-import { printable } from '../output/printable.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 
 export interface Named {
   readonly id: string;

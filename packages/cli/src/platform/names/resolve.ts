@@ -7,9 +7,9 @@ import {
   TrustMonitorError,
 } from '@trustmonitor/protocol';
 import Type, { type Static } from 'typebox';
-import { connectApi, type ApiClient } from '../api/client.ts';
-import type { ApiOptions } from '../api/locate.ts';
-import type { Context } from '../context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { findNamed, noSuch, suggestNamed, type Named } from './match.ts';
 import type { NamedKind, Reference } from './references.ts';
 

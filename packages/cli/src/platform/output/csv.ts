@@ -1,5 +1,5 @@
 import { formatCsvTable, type CsvColumns } from '@trustmonitor/protocol';
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 
 export function printCsv<Row>(
   terminal: Terminal,

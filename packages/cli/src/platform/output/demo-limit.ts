@@ -1,6 +1,6 @@
 /** Tells the user of the demo how to get a private address checked. */
 import { DemoResource } from '@trustmonitor/protocol';
-import type { ApiClient } from '../api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 
 export const DEMO_LIMIT =
   'The demo may not check your private network. `trustmonitor demo end` lifts that limit, and keeps what you made.';

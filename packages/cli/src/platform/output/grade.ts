@@ -1,7 +1,7 @@
 /** A grade on a terminal. */
 import type { Grade } from '@trustmonitor/evidence';
-import type { Paint } from './paint.ts';
-import { printable } from './printable.ts';
+import type { Paint } from '@trustmonitor/cli-base/output/paint';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 
 const COLOURS = { amber: 'yellow', blue: 'blue', green: 'green' } as const;
 

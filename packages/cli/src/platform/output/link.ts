@@ -1,6 +1,6 @@
 /** Prints a link that is meant for somebody else. */
 import { describeLoopback, PUBLIC_URL_ADVICE } from '@trustmonitor/protocol';
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 
 export function printForOthers(url: string, terminal: Terminal): void {
   terminal.print(url);

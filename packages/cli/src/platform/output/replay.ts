@@ -1,7 +1,7 @@
 /** Prints what an edit would have done to past pages. */
 import { formatSpan, type Replay, type ReplayedOutage } from '@trustmonitor/protocol';
-import { printable } from './printable.ts';
-import { instant } from './words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { instant } from '@trustmonitor/cli-base/output/words';
 
 const LISTS = [
   ['spared', 'These outages would not have paged:'],

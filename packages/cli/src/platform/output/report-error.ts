@@ -5,12 +5,12 @@ import {
   type ErrorCode,
   type TrustMonitorError,
 } from '@trustmonitor/protocol';
-import { EXIT, type ExitCode } from '../exit.ts';
-import { serverAround, serverCommand } from '../data-folder/installed-server.ts';
-import type { Settings } from '../settings.ts';
-import type { Paint } from './paint.ts';
+import { EXIT, type ExitCode } from '@trustmonitor/cli-base/exit';
+import { serverAround, serverCommand } from '@trustmonitor/cli-base/data-folder/installed-server';
+import type { Settings } from '@trustmonitor/cli-base/settings';
+import type { Paint } from '@trustmonitor/cli-base/output/paint';
 import { toPlainError } from './plain-error.ts';
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 
 type Installation = Pick<Settings, 'commandName' | 'dataDirectory' | 'isInContainer'>;
 

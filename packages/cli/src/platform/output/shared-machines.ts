@@ -1,6 +1,6 @@
 /** Says so below a list of regions, if some are only names for one machine. */
-import type { ApiClient } from '../api/client.ts';
-import type { Terminal } from './terminal.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 
 /** `shown`: the regions that were printed. Says nothing if the token may not list regions. */
 export async function mentionSharedMachines(

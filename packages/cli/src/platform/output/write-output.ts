@@ -1,7 +1,7 @@
 /** Writes a result to stdout or to a file. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { writeFile } from 'node:fs/promises';
-import type { Terminal } from './terminal.ts';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 
 /** Refuses to dump JSON to a terminal: throws `config.invalid` with the command to use. */
 export function refuseTerminal(

@@ -1,8 +1,8 @@
 /** What `apply` would say of a change, beyond the warnings in the answer to its write. */
 import { at, describePublished } from '@trustmonitor/import/monitors-file';
 import { IMPORT_OWNER, RESOURCE_KINDS, type DescribedKind } from '@trustmonitor/protocol';
-import type { ApiClient } from '../api/client.ts';
-import { printable } from '../output/printable.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import { renderReplay } from '../output/replay.ts';
 import { nameOf, pathOf, writtenOf, type Fields } from './view.ts';
 

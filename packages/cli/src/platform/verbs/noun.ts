@@ -1,10 +1,10 @@
 /** Gives a noun, such as `tokens`, the five verbs that all nouns have. */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi, type ApiClient } from '../api/client.ts';
-import type { Context } from '../context.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../input/options.ts';
-import type { Column } from '../output/table.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
 
 export const VERBS = ['list', 'show', 'add', 'edit', 'delete'] as const;
 

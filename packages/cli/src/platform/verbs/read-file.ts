@@ -1,14 +1,14 @@
 /** Reads the file of one resource, and embeds the logos and the style sheet of a status page. */
 import { quoteError, parseNamingSlips, TrustMonitorError } from '@trustmonitor/protocol';
 import { readYamlValue } from '@trustmonitor/import/yaml';
-import { readTextFile } from '../read-within.ts';
+import { readTextFile } from '@trustmonitor/cli-base/read-within';
 import {
   PAGE_FILE_FIELDS,
   readPageFile,
   coerceTypes,
   type SchemaNode,
 } from '@trustmonitor/import/monitors-file';
-import { readNamedFile } from '../monitors-file/read-sources.ts';
+import { readNamedFile } from '@trustmonitor/cli-base/monitors-file/read-sources';
 
 /** Throws `config.invalid` with the file, and the line or the field. */
 export async function readResourceFile<T>(

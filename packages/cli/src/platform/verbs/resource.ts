@@ -1,10 +1,10 @@
 /** Declares the verbs of a resource from its description, as the coordinator declares its routes. */
 import { Command } from 'commander';
-import { connectApi } from '../api/client.ts';
-import type { Query } from '../api/transport.ts';
-import type { Context } from '../context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Query } from '@trustmonitor/cli-base/api/transport';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../input/options.ts';
-import { printable } from '../output/printable.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import { describeFields } from './field-help.ts';
 import { withVerbs, type Verbs } from './noun.ts';
 import {

@@ -2,10 +2,10 @@
 import type { DescribedKind, ErrorCode } from '@trustmonitor/protocol';
 import type { Command } from 'commander';
 import type { TSchema } from 'typebox';
-import type { ApiClient } from '../api/client.ts';
-import type { Context } from '../context.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import type { ApiDataOptions } from '../input/options.ts';
-import type { Column } from '../output/table.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
 
 /** A resource as a monitors file writes it, or a part of that. */
 export type Fields = Readonly<Record<string, unknown>>;

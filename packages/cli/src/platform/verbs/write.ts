@@ -8,12 +8,12 @@ import {
   type DescribedKind,
   type FieldChange,
 } from '@trustmonitor/protocol';
-import { connectApi } from '../api/client.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
 import { connectToChange } from '../ask-first.ts';
-import type { Context } from '../context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { describeField } from '../monitors-file/print-plan.ts';
 import { withMonitor } from '../names/resolve.ts';
-import { printable } from '../output/printable.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import { listAssignments, readAssignments } from './assignments.ts';
 import {
   isFields,

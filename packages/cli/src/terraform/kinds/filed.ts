@@ -13,7 +13,7 @@ import {
   type ResourceKind,
   type SloChange,
 } from '@trustmonitor/protocol';
-import { CHECKS } from '../../platform/monitors-file/checks.ts';
+import { CHECKS } from '@trustmonitor/cli-base/monitors-file/checks';
 import { Batcher } from '../batcher.ts';
 import { hasUnknown, UNKNOWN } from '../cty.ts';
 import { collectGaps, warnOfGap } from '../diagnostics.ts';

@@ -14,7 +14,7 @@ import {
   UserResource,
   type RoleGrant,
 } from '@trustmonitor/protocol';
-import { CHECKS } from '../../platform/monitors-file/checks.ts';
+import { CHECKS } from '@trustmonitor/cli-base/monitors-file/checks';
 import { UNKNOWN } from '../cty.ts';
 import { collectGaps, warn } from '../diagnostics.ts';
 import { nullIfMissing, type Session } from '../session.ts';

@@ -17,7 +17,7 @@ import {
   writtenRouting,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { CHECKS } from '../../platform/monitors-file/checks.ts';
+import { CHECKS } from '@trustmonitor/cli-base/monitors-file/checks';
 import { collectGaps } from '../diagnostics.ts';
 import type { Session } from '../session.ts';
 import type { Input } from '../values.ts';

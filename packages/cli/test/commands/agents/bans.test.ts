@@ -6,7 +6,7 @@ import { makeUuid7, type TrafficBan, type TrafficReport } from '@trustmonitor/pr
 import { expect, test } from 'vitest';
 import { NETWORK } from '../../../../coordinator/test/support/keys.ts';
 import { testNetwork } from '../../../../coordinator/test/support/network.ts';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { tm } from '../../support/harness.ts';
 
 const network = await testNetwork();

@@ -1,6 +1,6 @@
 /** `trustmonitor channels` */
 import { expect, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { fakeApi } from '../../support/fake-api.ts';
 import { tm } from '../../support/harness.ts';
 

@@ -1,6 +1,6 @@
 /** `trustmonitor incidents`: list, show, acknowledge, add notes and resolve. */
 import { describe, expect, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { page, problem, tmWith, type Asked } from '../../support/fake-api.ts';
 
 const ID = '01900000-0000-7000-8000-000000000001';

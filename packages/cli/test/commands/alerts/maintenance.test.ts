@@ -1,8 +1,8 @@
 /** Maintenance from the command line, and in monitors files. */
 import { closedPort } from '@trustmonitor/testkit/targets';
 import { expect, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
-import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
+import { loadMonitors } from '../../../../cli-base/src/monitors-file/load.ts';
 import { fakeApi } from '../../support/fake-api.ts';
 import { tm } from '../../support/harness.ts';
 import { mkdtemp, writeFile } from 'node:fs/promises';

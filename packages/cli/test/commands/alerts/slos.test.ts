@@ -1,7 +1,7 @@
 /** SLOs on the command line: targets, remaining budget, and what spent it. */
 import type { SliStatus, SloDetail } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { fakeApi } from '../../support/fake-api.ts';
 import { tm } from '../../support/harness.ts';
 

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '@trustmonitor/testkit/until';
 import { expect, onTestFinished, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import {
   fakeApi,
   monitor,

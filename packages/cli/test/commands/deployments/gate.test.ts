@@ -2,9 +2,9 @@
 import { canonicalBytes } from '@trustmonitor/evidence';
 import type { GatePredicate, IncidentPredicate } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { GateDecisions } from '../../../src/commands/evidence/log/audit/decisions.ts';
-import { Findings } from '../../../src/commands/evidence/log/audit/report.ts';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { GateDecisions } from '../../../../auditor/src/audit/decisions.ts';
+import { Findings } from '../../../../auditor/src/audit/report.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { ID, OTHER, PREDICATE, ROLLOUT, decisionOf } from '../../support/decisions.ts';
 import { page, problem, tmWith } from '../../support/fake-api.ts';
 

@@ -13,8 +13,8 @@ import { SignerMemory } from '../../../src/commands/evidence/keys/invited/memory
 import { heldRootFindings } from '../../../src/commands/server/doctor/held-root.ts';
 import { Invitations } from '../../../src/commands/evidence/keys/invited/invitations.ts';
 import { serve } from '../../../src/commands/evidence/keys/invited/signer.ts';
-import { terminalOn } from '../../../src/platform/output/terminal.ts';
-import { readSettings } from '../../../src/platform/settings.ts';
+import { terminalOn } from '../../../../cli-base/src/output/terminal.ts';
+import { readSettings } from '../../../../cli-base/src/settings.ts';
 import { CapturedStream, scratchFolder } from '../../support/harness.ts';
 
 const NEW = { agent: 'sa-1', region: 'sa', group: 'sa', signer: signerOf('sa') };

@@ -16,7 +16,7 @@ import {
 } from '@trustmonitor/evidence';
 import { LOG, ORIGIN, loggedNetwork } from '../../../../evidence/test/fixture/log.ts';
 import { signerOf } from '../../../../evidence/test/fixture/network.ts';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
 const net = loggedNetwork();

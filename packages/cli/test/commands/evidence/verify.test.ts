@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import { incidentFixture } from '../../../../evidence/test/fixture/incident.ts';
 import { reportFile } from '../../../../evidence/test/fixture/uptime.ts';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
 const { bytes, net } = incidentFixture();

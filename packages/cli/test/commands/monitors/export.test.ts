@@ -13,8 +13,8 @@ import {
   type RoutingInput,
 } from '@trustmonitor/protocol';
 import { expect, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
-import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
+import { loadMonitors } from '../../../../cli-base/src/monitors-file/load.ts';
 import { tmWith, type Asked, type FakeResponse } from '../../support/fake-api.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 

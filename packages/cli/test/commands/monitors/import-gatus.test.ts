@@ -2,8 +2,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { EXIT } from '../../../src/platform/exit.ts';
-import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
+import { loadMonitors } from '../../../../cli-base/src/monitors-file/load.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
 const FILE = join(import.meta.dirname, '../../support/gatus.yaml');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { because } from '@trustmonitor/testkit';
 import { expect, test } from 'vitest';
 import { testNetwork } from '../../../../coordinator/test/support/network.ts';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
 const network = await testNetwork();

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { because } from '@trustmonitor/testkit';
 import { expect, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
-import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
+import { loadMonitors } from '../../../../cli-base/src/monitors-file/load.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 import { BACKUP, DATABASE, ENV, MONITORS } from '../../support/kuma-samples.ts';
 

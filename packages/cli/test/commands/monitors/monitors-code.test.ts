@@ -2,7 +2,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { problem, tmWith } from '../../support/fake-api.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 

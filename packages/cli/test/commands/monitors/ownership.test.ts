@@ -2,9 +2,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { formatFault } from '@trustmonitor/import/monitors-file';
-import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
+import { loadMonitors } from '../../../../cli-base/src/monitors-file/load.ts';
 import { problem, tmWith, type FakeResponse } from '../../support/fake-api.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 

@@ -9,10 +9,10 @@ import { frameOf } from '../../../src/commands/monitors/watch/frame.ts';
 import { Presence } from '../../../src/commands/monitors/watch/presence.ts';
 import { watch } from '../../../src/commands/monitors/watch/watch.ts';
 import { eventLine } from '../../../src/commands/monitors/watch/words.ts';
-import type { Context } from '../../../src/platform/context.ts';
-import { plain } from '../../../src/platform/output/paint.ts';
-import { terminalOn } from '../../../src/platform/output/terminal.ts';
-import { readSettings } from '../../../src/platform/settings.ts';
+import type { Context } from '../../../../cli-base/src/context.ts';
+import { plain } from '../../../../cli-base/src/output/paint.ts';
+import { terminalOn } from '../../../../cli-base/src/output/terminal.ts';
+import { readSettings } from '../../../../cli-base/src/settings.ts';
 import { monitor } from '../../support/fake-api.ts';
 import { CapturedStream, tm } from '../../support/harness.ts';
 

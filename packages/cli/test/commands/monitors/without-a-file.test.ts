@@ -7,7 +7,7 @@ import { Value } from 'typebox/value';
 import { expect, test } from 'vitest';
 import { testNetwork } from '../../../../coordinator/test/support/network.ts';
 import { CheckPrinter } from '../../../src/commands/monitors/check/print.ts';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
 const network = await testNetwork();

@@ -3,7 +3,7 @@ import { closedPort } from '@trustmonitor/testkit/targets';
 import { beforeEach, expect, test, vi } from 'vitest';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { fakeApi, problem, type FakeResponse } from '../../support/fake-api.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 import { agent, AGENTS, NOW, SYSTEM } from '../../support/healthy-network.ts';

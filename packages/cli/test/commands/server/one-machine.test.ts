@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { browserFindings } from '@trustmonitor/protocol/diagnosis';
 import { examineServer } from '../../../src/commands/server/doctor/machine.ts';
 import { mentionSharedMachines } from '../../../src/platform/output/shared-machines.ts';
-import { pathsOf } from '../../../src/platform/data-folder/paths.ts';
+import { pathsOf } from '../../../../cli-base/src/data-folder/paths.ts';
 import { scratchFolder } from '../../support/harness.ts';
 
 test('doctor names the console’s copy of the root key until it is gone', async () => {

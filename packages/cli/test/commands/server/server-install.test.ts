@@ -6,13 +6,13 @@ import { once } from 'node:events';
 import { freePort } from '@trustmonitor/testkit/targets';
 import { expect, onTestFinished, test } from 'vitest';
 import { removeCommand, writeCommand } from '../../../src/commands/server/install/command-file.ts';
-import { databaseUrlOf } from '../../../src/supervisor/server/database-url.ts';
-import { placesOf } from '../../../src/platform/data-folder/installed-server.ts';
-import { planOf } from '../../../src/supervisor/server/plan.ts';
-import { launchdService } from '../../../src/supervisor/server/service/launchd.ts';
-import { programOf, writeWithFolder } from '../../../src/supervisor/server/service/service.ts';
-import { settingsFile } from '../../../src/supervisor/server/settings-file.ts';
-import { readSettings } from '../../../src/platform/settings.ts';
+import { databaseUrlOf } from '../../../../supervisor/src/server/database-url.ts';
+import { placesOf } from '../../../../cli-base/src/data-folder/installed-server.ts';
+import { planOf } from '../../../../supervisor/src/server/plan.ts';
+import { launchdService } from '../../../../supervisor/src/server/service/launchd.ts';
+import { programOf, writeWithFolder } from '../../../../supervisor/src/server/service/service.ts';
+import { settingsFile } from '../../../../supervisor/src/server/settings-file.ts';
+import { readSettings } from '../../../../cli-base/src/settings.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
 const plan = (url: string, env = {}) =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { scratchFolder, tm } from '../../support/harness.ts';
 
 describe('up', () => {

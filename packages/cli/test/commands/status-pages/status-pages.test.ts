@@ -3,7 +3,7 @@ import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { EXIT } from '../../../src/platform/exit.ts';
+import { EXIT } from '../../../../cli-base/src/exit.ts';
 import { fakeApi, tmWith } from '../../support/fake-api.ts';
 import { tm } from '../../support/harness.ts';
 

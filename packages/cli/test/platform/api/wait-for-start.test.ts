@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { lockFolder } from '../../../src/platform/data-folder/lock.ts';
-import { pathsOf } from '../../../src/platform/data-folder/paths.ts';
+import { lockFolder } from '../../../../cli-base/src/data-folder/lock.ts';
+import { pathsOf } from '../../../../cli-base/src/data-folder/paths.ts';
 import { CapturedStream, scratchFolder, tm } from '../../support/harness.ts';
 
 test.each(['console', 'log continue'])('`%s` waits until a start has ended', async (command) => {

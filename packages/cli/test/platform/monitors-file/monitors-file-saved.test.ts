@@ -6,9 +6,9 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { slugOf } from '@trustmonitor/protocol';
-import { loadMonitors } from '../../../src/platform/monitors-file/load.ts';
+import { loadMonitors } from '../../../../cli-base/src/monitors-file/load.ts';
 import { yamlOf } from '../../../src/platform/monitors-file/write.ts';
-import { HEAD, SHOP } from '../../support/bad-monitors-files.ts';
+import { HEAD, SHOP } from '../../../../cli-base/test/support/bad-monitors-files.ts';
 import { scratchFolder } from '../../support/harness.ts';
 
 async function load(bytes: string | Uint8Array) {

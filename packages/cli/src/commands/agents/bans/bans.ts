@@ -2,11 +2,11 @@
 import { route } from '@trustmonitor/client';
 import { TrustMonitorError, TrafficBanResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../../platform/api/client.ts';
-import type { Context } from '../../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
-import type { Column } from '../../../platform/output/table.ts';
-import { instant } from '../../../platform/output/words.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { helperCommand } from './helper.ts';
 import { showRowCommand, withVerbs } from '../../../platform/verbs/noun.ts';
 

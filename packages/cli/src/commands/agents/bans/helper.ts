@@ -10,7 +10,7 @@ import {
 } from '@trustmonitor/agent';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 
 interface Options {
   readonly socket: string;

@@ -18,8 +18,8 @@ import {
   type RootKey,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../../platform/api/client.ts';
-import type { Context } from '../../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { openChain } from '../../evidence/keys/chain.ts';
 import { changeRing } from '../../evidence/keys/change.ts';
 import { withRoot, type ChangeOptions } from '../../evidence/keys/options.ts';

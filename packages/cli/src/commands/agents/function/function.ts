@@ -2,8 +2,8 @@
 import { route } from '@trustmonitor/client';
 import { BorrowedPlacesResource, FunctionResource } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { connectApi } from '../../../platform/api/client.ts';
-import type { Context } from '../../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi, withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
 import { createCommand } from './create.ts';
 

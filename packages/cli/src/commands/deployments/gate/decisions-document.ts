@@ -5,8 +5,8 @@ import type {
   GateDecision,
   GatePolicy,
 } from '@trustmonitor/protocol';
-import { printable } from '../../../platform/output/printable.ts';
-import { instant } from '../../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { gateFacts, policyName } from './words.ts';
 import type { OpenedDecision } from './decisions-open.ts';
 

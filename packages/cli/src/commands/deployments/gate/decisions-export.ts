@@ -6,12 +6,12 @@ import {
   GateDecision,
   isTrustMonitorError,
 } from '@trustmonitor/protocol';
-import { connectApi, type ApiClient } from '../../../platform/api/client.ts';
-import type { ApiOptions } from '../../../platform/api/locate.ts';
-import type { Context } from '../../../platform/context.ts';
-import { EXIT } from '../../../platform/exit.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { timeOf } from '../../../platform/input/times.ts';
-import { trustedRing } from '../../../platform/log/trust.ts';
+import { trustedRing } from '@trustmonitor/auditor/log/trust';
 import { writeOutput } from '../../../platform/output/write-output.ts';
 import { formatDecisions, type Requester } from './decisions-document.ts';
 import { openDecision } from './decisions-open.ts';

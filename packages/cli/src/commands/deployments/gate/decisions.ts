@@ -1,6 +1,6 @@
 /** `trustmonitor gate decisions` */
 import { Command } from 'commander';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi, knownRootOption } from '../../../platform/input/options.ts';
 import type { Options } from './decisions-export.ts';
 

@@ -1,11 +1,11 @@
 /** `trustmonitor gate --service S [--stage canary]`: checks whether a deployment may proceed. */
 import { parseDuration, GateDecision, GatePreview } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi, type ApiClient } from '../../../platform/api/client.ts';
-import type { Context } from '../../../platform/context.ts';
-import { EXIT } from '../../../platform/exit.ts';
+import { connectApi, type ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
-import { printable } from '../../../platform/output/printable.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import {
   overrideOption,
   readWatchTimes,

@@ -11,8 +11,8 @@ import {
   type GatePreview,
   type GateRule,
 } from '@trustmonitor/protocol';
-import { printable } from '../../../platform/output/printable.ts';
-import type { Terminal } from '../../../platform/output/terminal.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 import { COLOUR_OF_RESULT, TOO_FEW_REQUESTS } from './outcome.ts';
 import { describeRequests, describeStage } from './words.ts';
 

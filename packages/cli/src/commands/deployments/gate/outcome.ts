@@ -1,8 +1,8 @@
 /** How an answer of the gate ends a command: its last line and its exit code. */
 import type { GateDecision, GatePreview } from '@trustmonitor/protocol';
-import { EXIT, type ExitCode } from '../../../platform/exit.ts';
-import type { Paint } from '../../../platform/output/paint.ts';
-import { printable } from '../../../platform/output/printable.ts';
+import { EXIT, type ExitCode } from '@trustmonitor/cli-base/exit';
+import type { Paint } from '@trustmonitor/cli-base/output/paint';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 
 const EXIT_OF = { allowed: EXIT.ok, refused: EXIT.failed, indeterminate: EXIT.indeterminate };
 

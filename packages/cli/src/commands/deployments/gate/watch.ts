@@ -16,8 +16,8 @@ import {
   isTrustMonitorError,
   type GateOutcome,
 } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../../platform/api/client.ts';
-import type { Terminal } from '../../../platform/output/terminal.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
 import { LiveRules, type Missing, type Waiver } from './live-rules.ts';
 import type { WatchTimes } from './options.ts';
 

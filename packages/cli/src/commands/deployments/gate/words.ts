@@ -7,7 +7,7 @@ import {
   type GatePolicy,
   type GateTraffic,
 } from '@trustmonitor/protocol';
-import type { Fact } from '../../../platform/output/table.ts';
+import type { Fact } from '@trustmonitor/cli-base/output/table';
 
 type Known = Pick<GateDecision, 'facts' | 'thresholds'>;
 type Objective = GateDecision['facts']['objectives'][number];

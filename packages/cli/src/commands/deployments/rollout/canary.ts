@@ -19,10 +19,10 @@ import {
   type DeploymentFinish,
   type GateDecision,
 } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../../platform/api/client.ts';
-import type { Context } from '../../../platform/context.ts';
-import { EXIT } from '../../../platform/exit.ts';
-import { printable } from '../../../platform/output/printable.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import { usageError, type WatchTimes } from '../gate/options.ts';
 import { describeOutcome, exitCodeOf, isAboutRequests } from '../gate/outcome.ts';
 import { limitWait, watchGate, type Watch } from '../gate/watch.ts';

@@ -6,10 +6,10 @@ import {
   MonitorResource,
   isTrustMonitorError,
 } from '@trustmonitor/protocol';
-import type { ApiClient } from '../../../platform/api/client.ts';
-import type { Context } from '../../../platform/context.ts';
-import { lasted } from '../../../platform/output/words.ts';
-import { quoteForPasting } from '../../../platform/quoted.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { lasted } from '@trustmonitor/cli-base/output/words';
+import { quoteForPasting } from '@trustmonitor/cli-base/quoted';
 import { runProgram } from './user-command.ts';
 
 export interface Release {

@@ -8,14 +8,14 @@ import {
   TrustMonitorError,
   type Envelope,
 } from '@trustmonitor/protocol';
-import { connectApi } from '../../../platform/api/client.ts';
-import { localPaths, type ApiOptions } from '../../../platform/api/locate.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import { localPaths, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import { nullIfWithheld } from '../../../platform/api/withheld.ts';
-import { trustedRing } from '../../../platform/log/trust.ts';
-import type { Settings } from '../../../platform/settings.ts';
-import { readIfExists } from '../../../platform/data-folder/files.ts';
-import { readEnvelopes, writeEnvelopes } from '../../../supervisor/stack/key-ring-file.ts';
-import type { StackPaths } from '../../../platform/data-folder/paths.ts';
+import { trustedRing } from '@trustmonitor/auditor/log/trust';
+import type { Settings } from '@trustmonitor/cli-base/settings';
+import { readIfExists } from '@trustmonitor/cli-base/data-folder/files';
+import { readEnvelopes, writeEnvelopes } from '@trustmonitor/supervisor/stack/key-ring-file';
+import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 
 const rootParser = parserOf(RootFile, 'keyring.invalid');
 

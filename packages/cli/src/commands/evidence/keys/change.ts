@@ -20,8 +20,8 @@ import {
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import type { Context } from '../../../platform/context.ts';
-import { validityAfter } from '../../../supervisor/stack/key-ring.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { validityAfter } from '@trustmonitor/supervisor/stack/key-ring';
 import { describePublished, openChain, type Chain } from './chain.ts';
 import { writeRequest } from './request.ts';
 import { changesInWords } from './review.ts';

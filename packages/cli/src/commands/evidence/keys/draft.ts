@@ -14,12 +14,12 @@ import {
   type KeyRing,
 } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { localPaths, type ApiOptions } from '../../../platform/api/locate.ts';
-import type { Context } from '../../../platform/context.ts';
+import { localPaths, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi } from '../../../platform/input/options.ts';
-import { writeAtomically } from '../../../platform/data-folder/files.ts';
-import { readWithin } from '../../../platform/read-within.ts';
-import { ringOf } from '../../../supervisor/stack/key-ring-file.ts';
+import { writeAtomically } from '@trustmonitor/cli-base/data-folder/files';
+import { readWithin } from '@trustmonitor/cli-base/read-within';
+import { ringOf } from '@trustmonitor/supervisor/stack/key-ring-file';
 import { describePublished, openChain } from './chain.ts';
 import { rootSigners } from './change.ts';
 import { withRootKey, type ChangeOptions } from './options.ts';

@@ -10,8 +10,8 @@ import {
   type AgentResource,
   type RingKey,
 } from '@trustmonitor/protocol';
-import { connectApi } from '../../../platform/api/client.ts';
-import type { Context } from '../../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { openChain } from './chain.ts';
 import { changeRing, rootSigners } from './change.ts';
 import type { ChangeOptions } from './options.ts';

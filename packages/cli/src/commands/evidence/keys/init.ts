@@ -6,7 +6,7 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { renderTrust } from '@trustmonitor/servers';
 import { Command } from 'commander';
 import { join } from 'node:path';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import {
   collectRegion,
   dataOption,
@@ -18,11 +18,11 @@ import {
   ensurePrivateFolder,
   readIfExists,
   writeAtomically,
-} from '../../../platform/data-folder/files.ts';
-import { firstRing, vouchedFromStart } from '../../../supervisor/stack/key-ring.ts';
-import { ensureKeys } from '../../../supervisor/stack/keys.ts';
-import type { Member } from '../../../supervisor/stack/members.ts';
-import { pathsOf } from '../../../platform/data-folder/paths.ts';
+} from '@trustmonitor/cli-base/data-folder/files';
+import { firstRing, vouchedFromStart } from '@trustmonitor/supervisor/stack/key-ring';
+import { ensureKeys } from '@trustmonitor/supervisor/stack/keys';
+import type { Member } from '@trustmonitor/supervisor/stack/members';
+import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
 import { newPassphrase } from './options.ts';
 
 interface Options {

@@ -1,6 +1,6 @@
 /** `trustmonitor keys`: the key ring and the root that vouches for it. */
 import { Command } from 'commander';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { changeNewestRing } from './change.ts';
 import { publishCommand, signCommand } from './draft.ts';
 import { initCommand } from './init.ts';

@@ -20,10 +20,10 @@ import {
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
 import { join } from 'node:path';
-import { localPaths } from '../../../platform/api/locate.ts';
-import type { Context } from '../../../platform/context.ts';
+import { localPaths } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { dataOption, positiveInteger } from '../../../platform/input/options.ts';
-import { readIfExists, writeAtomically } from '../../../platform/data-folder/files.ts';
+import { readIfExists, writeAtomically } from '@trustmonitor/cli-base/data-folder/files';
 
 interface Options {
   readonly data?: string;

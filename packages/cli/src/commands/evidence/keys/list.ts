@@ -2,9 +2,9 @@
 import type { TrustedKeyRing } from '@trustmonitor/evidence';
 import type { RingKey } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
-import type { Column } from '../../../platform/output/table.ts';
+import type { Column } from '@trustmonitor/cli-base/output/table';
 import { openChain } from './chain.ts';
 
 export function listCommand(context: Context): Command {

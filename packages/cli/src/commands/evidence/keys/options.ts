@@ -2,7 +2,7 @@
 import type { Signer } from '@trustmonitor/evidence';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Option, type Command } from 'commander';
-import type { ApiOptions } from '../../../platform/api/locate.ts';
+import type { ApiOptions } from '@trustmonitor/cli-base/api/locate';
 import { withApi } from '../../../platform/input/options.ts';
 import { ask, askOrRead, firstLineOf } from '../../../platform/input/secrets.ts';
 

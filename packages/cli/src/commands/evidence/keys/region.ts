@@ -9,12 +9,12 @@ import {
   type KeyRing,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import type { Context } from '../../../platform/context.ts';
-import { MAX_AGENTS_PER_REGION } from '../../../supervisor/stack/key-ring.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { MAX_AGENTS_PER_REGION } from '@trustmonitor/supervisor/stack/key-ring';
 import type { Chain } from './chain.ts';
 import { changeRing } from './change.ts';
 import { withRoot, type ChangeOptions } from './options.ts';
-import { connectApi } from '../../../platform/api/client.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
 import { announcePlan } from '../../../platform/api/region-plan.ts';
 import { votingGroupOption } from '../../../platform/input/options.ts';
 

@@ -19,9 +19,9 @@ import {
   type KeyRing,
 } from '@trustmonitor/protocol';
 import Type from 'typebox';
-import { trustedRing } from '../../../platform/log/trust.ts';
-import { writeAtomically } from '../../../platform/data-folder/files.ts';
-import { ringOf } from '../../../supervisor/stack/key-ring-file.ts';
+import { trustedRing } from '@trustmonitor/auditor/log/trust';
+import { writeAtomically } from '@trustmonitor/cli-base/data-folder/files';
+import { ringOf } from '@trustmonitor/supervisor/stack/key-ring-file';
 import type { Chain } from './chain.ts';
 
 const REQUEST_TYPE = 'https://trustmonitor.dev/keyring-request/v1';

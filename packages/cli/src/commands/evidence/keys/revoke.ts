@@ -2,11 +2,11 @@
 import { parseCheckpoint, parseNote } from '@trustmonitor/evidence';
 import { TrustMonitorError, type RingKey } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { locatePublicApi } from '../../../platform/api/locate.ts';
-import { transportTo } from '../../../platform/api/transport.ts';
-import type { Context } from '../../../platform/context.ts';
+import { locatePublicApi } from '@trustmonitor/cli-base/api/locate';
+import { transportTo } from '@trustmonitor/cli-base/api/transport';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { positiveInteger } from '../../../platform/input/options.ts';
-import { LogClient } from '../../../platform/api/log-client.ts';
+import { LogClient } from '@trustmonitor/cli-base/api/log-client';
 import { changeRing } from './change.ts';
 import { withRoot, type ChangeOptions } from './options.ts';
 

@@ -2,12 +2,12 @@
 import { rootFingerprint, withoutPin } from '@trustmonitor/evidence';
 import { decodeText, parserOf, RootFile } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../../platform/api/client.ts';
-import { localPaths, type ApiOptions } from '../../../platform/api/locate.ts';
-import type { Context } from '../../../platform/context.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import { localPaths, type ApiOptions } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApi } from '../../../platform/input/options.ts';
 import { writeOutput } from '../../../platform/output/write-output.ts';
-import { readIfExists } from '../../../platform/data-folder/files.ts';
+import { readIfExists } from '@trustmonitor/cli-base/data-folder/files';
 import { dnsRecordOf } from '../verify/root.ts';
 import { openChain } from './chain.ts';
 

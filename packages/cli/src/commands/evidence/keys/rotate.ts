@@ -12,8 +12,8 @@ import {
 } from '@trustmonitor/protocol';
 import { Argument, Command } from 'commander';
 import { rename } from 'node:fs/promises';
-import { localPaths } from '../../../platform/api/locate.ts';
-import type { Context } from '../../../platform/context.ts';
+import { localPaths } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { positiveInteger } from '../../../platform/input/options.ts';
 import { changeRing, type Change } from './change.ts';
 import { isDeferred, readPassphrase, withRoot, type ChangeOptions } from './options.ts';

@@ -1,8 +1,8 @@
 /** `trustmonitor keys strict` */
 import { rootFingerprint, strictRootFile, vouchedRing } from '@trustmonitor/evidence';
 import { Command } from 'commander';
-import type { Context } from '../../../platform/context.ts';
-import { writeRootFile } from '../../../supervisor/stack/keys.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { writeRootFile } from '@trustmonitor/supervisor/stack/keys';
 import { openChain } from './chain.ts';
 import { changeRing } from './change.ts';
 import { isDeferred, withRoot, type ChangeOptions } from './options.ts';

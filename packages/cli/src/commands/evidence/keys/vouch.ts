@@ -2,7 +2,7 @@
 import { vouchedRing } from '@trustmonitor/evidence';
 import type { KeyRing } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { reportWitnesses } from '../../../platform/witnesses.ts';
 import { changeNewestRing } from './change.ts';
 import { vouchOnceJoined } from './first-vouch.ts';

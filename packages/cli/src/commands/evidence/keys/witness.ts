@@ -9,7 +9,7 @@ import {
 } from '@trustmonitor/evidence';
 import { TrustMonitorError, type KeyRing } from '@trustmonitor/protocol';
 import { Command, InvalidArgumentError } from 'commander';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
 import { openChain } from './chain.ts';
 import { changeRing } from './change.ts';

@@ -3,17 +3,17 @@ import { gapInWords, mayExplain, type Beginning, type Comparison } from '@trustm
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { writeFile } from 'node:fs/promises';
-import { localPaths, locatePublicApi } from '../../../platform/api/locate.ts';
-import { transportTo } from '../../../platform/api/transport.ts';
-import type { Context } from '../../../platform/context.ts';
-import { EXIT, type ExitCode } from '../../../platform/exit.ts';
+import { localPaths, locatePublicApi } from '@trustmonitor/cli-base/api/locate';
+import { transportTo } from '@trustmonitor/cli-base/api/transport';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT, type ExitCode } from '@trustmonitor/cli-base/exit';
 import {
   dataOption,
   jsonOption,
   type JsonOption,
   knownRootOption,
 } from '../../../platform/input/options.ts';
-import { LogClient } from '../../../platform/api/log-client.ts';
+import { LogClient } from '@trustmonitor/cli-base/api/log-client';
 import {
   asInput,
   compareSaved,
@@ -24,8 +24,8 @@ import {
   readNote,
   readProof,
   type SavedCheckpoint,
-} from '../../../platform/log/saved.ts';
-import { logKeyOf, trustedRing } from '../../../platform/log/trust.ts';
+} from '@trustmonitor/auditor/log/saved';
+import { logKeyOf, trustedRing } from '@trustmonitor/auditor/log/trust';
 import { pinnedRoot } from '../pinned-root.ts';
 
 interface Options extends JsonOption {

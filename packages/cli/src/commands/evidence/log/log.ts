@@ -1,21 +1,21 @@
 /** `trustmonitor log audit|compare|continue` */
 import { Command } from 'commander';
-import { locateApi } from '../../../platform/api/locate.ts';
-import { transportTo } from '../../../platform/api/transport.ts';
-import type { Context } from '../../../platform/context.ts';
-import { EXIT } from '../../../platform/exit.ts';
+import { locateApi } from '@trustmonitor/cli-base/api/locate';
+import { transportTo } from '@trustmonitor/cli-base/api/transport';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import {
   withApiData,
   type ApiDataOptions,
   knownRootOption,
 } from '../../../platform/input/options.ts';
-import { LogClient } from '../../../platform/api/log-client.ts';
+import { LogClient } from '@trustmonitor/cli-base/api/log-client';
 import { pinnedRoot } from '../pinned-root.ts';
-import { renderAudit } from './audit/report.ts';
-import { auditLog } from './audit/run.ts';
+import { renderAudit } from '@trustmonitor/auditor/audit/report';
+import { auditLog } from '@trustmonitor/auditor/audit/run';
 import { logCompareCommand } from './compare.ts';
 import { continueCommand } from './continue.ts';
-import { recomputeReports } from './recompute/run.ts';
+import { recomputeReports } from './recompute.ts';
 
 export function command(context: Context): Command {
   return new Command('log')

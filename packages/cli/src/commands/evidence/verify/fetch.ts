@@ -1,6 +1,6 @@
 /** A transport for the standalone verifier, using only Node.js built-ins. */
 import { TrustMonitorError, type ErrorCode } from '@trustmonitor/protocol';
-import type { Transport } from '../../../platform/api/transport.ts';
+import type { Transport } from '@trustmonitor/cli-base/api/transport';
 
 export interface Source {
   readonly url: string;

@@ -7,10 +7,10 @@ import {
   type TrustedKeyRing,
 } from '@trustmonitor/evidence';
 import { Bundle, parserOf, TrustMonitorError, type RootFile } from '@trustmonitor/protocol';
-import { LogClient } from '../../../platform/api/log-client.ts';
-import { compareSaved, fetchConsistency, openSaved } from '../../../platform/log/saved.ts';
-import { logKeyOf, trustedRing } from '../../../platform/log/trust.ts';
-import { plural } from '../../../platform/output/words.ts';
+import { LogClient } from '@trustmonitor/cli-base/api/log-client';
+import { compareSaved, fetchConsistency, openSaved } from '@trustmonitor/auditor/log/saved';
+import { logKeyOf, trustedRing } from '@trustmonitor/auditor/log/trust';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import { fetchFrom, type Source } from './fetch.ts';
 
 export interface NetworkCheck {

@@ -4,11 +4,11 @@
  */
 import { PDF_PAGES_UNSIGNED, type Proof } from '@trustmonitor/evidence';
 import type { EvidenceFile, Unpacked } from '@trustmonitor/evidence/files';
-import type { Paint } from '../../../platform/output/paint.ts';
-import { printable } from '../../../platform/output/printable.ts';
-import { checkLines } from '../../../platform/output/table.ts';
-import type { Terminal } from '../../../platform/output/terminal.ts';
-import { plural } from '../../../platform/output/words.ts';
+import type { Paint } from '@trustmonitor/cli-base/output/paint';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { checkLines } from '@trustmonitor/cli-base/output/table';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import type { NetworkCheck } from './online.ts';
 import { asFacts, present } from './print.ts';
 

@@ -29,10 +29,10 @@ import {
   labelAmendment,
 } from '@trustmonitor/protocol';
 import { gradeLines } from '../../../platform/output/grade.ts';
-import type { Paint } from '../../../platform/output/paint.ts';
-import { printable } from '../../../platform/output/printable.ts';
-import { checkLines, type Fact } from '../../../platform/output/table.ts';
-import { agreement, COLOUR_OF_VERDICT, instant, plural } from '../../../platform/output/words.ts';
+import type { Paint } from '@trustmonitor/cli-base/output/paint';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { checkLines, type Fact } from '@trustmonitor/cli-base/output/table';
+import { agreement, COLOUR_OF_VERDICT, instant, plural } from '@trustmonitor/cli-base/output/words';
 
 interface Presented {
   /** One line per check, the limits of the proof, and its grade. */

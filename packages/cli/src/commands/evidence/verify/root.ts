@@ -7,7 +7,7 @@ import { Resolver } from 'node:dns/promises';
 import { existsSync } from 'node:fs';
 import { isFingerprint, rootFingerprint, rootNamedBy } from '@trustmonitor/evidence';
 import { decodeText, parserOf, RootFile, TrustMonitorError } from '@trustmonitor/protocol';
-import { readRootFile } from '../../../platform/input/files.ts';
+import { readRootFile } from '@trustmonitor/cli-base/input/files';
 import { fetchFrom } from './fetch.ts';
 
 const DNS = 'dns:';

@@ -8,10 +8,10 @@ import {
 } from '@trustmonitor/evidence/node';
 import { parseDuration, TrustMonitorError } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import type { Context } from '../../../platform/context.ts';
-import { EXIT, type ExitCode } from '../../../platform/exit.ts';
-import { readEvidence } from '../../../platform/input/evidence-files.ts';
-import { readBounded } from '../../../platform/input/files.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT, type ExitCode } from '@trustmonitor/cli-base/exit';
+import { readEvidence } from '@trustmonitor/cli-base/input/evidence-files';
+import { readBounded } from '@trustmonitor/cli-base/input/files';
 import { collect, jsonOption } from '../../../platform/input/options.ts';
 import { writeOutput } from '../../../platform/output/write-output.ts';
 import { askNetwork, type NetworkCheck } from './online.ts';

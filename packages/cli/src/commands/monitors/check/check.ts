@@ -9,9 +9,9 @@ import {
   type Verdict,
 } from '@trustmonitor/protocol';
 import { Command, Option } from 'commander';
-import { connectApi } from '../../../platform/api/client.ts';
-import type { Context } from '../../../platform/context.ts';
-import { EXIT, type ExitCode } from '../../../platform/exit.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT, type ExitCode } from '@trustmonitor/cli-base/exit';
 import { collect, withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
 import { DEMO_LIMIT, isDemo } from '../../../platform/output/demo-limit.ts';
 import { mentionSharedMachines } from '../../../platform/output/shared-machines.ts';

@@ -26,7 +26,7 @@ import {
   type ResultV2,
   type Secrets,
 } from '@trustmonitor/protocol';
-import type { Settings } from '../../../platform/settings.ts';
+import type { Settings } from '@trustmonitor/cli-base/settings';
 
 const HERE = 'local';
 const BROWSER_LIMITS = { concurrency: 1, memoryBytes: 2 ** 30 };

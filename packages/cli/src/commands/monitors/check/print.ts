@@ -10,14 +10,14 @@ import {
   type Result,
   type RuledValue,
 } from '@trustmonitor/protocol';
-import type { Paint } from '../../../platform/output/paint.ts';
-import { printable } from '../../../platform/output/printable.ts';
+import type { Paint } from '@trustmonitor/cli-base/output/paint';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 import {
   COLOUR_OF_VERDICT,
   COLOUR_OF_VOTE,
   milliseconds,
   warningText,
-} from '../../../platform/output/words.ts';
+} from '@trustmonitor/cli-base/output/words';
 
 type Started = Extract<CheckEvent, { type: 'check.started' }>;
 type Reported = Extract<CheckEvent, { type: 'check.result' }>;

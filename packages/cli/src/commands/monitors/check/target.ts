@@ -13,8 +13,8 @@ import {
   TrustMonitorError,
   type Member,
 } from '@trustmonitor/protocol';
-import { type Context } from '../../../platform/context.ts';
-import { loadOrReport } from '../../../platform/monitors-file/send.ts';
+import { type Context } from '@trustmonitor/cli-base/context';
+import { loadOrReport } from '@trustmonitor/cli-base/monitors-file/send';
 import { findNamed } from '../../../platform/names/match.ts';
 
 const EXAMPLES =

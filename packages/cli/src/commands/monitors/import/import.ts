@@ -4,8 +4,8 @@ import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
 import { mkdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Context } from '../../../platform/context.ts';
-import { EXIT } from '../../../platform/exit.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { fileOf } from './file-of.ts';
 import { fetchPages } from './fetch-pages.ts';
 import { kumaHistoryCommand } from './kuma-history.ts';
@@ -14,8 +14,8 @@ import { describeUnnotified } from './unnotified.ts';
 import { jsonOption, ownerName, type JsonOption } from '../../../platform/input/options.ts';
 import { printSecretNames } from '../../../platform/monitors-file/secret-names.ts';
 import { yamlOf } from '../../../platform/monitors-file/write.ts';
-import { printable } from '../../../platform/output/printable.ts';
-import { plural } from '../../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import { writeOutput } from '../../../platform/output/write-output.ts';
 
 const HELP = `

@@ -3,12 +3,12 @@ import { importKuma, placeHistories, readKumaHistory } from '@trustmonitor/impor
 import { ImportedHistory, MonitorResource, TrustMonitorError } from '@trustmonitor/protocol';
 import { route } from '@trustmonitor/client';
 import { Command } from 'commander';
-import { connectApi } from '../../../platform/api/client.ts';
-import type { Context } from '../../../platform/context.ts';
-import { EXIT } from '../../../platform/exit.ts';
+import { connectApi } from '@trustmonitor/cli-base/api/client';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { EXIT } from '@trustmonitor/cli-base/exit';
 import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
-import { printable } from '../../../platform/output/printable.ts';
-import { plural } from '../../../platform/output/words.ts';
+import { printable } from '@trustmonitor/cli-base/output/printable';
+import { plural } from '@trustmonitor/cli-base/output/words';
 import { readKuma } from './kuma-source.ts';
 
 export function kumaHistoryCommand(context: Context): Command {

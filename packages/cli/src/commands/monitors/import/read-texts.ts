@@ -7,7 +7,7 @@ import {
   isTrustMonitorError,
   TrustMonitorError,
 } from '@trustmonitor/protocol';
-import { nameFile, readWithin } from '../../../platform/read-within.ts';
+import { nameFile, readWithin } from '@trustmonitor/cli-base/read-within';
 
 /** Throws `not_found`, `input.too_large` or `input.malformed`. */
 export async function readSourceFile(

@@ -23,7 +23,7 @@ import {
   type SourceText,
 } from '@trustmonitor/import';
 import { decodeText } from '@trustmonitor/protocol';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { readKuma } from './kuma-source.ts';
 import { readSourceFile, readTexts } from './read-texts.ts';
 

@@ -3,7 +3,7 @@ import type { AlertFacts, RoutingConfig } from '@trustmonitor/alerting';
 import { forecast } from '@trustmonitor/alerting/routing';
 import type { Imported } from '@trustmonitor/import';
 import { SILENT_LABEL } from '@trustmonitor/protocol';
-import { plural } from '../../../platform/output/words.ts';
+import { plural } from '@trustmonitor/cli-base/output/words';
 
 export function describeUnnotified({ monitors, channels }: Imported): string[] {
   const config: RoutingConfig = {

@@ -13,9 +13,9 @@ import {
   type TrustMonitorError,
 } from '@trustmonitor/protocol';
 import { setTimeout as pause } from 'node:timers/promises';
-import { answerParser } from '../../../platform/api/answers.ts';
-import type { ApiLocation } from '../../../platform/api/locate.ts';
-import { eventsOf, streamLines, type ServerSentEvent } from '../../../platform/api/stream.ts';
+import { answerParser } from '@trustmonitor/cli-base/api/answers';
+import type { ApiLocation } from '@trustmonitor/cli-base/api/locate';
+import { eventsOf, streamLines, type ServerSentEvent } from '@trustmonitor/cli-base/api/stream';
 
 export type Notice =
   | { readonly type: 'open' }

@@ -1,9 +1,9 @@
 /** Renders the board to fit the terminal. */
 import type { Vote } from '@trustmonitor/protocol';
-import type { Paint } from '../../../platform/output/paint.ts';
-import type { Cell } from '../../../platform/output/table.ts';
-import type { Terminal } from '../../../platform/output/terminal.ts';
-import { plural, verdictCell } from '../../../platform/output/words.ts';
+import type { Paint } from '@trustmonitor/cli-base/output/paint';
+import type { Cell } from '@trustmonitor/cli-base/output/table';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
+import { plural, verdictCell } from '@trustmonitor/cli-base/output/words';
 import type { Board, Row } from './board.ts';
 import { latencyText } from './words.ts';
 

@@ -1,7 +1,7 @@
 /** Tracks whether the display is current: when data last arrived, and why it stopped. */
 import { formatDuration } from '@trustmonitor/protocol';
-import type { Cell } from '../../../platform/output/table.ts';
-import { instant } from '../../../platform/output/words.ts';
+import type { Cell } from '@trustmonitor/cli-base/output/table';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import type { Notice } from './follow.ts';
 
 /** The API sends a keepalive every 15 s. */

@@ -1,12 +1,12 @@
 /** `trustmonitor watch [MONITOR...]` */
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { Command } from 'commander';
-import { ApiClient } from '../../../platform/api/client.ts';
-import { locateApi, type ApiLocation } from '../../../platform/api/locate.ts';
-import type { Context } from '../../../platform/context.ts';
+import { ApiClient } from '@trustmonitor/cli-base/api/client';
+import { locateApi, type ApiLocation } from '@trustmonitor/cli-base/api/locate';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { withApiData, type ApiDataOptions } from '../../../platform/input/options.ts';
 import { mentionSharedMachines } from '../../../platform/output/shared-machines.ts';
-import { listenForStop } from '../../../supervisor/stack/stop-request.ts';
+import { listenForStop } from '@trustmonitor/supervisor/stack/stop-request';
 import { boardOf, LiveBoard, type Board } from './board.ts';
 import { follow, type Following, type Notice } from './follow.ts';
 import { frameOf, Screen } from './frame.ts';

@@ -1,12 +1,12 @@
 /** Formats each event as one line. */
 import type { LiveEvent } from '@trustmonitor/protocol';
-import type { Paint } from '../../../platform/output/paint.ts';
+import type { Paint } from '@trustmonitor/cli-base/output/paint';
 import {
   COLOUR_OF_VERDICT,
   COLOUR_OF_VOTE,
   instant,
   milliseconds,
-} from '../../../platform/output/words.ts';
+} from '@trustmonitor/cli-base/output/words';
 
 /** `2026-01-31 12:00:00Z  shop  vote  eu-west up  134ms`. Names are slugs: nothing to escape. */
 export function eventLine(event: LiveEvent, paint: Paint): string {

@@ -4,12 +4,12 @@ import { basename, dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { recordBackup } from '@trustmonitor/coordinator/backups';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import type { Context } from '../../../platform/context.ts';
-import { megabytes } from '../../../platform/output/words.ts';
-import { serverCommand, type Places } from '../../../platform/data-folder/installed-server.ts';
-import { quoted } from '../../../platform/quoted.ts';
-import { findCrowdedFolders, regularDestination } from '../../../supervisor/backup/daily.ts';
-import { dropSurplus } from '../../../supervisor/backup/drop.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { megabytes } from '@trustmonitor/cli-base/output/words';
+import { serverCommand, type Places } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { quoted } from '@trustmonitor/cli-base/quoted';
+import { findCrowdedFolders, regularDestination } from '@trustmonitor/supervisor/backup/daily';
+import { dropSurplus } from '@trustmonitor/supervisor/backup/drop';
 import {
   findInstallation,
   installationAt,
@@ -17,15 +17,15 @@ import {
   withDatabase,
   type Installation,
   type WhereOptions,
-} from '../../../supervisor/backup/installation.ts';
+} from '@trustmonitor/supervisor/backup/installation';
 import {
   asFailure,
   backUpTo,
   streamBackup,
   type Job,
   type Made,
-} from '../../../supervisor/backup/make.ts';
-import type { BackupKind } from '../../../supervisor/backup/store.ts';
+} from '@trustmonitor/supervisor/backup/make';
+import type { BackupKind } from '@trustmonitor/supervisor/backup/store';
 
 export interface BackupOptions extends WhereOptions {
   /** Set by the server itself. */

@@ -3,8 +3,8 @@ import { readdir, readFile } from 'node:fs/promises';
 import { basename, join, relative } from 'node:path';
 import { MEMORY_FILE, hasOutlived, markRestored } from '@trustmonitor/agent';
 import { RootFile, parseTimestamp, parserOf } from '@trustmonitor/protocol';
-import type { StackPaths } from '../../../platform/data-folder/paths.ts';
-import type { Backup } from '../../../supervisor/backup/source.ts';
+import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
+import type { Backup } from '@trustmonitor/supervisor/backup/source';
 
 async function agentFolders({ agentsFolder }: StackPaths): Promise<string[]> {
   const found = await readdir(agentsFolder, { withFileTypes: true }).catch(() => []);

@@ -6,16 +6,16 @@ import { Readable } from 'node:stream';
 import { inspectDatabase, loadDatabase } from '@trustmonitor/coordinator/backups';
 import { isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
 import { startPostgres, stopOrphanedPostgres } from '@trustmonitor/servers';
-import { postgresCache } from '../../../platform/settings.ts';
-import { withoutPassword } from '../../../platform/output/words.ts';
-import { ensurePrivateFolder } from '../../../platform/data-folder/files.ts';
-import { lockFolder } from '../../../platform/data-folder/lock.ts';
-import { pathsOf, type StackPaths } from '../../../platform/data-folder/paths.ts';
-import { tablePartsOf } from '../../../supervisor/backup/contents.ts';
-import { folderStore } from '../../../supervisor/backup/folder-store.ts';
-import { installationAt, type Installation } from '../../../supervisor/backup/installation.ts';
-import { asFailure, backUpTo } from '../../../supervisor/backup/make.ts';
-import type { Backup } from '../../../supervisor/backup/source.ts';
+import { postgresCache } from '@trustmonitor/cli-base/settings';
+import { withoutPassword } from '@trustmonitor/cli-base/output/words';
+import { ensurePrivateFolder } from '@trustmonitor/cli-base/data-folder/files';
+import { lockFolder } from '@trustmonitor/cli-base/data-folder/lock';
+import { pathsOf, type StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
+import { tablePartsOf } from '@trustmonitor/supervisor/backup/contents';
+import { folderStore } from '@trustmonitor/supervisor/backup/folder-store';
+import { installationAt, type Installation } from '@trustmonitor/supervisor/backup/installation';
+import { asFailure, backUpTo } from '@trustmonitor/supervisor/backup/make';
+import type { Backup } from '@trustmonitor/supervisor/backup/source';
 
 type Note = (line: string) => void;
 

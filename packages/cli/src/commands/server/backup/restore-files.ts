@@ -3,14 +3,14 @@ import { existsSync } from 'node:fs';
 import { copyFile, cp, lstat, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { stopOrphanedPostgres } from '@trustmonitor/servers';
-import { writeDatabaseState } from '../../../supervisor/stack/database-state.ts';
-import { writeAtomically } from '../../../platform/data-folder/files.ts';
-import { pathsOf } from '../../../platform/data-folder/paths.ts';
-import type { Entry } from '../../../supervisor/backup/archive.ts';
-import type { Installation } from '../../../supervisor/backup/installation.ts';
+import { writeDatabaseState } from '@trustmonitor/supervisor/stack/database-state';
+import { writeAtomically } from '@trustmonitor/cli-base/data-folder/files';
+import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
+import type { Entry } from '@trustmonitor/supervisor/backup/archive';
+import type { Installation } from '@trustmonitor/supervisor/backup/installation';
 import { isToRestore, markAgents, newerAgents } from './restore-agents.ts';
 import { stagingOf } from './restore-database.ts';
-import type { Backup } from '../../../supervisor/backup/source.ts';
+import type { Backup } from '@trustmonitor/supervisor/backup/source';
 
 /** They belong to the machine. The key stays too, for a restore that is interrupted. */
 const STAYS =

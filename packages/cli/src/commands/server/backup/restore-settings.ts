@@ -1,12 +1,12 @@
 /** Adapts the `server.env` of a backup to this machine. */
 import { existsSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
-import { parseEnvFile, withValues } from '../../../platform/data-folder/env-file.ts';
-import type { Places } from '../../../platform/data-folder/installed-server.ts';
-import { hasIpv6, PROGRAM_SETTINGS } from '../../../supervisor/server/plan.ts';
-import type { Entry } from '../../../supervisor/backup/archive.ts';
-import { SETTINGS } from '../../../supervisor/backup/contents.ts';
-import type { Inspected } from '../../../supervisor/backup/inspect.ts';
+import { parseEnvFile, withValues } from '@trustmonitor/cli-base/data-folder/env-file';
+import type { Places } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { hasIpv6, PROGRAM_SETTINGS } from '@trustmonitor/supervisor/server/plan';
+import type { Entry } from '@trustmonitor/supervisor/backup/archive';
+import { SETTINGS } from '@trustmonitor/supervisor/backup/contents';
+import type { Inspected } from '@trustmonitor/supervisor/backup/inspect';
 
 /** `files` are named by their full paths, and include `server.env`. `env` is the command's own. */
 export function settingsHere(

@@ -13,30 +13,33 @@ import { dirname, join } from 'node:path';
 import { requireLoadable } from '@trustmonitor/coordinator/backups';
 import { isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
 import { continueLog } from '../../evidence/log/continue.ts';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 import { asInstalled } from '../../../platform/output/report-error.ts';
-import { instant } from '../../../platform/output/words.ts';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { writeCommand } from '../install/command-file.ts';
-import { parseEnvFile } from '../../../platform/data-folder/env-file.ts';
-import { quoted } from '../../../platform/quoted.ts';
+import { parseEnvFile } from '@trustmonitor/cli-base/data-folder/env-file';
+import { quoted } from '@trustmonitor/cli-base/quoted';
 import {
   placesOf,
   serverAround,
   type Places,
-} from '../../../platform/data-folder/installed-server.ts';
-import { addRelease, currentRelease, switchTo } from '../../../supervisor/server/release.ts';
-import { restartServer } from '../../../supervisor/server/restart.ts';
-import { serviceOf } from '../../../supervisor/server/service/choose.ts';
-import { readDatabaseState, writeDatabaseState } from '../../../supervisor/stack/database-state.ts';
-import { hideFromGit, ensurePrivateFolder } from '../../../platform/data-folder/files.ts';
-import { lockFolder } from '../../../platform/data-folder/lock.ts';
-import { pathsOf, type StackPaths } from '../../../platform/data-folder/paths.ts';
-import type { WhereOptions } from '../../../supervisor/backup/installation.ts';
-import { giveToOwnerOf } from '../../../supervisor/backup/owner.ts';
+} from '@trustmonitor/cli-base/data-folder/installed-server';
+import { addRelease, currentRelease, switchTo } from '@trustmonitor/supervisor/server/release';
+import { restartServer } from '@trustmonitor/supervisor/server/restart';
+import { serviceOf } from '@trustmonitor/supervisor/server/service/choose';
+import {
+  readDatabaseState,
+  writeDatabaseState,
+} from '@trustmonitor/supervisor/stack/database-state';
+import { hideFromGit, ensurePrivateFolder } from '@trustmonitor/cli-base/data-folder/files';
+import { lockFolder } from '@trustmonitor/cli-base/data-folder/lock';
+import { pathsOf, type StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
+import type { WhereOptions } from '@trustmonitor/supervisor/backup/installation';
+import { giveToOwnerOf } from '@trustmonitor/supervisor/backup/owner';
 import { prepareDatabase } from './restore-database.ts';
 import { namesToMove, swapFiles } from './restore-files.ts';
 import { settingsHere } from './restore-settings.ts';
-import { openBackup, type Backup } from '../../../supervisor/backup/source.ts';
+import { openBackup, type Backup } from '@trustmonitor/supervisor/backup/source';
 
 export interface RestoreOptions extends WhereOptions {
   readonly key?: string;

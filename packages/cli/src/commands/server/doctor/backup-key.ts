@@ -1,7 +1,7 @@
 /** Whether the key of the backups would be lost with this machine. */
 import { existsSync } from 'node:fs';
-import { serverAround } from '../../../platform/data-folder/installed-server.ts';
-import type { StackPaths } from '../../../platform/data-folder/paths.ts';
+import { serverAround } from '@trustmonitor/cli-base/data-folder/installed-server';
+import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 import { warn, type Finding } from '@trustmonitor/protocol/diagnosis';
 
 export function backupKeyFindings(paths: StackPaths): Finding[] {

@@ -1,7 +1,7 @@
 /** Whether the process that `regions add` leaves behind still holds the root key. */
 import { ok, type Finding } from '@trustmonitor/protocol/diagnosis';
-import type { StackPaths } from '../../../platform/data-folder/paths.ts';
-import { instant } from '../../../platform/output/words.ts';
+import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
+import { instant } from '@trustmonitor/cli-base/output/words';
 import { Invitations } from '../../evidence/keys/invited/invitations.ts';
 
 export async function heldRootFindings(paths: Pick<StackPaths, 'root'>): Promise<Finding[]> {

@@ -2,14 +2,17 @@
 import { existsSync } from 'node:fs';
 import { readFile, statfs } from 'node:fs/promises';
 import type { Replica } from '../../../platform/api/replicas.ts';
-import { megabytes } from '../../../platform/output/words.ts';
-import { measureRoom } from '../../../supervisor/backup/room.ts';
-import { certificateFiles } from '../../../supervisor/server/certificate.ts';
-import type { StackPaths } from '../../../platform/data-folder/paths.ts';
+import { megabytes } from '@trustmonitor/cli-base/output/words';
+import { measureRoom } from '@trustmonitor/supervisor/backup/room';
+import { certificateFiles } from '@trustmonitor/supervisor/server/certificate';
+import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 import { identityOf } from '@trustmonitor/locks';
-import { readStackFile, type StackDescription } from '../../../platform/data-folder/stack-file.ts';
+import {
+  readStackFile,
+  type StackDescription,
+} from '@trustmonitor/cli-base/data-folder/stack-file';
 import { fail, NODE_ENDS, ok, warn, type Finding } from '@trustmonitor/protocol/diagnosis';
-import { hasOwnAgent } from '../../../supervisor/stack/own-agent.ts';
+import { hasOwnAgent } from '@trustmonitor/supervisor/stack/own-agent';
 
 const OLDEST_NODE = 26;
 /** With less room than both. The second is the rule of the notice `disk.filling`. */

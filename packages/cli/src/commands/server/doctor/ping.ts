@@ -1,6 +1,6 @@
 /** Whether the agent of this machine can run `icmp` checks. */
 import { whyNoPing } from '@trustmonitor/probes';
-import type { Settings } from '../../../platform/settings.ts';
+import type { Settings } from '@trustmonitor/cli-base/settings';
 import { ok, type Finding } from '@trustmonitor/protocol/diagnosis';
 
 /** No warning, as for a missing browser: an `icmp` monitor that no region can run is notified itself. */

@@ -5,8 +5,8 @@ import {
   type Finding,
   type Level,
 } from '@trustmonitor/protocol/diagnosis';
-import type { Colour, Paint } from '../../../platform/output/paint.ts';
-import { printable } from '../../../platform/output/printable.ts';
+import type { Colour, Paint } from '@trustmonitor/cli-base/output/paint';
+import { printable } from '@trustmonitor/cli-base/output/printable';
 
 const COLOURS: Readonly<Record<Level, Colour>> = { ok: 'green', warn: 'yellow', fail: 'red' };
 

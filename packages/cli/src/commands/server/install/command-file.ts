@@ -1,10 +1,10 @@
 /** `trustmonitor` on PATH, for a server that was installed from an archive or by npx. */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { readIfExists } from '../../../platform/data-folder/files.ts';
-import { quoted } from '../../../platform/quoted.ts';
-import type { Places } from '../../../platform/data-folder/installed-server.ts';
-import { programOf, writeWithFolder } from '../../../supervisor/server/service/service.ts';
+import { readIfExists } from '@trustmonitor/cli-base/data-folder/files';
+import { quoted } from '@trustmonitor/cli-base/quoted';
+import type { Places } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { programOf, writeWithFolder } from '@trustmonitor/supervisor/server/service/service';
 
 const MARK = '# Written by trustmonitor server install.';
 

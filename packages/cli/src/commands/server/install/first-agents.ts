@@ -1,10 +1,10 @@
 /** The last step of `server install`: prints join commands and waits for the first verdict. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ApiClient } from '../../../platform/api/client.ts';
+import type { ApiClient } from '@trustmonitor/cli-base/api/client';
 import { CheckPrinter } from '../../monitors/check/print.ts';
 import { targetFrom } from '../../monitors/check/target.ts';
-import type { Terminal } from '../../../platform/output/terminal.ts';
-import type { Plan } from '../../../supervisor/server/plan.ts';
+import type { Terminal } from '@trustmonitor/cli-base/output/terminal';
+import type { Plan } from '@trustmonitor/supervisor/server/plan';
 
 /** The lifetime of a join token. */
 const WAIT_MS = 3_600_000;

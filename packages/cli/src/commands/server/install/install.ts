@@ -3,27 +3,34 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { TrustMonitorError } from '@trustmonitor/protocol';
-import { ApiClient } from '../../../platform/api/client.ts';
-import { readToken } from '../../../platform/api/locate.ts';
-import { handOutBackupKey } from '../../../supervisor/backup/key.ts';
+import { ApiClient } from '@trustmonitor/cli-base/api/client';
+import { readToken } from '@trustmonitor/cli-base/api/locate';
+import { handOutBackupKey } from '@trustmonitor/supervisor/backup/key';
 import { holdCeremony } from '../../evidence/keys/init.ts';
 import { rootPassphrase, type PassphraseOptions } from './root-passphrase.ts';
-import type { Context } from '../../../platform/context.ts';
-import { readDatabaseState, writeDatabaseState } from '../../../supervisor/stack/database-state.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import {
+  readDatabaseState,
+  writeDatabaseState,
+} from '@trustmonitor/supervisor/stack/database-state';
 import {
   ensurePrivateFolder,
   readIfExists,
   writeAtomically,
-} from '../../../platform/data-folder/files.ts';
-import { ensureMember } from '../../../supervisor/stack/members.ts';
-import { hasOwnAgent, OWN_AGENT, secondOpinionLine } from '../../../supervisor/stack/own-agent.ts';
-import { pathsOf } from '../../../platform/data-folder/paths.ts';
+} from '@trustmonitor/cli-base/data-folder/files';
+import { ensureMember } from '@trustmonitor/supervisor/stack/members';
+import {
+  hasOwnAgent,
+  OWN_AGENT,
+  secondOpinionLine,
+} from '@trustmonitor/supervisor/stack/own-agent';
+import { pathsOf } from '@trustmonitor/cli-base/data-folder/paths';
 import {
   certificateFiles,
   ensureCertificate,
   hostOf,
-} from '../../../supervisor/server/certificate.ts';
-import { requireServerPlatform } from '../../../supervisor/stack/require-platform.ts';
+} from '@trustmonitor/supervisor/server/certificate';
+import { requireServerPlatform } from '@trustmonitor/supervisor/stack/require-platform';
 import { writeCommand } from './command-file.ts';
 import {
   lastResortFindings,
@@ -31,20 +38,20 @@ import {
   versionFindings,
 } from '@trustmonitor/protocol/diagnosis';
 import { printJoinCommands, waitForRegions } from './first-agents.ts';
-import { placesOf, type Places } from '../../../platform/data-folder/installed-server.ts';
+import { placesOf, type Places } from '@trustmonitor/cli-base/data-folder/installed-server';
 import {
   addressOf,
   planOf,
   requireFreePorts,
   type Plan,
   type PlanOptions,
-} from '../../../supervisor/server/plan.ts';
-import { addRelease, currentRelease, switchTo } from '../../../supervisor/server/release.ts';
-import { requireDatabase } from '../../../supervisor/server/require-database.ts';
-import { restartServer } from '../../../supervisor/server/restart.ts';
-import { serviceOf } from '../../../supervisor/server/service/choose.ts';
-import { writeWithFolder } from '../../../supervisor/server/service/service.ts';
-import { readSettingsFile, settingsFile } from '../../../supervisor/server/settings-file.ts';
+} from '@trustmonitor/supervisor/server/plan';
+import { addRelease, currentRelease, switchTo } from '@trustmonitor/supervisor/server/release';
+import { requireDatabase } from '@trustmonitor/supervisor/server/require-database';
+import { restartServer } from '@trustmonitor/supervisor/server/restart';
+import { serviceOf } from '@trustmonitor/supervisor/server/service/choose';
+import { writeWithFolder } from '@trustmonitor/supervisor/server/service/service';
+import { readSettingsFile, settingsFile } from '@trustmonitor/supervisor/server/settings-file';
 import { vouchInBackground } from './vouch.ts';
 
 export interface InstallOptions extends PlanOptions, PassphraseOptions {

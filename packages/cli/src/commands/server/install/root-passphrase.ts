@@ -1,6 +1,6 @@
 /** The passphrase of a new server's root key. */
 import { newPassphrase } from '../../evidence/keys/options.ts';
-import type { Context } from '../../../platform/context.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
 
 export interface PassphraseOptions {
   /** False for `--no-passphrase`. */

@@ -1,8 +1,8 @@
 /** Has the root vouch for the agents that `server install` invites, even if nobody waits for them. */
 import { existsSync } from 'node:fs';
-import type { Context } from '../../../platform/context.ts';
-import type { Places } from '../../../platform/data-folder/installed-server.ts';
-import { programOf } from '../../../supervisor/server/service/service.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import type { Places } from '@trustmonitor/cli-base/data-folder/installed-server';
+import { programOf } from '@trustmonitor/supervisor/server/service/service';
 import { startDetached } from '../../../platform/detached.ts';
 
 /** The service's user cannot read the root key, so this is a process of the installer's user. It ends within an hour. */

@@ -9,9 +9,9 @@ import {
 } from '@trustmonitor/coordinator/backups';
 import { isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
 import { hasPostgresData } from '@trustmonitor/servers';
-import { withoutPassword } from '../../../platform/output/words.ts';
-import { withDatabase, type Installation } from '../../../supervisor/backup/installation.ts';
-import { asFailure } from '../../../supervisor/backup/make.ts';
+import { withoutPassword } from '@trustmonitor/cli-base/output/words';
+import { withDatabase, type Installation } from '@trustmonitor/supervisor/backup/installation';
+import { asFailure } from '@trustmonitor/supervisor/backup/make';
 
 /** Returns what to run once the server has stopped. A server that already uses `url` needs no copy. */
 export async function planCopy(from: Installation, url: string): Promise<() => Promise<void>> {

@@ -8,15 +8,15 @@ import { COORDINATOR_SETTINGS } from '@trustmonitor/coordinator/for-commands';
 import { formatVkey } from '@trustmonitor/evidence';
 import { gatewayUrlOf, OWN_TARGETS } from '@trustmonitor/protocol';
 import { renderTrust } from '@trustmonitor/servers';
-import { quoted } from '../../../platform/quoted.ts';
-import { writeAtomically } from '../../../platform/data-folder/files.ts';
-import type { StackPaths } from '../../../platform/data-folder/paths.ts';
-import { COMMAND_SETTINGS } from '../../../platform/setting-list.ts';
-import type { Installation } from '../../../supervisor/backup/installation.ts';
-import { enrolledAmong } from '../../../supervisor/stack/key-ring.ts';
-import { ensureKeys, rootFileParser } from '../../../supervisor/stack/keys.ts';
-import { ensureMembers, type Member } from '../../../supervisor/stack/members.ts';
-import { OWN_AGENT } from '../../../supervisor/stack/own-agent.ts';
+import { quoted } from '@trustmonitor/cli-base/quoted';
+import { writeAtomically } from '@trustmonitor/cli-base/data-folder/files';
+import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
+import { COMMAND_SETTINGS } from '@trustmonitor/cli-base/setting-list';
+import type { Installation } from '@trustmonitor/supervisor/backup/installation';
+import { enrolledAmong } from '@trustmonitor/supervisor/stack/key-ring';
+import { ensureKeys, rootFileParser } from '@trustmonitor/supervisor/stack/keys';
+import { ensureMembers, type Member } from '@trustmonitor/supervisor/stack/members';
+import { OWN_AGENT } from '@trustmonitor/supervisor/stack/own-agent';
 
 export interface Destination {
   readonly paths: StackPaths;

@@ -9,21 +9,21 @@ import { existsSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isTrustMonitorError, TrustMonitorError } from '@trustmonitor/protocol';
-import type { Context } from '../../../platform/context.ts';
-import { ensurePrivateFolder } from '../../../platform/data-folder/files.ts';
-import { lockFolder } from '../../../platform/data-folder/lock.ts';
-import { pathsOf, type StackPaths } from '../../../platform/data-folder/paths.ts';
+import type { Context } from '@trustmonitor/cli-base/context';
+import { ensurePrivateFolder } from '@trustmonitor/cli-base/data-folder/files';
+import { lockFolder } from '@trustmonitor/cli-base/data-folder/lock';
+import { pathsOf, type StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 import {
   findInstallation,
   type Installation,
   type WhereOptions,
-} from '../../../supervisor/backup/installation.ts';
-import { serviceOf } from '../../../supervisor/server/service/choose.ts';
+} from '@trustmonitor/supervisor/backup/installation';
+import { serviceOf } from '@trustmonitor/supervisor/server/service/choose';
 import {
   readDatabaseState,
   requireStartable,
   writeDatabaseState,
-} from '../../../supervisor/stack/database-state.ts';
+} from '@trustmonitor/supervisor/stack/database-state';
 import { planCopy } from './move-database.ts';
 import { writeFiles, type Destination } from './move-files.ts';
 

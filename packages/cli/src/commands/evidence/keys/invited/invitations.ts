@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { isAlive, LockHeld, parseIdentity, takeLock } from '@trustmonitor/locks';
-import { ensurePrivateFolder, readIfExists } from '../../../../platform/data-folder/files.ts';
-import { serverAround } from '../../../../platform/data-folder/installed-server.ts';
-import type { StackPaths } from '../../../../platform/data-folder/paths.ts';
+import { ensurePrivateFolder, readIfExists } from '@trustmonitor/cli-base/data-folder/files';
+import { serverAround } from '@trustmonitor/cli-base/data-folder/installed-server';
+import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
 
 export interface Invitation {
   readonly region: string;

@@ -1,0 +1,55 @@
+/** The agents that run beside the coordinator: the machine's own, or the three of the demo. */
+import { ensureIdentity, type AgentIdentity } from '@trustmonitor/agent';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { peekRing } from './key-ring-file.ts';
+import { OWN_AGENT } from './own-agent.ts';
+import type { StackPaths } from '@trustmonitor/cli-base/data-folder/paths';
+
+/** The groups are nominal: they make the quorum behave as it would across providers. */
+const DEMO_AGENTS = [
+  { agent: 'eu-west-1', region: 'eu-west', group: 'local-eu' },
+  { agent: 'us-east-1', region: 'us-east', group: 'local-us' },
+  { agent: 'ap-south-1', region: 'ap-south', group: 'local-ap' },
+];
+
+export interface Member {
+  readonly agent: string;
+  readonly region: string;
+  readonly group: string;
+  readonly dataDirectory: string;
+  readonly identity: AgentIdentity;
+}
+
+/**
+ * `wanted` counts for a new network. Any other keeps the agents of its first key ring, until its demo is asked to end.
+ * The demo's agents then stay beside the machine's own until they are retired.
+ */
+export async function ensureMembers(
+  paths: StackPaths,
+  wanted: 'own' | 'demo' = 'demo',
+): Promise<Member[]> {
+  if (existsSync(paths.demoEndFile)) {
+    const left = DEMO_AGENTS.filter(({ agent }) => existsSync(join(paths.agentsFolder, agent)));
+    return Promise.all([OWN_AGENT, ...left].map((one) => ensureMember(one, paths)));
+  }
+  const first = await peekRing(paths, 'first');
+  const isOwn =
+    first === null ? wanted === 'own' : first.keys.some(({ agent }) => agent === OWN_AGENT.agent);
+  return Promise.all((isOwn ? [OWN_AGENT] : DEMO_AGENTS).map((one) => ensureMember(one, paths)));
+}
+
+export const isDemoAgent = ({ agent }: Member): boolean => agent !== OWN_AGENT.agent;
+
+/** Whether the data folder has the demo's agents. */
+export const hasDemoAgents = ({ agentsFolder }: StackPaths): boolean =>
+  DEMO_AGENTS.some(({ agent }) => existsSync(join(agentsFolder, agent)));
+
+/** An agent's keys are created by the agent package, in that agent's folder. */
+export async function ensureMember(
+  place: Pick<Member, 'agent' | 'region' | 'group'>,
+  paths: StackPaths,
+): Promise<Member> {
+  const dataDirectory = join(paths.agentsFolder, place.agent);
+  return { ...place, dataDirectory, identity: await ensureIdentity(dataDirectory) };
+}

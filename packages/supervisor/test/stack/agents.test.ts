@@ -1,0 +1,15 @@
+import { expect, test } from 'vitest';
+import { assignPorts } from '../../src/stack/agents.ts';
+
+test.each([
+  ['127.0.0.1:9464', '127.0.0.1:9466'],
+  ['[::1]:9464', '[::1]:9466'],
+  ['127.0.0.1:0', '127.0.0.1:0'],
+  ['9464', '9464'],
+])('if the first agent listens on %s, the third does on %s', (first, third) => {
+  for (const name of ['TM_METRICS_ADDR', 'TM_WITNESS_HTTP_ADDR'])
+    expect([0, 2].map((index) => assignPorts({ [name]: first }, index))).toEqual([
+      { [name]: first },
+      { [name]: third },
+    ]);
+});
