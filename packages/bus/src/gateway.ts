@@ -7,7 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import { isIP, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls } from 'node:tls';
-import { connectTcp } from '@trustmonitor/outbound';
+import { connectTcp, OUTBOUND_HANDSHAKE } from '@trustmonitor/outbound';
 import { GATEWAY, TrustMonitorError } from '@trustmonitor/protocol';
 import type { WebSocket } from 'ws';
 import { PING_INTERVAL_MS } from './reconnecting-connection.ts';
@@ -137,7 +137,12 @@ async function readInfo(socket: Socket): Promise<Record<string, unknown>> {
 }
 
 async function secure(socket: Socket, host: string): Promise<Socket> {
-  const secured = connectTls({ socket, host, ...(isIP(host) === 0 && { servername: host }) });
+  const secured = connectTls({
+    ...OUTBOUND_HANDSHAKE,
+    socket,
+    host,
+    ...(isIP(host) === 0 && { servername: host }),
+  });
   secured.on('error', () => undefined);
   await once(secured, 'secureConnect', { signal: AbortSignal.timeout(STEP_LIMIT_MS) });
   return secured;

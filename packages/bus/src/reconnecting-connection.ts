@@ -14,6 +14,7 @@ import {
   type Msg,
   type NatsConnection,
 } from '@nats-io/transport-node';
+import { OUTBOUND_HANDSHAKE } from '@trustmonitor/outbound';
 import { finishesWithin, stretchIfStarved } from '@trustmonitor/timeouts';
 import { keyPairOf } from './nkeys.ts';
 import { GatewayDialer } from './websocket.ts';
@@ -213,7 +214,8 @@ function dial({ gateway, url, ca }: Dialling, common: ConnectionOptions): Promis
   if (gateway !== undefined) return gateway.connect(common);
   // The client ignores the URL scheme, and would accept a downgrade to plain text.
   const needsTls = /(^|,)\s*tls:/i.test(url);
-  return connect({ ...common, ...(needsTls && { tls: ca === undefined ? {} : { ca } }) });
+  const tls = { ...OUTBOUND_HANDSHAKE, ...(ca !== undefined && { ca }) };
+  return connect({ ...common, ...(needsTls && { tls }) });
 }
 
 function authenticatorOf({ credential }: BusOptions, seed: string): Authenticator {

@@ -2,7 +2,7 @@
 import { hostname } from 'node:os';
 import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from 'node:tls';
 import { domainToASCII } from 'node:url';
-import { trustedAuthorities } from '@trustmonitor/outbound';
+import { OUTBOUND_HANDSHAKE, trustedAuthorities } from '@trustmonitor/outbound';
 import type { OpenedChannel } from '@trustmonitor/protocol';
 import type { NodemailerError, SendMailOptions } from 'nodemailer';
 import type { Attempt } from './channel.ts';
@@ -102,12 +102,17 @@ function advise({ code, message }: NodemailerError, stages: SmtpStages, channel:
   if (/altnames|cert's CN/.test(message)) {
     return ". To trust it under any name, put the server's own certificate in ca";
   }
+  if (code === 'EAUTH' && channel.oauth === undefined && /\b5\.7\.(30|139)\b/.test(message)) {
+    return '. Microsoft refuses passwords here. Set oauth: microsoft, as "Email with Microsoft 365" in docs/reference/channels.md describes. A personal Outlook.com mailbox cannot be used';
+  }
   const { port, security } = serverOf(channel);
   const option = `Security option: it is "${security}" on port ${port}`;
   // A port that starts with TLS waits for the client, and looks just like a slow server.
   if (stages.stage === 'greeting' && code !== 'EPROTOCOL') {
     return security === 'tls' ? '' : `. If the port needs "tls", change the channel's ${option}`;
   }
+  // The server has agreed to STARTTLS, so the option is right.
+  if (stages.stage === 'tls' && security === 'starttls') return '';
   const isMismatch =
     stages.stage === 'tls' || code === 'ETLS' || /STARTTLS|wrong version number/i.test(message);
   if (!isMismatch || /certificate/i.test(message)) return '';
@@ -158,7 +163,11 @@ function transportOptions(channel: Channel, accessToken?: string): SessionSettin
  */
 function tlsOptions({ ca: own }: Channel): ConnectionOptions {
   const ca = trustedAuthorities(own);
-  const common = { ...(ca !== undefined && { ca }), minVersion: 'TLSv1.2' } as const;
+  const common = {
+    ...OUTBOUND_HANDSHAKE,
+    ...(ca !== undefined && { ca }),
+    minVersion: 'TLSv1.2',
+  } as const;
   if (own === undefined) return common;
   const pinned = [...own.matchAll(/-----BEGIN CERTIFICATE-----([^-]+)/g)].map(([, text = '']) =>
     Buffer.from(text, 'base64'),

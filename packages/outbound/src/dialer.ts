@@ -6,6 +6,7 @@ import tls from 'node:tls';
 import { trustedAuthorities } from './authorities.ts';
 import { authority, endpoint, failureAt, OutboundError } from './failure.ts';
 import type { Guard } from './guard.ts';
+import { OUTBOUND_HANDSHAKE } from './handshake.ts';
 import { chooseProxy, credentialsHeader, type Environment } from './proxy.ts';
 import { CONNECT_TIMEOUT_MS, connectTcp, systemResolve, type Resolve } from './race.ts';
 
@@ -123,7 +124,10 @@ export class Dialer {
     const { ca, env, insecure = false } = this.#options;
     const { host } = endpoint(url);
     try {
-      this.#context ??= tls.createSecureContext({ ca: trustedAuthorities(ca, env) });
+      this.#context ??= tls.createSecureContext({
+        ...OUTBOUND_HANDSHAKE,
+        ca: trustedAuthorities(ca, env),
+      });
       const secured = tls.connect({
         socket,
         host,

@@ -1,6 +1,8 @@
+import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer, get, type IncomingMessage, type RequestListener } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +14,7 @@ import {
   makeCertificate,
   startFullTarget,
   startHttpTarget,
+  startSmallHelloFront,
   type HttpTargetOptions,
 } from '@trustmonitor/testkit/targets';
 import { expect, onTestFinished, test } from 'vitest';
@@ -117,6 +120,34 @@ test('a private authority is trusted once its file is named', async () => {
   await expect(read(client, url)).rejects.toThrow(`cannot read TM_OUTBOUND_CA_FILE ${file}`);
   await writeFile(file, issuer.certificate);
   expect(await read(client, url)).toContain('hook.test');
+});
+
+test('a firewall that resets a large ClientHello is passed, also through a proxy', async () => {
+  const front = await startSmallHelloFront((await receiver(echoHost, { identity })).port);
+  onTestFinished(() => front.close());
+  for (const env of [{}, (await proxyTo(front.port)).env]) {
+    const client = clientWith({ env, ca: issuer.certificate });
+    expect(await read(client, `https://hook.test:${front.port}/`)).toContain('hook.test');
+  }
+});
+
+const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 1_024 });
+const short = makeCertificate({
+  commonName: 'hook.test',
+  names: ['hook.test'],
+  issuer,
+  keyOf: { ...identity, privateKey },
+});
+
+test.each([
+  ['only a post-quantum key exchange', identity, { ecdhCurve: 'X25519MLKEM768' }],
+  ['only P-521', identity, { ecdhCurve: 'P-521' }],
+  ['an RSA key of 1,024 bits', short, { ciphers: 'DEFAULT:@SECLEVEL=1' }],
+])('a receiver with %s is reached', async (_what, { key, certificate: cert }, options) => {
+  const target = await listen(createHttpsServer({ key, cert, ...options }, echoHost));
+  onTestFinished(() => target.close());
+  const client = clientWith({ ca: issuer.certificate });
+  expect(await read(client, `https://hook.test:${target.port}/`)).toContain('hook.test');
 });
 
 test('redirects are followed only on request, and credentials stay with their origin', async () => {

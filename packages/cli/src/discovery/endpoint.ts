@@ -1,4 +1,5 @@
 /** JSON over HTTP to a daemon, which may be behind a local socket or ask for a client certificate. */
+import { OUTBOUND_HANDSHAKE } from '@trustmonitor/outbound';
 import { TrustMonitorError } from '@trustmonitor/protocol';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
@@ -92,6 +93,7 @@ export class Endpoint {
     const { method = 'GET', body, silenceMs = SILENCE_LIMIT_MS } = call;
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
     const options: RequestOptions = {
+      ...OUTBOUND_HANDSHAKE,
       ...connection,
       method,
       path: (connection.path ?? '') + path,

@@ -16,6 +16,7 @@ export {
 export { closedPort, listen, LOOPBACK, type Target } from './target.ts';
 export { hostileResponses, type HostileResponse } from './hostile-responses.ts';
 export { startOtlpCollector, type CollectedSpan, type OtlpCollector } from './otlp-collector.ts';
+export { startSmallHelloFront } from './small-hello-front.ts';
 export { freePort, isFree } from './free-port.ts';
 export { startStatusPage, STATUS_FEEDS } from './status-page.ts';
 export * as vendorFeeds from './vendor-feeds.ts';

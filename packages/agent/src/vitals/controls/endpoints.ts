@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { connect, createServer, isIP, type AddressInfo } from 'node:net';
-import { racing } from '@trustmonitor/outbound';
+import { OUTBOUND_HANDSHAKE, racing } from '@trustmonitor/outbound';
 import { bare, type CanaryTarget } from '../../config.ts';
 import { errnoOf, messageOf } from '../../errors.ts';
 import { inTime, type Miss } from './control.ts';
@@ -83,7 +83,7 @@ function reach(target: CanaryTarget, addresses: LookupAddress[], signal: AbortSi
       return;
     }
     const get = target.url.startsWith('https:') ? httpsGet : httpGet;
-    get(target.url, { agent: false, ...options }, end).on('error', reject);
+    get(target.url, { ...OUTBOUND_HANDSHAKE, agent: false, ...options }, end).on('error', reject);
   });
 }
 

@@ -1,5 +1,6 @@
 /** How mail is submitted: login, greeting, copies, connections, and whose fault a refusal is. */
 import { channelParser, type OpenedChannel } from '@trustmonitor/protocol';
+import { startSmallHelloFront } from '@trustmonitor/testkit/targets';
 import type { SMTPServerOptions } from 'smtp-server';
 import { expect, onTestFinished, test } from 'vitest';
 import { blameRecipient, classifyRefusal } from '../../../../channels/src/smtp-refusals.ts';
@@ -99,6 +100,29 @@ test('copies are delivered once each, and blind ones stay out of the headers', a
 test('port 465 means TLS', () => {
   expect(serverOf({ ...BARE, port: 465 })).toMatchObject({ port: 465, security: 'tls' });
   expect(serverOf(BARE)).toMatchObject({ port: 587, security: 'starttls' });
+});
+
+test.each(['tls', 'starttls'] as const)(
+  'mail with %s passes a firewall that resets a large ClientHello',
+  async (security) => {
+    const { channel } = await startServer({ secure: security === 'tls' });
+    const front = await startSmallHelloFront(channel.port!);
+    onTestFinished(() => front.close());
+    expect(await send({ ...channel, security, port: front.port })).toEqual({ ok: true });
+  },
+);
+
+test.each([
+  '5.7.139 Basic authentication is disabled',
+  '5.7.30 Basic authentication is not supported',
+])('Microsoft’s %s points to OAuth', async (reply) => {
+  const { channel } = await startServer({
+    onAuth: (_auth, _session, done) => done(new Error(reply)),
+  });
+  expect(await send(channel)).toHaveProperty(
+    'error',
+    expect.stringContaining('Set oauth: microsoft'),
+  );
 });
 
 test('the greeting is a public name', async () => {

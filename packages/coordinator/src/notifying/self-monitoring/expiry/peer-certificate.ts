@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { isIP, type Socket } from 'node:net';
 // oxlint-disable-next-line no-restricted-imports -- It only secures a socket that is open.
 import { connect as connectTls, type DetailedPeerCertificate } from 'node:tls';
+import { OUTBOUND_HANDSHAKE } from '@trustmonitor/outbound';
 import { outside } from '../../../platform/runtime/outside.ts';
 
 const LIMIT_MS = 5_000;
@@ -36,9 +37,14 @@ export async function certificateChain({
 function readChain(socket: Socket, host: string): Promise<X509Certificate[]> {
   return new Promise((resolve, reject) => {
     const name = isIP(host) === 0 ? { servername: host } : {};
-    const secure = connectTls({ socket, rejectUnauthorized: false, ...name }, () => {
-      resolve(chainOf(secure.getPeerCertificate(true)).map(({ raw }) => new X509Certificate(raw)));
-    });
+    const secure = connectTls(
+      { ...OUTBOUND_HANDSHAKE, socket, rejectUnauthorized: false, ...name },
+      () => {
+        resolve(
+          chainOf(secure.getPeerCertificate(true)).map(({ raw }) => new X509Certificate(raw)),
+        );
+      },
+    );
     secure.once('error', reject);
     socket.once('error', reject);
     socket.once('close', () => reject(new Error('the connection was closed')));

@@ -33,7 +33,6 @@ const DEFAULT_LIMITS: Limits = [30, 10_000];
 const PROVIDERS: readonly (readonly [RegExp, Limits])[] = [
   [/^(?:[^@]*|.*@g(?:oogle)?mail\.com) smtp\.g(?:oogle)?mail\.com$/, [30, 500]],
   [/ smtp\.g(?:oogle)?mail\.com$/, [30, 2_000]],
-  [/ smtp-mail\.outlook\.com$/, [30, 300]],
   [/ smtp\.(?:mail\.yahoo|mail\.me|aol)\.com$/, [30, 500]],
   // Services for bulk mail, whose plans differ.
   [/ email-smtp\.[\w-]+\.amazonaws\.com$/, [600, 50_000]],
